@@ -1,3 +1,5 @@
+// Adds, removes and empties the brokers of the local cluster. The `shape` is the cluster's whole configuration: ports, properties
+// and security. Voters are the original nodes, which are both brokers and KRaft controllers. Added brokers are brokers only.
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
@@ -42,7 +44,7 @@ export interface MembersOptions {
 export interface ClusterMembers {
   readonly shape: ClusterShape
   all(): LocalBroker[]
-  /** Changes the server properties or the security settings, effective from each broker's next start. */
+  /** Changes the server properties (`chosen`) or the security settings, effective from each broker's next start. */
   reshape(change: Pick<ClusterShape, 'chosen' | 'security' | 'fault'>): void
   /** Running brokers whose properties have changed since they were started. */
   brokersToRestart(): number[]
@@ -60,14 +62,14 @@ export interface ClusterMembers {
 }
 
 export function clusterMembers(options: MembersOptions, onChange: () => void): ClusterMembers {
-  const { files, freePort, remember } = options
+  const { files, freePort, remember: saveAdded } = options
   let { shape } = options
   const makeBroker = createBrokerFactory(options, () => shape, onChange)
   const brokers = new Map(membersOf(shape).map(({ brokerId }) => [brokerId, makeBroker(brokerId)]))
-  let change: Promise<unknown> = Promise.resolve()
+  let lastChange: Promise<unknown> = Promise.resolve()
   const serialize = <T>(action: () => Promise<T>): Promise<T> => {
-    const result = change.then(action)
-    change = result.catch(() => undefined)
+    const result = lastChange.then(action)
+    lastChange = result.catch(() => undefined)
     return result
   }
   const requireBroker = (brokerId: number): LocalBroker => {
@@ -77,13 +79,16 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     return broker
   }
   const setAdded = async (added: readonly AddedBroker[]) => {
-    remember(added)
+    saveAdded(added)
     shape = { ...shape, added }
+    // In a secured cluster, each broker also needs a secured port. The empty request changes no other setting.
     if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, {}) }
   }
-  async function join(requestedId: number | null): Promise<LocalBroker> {
-    const running = shape.ports.filter((_, index) => requireBroker(index + 1).view.state === 'running')
-    if (running.length * 2 <= shape.ports.length)
+  async function registerBroker(requestedId: number | null): Promise<LocalBroker> {
+    // `shape.ports` has one port for each voter, in order of id from 1.
+    const runningVoters = shape.ports.filter((_, index) => requireBroker(index + 1).view.state === 'running')
+    const hasMajority = runningVoters.length * 2 > shape.ports.length
+    if (!hasMajority)
       throw refusal('a broker can only be added while a majority of the controllers is running', 'Start the cluster first.')
     const brokerId = newBrokerId(shape, files, requestedId)
     const added = [...shape.added, { brokerId, port: await freePort(shape) }]
@@ -103,7 +108,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     brokersToRestart: () => [...brokers].flatMap(([brokerId, broker]) => (broker.needsRestart() ? brokerId : [])),
     broker: requireBroker,
     async add(requestedId) {
-      const broker = await serialize(() => join(requestedId))
+      const broker = await serialize(() => registerBroker(requestedId))
       await broker.start().catch((error: Error) => {
         throw refusal(`broker ${broker.view.brokerId} did not start: ${broker.view.failure ?? error.message}`)
       })
@@ -128,12 +133,15 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
   }
 }
 
-/** Gives each starting broker the addresses of all nodes. They are added only at the start, so that a new node does not make the others need a restart. */
+/**
+ * Returns a function that creates brokers. At each start, a broker gets an extra property with the addresses of all nodes. It is
+ * kept out of the regular properties, because adding a node would otherwise mark all other brokers as needing a restart.
+ */
 function createBrokerFactory(options: MembersOptions, shapeNow: () => ClusterShape, onChange: () => void) {
   const runId = createRunId(uuidFromRandom(randomBytes(16)))
-  const run: RunBroker = (properties, ...rest) => {
-    const hosted = JSON.stringify(describeHostedNodes(shapeNow(), runId))
-    return options.run(new Map(properties).set(hostedNodesProperty, hosted), ...rest)
+  const run: RunBroker = (properties, ...callbacks) => {
+    const hostedNodes = JSON.stringify(describeHostedNodes(shapeNow(), runId))
+    return options.run(new Map(properties).set(hostedNodesProperty, hostedNodes), ...callbacks)
   }
   return (brokerId: number): LocalBroker => newBroker({ ...options, run }, shapeNow, brokerId, onChange)
 }
@@ -142,7 +150,10 @@ function refuseUnlessStopped({ view: { brokerId, state } }: LocalBroker): void {
   if (state !== 'stopped' && state !== 'failed') throw refusal(`broker ${brokerId} is ${state}`)
 }
 
-/** A failed broker must not restart while its files are being removed. */
+/**
+ * A failed broker must not restart while its files are being removed. On a broker that is down, `stop` only cancels the restart,
+ * so its timeout of 0 doesn't matter.
+ */
 const cancelRestart = (broker: LocalBroker): Promise<void> => broker.stop(0)
 
 function newBroker(options: MembersOptions, shapeNow: () => ClusterShape, brokerId: number, onChange: () => void): LocalBroker {
@@ -199,8 +210,8 @@ export function brokerFiles(dataDirectory: string): BrokerFiles {
     async remove(brokerId, what) {
       const path = brokerDirectory(dataDirectory, brokerId)
       if (what === 'all') return await removePath(path, { recursive: true })
-      // Sorting removes the clean-shutdown marker early. Without that marker, the controller correctly treats this broker as having lost
-      // its data.
+      // In sorted order, the clean-shutdown marker is removed early. If the removal is then interrupted, the controller still sees
+      // that this broker may have lost data.
       const names = (await readdir(path)).filter(name => !quorumFiles.has(name)).sort()
       for (const name of names) await removePath(join(path, name), { recursive: true })
     },

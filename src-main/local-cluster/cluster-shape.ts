@@ -1,3 +1,6 @@
+// The "shape" of the local cluster is its whole configuration. This file derives addresses and each node's `server.properties`
+// from it. Example: with ports [9092, 9093, 9094] and one added broker, nodes 1 to 3 are brokers and KRaft voters, and node 4 is
+// only a broker.
 import { type HostedNodes, hostedNodesProperty } from '../../broker-core/broker/peers/hosted-nodes.ts'
 import type { ClusterSecurity } from './security/cluster-security.ts'
 import { type HostFault, securedBindHost, securedProperties } from './security/secured-properties.ts'
@@ -12,6 +15,7 @@ export interface AddedBroker {
 export interface ClusterShape {
   readonly clusterId: string
   readonly host: string
+  /** The plaintext client port of each voter, starting with node 1. */
   readonly ports: readonly number[]
   readonly controllerPorts: readonly number[]
   /**
@@ -32,7 +36,7 @@ export interface ClusterShape {
   readonly overrides: Readonly<Record<string, string>>
 }
 
-/** Server properties that the host sets for each broker, and that the user cannot override. */
+/** Server properties that Brokerbench sets for each broker, and that the user cannot override. */
 export const ownProperties = [
   'node.id',
   'broker.id',
@@ -93,13 +97,14 @@ export const listPorts = (shape: ClusterShape): number[] => [
   ...Object.values(shape.security?.ports ?? {}),
 ]
 
+/** Lists the addresses of all nodes in this process: each voter's controller address, and each broker's addresses by listener. */
 export function describeHostedNodes(shape: ClusterShape, runId: string): HostedNodes {
   const { controllerPorts, host, security } = shape
   const brokers = membersOf(shape).map(({ brokerId, port }) => {
     const securedPort = security?.ports[brokerId]
     const isSecured = security !== undefined && securedPort !== undefined
-    const secured = isSecured ? { [security.listener.protocol]: { host, port: securedPort } } : {}
-    return [brokerId, { PLAINTEXT: { host, port }, ...secured }] as const
+    const securedListener = isSecured ? { [security.listener.protocol]: { host, port: securedPort } } : {}
+    return [brokerId, { PLAINTEXT: { host, port }, ...securedListener }] as const
   })
   return {
     runId,
@@ -131,13 +136,16 @@ export function replicationProperties(voters: number): [name: string, value: str
 /** The `server.properties` of one node. */
 export function nodeProperties(shape: ClusterShape, nodeId: number): Map<string, string> {
   const { host, ports, controllerPorts } = shape
-  const votes = isVoter(shape, nodeId)
-  const plain = `PLAINTEXT://${host}:${membersOf(shape).find(member => member.brokerId === nodeId)?.port}`
+  const isController = isVoter(shape, nodeId)
+  const plainListener = `PLAINTEXT://${host}:${membersOf(shape).find(member => member.brokerId === nodeId)?.port}`
   const securedPort = shape.security?.ports[nodeId]
-  const listenersAt = (securedHost: string) =>
-    securedPort === undefined ? plain : `${plain},${shape.security?.listener.protocol}://${securedHost}:${securedPort}`
-  const bound = listenersAt(shape.security === undefined ? host : securedBindHost(shape.security, host))
+  const formatListeners = (securedHost: string) =>
+    securedPort === undefined
+      ? plainListener
+      : `${plainListener},${shape.security?.listener.protocol}://${securedHost}:${securedPort}`
+  const boundListeners = formatListeners(shape.security === undefined ? host : securedBindHost(shape.security, host))
   const directory = brokerDirectory(shape.dataDirectory, nodeId)
+  // Later entries override earlier ones.
   return new Map([
     // With this, `log.dirs` is taken as one path, even if it contains commas.
     ['metadata.log.dir', directory],
@@ -147,9 +155,9 @@ export function nodeProperties(shape: ClusterShape, nodeId: number): Map<string,
     ...Object.entries(shape.overrides),
     ['node.id', String(nodeId)],
     ['cluster.id', shape.clusterId],
-    ['process.roles', votes ? 'broker,controller' : 'broker'],
-    ['listeners', votes ? `${bound},CONTROLLER://${host}:${controllerPorts[nodeId - 1]}` : bound],
-    ['advertised.listeners', listenersAt(host)],
+    ['process.roles', isController ? 'broker,controller' : 'broker'],
+    ['listeners', isController ? `${boundListeners},CONTROLLER://${host}:${controllerPorts[nodeId - 1]}` : boundListeners],
+    ['advertised.listeners', formatListeners(host)],
     ['controller.listener.names', 'CONTROLLER'],
     quorumProperty(shape),
     ['log.dirs', directory],

@@ -1,3 +1,8 @@
+// Opens the local cluster: locks its data directory, finishes an interrupted reset or restore, chooses ports, and formats the
+// voters.
+// The "shape" is the cluster's whole configuration. Voters are its original nodes, which are both brokers and KRaft controllers;
+// "added" brokers are brokers only. `directory.file` is what the last run saved about the cluster, and `directory.remember`
+// updates it.
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -56,6 +61,7 @@ class ClusterRefusal extends Error {
 export interface LocalClusterOptions {
   readonly dataDirectory: string
   readonly brokers: number | undefined
+  /** The first client port. 0 means any free ports. Undefined prefers those of the last run. */
   readonly port: number | undefined
   readonly overrides: Readonly<Record<string, string>>
   /** Secures the cluster permanently. `names` are the host names that clients use for the brokers, besides localhost. */
@@ -85,8 +91,9 @@ const host = '127.0.0.1'
 
 /** Locks the data directory, chooses the ports and returns a cluster that can be started. Throws ClusterRefusal. */
 export async function openLocalCluster(request: LocalClusterOptions, env: LocalClusterEnv): Promise<LocalCluster> {
-  const own = Object.keys(request.overrides).find(name => ownProperties.includes(name))
-  if (own !== undefined) throw new ClusterRefusal(`--override ${own} is not allowed: Brokerbench sets it for each broker`)
+  const reservedName = Object.keys(request.overrides).find(name => ownProperties.includes(name))
+  if (reservedName !== undefined)
+    throw new ClusterRefusal(`--override ${reservedName} is not allowed: Brokerbench sets it for each broker`)
   const directory = await openDirectory(request, env)
   const reservations = createPortReservations()
   const release = () => {
@@ -96,22 +103,23 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
   try {
     await removeLeftovers(directory.path)
     if (directory.file.isResetting) await finishReset(directory, env)
-    const securing: SecuringParts = {
+    const securingParts: SecuringParts = {
       directory,
       isFree: reservations.reserve,
       nowMs: env.nowMs,
       warn: problem => env.notice('warning', 'Data directory', problem),
     }
     const plainShape = await decideShape(request, directory, reservations, env)
-    const shape = withCheckedProperties(await withSecurity(plainShape, request, securing), env)
+    const shape = withCheckedProperties(await withSecurity(plainShape, request, securingParts), env)
     reservations.keepOnly(listPorts(shape))
     directory.remember({ ports: [...shape.ports], controllerPorts: [...shape.controllerPorts], added: [...shape.added] })
     if (!directory.file.isFormatted) formatVoters(shape, directory)
     const cluster: ClusterHost = clusterHost({
       shape,
       run(properties, onEvent, onRecovery) {
-        const repair = repairBrokerDirectory(cluster.shape, Number(properties.get('node.id')))
-        if (repair !== undefined) onEvent({ level: 'warn', event: 'log-directory.repaired', fields: { repair } })
+        const repairWarning = repairBrokerDirectory(cluster.shape, Number(properties.get('node.id')))
+        if (repairWarning !== undefined)
+          onEvent({ level: 'warn', event: 'log-directory.repaired', fields: { repair: repairWarning } })
         return env.run(properties, onEvent, onRecovery, createFormatGuard(directory))
       },
       onEvent: env.onEvent,
@@ -120,7 +128,7 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
       files: brokerFiles(shape.dataDirectory),
       remember: added => directory.remember({ added: [...added] }),
       freePort: shape => choosePortForNewBroker(shape, reservations.reserve),
-      secure: (shape, change) => secureDirectory(shape, change, securing),
+      secure: (shape, change) => secureDirectory(shape, change, securingParts),
       createUsers,
       renew: shape => resetShape(shape, directory),
       snapshotStore: () => openSnapshotStore(directory, reservations.reserve, env),
@@ -148,7 +156,8 @@ async function openSnapshotStore(directory: DataDirectory, isFree: IsPortFree, {
 }
 
 /**
- * Upgrades the directory format before the feature levels, so that a crash cannot leave new levels in a directory that older releases
+ * Returns the callback that a broker calls before it changes feature levels, or undefined if the directory's format already
+ * allows all levels. It upgrades the format first, so that a crash cannot leave new levels in a directory that older releases
  * accept.
  */
 function createFormatGuard(directory: DataDirectory): Parameters<RunBroker>[3] {
@@ -164,19 +173,30 @@ async function decideShape(
   { reserve, reserveChosen }: PortReservations,
   env: LocalClusterEnv,
 ): Promise<ClusterShape> {
-  const { clusterId, brokers: count, ports: remembered, voterDirectoryIds } = directory.file
+  const { clusterId, brokers: voterCount, ports: lastPorts, voterDirectoryIds } = directory.file
   const { overrides, dataDirectory } = request
-  const isFree = request.port === 0 || request.port === undefined ? reserve : reserveChosen
-  const clientPorts = await takeClientPorts(request, remembered, count, isFree, env)
+  const hasUserChosenPort = request.port !== 0 && request.port !== undefined
+  const isFree = hasUserChosenPort ? reserveChosen : reserve
+  const clientPorts = await takeClientPorts(request, lastPorts, voterCount, isFree, env)
   const added = await decideAdded(request, directory, clientPorts, reserve, env)
-  const taken = [...clientPorts, ...added.map(broker => broker.port)]
-  const isAvailable: IsPortFree = async (address, port) => !taken.includes(port) && (await isFree(address, port))
+  const takenPorts = [...clientPorts, ...added.map(broker => broker.port)]
+  const isAvailable: IsPortFree = async (address, port) => !takenPorts.includes(port) && (await isFree(address, port))
   const controllerPorts =
     request.port === 0
-      ? await anyFreePorts(host, count, isAvailable)
+      ? await anyFreePorts(host, voterCount, isAvailable)
       : await takeControllerPorts(directory.file.controllerPorts, clientPorts, isAvailable)
-  const chosen = directory.file.properties
-  return { clusterId, host, ports: clientPorts, controllerPorts, voterDirectoryIds, added, dataDirectory, chosen, overrides }
+  const savedProperties = directory.file.properties
+  return {
+    clusterId,
+    host,
+    ports: clientPorts,
+    controllerPorts,
+    voterDirectoryIds,
+    added,
+    dataDirectory,
+    chosen: savedProperties,
+    overrides,
+  }
 }
 
 /** Once secured, a cluster stays secured. */
@@ -186,10 +206,10 @@ async function withSecurity(shape: ClusterShape, request: LocalClusterOptions, p
 }
 
 /** Prefers the controller ports of the last run, if all of them are free. */
-async function takeControllerPorts(remembered: readonly number[], clientPorts: readonly number[], isAvailable: IsPortFree) {
+async function takeControllerPorts(lastPorts: readonly number[], clientPorts: readonly number[], isAvailable: IsPortFree) {
   const count = clientPorts.length
-  const free = await Promise.all(remembered.map(port => isAvailable(host, port)))
-  if (remembered.length === count && free.every(Boolean)) return remembered
+  const areFree = await Promise.all(lastPorts.map(port => isAvailable(host, port)))
+  if (lastPorts.length === count && areFree.every(Boolean)) return lastPorts
   return await chooseControllerPorts(host, count, isAvailable, clientPorts[0] as number)
 }
 
@@ -208,9 +228,9 @@ async function finishReset(directory: DataDirectory, env: LocalClusterEnv): Prom
 async function resetShape(shape: ClusterShape, directory: DataDirectory): Promise<ClusterShape> {
   await resetDirectory(directory)
   const { clusterId, voterDirectoryIds, added } = directory.file
-  const next = { ...shape, clusterId, voterDirectoryIds, added }
-  formatVoters(next, directory)
-  return next
+  const newShape = { ...shape, clusterId, voterDirectoryIds, added }
+  formatVoters(newShape, directory)
+  return newShape
 }
 
 /** Rejects properties that no broker could start with. */
@@ -229,10 +249,10 @@ function saveProperties(shape: ClusterShape, directory: DataDirectory): void {
 /** Does what `kafka-storage format --initial-controllers` does on each voter. */
 function formatVoters(shape: ClusterShape, directory: DataDirectory): void {
   const { clusterId, controllerPorts, dataDirectory, voterDirectoryIds = [] } = shape
-  const list = voterDirectoryIds.map((id, index) => `${index + 1}@${host}:${controllerPorts[index]}:${id}`).join(',')
-  const initialControllers = parseInitialControllers(list, 'CONTROLLER')
+  const controllerList = voterDirectoryIds.map((id, index) => `${index + 1}@${host}:${controllerPorts[index]}:${id}`).join(',')
+  const initialControllers = parseInitialControllers(controllerList, 'CONTROLLER')
   for (const { id } of initialControllers) {
-    // It was formatted before an interruption. If it belongs to another cluster, its broker will report that.
+    // Skips a voter that was formatted before an interruption. If it belongs to another cluster, its broker will report that.
     if (existsSync(`${brokerDirectory(dataDirectory, id)}/meta.properties`)) continue
     const config = brokerConfig(nodeProperties(shape, id), () => undefined)
     formatDirectories(config, { clusterId, initialControllers }, nodeEnv({ logger: { write: () => undefined } }))
@@ -241,11 +261,12 @@ function formatVoters(shape: ClusterShape, directory: DataDirectory): void {
 }
 
 async function choosePortForNewBroker(shape: ClusterShape, isFree: IsPortFree): Promise<number> {
-  const present = [...membersOf(shape).map(member => member.port), ...Object.values(shape.security?.ports ?? {})]
-  const [chosen] = await chooseAddedPorts(host, present, [undefined], async (address, port) =>
-    shape.controllerPorts.includes(port) ? false : await isFree(address, port),
-  )
-  return chosen as number
+  const clientPorts = [...membersOf(shape).map(member => member.port), ...Object.values(shape.security?.ports ?? {})]
+  const isAvailable: IsPortFree = async (address, port) => !shape.controllerPorts.includes(port) && (await isFree(address, port))
+  // The list has an entry for each broker that needs a port. The one new broker has no port from an earlier run.
+  const lastPorts = [undefined]
+  const [newPort] = await chooseAddedPorts(host, clientPorts, lastPorts, isAvailable)
+  return newPort as number
 }
 
 /** The brokers that were added earlier, plus new ones until there are as many as `--brokers` asks for. */
@@ -257,18 +278,18 @@ async function decideAdded(
   env: LocalClusterEnv,
 ): Promise<AddedBroker[]> {
   const files = brokerFiles(request.dataDirectory)
-  const planned: { brokerId: number; port: number | undefined }[] = [...file.added]
-  while (file.brokers + planned.length < (request.brokers ?? 0)) {
-    const added = planned.map(({ brokerId }) => ({ brokerId, port: 0 }))
-    planned.push({ brokerId: freeBrokerId({ ports: clientPorts, added }, files.has), port: undefined })
+  const plannedBrokers: { brokerId: number; port: number | undefined }[] = [...file.added]
+  while (file.brokers + plannedBrokers.length < (request.brokers ?? 0)) {
+    const isTaken = (id: number) => plannedBrokers.some(({ brokerId }) => brokerId === id) || files.has(id)
+    plannedBrokers.push({ brokerId: freeBrokerId({ ports: clientPorts, added: [] }, isTaken), port: undefined })
   }
-  const remembered = planned.map(broker => broker.port)
-  const chosen = await chooseAddedPorts(host, clientPorts, remembered, isFree)
-  const added = planned.map(({ brokerId }, index) => ({ brokerId, port: chosen[index] as number }))
+  const lastPorts = plannedBrokers.map(broker => broker.port)
+  const newPorts = await chooseAddedPorts(host, clientPorts, lastPorts, isFree)
+  const added = plannedBrokers.map(({ brokerId }, index) => ({ brokerId, port: newPorts[index] as number }))
   for (const [index, { brokerId, port }] of added.entries()) {
-    const before = planned[index]?.port
-    if (before !== undefined && before !== port)
-      env.notice('warning', 'Ports moved', `port ${before} is in use, so broker ${brokerId} listens on ${port}`)
+    const lastPort = plannedBrokers[index]?.port
+    if (lastPort !== undefined && lastPort !== port)
+      env.notice('warning', 'Ports moved', `port ${lastPort} is in use, so broker ${brokerId} listens on ${port}`)
   }
   return added.sort((a, b) => a.brokerId - b.brokerId)
 }

@@ -4,6 +4,7 @@ import { connect, createServer } from 'node:net'
 import { isFreeOnIpv6, loopback } from '../../broker-core/kafka/env/node/network/listen.ts'
 
 export const defaultPort = 9092
+const portMax = 65_535
 /**
  * The first port that controllers use: above Kafka's usual ports, and below the range from which systems choose ports for
  * outgoing connections.
@@ -58,8 +59,13 @@ export async function anyFreePorts(host: string, count: number, isFree: IsPortFr
   return await nextFreePorts(host, randomInt(anyPorts.from, anyPorts.to), count, isFree)
 }
 
-/** The number of different ports at which the search for controller ports can start. A prime, so that round ports differ too. */
+/**
+ * The number of ports at which the search for controller ports can start. It is a prime, so that 9092 and 19092 get different
+ * ones.
+ */
 const controllerStarts = 907
+/** The distance between those ports, which leaves room for the controllers of a cluster. */
+const usualControllerCount = 3
 
 /**
  * Chooses controller ports: any free ones will do, since only brokers use them. Where the search starts depends on the first
@@ -71,39 +77,41 @@ export async function chooseControllerPorts(
   isFree: IsPortFree,
   clientPort: number,
 ): Promise<readonly number[]> {
-  return await nextFreePorts(host, firstControllerPort + (clientPort % controllerStarts) * 3, count, isFree)
+  const searchStart = firstControllerPort + (clientPort % controllerStarts) * usualControllerCount
+  return await nextFreePorts(host, searchStart, count, isFree)
 }
 
 /**
- * Client ports of added brokers: the port of the last run if it is free, else the next free port above all others. `fixed` are
- * the ports of the voters.
+ * Chooses a client port for each broker that was added to the cluster. `lastPorts` has one entry per broker: its port in the last
+ * run, if any. That port is kept if it is free. Otherwise the broker gets the next free port above `fixedPorts` and earlier
+ * choices.
  */
 export async function chooseAddedPorts(
   host: string,
-  fixed: readonly number[],
-  remembered: readonly (number | undefined)[],
+  fixedPorts: readonly number[],
+  lastPorts: readonly (number | undefined)[],
   isFree: IsPortFree,
 ): Promise<readonly number[]> {
-  const chosen: number[] = []
-  for (const preferred of remembered) {
-    const taken = [...fixed, ...chosen]
+  const chosenPorts: number[] = []
+  for (const lastPort of lastPorts) {
+    const taken = [...fixedPorts, ...chosenPorts]
     const isAvailable: IsPortFree = async (address, port) => !taken.includes(port) && (await isFree(address, port))
-    const isStillFree = preferred !== undefined && (await isAvailable(host, preferred))
-    const ports = isStillFree ? [preferred] : await nextFreePorts(host, Math.max(0, ...taken) + 1, 1, isAvailable)
-    chosen.push(...ports)
+    const isStillFree = lastPort !== undefined && (await isAvailable(host, lastPort))
+    const ports = isStillFree ? [lastPort] : await nextFreePorts(host, Math.max(0, ...taken) + 1, 1, isAvailable)
+    chosenPorts.push(...ports)
   }
-  return chosen
+  return chosenPorts
 }
 
 const consecutive = (first: number, count: number): number[] => Array.from({ length: count }, (_, index) => first + index)
 
 async function findTaken(host: string, ports: readonly number[], isFree: IsPortFree): Promise<number[]> {
-  const free = await Promise.all(ports.map(port => (port > 65_535 ? false : isFree(host, port))))
+  const free = await Promise.all(ports.map(port => (port > portMax ? false : isFree(host, port))))
   return ports.filter((_, index) => free[index] !== true)
 }
 
 async function nextFreePorts(host: string, from: number, count: number, isFree: IsPortFree): Promise<number[]> {
-  for (let first = from; first + count <= 65_536; ) {
+  for (let first = from; first + count - 1 <= portMax; ) {
     const taken = await findTaken(host, consecutive(first, count), isFree)
     if (taken.length === 0) return consecutive(first, count)
     first = Math.max(...taken) + 1
@@ -132,9 +140,10 @@ export interface PortReservations {
 }
 
 /**
- * Keeps clusters that run side by side from taking the ports of each other's stopped or starting brokers. A data directory and its copy
- * prefer the same ports, and their nodes would take each other for their own. A reservation is the UDP port with the same number: a TCP
- * listener would accept the clients that a stopped broker must refuse, and the system releases it even after a crash.
+ * Keeps clusters that run side by side from taking the ports of each other's stopped or starting brokers. For example, a data
+ * directory and its copy prefer the same ports, and their nodes would mistake each other for members of their own cluster.
+ * To reserve a TCP port, this binds the UDP port with the same number. The system releases that even after a crash. A TCP
+ * listener would not do, because it would accept the connections that a stopped broker must refuse.
  */
 export function createPortReservations(): PortReservations {
   const sockets = new Map<number, Socket>()
@@ -176,8 +185,8 @@ function acceptsConnections(host: string, port: number): Promise<boolean> {
     }
     socket.once('connect', () => done(true))
     socket.once('error', () => done(false))
-    // A busy process can handle the timeout before a result that has already arrived. Deferring lets that result win.
-    socket.once('timeout', () => setImmediate(done, true))
+    // A timeout counts as a port in use. It is deferred, because a busy process may see it before a result that has already arrived.
+    socket.once('timeout', () => setImmediate(() => done(true)))
   })
 }
 

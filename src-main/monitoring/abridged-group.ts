@@ -1,4 +1,6 @@
-// Reduces the views of a group with thousands of partitions to those with the highest lag, so that its page stays fast.
+// Reduces ("abridges") the views of a group with thousands of partitions to those with the highest lag, so that its page stays
+// fast.
+// Example: of a group with 10,000 partitions, the page lists 500, but its totals still cover all 10,000.
 import { partitionName, type TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { takeHighest } from '../base/take-highest.ts'
 import { knownRecords, type Lag, toPartitionLag, toTotalLag } from '../contract/lag.ts'
@@ -11,34 +13,37 @@ const reselectAfterMs = 60_000
 
 /** Returns the indexes of the highest lags, in ascending order. */
 function selectHighest(lags: readonly (number | null)[]): number[] {
-  // A negative lag is an offset past the end. An unknown lag ranks just above 0, and `takeHighest` needs a positive rank.
-  const rank = (index: number) => 1 + Math.abs(lags[index] ?? 0.5)
+  // An unknown lag ranks between the lags 0 and 1.
+  const unknownLag = 0.5
+  // A negative lag is an offset past the log end, and counts by its size. Adding 1 keeps `takeHighest` from dropping a lag of 0.
+  const rank = (index: number) => 1 + Math.abs(lags[index] ?? unknownLag)
   return takeHighest(lags.keys(), abridgedPartitionsMax, rank).sort((a, b) => a - b)
 }
 
 /** Keeps the partitions with the highest lag, and the one with the oldest record. The totals still cover all partitions. */
 export function abridgeDetail(detail: GroupDetail): GroupDetail {
   const { summary, partitions } = detail
-  const [oldest] = takeHighest(partitions, 1, it => it.lagMs ?? 0)
-  const lags = partitions.map(it => (it === oldest ? Number.POSITIVE_INFINITY : it.lag))
-  const listed = selectHighest(lags).map(at => partitions[at] as GroupPartition)
-  const numbersByTopic = new Map<string, Set<number>>()
-  for (const { topic, partition } of listed) {
-    const numbers = numbersByTopic.get(topic) ?? new Set<number>()
+  const [withOldestRecord] = takeHighest(partitions, 1, it => it.lagMs ?? 0)
+  // An infinite lag ensures that this partition is selected.
+  const lags = partitions.map(it => (it === withOldestRecord ? Number.POSITIVE_INFINITY : it.lag))
+  const listedPartitions = selectHighest(lags).map(at => partitions[at] as GroupPartition)
+  const listedByTopic = new Map<string, Set<number>>()
+  for (const { topic, partition } of listedPartitions) {
+    const numbers = listedByTopic.get(topic) ?? new Set<number>()
     numbers.add(partition)
-    numbersByTopic.set(topic, numbers)
+    listedByTopic.set(topic, numbers)
   }
-  const committed = partitions.filter(it => it.committed !== null)
+  const committedPartitions = partitions.filter(it => it.committed !== null)
   const findMemberLag = sumLagsByMember(partitions)
   return {
     ...detail,
-    summary: { ...summary, topics: [...numbersByTopic.keys()] },
-    members: detail.members.map(member => abridgeMember(member, numbersByTopic, findMemberLag(member.memberId))),
-    partitions: listed,
+    summary: { ...summary, topics: [...listedByTopic.keys()] },
+    members: detail.members.map(member => abridgeMember(member, listedByTopic, findMemberLag(member.memberId))),
+    partitions: listedPartitions,
     abridged: {
       partitions: partitions.length,
-      committedPartitions: committed.length,
-      committedTopics: new Set(committed.map(it => it.topic)).size,
+      committedPartitions: committedPartitions.length,
+      committedTopics: new Set(committedPartitions.map(it => it.topic)).size,
     },
   }
 }
@@ -55,34 +60,38 @@ function sumLagsByMember(partitions: readonly GroupPartition[]): (memberId: stri
   return memberId => toTotalLag(sums.get(memberId)?.records ?? 0, sums.get(memberId)?.isExact ?? true)
 }
 
-function abridgeMember(member: GroupMember, listed: ReadonlyMap<string, ReadonlySet<number>>, lag: Lag): GroupMember {
+function abridgeMember(member: GroupMember, listedByTopic: ReadonlyMap<string, ReadonlySet<number>>, lag: Lag): GroupMember {
   const assigned = member.assigned
-    .map(({ topic, partitions }) => ({ topic, partitions: partitions.filter(it => listed.get(topic)?.has(it)) }))
+    .map(({ topic, partitions }) => ({ topic, partitions: partitions.filter(it => listedByTopic.get(topic)?.has(it)) }))
     .filter(it => it.partitions.length > 0)
   const partitions = member.assigned.reduce((sum, it) => sum + it.partitions.length, 0)
   return { ...member, assigned, totals: { partitions, lag } }
 }
 
 /** Keeps what the diagnosis says about the listed partitions. */
-export function abridgeDiagnosis(diagnosis: GroupDiagnosis, listed: readonly TopicPartition[]): GroupDiagnosis {
-  const { topicLags: _topicLags, keepingUp, held, standing, members, ...rest } = diagnosis
-  const names = new Set(listed.map(it => partitionName(it.topic, it.partition)))
-  const topics = new Set(listed.map(it => it.topic))
+export function abridgeDiagnosis(diagnosis: GroupDiagnosis, listedPartitions: readonly TopicPartition[]): GroupDiagnosis {
+  const { topicLags: _topicLags, keepingUp, held, standing: stalled, members, ...otherFields } = diagnosis
+  const names = new Set(listedPartitions.map(it => partitionName(it.topic, it.partition)))
+  const topics = new Set(listedPartitions.map(it => it.topic))
   const isListed = ({ topic, partition }: TopicPartition) => topics.has(topic) && names.has(partitionName(topic, partition))
   return {
-    ...rest,
+    ...otherFields,
     keepingUp: keepingUp.filter(name => names.has(name)),
     held: held.filter(isListed),
-    standing: standing.filter(isListed),
+    standing: stalled.filter(isListed),
     members: members.map(member => ({
       ...member,
+      // `standing` lists the member's stalled partitions. One of them and their count are enough.
       standing: takeHighest(member.standing, 1, it => it.sinceMs),
       stalledPartitions: member.standing.length,
     })),
   }
 }
 
-/** Reduces the items of `groups.lag` for a large group to the partitions with the highest lag. */
+/**
+ * Abridges the stream behind the lag chart: a history, followed by live samples. The partitions are selected from the history. If
+ * a later sample has its highest lag in another partition, they are selected again, and a new history replaces that sample.
+ */
 export async function* abridgeLagItems(
   items: AsyncIterable<LagItem>,
   readHistory: () => LagHistory | undefined,
@@ -90,8 +99,8 @@ export async function* abridgeLagItems(
   let selection: Selection | undefined
   for await (const item of items) {
     const isOutdated = item.kind === 'sample' && selection !== undefined && omitsHighestLag(selection, item.sample)
-    const reloaded = isOutdated ? readHistory() : undefined
-    const history = item.kind === 'history' ? item.history : reloaded
+    const reloadedHistory = isOutdated ? readHistory() : undefined
+    const history = item.kind === 'history' ? item.history : reloadedHistory
     if (history !== undefined) {
       selection = selectForHistory(history)
       yield { kind: 'history', history: selection === undefined ? history : abridgeHistory(history, selection) }
@@ -103,11 +112,16 @@ export async function* abridgeLagItems(
   }
 }
 
+/**
+ * The partitions that the chart shows, as indexes into a sample's `lags`, and the time of the sample that they were selected
+ * from.
+ */
 interface Selection {
   readonly indexes: readonly number[]
   readonly atMs: number
 }
 
+/** Returns undefined if the group is small enough to be shown whole. */
 function selectForHistory({ partitions, samples }: LagHistory): Selection | undefined {
   if (partitions.length <= wholePartitionsMax) return undefined
   const latest = samples.at(-1)
@@ -116,8 +130,8 @@ function selectForHistory({ partitions, samples }: LagHistory): Selection | unde
 
 function omitsHighestLag({ indexes, atMs }: Selection, sample: LagSample): boolean {
   if (Math.abs(sample.atMs - atMs) < reselectAfterMs) return false
-  const [worst] = takeHighest(sample.lags.keys(), 1, at => sample.lags[at] ?? 0)
-  return worst !== undefined && !indexes.some(at => sample.lags[at] === sample.lags[worst])
+  const [highestIndex] = takeHighest(sample.lags.keys(), 1, at => sample.lags[at] ?? 0)
+  return highestIndex !== undefined && !indexes.some(at => sample.lags[at] === sample.lags[highestIndex])
 }
 
 const abridgeSample = (sample: LagSample, { indexes }: Selection): LagSample => ({

@@ -1,8 +1,16 @@
+// The decoders for UTF-8 text and XML, and fast checks for whether bytes are text.
+// Wherever `isWhole` is false, the bytes are only the start of a longer value, so they may end in the middle of a character.
 import { isUtf8 } from 'node:buffer'
 import { DecodeError, type Decoder } from './decoder.ts'
 
 const backslash = 0x5c
 const del = 0x7f
+const tab = 0x09
+const lineFeed = 0x0a
+const carriageReturn = 0x0d
+const space = 0x20
+const firstNonAscii = 0x80
+/** The highest bit of each of four bytes. */
 const highBits = 0x8080_8080 | 0
 
 /**
@@ -12,20 +20,23 @@ const highBits = 0x8080_8080 | 0
 export function createPlainTextTest(bytes: Uint8Array): (from: number, to: number) => boolean {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   return (from, to) => {
-    let found = 0
-    for (let at = from; at + 4 <= to; at += 4) found |= specialBits(view.getInt32(at, true))
+    let specialBytes = 0
+    for (let at = from; at + 4 <= to; at += 4) specialBytes |= markSpecialBytes(view.getInt32(at, true))
     // The last four bytes may overlap with the ones before.
-    const hasSpecial = to - from < 4 || ((found | specialBits(view.getInt32(to - 4, true))) & highBits) !== 0
-    return !hasSpecial || isPlain(bytes, from, to)
+    const needsExactCheck = to - from < 4 || ((specialBytes | markSpecialBytes(view.getInt32(to - 4, true))) & highBits) !== 0
+    return !needsExactCheck || isPlain(bytes, from, to)
   }
 }
 
-/** Sets the highest bit of each byte that is below 0x20, above 0x7e, or a backslash. It may set others too if there is such a byte. */
-function specialBits(four: number): number {
-  const escapes = four ^ 0x5c5c_5c5c
-  const controls = (four - 0x2020_2020) | 0
-  const aboveTilde = four | ((four + 0x0101_0101) | 0)
-  const backslashes = ((escapes - 0x0101_0101) | 0) & ~escapes
+/**
+ * Sets the highest bit of each of four bytes that is below 0x20, above 0x7e, or a backslash (0x5c). Each subtraction or addition
+ * overflows into that bit. If there is such a byte, its neighbours may be marked too.
+ */
+function markSpecialBytes(fourBytes: number): number {
+  const backslashesAsZero = fourBytes ^ 0x5c5c_5c5c
+  const controls = (fourBytes - 0x2020_2020) | 0
+  const aboveTilde = fourBytes | ((fourBytes + 0x0101_0101) | 0)
+  const backslashes = ((backslashesAsZero - 0x0101_0101) | 0) & ~backslashesAsZero
   return controls | aboveTilde | backslashes
 }
 
@@ -34,7 +45,7 @@ function isPlain(bytes: Uint8Array, from: number, to: number): boolean {
   for (let at = from; at < to; at += 1) {
     const byte = bytes[at] as number
     if (byte === backslash || isControl(byte)) return false
-    if (byte >= 0x80) isAscii = false
+    if (byte >= firstNonAscii) isAscii = false
   }
   return isAscii || isUtf8(bytes.subarray(from, to))
 }
@@ -43,31 +54,37 @@ function isPlain(bytes: Uint8Array, from: number, to: number): boolean {
 export function isUtf8Range(view: DataView, bytes: Uint8Array, from: number, to: number): boolean {
   let at = from
   while (at < to) {
+    // Skips ASCII, first 16 and then 4 bytes at a time.
     while (at + 16 <= to && (readHighBits(view, at) | readHighBits(view, at + 8)) === 0) at += 16
     while (at + 4 <= to && (view.getInt32(at, true) & highBits) === 0) at += 4
     if (at === to) break
     const byte = bytes[at] as number
-    // Characters of one or two bytes are checked here. The rest of the range goes to the native check.
-    if (byte < 0x80) at += 1
-    else if (byte >= 0xc2 && byte < 0xe0 && at + 1 < to && ((bytes[at + 1] as number) & 0xc0) === 0x80) at += 2
+    // Characters of one or two bytes are checked here. At any other character, the native check takes over.
+    const startsTwoByteChar = byte >= 0xc2 && byte < 0xe0 && at + 1 < to
+    if (byte < firstNonAscii) at += 1
+    else if (startsTwoByteChar && isContinuationByte(bytes[at + 1] as number)) at += 2
     else return isUtf8(bytes.subarray(at, to))
   }
   return true
 }
 
+/** In UTF-8, every byte of a character but the first starts with the bits 10. */
+const isContinuationByte = (byte: number): boolean => (byte & 0xc0) === 0x80
+
 /** Returns 0 if the next eight bytes are ASCII. */
 const readHighBits = (view: DataView, at: number): number => (view.getInt32(at, true) | view.getInt32(at + 4, true)) & highBits
 
-/** Tabs and line breaks are part of text. */
-const isControl = (byte: number): boolean => (byte < 0x20 ? byte !== 0x09 && byte !== 0x0a && byte !== 0x0d : byte === del)
+/** Whether a byte is a control character other than a tab or a line break. */
+const isControl = (byte: number): boolean =>
+  byte < space ? byte !== tab && byte !== lineFeed && byte !== carriageReturn : byte === del
 
-/** Except in UTF-16, text has no other control characters. */
+/** Such bytes rule out text in every encoding except UTF-16. */
 export const hasControlBytes = (bytes: Uint8Array): boolean => bytes.some(isControl)
 
-const strict = new TextDecoder('utf-8', { fatal: true })
-const lenient = new TextDecoder('utf-8')
+const strictUtf8 = new TextDecoder('utf-8', { fatal: true })
+const lenientUtf8 = new TextDecoder('utf-8')
 
-/** Log lines may start with a bracket too, but not with a quoted name. */
+/** Matches `{"` and `[{"`. A bracket alone is not enough, because log lines such as `[INFO] started` have one too. */
 export const startsLikeJson = (characters: string): boolean => /^\s*(?:\[\s*)?\{\s*"/.test(characters)
 
 export const textDecoder: Decoder = {
@@ -76,15 +93,15 @@ export const textDecoder: Decoder = {
   recognise(bytes, isWhole) {
     const characters = readText(bytes, isWhole)
     if (characters === undefined || hasControls(characters)) return undefined
-    // The JSON decoder has been tried before.
+    // The JSON decoder is tried before this one, so text that gets here is not valid JSON.
     return startsLikeJson(characters) ? 'starts like JSON, but is not one valid JSON value' : 'readable UTF-8'
   },
   decode(bytes) {
-    const characters = readText(bytes, true)
+    const characters = readWholeText(bytes)
     if (characters === undefined) throw new DecodeError('not UTF-8')
     return characters
   },
-  preview: (bytes, isWhole) => oneLine(withControlSymbols(readText(bytes, isWhole) ?? lenient.decode(bytes))),
+  preview: (bytes, isWhole) => oneLine(withControlSymbols(readText(bytes, isWhole) ?? lenientUtf8.decode(bytes))),
 }
 
 /** ANSI escape sequences, and the separators of FIX, Hive, HL7, JSON text sequences and ASCII itself. */
@@ -97,15 +114,21 @@ export const separatedText: Decoder = {
   recognise(bytes, isWhole) {
     const characters = readText(bytes, isWhole) ?? ''
     const visible = characters.replace(textControls, '')
-    const separators = characters.length - visible.length
-    const isText = visible.length >= 4 && (characters.includes('\u001B[') || visible.length > separators)
+    const controlChars = characters.length - visible.length
+    const hasColourCodes = characters.includes('\u001B[')
+    const isText = visible.length >= 4 && (hasColourCodes || visible.length > controlChars)
     return isText && !hasControls(visible) ? 'UTF-8 with colour codes or separators' : undefined
   },
 }
 
+/** Unicode has a symbol for each control character below the space, in the same order, starting here. */
+const firstControlSymbol = 0x2400
+
 /** Replaces control characters by their symbols, such as ␁, because a table cell would hide them. */
 const withControlSymbols = (characters: string): string =>
-  characters.replace(allControls, control => (control === '\u007F' ? '␡' : String.fromCharCode(0x2400 + control.charCodeAt(0))))
+  characters.replace(allControls, control =>
+    control === '\u007F' ? '␡' : String.fromCharCode(firstControlSymbol + control.charCodeAt(0)),
+  )
 
 export const xml: Decoder = {
   name: 'xml',
@@ -121,22 +144,26 @@ export const xml: Decoder = {
 }
 
 /** Caches the last result, because several decoders inspect the same bytes before one is chosen. */
-let last: { readonly bytes: Uint8Array; readonly isWhole: boolean; readonly text: string | undefined } | undefined
+let lastRead: { readonly bytes: Uint8Array; readonly isWhole: boolean; readonly text: string | undefined } | undefined
 const cachedBytesMax = 65_536
 
-/** Decodes UTF-8; undefined for other bytes. An incomplete character at the end of a part is left out. */
+/** Decodes UTF-8, or returns undefined for other bytes. Unless `isWhole`, an incomplete last character is left out. */
 export function readText(bytes: Uint8Array, isWhole: boolean): string | undefined {
-  if (last?.bytes === bytes && last.isWhole === isWhole) return last.text
-  const read = decodeUtf8(bytes, isWhole)
-  last = bytes.length > cachedBytesMax ? undefined : { bytes, isWhole, text: read }
-  return read
+  if (lastRead?.bytes === bytes && lastRead.isWhole === isWhole) return lastRead.text
+  const text = decodeUtf8(bytes, isWhole)
+  lastRead = bytes.length > cachedBytesMax ? undefined : { bytes, isWhole, text }
+  return text
 }
 
+const readWholeText = (bytes: Uint8Array): string | undefined => readText(bytes, true)
+
 function decodeUtf8(bytes: Uint8Array, isWhole: boolean): string | undefined {
-  for (let cut = 0; cut <= (isWhole ? 0 : 3); cut += 1) {
+  // A truncated value may end with up to three bytes of an incomplete character.
+  const droppedBytesMax = isWhole ? 0 : 3
+  for (let droppedBytes = 0; droppedBytes <= droppedBytesMax; droppedBytes += 1) {
     // Checked first, because most binary values get here, and letting TextDecoder throw takes a hundred times as long.
-    const part = bytes.subarray(0, bytes.length - cut)
-    if (isUtf8(part)) return strict.decode(part)
+    const part = bytes.subarray(0, bytes.length - droppedBytes)
+    if (isUtf8(part)) return strictUtf8.decode(part)
   }
   return undefined
 }

@@ -1,4 +1,7 @@
+// Formats decoded values (times, floats, strings, bytes and whole objects) as text and JSON. The binary decoders share these
+// functions, and call them for every field, so several have a fast path.
 import { hexOf } from '../../base/hex.ts'
+import { backslash, quote } from '../json/json-bytes.ts'
 
 /** The last second that a Date can represent. */
 const secondsMax = 8_640_000_000_000
@@ -13,19 +16,19 @@ export function formatInstant(seconds: number, nanos: number, fractionDigitsMin:
 }
 
 const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'))
-/** `toISOString` is slow, and neighbouring records mostly have the same few dates. */
+/** Caches the text of dates, by day number modulo 64. `toISOString` is slow, and neighbouring records mostly share their date. */
 const recentDays = Array.from({ length: 64 }, () => ({ day: Number.NaN, text: '' }))
 
 /** Formats seconds since 1970 like `2024-08-13T09:42:00`. */
 export function formatSecond(seconds: number): string {
   const day = Math.floor(seconds / 86_400)
-  const recent = recentDays[day & (recentDays.length - 1)]!
-  if (recent.day !== day) {
-    recent.text = new Date(day * 86_400_000).toISOString().slice(0, -'00:00:00.000Z'.length)
-    recent.day = day
+  const cachedDay = recentDays[day & (recentDays.length - 1)]!
+  if (cachedDay.day !== day) {
+    cachedDay.text = new Date(day * 86_400_000).toISOString().slice(0, -'00:00:00.000Z'.length)
+    cachedDay.day = day
   }
-  const rest = Math.floor(seconds - day * 86_400)
-  return `${recent.text}${twoDigits[Math.floor(rest / 3_600)]}:${twoDigits[Math.floor(rest / 60) % 60]}:${twoDigits[rest % 60]}`
+  const secondOfDay = Math.floor(seconds - day * 86_400)
+  return `${cachedDay.text}${twoDigits[Math.floor(secondOfDay / 3_600)]}:${twoDigits[Math.floor(secondOfDay / 60) % 60]}:${twoDigits[secondOfDay % 60]}`
 }
 
 /** The same bytes as a Buffer, which decodes short strings three times as fast as TextDecoder. */
@@ -35,7 +38,7 @@ export const toBuffer = (bytes: Uint8Array): Buffer =>
 /** Up to this size, converting a whole value once is faster than converting each of its strings. */
 const slicedBytesMax = 4_096
 
-/** Returns the strings of one value as JSON. */
+/** Turns byte ranges of one record value into JSON strings. Ranges that need no escapes are sliced from one converted string. */
 export class StringQuoter {
   readonly #bytes: Buffer
   #latin1: string | undefined
@@ -55,9 +58,9 @@ export class StringQuoter {
   }
 }
 
-/** ASCII without control characters, quotes and backslashes. */
+/** A table by byte, with 1 for those that JSON writes unchanged: ASCII without control characters, quotes and backslashes. */
 const isVerbatim = Uint8Array.from({ length: 256 }, (_, byte) =>
-  Number(byte >= 0x20 && byte < 0x80 && byte !== 0x22 && byte !== 0x5c),
+  Number(byte >= 0x20 && byte < 0x80 && byte !== quote && byte !== backslash),
 )
 
 /** Half a second is `.500`. */
@@ -74,23 +77,26 @@ export function formatFraction(nanos: number, digitsMin: 0 | 3 = 0): string {
  * which is not what the producer wrote.
  */
 export function shortestFloat32(widened: number): number {
-  const size = Math.abs(widened)
-  return size >= 0.001 && size < 16_777_216 ? shortestPlain(widened, size) : shortestOfAny(widened)
+  const magnitude = Math.abs(widened)
+  const isCommonMagnitude = magnitude >= 0.001 && magnitude < 2 ** 24
+  return isCommonMagnitude ? shortenByRounding(widened, magnitude) : shortenByFormatting(widened)
 }
 
-/** For numbers of common size, rounding is ten times faster than trying strings. Vectors have thousands of them. */
-function shortestPlain(widened: number, size: number): number {
+/**
+ * Tries more and more decimal places. This is ten times faster than formatting, which matters for vectors of thousands of floats.
+ */
+function shortenByRounding(widened: number, magnitude: number): number {
   for (let power = 1; power <= 1e12; power *= 10) {
-    const short = Math.round(size * power) / power
-    if (Math.fround(short) === size) return widened < 0 ? -short : short
+    const candidate = Math.round(magnitude * power) / power
+    if (Math.fround(candidate) === magnitude) return widened < 0 ? -candidate : candidate
   }
   return widened
 }
 
-function shortestOfAny(widened: number): number {
+function shortenByFormatting(widened: number): number {
   for (let digits = 1; digits <= 9; digits += 1) {
-    const short = Number(widened.toPrecision(digits))
-    if (Object.is(Math.fround(short), widened)) return short
+    const candidate = Number(widened.toPrecision(digits))
+    if (Object.is(Math.fround(candidate), widened)) return candidate
   }
   return widened
 }

@@ -1,3 +1,6 @@
+// A fast path that prints binary Avro as compact JSON. It compiles a schema into one `Print` function per type, and each of them
+// writes UTF-8 straight into the output. The result equals that of the general decoder (`avroReader`), which joins strings.
+// Example: for a record with the field `id: long`, the byte 0x54 is printed as {"id":42}.
 import { avroReader } from '../decoders/avro/avro.ts'
 import { AvroCursor } from '../decoders/avro/avro-cursor.ts'
 import type { AvroArray, AvroRecord, AvroType, AvroUnion } from '../decoders/avro/avro-type.ts'
@@ -8,8 +11,8 @@ import type { JsonOutput } from './json-output.ts'
 type Print = (output: JsonOutput, cursor: AvroCursor) => void
 
 /**
- * Prints the most common types itself, and leaves the others to the plain decoder. The printer returns false if bytes are left over, and
- * throws for a damaged value.
+ * Prints the most common types itself, and leaves the others to `avroReader`. The printer returns false if bytes are left over,
+ * and throws for a damaged value.
  */
 export function compileAvroPrinter(type: AvroType): (output: JsonOutput, bytes: Uint8Array, from: number) => boolean {
   const print = compile(type)
@@ -26,12 +29,12 @@ function compile(type: AvroType): Print {
   if (type.kind === 'record') return recordPrinters.get(type) ?? compileRecord(type)
   if (type.kind === 'array') return compileArray(type)
   if (type.kind === 'union' && hasNoNamedBranch(type)) {
-    const prints = type.branches.map(compile)
-    return (output, cursor) => (prints[cursor.index(prints.length, 'branch')] as Print)(output, cursor)
+    const branchPrinters = type.branches.map(compile)
+    return (output, cursor) => (branchPrinters[cursor.index(branchPrinters.length, 'branch')] as Print)(output, cursor)
   }
   if (type.kind === 'enum') {
-    const texts = type.symbols.map(symbol => Buffer.from(JSON.stringify(symbol)))
-    return (output, cursor) => output.addBytes(texts[cursor.index(texts.length, 'symbol')] as Buffer)
+    const symbolJsons = type.symbols.map(symbol => Buffer.from(JSON.stringify(symbol)))
+    return (output, cursor) => output.addBytes(symbolJsons[cursor.index(symbolJsons.length, 'symbol')] as Buffer)
   }
   if (type.kind === 'null') return printNull
   if (type.kind === 'string') return printString
@@ -43,7 +46,11 @@ function compile(type: AvroType): Print {
 const nullJson = Buffer.from('null')
 
 const printNull: Print = output => output.addBytes(nullJson)
-const printString: Print = (output, cursor) => output.addString(cursor.bytes, cursor.sized(), cursor.at)
+const printString: Print = (output, cursor) => {
+  // `sized` moves the cursor to the end of the string, and returns its start.
+  const from = cursor.sized()
+  output.addString(cursor.bytes, from, cursor.at)
+}
 const printDouble: Print = (output, cursor) => output.addNumber(cursor.bytes.readDoubleLE(cursor.skip(8)))
 
 const printInteger: Print = (output, cursor) => {
@@ -52,22 +59,23 @@ const printInteger: Print = (output, cursor) => {
   else output.addJson(String(value))
 }
 
+/** Whether every branch is printed as a bare value, like `5`, and never with the name of its type, like `{"long":5}`. */
 function hasNoNamedBranch(type: AvroUnion): boolean {
   const { predict } = createBranchNaming(type)
   return type.branches.every((_, index) => predict(index) === 'never')
 }
 
 function compileRecord(type: AvroRecord): Print {
-  const names = type.fields.map(({ name }, index) => Buffer.from(`${index === 0 ? '' : ','}${JSON.stringify(name)}:`))
-  let prints: Print[] | undefined
+  const fieldPrefixes = type.fields.map(({ name }, index) => Buffer.from(`${index === 0 ? '' : ','}${JSON.stringify(name)}:`))
+  let fieldPrinters: Print[] | undefined
   const print: Print = (output, cursor) => {
     // Compiled on first use, because a record may be recursive.
-    prints ??= type.fields.map(field => compile(field.type))
+    fieldPrinters ??= type.fields.map(field => compile(field.type))
     cursor.enter()
     output.addByte(openBrace)
-    for (let index = 0; index < prints.length; index += 1) {
-      const printField = prints[index] as Print
-      output.addBytes(names[index] as Buffer)
+    for (let index = 0; index < fieldPrinters.length; index += 1) {
+      const printField = fieldPrinters[index] as Print
+      output.addBytes(fieldPrefixes[index] as Buffer)
       printField(output, cursor)
     }
     output.addByte(closeBrace)
@@ -83,6 +91,7 @@ function compileArray({ items }: AvroArray): Print {
     cursor.enter()
     output.addByte(openBracket)
     const start = output.length
+    // Avro writes an array as blocks that start with their element count. A count of 0 ends it.
     for (let count = cursor.block(); count > 0; count = cursor.block())
       for (; count > 0; count -= 1) {
         if (output.length > start) output.addByte(comma)

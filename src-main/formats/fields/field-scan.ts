@@ -1,6 +1,9 @@
-// A scan needs only two things from most records: the values at a few field paths, and whether the decoded text may contain the words of
-// the search (the needles). A walk finds both in the encoded bytes, without building that text. It gives up on anything unusual, and the
-// record then goes to the plain decoder in `../decoders`, which builds the whole text.
+// A scan needs only two things from most records: the values at a few field paths, and whether the decoded text may contain the
+// words of the search (the needles). A walk finds both in the encoded bytes, without building that text. It gives up on anything
+// unusual, and the record then goes to the plain decoder in `../decoders`, which builds the whole text.
+// This file has the state and the helpers that the walks for Avro, Protobuf and JSON share. Sets of needles are bit masks.
+// Example: for the path `id` and the needle "42", walking an Avro record with id 42 gives `values` = [[42]], and sets the
+// needle's bit in `foundNeedles`, because the digits appear only in the decoded text.
 import { collectExactValues, type JsonToken, type PathTree } from '../json/json-path.ts'
 import { Needles } from './needles.ts'
 
@@ -12,13 +15,18 @@ export const unsure = 0x3000_0000
 /** Deeper values are left to the plain decoders, which have limits of their own. */
 export const walkDepthMax = 64
 
-/** The most characters that a number and its punctuation take, and that each level of indentation adds. */
+/** The most characters that a number and its punctuation take in the decoded text. */
 export const memberChars = 40
+/** The most characters that one level of indentation adds. */
 export const indentChars = 4
+
+/** In a varint, this bit is set in every byte but the last. The other seven bits hold the value, lowest first. */
+const continuationBit = 0x80
+const varintBytesMax = 10
 
 const scratch = new DataView(new ArrayBuffer(8))
 
-/** Whether a string has a character that JSON shows as an escape with letters or digits. */
+/** Whether a string has a control character. JSON shows those as escapes such as `\n`, whose letters may complete a needle. */
 export function hasControls(bytes: Uint8Array, from: number, to: number): boolean {
   for (let at = from; at < to; at += 1) if ((bytes[at] as number) < 0x20) return true
   return false
@@ -26,8 +34,8 @@ export function hasControls(bytes: Uint8Array, from: number, to: number): boolea
 
 /** Returns the position after a varint, or `unsure`. */
 export function afterVarint(bytes: Uint8Array, from: number, to: number): number {
-  const end = Math.min(to, from + 10)
-  for (let at = from; at < end; at += 1) if ((bytes[at] as number) < 0x80) return at + 1
+  const end = Math.min(to, from + varintBytesMax)
+  for (let at = from; at < end; at += 1) if ((bytes[at] as number) < continuationBit) return at + 1
   return unsure
 }
 
@@ -54,7 +62,10 @@ export class FieldScan {
   readonly needles = new Needles()
   /** The needles that the decoded text may contain, although the bytes don't. */
   foundNeedles = 0
-  /** Budgets far below the limits of the plain decoders, so that a walk never accepts a value that they would reject as too large. */
+  /**
+   * How much decoded text and how many elements the value may still have before the walk gives up. Both are far below the limits
+   * of the plain decoders, so that a walk never accepts a value that they would reject as too large.
+   */
   charsLeft = 0
   elementsLeft = 0
   #buffer: Buffer | undefined
@@ -73,9 +84,9 @@ export class FieldScan {
     this.foundNeedles = 0
     this.charsLeft = Math.min(500_000 + 500 * (to - from), 32_000_000)
     this.elementsLeft = to - from
-    // Setting the length would free the array's memory.
-    for (let slot = 0; slot < this.values.length; slot += 1) {
-      const values = this.values[slot] as JsonToken[]
+    // Empties the lists with `pop`, because setting their length to 0 would free their memory.
+    for (let pathIndex = 0; pathIndex < this.values.length; pathIndex += 1) {
+      const values = this.values[pathIndex] as JsonToken[]
       while (values.length > 0) values.pop()
     }
   }
@@ -95,12 +106,13 @@ export class FieldScan {
   /** Records the value that was found at a node of the path tree, and the values of the paths that continue inside it. */
   emit(path: PathTree, token: JsonToken): void {
     if (typeof token === 'string' && path.children.size > 0) return this.#collect(path, token)
+    // `ends` has the indexes of the paths that end at this node.
     const { ends } = path
     for (let at = 0; at < ends.length; at += 1) (this.values[ends[at] as number] as JsonToken[]).push(token)
   }
 
   #collect(path: PathTree, json: string): void {
-    // JSON inside a string has escapes of its own, which may spell any word.
+    // A double backslash may be an escape in JSON that is embedded in a string. Such escapes can spell any needle.
     if (json.includes('\\\\')) this.foundNeedles = this.needles.all
     collectExactValues(json, path, this.values)
   }
@@ -110,7 +122,10 @@ export class FieldScan {
     this.foundNeedles |= this.needles.findIn(String(token), needles)
   }
 
-  /** Only escapes make a string differ from its bytes. */
+  /**
+   * Looks for needles in the escaped form of a string. A string without control characters needs no check: its bytes are its
+   * text.
+   */
   searchEscapes(from: number, to: number, needles: number): void {
     if (hasControls(this.bytes, from, to)) this.search(JSON.stringify(this.readText(from, to)), needles)
   }
@@ -131,8 +146,8 @@ export class FieldScan {
   /** Reads a varint of up to four bytes, and sets `at`. Returns `unsure` for a longer one. */
   readShortVarint(from: number): number {
     // Most varints have one byte. The longer ones have their own method, so that V8 can inline this one.
-    const first = from < this.to ? (this.bytes[from] as number) : 0x80
-    if (first >= 0x80) return this.#readLongerVarint(from)
+    const first = from < this.to ? (this.bytes[from] as number) : continuationBit
+    if (first >= continuationBit) return this.#readLongerVarint(from)
     this.at = from + 1
     return first
   }
@@ -143,7 +158,7 @@ export class FieldScan {
     for (let at = from, shift = 0; at < to && shift < 28; at += 1, shift += 7) {
       const byte = bytes[at] as number
       value |= (byte & 0x7f) << shift
-      if (byte >= 0x80) continue
+      if (byte >= continuationBit) continue
       this.at = at + 1
       return value
     }
@@ -166,10 +181,13 @@ export class FieldScan {
 const slotCount = 1_024
 const slotBytes = 32
 
-/** Most fields have few values. Finding a short one among the recent ones is faster than building and hashing its string again. */
+/**
+ * A hash table that caches the strings made from short byte ranges, with one string per slot. Most fields have few distinct
+ * values, and finding one here is faster than building and hashing its string again.
+ */
 class RecentTokens {
   readonly #create: (from: number, to: number) => string
-  /** Each slot has a length and the bytes. */
+  /** Each slot has one byte for the length, followed by the bytes. The initial length is too large to match anything. */
   readonly #keys = new Uint8Array(slotCount * slotBytes).fill(slotBytes)
   readonly #tokens = Array<string>(slotCount).fill('')
 
@@ -184,11 +202,12 @@ class RecentTokens {
     for (let at = from; at < to; at += 1) slot = (slot * 31 + (bytes[at] as number)) & (slotCount - 1)
     const keys = this.#keys
     const keyAt = slot * slotBytes + 1
-    let same = 0
-    while (same < length && keys[keyAt + same] === bytes[from + same]) same += 1
-    if (same === length && keys[keyAt - 1] === length) return this.#tokens[slot] as string
+    let matchedBytes = 0
+    while (matchedBytes < length && keys[keyAt + matchedBytes] === bytes[from + matchedBytes]) matchedBytes += 1
+    if (matchedBytes === length && keys[keyAt - 1] === length) return this.#tokens[slot] as string
+    // On a miss, the new value replaces the slot's old one.
     keys[keyAt - 1] = length
-    for (; same < length; same += 1) keys[keyAt + same] = bytes[from + same] as number
+    for (; matchedBytes < length; matchedBytes += 1) keys[keyAt + matchedBytes] = bytes[from + matchedBytes] as number
     const token = this.#create(from, to)
     this.#tokens[slot] = token
     return token

@@ -1,7 +1,7 @@
 import { numberText } from '../decoders/value-text.ts'
 import { backslash, quote } from '../json/json-bytes.ts'
 
-/** Far below the limits of the plain decoders, so that they would reject no value that fits. */
+/** Far below the size limits of the general decoders, so that they too would accept every value that fits here. */
 const capacityBytes = 65_536
 const zero = 0x30
 const point = 0x2e
@@ -26,6 +26,7 @@ export class JsonOutput {
   }
 
   addJson(json: string): void {
+    // A UTF-16 code unit takes at most three bytes in UTF-8.
     const start = this.#reserve(json.length * 3)
     this.length = start + this.#bytes.write(json, start)
   }
@@ -37,7 +38,9 @@ export class JsonOutput {
     bytes[start] = quote
     for (let at = from, next = start + 1; at < to; at += 1, next += 1) {
       const byte = source[at] as number
-      if (byte < 0x20 || byte === quote || byte === backslash) {
+      const needsEscape = byte < 0x20 || byte === quote || byte === backslash
+      if (needsEscape) {
+        // Discards what was copied, and lets JSON.stringify write the whole string.
         this.length = start
         return this.addJson(JSON.stringify(Buffer.from(source.subarray(from, to)).toString()))
       }
@@ -53,22 +56,24 @@ export class JsonOutput {
     const hundredths = Math.round(value * 100)
     const isAmount = value > 0 && value < 1e7 && hundredths / 100 === value
     if (!isAmount) return this.addJson(numberText(value))
+    // `| 0` truncates to an integer. For example, 1950 hundredths are written as 19.5, and 1905 as 19.05.
     const fraction = (hundredths | 0) % 100
-    this.#addDigits(((hundredths | 0) / 100) | 0, 1)
+    this.#addDigits(((hundredths | 0) / 100) | 0)
     this.addByte(point)
-    if (fraction % 10 === 0) this.#addDigits((fraction / 10) | 0, 1)
+    if (fraction % 10 === 0) this.#addDigits((fraction / 10) | 0)
     else this.#addDigits(fraction, 2)
   }
 
   #addInteger(value: number): void {
-    if (value < 1e9) return this.#addDigits(value | 0, 1)
+    if (value < 1e9) return this.#addDigits(value | 0)
     // Two halves, because `#addDigits` uses 32-bit arithmetic.
     const low = value % 1e9
-    this.#addDigits(((value - low) / 1e9) | 0, 1)
+    this.#addDigits(((value - low) / 1e9) | 0)
     this.#addDigits(low | 0, 9)
   }
 
-  #addDigits(value: number, countMin: number): void {
+  /** Adds an integer below 2^31, padded with leading zeros to `countMin` digits. */
+  #addDigits(value: number, countMin = 1): void {
     let count = 1
     for (let power = 10; power <= value; power *= 10) count += 1
     const start = this.#reserve(Math.max(count, countMin))
@@ -76,6 +81,7 @@ export class JsonOutput {
       this.#bytes[at] = zero + (rest % 10)
   }
 
+  /** Extends the output by `count` bytes, and returns the position of the first. */
   #reserve(count: number): number {
     const start = this.length
     if (start + count > capacityBytes) throw new RangeError('the text is too long')

@@ -6,21 +6,25 @@ import { compileProtobufPrinter } from './protobuf-print.ts'
 /** The text of a larger value might not fit into the output. */
 const printedBytesMax = 8_192
 /** Shared, because printing is synchronous. */
-let shared: JsonOutput | undefined
+let sharedOutput: JsonOutput | undefined
 
-/** Returns a function that gives the same compact JSON as the plain decoder, or undefined for a large or damaged value. */
+/**
+ * Returns a fast way to turn Avro or Protobuf values into compact JSON. The layout has their schema type, and the position at
+ * which the payload starts after the schema id. The function returns the same text as the general decoder, or undefined for a
+ * large or damaged value, which the caller then passes to that decoder.
+ */
 export function createLayoutPrinter(layout: SharedLayout): (bytes: Uint8Array) => string | undefined {
   let print: ((output: JsonOutput, bytes: Uint8Array, from: number) => boolean) | undefined
   return bytes => {
     if (bytes.length > printedBytesMax) return undefined
-    shared ??= new JsonOutput()
-    const output = shared
+    sharedOutput ??= new JsonOutput()
+    const output = sharedOutput
     output.length = 0
     try {
       print ??= layout.format === 'avro' ? compileAvroPrinter(layout.type) : compileProtobufPrinter(layout.type)
       return print(output, bytes, layout.start) ? output.toText() : undefined
     } catch {
-      // The plain decoder reports what is wrong, and where.
+      // The general decoder reports what is wrong, and where.
       return undefined
     }
   }

@@ -1,3 +1,6 @@
+// A needle is a text that a search looks for. Each needle has one bit, so a set of needles is a number (a mask).
+// Example: after add('paid') and add('42'), findIn('status: PAID') is 0b01. selectInIntegers() is 0b10, because only "42" can be
+// part of an integer. A scan of binary records uses such masks to decide which fields it must turn into text.
 import { escapeRegExp } from '../../shared/query/query-text.ts'
 
 const needlesMax = 30
@@ -6,8 +9,8 @@ const needlesMax = 30
 const escapeBodies = Array.from({ length: 0x20 }, (_, code) => JSON.stringify(String.fromCharCode(code)).slice(2, -1))
 
 /**
- * The texts that a search looks for, each with one bit of a mask. A needle has no white space, quotes, backslashes, commas or brackets,
- * so in decoded JSON it lies within one name or value. Letter case is ignored, which can only let more records pass.
+ * A needle has no white space, quotes, backslashes, commas or brackets, so in decoded JSON it lies within one name or value.
+ * Letter case is ignored. For a case-sensitive search, that only lets more records through to the exact check.
  */
 export class Needles {
   readonly #needles: { readonly text: string; readonly pattern: RegExp | undefined }[] = []
@@ -16,29 +19,33 @@ export class Needles {
     return (1 << this.#needles.length) - 1
   }
 
-  /** Returns the needle's bit, or 0 if it cannot be used. Invalid UTF-8 is shown as U+FFFD, which is not in its bytes. */
-  add(given: string): number {
-    const text = given.toLowerCase()
-    const known = this.#needles.findIndex(needle => needle.text === text)
-    if (known >= 0) return 1 << known
+  /**
+   * Returns the needle's bit, or 0 if it cannot be used: there are too many needles, or it contains U+FFFD. That character stands
+   * for invalid UTF-8 in decoded text, so it cannot be found in the bytes.
+   */
+  add(searchText: string): number {
+    const text = searchText.toLowerCase()
+    const existingIndex = this.#needles.findIndex(needle => needle.text === text)
+    if (existingIndex >= 0) return 1 << existingIndex
     if (this.#needles.length === needlesMax || text.includes('\uFFFD')) return 0
     // Numbers and times have no letter case, so they need no pattern.
-    const pattern = /^[\d.:+-]*$/.test(text) ? undefined : new RegExp(escapeRegExp(given), 'iu')
+    const pattern = /^[\d.:+-]*$/.test(text) ? undefined : new RegExp(escapeRegExp(searchText), 'iu')
     this.#needles.push({ text, pattern })
     return 1 << (this.#needles.length - 1)
   }
 
-  /** Returns the mask of the needles that the text contains. */
-  findIn(shown: string, among = this.all): number {
-    let found = 0
-    for (let rest = among; rest !== 0; rest &= rest - 1) {
-      // The lowest bit that is still set.
-      const index = 31 - Math.clz32(rest & -rest)
+  /** Returns the mask of those candidates that the text contains. */
+  findIn(decodedText: string, candidates = this.all): number {
+    let foundNeedles = 0
+    for (let remaining = candidates; remaining !== 0; remaining &= remaining - 1) {
+      // Takes the lowest bit that is set. The loop then clears that bit.
+      const index = 31 - Math.clz32(remaining & -remaining)
       const { text, pattern } = this.#needles[index]!
-      const isFound = pattern === undefined ? shown.includes(text) : pattern.test(shown) || shown.toLowerCase().includes(text)
-      if (isFound) found |= 1 << index
+      const isFound =
+        pattern === undefined ? decodedText.includes(text) : pattern.test(decodedText) || decodedText.toLowerCase().includes(text)
+      if (isFound) foundNeedles |= 1 << index
     }
-    return found
+    return foundNeedles
   }
 
   /** A name from a schema is shown with escapes and without. */
@@ -51,10 +58,14 @@ export class Needles {
     return this.#collect(text => pattern.test(text))
   }
 
-  /** The needles that may start inside the escape of a control character, as `needle` does in `\needle`. */
+  /**
+   * The needles that may start inside the escape of a control character. For example, "note" matches a line break + "ote":
+   * `\note`.
+   */
   selectInEscapes(): number {
     const overlaps = (text: string, tail: string) => tail.startsWith(text) || text.startsWith(tail)
-    return this.#collect(text => escapeBodies.some(body => Array.from(body).some((_, at) => overlaps(text, body.slice(at)))))
+    const startsInside = (text: string, body: string) => Array.from(body).some((_, at) => overlaps(text, body.slice(at)))
+    return this.#collect(text => escapeBodies.some(body => startsInside(text, body)))
   }
 
   /** The needles that could occur in the text of an integer. */

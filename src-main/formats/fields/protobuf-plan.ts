@@ -1,4 +1,9 @@
-// Compiles a Protobuf schema into the tables that `protobuf-walk.ts` follows. `field-scan.ts` explains the idea and the terms.
+// Compiles a Protobuf schema into plans: tables that let `protobuf-walk.ts` search a message's bytes without decoding them.
+// - A path is a field that the query needs. A needle is a search word; sets of needles are bit masks.
+// - Fixed needles occur in text that comes from the schema, such as a field name. Possible needles depend on the field's value.
+// - A field is quiet if no path or needle concerns it, so that the walk only skips it.
+// - The plain decoder builds the whole JSON text. It is slower, and takes over what a plan cannot handle.
+// Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, field 1 gets a `path` and field 2 is quiet.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import { scalarWireType } from '../decoders/protobuf/proto-source.ts'
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
@@ -7,6 +12,12 @@ import { isWellKnown } from '../decoders/protobuf/well-known-types.ts'
 import { namesOnlyMembers, type PathTree, selectsEveryElement } from '../json/json-path.ts'
 import { CompiledTypes, memberChars } from './field-scan.ts'
 import type { Needles } from './needles.ts'
+
+const varintWire = 0
+const fixed64Wire = 1
+const sizedWire = 2
+const groupWire = 3
+const fixed32Wire = 5
 
 /** What to do with one field of a message. All have the same shape, which keeps the walk fast. */
 export class FieldPlan {
@@ -17,6 +28,7 @@ export class FieldPlan {
   readonly isString: boolean
   /** An integer without zigzag encoding. */
   readonly isPlainInteger: boolean
+  /** The schema doesn't define the field's type. */
   readonly isMissing: boolean
   /** The message that the field contains, or that each entry of its map is. */
   message: MessagePlan | undefined = undefined
@@ -24,9 +36,11 @@ export class FieldPlan {
   path: PathTree | undefined = undefined
   /** Whether the plain decoder reads the field for the paths. */
   isDecoded = false
-  /** Marks the field, or its oneof, as seen. 0 if it may repeat, or if the message has run out of bits. */
+  /**
+   * The bit by which the walk marks the field, or its oneof, as seen. 0 if none is needed, or if the message has run out of bits.
+   */
   bit = 0
-  /** Without a bit, a field is known to be new only if its number is the highest so far. */
+  /** Set if no bit was left for the field. The walk then rules out a duplicate by requiring ascending field numbers. */
   needsOrder = false
   /** The needles in the field's name. */
   fixedNeedles = 0
@@ -41,23 +55,24 @@ export class FieldPlan {
 
   constructor(field: FieldType) {
     this.field = field
-    this.wireType = field.keyType === undefined ? field.wireType : 2
-    this.isPackable = field.isRepeated && field.wireType !== 2 && field.wireType !== 3
+    // Only a map has a `keyType`.
+    this.wireType = field.keyType === undefined ? field.wireType : sizedWire
+    this.isPackable = field.isRepeated && field.wireType !== sizedWire && field.wireType !== groupWire
     this.isString = field.type === 'string' && field.keyType === undefined
     this.isPlainInteger = typeof field.type === 'string' && /^u?int/.test(field.type)
     this.isMissing = typeof field.type === 'object' && field.type.kind === 'missing'
   }
 }
 
-/** What a field without presence shows if it is not in the bytes. */
-interface Implied {
+/** The default value that the JSON shows for a field without presence (as in proto3) if the field is not in the bytes. */
+interface ImpliedDefault {
   readonly bit: number
   readonly text: string
   readonly path: PathTree | undefined
   readonly fixedNeedles: number
 }
 
-/** A field is quiet if no path or needle concerns it, so that it is only skipped. These constants say how. */
+/** The kinds of quiet fields, which tell the walk how to skip them. */
 export const notQuiet = 0
 export const quietVarint = 1
 const quietSized = 2
@@ -66,10 +81,20 @@ export const quietText = 3
 /** These two are also the size of the value in bytes. */
 const quietFixed32 = 4
 const quietFixed64 = 8
-const quietKindsByWireType: Readonly<Record<number, number>> = { 0: quietVarint, 1: quietFixed64, 2: quietSized, 5: quietFixed32 }
+const quietKindsByWireType: Readonly<Record<number, number>> = {
+  [varintWire]: quietVarint,
+  [fixed64Wire]: quietFixed64,
+  [sizedWire]: quietSized,
+  [fixed32Wire]: quietFixed32,
+}
 
+/** How many fields and oneofs of one message can have a bit. */
 const bitsMax = 30
 const denseNumbersMax = 4_096
+/** Fields with a lower number have a tag of one byte. */
+const firstTwoByteTagNumber = 16
+/** How many numbers a varint of one byte can hold. */
+const oneByteNumbers = 0x80
 
 /** What to do with a message of one type at one node of the paths. It is filled in on first use, because types may be recursive. */
 export class MessagePlan {
@@ -80,7 +105,7 @@ export class MessagePlan {
   /** The fields by number: an array for small numbers, and a map for the others. */
   readonly dense: (FieldPlan | undefined)[] = []
   readonly sparse = new Map<number, FieldPlan>()
-  readonly implied: Implied[] = []
+  readonly implied: ImpliedDefault[] = []
   /** For each one-byte tag, how to skip its field, or `notQuiet`. */
   readonly quiet = new Uint8Array(256)
   /** The highest `chars` of a quiet field. */
@@ -97,7 +122,9 @@ export class MessagePlan {
   possibleNeedles = 0
   /** The needles that an unknown field may show. */
   unknownFieldNeedles = 0
+  /** An upper bound for the text of the default values. */
   chars = 0
+  /** False if only the plain decoder can read the message, as when two fields have the same number. */
   isSupported = true
   /** For an `Any`, finds the plan for a type URL that is given as a JSON string. */
   findInner: ((url: string) => MessagePlan | undefined) | undefined = undefined
@@ -108,9 +135,11 @@ export class MessagePlan {
 
   add(field: FieldPlan): void {
     const { number } = field.field
-    const quiet = number > 0 && number < 16 ? findQuietKind(field) : notQuiet
-    if (quiet !== notQuiet) {
-      this.quiet[number * 8 + field.wireType] = quiet
+    const hasOneByteTag = number > 0 && number < firstTwoByteTagNumber
+    const quietKind = hasOneByteTag ? findQuietKind(field) : notQuiet
+    if (quietKind !== notQuiet) {
+      const tag = number * 8 + field.wireType
+      this.quiet[tag] = quietKind
       this.quietChars = Math.max(this.quietChars, field.chars)
     }
     if (number >= denseNumbersMax || !(number > 0)) {
@@ -129,21 +158,23 @@ function findQuietKind(plan: FieldPlan): number {
 }
 
 const typeUrlsMax = 1_000
+/** JSON shows bytes in Base64. Needles are in lower case. */
+const base64Pattern = /^[a-z\d+/]*=*$/
 
 /** Compiles paths and needles against a schema. The result is a table, because a schema must never become code. */
 export class ProtobufCompiler {
   readonly #needles: Needles
-  readonly #inEscapes: number
+  readonly #escapeNeedles: number
   readonly #plans = new CompiledTypes<MessageType, MessagePlan>()
 
   constructor(needles: Needles) {
     this.#needles = needles
-    this.#inEscapes = needles.selectInEscapes()
+    this.#escapeNeedles = needles.selectInEscapes()
   }
 
   compile(type: MessageType, path: PathTree | undefined): MessagePlan {
-    const known = this.#plans.get(type, path)
-    if (known !== undefined) return known
+    const cachedPlan = this.#plans.get(type, path)
+    if (cachedPlan !== undefined) return cachedPlan
     const plan = new MessagePlan(type)
     this.#plans.set(type, path, plan)
     plan.complete = () => {
@@ -154,46 +185,56 @@ export class ProtobufCompiler {
   }
 
   #compileMessage(plan: MessagePlan, type: MessageType, path: PathTree | undefined): void {
-    const followed = path !== undefined && canFollow(type, path) ? path : undefined
-    const decoded: PathTree = { ends: [], children: new Map() }
-    const bits = new Map<string | number, number>()
-    const isOnPath = (field: FieldType) => followed?.children.has(field.name) === true
-    // The fields on a path come first, because they cannot do without a bit.
+    const pathIntoFields = path !== undefined && canFollow(type, path) ? path : undefined
+    const decodedPath: PathTree = { ends: [], children: new Map() }
+    const assignedBits = new Map<string | number, number>()
+    const isOnPath = (field: FieldType) => pathIntoFields?.children.has(field.name) === true
+    // The fields on a path are compiled first, so that they get their bits before the bits run out.
     for (const field of type.fields.toSorted((a, b) => Number(isOnPath(b)) - Number(isOnPath(a)))) {
-      const child = followed?.children.get(field.name)
-      const compiled = this.#compileField(field, child)
-      if (child !== undefined && compiled.isDecoded) decoded.children.set(field.name, child)
-      this.#assignBit(plan, compiled, compiled.isDecoded ? undefined : child, bits)
-      plan.chars += field.implied === undefined ? 0 : compiled.chars
-      plan.add(compiled)
+      const fieldPath = pathIntoFields?.children.get(field.name)
+      const fieldPlan = this.#compileField(field, fieldPath)
+      if (fieldPath !== undefined && fieldPlan.isDecoded) decodedPath.children.set(field.name, fieldPath)
+      this.#assignBit(plan, fieldPlan, fieldPlan.isDecoded ? undefined : fieldPath, assignedBits)
+      plan.chars += field.implied === undefined ? 0 : fieldPlan.chars
+      plan.add(fieldPlan)
     }
     plan.isSupported = new Set(type.fields.map(({ number }) => number)).size === type.fields.length
-    plan.wholePath = followed === undefined ? path : undefined
-    plan.decodedPath = decoded.children.size === 0 ? undefined : decoded
+    plan.wholePath = pathIntoFields === undefined ? path : undefined
+    plan.decodedPath = decodedPath.children.size === 0 ? undefined : decodedPath
     plan.unknownFieldNeedles = this.#needles.selectInHex() | this.#needles.findIn('$fixed32 $fixed64')
     if (isWellKnown(type)) this.#compileWellKnown(plan, type)
     else plan.isQuiet = plan.isSupported && path === undefined && plan.implied.every(({ fixedNeedles }) => fixedNeedles === 0)
   }
 
-  /** Gives a field a bit, by which the walk notices that it is absent (and shows its default) or occurs twice (and is merged or replaced). */
-  #assignBit(plan: MessagePlan, compiled: FieldPlan, path: PathTree | undefined, bits: Map<string | number, number>): void {
-    const { field } = compiled
+  /**
+   * Gives a field a bit if the walk must notice that it is absent (and shows its default) or occurs twice (and is merged or
+   * replaced). Also registers its default value. Updates `plan`, `fieldPlan` and `assignedBits`.
+   */
+  #assignBit(
+    plan: MessagePlan,
+    fieldPlan: FieldPlan,
+    path: PathTree | undefined,
+    assignedBits: Map<string | number, number>,
+  ): void {
+    const { field } = fieldPlan
     const mayRepeat = field.isRepeated || field.keyType !== undefined
-    const fixedNeedles = field.implied === undefined ? 0 : this.#needles.findIn(field.implied)
-    if (field.implied !== undefined) plan.fixedNeedles |= compiled.fixedNeedles
-    const matters = path !== undefined || compiled.isDecoded || compiled.message !== undefined || field.oneof !== undefined
-    if (mayRepeat || (!matters && fixedNeedles === 0)) return
-    const name = field.oneof ?? field.number
-    if (!bits.has(name) && bits.size < bitsMax) bits.set(name, 1 << bits.size)
-    compiled.bit = bits.get(name) ?? 0
-    compiled.needsOrder = compiled.bit === 0
-    if (compiled.needsOrder) plan.fixedNeedles |= fixedNeedles
-    else if (field.implied !== undefined) plan.implied.push({ bit: compiled.bit, text: field.implied, path, fixedNeedles })
+    const defaultNeedles = field.implied === undefined ? 0 : this.#needles.findIn(field.implied)
+    if (field.implied !== undefined) plan.fixedNeedles |= fieldPlan.fixedNeedles
+    const mustBeUnique = path !== undefined || fieldPlan.isDecoded || fieldPlan.message !== undefined || field.oneof !== undefined
+    if (mayRepeat || (!mustBeUnique && defaultNeedles === 0)) return
+    const bitOwner = field.oneof ?? field.number
+    if (!assignedBits.has(bitOwner) && assignedBits.size < bitsMax) assignedBits.set(bitOwner, 1 << assignedBits.size)
+    fieldPlan.bit = assignedBits.get(bitOwner) ?? 0
+    fieldPlan.needsOrder = fieldPlan.bit === 0
+    if (fieldPlan.needsOrder) plan.fixedNeedles |= defaultNeedles
+    else if (field.implied !== undefined)
+      plan.implied.push({ bit: fieldPlan.bit, text: field.implied, path, fixedNeedles: defaultNeedles })
   }
 
   #compileField(field: FieldType, path: PathTree | undefined): FieldPlan {
     const { type, keyType } = field
     const plan = new FieldPlan(field)
+    // The walk follows paths neither into maps nor to single elements of a repeated field.
     plan.isDecoded = path !== undefined && (keyType !== undefined || (field.isRepeated && !selectsEveryElement(path)))
     const elementPath = field.isRepeated ? path?.children.get(everyElement) : path
     const valuePath = plan.isDecoded ? undefined : elementPath
@@ -208,37 +249,40 @@ export class ProtobufCompiler {
       const needsValue = valuePath !== undefined || plan.possibleNeedles !== 0
       plan.isSkipped = !needsValue && plan.fixedNeedles === 0 && !plan.isMissing && !plan.isPackable
       if (needsValue && typeof type === 'object' && type.kind === 'enum') {
-        const texts = Array.from({ length: 0x80 }, (_, number) => enumText(type, number))
+        const texts = Array.from({ length: oneByteNumbers }, (_, number) => enumText(type, number))
         plan.symbols = texts.map(text => ({ text, fixedNeedles: this.#needles.findIn(text) }))
       }
     }
     return plan
   }
 
+  /** On the wire, a map entry is a message with the key as field 1 and the value as field 2. */
   #compileEntry(field: FieldType, keyType: NonNullable<FieldType['keyType']>): MessagePlan {
     const plan = new MessagePlan(undefined)
-    const value = { ...field, number: 2, keyType: undefined, isRepeated: false }
-    plan.add(this.#compileField({ ...value, number: 1, type: keyType, wireType: scalarWireType(keyType) }, undefined))
-    plan.add(this.#compileField(value, undefined))
+    const valueField = { ...field, number: 2, keyType: undefined, isRepeated: false }
+    plan.add(this.#compileField({ ...valueField, number: 1, type: keyType, wireType: scalarWireType(keyType) }, undefined))
+    plan.add(this.#compileField(valueField, undefined))
     plan.fixedNeedles = this.#needles.findIn(`${defaultText(keyType)} ${defaultText(field.type)}`)
     return plan
   }
 
+  /** Returns the needles that could occur in the text of a value of this type, although they are not in its bytes. */
   #selectInScalars(type: FieldType['type']): number {
     const needles = this.#needles
     if (typeof type === 'object') {
       const texts = type.kind === 'enum' ? [...type.names.keys()].map(number => enumText(type, number)) : []
       return needles.selectInIntegers() | needles.findIn(texts.join(' '))
     }
-    if (type === 'string') return this.#inEscapes
-    if (type === 'bytes') return needles.select(/^[a-z\d+/]*=*$/)
+    if (type === 'string') return this.#escapeNeedles
+    if (type === 'bytes') return needles.select(base64Pattern)
     if (type === 'bool') return needles.findIn('true false')
     return type === 'double' || type === 'float' ? needles.selectInFloats() : needles.selectInIntegers()
   }
 
+  /** Updates the plan of a type that has a JSON form of its own, such as Timestamp, which is shown as an ISO time. */
   #compileWellKnown(plan: MessagePlan, type: MessageType): void {
     const needles = this.#needles
-    const first = type.numbered(1)
+    const firstField = type.numbered(1)
     const name = type.fullName.slice(type.fullName.lastIndexOf('.') + 1)
     if (name === 'Timestamp' || name === 'Duration' || name === 'Decimal') {
       plan.possibleNeedles = needles.selectInTimes()
@@ -246,21 +290,21 @@ export class ProtobufCompiler {
       plan.chars += name === 'Decimal' ? 1_000 : 0
     } else if (name === 'FieldMask') {
       plan.possibleNeedles = needles.all
-      plan.isSupported &&= first?.type === 'string' && first.isRepeated
+      plan.isSupported &&= firstField?.type === 'string' && firstField.isRepeated
     } else if (name === 'Any') {
       plan.fixedNeedles |= needles.findIn('@type value')
       plan.findInner = this.#createInnerLookup(type)
-      plan.isSupported &&= isSingle(first, 'string') && isSingle(type.numbered(2), 'bytes')
+      plan.isSupported &&= isSingle(firstField, 'string') && isSingle(type.numbered(2), 'bytes')
     } else plan.possibleNeedles = needles.findIn(`null ${defaultText(type.fields[0]?.type ?? 'bytes')}`)
   }
 
   #createInnerLookup({ types }: MessageType): MessagePlan['findInner'] {
-    const known = new Map<string, MessagePlan | undefined>()
+    const plansByUrl = new Map<string, MessagePlan | undefined>()
     return url => {
-      if (known.has(url)) return known.get(url)
+      if (plansByUrl.has(url)) return plansByUrl.get(url)
       const type = types.message((JSON.parse(url) as string).split('/').at(-1) ?? '')
       const plan = type && this.compile(type, undefined)
-      if (known.size < typeUrlsMax) known.set(url, plan)
+      if (plansByUrl.size < typeUrlsMax) plansByUrl.set(url, plan)
       return plan
     }
   }
@@ -269,7 +313,10 @@ export class ProtobufCompiler {
 const isSingle = (field: FieldType | undefined, type: 'string' | 'bytes'): boolean =>
   field?.type === type && !field.isRepeated && field.keyType === undefined
 
-/** Unknown fields are shown by their numbers, and well-known types in forms of their own. */
+/**
+ * Whether the walk can match the path to the fields by name. It cannot for well-known types, which have JSON forms of their own,
+ * or for a numeric name, which is how an unknown field is shown.
+ */
 function canFollow(type: MessageType, path: PathTree): boolean {
   if (isWellKnown(type) || !namesOnlyMembers(path) || path.children.size > bitsMax) return false
   const hasUniqueNames = new Set(type.fields.map(({ name }) => name)).size === type.fields.length

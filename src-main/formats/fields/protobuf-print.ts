@@ -1,3 +1,7 @@
+// A fast path that prints a Protobuf message as compact JSON, writing UTF-8 straight into the output. It goes through the
+// schema's fields by ascending number, the order in which serializers write them. Any other message goes to the plain decoder
+// (`ProtobufReader.message`), which gives the same text more slowly.
+// Example: for `message Order { int32 id = 1; string note = 2; }`, the bytes 08 2a are printed as {"id":42,"note":""}.
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
 import { enumText, readScalarJson } from '../decoders/protobuf/protobuf-scalars.ts'
@@ -8,9 +12,11 @@ import type { JsonOutput } from './json-output.ts'
 
 interface PrintedField {
   readonly field: FieldType
-  /** Infinity if only the plain decoder can read the field. */
+  /** The tag that precedes the field in the bytes. Infinity, which matches no tag, if only the plain decoder can read the field. */
   readonly tag: number
+  /** The JSON before the value, such as `"id":`. */
   readonly name: Uint8Array
+  /** The JSON for when the field is absent, such as `"id":0`. Undefined if an absent field is left out. */
   readonly implied: Uint8Array | undefined
   /** The JSON of the enum numbers that have occurred. */
   readonly symbols: (Uint8Array | undefined)[]
@@ -18,6 +24,8 @@ interface PrintedField {
 
 const symbolsMax = 128
 const noTag = -1
+const groupWireType = 3
+const fieldNumberMax = 2 ** 29 - 1
 /** Null for a type that only the plain decoder can print. */
 const printedFields = new WeakMap<MessageType, readonly PrintedField[] | null>()
 
@@ -32,11 +40,13 @@ export function compileProtobufPrinter(type: MessageType): (output: JsonOutput, 
 }
 
 function listFields(type: MessageType): readonly PrintedField[] | null {
-  if (isWellKnown(type) || new Set(type.fields.map(({ number }) => number)).size < type.fields.length) return null
+  const hasDuplicateNumbers = new Set(type.fields.map(({ number }) => number)).size < type.fields.length
+  if (isWellKnown(type) || hasDuplicateNumbers) return null
   return type.byNumber.map(field => {
-    const isMissing = typeof field.type === 'object' && field.type.kind === 'missing'
-    const isValid = field.number >= 1 && field.number < 2 ** 29
-    const isPrinted = isValid && !isMissing && field.keyType === undefined && field.wireType !== 3
+    const hasUndefinedType = typeof field.type === 'object' && field.type.kind === 'missing'
+    const hasValidNumber = field.number >= 1 && field.number <= fieldNumberMax
+    const isMap = field.keyType !== undefined
+    const isPrinted = hasValidNumber && !hasUndefinedType && !isMap && field.wireType !== groupWireType
     return {
       field,
       tag: isPrinted ? field.number * 8 + field.wireType : Number.POSITIVE_INFINITY,
@@ -53,13 +63,13 @@ function printMessage(output: JsonOutput, reader: ProtobufReader, type: MessageT
     fields = listFields(type)
     printedFields.set(type, fields)
   }
-  const { at } = reader
-  const { length } = output
+  const messageStart = reader.at
+  const outputStart = output.length
   const isPrinted = fields !== null && depth < walkDepthMax && printInOrder(output, reader, fields, to, depth)
   if (isPrinted) return
   // Discards the partial output, and lets the plain decoder read the message again.
-  reader.at = at
-  output.length = length
+  reader.at = messageStart
+  output.length = outputStart
   output.addJson(reader.message(type, to, depth))
 }
 
@@ -73,28 +83,30 @@ function printInOrder(
 ): boolean {
   output.addByte(openBrace)
   const start = output.length
-  let oneofs: string[] | undefined
+  let seenOneofs: string[] | undefined
   let tag = readTag(reader, to)
   for (let index = 0; index < fields.length; index += 1) {
-    const printed = fields[index] as PrintedField
-    const text = tag === printed.tag ? printed.name : printed.implied
+    const printedField = fields[index] as PrintedField
+    const isPresent = tag === printedField.tag
+    const text = isPresent ? printedField.name : printedField.implied
     if (text === undefined) continue
     if (output.length > start) output.addByte(comma)
     output.addBytes(text)
-    if (tag !== printed.tag) continue
-    const { oneof, isRepeated } = printed.field
+    if (!isPresent) continue
+    const { oneof, isRepeated } = printedField.field
     if (oneof !== undefined) {
-      oneofs ??= []
-      if (oneofs.includes(oneof)) return false
-      oneofs.push(oneof)
+      seenOneofs ??= []
+      if (seenOneofs.includes(oneof)) return false
+      seenOneofs.push(oneof)
     }
+    // In a repeated field, a bracket comes before the first value, and a comma before each further one.
     let separator = openBracket
     do {
       if (isRepeated) output.addByte(separator)
       separator = comma
-      printValue(output, reader, printed, depth)
+      printValue(output, reader, printedField, depth)
       tag = readTag(reader, to)
-    } while (printed.field.isRepeated && tag === printed.tag)
+    } while (printedField.field.isRepeated && tag === printedField.tag)
     if (isRepeated) output.addByte(closeBracket)
   }
   output.addByte(closeBrace)
@@ -120,6 +132,7 @@ function printValue(output: JsonOutput, reader: ProtobufReader, { field: { type 
   }
 }
 
+/** Prints integers that are not negative directly. All other scalars are read again by the plain decoder. */
 function printScalar(output: JsonOutput, reader: ProtobufReader, type: Extract<FieldType['type'], string>): void {
   const { at } = reader
   const isLong = type === 'int64' || type === 'uint64'

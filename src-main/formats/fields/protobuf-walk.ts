@@ -1,4 +1,11 @@
-// Finds field values and search needles in Protobuf bytes without decoding them. `field-scan.ts` explains the idea and the terms.
+// Finds field values and search words in Protobuf bytes without decoding them, by following the plans of `protobuf-plan.ts`.
+// - A path is a field that the query needs. A needle is a search word; sets of needles are bit masks.
+// - The walk reports needles that the decoded JSON may contain although the bytes don't, as in field names or numbers.
+// - A field is quiet if no path or needle concerns it, so that it is only skipped.
+// - For a damaged or unusual message, the walk gives up by returning false, or the position `unsure`, which is beyond every
+//   value. The caller then uses the plain decoder, which builds the whole text. It also gives up if that text would exceed
+//   `scan.charsLeft`.
+// Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, it reads field 1 and skips field 2.
 import type { MessageType } from '../decoders/protobuf/proto-types.ts'
 import { ProtobufBytes } from '../decoders/protobuf/protobuf-bytes.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
@@ -24,9 +31,13 @@ const varintWire = 0
 const fixed64Wire = 1
 const sizedWire = 2
 const fixed32Wire = 5
+/** A tag has the field number above three bits for the wire type. Field numbers start at 1. */
+const wireTypeBits = 3
+const wireTypeMask = 0b111
+const tagMin = 1 << wireTypeBits
 /** The tags of the two fields of an `Any`. */
-const typeUrlTag = (1 << 3) | sizedWire
-const anyValueTag = (2 << 3) | sizedWire
+const typeUrlTag = (1 << wireTypeBits) | sizedWire
+const anyValueTag = (2 << wireTypeBits) | sizedWire
 
 /** Groups, missing types and messages that arrive in several parts are left to the plain decoder. */
 export function compileProtobufWalk(type: MessageType, paths: PathTree, needles: Needles): FieldWalk {
@@ -36,6 +47,7 @@ export function compileProtobufWalk(type: MessageType, paths: PathTree, needles:
 
 /** Returns false if the message is damaged or unusual. */
 function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
+  // A plan is filled in on first use.
   plan.complete?.()
   if (depth > walkDepthMax || !plan.isSupported) return false
   const { dense } = plan
@@ -49,14 +61,16 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
     at = skipQuietFields(scan, plan, at, to, depth)
     if (at === to) break
     const tag = scan.readShortVarint(at)
-    if (tag < 8 || tag === unsure) return false
-    const number = tag >> 3
-    const wireType = tag & 7
+    if (tag < tagMin || tag === unsure) return false
+    const number = tag >> wireTypeBits
+    const wireType = tag & wireTypeMask
     const valueAt = scan.at
     const end = skipValue(scan, wireType, valueAt)
     if (end > to) return false
     const field = number < dense.length ? dense[number] : plan.sparse.get(number)
-    if (field !== undefined && (wireType === field.wireType || (wireType === sizedWire && field.isPackable))) {
+    const matchesSchema = field !== undefined && (wireType === field.wireType || (wireType === sizedWire && field.isPackable))
+    if (matchesSchema) {
+      // A field that occurs twice is merged or replaced, which only the plain decoder does.
       const mayBeDuplicate = (seenBits & field.bit) !== 0 || (field.needsOrder && number <= highestNumber)
       if (mayBeDuplicate) return false
       if (!field.isSkipped && !walkField(scan, field, wireType, valueAt, end, depth)) return false
@@ -66,14 +80,19 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
         decodedFrom = Math.min(decodedFrom, at)
         decodedTo = end
       }
-    } else if (field !== undefined && (plan.type === undefined || field.isMissing)) return false
-    else scan.foundNeedles |= plan.unknownFieldNeedles
+    } else {
+      // A field with the wrong wire type is shown like an unknown one, except in a map entry or if its type is not defined.
+      const isMapEntry = plan.type === undefined
+      if (field !== undefined && (isMapEntry || field.isMissing)) return false
+      scan.foundNeedles |= plan.unknownFieldNeedles
+    }
     chars += (field?.chars ?? memberChars) + depth * indentChars
     at = end
   }
   if (chars > scan.charsLeft) return false
   scan.charsLeft -= chars
-  if (plan.findInner !== undefined && !walkAny(scan, plan, from, to, depth)) return false
+  const isAny = plan.findInner !== undefined
+  if (isAny && !walkAny(scan, plan, from, to, depth)) return false
   if (plan.decodedPath !== undefined) scan.emit(plan.decodedPath, decodeMessage(scan, plan, decodedFrom, decodedTo))
   scan.foundNeedles |= plan.fixedNeedles
   if (plan.implied.length > 0 || plan.wholePath !== undefined || plan.possibleNeedles !== 0)
@@ -89,10 +108,11 @@ function skipQuietFields(scan: FieldScan, { quiet, quietChars }: MessagePlan, fr
   for (; at + 1 < to; count += 1) {
     const kind = quiet[bytes[at] as number] as number
     if (kind === notQuiet) break
-    // For a fixed size, the kind is that size.
+    // The tag takes one byte. For fixed32 and fixed64, the kind equals the size of the value.
     let end = at + 1 + kind
     if (kind === quietVarint) end = afterVarint(bytes, at + 1, to)
     else if (kind <= quietText) {
+      // The remaining kinds up to `quietText` start with their length. Only a length of one byte is handled here.
       const length = bytes[at + 1] as number
       end = length < 0x80 ? at + 2 + length : unsure
     }
@@ -103,7 +123,10 @@ function skipQuietFields(scan: FieldScan, { quiet, quietChars }: MessagePlan, fr
   return at
 }
 
-/** Returns true if the message has only quiet fields. Doesn't change `scan.at`, so that the caller can walk the message otherwise. */
+/**
+ * Returns true if the message has only quiet fields. Leaves `scan.at` unchanged, so that the caller can fall back to
+ * `walkMessage`.
+ */
 function skipQuietMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   if (!plan.isQuiet || depth > walkDepthMax || skipQuietFields(scan, plan, from, to, depth) !== to) return false
   scan.foundNeedles |= plan.fixedNeedles
@@ -111,6 +134,7 @@ function skipQuietMessage(scan: FieldScan, plan: MessagePlan, from: number, to: 
   return scan.charsLeft >= 0
 }
 
+/** Reports the default values of absent fields, and decodes the whole message if a path or a needle requires that. */
 function finishMessage(scan: FieldScan, plan: MessagePlan, seenBits: number, from: number, to: number): void {
   for (let index = 0; index < plan.implied.length; index += 1) {
     const { bit, text, path, fixedNeedles } = plan.implied[index]!
@@ -133,7 +157,7 @@ function skipValue(scan: FieldScan, wireType: number, from: number): number {
   return wireType === fixed32Wire ? from + 4 : unsure
 }
 
-/** Must be called directly after `skipValue`, which leaves `scan.at` after a length. */
+/** Must be called directly after `skipValue`, which leaves `scan.at` at the start of a length-delimited value's content. */
 function walkField(scan: FieldScan, field: FieldPlan, wireType: number, from: number, to: number, depth: number): boolean {
   scan.foundNeedles |= field.fixedNeedles
   const { message } = field
@@ -157,7 +181,9 @@ function walkPacked(scan: FieldScan, field: FieldPlan, from: number, to: number,
   return true
 }
 
+/** Reports a scalar to the scan if a path needs it, and checks its text for needles. */
 function visitScalar(scan: FieldScan, field: FieldPlan, from: number, to: number): void {
+  // The text and the needles of enum numbers that take one byte are precomputed.
   const symbol = field.symbols.length > 0 && to - from === 1 ? field.symbols[scan.bytes[from] as number] : undefined
   if (field.path !== undefined) scan.emit(field.path, symbol?.text ?? readToken(scan, field, from, to))
   if (symbol !== undefined) {
@@ -175,7 +201,9 @@ function readToken(scan: FieldScan, { field, isString, isPlainInteger }: FieldPl
   const { type } = field
   if (isString) return scan.readString(scan.skipVarint(from), to)
   if (type === 'double') return toNumberToken(readDouble(scan.bytes, from))
-  if (isPlainInteger && to - from <= (type === 'int64' || type === 'uint64' ? 7 : 4)) return scan.readVarint(from, to)
+  // Seven bytes of a varint always fit into a double, and four into an int32.
+  const exactBytesMax = type === 'int64' || type === 'uint64' ? 7 : 4
+  if (isPlainInteger && to - from <= exactBytesMax) return scan.readVarint(from, to)
   if (typeof type === 'object' && type.kind === 'enum' && to - from <= 4) return enumText(type, scan.readVarint(from, to))
   const reader = new ProtobufBytes(scan.bytes.subarray(from, to))
   if (typeof type === 'string') return readScalarJson(type, reader)
@@ -189,7 +217,7 @@ function walkAny(scan: FieldScan, plan: MessagePlan, from: number, to: number, d
   let innerTo = to
   for (let at = from; at < to; ) {
     const tag = scan.readShortVarint(at)
-    at = skipValue(scan, tag & 7, scan.at)
+    at = skipValue(scan, tag & wireTypeMask, scan.at)
     if (tag === typeUrlTag) inner = plan.findInner?.(scan.readString(scan.at, at))
     else if (tag === anyValueTag) {
       innerFrom = scan.at

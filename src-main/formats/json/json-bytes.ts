@@ -1,4 +1,6 @@
-/** Validates and skips UTF-8 JSON without allocating, because unused strings take most of a JSON filter's time. */
+// Validates and skips UTF-8 JSON without allocating, because creating unused strings takes most of a JSON filter's time.
+// Each `after…` function takes the position at which something starts, and returns the position after it, or `failed` (-1) if it
+// is invalid. Example: in `{"a":12}`, afterScalar(bytes, 5) is 7, and afterValue(bytes, 0) is 8.
 
 export const quote = 0x22
 export const backslash = 0x5c
@@ -11,16 +13,34 @@ export const closeBracket = 0x5d
 const depthMax = 64
 const minus = 0x2d
 const point = 0x2e
+const plus = 0x2b
+const space = 0x20
+const tab = 0x09
+const lineFeed = 0x0a
+const carriageReturn = 0x0d
+const digit0 = 0x30
+const digit9 = 0x39
+const upperA = 0x41
+const upperE = 0x45
+const upperF = 0x46
+const lowerA = 0x61
+const lowerE = 0x65
+const lowerF = 0x66
+const lowerN = 0x6e
+const lowerT = 0x74
+const lowerU = 0x75
+const firstNonAscii = 0x80
 const failed = -1
 
 /** Bytes that need no escape in a string: no control character, quote or backslash. */
-const isPlain = Uint8Array.from({ length: 256 }, (_, byte) => (byte >= 0x20 && byte !== quote && byte !== backslash ? 1 : 0))
+const isPlain = Uint8Array.from({ length: 256 }, (_, byte) => (byte >= space && byte !== quote && byte !== backslash ? 1 : 0))
 
 const ascii = new TextDecoder('latin1')
 const utf8 = new TextDecoder('utf-8')
 
+/** Returns the JSON text of a range. With `parsesNumbers`, a short number is returned as a number instead. */
 export const readField = (bytes: Uint8Array, from: number, to: number, parsesNumbers: boolean): string | number =>
-  (parsesNumbers ? shortNumber(bytes, from, to) : undefined) ?? decodeRange(bytes, from, to)
+  (parsesNumbers ? parseShortNumber(bytes, from, to) : undefined) ?? decodeRange(bytes, from, to)
 
 /** Finds the next quote, backslash or control character. Reading past the end of the array would make this loop twice as slow. */
 export function plainEnd(bytes: Uint8Array, from: number): number {
@@ -29,9 +49,9 @@ export function plainEnd(bytes: Uint8Array, from: number): number {
   return at
 }
 
-/** Most JSON has no whitespace, so this avoids the call where there is none. */
+/** Skips white space like `afterSpace`, but is small enough to be inlined. Most JSON has none, so this saves a call. */
 export const afterBlanks = (bytes: Uint8Array, at: number): number =>
-  at < bytes.length && (bytes[at] as number) <= 0x20 ? afterSpace(bytes, at) : at
+  at < bytes.length && (bytes[at] as number) <= space ? afterSpace(bytes, at) : at
 
 /** Like `afterValue`, with a fast path for strings and numbers, which most fields are. */
 export function afterMember(bytes: Uint8Array, from: number): number {
@@ -49,8 +69,8 @@ export function afterMember(bytes: Uint8Array, from: number): number {
  */
 export function isCompactJson(bytes: Uint8Array): boolean {
   if (bytes[0] !== openBrace && bytes[0] !== openBracket) return false
-  hasSpace = false
-  return afterValue(bytes, 0) === bytes.length && !hasSpace
+  hasSkippedSpace = false
+  return afterValue(bytes, 0) === bytes.length && !hasSkippedSpace
 }
 
 /**
@@ -73,11 +93,12 @@ export function hasBytes(bytes: Uint8Array, from: number, to: number, wanted: Ui
 
 /** Parses a valid number only if JavaScript writes it in the same way, unlike `1.50`, `-0` or `0.0000001`. */
 export function readShortestNumber(bytes: Uint8Array, from: number, to: number): number | undefined {
-  const number = bytes[from] === quote ? undefined : shortNumber(bytes, from, to)
+  const number = bytes[from] === quote ? undefined : parseShortNumber(bytes, from, to)
   if (number === undefined) return undefined
+  // JavaScript writes smaller numbers with an exponent. Of those, only the single digit 0 is written in the same way.
   if (Math.abs(number) < 1e-6) return to - from === 1 ? 0 : undefined
   // JavaScript writes no trailing zero after a point.
-  if (bytes[to - 1] === 0x30) for (let at = from; at < to; at += 1) if (bytes[at] === point) return undefined
+  if (bytes[to - 1] === digit0) for (let at = from; at < to; at += 1) if (bytes[at] === point) return undefined
   return number
 }
 
@@ -88,14 +109,14 @@ const powersOfTen = Array.from({ length: digitsMax + 1 }, (_, power) => 10 ** po
  * Parses a number of up to 15 digits without an exponent. Its digits and the power of ten are both exact doubles, so their quotient
  * equals what JSON.parse returns.
  */
-function shortNumber(bytes: Uint8Array, from: number, to: number): number | undefined {
+function parseShortNumber(bytes: Uint8Array, from: number, to: number): number | undefined {
   const isNegative = bytes[from] === minus
   if (to - from > digitsMax) return undefined
   let digits = 0
   let pointAt = to - 1
   for (let at = isNegative ? from + 1 : from; at < to; at += 1) {
     const byte = bytes[at] as number
-    if (isDigit(byte)) digits = digits * 10 + byte - 0x30
+    if (isDigit(byte)) digits = digits * 10 + byte - digit0
     else if (byte === point) pointAt = at
     else return undefined
   }
@@ -104,7 +125,7 @@ function shortNumber(bytes: Uint8Array, from: number, to: number): number | unde
 }
 
 function decodeRange(bytes: Uint8Array, from: number, to: number): string {
-  for (let at = from; at < to; at += 1) if ((bytes[at] as number) >= 0x80) return utf8.decode(bytes.subarray(from, to))
+  for (let at = from; at < to; at += 1) if ((bytes[at] as number) >= firstNonAscii) return utf8.decode(bytes.subarray(from, to))
   // For short strings, a loop is faster than calling the decoder.
   if (to - from > 24) return ascii.decode(bytes.subarray(from, to))
   let text = ''
@@ -113,16 +134,16 @@ function decodeRange(bytes: Uint8Array, from: number, to: number): string {
 }
 
 /** Set by `afterSpace` when it skips anything. `isCompactJson` resets and reads it. */
-let hasSpace = false
+let hasSkippedSpace = false
 
 export function afterSpace(bytes: Uint8Array, from: number): number {
   // Most JSON has no spaces, so this single comparison is usually enough.
-  if ((bytes[from] as number) > 0x20) return from
+  if ((bytes[from] as number) > space) return from
   let at = from
   for (;;) {
     const byte = bytes[at]
-    if (byte !== 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09) return at
-    hasSpace = true
+    if (byte !== space && byte !== lineFeed && byte !== carriageReturn && byte !== tab) return at
+    hasSkippedSpace = true
     at += 1
   }
 }
@@ -152,17 +173,17 @@ const escapes: ReadonlySet<number | undefined> = new Set([...'"\\/bfnrt'].map(ch
 
 function afterEscape(bytes: Uint8Array, at: number): number {
   if (escapes.has(bytes[at])) return at + 1
-  if (bytes[at] !== 0x75) return failed
+  if (bytes[at] !== lowerU) return failed
   for (let index = 1; index <= 4; index += 1) if (!isHex(bytes[at + index])) return failed
   return at + 5
 }
 
 const isHex = (byte: number | undefined): boolean =>
-  byte !== undefined && (isDigit(byte) || (byte >= 0x41 && byte <= 0x46) || (byte >= 0x61 && byte <= 0x66))
-const isDigit = (byte: number | undefined): boolean => byte !== undefined && byte >= 0x30 && byte <= 0x39
+  byte !== undefined && (isDigit(byte) || (byte >= upperA && byte <= upperF) || (byte >= lowerA && byte <= lowerF))
+const isDigit = (byte: number | undefined): boolean => byte !== undefined && byte >= digit0 && byte <= digit9
 
 /** The stack of `afterValue`: 1 for each open object, and 0 for each open array. */
-const isObject = new Uint8Array(depthMax)
+const isObjectAtDepth = new Uint8Array(depthMax)
 
 /**
  * Skips any value, however nested. The kinds of the open brackets are kept in a stack of fixed size. Not re-entrant, and never
@@ -175,9 +196,10 @@ export function afterValue(bytes: Uint8Array, from: number): number {
     const byte = bytes[at]
     if (byte === openBrace || byte === openBracket) {
       if (depth === depthMax) return failed
-      isObject[depth] = byte === openBrace ? 1 : 0
+      isObjectAtDepth[depth] = byte === openBrace ? 1 : 0
       at = afterSpace(bytes, at + 1)
-      if (bytes[at] !== (byte === openBrace ? closeBrace : closeBracket)) {
+      const isEmpty = bytes[at] === (byte === openBrace ? closeBrace : closeBracket)
+      if (!isEmpty) {
         depth += 1
         if (byte === openBracket) continue
         at = afterName(bytes, at)
@@ -193,7 +215,7 @@ export function afterValue(bytes: Uint8Array, from: number): number {
     for (;;) {
       if (depth === 0) return at
       at = afterSpace(bytes, at)
-      const inObject = isObject[depth - 1] === 1
+      const inObject = isObjectAtDepth[depth - 1] === 1
       if (bytes[at] === comma) {
         at = afterSpace(bytes, at + 1)
         if (inObject) at = afterName(bytes, at)
@@ -207,6 +229,7 @@ export function afterValue(bytes: Uint8Array, from: number): number {
   }
 }
 
+/** Skips a member's name and its colon. */
 function afterName(bytes: Uint8Array, from: number): number {
   const end = afterString(bytes, from)
   return end === failed ? failed : afterColon(bytes, end)
@@ -216,9 +239,9 @@ function afterName(bytes: Uint8Array, from: number): number {
 export function afterScalar(bytes: Uint8Array, at: number): number {
   const byte = bytes[at]
   if (byte === quote) return afterString(bytes, at)
-  if (byte === 0x74) return afterWord(bytes, at, trueWord)
-  if (byte === 0x66) return afterWord(bytes, at, falseWord)
-  if (byte === 0x6e) return afterWord(bytes, at, nullWord)
+  if (byte === lowerT) return afterWord(bytes, at, trueWord)
+  if (byte === lowerF) return afterWord(bytes, at, falseWord)
+  if (byte === lowerN) return afterWord(bytes, at, nullWord)
   return afterNumber(bytes, at)
 }
 
@@ -234,13 +257,14 @@ function afterWord(bytes: Uint8Array, at: number, word: Uint8Array): number {
 function afterNumber(bytes: Uint8Array, from: number): number {
   let at = bytes[from] === minus ? from + 1 : from
   if (!isDigit(bytes[at])) return failed
-  at = bytes[at] === 0x30 ? at + 1 : afterDigits(bytes, at)
+  at = bytes[at] === digit0 ? at + 1 : afterDigits(bytes, at)
   if (bytes[at] === point) {
     if (!isDigit(bytes[at + 1])) return failed
     at = afterDigits(bytes, at + 1)
   }
-  if (bytes[at] !== 0x65 && bytes[at] !== 0x45) return at
-  at += bytes[at + 1] === 0x2b || bytes[at + 1] === minus ? 2 : 1
+  if (bytes[at] !== lowerE && bytes[at] !== upperE) return at
+  const hasExponentSign = bytes[at + 1] === plus || bytes[at + 1] === minus
+  at += hasExponentSign ? 2 : 1
   return isDigit(bytes[at]) ? afterDigits(bytes, at) : failed
 }
 

@@ -1,3 +1,6 @@
+// Says why bytes are not JSON, and where. JSON.parse gives no position for a truncated text or an unexpected word, and cannot see
+// the encoding. Example: `{"price":NaN}` gives "at line 1, column 10: expected a value, found NaN".
+// The `skip…` functions return either the position at which to continue, or the error.
 import { isUtf8 } from 'node:buffer'
 import { formatCount } from '../../shared/text/numbers.ts'
 import {
@@ -14,8 +17,6 @@ import {
   plainEnd,
   quote,
 } from './json-bytes.ts'
-
-/** Says why bytes are not JSON, and where. JSON.parse gives no position for a truncated text or an unexpected word, and cannot see the encoding. */
 
 export interface JsonError {
   /** `trailing`: a complete value is followed by more. `encoding`: the syntax is valid, but the text is not UTF-8. */

@@ -1,3 +1,6 @@
+// Extracts the values at field paths from JSON text without parsing it, and compares such values with an operand.
+// Example: in {"id":1.50,"tags":["a","b"]}, the path `id` gives ['1.50'], and every element of `tags` gives ['"a"', '"b"'].
+// The `collect…` functions append to `valuesByPath`, which has one list per path. The private ones return the end of the value.
 import { everyElement, everyMember, type PathStep } from '../../shared/fields/field-path.ts'
 import { forEachChild, isJson, parseString, skipWhitespace, valueEnd } from '../../shared/json/json-scanner.ts'
 
@@ -16,8 +19,8 @@ export function buildPathTree(paths: readonly (readonly PathStep[])[]): PathTree
   const root: PathTree = { ends: [], children: new Map() }
   for (const [index, steps] of paths.entries()) {
     let node = root
-    for (const given of steps) {
-      const step = typeof given === 'number' ? String(given) : given
+    for (const pathStep of steps) {
+      const step = typeof pathStep === 'number' ? String(pathStep) : pathStep
       const child = node.children.get(step) ?? { ends: [], children: new Map() }
       node.children.set(step, child)
       node = child
@@ -32,15 +35,15 @@ export function buildPathTree(paths: readonly (readonly PathStep[])[]): PathTree
  * however deeply the JSON is nested. For invalid JSON, it returns what it found and never throws.
  */
 export function findExactValues(text: string, tree: PathTree, count: number): readonly (readonly string[])[] {
-  const found: string[][] = []
-  for (let index = 0; index < count; index += 1) found.push([])
-  collectExactValues(text, tree, found)
-  return found
+  const valuesByPath: string[][] = []
+  for (let index = 0; index < count; index += 1) valuesByPath.push([])
+  collectExactValues(text, tree, valuesByPath)
+  return valuesByPath
 }
 
 /** Like `findExactValues`, but adds to the lists of an earlier search. */
-export function collectExactValues(text: string, tree: PathTree, found: readonly JsonToken[][]): void {
-  collectValues(text, skipWhitespace(text, 0), tree, found)
+export function collectExactValues(text: string, tree: PathTree, valuesByPath: readonly JsonToken[][]): void {
+  collectValues(text, skipWhitespace(text, 0), tree, valuesByPath)
 }
 
 /** Whether the paths need nothing of an object but some members by name. */
@@ -50,6 +53,7 @@ export const namesOnlyMembers = ({ ends, children }: PathTree): boolean => ends.
 export const selectsEveryElement = ({ ends, children }: PathTree): boolean =>
   ends.length === 0 && children.size === 1 && children.has(everyElement)
 
+/** How a path continues into a value, by the first character of the value. */
 const collectors: Readonly<Record<string, typeof collectMembers | undefined>> = {
   '{': collectMembers,
   '[': collectElements,
@@ -57,38 +61,54 @@ const collectors: Readonly<Record<string, typeof collectMembers | undefined>> = 
 }
 
 /** Returns the position after the value that starts at `from`. */
-function collectValues(text: string, from: number, { ends, children }: PathTree, found: readonly JsonToken[][]): number {
+function collectValues(text: string, from: number, { ends, children }: PathTree, valuesByPath: readonly JsonToken[][]): number {
   const first = children.size === 0 ? undefined : text[from]
   const collect = first === undefined ? undefined : collectors[first]
-  const to = collect?.(text, from, children, found) ?? valueEnd(text, from)
-  for (const index of ends) found[index]?.push(text.slice(from, to))
+  const to = collect?.(text, from, children, valuesByPath) ?? valueEnd(text, from)
+  for (const index of ends) valuesByPath[index]?.push(text.slice(from, to))
   return to
 }
 
-function collectElements(text: string, from: number, children: PathTree['children'], found: readonly JsonToken[][]): number {
+function collectElements(
+  text: string,
+  from: number,
+  children: PathTree['children'],
+  valuesByPath: readonly JsonToken[][],
+): number {
   const wildcard = children.get(everyElement)
   let length = 0
   const end = forEachChild(text, from, (index, valueFrom) => {
     const child = children.get(String(index))
     length += 1
-    const to = child && collectValues(text, valueFrom, child, found)
-    return wildcard ? collectValues(text, valueFrom, wildcard, found) : (to ?? valueEnd(text, valueFrom))
+    const to = child && collectValues(text, valueFrom, child, valuesByPath)
+    return wildcard ? collectValues(text, valueFrom, wildcard, valuesByPath) : (to ?? valueEnd(text, valueFrom))
   })
-  for (const index of children.get('length')?.ends ?? []) found[index]?.push(String(length))
+  // A path like `tags.length` gives the number of elements.
+  for (const index of children.get('length')?.ends ?? []) valuesByPath[index]?.push(String(length))
   return end
 }
 
 /** A path continues into a string that contains a JSON object or array. */
-function collectEmbedded(text: string, from: number, children: PathTree['children'], found: readonly JsonToken[][]): number {
+function collectEmbedded(
+  text: string,
+  from: number,
+  children: PathTree['children'],
+  valuesByPath: readonly JsonToken[][],
+): number {
   const to = valueEnd(text, from)
   const inner = parseString(text.slice(from, to))
   if (inner !== undefined && /^\s*[{[]/.test(inner) && isJson(inner))
-    collectValues(inner, skipWhitespace(inner, 0), { ends: [], children }, found)
+    collectValues(inner, skipWhitespace(inner, 0), { ends: [], children }, valuesByPath)
   return to
 }
 
-/** Locates the members first, because the last one with a name wins, as in JSON.parse. */
-function collectMembers(text: string, from: number, children: PathTree['children'], found: readonly JsonToken[][]): number {
+/** Locates all members before it collects any, because the last of two members with the same name wins, as in JSON.parse. */
+function collectMembers(
+  text: string,
+  from: number,
+  children: PathTree['children'],
+  valuesByPath: readonly JsonToken[][],
+): number {
   const wildcard = children.get(everyMember)
   const members = new Map<string, number>()
   const to = forEachChild(text, from, (name, valueFrom) => {
@@ -97,8 +117,8 @@ function collectMembers(text: string, from: number, children: PathTree['children
   })
   for (const [name, valueFrom] of members) {
     const child = children.get(name)
-    if (child !== undefined) collectValues(text, valueFrom, child, found)
-    if (wildcard !== undefined) collectValues(text, valueFrom, wildcard, found)
+    if (child !== undefined) collectValues(text, valueFrom, child, valuesByPath)
+    if (wildcard !== undefined) collectValues(text, valueFrom, wildcard, valuesByPath)
   }
   return to
 }
@@ -129,8 +149,8 @@ export function matchesOperand(value: unknown, operator: PathOperator, operand: 
 
 function compareWithOperand(value: unknown, text: string, operand: string): number {
   const number = typeof value === 'number' ? value : Number.NaN
-  const other = operand.trim() === '' ? Number.NaN : Number(operand)
-  if (!Number.isNaN(number) && !Number.isNaN(other)) return number - other
+  const operandNumber = operand.trim() === '' ? Number.NaN : Number(operand)
+  if (!Number.isNaN(number) && !Number.isNaN(operandNumber)) return number - operandNumber
   if (text === operand) return 0
   return text < operand ? -1 : 1
 }

@@ -1,3 +1,5 @@
+// The public test API: `startCluster` and its types. The cluster runs in a worker thread, and each method is a call to that
+// thread.
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -324,34 +326,37 @@ export interface Cluster extends AsyncDisposable {
  * otherwise hang if a test failed before `stop()`.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  requireNode()
-  const workerData = knownOptions(options)
+  requireSupportedNode()
+  const workerData = dropUnknownOptions(options)
   shareFallbackWarning()
-  const thread = new Worker(threadEntry(), { workerData, name: 'brokerbench', ...threadOptions(process) })
+  const thread = new Worker(findThreadEntry(), { workerData, name: 'brokerbench', ...threadOptions(process) })
   const client = await connectThread(thread, () => isTestRun(process, globalThis))
   const { call } = client
   const { faultsUrl, ...addresses } = client.addresses
+  // The calls for faults take the id of a connection. This is the id of the thread's own cluster.
   const connection = 'local'
-  let stopped: Promise<void> | undefined
-  const unmatched = trackUnmatchedFaults(() => call('faults.list', { connection }))
+  let stopPromise: Promise<void> | undefined
+  // Warns about faults that matched no client and end without a hit, which usually means a mistake in the test.
+  const unmatchedFaults = trackUnmatchedFaults(() => call('faults.list', { connection }))
   const stop = () => {
-    stopped ??= unmatched.warnOfAll().then(() => client.stop())
-    return stopped
+    stopPromise ??= unmatchedFaults.warnOfAll().then(() => client.stop())
+    return stopPromise
   }
   return {
     ...addresses,
     faults: {
-      add: async fault => unmatched.track(fault, await call('faults.add', { connection, fault: fault as FaultFields })),
+      add: async fault => unmatchedFaults.track(fault, await call('faults.add', { connection, fault: fault as FaultFields })),
       list: async () => [...(await call('faults.list', { connection }))],
-      remove: id => call('faults.remove', { connection, id }).then(unmatched.warnOfEnded),
-      clear: () => call('faults.clear', { connection }).then(unmatched.warnOfEnded),
+      remove: id => call('faults.remove', { connection, id }).then(unmatchedFaults.warnOfEnded),
+      clear: () => call('faults.clear', { connection }).then(unmatchedFaults.warnOfEnded),
       url: faultsUrl,
     },
     stopBroker: async brokerId => void (await call('local.stopBroker', { brokerId })),
     killBroker: async brokerId => void (await call('local.killBroker', { brokerId })),
     restartBroker: async brokerId => void (await call('local.restartBroker', { brokerId })),
-    ...recordMethods(call),
-    // To work as hooks, these must not declare a parameter: Jest would treat one as `done`, and Vitest as a list of fixtures.
+    ...createRecordMethods(call),
+    // `reset` and `setBaseline` read `arguments`, so that they work as hooks, as in `beforeEach(cluster.reset)`. They must not
+    // declare a parameter: Jest would treat one as `done`, and Vitest as a list of fixtures.
     async reset() {
       const { restartOffsets, schemas, topics = [] } = (arguments[0] ?? {}) as ResetOptions
       await call('testCluster.reset', {
@@ -359,7 +364,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
         schemas: schemas === true,
         topics: topics.map(toTopic),
       })
-      await unmatched.warnOfEnded()
+      await unmatchedFaults.warnOfEnded()
     },
     async setBaseline() {
       await call('testCluster.setBaseline', { topics: (arguments[0] as BaselineOptions | null | undefined)?.topics === true })
@@ -376,7 +381,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
 
 type RecordMethods = Pick<Cluster, 'createTopics' | 'produce' | 'waitForRecords' | 'waitForAssignment' | 'waitForConsumed'>
 
-function recordMethods(call: Awaited<ReturnType<typeof connectThread>>['call']): RecordMethods {
+function createRecordMethods(call: Awaited<ReturnType<typeof connectThread>>['call']): RecordMethods {
   return {
     createTopics: async topics => void (await call('testCluster.createTopics', { topics: topics.map(toTopic) })),
     async produce(topic, records) {
@@ -415,15 +420,15 @@ const optionNames = [
 ] satisfies (keyof ClusterOptions)[]
 
 /** Drops unknown options. A suite may pass its own settings along, and a function among them could not be sent to a thread. */
-function knownOptions(options: ClusterOptions): ClusterOptions {
-  const known = new Set<string>(optionNames)
-  for (const name of Object.keys(options).filter(key => !known.has(key)))
+function dropUnknownOptions(options: ClusterOptions): ClusterOptions {
+  const knownNames = new Set<string>(optionNames)
+  for (const name of Object.keys(options).filter(key => !knownNames.has(key)))
     process.emitWarning(`startCluster ignores "${name}". Its options are ${optionNames.join(', ')}.`, 'BrokerbenchWarning')
-  return Object.fromEntries(Object.entries(options).filter(([name]) => known.has(name)))
+  return Object.fromEntries(Object.entries(options).filter(([name]) => knownNames.has(name)))
 }
 
 /** An older version of Node would fail later with a confusing message. */
-function requireNode(): void {
+function requireSupportedNode(): void {
   const { node } = process.versions
   const [major = 0, minor = 0] = node.split('.').map(Number)
   if (major < 20 || (major === 20 && minor < 19)) throw new Error(`Brokerbench needs Node 20.19 or newer; this is ${node}.`)
@@ -433,7 +438,7 @@ function requireNode(): void {
  * Finds the thread's entry among the built files, from both builds of this file: `out/main/library.js` and
  * `out/preload/library.cjs`.
  */
-function threadEntry(): string {
+function findThreadEntry(): string {
   const entry = join(dirname(fileURLToPath(import.meta.url)), '..', 'main', 'cluster-thread.cjs')
   if (!existsSync(entry)) throw new Error(`Brokerbench is not built: ${entry} is missing. In a checkout, run: npm run build`)
   return entry

@@ -15,16 +15,18 @@ export function validateFirstPort({ port = 0, brokers = 1 }: ClusterOptions): nu
   return port
 }
 
+/** Throws if the options set a server property that Brokerbench must set itself, such as `node.id` or `listeners`. */
 export function refuseOwnProperties({ properties }: ClusterOptions): void {
-  const own = Object.keys(properties ?? {}).find(name => ownProperties.includes(name))
-  if (own === undefined) return
-  const advice = own.endsWith('listeners') ? 'To choose the ports, use the option port' : 'Remove it'
-  throw new Error(`properties cannot contain ${own}, because Brokerbench sets it for each broker. ${advice}`)
+  const reservedName = Object.keys(properties ?? {}).find(name => ownProperties.includes(name))
+  if (reservedName === undefined) return
+  const advice = reservedName.endsWith('listeners') ? 'To choose the ports, use the option port' : 'Remove it'
+  throw new Error(`properties cannot contain ${reservedName}, because Brokerbench sets it for each broker. ${advice}`)
 }
 
 /**
- * Call this before connecting to the plaintext listener without credentials, which would be retried until it times out. A cluster that
- * needs no such client works with these properties, so they are not rejected as such.
+ * Throws if the server properties make the plaintext listener require TLS or SASL. Call this before connecting to it without
+ * credentials, because that connection would be retried until it times out. Such properties are not rejected at startup, because
+ * they work as long as Brokerbench needs no client of its own.
  */
 export function requirePlaintextListener(overrides: Readonly<Record<string, string>>): void {
   const protocol = protocolOf(new Map(Object.entries(overrides)), plainListener)

@@ -1,3 +1,5 @@
+// Turns the log events of a local broker into notices, the messages that the app shows to the user.
+// Example: the event `topic.creation-failed` with the fields { topic, error } becomes "could not create the topic orders: …".
 import type { Notice } from '../../contract/views/app.ts'
 import type { BrokerEvent } from './broker-runner.ts'
 import { refusalReason } from '../security/secured-properties.ts'
@@ -9,7 +11,9 @@ type BrokerNotice = Pick<Notice, 'level' | 'detail'>
  * that started the broker reports.
  */
 export function toBrokerNotice({ event, level, fields }: BrokerEvent, isStarting: boolean): BrokerNotice | undefined {
-  if (isStarting && event === 'broker.failed' && fields['stack'] === undefined) return undefined
+  // Only a bug has a stack trace. A bug gets a notice even during the start.
+  const isOrdinaryStartFailure = isStarting && event === 'broker.failed' && fields['stack'] === undefined
+  if (isOrdinaryStartFailure) return undefined
   if (isStarting && event === 'log-directory.offline' && fields['kind'] === 'no-space')
     return { level: 'error', detail: `did not start, because ${describeFullDisk(fields)}` }
   if (event === 'broker.recovering') return { level: 'info', detail: String(fields['detail']) }
@@ -23,16 +27,19 @@ export function toBrokerNotice({ event, level, fields }: BrokerEvent, isStarting
 /** True for a rejection that was reported before, or that an injected fault caused. It appears in the timeline, but not as a notice. */
 export const isExpectedRejection = ({ fields }: BrokerEvent): boolean => fields['expected'] === true
 
-const findingsOfEvents: Readonly<Record<string, string>> = {
+const findingIdsByEvent: Readonly<Record<string, string>> = {
   'broker.controller-unavailable': 'no-controller',
   'raft.majority-lost': 'no-controller',
   'sign-in.refused': 'sign-in-refused',
   'access.refused': 'permission-refused',
 }
 
-/** Links a notice to its finding. Every broker reports the same cause but none reports its end, so the UI learns that from the finding. */
+/**
+ * Returns the finding (a diagnosed problem) that has the same cause as the event. Brokers log when such a problem begins but not
+ * when it ends, so the UI uses the finding to tell whether the notice still applies.
+ */
 export function noticeCause({ event, fields: { clientId } }: BrokerEvent): Notice['cause'] {
-  const finding = findingsOfEvents[event]
+  const finding = findingIdsByEvent[event]
   return finding === undefined ? undefined : { finding, ...(clientId ? { clientId: String(clientId) } : {}) }
 }
 
@@ -42,7 +49,7 @@ const formatPartition = ({ topic, partition }: Fields): string => (topic === und
 
 const describeFullDisk = ({ directory }: Fields): string => `the disk with ${directory} is full: free some space`
 
-function deadLetterObstacle({ reason, to }: Fields): string {
+function describeDeadLetterError({ reason, to }: Fields): string {
   const texts: Readonly<Record<string, string>> = {
     unnamed: 'the group no longer has a dead-letter topic',
     internal: `the name ${to} is reserved, because it begins with __`,
@@ -54,7 +61,7 @@ function deadLetterObstacle({ reason, to }: Fields): string {
 }
 
 /** Messages for a broker's warnings and errors. They are shown under the broker's name, so they have no subject. */
-const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
+const messagesByEvent: Readonly<Record<string, (fields: Fields) => string>> = {
   'access.refused': ({ client, clientId, operation, resource, resourceType, user }) =>
     `refused ${user}${clientId ? ` (client ${clientId})` : ''} at ${client}: no permission for ${operation} on the ${String(resourceType).toLowerCase()} ${resource}`,
   'certificate.refused': ({ error, listener }) => `is still using the old certificate of listener ${listener}: ${error}`,
@@ -76,9 +83,9 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'coordinator.unknown-records': fields =>
     `skipped ${fields['count']} records of an unknown kind in ${formatPartition(fields)}; a newer version may have written them`,
   'coordinator.dead-letters-delayed': fields =>
-    `keeps trying to write dead letters for ${formatPartition(fields)}, and the share group ${fields['group']} cannot pass offset ${fields['firstOffset']} until then: ${deadLetterObstacle(fields)}`,
+    `keeps trying to write dead letters for ${formatPartition(fields)}, and the share group ${fields['group']} cannot pass offset ${fields['firstOffset']} until then: ${describeDeadLetterError(fields)}`,
   'coordinator.dead-letters-lost': fields =>
-    `wrote no dead letters for the records that the share group ${fields['group']} gave up in offsets ${fields['firstOffset']} to ${fields['lastOffset']} of ${formatPartition(fields)}: ${deadLetterObstacle(fields)}`,
+    `wrote no dead letters for the records that the share group ${fields['group']} gave up in offsets ${fields['firstOffset']} to ${fields['lastOffset']} of ${formatPartition(fields)}: ${describeDeadLetterError(fields)}`,
   'replica-directories.refused': ({ error }) => `the controller rejected its choice of log directories: ${error}`,
   'follower.corrupt-records': fields =>
     `received damaged records of ${formatPartition(fields)}, and is fetching them again: ${fields['error']}`,
@@ -135,11 +142,12 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
 }
 
 /** Strips class names, which mean nothing to a user, from the start of an error message. */
-const plainError = (error: unknown): string => String(error).replace(/^(?:[A-Z][a-z]\w*: )+/, '')
+const stripErrorClass = (error: unknown): string => String(error).replace(/^(?:[A-Z][a-z]\w*: )+/, '')
 
 export function brokerEventText({ event, fields }: BrokerEvent): string {
-  const sentence = sentences[event]
-  if (sentence !== undefined) return sentence({ ...fields, ...('error' in fields ? { error: plainError(fields['error']) } : {}) })
+  const formatMessage = messagesByEvent[event]
+  if (formatMessage !== undefined)
+    return formatMessage({ ...fields, ...('error' in fields ? { error: stripErrorClass(fields['error']) } : {}) })
   const details = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
   return [event, ...details].join(' ')
 }

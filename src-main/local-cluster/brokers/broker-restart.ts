@@ -1,3 +1,7 @@
+// Restarts a local broker automatically after a transient failure, such as a full disk, with exponential backoff (1 s, 2 s, … 30
+// s).
+// The restart state is `pending` while attempts continue, `cancelled` if the user or an injected fault keeps the broker down, and
+// `abandoned` if the failure is not transient or the attempts are used up. It is undefined if no restart is in question.
 import { statfsSync } from 'node:fs'
 import type { CancelTimer, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
@@ -15,8 +19,9 @@ const freeBytesMin = 1024 * 1024
 const firstSpaceWaitMs = 30_000
 
 interface BrokerOutage {
+  /** Undefined unless the cause is known to be transient. */
   readonly cause: FailureCause | undefined
-  /** Undefined if an attempt to restart it has failed. */
+  /** How long the broker had been running. Undefined if it failed during an attempt to restart it. */
   readonly ranForMs: number | undefined
   /** The restarts since the broker was last stable. */
   readonly attempts: number
@@ -32,13 +37,14 @@ function decideRestart({ cause, ranForMs, attempts }: BrokerOutage): RestartDeci
   // A failed attempt to restart is always repeated, because the other voters may still be down.
   const hasFailedWhileRunning = ranForMs !== undefined
   if (cause === undefined && hasFailedWhileRunning) return { restart: 'abandoned' }
-  const counted = (ranForMs ?? 0) >= stableMs ? 0 : attempts
-  if (counted >= attemptsMax) return { restart: 'abandoned' }
+  const wasStable = (ranForMs ?? 0) >= stableMs
+  const recentAttempts = wasStable ? 0 : attempts
+  if (recentAttempts >= attemptsMax) return { restart: 'abandoned' }
   return {
     restart: 'pending',
-    attempt: counted + 1,
-    delayMs: Math.min(firstDelayMs * 2 ** counted, delayMaxMs),
-    spaceWaitMs: counted === 0 ? firstSpaceWaitMs : Number.POSITIVE_INFINITY,
+    attempt: recentAttempts + 1,
+    delayMs: Math.min(firstDelayMs * 2 ** recentAttempts, delayMaxMs),
+    spaceWaitMs: recentAttempts === 0 ? firstSpaceWaitMs : Number.POSITIVE_INFINITY,
   }
 }
 
@@ -72,7 +78,7 @@ interface RestarterOptions {
   readonly onEvent: (event: BrokerEvent) => void
 }
 
-/** Restarts one broker after a failure. The broker reports each change of its state. */
+/** Restarts one broker after a failure. The broker's owner calls the `on…` methods at each change of the broker's state. */
 export class BrokerRestarter {
   readonly #options: RestarterOptions
   readonly #start: () => Promise<void>
@@ -90,7 +96,7 @@ export class BrokerRestarter {
     return this.#state
   }
 
-  /** A start by the user replaces the next attempt of a pending restart. */
+  /** Called for every start. During a pending restart, a start by the user takes the place of the next attempt. */
   onStarting(): void {
     this.#cancelTimer()
     if (this.#state === 'pending') return
@@ -104,7 +110,7 @@ export class BrokerRestarter {
     this.#runningSinceMs = this.#options.nowMs()
   }
 
-  /** The broker is to stay down, whether it is running, starting or waiting for its restart. */
+  /** Called when the user stops or kills the broker, so that it stays down even if it fails meanwhile or a restart is pending. */
   cancel(): void {
     this.#cancelTimer()
     if (this.#state === 'pending' || this.#runningSinceMs !== undefined) this.#state = 'cancelled'
@@ -116,12 +122,16 @@ export class BrokerRestarter {
     this.#state = undefined
   }
 
-  /** A broker that has not been running is not restarted: whoever started it gets the error. */
+  /**
+   * Schedules a restart if the failure allows one. A failed first start is not retried: whoever started the broker gets the
+   * error.
+   */
   onFailed(cause: FailureCause | undefined): void {
     const { nowMs, onEvent } = this.#options
     const ranForMs = this.#runningSinceMs === undefined ? undefined : nowMs() - this.#runningSinceMs
     this.#runningSinceMs = undefined
-    if (ranForMs === undefined && this.#state !== 'pending') return
+    const isFailedFirstStart = ranForMs === undefined && this.#state !== 'pending'
+    if (isFailedFirstStart) return
     const decision = decideRestart({ cause, ranForMs, attempts: this.#attempts })
     this.#state = decision.restart
     if (decision.restart === 'abandoned' && this.#attempts >= attemptsMax)
@@ -132,12 +142,13 @@ export class BrokerRestarter {
     this.#startAfter(decision.delayMs, decision.spaceWaitMs)
   }
 
+  /** Starts the broker after the delay. While the disk is full, it keeps waiting for up to `spaceWaitMs` more. */
   #startAfter(delayMs: number, spaceWaitMs: number): void {
     const { timers, freeBytes } = this.#options.restartEnv
     this.#cancelTimer = timers.after(delayMs, () => {
       const isFull = (freeBytes() ?? freeBytesMin) < freeBytesMin
       if (isFull && spaceWaitMs > 0) return this.#startAfter(spaceCheckMs, spaceWaitMs - spaceCheckMs)
-      // A failure arrives at `onFailed`.
+      // The error can be ignored here, because a failed start is also reported to `onFailed`.
       this.#start().catch(() => undefined)
     })
   }

@@ -1,3 +1,4 @@
+// The types between the host (the thread that manages the local cluster) and the brokers that it runs.
 import type { RecoveryProgress, RunningBroker } from '../../../broker-core/broker/cluster/broker.ts'
 import type { MaintenanceResult, MaintenanceTask } from '../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import type { TrafficQuery } from '../../../broker-core/traffic/traffic.ts'
@@ -23,7 +24,10 @@ export interface BrokerCalls
 export interface BrokerHandle extends Remote<BrokerCalls & HoldCalls & FaultCalls> {
   /** Resolves when the broker is ready, with the metadata offset that it has reached. Rejects if it exits before that. */
   readonly ready: Promise<number>
-  /** The broker holds the requests of clients until this is called and its metadata has reached the offset, or for 10 s. */
+  /**
+   * A starting broker delays client requests until this has been called and its metadata has reached the offset, for at most 10
+   * s.
+   */
   admitClients(metadataOffset: number): void
   /** Resolves when the broker has exited. Never rejects. */
   readonly ended: Promise<BrokerExit>
@@ -38,7 +42,7 @@ export interface BrokerHandle extends Remote<BrokerCalls & HoldCalls & FaultCall
   delayMs(): Promise<number | undefined>
 }
 
-/** The causes of a failure that can pass: a full disk, a file that another program has locked, and an injected fault. */
+/** The transient causes of a failure: a full disk, a file that another program has locked, and an injected fault. */
 export type FailureCause = 'disk-full' | 'file-locked' | 'fault'
 
 export interface BrokerExit {
@@ -60,6 +64,7 @@ export interface BrokerEvent {
   readonly fields: Readonly<Record<string, string | number | boolean | undefined>>
 }
 
+/** Starts a broker with these server properties. */
 export type RunBroker = (
   properties: ReadonlyMap<string, string>,
   onEvent: (event: BrokerEvent) => void,

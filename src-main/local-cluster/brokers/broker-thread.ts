@@ -1,3 +1,6 @@
+// Runs each local broker in a worker thread. This file is the host's side: it starts the thread, forwards calls to it, and
+// watches for its exit. The thread's side is `broker-worker.ts`. Both talk through RPC: `call` waits for a result, and `notify`
+// doesn't.
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import type { RecoveryProgress } from '../../../broker-core/broker/cluster/broker.ts'
 import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/codecs/fallback-warning.ts'
@@ -63,36 +66,44 @@ export interface BrokerThreads {
   discard(): void
 }
 
-/** Runs brokers in worker threads; `entryPath` is the file that each thread executes. Only test clusters pass `internal`. */
-export function brokersInThreads(entryPath: string, internal?: InternalConnections, timers: Timers = nodeTimers): BrokerThreads {
-  const prepared = new Set<Worker>()
+/**
+ * Runs brokers in worker threads; `entryPath` is the file that each thread executes. Only test clusters pass
+ * `internalConnections`, which lets brokers recognise each other's connections.
+ */
+export function brokersInThreads(
+  entryPath: string,
+  internalConnections?: InternalConnections,
+  timers: Timers = nodeTimers,
+): BrokerThreads {
+  const preparedWorkers = new Set<Worker>()
   const newThread = () => {
-    // A test cluster starts often and is rarely busy.
-    if (internal === undefined) raiseHeapFloor()
+    // A larger heap helps busy brokers. A test cluster doesn't get one, because it starts often and is rarely busy.
+    const isTestCluster = internalConnections !== undefined
+    if (!isTestCluster) raiseHeapFloor()
     shareFallbackWarning()
     return new Worker(entryPath, { name: 'broker' })
   }
   return {
     run(properties, onEvent, onRecovery, beforeLevels) {
-      const worker = takePrepared(prepared) ?? newThread()
+      const worker = takePrepared(preparedWorkers) ?? newThread()
       const { threadId } = worker
-      worker.once('exit', () => internal?.forgetThread(threadId))
-      const start = { properties, announcesLevels: beforeLevels !== undefined, internalConnections: internal?.memory }
+      worker.once('exit', () => internalConnections?.forgetThread(threadId))
+      const start = { properties, announcesLevels: beforeLevels !== undefined, internalConnections: internalConnections?.memory }
       return startInThread(worker, start, superviseThread(worker, timers, onEvent, onRecovery, beforeLevels))
     },
     prepare(count) {
       // A count above the limit is reported later, when the cluster is opened.
-      while (prepared.size < Math.min(count, brokersMax)) {
+      while (preparedWorkers.size < Math.min(count, brokersMax)) {
         const worker = newThread()
-        prepared.add(worker)
+        preparedWorkers.add(worker)
         // Ignore the error: a broker then starts its own thread and reports the same problem.
-        const forget = () => prepared.delete(worker)
+        const forget = () => preparedWorkers.delete(worker)
         worker.once('error', forget).once('exit', forget)
       }
     },
     discard() {
-      for (const worker of prepared) void worker.terminate()
-      prepared.clear()
+      for (const worker of preparedWorkers) void worker.terminate()
+      preparedWorkers.clear()
     },
   }
 }
@@ -115,7 +126,7 @@ function superviseThread(
   worker: Worker,
   timers: Timers,
   onEvent: Parameters<RunBroker>[1],
-  recovering: Parameters<RunBroker>[2],
+  onRecovery: Parameters<RunBroker>[2],
   beforeLevels: Parameters<RunBroker>[3] = () => undefined,
 ): Supervisor {
   let failure: string | undefined
@@ -123,6 +134,7 @@ function superviseThread(
   let startError: Error | undefined
   let isExitExpected = false
   let hasLoggedFailure = false
+  // The timeouts of the calls to `awaitExit`.
   const exitTimers: { restart(): void }[] = []
   const ready = deferred<number>()
   // Avoids an unhandled rejection: `ended` reports the failure as well.
@@ -133,12 +145,14 @@ function superviseThread(
   }
   serveRpc<BrokerHostMethods>(worker, {
     ready: ready.resolve,
-    recovering,
+    recovering: onRecovery,
     beforeLevels,
     log(event) {
       hasLoggedFailure ||= event.event === 'broker.failed'
       onEvent(event)
-      if (event.event !== 'broker.closing-logs' || exitTimers.length === 0) return
+      // A stopping broker that is still closing its logs gets more time, both from `awaitExit` and from the process's shutdown.
+      const isStopProgressing = event.event === 'broker.closing-logs' && exitTimers.length > 0
+      if (!isStopProgressing) return
       for (const timer of exitTimers) timer.restart()
       postponeForcedExit()
     },
@@ -180,6 +194,7 @@ function superviseThread(
 function startInThread(worker: Worker, start: BrokerStart, { awaitExit, ...supervisor }: Supervisor): BrokerHandle {
   const exitReason = supervisor.ended.then(({ failure }) => failure ?? 'the broker was stopped')
   const thread = rpcClient<BrokerThreadMethods>(worker, exitReason)
+  // These calls have their own channels, because they must also reach a thread that is blocked, as during a pause.
   const [faults, faultPort] = openChannel<FaultCalls>(exitReason)
   const [holds, holdPort] = openChannel<HoldCalls>(exitReason)
   thread.notify('start', start, faultPort, holdPort)

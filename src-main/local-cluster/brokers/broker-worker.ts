@@ -1,3 +1,7 @@
+// The code of a broker's thread. It serves the calls of the host, which is the thread that manages the local cluster.
+// The thread exits when the host stops it, when the broker fails, and on the first uncaught error.
+// A "fault" is an injected failure, such as a pause or a slow disk. A "hold" blocks the thread while its files are copied for a
+// snapshot. Both arrive on their own message ports, which the thread can poll while it is blocked.
 import { type MessagePort, parentPort } from 'node:worker_threads'
 import { type RunningBroker, startBroker } from '../../../broker-core/broker/cluster/broker.ts'
 import { brokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
@@ -19,8 +23,6 @@ import type { FailureCause, MaintenanceRequest } from './broker-runner.ts'
 import type { BrokerHostMethods, BrokerStart, BrokerThreadMethods } from './broker-thread.ts'
 import { InternalConnections } from '../security/internal-connections.ts'
 
-// The code of a broker's thread. The thread exits when the host stops it, when the broker fails, and on the first uncaught error.
-
 if (parentPort === null) throw new Error('this file runs as a worker thread of Brokerbench')
 const host = rpcClient<BrokerHostMethods>(parentPort)
 
@@ -35,8 +37,8 @@ const environmentErrors: ReadonlySet<string> = new Set([
 
 /** Sends events to the host, except debug events that were not explicitly enabled. */
 const logger: Logger = {
-  write(level, event, fields = {}, isAskedFor = false) {
-    if (level !== 'debug' || isAskedFor) host.notify('log', { level, event, fields })
+  write(level, event, fields = {}, isEnabled = false) {
+    if (level !== 'debug' || isEnabled) host.notify('log', { level, event, fields })
   },
 }
 
@@ -44,6 +46,7 @@ let broker: RunningBroker | undefined
 /** Pending while the broker opens its directories and ports. */
 let opening: Promise<RunningBroker> | undefined
 let isStopping = false
+/** Resolves with a metadata offset when the host allows the broker to serve clients. Until then, their requests are delayed. */
 const clusterReady = deferred<number>()
 
 const methods: BrokerThreadMethods = {
@@ -65,16 +68,17 @@ serveRpc(parentPort, methods, { mayFail: ['changeSecurity'] })
 
 async function start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void> {
   const { properties, announcesLevels, internalConnections } = options
-  if (internalConnections === undefined) trimHeapRegularly()
-  else skipDiskSyncs()
+  const isTestCluster = internalConnections !== undefined
+  if (isTestCluster) skipDiskSyncs()
+  else trimHeapRegularly()
   try {
     // The host has already shown the warnings about these properties, once for all brokers.
     const config = brokerConfig(properties, () => undefined)
     const servePendingHold = serveHolds(holdPort, () => broker?.readyForCopy() ?? new Map())
     const env = nodeEnv({ logger, timers: sharedTimers })
-    const network =
-      internalConnections === undefined ? env.network : new InternalConnections(internalConnections).wrap(env.network)
-    const { faults, ready } = serveFaults(faultPort, { ...env, network }, servePendingHold)
+    // In a test cluster, the brokers recognise each other's connections, so that a test's ACLs and limits don't apply to them.
+    const network = isTestCluster ? new InternalConnections(internalConnections).wrap(env.network) : env.network
+    const { faults, ready: allowPauses } = serveFaults(faultPort, { ...env, network }, servePendingHold)
     const observer: Parameters<typeof startBroker>[2] = {
       onRecovery: progress => host.notify('recovering', progress),
       beforeLevels: announcesLevels ? levels => host.call('beforeLevels', levels) : undefined,
@@ -87,7 +91,7 @@ async function start(options: BrokerStart, faultPort: MessagePort, holdPort: Mes
     void broker.failed.then(error => exitWithFailure(error))
     await broker.ready
     host.notify('ready', broker.metadataOffset())
-    ready()
+    allowPauses()
   } catch (error) {
     if (!isStopping) exitWithFailure(error)
   }

@@ -1,3 +1,6 @@
+// One broker of the local cluster, across all its starts and stops: its state machine, its automatic restarts, and calls to it.
+// The `view` is the broker's status as the UI shows it. A `BrokerHandle` is the connection to one run of the broker. It exists
+// from the start until the exit, so it also exists while the broker is starting or stopping.
 import type { SecurityChange } from '../../../broker-core/broker/cluster/security-change.ts'
 import type { BrokerFault } from '../../../broker-core/broker/security/broker-security.ts'
 import type { PermissionReport } from '../../../broker-core/broker/security/usage.ts'
@@ -39,17 +42,25 @@ export interface LocalBroker {
   measureDelay(): Promise<void>
   /** Rolls, cleans up or compacts one replica now. Throws FailureError if the broker is not running, or exits during the call. */
   maintain(request: MaintenanceRequest): Promise<MaintenanceResult>
-  /** See RunningBroker. Does nothing if the broker is not running. */
+  /**
+   * Removes group members whose connection has closed. Returns the transactional ids of connected producers; none if not running.
+   */
   releaseLostClients(): Promise<readonly string[]>
-  /** See RunningBroker. Does nothing if the broker is not running. */
+  /** Sets the offsets at which topics continue after the reset of a test cluster. Does nothing if the broker is not running. */
   continueOffsets(offsets: readonly ContinuedOffset[]): Promise<void>
-  /** See RunningBroker. Returns BROKER_NOT_AVAILABLE if the broker is not running, or exits during the call. */
+  /** Imports batches at their own offsets. Returns BROKER_NOT_AVAILABLE if the broker is down, or exits during the call. */
   place(placed: PlacedBatches): Promise<KafkaErrorName>
-  /** See RunningBroker. Returns undefined if the broker is not running, or exits during the call. */
+  /**
+   * Returns the cluster's settings, and then replaces them if `replacement` is given. Returns undefined if the broker is not the
+   * active controller, is down, or exits during the call.
+   */
   settings(replacement?: ClusterSettings): Promise<SettingsResult | undefined>
-  /** See BrokerHandle. Does nothing if the broker is not running. */
+  /** Blocks the broker until the latch opens, so that its files can be copied. Returns the files that a clean stop would add. */
   hold(latch: Latch): Promise<StopFiles>
-  /** Reports which permissions users have needed. Undefined if the broker is not running, or has no authorizer. */
+  /**
+   * Reports which permissions users have needed. The users in `learning` may do everything from now on. Undefined if the broker
+   * is not running, or has no authorizer.
+   */
   permissions(learning?: readonly string[]): Promise<PermissionReport | undefined>
   /** Applies the current security settings without a restart. A stopped broker gets them at its next start. Throws FailureError. */
   changeSecurity(how: Pick<SecurityChange, 'forgetsRefusals' | 'disconnects'>): Promise<void>
@@ -73,67 +84,69 @@ export interface LocalBrokerOptions {
   readonly restartEnv: RestartEnv
 }
 
-const idle = { startedAtMs: null, failure: null, eventLoopDelayMs: null, recovery: null, uncleanable: [] }
+const stoppedViewFields = { startedAtMs: null, failure: null, eventLoopDelayMs: null, recovery: null, uncleanable: [] }
 
 /** Holds a broker's view, and checks its state transitions. */
-function brokerStatus({ brokerId, host, port, isVoter, onChange }: LocalBrokerOptions, restarter: BrokerRestarter) {
-  let view: LocalBrokerView = { brokerId, host, port, isVoter, state: 'stopped', ...idle }
-  const setSilently = (change: Partial<LocalBrokerView>) => {
+function createStatusHolder({ brokerId, host, port, isVoter, onChange }: LocalBrokerOptions, restarter: BrokerRestarter) {
+  let view: LocalBrokerView = { brokerId, host, port, isVoter, state: 'stopped', ...stoppedViewFields }
+  const updateSilently = (change: Partial<LocalBrokerView>) => {
     view = { ...view, ...change, restart: restarter.state }
   }
-  const patch = (change: Partial<LocalBrokerView>) => {
-    setSilently(change)
+  const updateAndNotify = (change: Partial<LocalBrokerView>) => {
+    updateSilently(change)
     onChange()
   }
-  const move = (state: LocalBrokerState, more: Partial<LocalBrokerView> = {}) => {
+  const moveToState = (state: LocalBrokerState, otherChanges: Partial<LocalBrokerView> = {}) => {
     if (!transitions[view.state].includes(state)) throw new Error(`broker ${brokerId} cannot go from ${view.state} to ${state}`)
-    patch({ ...more, state })
+    updateAndNotify({ ...otherChanges, state })
   }
-  return { view: () => view, setSilently, patch, move }
+  return { view: () => view, setSilently: updateSilently, patch: updateAndNotify, move: moveToState }
 }
 
 export function localBroker(options: LocalBrokerOptions): LocalBroker {
   const restarter = new BrokerRestarter(options, start)
-  const { view, setSilently, patch, move } = brokerStatus(options, restarter)
+  const { view, setSilently: updateSilently, patch: updateAndNotify, move: moveToState } = createStatusHolder(options, restarter)
   let handle: BrokerHandle | undefined
-  let startedWith: ReadonlyMap<string, string> = new Map()
+  let appliedProperties: ReadonlyMap<string, string> = new Map()
 
   const runningHandle = () => (view().state === 'running' ? handle : undefined)
-  const end = async (how: (running: BrokerHandle) => Promise<void>) => {
-    const running = handle
+  const terminate = async (stopOrKill: (currentHandle: BrokerHandle) => Promise<void>) => {
+    const currentHandle = handle
     restarter.cancel()
-    // Without a broker to end, only the cancelled restart has to be published.
-    if (running === undefined) return patch({})
-    if (view().state !== 'stopping') move('stopping')
-    await how(running)
-    await running.ended
+    // If the broker is already down, an empty update still publishes the restarter's new state.
+    if (currentHandle === undefined) return updateAndNotify({})
+    if (view().state !== 'stopping') moveToState('stopping')
+    await stopOrKill(currentHandle)
+    await currentHandle.ended
   }
   const onExit = ({ failure, cause }: BrokerExit) => {
     handle = undefined
     if (failure === undefined) restarter.onStopped()
     else restarter.onFailed(cause)
     const reason = cause === 'disk-full' ? 'the disk is full' : (failure ?? null)
-    const ended = { startedAtMs: null, eventLoopDelayMs: null, recovery: null, failure: reason }
-    move(failure === undefined ? 'stopped' : 'failed', ended)
+    const exitFields = { startedAtMs: null, eventLoopDelayMs: null, recovery: null, failure: reason }
+    moveToState(failure === undefined ? 'stopped' : 'failed', exitFields)
   }
   const changeSecurity: LocalBroker['changeSecurity'] = async how => {
-    const properties = withSecurityOf(options.properties(), startedWith)
+    const properties = withSecurityOf(options.properties(), appliedProperties)
     const isApplied = await tryChangeSecurity(handle, view, { ...how, properties, fault: options.fault() })
-    if (isApplied) startedWith = properties
+    if (isApplied) appliedProperties = properties
   }
   async function start(): Promise<void> {
     refuseUnless(view().state === 'stopped' || view().state === 'failed', view(), 'started')
     restarter.onStarting()
-    move('starting', { failure: null, wasKilled: false, startedAtMs: options.nowMs(), uncleanable: [] })
-    const { onEvent, onRecovery } = startCallbacks(options, view, patch)
-    startedWith = options.properties()
-    handle = launch(() => options.run(startedWith, onEvent, onRecovery), onExit)
+    moveToState('starting', { failure: null, wasKilled: false, startedAtMs: options.nowMs(), uncleanable: [] })
+    const { onEvent, onRecovery } = createRunCallbacks(options, view, updateAndNotify)
+    appliedProperties = options.properties()
+    handle = launch(() => options.run(appliedProperties, onEvent, onRecovery), onExit)
     void handle.ended.then(onExit)
     await handle.ready
+    // A broker starts without the active security fault, so that is applied now.
     if (options.fault() !== undefined) await changeSecurity({})
+    // The broker may have been stopped meanwhile.
     if (view().state !== 'starting') return
     restarter.onRunning()
-    move('running', { recovery: null })
+    moveToState('running', { recovery: null })
   }
 
   return {
@@ -141,18 +154,19 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
       return view()
     },
     start,
-    stop: (withinMs, how = { handsOver: true }) => end(running => running.stop(withinMs, how)),
+    stop: (withinMs, how = { handsOver: true }) => terminate(currentHandle => currentHandle.stop(withinMs, how)),
     async kill() {
       refuseUnless(handle !== undefined || view().restart === 'pending', view(), 'killed')
-      setSilently({ wasKilled: true })
-      await end(running => running.kill())
+      updateSilently({ wasKilled: true })
+      await terminate(currentHandle => currentHandle.kill())
     },
-    needsRestart: () => handle !== undefined && serializeProperties(startedWith) !== serializeProperties(options.properties()),
+    needsRestart: () =>
+      handle !== undefined && serializeProperties(appliedProperties) !== serializeProperties(options.properties()),
     async measureDelay() {
-      const running = runningHandle()
-      if (running === undefined) return
-      const delayMs = await running.delayMs()
-      if (runningHandle() === running) setSilently({ eventLoopDelayMs: delayMs ?? null })
+      const currentHandle = runningHandle()
+      if (currentHandle === undefined) return
+      const delayMs = await currentHandle.delayMs()
+      if (runningHandle() === currentHandle) updateSilently({ eventLoopDelayMs: delayMs ?? null })
     },
     changeSecurity,
     ...callsInAnyState(() => handle),
@@ -161,7 +175,10 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
   }
 }
 
-/** The host can reject a start before there is a broker that could fail. */
+/**
+ * Calls `run`, and reports an exception as an exit. `run` throws if the start is rejected before there is a thread that could
+ * exit.
+ */
 function launch(run: () => BrokerHandle, onExit: (exit: BrokerExit) => void): BrokerHandle {
   try {
     return run()
@@ -171,6 +188,7 @@ function launch(run: () => BrokerHandle, onExit: (exit: BrokerExit) => void): Br
   }
 }
 
+/** The calls that reach a broker only in the state `running`. In other states, they return an empty result. */
 const callsWhileRunning = (
   handle: () => BrokerHandle | undefined,
 ): Pick<LocalBroker, 'continueOffsets' | 'permissions' | 'releaseLostClients'> => ({
@@ -228,30 +246,33 @@ const serializeProperties = (properties: ReadonlyMap<string, string>): string =>
   JSON.stringify([...properties].map(String).sort())
 
 /** Callbacks for one run of a broker. They forward its events, and keep recovery progress and compaction errors in the view. */
-function startCallbacks(
+function createRunCallbacks(
   options: LocalBrokerOptions,
   view: () => LocalBrokerView,
-  patch: (change: Partial<LocalBrokerView>) => void,
+  updateAndNotify: (change: Partial<LocalBrokerView>) => void,
 ) {
-  const line = (detail: string) => options.onEvent({ level: 'info', event: 'broker.recovering', fields: { detail } })
-  const tracker = trackRecovery(options.nowMs, line)
+  const logProgress = (detail: string) => options.onEvent({ level: 'info', event: 'broker.recovering', fields: { detail } })
+  const tracker = trackRecovery(options.nowMs, logProgress)
   return {
     onRecovery(progress: RecoveryProgress) {
       if (view().state !== 'starting') return
       tracker.update(progress)
-      patch({ recovery: tracker.view })
+      updateAndNotify({ recovery: tracker.view })
     },
     onEvent(event: BrokerEvent) {
-      if (event.event === 'log.uncleanable') patch({ uncleanable: withUncleanable(view().uncleanable, event.fields) })
+      if (event.event === 'log.uncleanable') updateAndNotify({ uncleanable: withUncleanable(view().uncleanable, event.fields) })
       const lostRecords = addLostRecords(view().lostRecords, event)
-      if (lostRecords !== undefined) patch({ lostRecords })
+      if (lostRecords !== undefined) updateAndNotify({ lostRecords })
       options.onEvent(event)
     },
   }
 }
 
 /** Undefined for an event that reports no loss. Each partition is listed once for each cause, which bounds the list. */
-function addLostRecords(known: readonly LostRecordsView[] = [], { event, fields }: BrokerEvent): LostRecordsView[] | undefined {
+function addLostRecords(
+  earlierLosses: readonly LostRecordsView[] = [],
+  { event, fields }: BrokerEvent,
+): LostRecordsView[] | undefined {
   if (event !== 'log.records-lost' && event !== 'log.committed-records-removed') return undefined
   const { topic, partition, offsets, directory } = fields
   const loss: LostRecordsView = {
@@ -263,15 +284,18 @@ function addLostRecords(known: readonly LostRecordsView[] = [], { event, fields 
   const wasTruncated = ({ keptIn }: LostRecordsView) => keptIn !== undefined
   const isSame = (other: LostRecordsView) =>
     other.topic === loss.topic && other.partition === loss.partition && wasTruncated(other) === wasTruncated(loss)
-  return [...known.filter(other => !isSame(other)), loss]
+  return [...earlierLosses.filter(other => !isSame(other)), loss]
 }
 
 const uncleanableMax = 100
 
+/** Adds or replaces the compaction error of a partition, unless the list is full. */
 function withUncleanable(
-  known: readonly UncleanableView[],
+  failures: readonly UncleanableView[],
   { partition, error }: BrokerEvent['fields'],
 ): readonly UncleanableView[] {
-  const rest = known.filter(one => one.partition !== partition)
-  return rest.length >= uncleanableMax ? known : [...rest, { partition: String(partition), error: String(error) }]
+  const otherFailures = failures.filter(failure => failure.partition !== partition)
+  return otherFailures.length >= uncleanableMax
+    ? failures
+    : [...otherFailures, { partition: String(partition), error: String(error) }]
 }

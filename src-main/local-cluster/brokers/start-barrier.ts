@@ -1,15 +1,19 @@
 import type { BrokerHandle, RunBroker } from './broker-runner.ts'
 
-/** Lets brokers serve clients once none is starting anymore. Stopped brokers take no part, so they delay nothing. */
+/**
+ * Delays the client requests of starting brokers until all brokers that are starting are ready, so that the first metadata
+ * response lists them all. Example: if broker 1 is ready a second before broker 2, its clients wait for that second.
+ */
 interface StartBarrier {
+  /** Starts a broker behind the barrier. */
   readonly run: RunBroker
-  /** Brokers that start meanwhile also hold their clients until `work` has ended. */
+  /** Keeps the barrier closed until `work` has ended, for brokers that start meanwhile. */
   during(work: () => Promise<void>): Promise<void>
 }
 
 export function startBarrier(run: RunBroker): StartBarrier {
   /** The brokers that are ready but hold their clients, each with the metadata offset at which it became ready. */
-  const waiting = new Map<BrokerHandle, number>()
+  const readyBrokers = new Map<BrokerHandle, number>()
   let pendingCount = 0
 
   async function during(work: () => Promise<void>): Promise<void> {
@@ -23,13 +27,13 @@ export function startBarrier(run: RunBroker): StartBarrier {
   }
   async function holdWhenReady(handle: BrokerHandle): Promise<void> {
     const offset = await handle.ready
-    waiting.set(handle, offset)
+    readyBrokers.set(handle, offset)
   }
   function admitClients(): void {
     // At the highest of these offsets, the metadata lists all of these brokers.
-    const offset = Math.max(...waiting.values())
-    for (const handle of waiting.keys()) handle.admitClients(offset)
-    waiting.clear()
+    const offset = Math.max(...readyBrokers.values())
+    for (const handle of readyBrokers.keys()) handle.admitClients(offset)
+    readyBrokers.clear()
   }
   return {
     during,

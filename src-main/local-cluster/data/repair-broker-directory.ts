@@ -1,3 +1,8 @@
+// Repairs the directory of a local broker before it starts, if the user has deleted it or replaced it with an old copy.
+// A broker cannot tell on its own whether its directory is outdated or has merely fallen behind, but this code sees the
+// directories of all brokers, and takes the KRaft metadata log that is most up to date as the reference.
+// Example: the user deletes `broker-2`. It is created again with its old directory id and a copy of the newest metadata log, and
+// its replicas are marked as incomplete, so that their empty logs cannot replace the records on the other brokers.
 import { randomBytes } from 'node:crypto'
 import { isAtLeast } from '../../../broker-core/broker/consensus/quorum-state.ts'
 import type { OffsetAndEpoch } from '../../../broker-core/broker/consensus/ports.ts'
@@ -29,8 +34,6 @@ import { removePathSync, renamePathSync } from '../../base/files/file-operations
 import { FailureError } from '../../contract/failure.ts'
 import { brokerDirectory, type ClusterShape, isVoter, membersOf } from '../cluster-shape.ts'
 
-// A broker on its own cannot tell a lost or outdated directory from one that is merely behind. The host sees the directories of all brokers.
-
 type Cluster = Pick<ClusterShape, 'clusterId' | 'dataDirectory' | 'ports' | 'added' | 'voterDirectoryIds'>
 
 /** The directory of one broker, as it is found. */
@@ -55,23 +58,29 @@ type BrokerWithLog = BrokerFiles & { readonly logEnd: OffsetAndEpoch }
  */
 export function repairBrokerDirectory(cluster: Cluster, brokerId: number): string | undefined {
   const brokers = membersOf(cluster).map(member => inspectDirectory(cluster, member.brokerId))
-  const own = brokers.find(broker => broker.brokerId === brokerId)
-  const newest = findNewestLog(brokers)
-  if (isMetadataLost(cluster, brokers, newest)) throw createMetadataLostError(cluster)
+  const startingBroker = brokers.find(broker => broker.brokerId === brokerId)
+  const newestBroker = findNewestLog(brokers)
+  if (isMetadataLost(cluster, brokers, newestBroker)) throw createMetadataLostError(cluster)
   // Static voters have no log before their first start.
-  const isNewCluster = newest?.logEnd.endOffset === 0 && !hasDynamicVoters(cluster)
-  if (own === undefined || newest === undefined || isNewCluster) return undefined
-  const isFormatted = own.names.includes('meta.properties')
-  if (!isFormatted) return isVoter(cluster, brokerId) ? recreateVoter(cluster, own, newest) : undefined
-  if (own.logEnd === undefined) {
-    copyMetadataLog(cluster, newest, own)
-    return `its metadata log was missing or incomplete, and was copied from broker ${newest.brokerId}`
+  const isNewCluster = newestBroker?.logEnd.endOffset === 0 && !hasDynamicVoters(cluster)
+  if (startingBroker === undefined || newestBroker === undefined || isNewCluster) return undefined
+  const isFormatted = startingBroker.names.includes('meta.properties')
+  if (!isFormatted) return isVoter(cluster, brokerId) ? recreateVoter(cluster, startingBroker, newestBroker) : undefined
+  if (startingBroker.logEnd === undefined) {
+    copyMetadataLog(cluster, newestBroker, startingBroker)
+    return `its metadata log was missing or incomplete, and was copied from broker ${newestBroker.brokerId}`
   }
-  if (isAtLeast(own.logEnd, newest.logEnd)) return undefined
-  const isRolledBack = isFromEarlierRun({ ...own, logEnd: own.logEnd }, findLastUnfencedEpoch(newest.path, brokerId, env))
-  if (isRolledBack) markAsIncomplete(own, listReplicas(readStoredMetadata(newest.path, env).image, brokerId))
-  if (isRolledBack || canOutvote(cluster, brokers, newest)) copyMetadataLog(cluster, newest, own)
-  return isRolledBack ? `${own.path} is older than the broker’s last run, as if it had been restored from a backup` : undefined
+  if (isAtLeast(startingBroker.logEnd, newestBroker.logEnd)) return undefined
+  // This broker's log is shorter than the newest one. That is normal, unless it is an old copy or could win an election.
+  const isRolledBack = isFromEarlierRun(
+    { ...startingBroker, logEnd: startingBroker.logEnd },
+    findLastUnfencedEpoch(newestBroker.path, brokerId, env),
+  )
+  if (isRolledBack) markAsIncomplete(startingBroker, listReplicas(readStoredMetadata(newestBroker.path, env).image, brokerId))
+  if (isRolledBack || canOutvote(cluster, brokers, newestBroker)) copyMetadataLog(cluster, newestBroker, startingBroker)
+  return isRolledBack
+    ? `${startingBroker.path} is older than the broker’s last run, as if it had been restored from a backup`
+    : undefined
 }
 
 function inspectDirectory({ dataDirectory }: Cluster, brokerId: number): BrokerFiles {
@@ -85,17 +94,18 @@ function inspectDirectory({ dataDirectory }: Cluster, brokerId: number): BrokerF
 
 /** Compares the logs by Raft's election rule, so the newest one has every committed record that any of them has. */
 function findNewestLog(brokers: readonly BrokerFiles[]): BrokerWithLog | undefined {
-  let newest: BrokerWithLog | undefined
+  let newestBroker: BrokerWithLog | undefined
   for (const broker of brokers) {
     const { logEnd } = broker
-    if (logEnd !== undefined && (newest === undefined || !isAtLeast(newest.logEnd, logEnd))) newest = { ...broker, logEnd }
+    if (logEnd !== undefined && (newestBroker === undefined || !isAtLeast(newestBroker.logEnd, logEnd)))
+      newestBroker = { ...broker, logEnd }
   }
-  return newest
+  return newestBroker
 }
 
-function isMetadataLost(cluster: Cluster, brokers: readonly BrokerFiles[], newest: BrokerWithLog | undefined): boolean {
-  if (newest === undefined && hasDynamicVoters(cluster)) return true
-  const endOffset = newest?.logEnd.endOffset ?? 0
+function isMetadataLost(cluster: Cluster, brokers: readonly BrokerFiles[], newestBroker: BrokerWithLog | undefined): boolean {
+  if (newestBroker === undefined && hasDynamicVoters(cluster)) return true
+  const endOffset = newestBroker?.logEnd.endOffset ?? 0
   // A broker epoch is the offset of the broker's registration.
   const lacksRegistration = brokers.some(({ cleanEpoch = -1 }) => cleanEpoch >= endOffset)
   const hasPartitions = brokers.some(({ names }) => names.some(isLivePartition))
@@ -117,28 +127,31 @@ function createMetadataLostError({ dataDirectory }: Cluster): FailureError {
   return new FailureError({ code: 'REFUSED', message })
 }
 
-/** The quorum knows a voter by its directory id. With a new one, it would be an observer, and two such losses would end the quorum. */
-function recreateVoter(cluster: Cluster, own: BrokerFiles, newest: BrokerWithLog): string | undefined {
-  const { image, voters } = readStoredMetadata(newest.path, env)
-  const hasRun = image.brokers.has(own.brokerId)
-  const directoryId = voters?.get(own.brokerId)?.directoryId
+/**
+ * Formats a voter's directory again with its former directory id, by which the quorum knows it. With a new id, it would be only
+ * an observer, and two such losses would leave three voters without a majority. Returns a warning if it has changed anything.
+ */
+function recreateVoter(cluster: Cluster, startingBroker: BrokerFiles, newestBroker: BrokerWithLog): string | undefined {
+  const { image, voters } = readStoredMetadata(newestBroker.path, env)
+  const hasRun = image.brokers.has(startingBroker.brokerId)
+  const directoryId = voters?.get(startingBroker.brokerId)?.directoryId
   if (!hasRun && directoryId === undefined) return undefined
-  nodeDisk.makeDirectory(own.path, { isPrivate: true })
-  const lost = listReplicas(image, own.brokerId).filter(
-    ({ topic, partition }) => !own.names.includes(partitionDirectoryName(topic, partition)),
+  nodeDisk.makeDirectory(startingBroker.path, { isPrivate: true })
+  const lostReplicas = listReplicas(image, startingBroker.brokerId).filter(
+    ({ topic, partition }) => !startingBroker.names.includes(partitionDirectoryName(topic, partition)),
   )
-  markAsIncomplete(own, lost)
-  // A crash before the log is complete must leave a directory that a broker accepts.
+  markAsIncomplete(startingBroker, lostReplicas)
+  // meta.properties is written before the log is copied, so that a crash in between leaves a directory that a broker accepts.
   const identity = {
     clusterId: cluster.clusterId,
-    nodeId: own.brokerId,
+    nodeId: startingBroker.brokerId,
     directoryId: directoryId ?? uuidFromRandom(randomBytes(16)),
   }
-  replaceWhole(own.path, 'meta.properties', [new TextEncoder().encode(formatMetaProperties(identity))], nodeDisk)
-  if (own.brokerId !== newest.brokerId) copyMetadataLog(cluster, newest, own)
-  return own.logEnd === undefined
-    ? `${own.path} was missing or empty, and was created again with the metadata of broker ${newest.brokerId}`
-    : `${own.path}/meta.properties was missing, and was created again`
+  replaceWhole(startingBroker.path, 'meta.properties', [new TextEncoder().encode(formatMetaProperties(identity))], nodeDisk)
+  if (startingBroker.brokerId !== newestBroker.brokerId) copyMetadataLog(cluster, newestBroker, startingBroker)
+  return startingBroker.logEnd === undefined
+    ? `${startingBroker.path} was missing or empty, and was created again with the metadata of broker ${newestBroker.brokerId}`
+    : `${startingBroker.path}/meta.properties was missing, and was created again`
 }
 
 /**
@@ -149,10 +162,10 @@ const isFromEarlierRun = ({ logEnd, cleanEpoch = -1 }: BrokerWithLog, lastBroker
   lastBrokerEpoch >= logEnd.endOffset && cleanEpoch < lastBrokerEpoch
 
 /** Whether the voters that lack the newest records could elect one of themselves. */
-function canOutvote(cluster: Cluster, brokers: readonly BrokerFiles[], newest: BrokerWithLog): boolean {
+function canOutvote(cluster: Cluster, brokers: readonly BrokerFiles[], newestBroker: BrokerWithLog): boolean {
   const voters = brokers.filter(({ brokerId }) => isVoter(cluster, brokerId))
-  const outdated = voters.filter(({ logEnd }) => logEnd === undefined || !isAtLeast(logEnd, newest.logEnd))
-  return outdated.length * 2 > voters.length
+  const outdatedVoters = voters.filter(({ logEnd }) => logEnd === undefined || !isAtLeast(logEnd, newestBroker.logEnd))
+  return outdatedVoters.length * 2 > voters.length
 }
 
 const listReplicas = (image: MetadataImage, brokerId: number): TopicPartition[] =>
@@ -160,32 +173,35 @@ const listReplicas = (image: MetadataImage, brokerId: number): TopicPartition[] 
     partitions.filter(({ replicas }) => replicas.includes(brokerId)).map(({ partition }) => ({ topic: name, partition })),
   )
 
-/** Lists replicas in the missing-records file, so that the broker treats them like those whose checkpoints show a loss (DISK-42). */
+/** Writes the replicas to the broker's missing-records file. The broker then treats them as having lost records (rule DISK-42). */
 function markAsIncomplete({ path }: BrokerFiles, partitions: readonly TopicPartition[]): void {
   if (partitions.length === 0) return
   const text = encodeLosses(partitions.map(partition => ({ ...partition, ranges: [unknownEnd] })))
   replaceWhole(path, missingRecordsName, [new TextEncoder().encode(text)], nodeDisk)
 }
 
-/** The source broker may be running, since any prefix of its log is a valid state for a follower. The target keeps its vote. */
+/**
+ * Replaces the metadata log of `to` with a copy from `from`, but keeps its `quorum-state` file, which has its vote. The source
+ * broker may be running, since any prefix of its log is a valid state for a follower.
+ */
 function copyMetadataLog({ dataDirectory }: Cluster, from: BrokerFiles, to: BrokerFiles): void {
   const source = `${from.path}/${metadataDirectoryName}`
   const target = `${to.path}/${metadataDirectoryName}`
-  const staged = `${dataDirectory}/metadata-copy.tmp`
-  removePathSync(staged, { recursive: true })
+  const stagingPath = `${dataDirectory}/metadata-copy.tmp`
+  removePathSync(stagingPath, { recursive: true })
   for (const name of from.disk.list(source).filter(isLogOrSnapshot)) {
     const bytes = readWhole(`${source}/${name}`, from.disk)
-    replaceWhole(staged, name, [bytes.subarray(0, wholeBatchesBytes(bytes))], nodeDisk)
+    replaceWhole(stagingPath, name, [bytes.subarray(0, wholeBatchesBytes(bytes))], nodeDisk)
   }
   const oldNames = nodeDisk.exists(target) ? nodeDisk.list(target) : []
   if (oldNames.includes('quorum-state'))
-    replaceWhole(staged, 'quorum-state', [readWhole(`${target}/quorum-state`, nodeDisk)], nodeDisk)
-  // What is left of an incomplete log cannot be compared with the copy, so it may hold records that the copy lacks.
-  const isKept = to.logEnd === undefined && oldNames.some(name => name.endsWith('.log'))
+    replaceWhole(stagingPath, 'quorum-state', [readWhole(`${target}/quorum-state`, nodeDisk)], nodeDisk)
+  // An incomplete log may have records that the copy lacks, so it is renamed to a `-stray` directory instead of being deleted.
+  const keepsOldLog = to.logEnd === undefined && oldNames.some(name => name.endsWith('.log'))
   const strayName = suffixedDirectoryName('__cluster_metadata', 0, randomBytes(16).toString('hex'), '-stray')
-  if (isKept) renamePathSync(target, `${to.path}/${strayName}`)
+  if (keepsOldLog) renamePathSync(target, `${to.path}/${strayName}`)
   else removePathSync(target, { recursive: true })
-  renamePathSync(staged, target)
+  renamePathSync(stagingPath, target)
   nodeDisk.syncDirectory(to.path)
 }
 

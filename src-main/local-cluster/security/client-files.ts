@@ -40,25 +40,25 @@ export async function writeClientFiles(files: ClientFiles): Promise<void> {
 }
 
 /** Java and librdkafka accept forward slashes on every system, so these files look the same everywhere. */
-const pathOf = ({ folder }: ClientFiles, name: string): string => join(folder, name).replaceAll(sep, '/')
+const toPortablePath = ({ folder }: ClientFiles, name: string): string => join(folder, name).replaceAll(sep, '/')
 
-const lines = (settings: Readonly<Record<string, string>>, escape = (value: string) => value): string =>
+const formatProperties = (settings: Readonly<Record<string, string>>, escape = (value: string) => value): string =>
   Object.entries(settings)
     .map(([name, value]) => `${name}=${escape(value)}\n`)
     .join('')
 
 /** Java reads properties files as ISO 8859-1, and treats a backslash as an escape character. */
-const javaValue = (text: string): string =>
-  text.replaceAll('\\', '\\\\').replaceAll(/[^ -~]/g, letter => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`)
+const escapeForJava = (text: string): string =>
+  text.replaceAll('\\', '\\\\').replaceAll(/[^ -~]/g, character => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)
 
-export const javaLines = (settings: Readonly<Record<string, string>>): string => lines(settings, javaValue)
+export const javaLines = (settings: Readonly<Record<string, string>>): string => formatProperties(settings, escapeForJava)
 
 function javaProperties(files: ClientFiles, { name, password }: ClusterUser): string {
   const { protocol, mechanism } = files.listener
   const loginModule = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule'
   const trustStore = {
     'ssl.truststore.type': 'PKCS12',
-    'ssl.truststore.location': pathOf(files, 'truststore.p12'),
+    'ssl.truststore.location': toPortablePath(files, 'truststore.p12'),
     'ssl.truststore.password': storePassword,
   }
   return javaLines({
@@ -71,28 +71,35 @@ function javaProperties(files: ClientFiles, { name, password }: ClusterUser): st
 }
 
 const librdkafkaProperties = (files: ClientFiles, { name, password }: ClusterUser): string =>
-  lines({
+  formatProperties({
     'bootstrap.servers': files.bootstrap,
     'security.protocol': files.listener.protocol,
     'sasl.mechanisms': files.listener.mechanism,
     'sasl.username': name,
     'sasl.password': password,
-    ...(files.listener.protocol === 'SASL_SSL' ? { 'ssl.ca.location': pathOf(files, 'ca.pem') } : {}),
+    ...(files.listener.protocol === 'SASL_SSL' ? { 'ssl.ca.location': toPortablePath(files, 'ca.pem') } : {}),
   })
 
 const alias = 'brokerbench'
 
-/** A trust store in Java's older format, JKS. */
+const jksMagic = 0xfeedfeed
+const jksVersion = 2
+const jksTrustedCertificateTag = 2
+/** The JKS format mixes this fixed phrase into its checksum. */
+const jksChecksumPhrase = 'Mighty Aphrodite'
+
+/** A trust store in Java's older format, JKS: a header, one certificate entry, and a checksum that depends on the password. */
 function jksTrustStore(certificatePem: string, password: string, nowMs: number): Buffer {
-  const text = (value: string) => Buffer.concat([uint16(value.length), Buffer.from(value, 'latin1')])
+  const sizedText = (value: string) => Buffer.concat([uint16(value.length), Buffer.from(value, 'latin1')])
   const der = new X509Certificate(certificatePem).raw
-  const time = Buffer.alloc(8)
-  time.writeBigInt64BE(BigInt(nowMs))
-  const trustedEntry = 2
-  const header = [uint32(0xfeedfeed), uint32(2), uint32(1)]
-  const content = Buffer.concat([...header, uint32(trustedEntry), text(alias), time, text('X.509'), uint32(der.length), der])
-  const seal = createHash('sha1').update(utf16(password)).update('Mighty Aphrodite').update(content).digest()
-  return Buffer.concat([content, seal])
+  const createdAt = Buffer.alloc(8)
+  createdAt.writeBigInt64BE(BigInt(nowMs))
+  const entryCount = 1
+  const header = [uint32(jksMagic), uint32(jksVersion), uint32(entryCount)]
+  const entry = [uint32(jksTrustedCertificateTag), sizedText(alias), createdAt, sizedText('X.509'), uint32(der.length), der]
+  const content = Buffer.concat([...header, ...entry])
+  const checksum = createHash('sha1').update(utf16(password)).update(jksChecksumPhrase).update(content).digest()
+  return Buffer.concat([content, checksum])
 }
 
 function uint16(value: number): Buffer {
@@ -122,39 +129,43 @@ const oids = {
 }
 /** OpenSSL's default. The store holds no secret, and more iterations would only slow down securing a cluster. */
 const macIterations = 2048
+const macKeyBytes = 32
+/** RFC 7292 derives keys for several purposes. This id selects the key for the MAC. */
+const macKeyId = 3
+const pfxVersion = 3
 
 /** A PKCS12 trust store (RFC 7292), which Java and OpenSSL prefer. Certificates are public, so it has a MAC but no encryption. */
 async function pkcs12TrustStore(certificatePem: string, password: string): Promise<Buffer> {
   const { default: forge } = await import('node-forge')
   const { asn1 } = forge
   type Node = ReturnType<typeof asn1.create>
+  // Builders for ASN.1 nodes. The third argument of `create` says whether a node contains other nodes.
   const sequence = (...items: Node[]) => asn1.create(asn1.Class.UNIVERSAL, asn1.Type.SEQUENCE, true, items)
   const set = (...items: Node[]) => asn1.create(asn1.Class.UNIVERSAL, asn1.Type.SET, true, items)
   const explicit = (item: Node) => asn1.create(asn1.Class.CONTEXT_SPECIFIC, asn1.Type.NONE, true, [item])
-  const plain = (type: Parameters<typeof asn1.create>[1], bytes: string) => asn1.create(asn1.Class.UNIVERSAL, type, false, bytes)
-  const oid = (name: string) => plain(asn1.Type.OID, asn1.oidToDer(name).getBytes())
-  const octets = (bytes: Buffer) => plain(asn1.Type.OCTETSTRING, bytes.toString('latin1'))
-  const integer = (value: number) => plain(asn1.Type.INTEGER, asn1.integerToDer(value).getBytes())
+  const primitive = (type: Parameters<typeof asn1.create>[1], bytes: string) =>
+    asn1.create(asn1.Class.UNIVERSAL, type, false, bytes)
+  const oid = (name: string) => primitive(asn1.Type.OID, asn1.oidToDer(name).getBytes())
+  const octets = (bytes: Buffer) => primitive(asn1.Type.OCTETSTRING, bytes.toString('latin1'))
+  const integer = (value: number) => primitive(asn1.Type.INTEGER, asn1.integerToDer(value).getBytes())
   const der = (node: Node) => Buffer.from(asn1.toDer(node).getBytes(), 'latin1')
-  const content = (bytes: Buffer) => sequence(oid(oids.data), explicit(octets(bytes)))
+  const contentInfo = (bytes: Buffer) => sequence(oid(oids.data), explicit(octets(bytes)))
 
   const certificate = new X509Certificate(certificatePem).raw
-  const bag = sequence(
+  const certificateBag = sequence(
     oid(oids.certBag),
     explicit(sequence(oid(oids.x509), explicit(octets(certificate)))),
     set(
-      sequence(oid(oids.friendlyName), set(plain(asn1.Type.BMPSTRING, utf16(alias).toString('latin1')))),
+      sequence(oid(oids.friendlyName), set(primitive(asn1.Type.BMPSTRING, utf16(alias).toString('latin1')))),
       sequence(oid(oids.javaTrust), set(oid(oids.anyUsage))),
     ),
   )
-  const safe = der(sequence(content(der(sequence(bag)))))
+  const authenticatedSafe = der(sequence(contentInfo(der(sequence(certificateBag)))))
   const salt = randomBytes(20)
   const saltBytes = forge.util.createBuffer(salt.toString('latin1'))
-  const keyPurpose = 3
-  const key = forge.pkcs12.generateKey(password, saltBytes, keyPurpose, macIterations, 32, forge.md.sha256.create())
-  const seal = createHmac('sha256', Buffer.from(key.getBytes(), 'latin1')).update(safe).digest()
-  const algorithm = sequence(oid(oids.sha256), plain(asn1.Type.NULL, ''))
-  return der(
-    sequence(integer(3), content(safe), sequence(sequence(algorithm, octets(seal)), octets(salt), integer(macIterations))),
-  )
+  const macKey = forge.pkcs12.generateKey(password, saltBytes, macKeyId, macIterations, macKeyBytes, forge.md.sha256.create())
+  const mac = createHmac('sha256', Buffer.from(macKey.getBytes(), 'latin1')).update(authenticatedSafe).digest()
+  const algorithm = sequence(oid(oids.sha256), primitive(asn1.Type.NULL, ''))
+  const macData = sequence(sequence(algorithm, octets(mac)), octets(salt), integer(macIterations))
+  return der(sequence(integer(pfxVersion), contentInfo(authenticatedSafe), macData))
 }

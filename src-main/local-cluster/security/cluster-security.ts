@@ -1,3 +1,6 @@
+// Creates and stores what a secured local cluster needs, in the folder `security` of its data directory: the settings and
+// passwords (security.json), a certificate authority (authority.pem), the brokers' key and certificate (brokers.pem), and files
+// for clients.
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -36,6 +39,7 @@ export interface ClusterSecurity {
   readonly application: ClusterUser
   /** Brokerbench's own user, for the plaintext listener while that requires authentication. */
   readonly own: ClusterUser
+  /** Whether the plaintext listener requires authentication, so that applications must use the secured one. */
   readonly isPlainClosed: boolean
   /** Whether other machines and containers can connect to the secured listeners. True once a non-loopback name has been added. */
   readonly isReachable: boolean
@@ -45,16 +49,17 @@ export interface ClusterSecurity {
   readonly names: readonly string[]
   /** The path of the PEM file with the brokers' key and certificate. */
   readonly keyStore: string
+  /** The path of the CA certificate that clients must trust. */
   readonly authority: string
   /** The folder with everything that applications need. */
   readonly clientFolder: string
 }
 
-const folderOf = (dataDirectory: string): string => join(dataDirectory, 'security')
-export const securityFileOf = (dataDirectory: string): string => join(folderOf(dataDirectory), 'security.json')
-const authorityOf = (dataDirectory: string): string => join(folderOf(dataDirectory), 'authority.pem')
+const toSecurityFolder = (dataDirectory: string): string => join(dataDirectory, 'security')
+export const securityFileOf = (dataDirectory: string): string => join(toSecurityFolder(dataDirectory), 'security.json')
+const toAuthorityPath = (dataDirectory: string): string => join(toSecurityFolder(dataDirectory), 'authority.pem')
 
-const alwaysNamed: readonly string[] = ['localhost', '127.0.0.1', '::1']
+const loopbackNames: readonly string[] = ['localhost', '127.0.0.1', '::1']
 /** A certificate that expires sooner is replaced at the next start. */
 const renewalMs = 30 * dayMs
 
@@ -76,43 +81,44 @@ export interface SecurityRequest {
   readonly user?: ClusterUser
 }
 
-type Saved = SecurityFile | ClusterSecurity
+type SavedSecurity = SecurityFile | ClusterSecurity
 
 interface SecurityContext {
   readonly dataDirectory: string
   readonly host: string
   readonly ports: Readonly<Record<string, number>>
-  readonly saved: Saved | undefined
+  readonly saved: SavedSecurity | undefined
   readonly nowMs: number
 }
 
 /** Creates whatever is missing: the CA, the broker certificate, the passwords and the client files. */
 export async function prepareSecurity(context: SecurityContext, request: SecurityRequest): Promise<ClusterSecurity> {
   const { dataDirectory, host, nowMs, ports, saved } = context
-  const folder = folderOf(dataDirectory)
+  const folder = toSecurityFolder(dataDirectory)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
-  const content = applyChange(saved, request)
-  const { authority, keyStore } = await prepareCertificates(context, content.names)
+  const settings = applyChange(saved, request)
+  const { authority, keyStore } = await prepareCertificates(context, settings.names)
   const { listener = defaultListenerOptions } = request
   const clientFolder = join(folder, 'clients')
-  const bootstrap = Object.values(ports).map(each => `${host}:${each}`)
+  const bootstrap = Object.values(ports).map(securedPort => `${host}:${securedPort}`)
   await writeClientFiles({
     folder: clientFolder,
     bootstrap: bootstrap.join(),
     listener,
     authorityPem: authority.certificatePem,
     nowMs,
-    administrator: content.administrator,
-    application: content.application,
+    administrator: settings.administrator,
+    application: settings.application,
   })
-  writeJsonFile(securityFileOf(dataDirectory), { version: 1, ports, ...content } satisfies SecurityFile)
-  return { ...content, ports, listener, keyStore, authority: join(clientFolder, 'ca.pem'), clientFolder }
+  writeJsonFile(securityFileOf(dataDirectory), { version: 1, ports, ...settings } satisfies SecurityFile)
+  return { ...settings, ports, listener, keyStore, authority: join(clientFolder, 'ca.pem'), clientFolder }
 }
 
-function applyChange(saved: Saved | undefined, request: SecurityRequest) {
-  const withNewPassword = (known: ClusterUser) => (request.user?.name === known.name ? request.user : known)
+/** Returns the saved settings with the request applied. Missing users and secrets are generated. */
+function applyChange(saved: SavedSecurity | undefined, request: SecurityRequest) {
+  const withNewPassword = (currentUser: ClusterUser) => (request.user?.name === currentUser.name ? request.user : currentUser)
   return {
-    names: [...new Set([...alwaysNamed, ...(saved?.names ?? []), ...(request.names ?? [])])],
+    names: [...new Set([...loopbackNames, ...(saved?.names ?? []), ...(request.names ?? [])])],
     administrator: withNewPassword(saved?.administrator ?? newUser('admin')),
     application: withNewPassword(saved?.application ?? newUser('app')),
     own: saved?.own ?? newUser('brokerbench'),
@@ -122,16 +128,17 @@ function applyChange(saved: Saved | undefined, request: SecurityRequest) {
   }
 }
 
+/** Creates the CA if there is none. Issues a new broker certificate if the CA or the names have changed, or if it expires soon. */
 async function prepareCertificates({ dataDirectory, nowMs, saved }: SecurityContext, names: readonly string[]) {
-  const keyStore = join(folderOf(dataDirectory), 'brokers.pem')
-  const known = readPair(authorityOf(dataDirectory))
-  const authority = known ?? (await newAuthority(nowMs))
+  const keyStore = join(toSecurityFolder(dataDirectory), 'brokers.pem')
+  const savedAuthority = readKeyAndCertificate(toAuthorityPath(dataDirectory))
+  const authority = savedAuthority ?? (await newAuthority(nowMs))
   // Names are only ever added, so the same number means the same names.
-  const isCertificateCurrent = known !== undefined && names.length === saved?.names.length
-  const present = isCertificateCurrent ? readPair(keyStore) : undefined
-  if (present === undefined || expiresSoon(present, nowMs))
-    writePair(keyStore, await newServerCertificate(authority, names, nowMs))
-  if (known === undefined) writePair(authorityOf(dataDirectory), authority)
+  const isCertificateCurrent = savedAuthority !== undefined && names.length === saved?.names.length
+  const savedCertificate = isCertificateCurrent ? readKeyAndCertificate(keyStore) : undefined
+  if (savedCertificate === undefined || expiresSoon(savedCertificate, nowMs))
+    writeKeyAndCertificate(keyStore, await newServerCertificate(authority, names, nowMs))
+  if (savedAuthority === undefined) writeKeyAndCertificate(toAuthorityPath(dataDirectory), authority)
   return { authority, keyStore }
 }
 
@@ -144,12 +151,12 @@ export async function writeFaultyCertificate(
     nowMs,
   }: { readonly fault: 'expired' | 'wrong-host'; readonly names: readonly string[]; readonly nowMs: number },
 ): Promise<string> {
-  const authority = readPair(authorityOf(dataDirectory))
-  if (authority === undefined) throw new Error(`${authorityOf(dataDirectory)} is missing or damaged: restart Brokerbench`)
-  const path = join(folderOf(dataDirectory), `${fault}.pem`)
+  const authority = readKeyAndCertificate(toAuthorityPath(dataDirectory))
+  if (authority === undefined) throw new Error(`${toAuthorityPath(dataDirectory)} is missing or damaged: restart Brokerbench`)
+  const path = join(toSecurityFolder(dataDirectory), `${fault}.pem`)
   const certifiedNames = fault === 'wrong-host' ? ['another-host.invalid'] : names
   const issuedMs = fault === 'expired' ? nowMs - serverLifeMs - dayMs : nowMs
-  writePair(path, await newServerCertificate(authority, certifiedNames, issuedMs))
+  writeKeyAndCertificate(path, await newServerCertificate(authority, certifiedNames, issuedMs))
   return path
 }
 
@@ -160,11 +167,11 @@ const expiresSoon = ({ certificatePem }: KeyAndCertificate, nowMs: number): bool
   Date.parse(new X509Certificate(certificatePem).validTo) - nowMs < renewalMs
 
 /** Undefined for a file that is missing or damaged, which the caller replaces. */
-function readPair(path: string): KeyAndCertificate | undefined {
+function readKeyAndCertificate(path: string): KeyAndCertificate | undefined {
   if (!existsSync(path)) return undefined
   const text = readFileSync(path, 'utf8')
-  const at = text.indexOf('-----BEGIN CERTIFICATE-----')
-  const pair = { keyPem: text.slice(0, at), certificatePem: text.slice(at) }
+  const certificateStart = text.indexOf('-----BEGIN CERTIFICATE-----')
+  const pair = { keyPem: text.slice(0, certificateStart), certificatePem: text.slice(certificateStart) }
   try {
     return new X509Certificate(pair.certificatePem).checkPrivateKey(createPrivateKey(pair.keyPem)) ? pair : undefined
   } catch {
@@ -172,5 +179,5 @@ function readPair(path: string): KeyAndCertificate | undefined {
   }
 }
 
-const writePair = (path: string, { certificatePem, keyPem }: KeyAndCertificate): void =>
+const writeKeyAndCertificate = (path: string, { certificatePem, keyPem }: KeyAndCertificate): void =>
   writeFileSync(path, `${keyPem.trimEnd()}\n${certificatePem}`, { mode: 0o600 })

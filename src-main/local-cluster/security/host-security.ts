@@ -1,3 +1,6 @@
+// Manages the security of the local cluster while it is running. It applies changed settings and injected security faults (a bad
+// certificate, a changed password, a denied permission) to all brokers, and merges the brokers' reports about authentication and
+// permissions. `members().shape` is the cluster's configuration, and `reshape` changes it.
 import type { SecurityChange } from '../../../broker-core/broker/cluster/security-change.ts'
 import { mergeByKey } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { AccessActivity, ClientAccess, ClientRefusal } from '../../../broker-core/traffic/authentications.ts'
@@ -40,7 +43,7 @@ export interface HostSecurity {
 }
 
 export function hostSecurity({ createUsers, members, ...options }: SecurityActions): HostSecurity {
-  let injected: InjectedFault | undefined
+  let lastFault: InjectedFault | undefined
   const brokers = () => members().all()
   const applyInOrder = oneChangeAtATime()
   async function createMissingUsers(): Promise<void> {
@@ -48,8 +51,9 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
     const running = brokers().flatMap(({ view }) => (view.state === 'running' ? [{ host: view.host, port: view.port }] : []))
     if (security !== undefined) await createUsers(running, security)
   }
-  async function updateBrokers(how: ChangeOptions): Promise<void> {
-    const results = await Promise.allSettled(brokers().map(broker => applyInOrder(broker, how)))
+  /** Applies the current configuration to all brokers. Waits for all of them before it throws the first error. */
+  async function updateBrokers(changeOptions: ChangeOptions = {}): Promise<void> {
+    const results = await Promise.allSettled(brokers().map(broker => applyInOrder(broker, changeOptions)))
     options.onChange()
     for (const result of results) if (result.status === 'rejected') throw result.reason
   }
@@ -58,26 +62,28 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
     async secure(request) {
       const security = await options.secure(members().shape, request)
       members().reshape({ security })
-      await updateBrokers({})
-      // Only securing creates users. Requiring authentication or changing a password must not recreate a deleted user.
-      if (request.names !== undefined) await createMissingUsers()
+      await updateBrokers()
+      // Only a request to secure the cluster has `names`. Other requests, such as a new password, must not recreate a deleted user.
+      const isSecuring = request.names !== undefined
+      if (isSecuring) await createMissingUsers()
       return security
     },
     async injectFault(fault) {
-      const begun = { fault, sinceMs: options.nowMs(), untilMs: null }
-      injected = begun
-      const hostFault = await toHostFault(fault, members().shape, begun.sinceMs)
-      if (injected !== begun) return
+      const newFault = { fault, sinceMs: options.nowMs(), untilMs: null }
+      lastFault = newFault
+      const hostFault = await toHostFault(fault, members().shape, newFault.sinceMs)
+      const hasEndedOrBeenReplaced = lastFault !== newFault
+      if (hasEndedOrBeenReplaced) return
       members().reshape({ fault: hostFault })
       await updateBrokers({ forgetsRefusals: true, disconnects: selectDisconnects(fault, members().shape) })
     },
     async endFault(fault) {
-      if (injected?.fault !== fault) return
-      injected = { ...injected, untilMs: options.nowMs() }
+      if (lastFault?.fault !== fault) return
+      lastFault = { ...lastFault, untilMs: options.nowMs() }
       members().reshape({ fault: undefined })
-      await updateBrokers({})
+      await updateBrokers()
     },
-    injectedFault: () => injected,
+    injectedFault: () => lastFault,
     async permissions(learning) {
       const reports = await Promise.all(brokers().map(broker => broker.permissions(learning)))
       return mergeReports(
@@ -90,11 +96,11 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
 
 /** Serializes changes, because a fault can end at any moment. Each broker has its own queue, so that a paused one blocks no other. */
 function oneChangeAtATime(): (broker: LocalBroker, how: ChangeOptions) => Promise<void> {
-  const last = new WeakMap<LocalBroker, Promise<unknown>>()
+  const lastChanges = new WeakMap<LocalBroker, Promise<unknown>>()
   return (broker, how) => {
     const change = async () => (broker.view.state === 'stopping' ? undefined : await broker.changeSecurity(how))
-    const changed = last.get(broker)?.then(change, change) ?? change()
-    last.set(broker, changed)
+    const changed = lastChanges.get(broker)?.then(change, change) ?? change()
+    lastChanges.set(broker, changed)
     return changed
   }
 }
@@ -121,6 +127,8 @@ const selectDisconnects = ({ deny, user }: Fault, { security }: ClusterShape): S
     ? { listener: security.listener.protocol, principal: user && `User:${user}` }
     : undefined
 
+const keepFirst = <T>(first: T): T => first
+
 /** Each broker knows only the requests that it has served, so their reports are merged. */
 const mergeReports = (reports: readonly PermissionReport[], nowMs: number): PermissionReport => ({
   learning: [...new Set(reports.flatMap(({ learning }) => learning))],
@@ -128,7 +136,7 @@ const mergeReports = (reports: readonly PermissionReport[], nowMs: number): Perm
   used: mergeByKey(
     reports.flatMap(({ used }) => used),
     permissionKey,
-    one => one,
+    keepFirst,
   ),
   refused: mergeByKey<RefusedPermission>(
     reports.flatMap(({ refused }) => refused),
@@ -139,18 +147,23 @@ const mergeReports = (reports: readonly PermissionReport[], nowMs: number): Perm
   connected: reports.flatMap(({ connected = [] }) => connected),
 })
 
+/** Merges what each broker has seen of its clients' authentications into one row per client. */
 export function mergeAccess(brokers: readonly AccessActivity[], nowMs: number): AccessActivity {
-  const all = {
+  const combined = {
     clients: brokers.flatMap(it => it.clients),
     abandoned: brokers.flatMap(it => it.abandoned),
     reached: brokers.flatMap(it => it.reached),
   }
-  return { ...all, clients: mergeByKey([...all.clients, ...handshakeRefusals(all, nowMs)], clientKey, mergeClientAccess) }
+  return {
+    ...combined,
+    clients: mergeByKey([...combined.clients, ...handshakeRefusals(combined, nowMs)], clientKey, mergeClientAccess),
+  }
 }
 
 const permissionKey = ({ operation, principal, resource, resourceType }: UsedPermission): string =>
   JSON.stringify([principal, resourceType, resource, operation])
 
+/** Identifies a client. Clients that were rejected before they sent a client id or user are told apart by the reason. */
 const clientKey = ({ clientId, host, refusal, user }: ClientAccess): string =>
   JSON.stringify([host, clientId, user, clientId === '' && user === '' ? refusal?.reason : ''])
 
@@ -165,44 +178,48 @@ const mergeClientAccess = (one: ClientAccess, other: ClientAccess): ClientAccess
   ...one,
   connections: one.connections + other.connections,
   lastSignInMs: Math.max(one.lastSignInMs ?? 0, other.lastSignInMs ?? 0) || null,
+  // When the client first authenticated again after a fault, on any broker.
   backAtMs: one.backAtMs && other.backAtMs ? Math.min(one.backAtMs, other.backAtMs) : (one.backAtMs ?? other.backAtMs),
   refusal: one.refusal && other.refusal ? mergeRefusals(one.refusal, other.refusal) : (one.refusal ?? other.refusal),
 })
 
 /** A healthy client that drops its spare connections authenticates on the remaining one within this time. */
-const signsInWithinMs = 2_000
+const authenticatesWithinMs = 2_000
 /** A client that keeps failing makes this many attempts within `attemptsWithinMs`. */
 const attemptsMin = 3
 const attemptsWithinMs = 10_000
 
 /**
- * Returns the abandoned TLS handshakes that count as rejections: no client from that address reached authentication at about that time, on
- * any broker. Node clients just close the connection when they distrust a certificate, whereas other clients send an alert. A later
- * authentication excuses isolated attempts, but not a series, because applications on one machine share their address.
+ * Returns the abandoned TLS handshakes that probably mean that a client rejected the certificate, as rows of rejected clients.
+ * Node clients just close the connection when they distrust a certificate, but healthy clients close spare connections too. So a
+ * handshake counts only if no client from its address got past TLS (`reached`) on any broker at about the same time.
+ * If one got past TLS later, only a series of attempts counts, because several applications on one machine share their address.
+ * Example: a handshake is abandoned at 12:00:00. It is ignored if that address authenticates at 12:00:01, and counts if it never
+ * does.
  */
 export function handshakeRefusals({ abandoned, clients, reached }: AccessActivity, nowMs: number): ClientAccess[] {
-  const wasReached = (host: string, fromMs: number, untilMs: number) => {
-    const hasAttempted = reached.some(it => (it.host ?? host) === host && it.lastMs >= fromMs && it.firstMs <= untilMs)
+  const hasPassedTls = (host: string, fromMs: number, untilMs: number) => {
+    const hasPassedHandshake = reached.some(it => (it.host ?? host) === host && it.lastMs >= fromMs && it.firstMs <= untilMs)
     const isInPeriod = (atMs: number | null) => atMs !== null && atMs >= fromMs && atMs <= untilMs
-    return hasAttempted || clients.some(it => it.host === host && isInPeriod(it.lastSignInMs))
+    return hasPassedHandshake || clients.some(it => it.host === host && isInPeriod(it.lastSignInMs))
   }
-  const unexplained = abandoned.filter(({ host, firstMs }) => {
-    const mayStillAuthenticate = nowMs - firstMs < signsInWithinMs
-    return !mayStillAuthenticate && !wasReached(host, firstMs - signsInWithinMs, firstMs + 2 * signsInWithinMs)
+  const unexplainedHandshakes = abandoned.filter(({ host, firstMs }) => {
+    const mayStillAuthenticate = nowMs - firstMs < authenticatesWithinMs
+    return !mayStillAuthenticate && !hasPassedTls(host, firstMs - authenticatesWithinMs, firstMs + 2 * authenticatesWithinMs)
   })
   const countAttempts = ({ host, firstMs }: (typeof abandoned)[number]) => {
-    const series = unexplained.filter(it => it.host === host && Math.abs(it.firstMs - firstMs) < attemptsWithinMs)
+    const series = unexplainedHandshakes.filter(it => it.host === host && Math.abs(it.firstMs - firstMs) < attemptsWithinMs)
     return series.reduce((sum, it) => sum + it.count, 0)
   }
-  return unexplained
-    .filter(it => !wasReached(it.host, it.firstMs, nowMs) || countAttempts(it) >= attemptsMin)
-    .map(({ host, ...counted }) => ({
+  return unexplainedHandshakes
+    .filter(it => !hasPassedTls(it.host, it.firstMs, nowMs) || countAttempts(it) >= attemptsMin)
+    .map(({ host, ...handshakeFields }) => ({
       host,
       clientId: '',
       user: '',
       connections: 0,
       lastSignInMs: null,
       backAtMs: null,
-      refusal: { step: 'sign-in', ...counted },
+      refusal: { step: 'sign-in', ...handshakeFields },
     }))
 }

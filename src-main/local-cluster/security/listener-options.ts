@@ -2,8 +2,8 @@ const securedProtocols = ['SASL_SSL', 'SASL_PLAINTEXT'] as const
 const securedMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 
 /**
- * How clients authenticate on the secured listener. Only test clusters can choose, so the choice is never stored, and no release can
- * open a directory without knowing it.
+ * How clients authenticate on the secured listener. Only test clusters can choose these options, and their directories are
+ * temporary, so the choice is never stored.
  */
 export interface ListenerOptions {
   /** Also the name of the listener. */
@@ -16,11 +16,11 @@ export const defaultListenerOptions: ListenerOptions = { protocol: 'SASL_SSL', m
 
 /** Applies the defaults. Throws the result of `createError` for an unknown value. */
 export function parseListenerOptions(
-  given: { readonly [Name in keyof ListenerOptions]?: string | undefined },
+  options: { readonly [Name in keyof ListenerOptions]?: string | undefined },
   createError: (name: keyof ListenerOptions, requirement: string, value: string) => Error,
 ): ListenerOptions {
   function choose<Choice>(name: keyof ListenerOptions, choices: readonly Choice[]): Choice {
-    const value = given[name] ?? defaultListenerOptions[name]
+    const value = options[name] ?? defaultListenerOptions[name]
     const chosen = choices.find(choice => choice === value)
     if (chosen === undefined) throw createError(name, `be one of ${choices.join(', ')}`, value)
     return chosen

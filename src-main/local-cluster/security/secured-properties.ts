@@ -1,3 +1,6 @@
+// Builds the server properties of a secured local cluster. It has three listeners: PLAINTEXT and CONTROLLER, which Brokerbench
+// uses itself, and the secured one (by default SASL_SSL) for applications. With `isPlainClosed`, the first two require SASL as
+// well, and accept only `security.own`, which is Brokerbench's own user.
 import type { BrokerFault } from '../../../broker-core/broker/security/broker-security.ts'
 import type { ClusterUser } from './client-files.ts'
 import type { ClusterSecurity, SecurityFile } from './cluster-security.ts'
@@ -24,11 +27,14 @@ type Properties = [name: string, value: string][]
 /** The part of `server.properties` that adds the secured listener to the plaintext one. */
 export function securedProperties(security: ClusterSecurity, fault: HostFault | undefined): Properties {
   const { protocol, mechanism } = security.listener
-  const plain = security.isPlainClosed ? 'SASL_PLAINTEXT' : 'PLAINTEXT'
+  const internalProtocol = security.isPlainClosed ? 'SASL_PLAINTEXT' : 'PLAINTEXT'
   // While the plaintext listener is open, unauthenticated brokers and clients may do everything.
   const superUsers = [security.administrator.name, security.own.name, ...(security.isPlainClosed ? [] : ['ANONYMOUS'])]
   return [
-    ['listener.security.protocol.map', `${plainListener}:${plain},${protocol}:${protocol},${controllerListener}:${plain}`],
+    [
+      'listener.security.protocol.map',
+      `${plainListener}:${internalProtocol},${protocol}:${protocol},${controllerListener}:${internalProtocol}`,
+    ],
     ['inter.broker.listener.name', plainListener],
     ['sasl.enabled.mechanisms', scramMechanisms],
     ['ssl.keystore.type', 'PEM'],
@@ -38,7 +44,7 @@ export function securedProperties(security: ClusterSecurity, fault: HostFault | 
     ['super.users', superUsers.map(name => `User:${name}`).join(';')],
     ...(mechanism === 'PLAIN' ? enablePlainMechanism(security) : []),
     ...(security.isReachable ? listHostAliases(security) : []),
-    ...(security.isPlainClosed ? onlyOwnUser(security) : []),
+    ...(security.isPlainClosed ? restrictToOwnUser(security) : []),
   ]
 }
 
@@ -52,21 +58,24 @@ function enablePlainMechanism({ administrator, application, listener }: ClusterS
   ]
 }
 
-const outsideNames = ({ names }: ClusterSecurity): string[] => names.filter(name => !isLoopbackName(name))
+const listNonLoopbackNames = ({ names }: ClusterSecurity): string[] => names.filter(name => !isLoopbackName(name))
 
-const listHostAliases = (security: ClusterSecurity): Properties => [['advertised.host.aliases', outsideNames(security).join()]]
+const listHostAliases = (security: ClusterSecurity): Properties => [
+  ['advertised.host.aliases', listNonLoopbackNames(security).join()],
+]
 
 /** The address that the secured listeners are bound to. `[::]` includes IPv4, but not every machine has IPv6. */
 export function securedBindHost(security: ClusterSecurity, loopback: string): string {
   if (!security.isReachable) return loopback
-  return outsideNames(security).some(name => name.includes(':')) ? '[::]' : '0.0.0.0'
+  const hasIpv6Name = listNonLoopbackNames(security).some(name => name.includes(':'))
+  return hasIpv6Name ? '[::]' : '0.0.0.0'
 }
 
 /**
  * When authentication is required, the plaintext and controller listeners accept only Brokerbench's own user. The brokers, the app and
  * the schema registry keep using these listeners, so that a security fault cannot lock them out.
  */
-function onlyOwnUser({ own }: ClusterSecurity): Properties {
+function restrictToOwnUser({ own }: ClusterSecurity): Properties {
   return [
     ['sasl.mechanism.inter.broker.protocol', 'PLAIN'],
     ['sasl.mechanism.controller.protocol', 'PLAIN'],
@@ -95,7 +104,8 @@ export function localSaslCredentials(
   return { mechanism: 'PLAIN', username: security.own.name, password: security.own.password }
 }
 
-const aboutSecurity = /^(listeners$|(advertised|listener|inter\.broker\.listener|ssl|sasl|delegation|authorizer|super)\.)/
+const securityPropertyPattern =
+  /^(listeners$|(advertised|listener|inter\.broker\.listener|ssl|sasl|delegation|authorizer|super)\.)/
 
 /** The properties for a running broker: the security properties from `requested`, and all others unchanged. */
 export const withSecurityOf = (
@@ -103,6 +113,6 @@ export const withSecurityOf = (
   running: ReadonlyMap<string, string>,
 ): Map<string, string> =>
   new Map([
-    ...[...running].filter(([name]) => !aboutSecurity.test(name)),
-    ...[...requested].filter(([name]) => aboutSecurity.test(name)),
+    ...[...running].filter(([name]) => !securityPropertyPattern.test(name)),
+    ...[...requested].filter(([name]) => securityPropertyPattern.test(name)),
   ])

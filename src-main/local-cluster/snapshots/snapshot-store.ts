@@ -1,3 +1,8 @@
+// Saves and restores snapshots of the local cluster. A snapshot is a folder with a copy of all brokers' files and a description.
+// A restore has two steps: `stage` copies the snapshot's files aside while the brokers are running, and the function that it
+// returns swaps them in once the brokers have stopped. The replaced files become an automatic snapshot, such as "Before restore
+// 3".
+// The "shape" is the cluster's configuration, and `directory.file` is the part of it that is stored in the data directory.
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
@@ -22,8 +27,11 @@ const snapshotsMax = 200
 /** At this limit, the oldest automatic snapshot is removed. */
 const automaticMax = 5
 
-/** Calls `copy` while no broker is writing, with the in-memory files that the running brokers provided, by folder. */
-export type WhileHeld = (copy: (given: ReadonlyMap<string, StopFiles>) => void) => Promise<void>
+/**
+ * Blocks all brokers, so that none is writing, and calls `copy`. Its argument has, for each broker's folder, the files that a
+ * clean stop would have added. They exist only in memory.
+ */
+export type WhileHeld = (copy: (stopFiles: ReadonlyMap<string, StopFiles>) => void) => Promise<void>
 
 /**
  * Applies a restore whose files are ready, and returns the new shape and the name of the automatic snapshot. The brokers must be stopped.
@@ -61,26 +69,31 @@ export class SnapshotStore {
     await this.#removals
   }
 
-  async save(given: string, replaces: boolean, whileHeld: WhileHeld): Promise<SnapshotView> {
-    const name = this.#freeName(given, replaces ? validateSnapshotName(given) : undefined)
-    const all = savedSnapshots(this.#path)
-    const old = all.find(({ view }) => view.name === name)
-    if (old === undefined && all.length >= snapshotsMax)
+  async save(requestedName: string, replacesExisting: boolean, whileHeld: WhileHeld): Promise<SnapshotView> {
+    const replacedName = replacesExisting ? validateSnapshotName(requestedName) : undefined
+    const name = this.#requireFreeName(requestedName, replacedName)
+    const snapshots = savedSnapshots(this.#path)
+    const replacedSnapshot = snapshots.find(({ view }) => view.name === name)
+    if (replacedSnapshot === undefined && snapshots.length >= snapshotsMax)
       throw refused(`the limit of ${snapshotsMax} snapshots has been reached: delete one first`)
     const folder = join(snapshotsFolderOf(this.#path), newSnapshotId())
-    const unfinished = `${folder}.unfinished`
+    const unfinishedFolder = `${folder}.unfinished`
     try {
-      // Brokers write a little before they are held.
-      requireSpace(this.#path, 0, this.#volume)
-      await whileHeld(stopFiles => this.#copy(brokersFolderOf(unfinished), stopFiles))
-      await this.#describe(unfinished, brokerFilesIn(brokersFolderOf(unfinished)), { name, isAutomatic: false })
-      await renamePath(unfinished, folder)
+      // Brokers write a little before they are blocked, so the disk must not be full. The size of the copy is checked later.
+      const copiedBytes = 0
+      requireSpace(this.#path, copiedBytes, this.#volume)
+      await whileHeld(stopFiles => this.#copyBrokerFiles(brokersFolderOf(unfinishedFolder), stopFiles))
+      await this.#writeDescriptionFiles(unfinishedFolder, brokerFilesIn(brokersFolderOf(unfinishedFolder)), {
+        name,
+        isAutomatic: false,
+      })
+      await renamePath(unfinishedFolder, folder)
     } catch (error) {
-      await discardPath(unfinished, { recursive: true })
+      await discardPath(unfinishedFolder, { recursive: true })
       throw error
     }
     try {
-      if (old !== undefined) await this.#discardSnapshot(old.folder)
+      if (replacedSnapshot !== undefined) await this.#discardSnapshot(replacedSnapshot.folder)
     } catch (error) {
       // Two snapshots must not have the same name.
       await this.#discardSnapshot(folder)
@@ -90,10 +103,10 @@ export class SnapshotStore {
   }
 
   async rename(name: string, to: string): Promise<SnapshotView> {
-    const found = findSnapshot(this.#path, name)
-    const next = this.#freeName(to, found.view.name)
-    await writeDescription(found.folder, { ...descriptionOf(found), name: next, isAutomatic: false })
-    return this.view(next)
+    const snapshot = findSnapshot(this.#path, name)
+    const newName = this.#requireFreeName(to, snapshot.view.name)
+    await writeDescription(snapshot.folder, { ...descriptionOf(snapshot), name: newName, isAutomatic: false })
+    return this.view(newName)
   }
 
   async remove(name: string): Promise<void> {
@@ -102,24 +115,34 @@ export class SnapshotStore {
 
   /** Prepares a restore while the brokers may still be running. Call `unstage` if it fails without having changed anything. */
   async stage(name: string, shape: ClusterShape): Promise<StagedRestore> {
-    const found = findSnapshot(this.#path, name)
-    const { brokers, ...cluster } = descriptionOf(found).cluster
+    const snapshot = findSnapshot(this.#path, name)
+    const { brokers: voterCount, ...cluster } = descriptionOf(snapshot).cluster
     const paths = restorePaths(this.#path)
     await removePath(paths.folder, { recursive: true })
-    copyFiles(this.#usableFiles(found.folder, name, brokers), brokersFolderOf(found.folder), paths.incoming, this.#volume)
-    const next = { ...this.#directory.file, ...cluster, added: await addedWithPorts(cluster.added, shape, this.#isPortFree) }
+    copyFiles(
+      this.#listRestorableFiles(snapshot.folder, name, voterCount),
+      brokersFolderOf(snapshot.folder),
+      paths.incoming,
+      this.#volume,
+    )
+    const restoredFile = {
+      ...this.#directory.file,
+      ...cluster,
+      added: await addedWithPorts(cluster.added, shape, this.#isPortFree),
+    }
     const users = shape.security === undefined ? [] : [shape.security.administrator.name, shape.security.application.name]
-    const replaced = this.#automaticName()
+    const automaticName = this.#nextAutomaticName()
     return async onReplaced => {
+      // Leader epochs, producer ids and the passwords of these users must not be rolled back, so their current values are carried over.
       await forwardMetadata(paths.incoming, this.#path, users)
-      await this.#describe(paths.replaced, brokerFilesIn(this.#path), { name: replaced, isAutomatic: true })
-      await swapBrokers(this.#path, this.#directory.file, next, onReplaced)
-      this.#directory.adopt(next)
-      const automatic = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== replaced)
-      // One that is locked is removed by the next restore.
-      for (const { folder } of automatic.slice(automaticMax - 1)) await this.#discardSnapshot(folder).catch(() => undefined)
-      const { clusterId, voterDirectoryIds, added, properties: chosen } = next
-      return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen }, replaced }
+      await this.#writeDescriptionFiles(paths.replaced, brokerFilesIn(this.#path), { name: automaticName, isAutomatic: true })
+      await swapBrokers(this.#path, this.#directory.file, restoredFile, onReplaced)
+      this.#directory.adopt(restoredFile)
+      const olderAutomatic = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== automaticName)
+      // Removes the oldest automatic snapshots. If one is locked by another program, the next restore removes it.
+      for (const { folder } of olderAutomatic.slice(automaticMax - 1)) await this.#discardSnapshot(folder).catch(() => undefined)
+      const { clusterId, voterDirectoryIds, added, properties: chosen } = restoredFile
+      return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen }, replaced: automaticName }
     }
   }
 
@@ -127,7 +150,7 @@ export class SnapshotStore {
     await discardPath(restorePaths(this.#path).folder, { recursive: true })
   }
 
-  #usableFiles(folder: string, name: string, voters: number): BrokerFile[] {
+  #listRestorableFiles(folder: string, name: string, voters: number): BrokerFile[] {
     try {
       if (voters !== this.#directory.file.brokers)
         throw new Error(`it has ${voters} controllers, but this cluster has ${this.#directory.file.brokers}`)
@@ -140,8 +163,9 @@ export class SnapshotStore {
     }
   }
 
-  #copy(to: string, stopFiles: ReadonlyMap<string, StopFiles>): void {
-    const files = brokerFilesIn(this.#path, broker => (stopFiles.get(broker)?.size ?? 0) > 0)
+  #copyBrokerFiles(to: string, stopFiles: ReadonlyMap<string, StopFiles>): void {
+    const hasStopFiles = (broker: string) => (stopFiles.get(broker)?.size ?? 0) > 0
+    const files = brokerFilesIn(this.#path, hasStopFiles)
     const inMemory = new Map<string, string | Uint8Array>()
     for (const [broker, contents] of stopFiles) for (const [path, content] of contents) inMemory.set(`${broker}/${path}`, content)
     const onDisk = files.filter(({ path }) => !inMemory.has(path))
@@ -149,30 +173,37 @@ export class SnapshotStore {
     for (const [path, content] of inMemory) writeFileSync(join(to, path), content, { flag: 'wx' })
   }
 
-  async #describe(folder: string, files: readonly BrokerFile[], what: Pick<SnapshotDescription, 'name' | 'isAutomatic'>) {
+  async #writeDescriptionFiles(
+    folder: string,
+    files: readonly BrokerFile[],
+    identity: Pick<SnapshotDescription, 'name' | 'isAutomatic'>,
+  ) {
     const { clusterId, brokers, voterDirectoryIds, added, properties } = this.#directory.file
     const cluster = { clusterId, brokers, voterDirectoryIds, added, properties }
     await writeSizes(folder, files)
     await writeDescription(folder, {
       version: snapshotFormat,
-      ...what,
+      ...identity,
       savedAtMs: this.#nowMs(),
       bytes: sumFileBytes(files),
       cluster,
     })
   }
 
-  /** `ownName` is that of the snapshot that is being renamed or replaced. */
-  #freeName(given: string, ownName: string | undefined): string {
-    const name = validateSnapshotName(given)
-    const others = this.list().flatMap(view => (view.name === ownName ? [] : view.name))
-    if (others.includes(name)) throw badInput(`a snapshot named “${name}” already exists`, 'Choose another name.')
-    const conflict = findCaseConflict(this.#path, [name], others)
+  /**
+   * Returns the validated name, or throws if a snapshot has it. `ownName`, of the snapshot being renamed or replaced, counts as
+   * free.
+   */
+  #requireFreeName(requestedName: string, ownName: string | undefined): string {
+    const name = validateSnapshotName(requestedName)
+    const otherNames = this.list().flatMap(view => (view.name === ownName ? [] : view.name))
+    if (otherNames.includes(name)) throw badInput(`a snapshot named “${name}” already exists`, 'Choose another name.')
+    const conflict = findCaseConflict(this.#path, [name], otherNames)
     if (conflict !== undefined) throw badInput(describeCaseConflict('snapshots', conflict), 'Choose another name.')
     return name
   }
 
-  #automaticName(): string {
+  #nextAutomaticName(): string {
     const pattern = /^Before restore (?<number>\d{1,9})$/i
     const numbers = this.list().map(({ name }) => Number(pattern.exec(name)?.groups?.['number'] ?? 0))
     return `Before restore ${Math.max(0, ...numbers) + 1}`
@@ -181,19 +212,25 @@ export class SnapshotStore {
   /** Renames the folder, and deletes it in the background or else at the next start. Only the rename can fail. */
   async #discardSnapshot(folder: string): Promise<void> {
     if (!existsSync(folder)) return
-    const aside = join(snapshotsFolderOf(this.#path), `${newSnapshotId()}.removed`)
-    await renamePath(folder, aside)
-    this.#removals = Promise.all([this.#removals, discardPath(aside, { recursive: true })]).then(() => undefined)
+    const removedPath = join(snapshotsFolderOf(this.#path), `${newSnapshotId()}.removed`)
+    await renamePath(folder, removedPath)
+    this.#removals = Promise.all([this.#removals, discardPath(removedPath, { recursive: true })]).then(() => undefined)
   }
 }
 
-/** An existing broker keeps its port. A restored one gets its old port, if that is free. */
-async function addedWithPorts(requested: ClusterShape['added'], shape: ClusterShape, isPortFree: IsPortFree) {
-  const portNow = (id: number) => shape.added.find(({ brokerId }) => brokerId === id)?.port
-  const returning = requested.filter(({ brokerId }) => portNow(brokerId) === undefined)
-  const taken = [...shape.ports, ...shape.added.map(({ port }) => port), ...Object.values(shape.security?.ports ?? {})]
+/**
+ * Assigns ports to the brokers that had been added to the snapshot's cluster. A broker that still exists keeps its current port.
+ * One that was removed since gets its old port, if that is free.
+ */
+async function addedWithPorts(snapshotBrokers: ClusterShape['added'], shape: ClusterShape, isPortFree: IsPortFree) {
+  const findCurrentPort = (id: number) => shape.added.find(({ brokerId }) => brokerId === id)?.port
+  const returningBrokers = snapshotBrokers.filter(({ brokerId }) => findCurrentPort(brokerId) === undefined)
+  const takenPorts = [...shape.ports, ...shape.added.map(({ port }) => port), ...Object.values(shape.security?.ports ?? {})]
   const isFree = async (host: string, port: number) => !shape.controllerPorts.includes(port) && (await isPortFree(host, port))
-  const oldPorts = returning.map(({ port }) => port)
-  const ports = await chooseAddedPorts(shape.host, taken, oldPorts, isFree)
-  return requested.map(it => ({ brokerId: it.brokerId, port: portNow(it.brokerId) ?? (ports[returning.indexOf(it)] as number) }))
+  const oldPorts = returningBrokers.map(({ port }) => port)
+  const ports = await chooseAddedPorts(shape.host, takenPorts, oldPorts, isFree)
+  return snapshotBrokers.map(it => ({
+    brokerId: it.brokerId,
+    port: findCurrentPort(it.brokerId) ?? (ports[returningBrokers.indexOf(it)] as number),
+  }))
 }

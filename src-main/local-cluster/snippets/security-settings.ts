@@ -1,3 +1,4 @@
+// Translates a connection's TLS and SASL settings into client configuration for the code snippets, for Java and for librdkafka.
 import { shellText } from '../../shared/text/shell-text.ts'
 import { type ConnectionSecurity, defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
 
@@ -14,10 +15,13 @@ export interface SnippetTarget {
 /** Placeholders for secrets, which snippets on the screen never contain. The user replaces them. */
 export const passwordPlaceholder = 'YOUR_PASSWORD'
 export const tokenPlaceholder = 'YOUR_TOKEN'
-/** Files that the user has to create from the certificates and keys of the connection. */
+/**
+ * Files that the user has to create from the certificates and keys of the connection. `both` has the client's certificate and
+ * key.
+ */
 export const securityFiles = { ca: 'ca.pem', certificate: 'client.crt', key: 'client.key', both: 'client.pem' } as const
 
-const handlers = 'org.apache.kafka.common.security'
+const securityPackage = 'org.apache.kafka.common.security'
 
 export type SnippetSetting = readonly [name: string, value: string]
 
@@ -46,13 +50,13 @@ export function javaSettings({
   return settings
 }
 
-const jaasText = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`
+const quoteForJaas = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`
 
 function javaKerberosSettings({ serviceName, principal, keytab, ticketCache }: KerberosSettings): SnippetSetting[] {
   const options = [
-    keytab === null ? 'useTicketCache=true' : `useKeyTab=true storeKey=true keyTab=${jaasText(keytab)}`,
-    ...(keytab === null && ticketCache !== null ? [`ticketCache=${jaasText(ticketCache)}`] : []),
-    ...(principal === null ? [] : [`principal=${jaasText(principal)}`]),
+    keytab === null ? 'useTicketCache=true' : `useKeyTab=true storeKey=true keyTab=${quoteForJaas(keytab)}`,
+    ...(keytab === null && ticketCache !== null ? [`ticketCache=${quoteForJaas(ticketCache)}`] : []),
+    ...(principal === null ? [] : [`principal=${quoteForJaas(principal)}`]),
   ]
   return [
     ['sasl.kerberos.service.name', serviceName],
@@ -69,26 +73,26 @@ const librdkafkaKerberosSettings = ({ serviceName, principal, keytab }: Kerberos
 function javaSaslSettings({ mechanism, username, oauth, aws, kerberos }: ConnectionSecurity, password: string): SnippetSetting[] {
   if (mechanism === 'GSSAPI') return javaKerberosSettings(kerberos ?? defaultKerberosSettings)
   if (mechanism === 'AWS_MSK_IAM') {
-    const profile = aws?.credentials === 'profile' && aws.profile !== null ? ` awsProfileName=${jaasText(aws.profile)}` : ''
+    const profile = aws?.credentials === 'profile' && aws.profile !== null ? ` awsProfileName=${quoteForJaas(aws.profile)}` : ''
     return [
       ['sasl.jaas.config', `software.amazon.msk.auth.iam.IAMLoginModule required${profile};`],
       ['sasl.client.callback.handler.class', 'software.amazon.msk.auth.iam.IAMClientCallbackHandler'],
     ]
   }
-  const user = jaasText(username ?? '')
+  const user = quoteForJaas(username ?? '')
   if (mechanism !== 'OAUTHBEARER') {
     const module = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule'
-    return [['sasl.jaas.config', `${handlers}.${module} required username=${user} password=${jaasText(password)};`]]
+    return [['sasl.jaas.config', `${securityPackage}.${module} required username=${user} password=${quoteForJaas(password)};`]]
   }
   const options = [
-    `clientId=${user} clientSecret=${jaasText(password)}`,
-    ...(oauth?.scope ? [`scope=${jaasText(oauth.scope)}`] : []),
-    ...Object.entries(oauth?.extensions ?? {}).map(([name, value]) => `extension_${name}=${jaasText(value)}`),
+    `clientId=${user} clientSecret=${quoteForJaas(password)}`,
+    ...(oauth?.scope ? [`scope=${quoteForJaas(oauth.scope)}`] : []),
+    ...Object.entries(oauth?.extensions ?? {}).map(([name, value]) => `extension_${name}=${quoteForJaas(value)}`),
   ]
   return [
     ['sasl.oauthbearer.token.endpoint.url', oauth?.tokenUrl ?? ''],
-    ['sasl.login.callback.handler.class', `${handlers}.oauthbearer.OAuthBearerLoginCallbackHandler`],
-    ['sasl.jaas.config', `${handlers}.oauthbearer.OAuthBearerLoginModule required ${options.join(' ')};`],
+    ['sasl.login.callback.handler.class', `${securityPackage}.oauthbearer.OAuthBearerLoginCallbackHandler`],
+    ['sasl.jaas.config', `${securityPackage}.oauthbearer.OAuthBearerLoginModule required ${options.join(' ')};`],
   ]
 }
 
@@ -133,18 +137,19 @@ function librdkafkaSaslSettings(
 
 /** Whether the snippets can request tokens themselves, which they do only with a client secret. */
 export const requestsToken = ({ oauth }: ConnectionSecurity): boolean =>
+  // `method` is only set for the ways to get a token that use no client secret.
   oauth?.method === undefined && oauth?.tokenUrl?.startsWith('http') === true
 
 /** What the user has to fill in before the snippet works; null if nothing. */
 export function securityNote(security: ConnectionSecurity | null): string | null {
-  const needs = [
+  const notes = [
     ...(usesSasl(security) ? saslNotes(security) : []),
     ...(usesTls(security) && security.caPem !== null ? [`${securityFiles.ca} holds the certificate authorities`] : []),
     ...(usesTls(security) && security.certificatePem !== null
       ? [`${securityFiles.certificate} and ${securityFiles.key} the client’s certificate and key (${securityFiles.both} both)`]
       : []),
   ]
-  return needs.length === 0 ? null : `${needs.join('; ')}.`
+  return notes.length === 0 ? null : `${notes.join('; ')}.`
 }
 
 function saslNotes(security: ConnectionSecurity): string[] {

@@ -1,3 +1,5 @@
+// Exports the local cluster to a folder from which Apache Kafka can run it with Docker Compose. The folder gets each node's data
+// and properties, a README and compose.yaml. A failed export is removed again.
 import { randomBytes } from 'node:crypto'
 import { existsSync, constants, realpathSync } from 'node:fs'
 import { writeFile, chmod, copyFile, mkdir, readdir, stat, utimes } from 'node:fs/promises'
@@ -30,23 +32,28 @@ export interface ExportJob extends KafkaExportOptions {
 /** Writes everything that Apache Kafka needs to run the cluster, or nothing on failure. The files that start it are written last. */
 export const writeExport = (job: ExportJob, env: Env): Promise<ExportPlan> =>
   fillFolder(job.to, async () => {
-    const plan = planExport(job.source, await newestMetadata(job, env), job, randomBytes(18).toString('base64url'))
+    const metadata = await readNewestMetadata(job, env)
+    const interBrokerPassword = randomBytes(18).toString('base64url')
+    const plan = planExport(job.source, metadata, job, interBrokerPassword)
     for (const { nodeId } of plan.nodes) {
-      const data = join(job.to, nodeName(nodeId), nodeFiles.data)
-      await copyTree(brokerDirectory(job.from, nodeId), data, { signal: job.signal, except: [metadataDirectoryName, '.lock'] })
-      writeMetadata(join(data, metadataDirectoryName), plan.metadata, env)
+      const dataFolder = join(job.to, nodeName(nodeId), nodeFiles.data)
+      await copyTree(brokerDirectory(job.from, nodeId), dataFolder, {
+        signal: job.signal,
+        except: [metadataDirectoryName, '.lock'],
+      })
+      writeMetadata(join(dataFolder, metadataDirectoryName), plan.metadata, env)
     }
     await writeSettings(job, plan, env)
     await writeFile(join(job.to, 'README.md'), readme(plan))
-    await writeFile(
-      join(job.to, 'compose.yaml'),
-      composeFile(plan, process.getuid && `${process.getuid()}:${process.getgid?.()}`),
-    )
+    // The containers run as the owner of the files. Windows has no user ids.
+    const containerUser = process.getuid && `${process.getuid()}:${process.getgid?.()}`
+    await writeFile(join(job.to, 'compose.yaml'), composeFile(plan, containerUser))
     job.signal.throwIfAborted()
     return plan
   })
 
-async function newestMetadata({ from, signal, source, to }: ExportJob, env: Env): Promise<StoredMetadata> {
+/** Reads each broker's metadata log from a scratch copy, which leaves the source untouched, and returns the most complete one. */
+async function readNewestMetadata({ from, signal, source, to }: ExportJob, env: Env): Promise<StoredMetadata> {
   const copies: StoredMetadata[] = []
   const scratch = join(to, metadataDirectoryName)
   for (const { brokerId } of source.members) {
@@ -54,6 +61,7 @@ async function newestMetadata({ from, signal, source, to }: ExportJob, env: Env)
     if (!existsSync(join(directory, metadataDirectoryName))) throw needsStartError(`broker ${brokerId} has no metadata log`)
     if (readSettled(directory, env.disk).hasPostponedChanges)
       throw needsStartError(`broker ${brokerId} stopped while another program was using its files`)
+    // Throws if a newer release has written the directory.
     refuseNewerDirectory(directory, env)
     await copyTree(join(directory, metadataDirectoryName), scratch, { signal })
     copies.push(readMetadata(scratch, source.file.clusterId, env))
@@ -101,33 +109,34 @@ const resolveRealPath = (path: string): string =>
 
 /** Lets `fill` write into a folder that `checkFolder` has accepted. If that fails, the folder is restored to its previous state. */
 export async function fillFolder<T>(folder: string, fill: () => Promise<T>): Promise<T> {
-  const mark = join(folder, unfinishedName)
-  let created: string | undefined
-  let isOurs = false
+  const markerPath = join(folder, unfinishedName)
+  let createdFolder: string | undefined
+  let ownsMarker = false
   try {
-    created = await mkdir(folder, { recursive: true, mode: 0o700 })
+    createdFolder = await mkdir(folder, { recursive: true, mode: 0o700 })
     // Fails if another export has just started here.
-    await writeFile(mark, '', { flag: 'wx' })
-    isOurs = true
+    await writeFile(markerPath, '', { flag: 'wx' })
+    ownsMarker = true
     const result = await fill()
-    await removePath(mark)
+    await removePath(markerPath)
     return result
   } catch (error) {
-    if (isOurs) await emptyFolder(folder)
-    if (created !== undefined && !existsSync(mark)) await discardPath(created, { recursive: true })
+    if (ownsMarker) await emptyFolder(folder)
+    if (createdFolder !== undefined && !existsSync(markerPath)) await discardPath(createdFolder, { recursive: true })
     const diskFull = diskFullFailure(error, `nothing was exported to ${folder}`, 'Free some space, or choose another disk.')
     throw diskFull ?? new Error(`nothing was exported: ${messageOf(error)}`, { cause: error })
   }
 }
 
-/** If a locked file stays behind, so does the mark that the export is unfinished. */
+/** Deletes the folder's content. The marker file is deleted last, and only if no locked file had to be left behind. */
 async function emptyFolder(folder: string): Promise<void> {
   for (const name of await readdir(folder))
     if (name !== unfinishedName) await discardPath(join(folder, name), { recursive: true })
-  if ((await readdir(folder)).length === 1) await discardPath(join(folder, unfinishedName))
+  const hasOnlyMarker = (await readdir(folder)).length === 1
+  if (hasOnlyMarker) await discardPath(join(folder, unfinishedName))
 }
 
-interface Copying {
+interface CopyOptions {
   readonly signal: AbortSignal
   /** Entries of the top folder to skip. */
   readonly except?: readonly string[]
@@ -137,7 +146,7 @@ interface Copying {
  * Clones files where the file system supports it, and copies them otherwise. Never uses hard links, because Kafka modifies files in
  * place. File times are preserved, because retention uses them for records without a timestamp.
  */
-async function copyTree(from: string, to: string, { except = [], signal }: Copying): Promise<void> {
+async function copyTree(from: string, to: string, { except = [], signal }: CopyOptions): Promise<void> {
   signal.throwIfAborted()
   const stats = await stat(from)
   if (stats.isDirectory()) {

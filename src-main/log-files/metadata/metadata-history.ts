@@ -1,3 +1,7 @@
+// Reads a KRaft metadata log from disk, so that the UI can list its records and show the cluster's state at any offset.
+// An "image" is that state (brokers, topics, configs and so on), as in Kafka. `image.offset` is the first offset that it doesn't
+// include, and `evolveImage` returns a new image with more records applied.
+// Example: if the record at offset 7 creates a topic, imageBefore(8) has the topic, and imageBefore(7) doesn't.
 import {
   baseOffsetsIn,
   checkpointFileName,
@@ -42,6 +46,8 @@ export interface MetadataHistory {
 /** Older records are dropped; only the state that they led to is kept. */
 const defaultRecordsMax = 50_000
 const readAtOnceBytes = 8_388_608
+/** The functions that read a batch header take its position. Here, each batch has an array of its own. */
+const batchStart = 0
 
 /** Reads a metadata log. Later calls read only what was added since. */
 export function openMetadataHistory(directory: string, recordsMax = defaultRecordsMax): { read(): MetadataHistory } {
@@ -65,21 +71,21 @@ interface GrowingLog extends MetadataHistory {
 }
 
 function openLog(directory: string, recordsMax: number): GrowingLog {
-  let start = readStartImage(directory)
+  let startImage = readStartImage(directory)
   const records: StoredMetadataRecord[] = []
-  let endOffset = start.offset
-  /** Where the next read starts. */
-  let segment = listSegments(directory).findLast(baseOffset => baseOffset <= endOffset) ?? 0
-  let position = 0
+  let endOffset = startImage.offset
+  /** The next read starts in this segment, at `bytePosition`. */
+  let segmentBaseOffset = listSegments(directory).findLast(baseOffset => baseOffset <= endOffset) ?? 0
+  let bytePosition = 0
 
   function addBatch(batch: Uint8Array): void {
-    const isNew = batchLastOffset(batch, 0) >= endOffset
+    const isNew = batchLastOffset(batch, batchStart) >= endOffset
     if (!isNew) return
-    endOffset = batchLastOffset(batch, 0) + 1
-    if (batchIsControl(batch, 0)) return
-    const epoch = batchLeaderEpoch(batch, 0)
+    endOffset = batchLastOffset(batch, batchStart) + 1
+    if (batchIsControl(batch, batchStart)) return
+    const epoch = batchLeaderEpoch(batch, batchStart)
     for (const { offset, timestampMs, value } of recordsOf(batch, nodeCompression)) {
-      if (value === null || offset < start.offset) continue
+      if (value === null || offset < startImage.offset) continue
       const record = decodeMetadataRecord(Uint8Array.from(value))
       if (record.type !== 'NoOpRecord') records.push({ offset, epoch, atMs: timestampMs, record })
     }
@@ -87,33 +93,38 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
 
   function evictOldest(): void {
     if (records.length <= recordsMax) return
-    const old = records.splice(0, records.length - recordsMax)
-    const last = old.at(-1) as StoredMetadataRecord
-    const evicted = old.map(it => it.record)
-    start = evolveImage(start, evicted, { offset: last.offset + 1, epoch: last.epoch })
+    const evictedEntries = records.splice(0, records.length - recordsMax)
+    const last = evictedEntries.at(-1) as StoredMetadataRecord
+    const evicted = evictedEntries.map(it => it.record)
+    startImage = evolveImage(startImage, evicted, { offset: last.offset + 1, epoch: last.epoch })
   }
 
-  /** Returns false if the file has shrunk, or if its batches don't continue from `endOffset`. */
+  /**
+   * Reads the rest of a segment. Returns false if the file is gone or has shrunk, or if its batches don't continue from
+   * `endOffset`.
+   */
   function readSegment(path: string): boolean {
-    const size = statSync(path, { throwIfNoEntry: false })?.size ?? -1
-    if (size < position) return false
+    const size = statSync(path, { throwIfNoEntry: false })?.size
+    if (size === undefined || size < bytePosition) return false
     for (;;) {
-      const bytes = readRange(path, position, Math.min(readAtOnceBytes, size - position))
-      let used = 0
+      const bytes = readRange(path, bytePosition, Math.min(readAtOnceBytes, size - bytePosition))
+      let consumedBytes = 0
       for (const batch of batchesIn(bytes)) {
-        if (batchBaseOffset(batch, 0) > endOffset && endOffset > start.offset) return false
+        const hasReadRecords = endOffset > startImage.offset
+        const leavesGap = batchBaseOffset(batch, batchStart) > endOffset
+        if (hasReadRecords && leavesGap) return false
         addBatch(batch)
-        used += batch.length
+        consumedBytes += batch.length
       }
-      if (used === 0) return true
-      position += used
+      if (consumedBytes === 0) return true
+      bytePosition += consumedBytes
       evictOldest()
     }
   }
 
   return {
     get start() {
-      return start
+      return startImage
     },
     get records() {
       return records
@@ -121,11 +132,11 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
     get endOffset() {
       return endOffset
     },
-    imageBefore: createImageBuilder(() => ({ start, records })),
+    imageBefore: createImageBuilder(() => ({ start: startImage, records })),
     advance() {
-      for (const baseOffset of listSegments(directory).filter(it => it >= segment)) {
-        if (baseOffset !== segment) position = 0
-        segment = baseOffset
+      for (const baseOffset of listSegments(directory).filter(it => it >= segmentBaseOffset)) {
+        if (baseOffset !== segmentBaseOffset) bytePosition = 0
+        segmentBaseOffset = baseOffset
         if (!readSegment(join(directory, segmentFileName(baseOffset, '.log')))) return false
       }
       return true
@@ -140,28 +151,31 @@ const recordsPerImage = 1_000
  * Builds images incrementally from the nearest earlier one. The UI polls for the latest state every few seconds, and a user who steps
  * back through the log requests one earlier state after another.
  */
-function createImageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'>): MetadataHistory['imageBefore'] {
+function createImageBuilder(readLog: () => Pick<MetadataHistory, 'start' | 'records'>): MetadataHistory['imageBefore'] {
   /** In order of their offsets. */
-  let cached: MetadataImage[] = []
-  let latest: MetadataImage | undefined
+  let cachedImages: MetadataImage[] = []
+  let lastResult: MetadataImage | undefined
   return offset => {
-    const { start, records } = log()
-    cached = cached.filter(it => it.offset > start.offset)
+    const { start, records } = readLog()
+    cachedImages = cachedImages.filter(it => it.offset > start.offset)
     const isUsable = (image: MetadataImage) => image.offset >= start.offset && image.offset <= offset
-    const nearest = cached.findLast(isUsable) ?? start
-    let image = latest !== undefined && isUsable(latest) && latest.offset > nearest.offset ? latest : nearest
-    const to = findRecordIndex(records, offset)
-    for (let from = findRecordIndex(records, image.offset); from < to; ) {
+    const nearestCached = cachedImages.findLast(isUsable) ?? start
+    let image = nearestCached
+    if (lastResult !== undefined && isUsable(lastResult) && lastResult.offset > nearestCached.offset) image = lastResult
+    const endIndex = findRecordIndex(records, offset)
+    for (let index = findRecordIndex(records, image.offset); index < endIndex; ) {
       // Stops at each multiple of `recordsPerImage`, to cache the image there.
-      const next = Math.min(to, from - (from % recordsPerImage) + recordsPerImage)
-      const last = records[next - 1] as StoredMetadataRecord
-      const added = records.slice(from, next).map(it => it.record)
-      image = evolveImage(image, added, { offset: last.offset + 1, epoch: last.epoch })
-      if (next % recordsPerImage === 0 && image.offset > (cached.at(-1)?.offset ?? start.offset)) cached.push(image)
-      from = next
+      const nextIndex = Math.min(endIndex, index - (index % recordsPerImage) + recordsPerImage)
+      const lastRecord = records[nextIndex - 1] as StoredMetadataRecord
+      const addedRecords = records.slice(index, nextIndex).map(it => it.record)
+      image = evolveImage(image, addedRecords, { offset: lastRecord.offset + 1, epoch: lastRecord.epoch })
+      const isNewerThanCache = image.offset > (cachedImages.at(-1)?.offset ?? start.offset)
+      if (nextIndex % recordsPerImage === 0 && isNewerThanCache) cachedImages.push(image)
+      index = nextIndex
     }
-    latest = evolveImage(image, [], { offset, epoch: image.epoch })
-    return latest
+    // No records are left to apply. This only sets the image's offset to the requested one.
+    lastResult = evolveImage(image, [], { offset, epoch: image.epoch })
+    return lastResult
   }
 }
 
@@ -182,17 +196,17 @@ const listSegments = (directory: string): number[] => baseOffsetsIn(readdirSync(
 /** Empty if the log still has its first record, otherwise the oldest snapshot from which the log continues. */
 function readStartImage(directory: string): MetadataImage {
   const empty = emptyImage('')
-  const [first = 0] = listSegments(directory)
-  if (first === 0) return empty
+  const [firstOffset = 0] = listSegments(directory)
+  if (firstOffset === 0) return empty
   const snapshots = readdirSync(directory).flatMap(name => parseCheckpointFileName(name) ?? [])
-  const [oldest] = snapshots.filter(it => it.endOffset >= first).sort((a, b) => a.endOffset - b.endOffset)
-  if (oldest === undefined)
-    throw notFound(`the metadata log in ${directory} begins at offset ${first}, and the snapshot before that is missing`)
-  const values = snapshotValues(readFileSync(join(directory, checkpointFileName(oldest))), {
+  const [oldestSnapshot] = snapshots.filter(it => it.endOffset >= firstOffset).sort((a, b) => a.endOffset - b.endOffset)
+  if (oldestSnapshot === undefined)
+    throw notFound(`the metadata log in ${directory} begins at offset ${firstOffset}, and the snapshot before that is missing`)
+  const values = snapshotValues(readFileSync(join(directory, checkpointFileName(oldestSnapshot))), {
     compression: nodeCompression,
     crc32c,
   })
-  return evolveImage(empty, values.map(decodeMetadataRecord), { offset: oldest.endOffset, epoch: oldest.epoch })
+  return evolveImage(empty, values.map(decodeMetadataRecord), { offset: oldestSnapshot.endOffset, epoch: oldestSnapshot.epoch })
 }
 
 function readRange(path: string, position: number, length: number): Uint8Array {

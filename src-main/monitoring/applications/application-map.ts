@@ -1,3 +1,8 @@
+// Builds the application map: which applications produce to and consume from which topics. An application is a consumer group, or
+// a client without a group. A "use" is one edge of the map, such as "billing reads orders at 40 records/s with a lag of 12".
+// Consumer groups are known from their committed offsets. Producers and other consumers are only known for the local cluster,
+// whose brokers observe the traffic. A row of that traffic names its client by a key, which stands for all connections with one
+// identity.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import { perRecentSecond, recentMs } from '../../../broker-core/traffic/tally.ts'
@@ -11,7 +16,9 @@ import { isStreamsThreadClient } from './client-ids.ts'
 
 /** The client activity that the local brokers have observed. */
 export interface ObservedTraffic {
+  /** Everything since the start or the last reset. */
   readonly all: ClientActivity
+  /** Only the last `recentMs`. Rates are computed from this. */
   readonly recent: ClientActivity
 }
 
@@ -32,27 +39,32 @@ export function buildApplicationMap({
   groupProgress,
   traffic,
 }: MapSources): Pick<ApplicationMap, 'applications' | 'uses'> {
-  const map = new MapBuilder(topics)
+  const builder = new MapBuilder(topics)
   for (const { group, topic, total, perSecond } of groupProgress) {
-    const use = map.use(map.group(group), 'reads', topic)
+    const use = builder.use(builder.group(group), 'reads', topic)
     use.total = total
     use.perSecond = perSecond
   }
-  if (traffic === undefined) return map.result()
+  if (traffic === undefined) return builder.result()
   const clients = new Map([...traffic.all.clients, ...traffic.recent.clients].map(client => [client.key, client]))
-  const committed = groupedBy(groupProgress, it => it.group)
-  const indexed = { ...traffic, clients, committed, model: modelClients(traffic, group => committed.has(group)) }
+  const progressByGroup = groupedBy(groupProgress, it => it.group)
+  const indexedTraffic = {
+    ...traffic,
+    clients,
+    progressByGroup,
+    model: modelClients(traffic, group => progressByGroup.has(group)),
+  }
   for (const client of clients.keys())
-    for (const { groupId } of indexed.model.listGroups(client)) map.group(groupId).clients.add(client)
-  addConsumers(map, indexed)
-  addProducers(map, indexed, createdMs)
-  return map.result()
+    for (const { groupId } of indexedTraffic.model.listGroups(client)) builder.group(groupId).clients.add(client)
+  addConsumers(builder, indexedTraffic)
+  addProducers(builder, indexedTraffic, createdMs)
+  return builder.result()
 }
 
 interface IndexedTraffic extends ObservedTraffic {
   readonly clients: ReadonlyMap<string, ObservedClient>
   readonly model: ApplicationModel
-  readonly committed: ReadonlyMap<string, readonly GroupTopicProgress[]>
+  readonly progressByGroup: ReadonlyMap<string, readonly GroupTopicProgress[]>
 }
 
 /**
@@ -60,63 +72,73 @@ interface IndexedTraffic extends ObservedTraffic {
  * belongs to the group. Commits are ignored if their group has no offsets, because it may have been deleted.
  */
 export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (group: string) => boolean): ApplicationModel {
-  const past = toEvidence(all)
-  const current = toEvidence(recent)
-  // Stopped producers stay on the map, and each start of a Streams application may give its clients new ids.
-  const threads = new Set(all.clients.filter(it => isStreamsThreadClient(it.clientId)).map(it => it.key))
-  const running = new Set(current.members.map(it => it.client))
+  const allEvidence = toEvidence(all)
+  const recentEvidence = toEvidence(recent)
+  // Former members count only if they are Streams threads. Their producers stay on the map after a restart has given the
+  // application new client ids, and only the former member links those producers to the group.
+  const streamsThreadKeys = new Set(all.clients.filter(it => isStreamsThreadClient(it.clientId)).map(it => it.key))
+  const runningMemberKeys = new Set(recentEvidence.members.map(it => it.client))
   return new ApplicationModel({
-    clients: [...past.clients, ...current.clients],
-    members: [...current.members, ...past.members.filter(it => threads.has(it.client) && !running.has(it.client))],
-    commits: current.commits.filter(it => hasOffsets(it.groupId)),
+    clients: [...allEvidence.clients, ...recentEvidence.clients],
+    members: [
+      ...recentEvidence.members,
+      ...allEvidence.members.filter(it => streamsThreadKeys.has(it.client) && !runningMemberKeys.has(it.client)),
+    ],
+    commits: recentEvidence.commits.filter(it => hasOffsets(it.groupId)),
     lookups: [],
-    fetchers: past.fetchers,
+    fetchers: allEvidence.fetchers,
   })
 }
 
-function listConsumingGroups({ model, committed }: IndexedTraffic, client: string, topic: string): string[] {
+/** Returns the groups for which a client may be consuming a topic. */
+function listConsumingGroups({ model, progressByGroup }: IndexedTraffic, client: string, topic: string): string[] {
   const consumes = ({ groupId, evidence, topics }: GroupLink) => {
-    // The restore and global consumers of Kafka Streams read topics that their group does not subscribe to.
+    // A sibling is a restore or global consumer of Kafka Streams. It reads topics that its group does not subscribe to.
     if (evidence === 'sibling') return true
     if (topics !== null) return topics.has(topic)
-    return committed.get(groupId)?.some(it => it.topic === topic) ?? false
+    return progressByGroup.get(groupId)?.some(it => it.topic === topic) ?? false
   }
   const links = model.listGroups(client).filter(consumes)
   return [...new Set(links.map(it => it.groupId))]
 }
 
-/** A Fetch request names no group. If a client consumes a topic in several groups, their rates have to come from their commits. */
-function addConsumers(map: MapBuilder, traffic: IndexedTraffic): void {
+/**
+ * Adds the consumers with their fetch rates. A Fetch request names no group, so if a client consumes a topic in several groups,
+ * its rate cannot be split. Those uses keep the rate that was computed from their commits.
+ */
+function addConsumers(builder: MapBuilder, traffic: IndexedTraffic): void {
   const { recent, clients } = traffic
-  const fetched = new Map<Use, number>()
-  const shared = new Set<Use>()
+  const fetchRates = new Map<Use, number>()
+  const ambiguousUses = new Set<Use>()
   for (const { client: key, topic, counts, positions, shareGroup } of recent.consumed) {
     // A consumer that has left its group, or the topic, may keep its connections.
-    if (shareGroup === undefined && positions.every(({ requestedMs }) => recent.asOfMs - requestedMs >= recentMs)) continue
+    const hasStoppedFetching = positions.every(({ requestedMs }) => recent.asOfMs - requestedMs >= recentMs)
+    if (shareGroup === undefined && hasStoppedFetching) continue
     const client = clients.get(key)
     if (client === undefined || isOurOwn(client)) continue
     const groupIds = shareGroup === undefined ? listConsumingGroups(traffic, key, topic) : [shareGroup]
-    const groups = groupIds.map(group => map.group(group))
-    for (const application of groups.length === 0 ? [map.client(client)] : groups) {
-      const use = map.use(application, 'reads', topic)
-      fetched.set(use, (fetched.get(use) ?? 0) + perRecentSecond(counts.offsets, recent.asOfMs))
-      if (groups.length > 1) shared.add(use)
+    const groups = groupIds.map(group => builder.group(group))
+    for (const application of groups.length === 0 ? [builder.client(client)] : groups) {
+      const use = builder.use(application, 'reads', topic)
+      fetchRates.set(use, (fetchRates.get(use) ?? 0) + perRecentSecond(counts.offsets, recent.asOfMs))
+      if (groups.length > 1) ambiguousUses.add(use)
     }
   }
-  for (const [use, perSecond] of fetched) if (!shared.has(use)) use.perSecond = perSecond
+  for (const [use, perSecond] of fetchRates) if (!ambiguousUses.has(use)) use.perSecond = perSecond
 }
 
 function addProducers(
-  map: MapBuilder,
+  builder: MapBuilder,
   { all, recent, clients, model }: IndexedTraffic,
   createdMs: MapSources['createdMs'],
 ): void {
   const recentRecords = new Map(recent.produced.map(it => [`${it.topic} ${it.client}`, it.counts.records]))
   for (const { client: key, topic, lastMs } of all.produced.toSorted((one, other) => one.lastMs - other.lastMs)) {
     const client = clients.get(key)
-    if (client === undefined || lastMs < (createdMs?.get(topic) ?? 0)) continue
+    const isFromDeletedTopic = lastMs < (createdMs?.get(topic) ?? 0)
+    if (client === undefined || isFromDeletedTopic) continue
     const group = model.findGroupOfProducer(key)
-    const use = map.use(group === undefined ? map.client(client) : map.group(group), 'writes', topic)
+    const use = builder.use(group === undefined ? builder.client(client) : builder.group(group), 'writes', topic)
     const records = recentRecords.get(`${topic} ${key}`)
     use.perSecond = (use.perSecond ?? 0) + (records === undefined ? 0 : perRecentSecond(records, recent.asOfMs))
     use.idleSinceMs = use.perSecond > 0 ? null : lastMs
@@ -126,7 +148,7 @@ function addProducers(
 type Use = { -readonly [Name in Exclude<keyof TopicUse, 'lag'>]: TopicUse[Name] }
 type ApplicationDraft = Omit<Application, 'clients'> & { readonly clients: Set<string> }
 
-/** Creates applications and topic uses on first access. */
+/** Collects the map. `group`, `client` and `use` return the mutable entry for their arguments, and create it on first access. */
 class MapBuilder {
   readonly #topics: ReadonlySet<string>
   readonly #applications = new Map<string, ApplicationDraft>()
@@ -137,11 +159,11 @@ class MapBuilder {
   }
 
   group(group: string): ApplicationDraft {
-    return this.#application(group, true)
+    return this.#application('group', group)
   }
 
   client(client: ObservedClient): ApplicationDraft {
-    const application = this.#application(clientName(client), false)
+    const application = this.#application('client', clientName(client))
     application.clients.add(client.key)
     return application
   }
@@ -157,13 +179,14 @@ class MapBuilder {
     const uses = sortByKey(this.#uses)
       .filter(use => this.#topics.has(use.topic))
       .map(use => ({ ...use, lag: use.total && knownRecords(use.total) }))
-    const used = new Set(uses.map(use => use.application))
-    const applications = sortByKey(this.#applications).filter(it => used.has(it.id))
+    const usedApplicationIds = new Set(uses.map(use => use.application))
+    const applications = sortByKey(this.#applications).filter(it => usedApplicationIds.has(it.id))
     return { applications: applications.map(it => ({ ...it, clients: [...it.clients].sort() })), uses }
   }
 
-  #application(name: string, isGroup: boolean): ApplicationDraft {
-    const id = `${isGroup ? 'group' : 'client'} ${name}`
+  #application(kind: 'group' | 'client', name: string): ApplicationDraft {
+    const id = `${kind} ${name}`
+    const isGroup = kind === 'group'
     const application = this.#applications.get(id) ?? { id, name, isGroup, clients: new Set() }
     this.#applications.set(id, application)
     return application

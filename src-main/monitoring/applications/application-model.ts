@@ -1,3 +1,8 @@
+// Works out which clients belong to which consumer group, from the requests that the brokers have observed. A group and its
+// clients form an application. A client is named by its key, which stands for all connections with one identity (client id, host
+// and so on).
+// Example: "shop-StreamThread-1-consumer" has joined the group shop, so it gets a link with the evidence `member`.
+// "shop-StreamThread-1-producer" never joins, but gets a `sibling` link to shop, because its id names the same Streams instance.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
@@ -42,8 +47,8 @@ export interface ApplicationEvidence {
 }
 
 /**
- * Which clients form an application. A client represents all connections with one identity, so if it has a default client id, a link
- * holds for some of its connections, not for all.
+ * The links between clients and groups. Unrelated applications may share a default client id such as "rdkafka", so a link of such
+ * a client may hold for only some of its connections.
  */
 export class ApplicationModel {
   readonly #clientIds: ReadonlyMap<string, string>
@@ -97,7 +102,7 @@ export const modelApplications: (activity: ClientActivity) => ApplicationModel =
 )
 
 export function toEvidence({ clients, members, commits, offsets, consumed }: ClientActivity): ApplicationEvidence {
-  // The groups of Kafka Connect's workers consume nothing, and a share group is known by the records that a client has acquired.
+  // Leaves out other protocol types, such as the groups of Kafka Connect's workers, which consume nothing.
   const consumers = members
     .filter(it => ['consumer', 'streams'].includes(it.protocolType ?? 'consumer'))
     .map(({ client, groupId, topics, assigned }) => ({
@@ -105,6 +110,7 @@ export function toEvidence({ clients, members, commits, offsets, consumed }: Cli
       groupId,
       topics: topics ?? assigned?.map(it => it.topic) ?? null,
     }))
+  // A client counts as a member of a share group once it has fetched for that group.
   const shareConsumers = consumed.flatMap(({ client, topic, shareGroup }) =>
     shareGroup === undefined ? [] : [{ client, groupId: shareGroup, topics: [topic] }],
   )
@@ -128,13 +134,18 @@ function linkMembers(members: ApplicationEvidence['members']): GroupLink[] {
 }
 
 function linkNonMembers({ commits, lookups, fetchers }: ApplicationEvidence, members: readonly GroupLink[]): GroupLink[] {
-  const joined = new Set(members.map(toKey))
-  const transactional = commits.filter(it => it.isTransactional === true)
-  const standalone = commits.filter(it => it.isTransactional !== true && it.memberId === '' && fetchers.has(it.client))
-  const unjoined = lookups.filter(it => fetchers.has(it.client) && !joined.has(toKey(it)))
-  return [...toLinks(transactional, 'transaction'), ...toLinks(standalone, 'commit'), ...toLinks(unjoined, 'lookup')]
+  const membershipKeys = new Set(members.map(toKey))
+  const transactionalCommits = commits.filter(it => it.isTransactional === true)
+  const standaloneCommits = commits.filter(it => it.isTransactional !== true && it.memberId === '' && fetchers.has(it.client))
+  const nonMemberLookups = lookups.filter(it => fetchers.has(it.client) && !membershipKeys.has(toKey(it)))
+  return [
+    ...toLinks(transactionalCommits, 'transaction'),
+    ...toLinks(standaloneCommits, 'commit'),
+    ...toLinks(nonMemberLookups, 'lookup'),
+  ]
 }
 
+/** Links the other clients of a Kafka Streams instance to the groups that the instance's consumers have joined. */
 function linkSiblings(clientIds: ReadonlyMap<string, string>, members: readonly GroupLink[]): GroupLink[] {
   const parseClient = (client: string) => parseStreamsClientId(clientIds.get(client) ?? '')
   const streamsMembers = members.flatMap(({ client, groupId }) => {
@@ -143,8 +154,8 @@ function linkSiblings(clientIds: ReadonlyMap<string, string>, members: readonly 
   })
   if (streamsMembers.length === 0) return []
   const membersByInstance = groupedBy(streamsMembers, it => it.instance)
-  const joined = new Set(members.map(it => it.client))
-  const nonMembers = [...clientIds.keys()].filter(client => !joined.has(client))
+  const memberClients = new Set(members.map(it => it.client))
+  const nonMembers = [...clientIds.keys()].filter(client => !memberClients.has(client))
   const siblings = nonMembers.flatMap(client => {
     const id = parseClient(client)
     if (id === undefined) return []

@@ -1,6 +1,6 @@
 // What a client id alone reveals, from the naming conventions of libraries and frameworks.
 
-/** The default client ids of Java, kafka-python and aiokafka end with a counter of the process's producers. */
+/** Matches the 3 in `producer-3`. Java, kafka-python and aiokafka end their default client ids with such a counter. */
 const producerNumber = /(?<=^(?:kafka-python-|aiokafka-)?producer-)\d+$/
 const libraryDefaults = [
   /^$/,
@@ -11,7 +11,7 @@ const libraryDefaults = [
   /^brokerbench(?:-.*)?$/,
   producerNumber,
 ]
-/** Spark adds its role to the group id, and uses one consumer for each partition. */
+/** Matches `consumer-billing-1`, with the group billing. Spark adds its role, as in `consumer-billing-executor-1`. */
 const javaConsumer = /^consumer-(?<group>.+?)(?:-executor|-driver-\d+)?-\d+$/
 
 /** True if unrelated applications may share this id, so that two connections with it need not belong together. */
@@ -31,9 +31,13 @@ interface StreamsClientId {
   readonly role: 'consumer' | 'restore-consumer' | 'global-consumer' | 'producer' | 'admin'
 }
 
-/** The original `exactly_once` had a producer for each task, with the task id in its name. */
+/**
+ * Matches ids like `shop-StreamThread-1-consumer`. The original `exactly_once` had a producer for each task, with the task id in
+ * its name: `shop-StreamThread-1-0_2-producer`.
+ */
 const threadClient =
   /^(?<instance>.+)-(?:StreamThread|StateUpdater)-(?<thread>\d+)-(?:\d+_\d+-)?(?<role>consumer|restore-consumer|producer)$/
+/** Matches ids like `shop-global-consumer`. */
 const instanceClient = /^(?<instance>.+)-(?<role>global-consumer|admin)$/
 
 /** Any application may end an id with `-admin`, so a result without a thread means little unless its instance also has threads. */

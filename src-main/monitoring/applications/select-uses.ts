@@ -1,4 +1,7 @@
-// Limits the application map of a large cluster. A use is one edge of the map: an application that produces to or consumes a topic.
+// Limits the application map of a large cluster. A use is one edge of the map: an application that produces to or consumes a
+// topic.
+// Example: with 1,000 groups that consume one topic each and `usesMax` 100, the map shows the 100 groups with the highest lag,
+// and `whole` has the totals, including the 900 omitted uses.
 import type { GroupTopicProgress } from '../../admin/topics/topic-consumers.ts'
 import type { ApplicationMap } from '../../contract/views/applications.ts'
 import { buildApplicationMap, type MapSources, modelClients, type ObservedTraffic } from './application-map.ts'
@@ -32,64 +35,70 @@ export function selectUses(
   sources: SelectionSources,
   { search = '', usesMax = Infinity }: UseSelection,
 ): Pick<ApplicationMap, 'applications' | 'uses' | 'whole'> {
-  const text = search.trim().toLowerCase()
-  const matches = (name: string) => text === '' || name.toLowerCase().includes(text)
-  const observed = listObservedGroups(sources.traffic)
-  const consumers = sources.groups
+  const searchText = search.trim().toLowerCase()
+  const matches = (name: string) => searchText === '' || name.toLowerCase().includes(searchText)
+  const observedGroups = listObservedGroups(sources.traffic)
+  const consumerGroups = sources.groups
     .map(({ group, topics }) => ({ group, topics: topics.filter(topic => sources.topics.has(topic)) }))
     .filter(it => it.topics.length > 0)
   const keepMatchingTopics = ({ group, topics }: GroupTopics) => ({
     group,
     topics: matches(group) ? topics : topics.filter(matches),
   })
-  const matching = consumers
-    .filter(it => !observed.has(it.group))
+  const matchingGroups = consumerGroups
+    .filter(it => !observedGroups.has(it.group))
     .map(keepMatchingTopics)
     .filter(it => it.topics.length > 0)
-  const chosen = keepHighestLags(matching, usesMax, sources.findLag)
-  const topicsByGroup = new Map(chosen.map(it => [it.group, new Set(it.topics)]))
+  const chosenGroups = keepHighestLags(matchingGroups, usesMax, sources.findLag)
+  const topicsByGroup = new Map(chosenGroups.map(it => [it.group, new Set(it.topics)]))
+  // Observed groups have no entry in `topicsByGroup`, and keep all their topics.
   const groupProgress = sources
-    .listProgress(new Set([...observed, ...topicsByGroup.keys()]))
+    .listProgress(new Set([...observedGroups, ...topicsByGroup.keys()]))
     .filter(it => topicsByGroup.get(it.group)?.has(it.topic) ?? true)
   const map = buildApplicationMap({ ...sources, groupProgress })
-  const omittedUses = countUses(matching) - countUses(chosen)
-  if (text === '' && omittedUses === 0) return map
-  const names = new Map(map.applications.map(it => [it.id, it.name]))
-  const uses = map.uses.filter(it => matches(it.topic) || matches(names.get(it.application) ?? ''))
-  const used = new Set(uses.map(it => it.application))
+  const omittedUses = countUses(matchingGroups) - countUses(chosenGroups)
+  const isWholeMap = searchText === '' && omittedUses === 0
+  if (isWholeMap) return map
+  // Applies the search to the observed clients too.
+  const namesById = new Map(map.applications.map(it => [it.id, it.name]))
+  const uses = map.uses.filter(it => matches(it.topic) || matches(namesById.get(it.application) ?? ''))
+  const usedApplicationIds = new Set(uses.map(it => it.application))
   return {
-    applications: map.applications.filter(it => used.has(it.id)),
+    applications: map.applications.filter(it => usedApplicationIds.has(it.id)),
     uses,
-    whole: { ...countAll(map, consumers), omittedUses },
+    whole: { ...countAll(map, consumerGroups), omittedUses },
   }
 }
 
 function listObservedGroups(traffic: ObservedTraffic | undefined): ReadonlySet<string> {
   if (traffic === undefined) return new Set()
-  return modelClients(traffic, () => true).groups
+  // The offsets have not been read yet, so every group that a client has committed to counts.
+  const hasOffsets = () => true
+  return modelClients(traffic, hasOffsets).groups
 }
 
 const countUses = (groups: readonly GroupTopics[]): number => groups.reduce((sum, it) => sum + it.topics.length, 0)
 
 function keepHighestLags(groups: readonly GroupTopics[], usesMax: number, findLag: SelectionSources['findLag']) {
   if (countUses(groups) <= usesMax) return groups
-  const ranked = groups.map(it => ({ ...it, lag: findLag(it.group) })).sort((one, other) => other.lag - one.lag)
+  const highestLagFirst = groups.map(it => ({ ...it, lag: findLag(it.group) })).sort((one, other) => other.lag - one.lag)
   const perGroupMax = Math.ceil(usesMax * Math.max(sharePerGroup, 1 / groups.length))
-  const chosen: GroupTopics[] = []
-  let left = usesMax
-  for (const { group, topics } of ranked) {
-    if (left === 0) break
-    const kept = topics.slice(0, Math.min(left, perGroupMax))
-    chosen.push({ group, topics: kept })
-    left -= kept.length
+  const chosenGroups: GroupTopics[] = []
+  let usesLeft = usesMax
+  for (const { group, topics } of highestLagFirst) {
+    if (usesLeft === 0) break
+    const keptTopics = topics.slice(0, Math.min(usesLeft, perGroupMax))
+    chosenGroups.push({ group, topics: keptTopics })
+    usesLeft -= keptTopics.length
   }
-  return chosen
+  return chosenGroups
 }
 
-function countAll({ applications, uses }: Pick<ApplicationMap, 'applications' | 'uses'>, consumers: readonly GroupTopics[]) {
-  const groups = new Set(consumers.map(it => it.group))
+/** Counts the applications and topics of the unlimited map: those on the limited map, plus all groups and their topics. */
+function countAll({ applications, uses }: Pick<ApplicationMap, 'applications' | 'uses'>, consumerGroups: readonly GroupTopics[]) {
+  const groups = new Set(consumerGroups.map(it => it.group))
   const topics = new Set(uses.map(it => it.topic))
-  for (const consumer of consumers) for (const topic of consumer.topics) topics.add(topic)
-  const others = applications.filter(it => !it.isGroup || !groups.has(it.name))
-  return { applications: groups.size + others.length, usedTopics: topics.size }
+  for (const consumer of consumerGroups) for (const topic of consumer.topics) topics.add(topic)
+  const otherApplications = applications.filter(it => !it.isGroup || !groups.has(it.name))
+  return { applications: groups.size + otherApplications.length, usedTopics: topics.size }
 }

@@ -1,3 +1,6 @@
+// Collects what the local brokers have seen of each thread of a Kafka Streams application, from which its topology is inferred.
+// A thread's clients are matched by their ids: "shop-StreamThread-1-consumer" and "shop-StreamThread-1-producer" on one host
+// belong together, so the topics that the first consumes are the inputs, and those that the second produces to are the outputs.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
@@ -13,38 +16,40 @@ const keysPerTopicMax = 128
 /** Collects what each stream thread of an application has consumed and produced. Undefined if none of them was observed. */
 export function observeStreamsApplication(activity: ClientActivity, group: string): ObservedApplication | undefined {
   const model = modelApplications(activity)
-  const linked = new Set(model.listClients(group).map(it => it.client))
-  const clients = activity.clients.filter(it => linked.has(it.key)).map(it => ({ ...it, id: parseStreamsClientId(it.clientId) }))
-  // Several applications may have been given the same `client.id`.
-  const exclusive = clients.filter(it => model.findGroupOfProducer(it.key) === group)
+  const groupClientKeys = new Set(model.listClients(group).map(it => it.client))
+  const clients = activity.clients
+    .filter(it => groupClientKeys.has(it.key))
+    .map(it => ({ ...it, streamsId: parseStreamsClientId(it.clientId) }))
+  // Several applications may have been given the same `client.id`. Only clients that are linked to no other group are used.
+  const exclusiveClients = clients.filter(it => model.findGroupOfProducer(it.key) === group)
   const threads = activity.members.flatMap(member => {
     if (member.groupId !== group || member.end !== null) return []
     const consumer = clients.find(it => it.key === member.client)
-    if (consumer?.id?.role !== 'consumer') return []
-    const { instance, thread } = consumer.id
-    const ofSameThread = exclusive.filter(
-      ({ id, host }) => id?.instance === instance && id.thread === thread && host === consumer.host,
+    if (consumer?.streamsId?.role !== 'consumer') return []
+    const { instance, thread } = consumer.streamsId
+    const threadClients = exclusiveClients.filter(
+      ({ streamsId, host }) => streamsId?.instance === instance && streamsId.thread === thread && host === consumer.host,
     )
-    const producers = ofSameThread.filter(it => it.id?.role === 'producer')
+    const producers = threadClients.filter(it => it.streamsId?.role === 'producer')
     return [observeThread(activity, member, producers)]
   })
   if (threads.length === 0) return undefined
-  const globalConsumers = new Set(exclusive.filter(it => it.id?.role === 'global-consumer').map(it => it.key))
+  const globalConsumers = new Set(exclusiveClients.filter(it => it.streamsId?.role === 'global-consumer').map(it => it.key))
   const globalTopics = activity.consumed
     .filter(it => globalConsumers.has(it.client) && it.positions.some(position => position.isConnected))
     .map(it => it.topic)
-  const used = new Set([
-    ...activity.consumed.filter(it => linked.has(it.client)).map(it => it.topic),
+  const usedTopics = new Set([
+    ...activity.consumed.filter(it => groupClientKeys.has(it.client)).map(it => it.topic),
     ...threads.flatMap(it => it.outputs.map(output => output.topic)),
   ])
-  const produced = groupedBy(
-    activity.produced.filter(it => used.has(it.topic)),
+  const producedByTopic = groupedBy(
+    activity.produced.filter(it => usedTopics.has(it.topic)),
     it => it.topic,
   )
   return {
     threads,
     globalTopics: [...new Set(globalTopics)].sort(),
-    keys: new Map([...produced].map(([topic, rows]) => [topic, listKeys(rows)])),
+    keys: new Map([...producedByTopic].map(([topic, rows]) => [topic, listKeys(rows)])),
   }
 }
 
@@ -52,16 +57,20 @@ function observeThread(activity: ClientActivity, member: ObservedMember, produce
   const produced = activity.produced.filter(it => producers.some(({ key }) => key === it.client))
   const firstWriteMs = Math.min(...produced.map(it => it.counts.records.firstMs))
   // A new producer requests its id first, whereas one that merely reconnects may still have older records to send.
-  const isNew = producers.some(({ apis }) => apis.some(it => it.api === 'InitProducerId' && it.count.firstMs <= firstWriteMs))
+  const isNewProducer = producers.some(({ apis }) =>
+    apis.some(it => it.api === 'InitProducerId' && it.count.firstMs <= firstWriteMs),
+  )
   // Instances with the same `client.id` cannot be told apart, so nothing may be concluded from the tasks of one of them.
   const overlaps = (other: ObservedMember) => other.end === null && other.lastMs > member.firstMs
-  const isShared = activity.members.some(other => other !== member && other.client === member.client && overlaps(other))
+  const sharesClientId = activity.members.some(other => other !== member && other.client === member.client && overlaps(other))
   const inputs = activity.consumed.filter(it => it.client === member.client && it.counts.deliveries.total > 0)
-  const isObservedFromStart = isNew && activity.forgotten === 0
+  // `forgotten` counts the rows that the brokers have evicted from their activity.
+  const isObservedFromStart = isNewProducer && activity.forgotten === 0
   return {
     memberId: member.memberId,
     joinedMs: member.firstMs,
-    rebalancedMs: isShared ? Number.POSITIVE_INFINITY : Math.max(member.firstMs, member.counts.joins.lastMs),
+    // Only what happened after this time describes the current tasks, so Infinity rules out everything.
+    rebalancedMs: sharesClientId ? Number.POSITIVE_INFINITY : Math.max(member.firstMs, member.counts.joins.lastMs),
     firstInputsMs: isObservedFromStart ? new Map(inputs.map(it => [it.topic, it.counts.deliveries.firstMs])) : undefined,
     outputs: produced
       .filter(it => it.lastMs >= member.firstMs)

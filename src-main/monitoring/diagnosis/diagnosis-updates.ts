@@ -5,30 +5,31 @@ import type { Diagnosis, DiagnosisUpdate, Finding } from '../../contract/views/f
 /** Keeps all findings that are not about a group, and the most important ones that are. */
 function limitGroupFindings(diagnosis: Diagnosis, max: number): DiagnosisUpdate {
   const { findings, alarmCount, adviceCount } = diagnosis
-  const ofGroups = findings.filter(it => it.about.kind === 'group')
-  if (ofGroups.length <= max) return diagnosis
-  const importantFirst = [...ofGroups.filter(needsAttention), ...ofGroups.filter(it => !needsAttention(it))]
-  const omitted = new Set(importantFirst.slice(max))
-  const omittedAlarms = findings.slice(0, alarmCount).filter(it => omitted.has(it)).length
+  const groupFindings = findings.filter(it => it.about.kind === 'group')
+  if (groupFindings.length <= max) return diagnosis
+  const importantFirst = [...groupFindings.filter(needsAttention), ...groupFindings.filter(it => !needsAttention(it))]
+  const omittedFindings = new Set(importantFirst.slice(max))
+  // The findings are ranked, and the first `alarmCount` of them are alarms: problems and risks, except advice about settings.
+  const omittedAlarms = findings.slice(0, alarmCount).filter(it => omittedFindings.has(it)).length
   return {
     ...diagnosis,
-    findings: findings.filter(it => !omitted.has(it)),
+    findings: findings.filter(it => !omittedFindings.has(it)),
     alarmCount: alarmCount - omittedAlarms,
     adviceCount,
-    omitted: { findings: omitted.size, alarms: omittedAlarms },
+    omitted: { findings: omittedFindings.size, alarms: omittedAlarms },
   }
 }
 
 /** Returns a function that reduces each diagnosis to the findings that have changed, or to undefined if it is the same diagnosis. */
 export function createDiagnosisUpdates(groupFindingsMax: number): (diagnosis: Diagnosis) => DiagnosisUpdate | undefined {
-  let last: Diagnosis | undefined
-  let sent = new Map<string, Finding>()
+  let lastDiagnosis: Diagnosis | undefined
+  let sentFindings = new Map<string, Finding>()
   return diagnosis => {
-    if (diagnosis === last) return undefined
-    last = diagnosis
-    const limited = limitGroupFindings(diagnosis, groupFindingsMax)
-    const changed = limited.findings.filter(it => !isDeepStrictEqual(sent.get(it.key), it))
-    sent = new Map(limited.findings.map(it => [it.key, it]))
-    return { ...limited, findings: changed, keys: limited.findings.map(it => it.key) }
+    if (diagnosis === lastDiagnosis) return undefined
+    lastDiagnosis = diagnosis
+    const limitedDiagnosis = limitGroupFindings(diagnosis, groupFindingsMax)
+    const changedFindings = limitedDiagnosis.findings.filter(it => !isDeepStrictEqual(sentFindings.get(it.key), it))
+    sentFindings = new Map(limitedDiagnosis.findings.map(it => [it.key, it]))
+    return { ...limitedDiagnosis, findings: changedFindings, keys: limitedDiagnosis.findings.map(it => it.key) }
   }
 }

@@ -1,4 +1,8 @@
-// Checks return drafts. This file ranks and merges them, and words the findings that users see.
+// Ranks and merges the drafts that checks return, and words them as the findings that users see. A finding has a level (problem,
+// risk or hint), a headline (`sentence`), `evidence` and a fix (`cure`). A "verdict" is a finding or a status as a page's
+// headline.
+// A draft also has a role, which decides whether it explains another draft about the same "subject" (a client or a group).
+// Example: "billing polls too late" (role `cause`) hides "billing keeps retrying offset 42" (role `redelivery`) at the same time.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { oncePer } from '../../base/once.ts'
 import type { FindingId } from '../../contract/finding-ids.ts'
@@ -49,7 +53,7 @@ export interface DraftContent
 /** The result of a check. Only `toFindings` turns drafts into findings. */
 export type Draft = DraftContent & Basis
 
-/** A member is evicted, or appears to be stuck, up to a session timeout after the cause. */
+/** A cause explains effects for this long after it last occurred: an eviction or a stall may follow a session timeout later. */
 const aftermathMs = 60_000
 const levels: readonly FindingLevel[] = ['problem', 'risk', 'hint']
 const tones: Readonly<Record<FindingLevel, Verdict['tone']>> = { problem: 'bad', risk: 'warn', hint: 'info' }
@@ -60,43 +64,47 @@ export function determineLevel(basis: Basis): FindingLevel {
 }
 
 export const isAdvice = (draft: Draft): boolean => draft.role === 'advice'
+/** Lower ranks come first: by level, and within a level by role. */
 const computeRank = (draft: Draft): number =>
   levels.indexOf(determineLevel(draft)) * roles.length + roles.indexOf(draft.role ?? 'other')
 
+/** Drafts with the same key are merged. The records that a draft points to may change, so they are not part of it. */
 export const toDraftKey = ({ id, about, of = '', sharedCause }: Draft): string =>
   JSON.stringify([id, sharedCause ?? [{ ...about, records: undefined }, of]])
 
 /** Leaves out what another draft explains, merges drafts with one cause, and sorts the rest: worst first, and causes before effects. */
 export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
   const causes = drafts.filter(it => explainedRoles[it.role ?? 'other'] !== undefined)
-  const bySubject = groupedBy(
+  const causesBySubject = groupedBy(
     causes.flatMap(cause => listCauseSubjects(cause).map(subject => ({ subject, cause }))),
     it => it.subject,
   )
-  const shared = findSharedClients(drafts)
+  const sharedSubjects = findSharedClients(drafts)
   const isExplained = (draft: Draft) =>
     listEffectSubjects(draft).some(subject => {
       // A cause that names no group cannot tell which of several groups with one client id it affects.
-      const isAmbiguous = (cause: Draft) => shared.has(subject) && !cause.groups?.length && Boolean(draft.groups?.length)
-      return bySubject.get(subject)?.some(({ cause }) => !isAmbiguous(cause) && explains(cause, draft, nowMs))
+      const isAmbiguous = (cause: Draft) => sharedSubjects.has(subject) && !cause.groups?.length && Boolean(draft.groups?.length)
+      return causesBySubject.get(subject)?.some(({ cause }) => !isAmbiguous(cause) && explains(cause, draft, nowMs))
     })
   const ranked = drafts.filter(it => !isExplained(it)).sort((one, other) => computeRank(one) - computeRank(other))
   return [...groupedBy(ranked, toDraftKey).values()].map(mergeDrafts)
 }
 
-/** Returns the subjects that have effects in more than one group. */
+/**
+ * Returns the subjects that have effects in more than one group. These are client ids that several groups use, such as "rdkafka".
+ */
 function findSharedClients(drafts: readonly Draft[]): Set<string> {
   const firstGroups = new Map<string, string>()
-  const shared = new Set<string>()
+  const sharedSubjects = new Set<string>()
   for (const draft of drafts) {
     const group = draft.groups?.[0]
     if (group === undefined) continue
     for (const subject of listEffectSubjects(draft)) {
       if (!firstGroups.has(subject)) firstGroups.set(subject, group)
-      if (firstGroups.get(subject) !== group) shared.add(subject)
+      if (firstGroups.get(subject) !== group) sharedSubjects.add(subject)
     }
   }
-  return shared
+  return sharedSubjects
 }
 
 const toClientSubject = (clientId: string): string => `client ${clientId}`
@@ -115,10 +123,13 @@ function listEffectSubjects({ clients = [], groups = [], role = 'other' }: Draft
 
 function explains(cause: Draft, effect: Draft, nowMs: number): boolean {
   if (!explainedRoles[cause.role ?? 'other']?.includes(effect.role ?? 'other')) return false
-  // Clients with a default id can be different applications.
-  if (cause.groups?.length && effect.groups?.length && !cause.groups.some(it => effect.groups?.includes(it))) return false
-  // One unrelated event must not hide lasting harm.
-  if (effect.role !== 'cause' && determineLevel(effect) === 'problem' && (cause.occurrences ?? 1) < 2) return false
+  // Clients with the same default id can be different applications, which their groups reveal.
+  const bothNameGroups = Boolean(cause.groups?.length && effect.groups?.length)
+  if (bothNameGroups && !cause.groups?.some(it => effect.groups?.includes(it))) return false
+  // A single event may be a coincidence, so it must not hide lasting harm.
+  const isLastingHarm = effect.role !== 'cause' && determineLevel(effect) === 'problem'
+  const isSingleEvent = (cause.occurrences ?? 1) < 2
+  if (isLastingHarm && isSingleEvent) return false
   const atMs = effect.lastMs ?? nowMs
   return atMs >= (cause.sinceMs ?? 0) && atMs <= (cause.lastMs ?? nowMs) + aftermathMs
 }
@@ -144,8 +155,8 @@ function wordFinding(draft: Draft): Finding {
   const details = joinSentences(draft.evidence, level !== 'problem' && draft.harmless)
   // The text must stand alone, so it ends with the names that it has not mentioned in full.
   const listUnmentioned = (label: string, names: readonly string[]) => {
-    const missing = names.filter(it => !mentions(`${sentence} ${details}`, it))
-    return missing.length > 0 && `${label}${names.length === 1 ? '' : 's'}: ${formatList(names)}.`
+    const unmentionedNames = names.filter(it => !mentions(`${sentence} ${details}`, it))
+    return unmentionedNames.length > 0 && `${label}${names.length === 1 ? '' : 's'}: ${formatList(names)}.`
   }
   const evidence = joinSentences(
     details,

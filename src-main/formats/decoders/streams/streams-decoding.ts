@@ -1,3 +1,7 @@
+// Decodes the keys and values of Kafka Streams topics. Streams wraps what the application serialized (the inner key or value) in
+// bytes of its own, and a layout names those bytes. This file unwraps them and passes the inner bytes to the inner decoding.
+// A decoder choice can name both: `windowed-5m>avro` means a windowed key of 5 minutes around Avro.
+// Example: the key "alice" + an 8-byte time is shown as the text alice together with the start of its window.
 import { parseStreamsChoice, type StreamsChoice } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
 import { decodeFormatted } from '../decode.ts'
@@ -24,8 +28,8 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
       value: wrapping.wrapsValues ? noShortcuts : inner.shortcuts.value,
     },
     hints: () => wrapping.listHints(),
-    async prepare(given) {
-      const records = [...given]
+    async prepare(recordsToPrepare) {
+      const records = [...recordsToPrepare]
       await wrapping.learn(records)
       return await inner.prepare(wrapping.unwrapRecords(records))
     },
@@ -68,33 +72,37 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
 class Wrapping {
   readonly inner: InnerDecoding
   readonly #choice: DecodingChoice
-  readonly #format: TopicFormat
+  readonly #topicFormat: TopicFormat
   readonly #createInner: CreateInner
-  readonly #chosenKey: StreamsChoice | undefined
+  readonly #chosenKeyWrapping: StreamsChoice | undefined
   readonly #hasJoinValues: boolean
 
   constructor(choice: DecodingChoice, format: TopicFormat, createInner: CreateInner) {
     this.#choice = choice
-    this.#format = format
+    this.#topicFormat = format
     this.#createInner = createInner
-    const key = parseStreamsChoice(choice.key)
-    const value = parseStreamsChoice(choice.value)
-    this.#chosenKey = key
-    this.#hasJoinValues = value?.layout === 'outer-join' || (choice.value === 'auto' && isOuterJoinStore(choice.topic))
-    const rest = { key: (key?.rest ?? choice.key) as ChosenDecoder, value: (value?.rest ?? choice.value) as ChosenDecoder }
-    // Other views share the topic's sample, so what a chosen layout unwraps must stay out of it.
+    // Each is undefined unless the user chose a layout for that part.
+    const keyWrapping = parseStreamsChoice(choice.key)
+    const valueWrapping = parseStreamsChoice(choice.value)
+    this.#chosenKeyWrapping = keyWrapping
+    this.#hasJoinValues = valueWrapping?.layout === 'outer-join' || (choice.value === 'auto' && isOuterJoinStore(choice.topic))
+    const innerDecoders = {
+      key: (keyWrapping?.rest ?? choice.key) as ChosenDecoder,
+      value: (valueWrapping?.rest ?? choice.value) as ChosenDecoder,
+    }
+    // Other views share the topic's sample. A layout that the user chose applies only to this view, so it gets its own sample.
     const innerFormat: TopicFormat = {
       ...format,
-      key: key === undefined ? format.key : new SampledFormat('key'),
-      value: value === undefined ? format.value : new SampledFormat('value'),
+      key: keyWrapping === undefined ? format.key : new SampledFormat('key'),
+      value: valueWrapping === undefined ? format.value : new SampledFormat('value'),
       readMore: async () => this.unwrapRecords(await format.readMore()),
     }
-    this.inner = createInner({ ...choice, ...rest }, innerFormat)
+    this.inner = createInner({ ...choice, ...innerDecoders }, innerFormat)
   }
 
   /** The layout of the keys, if they are wrapped. */
   get #layout() {
-    return this.#choice.key === 'auto' ? this.#format.streams.guess.layout : this.#chosenKey?.layout
+    return this.#choice.key === 'auto' ? this.#topicFormat.streams.guess.layout : this.#chosenKeyWrapping?.layout
   }
 
   get wrapsKeys(): boolean {
@@ -105,23 +113,27 @@ class Wrapping {
     return this.#hasJoinValues
   }
 
+  /** Adds the keys to the sample from which the layout is guessed, unless the user chose a key decoder. */
   async learn(records: readonly RecordToDecode[]): Promise<void> {
     const { topic, key } = this.#choice
-    const { streams, readMore } = this.#format
+    const { streams, readMore } = this.#topicFormat
     if (key === 'auto') await streams.learn(records, { topic, readMore, listDecodable: it => this.#listDecodable(it) })
   }
 
+  /** Returns the keys that have a known format without being unwrapped. `hex` is the fallback for all others. */
   async #listDecodable(sample: readonly KeyedSample[]): Promise<KeyedSample[]> {
-    const whole = this.#createInner(this.#choice, createTopicFormat())
-    await whole.prepare(sample)
-    return sample.filter(it => whole.preview('key', it.key, it).decoder !== 'hex')
+    const plainDecoding = this.#createInner(this.#choice, createTopicFormat())
+    await plainDecoding.prepare(sample)
+    return sample.filter(it => plainDecoding.preview('key', it.key, it).decoder !== 'hex')
   }
 
   unwrapKey(bytes: Uint8Array): StreamsKey | undefined {
     const layout = this.#layout
     if (layout === undefined) return undefined
-    const key = this.#chosenKey === undefined ? splitRecentKey(bytes, layout) : splitKey(bytes, layout)
-    const sizeMs = this.#chosenKey?.sizeMs
+    // A guessed layout applies only to keys with plausible times. A chosen one applies to every key that fits.
+    const isGuessed = this.#chosenKeyWrapping === undefined
+    const key = isGuessed ? splitRecentKey(bytes, layout) : splitKey(bytes, layout)
+    const sizeMs = this.#chosenKeyWrapping?.sizeMs
     return key === undefined || sizeMs === undefined ? key : { ...key, endMs: key.startMs + sizeMs }
   }
 
@@ -130,7 +142,9 @@ class Wrapping {
     return part === 'value' && this.#hasJoinValues ? splitJoinValues(bytes) : undefined
   }
 
-  /** Returns a record for each inner value. */
+  /**
+   * Returns the records with their inner keys and values. The value of an outer join is a list, which gives one record per entry.
+   */
   unwrapRecords(records: readonly RecordToDecode[]): readonly RecordToDecode[] {
     if (this.#layout === undefined && !this.#hasJoinValues) return records
     return records.flatMap(({ key, value, headers }) => {
@@ -141,12 +155,15 @@ class Wrapping {
     })
   }
 
-  /** A hint about the inner format must keep the layout in its choices. Without one, returns the hint about the layout. */
+  /**
+   * Puts the layout in front of the choices of the inner decoding's hint, so that `int64` becomes `windowed>int64`. If the inner
+   * decoding has no hint or the part is not wrapped, the hint about the guessed layout takes precedence.
+   */
   adaptHint(part: Part, hint: FormatHint | undefined): FormatHint | undefined {
     const valueLayout = this.#hasJoinValues ? 'outer-join' : undefined
     const layout = part === 'key' ? this.#layout : valueLayout
-    const own = part === 'key' && this.#choice.key === 'auto' ? this.#format.streams.guess.hint : undefined
-    if (hint === undefined || layout === undefined) return own ?? hint
+    const layoutHint = part === 'key' && this.#choice.key === 'auto' ? this.#topicFormat.streams.guess.hint : undefined
+    if (hint === undefined || layout === undefined) return layoutHint ?? hint
     return { ...hint, current: `${layout}>${hint.current}`, choices: hint.choices.map(it => `${layout}>${it}` as const) }
   }
 

@@ -1,10 +1,13 @@
+// Splits the keys that Kafka Streams writes into the inner key, which the application serialized, and the bytes that Streams
+// added. A layout says which bytes those are.
+// Example: "alice" + the 8-byte time 1700000000000, split as `windowed`, gives { inner: "alice", startMs: 1700000000000 }.
 import type { StreamsLayout } from '../../../contract/decoders.ts'
 import type { StreamsKeyView } from '../../../contract/views/records.ts'
 import { ByteReader } from '../byte-reader.ts'
 import { DecodeError } from '../decoder.ts'
 
 /**
- * The binary formats of Kafka Streams. Times take 8 bytes, and sequence numbers 4.
+ * How many bytes each layout adds to the inner key. Times take 8 bytes, sequence numbers 4, and the side of a join 1.
  *
  *     windowed                   key, start
  *     session                    key, end, start
@@ -19,16 +22,22 @@ const addedBytes: Readonly<Record<StreamsLayout, number>> = {
   'outer-join': 9,
 }
 
+const timeBytes = 8
+const sequenceBytes = 4
+/** The values of the byte that names the side of an outer join. */
+const rightSide = 0
+const leftSide = 1
+
 export interface StreamsKey extends Omit<StreamsKeyView, 'inner'> {
   /** What the application's own serializer wrote. Streams partitions by these bytes. */
   readonly inner: Uint8Array
 }
 
-/** Returns NaN unless the time is between 1970 and the year 10889. */
+/** Reads a big-endian time. Returns NaN unless its first two bytes are zero, which means a time between 1970 and the year 10889. */
 function readTime(key: Uint8Array, at: number): number {
   if (key[at] !== 0 || key[at + 1] !== 0) return Number.NaN
   let timeMs = 0
-  for (let index = at + 2; index < at + 8; index += 1) timeMs = timeMs * 256 + (key[index] as number)
+  for (let index = at + 2; index < at + timeBytes; index += 1) timeMs = timeMs * 256 + (key[index] as number)
   return timeMs
 }
 
@@ -36,11 +45,11 @@ function readTime(key: Uint8Array, at: number): number {
 export function splitKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | undefined {
   const innerBytes = key.length - addedBytes[layout]
   if (innerBytes < 0) return undefined
-  const isOuter = layout === 'outer-join'
-  const endTimeBytes = layout === 'session' ? 8 : 0
-  const startMs = readTime(key, isOuter ? 0 : innerBytes + endTimeBytes)
+  const isOuterJoin = layout === 'outer-join'
+  const endTimeBytes = layout === 'session' ? timeBytes : 0
+  const startMs = readTime(key, isOuterJoin ? 0 : innerBytes + endTimeBytes)
   if (Number.isNaN(startMs)) return undefined
-  const inner = isOuter ? key.subarray(9) : key.subarray(0, innerBytes)
+  const inner = isOuterJoin ? key.subarray(addedBytes[layout]) : key.subarray(0, innerBytes)
   switch (layout) {
     case 'windowed':
       return { layout, inner, startMs }
@@ -48,10 +57,13 @@ export function splitKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | u
       const endMs = readTime(key, innerBytes)
       return Number.isNaN(endMs) ? undefined : { layout, inner, startMs, endMs }
     }
-    case 'outer-join':
-      return (key[8] as number) > 1 ? undefined : { layout, inner, startMs, side: key[8] === 1 ? 'left' : 'right' }
+    case 'outer-join': {
+      const side = key[timeBytes]
+      if (side !== leftSide && side !== rightSide) return undefined
+      return { layout, inner, startMs, side: side === leftSide ? 'left' : 'right' }
+    }
     default: {
-      const sequence = new ByteReader(key, innerBytes + 8).uint(4)
+      const sequence = new ByteReader(key, innerBytes + timeBytes).uint(sequenceBytes)
       return layout === 'window-store' && sequence === 0 ? { layout, inner, startMs } : { layout, inner, startMs, sequence }
     }
   }
@@ -64,40 +76,50 @@ const isRecent = (timeMs: number): boolean => timeMs > 1e12 && timeMs < 4.1e12
 export function splitRecentKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | undefined {
   const split = splitKey(key, layout)
   if (split === undefined || !isRecent(split.startMs) || !isRecent(split.endMs ?? split.startMs)) return undefined
-  // The zeros of a schema id at the start of a key must not be taken for the start of a time.
-  const innerBytesMin = key[0] === 0 && layout !== 'outer-join' ? 4 : 1
+  // A key with a schema id starts with zeros, as a time does. A longer inner key is required, so that the two are not confused.
+  const mayStartWithSchemaId = key[0] === 0 && layout !== 'outer-join'
+  const innerBytesMin = mayStartWithSchemaId ? 4 : 1
   return split.inner.length >= innerBytesMin ? split : undefined
 }
 
 const layouts = Object.keys(addedBytes) as StreamsLayout[]
 
-/** Whether the key has one of the layouts, around an inner key of this length that passes the test. */
-export function hasInnerKey(key: Uint8Array, length: number, isAt: (key: Uint8Array, from: number) => boolean): boolean {
+/** Whether the key wraps a wanted inner key in any layout. `matchesAt` compares the wanted key with the bytes at a position. */
+export function hasInnerKey(
+  key: Uint8Array,
+  innerLength: number,
+  matchesAt: (key: Uint8Array, from: number) => boolean,
+): boolean {
   for (const layout of layouts) {
-    if (key.length !== length + addedBytes[layout]) continue
-    if (isAt(key, layout === 'outer-join' ? addedBytes[layout] : 0) && splitRecentKey(key, layout) !== undefined) return true
+    if (key.length !== innerLength + addedBytes[layout]) continue
+    const innerFrom = layout === 'outer-join' ? addedBytes[layout] : 0
+    if (matchesAt(key, innerFrom) && splitRecentKey(key, layout) !== undefined) return true
   }
   return false
 }
 
 /** Strips what looks like a window from a single key, without knowing the topic. */
 export function withoutWindow(key: Uint8Array): Uint8Array {
-  const inStore = key[key.length - 4] === 0 ? splitRecentKey(key, 'join-store') : undefined
-  return (splitRecentKey(key, 'session') ?? splitRecentKey(key, 'windowed') ?? inStore)?.inner ?? key
+  const endsWithSmallSequence = key[key.length - sequenceBytes] === 0
+  const storeKey = endsWithSmallSequence ? splitRecentKey(key, 'join-store') : undefined
+  return (splitRecentKey(key, 'session') ?? splitRecentKey(key, 'windowed') ?? storeKey)?.inner ?? key
 }
 
+/** The first byte that Kafka's `ListSerializer` writes if the entries vary in size. */
+const variableSizeFlag = 1
+
 /**
- * Splits the value of an outer join's store, which lists the unmatched values of one key, time and side. It is written by Kafka's
- * `ListSerializer`: a 1, the count, and each entry with its size. An entry starts with its side. Returns undefined for other bytes.
+ * Splits the value of an outer join's store, which lists the unmatched values of one key, time and side. Kafka's `ListSerializer`
+ * writes a flag, the count, and each entry with its size. An entry starts with its side. Returns undefined for other bytes.
  */
 export function splitJoinValues(value: Uint8Array): Uint8Array[] | undefined {
   const reader = new ByteReader(value)
   const values: Uint8Array[] = []
   try {
-    if (reader.uint(1) !== 1) return undefined
-    for (let left = reader.uint(4); left > 0; left -= 1) {
+    if (reader.uint(1) !== variableSizeFlag) return undefined
+    for (let entriesLeft = reader.uint(4); entriesLeft > 0; entriesLeft -= 1) {
       const entry = reader.part(reader.uint(4))
-      if (entry[0] !== 0 && entry[0] !== 1) return undefined
+      if (entry[0] !== rightSide && entry[0] !== leftSide) return undefined
       values.push(entry.subarray(1))
     }
   } catch (error) {

@@ -12,7 +12,10 @@ export const declaresAvro = (headers: readonly LogHeader[]): boolean =>
       value !== null && /^content-?type$/i.test(name) && /avro(?!.*json)/i.test(Buffer.from(value).toString('latin1')),
   )
 
-/** Without its schema, such a value is shown in hex, even if it has the size of a number. */
+/**
+ * For values whose header declares Avro, but whose schema is not available. Shows them in hex, even those of 4 or 8 bytes, which
+ * would otherwise be taken for numbers. Values that are recognisable on their own, such as JSON, are left to their decoder.
+ */
 export const declaredAvro: Decoder = {
   ...hex,
   recognise: bytes => (isSelfDescribing(detectDecoder(bytes)) ? undefined : 'Avro according to its header, without a schema'),

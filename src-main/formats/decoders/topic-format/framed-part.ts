@@ -1,3 +1,7 @@
+// Checks a key or value (a "part" of a record) against the schema that it refers to. A part is "framed" if it has a schema id,
+// either in its first bytes or in a header of its record.
+// Example: the value 00 00 00 00 07 … refers to schema 7. The state is `valid` if the remaining bytes match that schema,
+// `mismatch` if they don't, and `missing` if the registry has no schema 7.
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { RecordContext } from '../../log-record.ts'
 import { readGlueVersion } from '../aws-glue.ts'
@@ -12,6 +16,7 @@ export type FramedPart = {
   readonly isCertain: boolean
 } & (
   | { readonly state: 'valid'; readonly schema: RegisteredSchema }
+  /** The schema is known, but the part could not be validated against it. */
   | { readonly state: 'unchecked'; readonly schema: RegisteredSchema; readonly problem: string }
   | { readonly state: 'mismatch'; readonly schema: RegisteredSchema; readonly problem: string; readonly name: string }
   /** `missing`: the registry doesn't have the id. `unavailable`: it could not be queried. */
@@ -21,61 +26,72 @@ export type FramedPart = {
 /** The key or value that is being checked. */
 export type CheckedPart = readonly [part: 'key' | 'value', bytes: Uint8Array, context: RecordContext]
 
-interface NamedSchema {
+/** The schema that a part refers to. */
+interface SchemaReference {
+  /** How messages call the schema. */
   readonly name: string
-  readonly found: SchemaLookup
+  readonly lookup: SchemaLookup
   readonly isCertain: boolean
 }
 
-/** Returns undefined for bytes without a schema id. The record must have been prepared. `shared` is the decoder of its known envelope. */
-export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, shared?: Decoder): FramedPart | undefined {
+/**
+ * Returns undefined for bytes without a schema id. The record must have been prepared, which fetches its schemas.
+ * `cachedDecoder` is the decoder of an earlier part with the same schema id, which is faster.
+ */
+export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, cachedDecoder?: Decoder): FramedPart | undefined {
   const [part, bytes] = checked
-  const named = findNamedSchema(sources, ...checked)
-  if (named === undefined) return undefined
-  const { name, found, isCertain } = named
-  if (found === 'missing') return { state: 'missing', isCertain, problem: `the registry has no ${name}` }
-  if (!isSchema(found)) return { state: 'unavailable', isCertain, problem: found?.problem ?? `${name} could not be fetched` }
+  const reference = findSchemaReference(sources, ...checked)
+  if (reference === undefined) return undefined
+  const { name, lookup, isCertain } = reference
+  if (lookup === 'missing') return { state: 'missing', isCertain, problem: `the registry has no ${name}` }
+  if (!isSchema(lookup)) return { state: 'unavailable', isCertain, problem: lookup?.problem ?? `${name} could not be fetched` }
   const [decoder] = extraDecoders(sources, ...checked)
-  if (decoder === undefined || decoder.name === 'hex') return { state: 'unavailable', isCertain, problem: `${name} is invalid` }
-  const { registeredAs } = found
-  const isOfTopic = part === 'value' && registeredAs?.subject === `${sources.topic}-value` && !hasNumberSize(bytes)
-  const about = { schema: found, isCertain: isCertain || isOfTopic }
-  const check = checkAgainstSchema(decoder, bytes, shared?.compact ?? decoder.compact)
-  if (check === undefined) return { ...about, state: 'valid' }
-  if ('unchecked' in check) return { ...about, state: 'unchecked', problem: check.unchecked }
+  const isInvalidSchema = decoder === undefined || decoder.name === 'hex'
+  if (isInvalidSchema) return { state: 'unavailable', isCertain, problem: `${name} is invalid` }
+  const { registeredAs } = lookup
+  // An id of the topic's own subject is no coincidence, unless the value may be a number.
+  const hasTopicSubject = part === 'value' && registeredAs?.subject === `${sources.topic}-value` && !hasNumberSize(bytes)
+  const commonFields = { schema: lookup, isCertain: isCertain || hasTopicSubject }
+  const check = checkAgainstSchema(decoder, bytes, cachedDecoder?.compact ?? decoder.compact)
+  if (check === undefined) return { ...commonFields, state: 'valid' }
+  if ('unchecked' in check) return { ...commonFields, state: 'unchecked', problem: check.unchecked }
   const title = registeredAs === undefined ? name : `${registeredAs.subject} version ${registeredAs.version}`
-  return { ...about, state: 'mismatch', name: title, problem: check.misfit }
+  return { ...commonFields, state: 'mismatch', name: title, problem: check.misfit }
 }
 
-/** Integers and UUIDs may start with a zero byte. */
+/** Whether the bytes have the size of a long or a UUID. Those may start with a zero byte, as a schema id does. */
 export const hasNumberSize = ({ length }: Uint8Array): boolean => length === 8 || length === 16
 
-function findNamedSchema(sources: TopicSchemas, ...[part, bytes, context]: CheckedPart): NamedSchema | undefined {
+const lookupWithoutRegistry = (problem: string): SchemaLookup => ({ problem, isRegistered: false })
+
+function findSchemaReference(sources: TopicSchemas, ...[part, bytes, context]: CheckedPart): SchemaReference | undefined {
   const { topic, schemas, glue } = sources
-  const version = readGlueVersion(bytes)
-  const unconfigured = (problem: string) => ({ problem, isRegistered: false })
-  if (version !== undefined) {
-    const found = glue === undefined ? unconfigured('AWS Glue is not configured') : glue.get(glueKey(version, topic))
-    return { name: `schema version ${version}`, found, isCertain: true }
+  const glueVersion = readGlueVersion(bytes)
+  if (glueVersion !== undefined) {
+    const lookup =
+      glue === undefined ? lookupWithoutRegistry('AWS Glue is not configured') : glue.get(glueKey(glueVersion, topic))
+    return { name: `schema version ${glueVersion}`, lookup, isCertain: true }
   }
   const framing = detectFraming(sources, part, bytes, context)
-  if (framing !== undefined) return { name: framing.name, found: schemas?.get(framing.schema), isCertain: framing.isInHeaders }
+  if (framing !== undefined) return { name: framing.name, lookup: schemas?.get(framing.schema), isCertain: framing.isInHeaders }
   if (!hasPlausibleId(bytes)) return undefined
-  return { name: 'its schema', found: unconfigured('no schema registry is configured'), isCertain: false }
+  return { name: 'its schema', lookup: lookupWithoutRegistry('no schema registry is configured'), isCertain: false }
 }
 
 function checkAgainstSchema(decoder: Decoder, bytes: Uint8Array, compact: Decoder['compact']): SchemaCheck {
   try {
-    // Only decodes to see whether that throws.
-    if (compact === undefined) decoder.decodeStart?.(bytes, 1)
+    // The decoded text is not needed. Decoding throws if the bytes are malformed, so the cheapest way to decode is enough.
+    const charsMax = 1
+    if (compact === undefined) decoder.decodeStart?.(bytes, charsMax)
     else compact(bytes)
-    // Glue's decoder for JSON doesn't parse it for the compact form.
-    if (decoder.name === 'json' && decoder.decodeStart === undefined) decoder.decode(bytes)
+    // Glue's decoder for JSON doesn't parse the text in `compact`, so it needs a full decode.
+    const isGlueJson = decoder.name === 'json' && decoder.decodeStart === undefined
+    if (isGlueJson) decoder.decode(bytes)
     return decoder.check?.(bytes)
   } catch (error) {
     if (!(error instanceof DecodeError)) return { unchecked: (error as Error).message }
     if (!(error instanceof SchemaMismatch)) return { misfit: error.message }
-    // Without a layout, the payload may be compressed, so a position in it is not a position in the record.
+    // A decoder without `layout` may have decompressed the payload. A position in that is not a position in the record.
     const { detail, unreadBytes } = error
     const isLocated = unreadBytes !== undefined && decoder.layout !== undefined
     return { misfit: isLocated ? `at byte ${formatCount(bytes.length - unreadBytes)}, ${detail}` : detail }

@@ -1,5 +1,10 @@
-// Guesses whether values of 2, 4, 8 or 16 bytes are integers, floats, UUIDs, short text or other binary data.
+// Guesses whether sampled keys or values of 2, 4, 8 or 16 bytes are integers, floats, UUIDs, short text or other binary data.
+// One value rarely tells: 41 9f eb 85 is both the float 19.99 and the integer 1100999557. It is taken for a float if the other
+// values of its size are "round" floats too (they have few decimal digits). 00 00 00 2a is taken for the integer 42.
+// A guess has a decoder for the values of that size, an ambiguity that is shown to the user, both, or neither. A value is
+// "self-describing" if its format can be recognised without a sample, as with JSON, UTF-8 text or CBOR.
 import type { DecoderName } from '../../../contract/decoders.ts'
+import { openBrace, openBracket } from '../../json/json-bytes.ts'
 import {
   countSignificantDigits,
   float32,
@@ -33,154 +38,213 @@ export type FixedSize = (typeof fixedSizes)[number]
 
 type Part = 'key' | 'value'
 
-const integers = { 2: int16Decoder, 4: int32Decoder, 8: int64Decoder, 16: uuidDecoder } as const
+const integerDecoders = { 2: int16Decoder, 4: int32Decoder, 8: int64Decoder, 16: uuidDecoder } as const
+
+/** How likely it is that values are floats rather than integers. */
+type FloatLikelihood = 'certain' | 'likely' | 'possible' | 'no'
+
+/** The guess that no decoder applies to the whole size, so that the format of each value is detected on its own. */
+const detectEachValue: Guess = {}
+
+/** The fraction of the values that counts as nearly all. It allows for a few stray records. */
+const nearlyAll = 0.9
+/** The first byte of a Protobuf message whose field 1 is an integer. */
+const protobufFirstTag = 0x08
+/** Confluent's header is a zero byte and a schema id of four bytes. */
+const confluentHeaderBytes = 5
 
 /** With fewer distinct values, a pattern may be a coincidence. */
 const convincingCount = 6
 /** Western words, or pairs of bytes as in Chinese and Korean. Few numbers look like this. */
 const wordPattern = /^[\w .,:;!?'/\xc0-\xff-]+$|^(?:[\xa1-\xfe]{2})+$/
 
-/** Decides what the distinct values of one size are. `others` are the sample's values of other sizes. */
+/** Decides what the distinct sampled values of one size are. The sampled values of other sizes serve as context. */
 export function guessFixedSize(
   size: FixedSize,
   values: readonly SampledValue[],
-  others: readonly SampledValue[],
+  otherSizeValues: readonly SampledValue[],
   part: Part = 'value',
 ): Guess {
-  if (measureShare(values, ({ bytes, format }) => isSelfDescribing(format) || (size > 4 && isMarkup(bytes))) >= 0.9) return {}
-  const isAmongText = others.filter(isText).length >= values.length
-  if (isAmongText && values.every(isText)) return {}
-  const recognise = (bytes: Uint8Array) => (bytes.length === size ? separatedText.recognise(bytes, true) : undefined)
-  if (isAmongText && values.every(value => isText(value) || recognise(value.bytes) !== undefined))
-    return { decoder: { ...separatedText, recognise } }
-  // In binary data of varying size, some values have the size of a number.
-  const binary = others.filter(it => isOtherBinary(it) && !isSelfDescribing(it.format) && !(it.bytes.length in integers))
-  if (binary.length >= convincingCount && binary.length > values.length) return { decoder: applyToSize(hex, size, () => false) }
-  const bare = values.filter(({ format }) => !isSelfDescribing(format)).map(({ bytes }) => bytes)
-  const guess = size === 16 ? guessUuid(bare) : guessNumber(size, bare, others, part)
-  return guessWords(values, guess) ?? guessTextWithOutliers(size, values) ?? guess
+  const isRecognisable = ({ bytes, format }: SampledValue) => isSelfDescribing(format) || (size > 4 && isMarkup(bytes))
+  if (measureShare(values, isRecognisable) >= nearlyAll) return detectEachValue
+  const textGuess = guessTextAmongText(size, values, otherSizeValues)
+  if (textGuess !== undefined) return textGuess
+  if (isVariableSizeBinary(values, otherSizeValues)) return { decoder: applyHexToSize(size) }
+  const unrecognisedValues = values.filter(({ format }) => !isSelfDescribing(format)).map(({ bytes }) => bytes)
+  const binaryGuess = size === 16 ? guessUuid(unrecognisedValues) : guessNumber(size, unrecognisedValues, otherSizeValues, part)
+  return guessWords(values, binaryGuess) ?? guessTextWithOutliers(size, values) ?? binaryGuess
 }
 
-/** Counts records rather than distinct values, because a topic of a few codes has no more distinct values than outliers. */
+/** In a topic of text, some values have the size of a number, such as "paid" beside "shipped". */
+function guessTextAmongText(
+  size: FixedSize,
+  values: readonly SampledValue[],
+  otherSizeValues: readonly SampledValue[],
+): Guess | undefined {
+  const isAmongText = otherSizeValues.filter(isText).length >= values.length
+  if (!isAmongText) return undefined
+  if (values.every(isText)) return detectEachValue
+  const recognise = (bytes: Uint8Array) => (bytes.length === size ? recogniseWhole(separatedText, bytes) : undefined)
+  const areTextWithSeparators = values.every(value => isText(value) || recognise(value.bytes) !== undefined)
+  return areTextWithSeparators ? { decoder: { ...separatedText, recognise } } : undefined
+}
+
+/** Whether the topic mostly has binary data of varying size, so that these values have the size of a number only by chance. */
+function isVariableSizeBinary(values: readonly SampledValue[], otherSizeValues: readonly SampledValue[]): boolean {
+  const binaryValues = otherSizeValues.filter(
+    it => isOtherBinary(it) && !isSelfDescribing(it.format) && !(it.bytes.length in integerDecoders),
+  )
+  return binaryValues.length >= convincingCount && binaryValues.length > values.length
+}
+
+/** Returns why a complete value looks like the decoder's format, or undefined if it doesn't. */
+const recogniseWhole = (decoder: Decoder, bytes: Uint8Array): string | undefined => decoder.recognise(bytes, true)
+
+/**
+ * Detects short codes such as "PAID" and "OPEN" among a few binary outliers. Returns undefined if the values are not mostly text.
+ * Counts records rather than distinct values, because a topic of a few codes has no more distinct values than outliers.
+ */
 function guessTextWithOutliers(size: FixedSize, values: readonly SampledValue[]): Guess | undefined {
-  const readable = values.filter(({ format }) => isSelfDescribing(format))
-  const words = readable.filter(({ bytes }) => /^[\w.-]+$/.test(bytes.toString('latin1')))
-  const total = countRecords(values)
-  if (countRecords(readable) < 0.75 * total && countRecords(words) <= total / 2) return undefined
-  const isRepeated = countRecords(readable) >= 3 * readable.length
-  // The last byte of a counter passes through the printable characters.
-  const prefixes = new Set(readable.map(({ bytes }) => bytes.toString('hex', 0, size - 1)))
+  const readableValues = values.filter(({ format }) => isSelfDescribing(format))
+  const words = readableValues.filter(({ bytes }) => /^[\w.-]+$/.test(bytes.toString('latin1')))
+  const recordCount = countRecords(values)
+  const isMostlyText = countRecords(readableValues) >= 0.75 * recordCount || countRecords(words) > recordCount / 2
+  if (!isMostlyText) return undefined
+  const areRepeated = countRecords(readableValues) >= 3 * readableValues.length
+  // A counter looks like text while its last byte is a printable character. Its outliers differ from the text only in that byte.
+  const readPrefix = ({ bytes }: SampledValue) => bytes.toString('hex', 0, size - 1)
+  const readablePrefixes = new Set(readableValues.map(readPrefix))
   const outliers = values.filter(({ format }) => !isSelfDescribing(format))
-  if (!isRepeated && measureShare(outliers, ({ bytes }) => prefixes.has(bytes.toString('hex', 0, size - 1))) > 0.5)
-    return undefined
-  const isClear = size > 4 || (isRepeated && (size === 4 || readable.length > 1))
-  return isClear ? {} : { ambiguity: { current: readable[0]?.format ?? 'text', others: [integers[size].name] } }
+  const isCounter = !areRepeated && measureShare(outliers, it => readablePrefixes.has(readPrefix(it))) > 0.5
+  if (isCounter) return undefined
+  // The shorter a number is, the more easily it looks like text, so short values need more evidence.
+  const isCertain = size > 4 || (areRepeated && (size === 4 || readableValues.length > 1))
+  if (isCertain) return detectEachValue
+  return { ambiguity: { current: readableValues[0]?.format ?? 'text', others: [integerDecoders[size].name] } }
 }
 
 const isText = ({ format, isEncodedText }: SampledValue): boolean => isEncodedText || isTextName(format)
 
-/** Returns undefined unless all values are words. Their encoding is then decided like that of any other text. */
-function guessWords(values: readonly SampledValue[], { decoder = hex, ambiguity }: Guess): Guess | undefined {
+/**
+ * Detects words that are not in UTF-8, such as "Köln" in Latin-1, and returns undefined for other values. The encoding is then
+ * decided like that of any other text. With few values, the decoder of `binaryGuess` is offered as an alternative.
+ */
+function guessWords(values: readonly SampledValue[], binaryGuess: Guess): Guess | undefined {
+  const { decoder = hex, ambiguity } = binaryGuess
   const isWord = ({ bytes, format }: SampledValue) =>
     isTextName(format) || (format === 'hex' && bytes.length === 16) || wordPattern.test(bytes.toString('latin1'))
   if (!values.every(isText)) return undefined
   const isConvincing = values.length >= 4 * convincingCount || values.every(isWord)
   if (!isConvincing) return undefined
   const encodedTexts = values.filter(it => it.isEncodedText)
-  const current = guessEncoding(encodedTexts, []).decoder?.name
-  if (current === undefined) return undefined
+  const encoding = guessEncoding(encodedTexts, []).decoder?.name
+  if (encoding === undefined) return undefined
   return values.length >= convincingCount || decoder.name === 'hex'
-    ? {}
-    : { ambiguity: { current, others: [decoder.name, ...(ambiguity?.others ?? [])] } }
+    ? detectEachValue
+    : { ambiguity: { current: encoding, others: [decoder.name, ...(ambiguity?.others ?? [])] } }
 }
 
 function guessUuid(values: readonly Buffer[]): Guess {
-  const isUuid = (bytes: Uint8Array) => uuidDecoder.recognise(bytes, true) !== undefined
+  const isUuid = (bytes: Uint8Array) => recogniseWhole(uuidDecoder, bytes) !== undefined
   return {
-    decoder: measureShare(values, isUuid) > 0.5 ? applyToSize(uuidDecoder, 16, isUuid) : applyToSize(hex, 16, () => false),
+    decoder: measureShare(values, isUuid) > 0.5 ? applyToSize(uuidDecoder, 16, isUuid) : applyHexToSize(16),
   }
 }
 
-function guessNumber(size: 2 | 4 | 8, values: readonly Buffer[], others: readonly SampledValue[], part: Part): Guess {
-  const integer = integers[size]
+function guessNumber(size: 2 | 4 | 8, values: readonly Buffer[], otherSizeValues: readonly SampledValue[], part: Part): Guess {
+  const integer = integerDecoders[size]
   const float = size === 4 ? float32 : float64Decoder
   const isFloat = (bytes: Uint8Array) => isFloatOnItsOwn(bytes, part)
   const nonFloats = values.filter(bytes => !isFloat(bytes))
-  // Small integers never look like another format. Beside them, a value that does is a stray record.
-  const hasLarge = size === 2 || measureShare(nonFloats, isSmallInteger) < 0.9
-  const asIntegers = applyToSize(integer, size, bytes => hasLarge || isSmallInteger(bytes), isFloat)
+  // If nearly all integers are small, a large one that also fits another format is more likely a stray record in that format.
+  const hasLargeIntegers = size === 2 || measureShare(nonFloats, isSmallInteger) < nearlyAll
+  const asIntegers = applyToSize(integer, size, bytes => hasLargeIntegers || isSmallInteger(bytes), isFloat)
   const asFloats = applyToSize(float, size, bytes => isOrdinary(readFloat(bytes)) || isScientificDouble(bytes), isIntegerOnItsOwn)
-  const ambiguous = (decoder: Decoder, other: DecoderName) => ({ decoder, ambiguity: { current: decoder.name, others: [other] } })
+  const withAmbiguity = (decoder: Decoder, other: DecoderName) => ({
+    decoder,
+    ambiguity: { current: decoder.name, others: [other] },
+  })
   const estimate = part === 'key' ? estimateForKeys : estimateFloatLikelihood
+  // Kafka has no serializer for floats of 2 bytes.
   const likelihood = size === 2 ? 'no' : estimate(values)
   const areFloats = likelihood === 'certain' || likelihood === 'likely'
   const decoder = areFloats ? asFloats : asIntegers
   let alternative = findUtf16(values)
-  if (!areFloats) alternative ??= findSchemaId(values, others) ?? findLittleEndian(size, values)
+  if (!areFloats) alternative ??= findSchemaId(values, otherSizeValues) ?? findLittleEndian(size, values)
   if (alternative !== undefined) return { decoder, ambiguity: { current: decoder.name, ...alternative } }
   switch (likelihood) {
     case 'certain':
       return { decoder: asFloats }
     case 'likely':
-      return ambiguous(asFloats, integer.name)
+      return withAmbiguity(asFloats, integer.name)
     case 'possible':
-      return ambiguous(asIntegers, float.name)
+      return withAmbiguity(asIntegers, float.name)
     case 'no':
-      // A Protobuf message starts with 0x08 if its field 1 is an integer.
-      return values.every(bytes => bytes[0] === 0x08) ? ambiguous(asIntegers, 'protobuf') : { decoder: asIntegers }
+      return values.every(bytes => bytes[0] === protobufFirstTag)
+        ? withAmbiguity(asIntegers, 'protobuf')
+        : { decoder: asIntegers }
   }
 }
 
-/** Keys are nearly always ids, so they are integers unless that is out of the question. */
-function estimateForKeys(keys: readonly Buffer[]): 'certain' | 'possible' | 'no' {
+/** Estimates how likely it is that keys are floats. Keys are nearly always ids, so only round floats count as certain. */
+function estimateForKeys(keys: readonly Buffer[]): FloatLikelihood {
   const likelihood = estimateFloatLikelihood(keys)
   if (likelihood === 'no') return 'no'
-  return keys.every(isRound) && (keys.length > 1 || keys[0]?.length === 8) ? 'certain' : 'possible'
+  // A single key of 4 bytes may be round by chance.
+  const hasEnoughEvidence = keys.length > 1 || keys[0]?.length === 8
+  return keys.every(isRound) && hasEnoughEvidence ? 'certain' : 'possible'
 }
 
-/** Whether a value is a float even among small integers. One in a hundred 32-bit ids looks like a round float, so such keys never are. */
+/**
+ * Whether a value is shown as a float even if the others are small integers. A key of 4 bytes never is, because one in a hundred
+ * 32-bit ids looks like a round float.
+ */
 function isFloatOnItsOwn(bytes: Uint8Array, part: Part): boolean {
-  if (bytes.length === 8) return float64Decoder.recognise(bytes, true) !== undefined && (part === 'value' || isRound(bytes))
-  return part === 'value' && float32.recognise(bytes, true) !== undefined && isRound(bytes)
+  if (bytes.length === 8) return recogniseWhole(float64Decoder, bytes) !== undefined && (part === 'value' || isRound(bytes))
+  return part === 'value' && recogniseWhole(float32, bytes) !== undefined && isRound(bytes)
 }
 
-/** As floats, small integers are next to zero, next to infinity or invalid. */
+/** Whether a value is shown as an integer even if the others are floats. Read as a float, a small integer is tiny, huge or NaN. */
 const isIntegerOnItsOwn = (bytes: Uint8Array): boolean => isSmallInteger(bytes) && !isRound(bytes) && readFloat(bytes) !== 0
 
+/** Another reading of the values, which the ambiguity mentions to the user. */
 type Alternative = Omit<Ambiguity, 'current'>
 
 /** Without a byte order mark, short words in UTF-16 have the size of a number. */
 function findUtf16(values: readonly Buffer[]): Alternative | undefined {
   const isAscii = (bytes: Buffer) => /^[ -~]{2,}$/.test(bytes.toString('utf16le'))
-  if (measureShare(values, isAscii) >= 0.9) return { others: ['utf-16le'] }
-  return measureShare(values, bytes => isAscii(Buffer.from(bytes).swap16())) >= 0.9 ? { others: ['utf-16be'] } : undefined
+  if (measureShare(values, isAscii) >= nearlyAll) return { others: ['utf-16le'] }
+  return measureShare(values, bytes => isAscii(Buffer.from(bytes).swap16())) >= nearlyAll ? { others: ['utf-16be'] } : undefined
 }
 
-/** Confluent's five-byte header and three bytes of Avro have the size of a long. */
-function findSchemaId(values: readonly Buffer[], others: readonly SampledValue[]): Alternative | undefined {
+/** Detects Avro that is taken for a long: Confluent's header and three bytes of Avro are eight bytes too. */
+function findSchemaId(values: readonly Buffer[], otherSizeValues: readonly SampledValue[]): Alternative | undefined {
   const [first] = values
   if (first?.length !== 8 || first[0] !== 0) return undefined
   const id = first.readUInt32BE(1)
-  const hasHeader = (bytes: Buffer) => bytes.subarray(0, 5).equals(first.subarray(0, 5))
+  const hasHeader = (bytes: Buffer) => bytes.subarray(0, confluentHeaderBytes).equals(first.subarray(0, confluentHeaderBytes))
   if (id === 0 || !values.every(hasHeader)) return undefined
-  // Avro's integers and ASCII strings end with a byte below 0x80, and its encoding doubles positive integers.
-  const endsLikeAvro = values.every(bytes => bytes.readInt8(7) >= 0)
-  const isCounter = areClose(values) && values.some(bytes => bytes.readInt8(7) % 2 !== 0)
-  const isLikely =
-    others.some(({ bytes }) => hasHeader(bytes)) || (id < 10_000 && values.length >= 4 && endsLikeAvro && !isCounter)
+  const readLastByte = (bytes: Buffer) => bytes.readUInt8(7)
+  // Avro's integers and ASCII strings end with a byte below 0x80.
+  const endsLikeAvro = values.every(bytes => readLastByte(bytes) < 0x80)
+  // Avro doubles positive integers, so close values that include odd ones are more likely a plain counter.
+  const isCounter = areClose(values) && values.some(bytes => readLastByte(bytes) % 2 !== 0)
+  const isHeaderInOtherSizes = otherSizeValues.some(({ bytes }) => hasHeader(bytes))
+  const isLikely = isHeaderInOtherSizes || (id < 10_000 && values.length >= 4 && endsLikeAvro && !isCounter)
   return isLikely ? { others: [], unsupported: `Avro with schema id ${id}, which needs its registry or schema file` } : undefined
 }
 
-/** In little-endian numbers, the last byte is the most significant one, so it hardly varies. */
+/** Detects little-endian numbers, such as 01 00 00 00, 02 00 00 00: their first byte varies, and their last byte hardly does. */
 function findLittleEndian(size: 2 | 4 | 8, values: readonly Buffer[]): Alternative | undefined {
   const countDistinct = (at: number) => new Set(values.map(bytes => bytes[at])).size
-  if (countDistinct(size - 1) * 3 > values.length) return undefined
+  const isLastByteVaried = countDistinct(size - 1) * 3 > values.length
+  if (isLastByteVaried) return undefined
   const reversed = values.map(bytes => Buffer.from(bytes.toReversed()))
   const isFirstByteVaried = countDistinct(0) > Math.max(countDistinct(size - 1) + 1, Math.min(values.length, 64) / 3)
   const likelihood = size === 2 ? 'no' : estimateFloatLikelihood(reversed)
-  if ((likelihood === 'certain' || likelihood === 'likely') && (isFirstByteVaried || reversed.every(isRound)))
-    return { others: ['hex'], unsupported: 'little-endian floats' }
-  const areIntegers = isFirstByteVaried && measureShare(reversed, isSmallInteger) >= 0.9
+  const areFloats = (likelihood === 'certain' || likelihood === 'likely') && (isFirstByteVaried || reversed.every(isRound))
+  if (areFloats) return { others: ['hex'], unsupported: 'little-endian floats' }
+  const areIntegers = isFirstByteVaried && measureShare(reversed, isSmallInteger) >= nearlyAll
   return areIntegers ? { others: ['hex'], unsupported: 'little-endian integers' } : undefined
 }
 
@@ -188,8 +252,10 @@ function findLittleEndian(size: 2 | 4 | 8, values: readonly Buffer[]): Alternati
 const isSmallInteger = (bytes: Uint8Array): boolean => bytes[0] === 0 || bytes[0] === 0xff
 
 /**
- * Applies a decoder to all values of this size, except those that describe themselves. A value that is typical of the sample is decoded
- * even if it happens to look like text. JSON is always left as it is, and so is an untypical value that `fitsOtherFormat`.
+ * Returns a decoder that claims the values of one size:
+ * - A value that `isTypical` of the sample is claimed even if it happens to look like text.
+ * - Any other value is claimed unless it is self-describing or `fitsOtherFormat`.
+ * - JSON is never claimed.
  */
 function applyToSize(
   decoder: Decoder,
@@ -203,28 +269,39 @@ function applyToSize(
     recognise(bytes) {
       if (bytes.length !== size) return undefined
       const matchesSample = isTypical(bytes)
-      if (matchesSample && bytes[0] !== 0x7b && bytes[0] !== 0x5b) return reason
+      const mayBeJson = bytes[0] === openBrace || bytes[0] === openBracket
+      if (matchesSample && !mayBeJson) return reason
       if (!matchesSample && fitsOtherFormat?.(bytes) === true) return undefined
       const format = detectDecoder(bytes)
-      if (format === 'json' || (size === 16 && isMarkup(bytes)) || (format === 'protobuf' && decoder === hex)) return undefined
+      const hasBetterFormat = format === 'json' || (size === 16 && isMarkup(bytes)) || (format === 'protobuf' && decoder === hex)
+      if (hasBetterFormat) return undefined
       return matchesSample || !isSelfDescribing(format) ? reason : undefined
     },
   }
 }
+
+/** Shows the values of one size in hex, except those that have a format of their own. No value counts as typical. */
+const applyHexToSize = (size: number): Decoder => applyToSize(hex, size, () => false)
 
 function readFloat(bytes: Uint8Array): number {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   return bytes.length === 4 ? view.getFloat32(0) : view.getFloat64(0)
 }
 
-/** A quarter of all 32-bit integers, and 3% of 64-bit ones, are floats of such a magnitude. Counters and current timestamps are not. */
+/**
+ * Whether a float has an everyday magnitude. Read as floats, a quarter of all 32-bit integers and 3% of all 64-bit integers have
+ * one, but counters and current timestamps don't.
+ */
 const isOrdinary = (value: number): boolean => Math.abs(value) >= 1e-7 && Math.abs(value) < 1e13
 
-/** Physical quantities and probabilities have a wider range, which includes 13% of all 64-bit integers. */
+/** Whether a double is between 1e-40 and 1e40, like physical quantities. So are 13% of all 64-bit integers, read as doubles. */
 const isScientificDouble = (bytes: Uint8Array): boolean =>
   bytes.length === 8 && Math.abs(Math.log10(Math.abs(readFloat(bytes)))) < 40
 
-/** Whether the float has as few digits as people write. This is true of 1% of random 32-bit values, and of no 64-bit ones. */
+/**
+ * Whether the float has as few digits as people write, like 19.99. This is true of 1% of random 32-bit values, and of practically
+ * no 64-bit ones. The standard encodings of NaN and infinity count as round too.
+ */
 function isRound(bytes: Uint8Array): boolean {
   const value = readFloat(bytes)
   if (!Number.isFinite(value)) return bytes.subarray(2).every(byte => byte === 0)
@@ -233,32 +310,35 @@ function isRound(bytes: Uint8Array): boolean {
 }
 
 /** Estimates how likely it is that the values are floats rather than integers. */
-function estimateFloatLikelihood(values: readonly Buffer[]): 'certain' | 'likely' | 'possible' | 'no' {
+function estimateFloatLikelihood(values: readonly Buffer[]): FloatLikelihood {
   const isFloat32 = values[0]?.length === 4
   const roundShare = measureShare(values, isRound)
-  if (roundShare >= 0.9) {
+  if (roundShare >= nearlyAll) {
     const mayBeChance = isFloat32 && values.length === 1 && !values.every(bytes => isOrdinary(readFloat(bytes)))
     return mayBeChance ? 'possible' : 'certain'
   }
   const ordinaryShare = measureShare(values, bytes => isOrdinary(readFloat(bytes)) || isRound(bytes))
-  if (ordinaryShare >= 0.9) return estimateForOrdinary(values, isFloat32)
-  const areScientific = values.length > 1 && measureShare(values, isScientificDouble) >= 0.9 && !areClose(values)
+  if (ordinaryShare >= nearlyAll) return estimateForOrdinary(values, isFloat32)
+  const areScientific = values.length > 1 && measureShare(values, isScientificDouble) >= nearlyAll && !areClose(values)
   if (areScientific) return values.length >= convincingCount ? 'certain' : 'likely'
   return ordinaryShare >= 0.5 || roundShare >= 0.2 ? 'possible' : 'no'
 }
 
 /** For values that are floats of an ordinary magnitude, but have many digits. Large ids look like that too. */
-function estimateForOrdinary(values: readonly Buffer[], isFloat32: boolean): 'certain' | 'likely' | 'possible' {
-  const steps = values.length >= convincingCount ? [...new Set(computeGaps(values))].map(Number) : []
+function estimateForOrdinary(values: readonly Buffer[], isFloat32: boolean): FloatLikelihood {
+  const distinctGaps = values.length >= convincingCount ? [...new Set(computeGaps(values))].map(Number) : []
   // The gaps between ids are equal or random. A measurement that changes steadily is rounded to gaps that are nearly equal.
-  const isSteady = steps.length > 1 && Math.min(...steps) > 2 && Math.max(...steps) < 2 * Math.min(...steps)
+  const isSteady =
+    distinctGaps.length > 1 && Math.min(...distinctGaps) > 2 && Math.max(...distinctGaps) < 2 * Math.min(...distinctGaps)
   if (areClose(values)) return isSteady ? 'likely' : 'possible'
-  if (steps.length === 1 && isFloat32 && steps.every(step => step % 10 === 0)) return 'possible'
+  // For example, the ids 1100000000, 1100001000 and 1100002000.
+  const hasOneDecimalGap = distinctGaps.length === 1 && distinctGaps.every(gap => gap % 10 === 0)
+  if (isFloat32 && hasOneDecimalGap) return 'possible'
   if (!isFloat32) return values.length > 1 ? 'certain' : 'likely'
-  // These are also the epoch seconds of 2011 to 2015.
+  // Floats from a billion upwards have the same bytes as the epoch seconds of 2011 to 2015.
   if (values.every(bytes => readFloat(bytes) >= 1e9)) return 'possible'
-  if (values.length === 1) return float32.recognise(values[0] as Buffer, true) === undefined ? 'possible' : 'likely'
-  // Ids around a billion have the same bytes as floats, but no negative ones beside them.
+  if (values.length === 1) return recogniseWhole(float32, values[0] as Buffer) === undefined ? 'possible' : 'likely'
+  // Ids around a billion look like positive floats. Negative floats beside them rule out ids.
   const hasBothSigns = new Set(values.map(bytes => readFloat(bytes) < 0)).size > 1
   return hasBothSigns && values.length >= convincingCount ? 'certain' : 'likely'
 }
@@ -269,7 +349,10 @@ function computeGaps(values: readonly Buffer[]): bigint[] {
   return sorted.slice(1).map((value, index) => value - (sorted[index] as bigint))
 }
 
-/** Whether neighbours differ as ids do. As floats, they would differ only in their last digits. */
+/**
+ * Whether the values, read as integers, are as close together as ids: most gaps are at most 16, or the whole range is small. As
+ * floats, they would differ only in their last digits.
+ */
 function areClose(values: readonly Buffer[]): boolean {
   const gaps = computeGaps(values)
   return measureShare(gaps, gap => gap <= 16n) > 0.5 || (gaps.length > 0 && gaps.reduce((sum, gap) => sum + gap) < 8_192n)

@@ -1,5 +1,7 @@
-// Decides whether a key or value is poison: not in the format that its topic usually has, so that consumers probably fail on it.
-// Rows, the inspector, queries and writes all use this check.
+// Decides whether a key or value (a "part" of a record) is a poison pill: not in the format that its topic usually has, so that
+// consumers probably fail on it. The usual format comes from a sample of the topic. A part is "framed" if it has a schema id.
+// Example: most sampled values are JSON, so the value `{"id":` is poison, with the problem "is not valid JSON …" and the basis
+// "Most sampled values of this topic are JSON." Rows, the inspector, queries and writes all use this check.
 import { customNameOf, findDecoderInfo } from '../../../contract/decoders.ts'
 import type { Poison } from '../../../contract/views/records.ts'
 import { describeJsonError, findJsonError, startOfText } from '../../json/json-error.ts'
@@ -37,23 +39,24 @@ const choicesWithoutSchema: ReadonlySet<string> = new Set(['auto', 'hex', 'avro'
 
 export function addPoisonCheck(choice: DecodingChoice, format: TopicFormat, create: CreateDecoding): PartDecoding & PoisonCheck {
   const decoding = create(choice, format)
-  let usual = notSampled
+  let usualFormats = notSampled
   return {
     ...decoding,
     async loadUsualFormats() {
-      usual = await format.usual.load(windows => decideFormats(choice, windows, create))
-      return usual
+      usualFormats = await format.usual.load(windows => decideFormats(choice, windows, create))
+      return usualFormats
     },
     classify: (...checked) => classifyPart(choice, decoding, checked),
     checkFormat(...checked) {
       const [part, bytes, { headers }] = checked
       if (bytes.length === 0 || hasInternalDecoder(choice.topic)) return undefined
-      if (!choicesWithoutSchema.has(choice[part])) return checkChosenDecoder(choice, decoding, checked)
+      const hasChosenFormat = !choicesWithoutSchema.has(choice[part])
+      if (hasChosenFormat) return checkChosenDecoder(choice, decoding, checked)
       if (isWrappedByStreams(choice, decoding, checked)) return undefined
       const knownEnvelope = decoding.shortcuts[part].findEnvelope(bytes, headers)
-      const framed = checkFramedPart(choice, checked, knownEnvelope?.decoder)
-      const verdict = checkUsualFormat(usual[part], framed, checked)
-      if (toPoison(verdict) !== undefined || framed !== undefined) return verdict
+      const framedPart = checkFramedPart(choice, checked, knownEnvelope?.decoder)
+      const verdict = checkUsualFormat(usualFormats[part], framedPart, checked)
+      if (toPoison(verdict) !== undefined || framedPart !== undefined) return verdict
       if (choice[part] === 'auto' || choice[part] === 'hex') return verdict
       // The user chose Avro or Protobuf, and the bytes name no schema, so that decoder must be able to read them.
       return checkChosenDecoder(choice, decoding, checked) ?? verdict
@@ -64,6 +67,7 @@ export function addPoisonCheck(choice: DecodingChoice, format: TopicFormat, crea
 /** Kafka Streams adds bytes of its own, which break every other format. */
 function isWrappedByStreams({ topic }: DecodingChoice, decoding: PartDecoding, [part, bytes, context]: CheckedPart): boolean {
   try {
+    // Only a wrapped key has several forms. Decoding its inner key may throw, which also shows that it is wrapped.
     return part === 'key' ? decoding.listKeyForms(bytes, context) !== undefined : isOuterJoinStore(topic)
   } catch (error) {
     if (error instanceof DecodeError) return true
@@ -71,9 +75,12 @@ function isWrappedByStreams({ topic }: DecodingChoice, decoding: PartDecoding, [
   }
 }
 
-/** The sample has its own decoding, so that it doesn't change how the records in view are shown. */
-async function decideFormats(given: DecodingChoice, windows: SpreadSample['windows'], create: CreateDecoding) {
-  const choice = { ...given, key: 'auto', value: 'auto' } as const
+/**
+ * Finds the usual formats from `windows`, which are runs of records from several positions in the topic. The sample has its own
+ * decoding, so that it doesn't change how the records in view are shown.
+ */
+async function decideFormats(viewChoice: DecodingChoice, windows: SpreadSample['windows'], create: CreateDecoding) {
+  const choice = { ...viewChoice, key: 'auto', value: 'auto' } as const
   const decoding = create(choice, createTopicFormat())
   await decoding.prepare(windows.flat())
   const classifyAll = (part: 'key' | 'value') =>
@@ -89,17 +96,20 @@ async function decideFormats(given: DecodingChoice, windows: SpreadSample['windo
 function classifyPart(choice: DecodingChoice, decoding: PartDecoding, checked: CheckedPart): PartClass {
   const [part, bytes] = checked
   if (isWrappedByStreams(choice, decoding, checked)) return { kind: 'other' }
-  const framed = checkFramedPart(choice, checked)
-  if (framed === undefined) return { kind: classifyUnframed(bytes) }
-  if (framed.state === 'valid' || framed.state === 'unchecked') {
-    const name = framed.schema.registeredAs?.subject
-    return { kind: 'framed', type: framed.schema.type, subject: name === `${choice.topic}-${part}` ? name : undefined }
+  const framedPart = checkFramedPart(choice, checked)
+  if (framedPart === undefined) return { kind: classifyUnframed(bytes) }
+  if (framedPart.state === 'valid' || framedPart.state === 'unchecked') {
+    const subject = framedPart.schema.registeredAs?.subject
+    return { kind: 'framed', type: framedPart.schema.type, subject: subject === `${choice.topic}-${part}` ? subject : undefined }
   }
-  const isUnknown = framed.state === 'unavailable' && mayNeedSchema(framed, checked)
-  return isUnknown ? { kind: 'unknown', reason: framed.problem } : { kind: 'broken-framed' }
+  const isUnknown = framedPart.state === 'unavailable' && mayNeedSchema(framedPart, checked)
+  return isUnknown ? { kind: 'unknown', reason: framedPart.problem } : { kind: 'broken-framed' }
 }
 
-/** Log lines may start with a JSON value, and a whole topic may have another encoding. Neither suggests that it should be JSON. */
+/**
+ * Only a syntax error in text that starts like `{"` counts as broken JSON. JSON that is followed by more text may be a log line,
+ * and JSON that is not UTF-8 may be normal for its topic, so both are `other`.
+ */
 function classifyUnframed(bytes: Uint8Array): 'json' | 'broken-json' | 'other' {
   const first = bytes[afterSpace(bytes, startOfText(bytes))]
   if (first !== openBrace && first !== openBracket) return 'other'
@@ -110,38 +120,41 @@ function classifyUnframed(bytes: Uint8Array): 'json' | 'broken-json' | 'other' {
   return startsLikeJson(start) ? 'broken-json' : 'other'
 }
 
-/** Numbers and other binary data may start like a schema id, above all in keys. */
+/** Whether the schema id is probably real. Numbers and other binary data may start like one, especially in keys. */
 const mayNeedSchema = ({ isCertain }: FramedPart, [part, bytes]: CheckedPart): boolean =>
   isCertain || (part === 'value' && !hasNumberSize(bytes))
 
-function checkUsualFormat(usual: UsualFormat, framed: FramedPart | undefined, checked: CheckedPart): FormatVerdict {
+function checkUsualFormat(usualFormat: UsualFormat, framedPart: FramedPart | undefined, checked: CheckedPart): FormatVerdict {
   const [part, bytes] = checked
-  const error = usual.kind === 'json' ? findJsonError(bytes, { allowsLines: true }) : undefined
-  if (error !== undefined) {
+  const jsonError = usualFormat.kind === 'json' ? findJsonError(bytes, { allowsLines: true }) : undefined
+  if (jsonError !== undefined) {
     const basis = `Most sampled ${part}s of this topic are JSON.`
-    if (framed?.state === 'valid') return { poison: { problem: 'starts with a schema id, so it is not plain JSON', basis } }
-    const { message, charIndex } = describeJsonError(bytes, error)
+    if (framedPart?.state === 'valid') return { poison: { problem: 'starts with a schema id, so it is not plain JSON', basis } }
+    const { message, charIndex } = describeJsonError(bytes, jsonError)
     return { poison: { problem: `is not valid JSON ${message}`, basis, charIndex } }
   }
-  if (framed !== undefined) return checkFramed(usual, framed, checked)
-  if (usual.kind === 'framed')
-    return { poison: { problem: 'has no schema id, at byte 0 or in the headers', basis: describeFramed(usual, part) } }
-  return usual.kind === 'unknown' ? { unknown: usual.reason } : undefined
+  if (framedPart !== undefined) return checkFramed(usualFormat, framedPart, checked)
+  if (usualFormat.kind === 'framed')
+    return { poison: { problem: 'has no schema id, at byte 0 or in the headers', basis: describeFramed(usualFormat, part) } }
+  return usualFormat.kind === 'unknown' ? { unknown: usualFormat.reason } : undefined
 }
 
-function checkFramed(usual: UsualFormat, framed: FramedPart, checked: CheckedPart): FormatVerdict {
-  if (framed.state === 'valid') return undefined
-  const isExpected = usual.kind === 'framed' || (usual.kind === 'partly-framed' && mayNeedSchema(framed, checked))
-  if (framed.state === 'mismatch' && (isExpected || framed.isCertain))
-    return { poison: { problem: `does not match ${framed.name}: ${framed.problem}`, basis: 'The record names this schema.' } }
+function checkFramed(usualFormat: UsualFormat, framedPart: FramedPart, checked: CheckedPart): FormatVerdict {
+  if (framedPart.state === 'valid') return undefined
+  const expectsSchemaId =
+    usualFormat.kind === 'framed' || (usualFormat.kind === 'partly-framed' && mayNeedSchema(framedPart, checked))
+  if (framedPart.state === 'mismatch' && (expectsSchemaId || framedPart.isCertain))
+    return {
+      poison: { problem: `does not match ${framedPart.name}: ${framedPart.problem}`, basis: 'The record names this schema.' },
+    }
   // A missing id is poison only if the registry has the ids of other records. Otherwise, it is more likely the wrong registry.
-  if (framed.state === 'missing' && isExpected) {
+  if (framedPart.state === 'missing' && expectsSchemaId) {
     const basis = 'The registry has the schemas of other sampled records.'
-    return { poison: { problem: `has an unknown schema id: ${framed.problem}`, basis } }
+    return { poison: { problem: `has an unknown schema id: ${framedPart.problem}`, basis } }
   }
-  if (usual.kind === 'unknown') return { unknown: usual.reason }
-  const isUnknown = framed.state !== 'mismatch' && (isExpected || mayNeedSchema(framed, checked))
-  return isUnknown ? { unknown: framed.problem } : undefined
+  if (usualFormat.kind === 'unknown') return { unknown: usualFormat.reason }
+  const isUnknown = framedPart.state !== 'mismatch' && (expectsSchemaId || mayNeedSchema(framedPart, checked))
+  return isUnknown ? { unknown: framedPart.problem } : undefined
 }
 
 const typeTitles = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON' } as const
@@ -153,27 +166,31 @@ function describeFramed({ type, subject }: Extract<UsualFormat, { kind: 'framed'
 }
 
 function checkChosenDecoder(choice: DecodingChoice, decoding: PartDecoding, [part, bytes, context]: CheckedPart): FormatVerdict {
+  // `failure`: the bytes cannot be decoded. `misfit`: they violate the schema. `unchecked`: they could not be validated.
   const { failure, misfit, unchecked } = decoding.whole(part, bytes, context)
   const problem = failure ?? misfit
   if (problem === undefined) return unchecked === undefined ? undefined : { unknown: unchecked }
-  const chosen = choice[part]
+  const chosenDecoder = choice[part]
   // The `subject` decoder also fails when the registry is down, so its failure proves nothing.
-  if (/(?:^|>)subject$/.test(chosen)) return { unknown: problem }
+  // A decoder may be the last step of a chain, as in `base64>subject`.
+  const usesSubjectDecoder = /(?:^|>)subject$/.test(chosenDecoder)
+  if (usesSubjectDecoder) return { unknown: problem }
   const record = { key: context.key, value: null, headers: context.headers, [part]: bytes }
-  const unknown = findDecoderProblem(choice, chosen) ?? decoding.findSchemaProblem(part, record)
-  if (unknown !== undefined) return { unknown }
-  const basis = `The ${part} decoder is set to ${findDecoderInfo(chosen)?.title ?? chosen}.`
+  const unknownReason = findDecoderProblem(choice, chosenDecoder) ?? decoding.findSchemaProblem(part, record)
+  if (unknownReason !== undefined) return { unknown: unknownReason }
+  const basis = `The ${part} decoder is set to ${findDecoderInfo(chosenDecoder)?.title ?? chosenDecoder}.`
   return { poison: { problem: `${failure === null ? 'does not match its schema' : 'cannot be decoded'}: ${problem}`, basis } }
 }
 
 /** A decoder that is missing or doesn't load fails on every record, which says nothing about them. */
-function findDecoderProblem({ custom, local }: DecodingChoice, chosen: string): string | undefined {
-  const schema = /(?:^|>)schema:(?<name>.*)$/.exec(chosen)?.groups?.name
-  if (schema !== undefined) return local?.named(schema) === undefined ? `the schema folder has no schema ${schema}` : undefined
-  const name = customNameOf(chosen)
-  if (name === undefined) return undefined
+function findDecoderProblem({ custom, local }: DecodingChoice, chosenDecoder: string): string | undefined {
+  const schemaName = /(?:^|>)schema:(?<name>.*)$/.exec(chosenDecoder)?.groups?.name
+  if (schemaName !== undefined)
+    return local?.named(schemaName) === undefined ? `the schema folder has no schema ${schemaName}` : undefined
+  const customName = customNameOf(chosenDecoder)
+  if (customName === undefined) return undefined
   try {
-    return custom?.(name).load() === undefined ? `there is no decoder ${name}` : undefined
+    return custom?.(customName).load() === undefined ? `there is no decoder ${customName}` : undefined
   } catch (error) {
     if (error instanceof DecodeError) return error.message
     throw error

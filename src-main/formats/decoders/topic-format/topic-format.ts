@@ -1,7 +1,12 @@
-// Guesses the format of keys and values that don't describe themselves, such as numbers or text in a legacy encoding, from a sample.
+// Guesses the format of keys and values that cannot be recognised one by one, such as numbers or text in a legacy encoding.
+// Values are sampled by "shape": one shape for each size that a number or UUID can have, and one for text that is not UTF-8. Each
+// shape gets its own guess. A shape is "open" while its values are still being sampled, so that its guess may change.
+// Example: after 16 distinct 8-byte values like 00 00 00 00 00 00 04 d2, shape 8 is closed with the guess int64, and `decoders`
+// shows that value as 1234. If a guess is ambiguous, `hint` tells the user and offers other decoders.
 import { isUtf8 } from 'node:buffer'
 import { type DecoderInMenu, type DecoderName, findDecoderInfo } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
+import { openBrace } from '../../json/json-bytes.ts'
 import { detectDecoder } from '../decode.ts'
 import type { Decoder } from '../decoder.ts'
 import { SampledLayout } from '../streams/guess-layout.ts'
@@ -40,10 +45,7 @@ export function createTopicFormat(
   }
 }
 
-/**
- * Values of one shape share one guess: those of a number's size, or text that is not UTF-8. A shape is decided when its first value
- * appears, which may be late in a scan.
- */
+/** A shape is decided when its first value appears, which may be late in a scan. */
 type Shape = FixedSize | 'encoding'
 const shapes: readonly Shape[] = [...fixedSizes, 'encoding']
 
@@ -56,7 +58,10 @@ const excerptBytes = 1_024
 const toSizeMask = (sizes: readonly number[]): number => sizes.reduce((bits, size) => bits | (1 << size), 0)
 
 const numberSizeMask = toSizeMask([2, 4, 8])
-const openBrace = 0x7b
+const numberBytesMax = 8
+const fixedSizeMax = 16
+/** Fewer sampled bytes of a shape than this are too little evidence for a guess. */
+const evidenceBytesMin = 7
 
 /** Chooses the format of keys or values from the records that are read anyway. */
 export class SampledFormat {
@@ -74,14 +79,15 @@ export class SampledFormat {
   readonly #counts = new Map<Shape, number>()
   /** An uncertain guess is checked once against the topic's oldest records, so that it depends less on the range being read. */
   readonly #oldestChecks = new Map<Shape, 'pending' | 'done'>()
+  /** The distinct sampled values, by their bytes as Latin-1 text. */
   readonly #sample = new Map<string, SampledValue>()
   /** The decoder that each of the first values suggests, if any. */
   readonly #firstSuggestions: (FormatHint | undefined)[] = []
-  /** The format of a sampled value that is shown as a number. */
+  /** The format of the first sampled value that is shown as a number, if any. */
   #numberFormat: DecoderName | undefined
-  /** A value that no format fits. Beside numbers, it suggests that those may be binary data too. */
-  #hexValue: Uint8Array | undefined
-  #hexChecks = 0
+  /** A value that no format fits. It suggests that the values shown as numbers may really be the same kind of binary data. */
+  #unrecognisedValue: Uint8Array | undefined
+  #recognitionChecks = 0
 
   constructor(part: 'key' | 'value') {
     this.#part = part
@@ -94,20 +100,23 @@ export class SampledFormat {
 
   /** Whether UTF-8 text of this size neither adds to the sample nor may be shown as something else. */
   ignoresText(sizeBytes: number): boolean {
-    return sizeBytes > 16 || ((1 << sizeBytes) & (this.#openSizes | this.#decodedSizes)) === 0
+    return sizeBytes > fixedSizeMax || ((1 << sizeBytes) & (this.#openSizes | this.#decodedSizes)) === 0
   }
 
   appliesTo(bytes: Uint8Array): boolean {
     return this.decoders.length > 0 && this.decoders.some(decoder => decoder.recognise(bytes, true) !== undefined)
   }
 
-  /** Adds records to the sample, except those that a schema describes. Returns true if the topic's oldest records are needed. */
+  /**
+   * Adds records to the sample and updates `decoders` and `hint`. Values for which `findSchema` has a decoder need no guess.
+   * Returns true if a guess is uncertain. The caller then passes the topic's oldest records, with `areOldest` set.
+   */
   learn(
     records: readonly RecordToDecode[],
     findSchema: (bytes: Uint8Array, record: RecordToDecode) => Decoder | undefined,
     areOldest: boolean,
   ): boolean {
-    const shapesToDecide = new Set<Shape>(areOldest ? this.#findPending() : [])
+    const shapesToDecide = new Set<Shape>(areOldest ? this.#listShapesAwaitingOldest() : [])
     for (const shape of shapesToDecide) this.#reopen(shape)
     // Values of no open shape. A guess compares its own values with them.
     const otherValues: Uint8Array[] = []
@@ -116,9 +125,11 @@ export class SampledFormat {
       if (bytes === null || bytes.length === 0) continue
       if (this.#firstSuggestions.length < enoughValues)
         this.#firstSuggestions.push(this.#suggest(bytes, record, findSchema(bytes, record)))
-      const checksForHex = this.#claimHexCheck(bytes)
-      if (checksForHex && findSchema(bytes, record) === undefined && detectDecoder(bytes, this.decoders) === 'hex')
-        this.#hexValue = copyExcerpt(bytes)
+      const isUnrecognised =
+        this.#takeRecognitionCheck(bytes) &&
+        findSchema(bytes, record) === undefined &&
+        detectDecoder(bytes, this.decoders) === 'hex'
+      if (isUnrecognised) this.#unrecognisedValue = copyExcerpt(bytes)
       const shape = this.#findOpenShape(bytes)
       if (shape === undefined) {
         if (otherValues.length < sampleMax / 2) otherValues.push(bytes)
@@ -130,7 +141,7 @@ export class SampledFormat {
     }
     if (shapesToDecide.size > 0) this.#decideAll(shapesToDecide, otherValues)
     this.hint = this.#chooseHint()
-    return this.#findPending().length > 0
+    return this.#listShapesAwaitingOldest().length > 0
   }
 
   #countValue(shape: Shape): void {
@@ -150,27 +161,30 @@ export class SampledFormat {
     return this.#part === 'value' && declaresAvro(headers)
   }
 
-  #suggest(bytes: Uint8Array, record: RecordToDecode, ofSchema: Decoder | undefined): FormatHint | undefined {
+  #suggest(bytes: Uint8Array, record: RecordToDecode, schemaDecoder: Decoder | undefined): FormatHint | undefined {
     const lacksSchema =
-      ofSchema === undefined && this.#isDeclaredAvro(record) && declaredAvro.recognise(bytes, true) !== undefined
-    return suggestDecoder(this.#part, bytes, ofSchema) ?? (lacksSchema ? declaredAvroHint : undefined)
+      schemaDecoder === undefined && this.#isDeclaredAvro(record) && declaredAvro.recognise(bytes, true) !== undefined
+    return suggestDecoder(this.#part, bytes, schemaDecoder) ?? (lacksSchema ? declaredAvroHint : undefined)
   }
 
-  /** Whether to check if this value is a `#hexValue`. That is slow, so after the first values only topics with numbers are checked. */
-  #claimHexCheck(bytes: Uint8Array): boolean {
-    const hasNumberSize = bytes.length <= 8 && ((1 << bytes.length) & numberSizeMask) !== 0
-    if (this.#hexValue !== undefined || hasNumberSize) return false
-    this.#hexChecks += 1
-    return this.#hexChecks <= sampleMax || (this.#numberFormat !== undefined && bytes[0] !== openBrace)
+  /**
+   * Returns whether to check if this value has any known format, and counts the check. Checking is slow, so after `sampleMax`
+   * values it continues only in topics with numbers, and skips values that start like JSON.
+   */
+  #takeRecognitionCheck(bytes: Uint8Array): boolean {
+    const hasNumberSize = bytes.length <= numberBytesMax && ((1 << bytes.length) & numberSizeMask) !== 0
+    if (this.#unrecognisedValue !== undefined || hasNumberSize) return false
+    this.#recognitionChecks += 1
+    return this.#recognitionChecks <= sampleMax || (this.#numberFormat !== undefined && bytes[0] !== openBrace)
   }
 
   #describeMixture(): FormatHint | undefined {
-    if (this.#numberFormat === undefined || this.#hexValue === undefined) return undefined
+    if (this.#numberFormat === undefined || this.#unrecognisedValue === undefined) return undefined
     const text = `Some ${this.#part}s are shown as numbers only because of their size. They may have the same binary format as the others.`
     return { part: this.#part, text, current: this.#numberFormat as DecoderInMenu, choices: ['hex'] }
   }
 
-  #findPending(): Shape[] {
+  #listShapesAwaitingOldest(): Shape[] {
     return shapes.filter(shape => this.#oldestChecks.get(shape) === 'pending')
   }
 
@@ -180,11 +194,12 @@ export class SampledFormat {
     else this.#openSizes |= 1 << shape
   }
 
+  /** Returns the value's shape, or undefined if it has none that is still being sampled. */
   #findOpenShape(bytes: Uint8Array): Shape | undefined {
-    const bit = bytes.length <= 16 ? 1 << bytes.length : 0
-    // Zero is the same in every type.
-    if ((bit & this.#openSizes) !== 0) return bytes.some(byte => byte !== 0) ? (bytes.length as FixedSize) : undefined
-    return this.#isEncodingOpen && (bit & this.#decodedSizes) === 0 && mayBeEncodedText(bytes) ? 'encoding' : undefined
+    const sizeBit = bytes.length <= fixedSizeMax ? 1 << bytes.length : 0
+    // A value of only zeros is 0 in every number type, so it is no evidence.
+    if ((sizeBit & this.#openSizes) !== 0) return bytes.some(byte => byte !== 0) ? (bytes.length as FixedSize) : undefined
+    return this.#isEncodingOpen && (sizeBit & this.#decodedSizes) === 0 && mayBeEncodedText(bytes) ? 'encoding' : undefined
   }
 
   #close(shape: Shape): void {
@@ -200,39 +215,44 @@ export class SampledFormat {
     this.decoders = shapes.flatMap(shape => this.#guesses.get(shape)?.decoder ?? [])
     this.#decodedSizes = toSizeMask(fixedSizes.filter(size => this.#guesses.get(size)?.decoder !== undefined))
     this.#numberFormat = [...this.#sample.values()]
-      .filter(({ bytes }) => bytes.length <= 8)
+      .filter(({ bytes }) => bytes.length <= numberBytesMax)
       .map(({ bytes }) => detectDecoder(bytes, this.decoders))
       .find(name => /^(?:int|float)/.test(name))
-    // The hex value may have turned out to be text in another encoding.
-    if (this.#hexValue !== undefined && detectDecoder(this.#hexValue, this.decoders) !== 'hex') this.#hexValue = undefined
+    // The unrecognised value may have turned out to be text in another encoding.
+    if (this.#unrecognisedValue !== undefined && detectDecoder(this.#unrecognisedValue, this.decoders) !== 'hex')
+      this.#unrecognisedValue = undefined
   }
 
+  /** Adds a value to the sample, or counts it again. */
   #add(bytes: Uint8Array): void {
     const excerpt = copyExcerpt(bytes)
-    const name = excerpt.toString('latin1')
-    const known = this.#sample.get(name)
-    if (known !== undefined) {
-      known.count += 1
+    const sampleKey = excerpt.toString('latin1')
+    const sampledValue = this.#sample.get(sampleKey)
+    if (sampledValue !== undefined) {
+      sampledValue.count += 1
       return
     }
     const format = detectDecoder(bytes)
     const isOtherFormat = format === 'protobuf' || (isSelfDescribing(format) && !isTextName(format))
-    this.#sample.set(name, { bytes: excerpt, format, isEncodedText: !isOtherFormat && mayBeEncodedText(bytes), count: 1 })
+    this.#sample.set(sampleKey, { bytes: excerpt, format, isEncodedText: !isOtherFormat && mayBeEncodedText(bytes), count: 1 })
   }
 
   #decide(shape: Shape): void {
     const isNumber = ({ bytes }: SampledValue) => this.#guesses.get(bytes.length as FixedSize)?.decoder !== undefined
-    const all = [...this.#sample.values()].filter(value => shape !== 'encoding' || !isNumber(value))
-    const isMember = (value: SampledValue) => (shape === 'encoding' ? value.isEncodedText : value.bytes.length === shape)
-    const values = all.filter(value => isMember(value) && value.bytes.some(byte => byte !== 0))
-    const others = all.filter(value => !isMember(value))
-    const guess = shape === 'encoding' ? guessEncoding(values, others) : guessFixedSize(shape, values, others, this.#part)
+    // Values that are shown as numbers must not influence the guess of the encoding.
+    const candidates = [...this.#sample.values()].filter(value => shape !== 'encoding' || !isNumber(value))
+    const hasShape = (value: SampledValue) => (shape === 'encoding' ? value.isEncodedText : value.bytes.length === shape)
+    const values = candidates.filter(value => hasShape(value) && value.bytes.some(byte => byte !== 0))
+    const otherValues = candidates.filter(value => !hasShape(value))
+    const guess =
+      shape === 'encoding' ? guessEncoding(values, otherValues) : guessFixedSize(shape, values, otherValues, this.#part)
     this.#guesses.set(shape, guess)
     const count = this.#counts.get(shape) ?? 0
     if (values.length >= enoughValues || count >= sampleMax) this.#close(shape)
-    // A few bytes can look like anything, unless they begin with zero.
-    const isTiny = shape !== 'encoding' && count * shape < 7 && values.every(({ bytes }) => bytes[0] !== 0)
-    if ((guess.ambiguity !== undefined || isTiny) && !this.#oldestChecks.has(shape)) this.#oldestChecks.set(shape, 'pending')
+    // A few bytes can look like anything, unless they begin with zero as small integers do.
+    const lacksEvidence = shape !== 'encoding' && count * shape < evidenceBytesMin && values.every(({ bytes }) => bytes[0] !== 0)
+    const isUncertain = guess.ambiguity !== undefined || lacksEvidence
+    if (isUncertain && !this.#oldestChecks.has(shape)) this.#oldestChecks.set(shape, 'pending')
   }
 
   #describeAmbiguity(): FormatHint | undefined {
@@ -246,9 +266,11 @@ export class SampledFormat {
   }
 }
 
-/** Values with a schema id are ruled out by their first byte. For short ASCII, a loop is faster than the native check. */
+/** Whether the bytes may be text in an encoding other than UTF-8. */
 function mayBeEncodedText(bytes: Uint8Array): boolean {
-  if (bytes[0] === 0 || (bytes.length <= 24 && isAscii(bytes))) return false
+  const mayHaveSchemaId = bytes[0] === 0
+  // For up to 24 bytes, a loop rules out ASCII faster than the native check below.
+  if (mayHaveSchemaId || (bytes.length <= 24 && isAscii(bytes))) return false
   return !isUtf8(bytes) && !hasControlBytes(bytes)
 }
 
@@ -257,10 +279,13 @@ function isAscii(bytes: Uint8Array): boolean {
   return true
 }
 
-/** Copies a value. Of a long one, it keeps the start and the part from the first non-ASCII byte on. */
+/** An excerpt keeps this many bytes of the value's start, and as many before its first non-ASCII byte. */
+const contextBytes = 16
+
+/** Copies a value. Of a long one, it keeps the start and the part around the first non-ASCII byte, which shows the encoding. */
 function copyExcerpt(bytes: Uint8Array): Buffer {
   if (bytes.length <= excerptBytes) return Buffer.from(bytes)
-  const from = bytes.findIndex(byte => byte >= 0x80) - 16
-  if (from <= 16) return Buffer.from(bytes.subarray(0, excerptBytes))
-  return Buffer.concat([bytes.subarray(0, 16), bytes.subarray(from, from + excerptBytes)])
+  const from = bytes.findIndex(byte => byte >= 0x80) - contextBytes
+  if (from <= contextBytes) return Buffer.from(bytes.subarray(0, excerptBytes))
+  return Buffer.concat([bytes.subarray(0, contextBytes), bytes.subarray(from, from + excerptBytes)])
 }

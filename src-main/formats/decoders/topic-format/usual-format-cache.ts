@@ -24,7 +24,10 @@ function createUnknownFormats(reason: string): UsualFormats {
 
 export const notSampled = createUnknownFormats('the topic was not sampled')
 
-/** Keeps the usual formats of one topic, so that the pages and the inspector share one sample. */
+/**
+ * Caches the formats that most keys and values of one topic have, so that the record pages and the inspector share one sample.
+ * A known result never expires, unless the sample is provisional. An unknown one is retried after `retryAfterMs`.
+ */
 export class UsualFormatCache {
   readonly #source: SampleSource | undefined
   #formats: Promise<UsualFormats> | undefined
@@ -34,7 +37,7 @@ export class UsualFormatCache {
     this.#source = source
   }
 
-  /** Never rejects. */
+  /** Returns the cached formats, or reads a sample and lets `decide` derive them from it. Never rejects. */
   load(decide: (windows: SpreadSample['windows']) => Promise<UsualFormats>): Promise<UsualFormats> {
     const source = this.#source
     if (source === undefined) return Promise.resolve(notSampled)

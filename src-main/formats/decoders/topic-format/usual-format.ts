@@ -1,4 +1,7 @@
-/** Decides which format a topic's consumers expect, from a sample that doesn't depend on the records being viewed. */
+// Decides which format a topic's consumers expect, from a sample that doesn't depend on the records being viewed.
+// A "part" is a key or a value, and it is "framed" if it has a schema id. The sample consists of "windows": runs of neighbouring
+// records from several positions in the topic.
+// Example: three windows of JSON and one window of plain text give the usual format `json`.
 
 export type UsualFormat =
   | { readonly kind: 'json' }
@@ -48,33 +51,34 @@ export function isDominant<Part>(windows: readonly (readonly Part[])[], test: (i
 type ValidFramed = Extract<PartClass, { kind: 'framed' }>
 
 /** Returns the newest part that matches its schema, preferably one of the topic's own subject. */
-function findFramedExample(part: 'key' | 'value', all: Window): ValidFramed | undefined {
-  const valid = all.filter(it => it.kind === 'framed')
+function findFramedExample(part: 'key' | 'value', allParts: Window): ValidFramed | undefined {
+  const validParts = allParts.filter(it => it.kind === 'framed')
   // Binary keys often start like a schema id, and some of them then decode by chance.
-  const isChance = part === 'key' && valid.length <= count(all, it => it.kind === 'broken-framed')
-  if (isChance) return undefined
-  return valid.findLast(it => it.subject !== undefined) ?? valid.at(-1)
+  const mayBeChance = part === 'key' && validParts.length <= count(allParts, it => it.kind === 'broken-framed')
+  if (mayBeChance) return undefined
+  return validParts.findLast(it => it.subject !== undefined) ?? validParts.at(-1)
 }
 
 /** `sample` has a window for each of several positions in the topic, oldest first. */
 export function findUsualFormat(part: 'key' | 'value', sample: readonly Window[]): UsualFormat {
   const windows = sample.filter(window => window.length > 0)
-  const all = windows.flat()
-  const example = findFramedExample(part, all)
+  const allParts = windows.flat()
+  const framedExample = findFramedExample(part, allParts)
   const isMostlyFramed = isDominant(windows, isFramed)
   const startsFramed = isUniform(windows[0] ?? [], isFramed)
-  if (example !== undefined && isMostlyFramed) return example
-  if (example?.subject !== undefined) {
-    // A topic that has had its subject from the start keeps it, however long a producer has been ignoring it.
-    const isMostlyValid = count(all, it => it.kind === 'framed') > all.length * 0.75
-    if (startsFramed || isMostlyValid) return example
+  if (framedExample !== undefined && isMostlyFramed) return framedExample
+  const usesTopicSubject = framedExample?.subject !== undefined
+  if (usesTopicSubject) {
+    // If the oldest records have a schema id, consumers expect one, however many records without it have followed.
+    const isMostlyValid = count(allParts, it => it.kind === 'framed') > allParts.length * 0.75
+    if (startsFramed || isMostlyValid) return framedExample
     // The topic may be moving to a schema, so neither its old nor its new records are wrong.
     const endsFramed = isUniform(windows.at(-1) ?? [], isFramed)
     if (endsFramed) return { kind: 'partly-framed' }
   }
-  if (all.some(it => it.kind === 'json') && isDominant(windows, isJson)) return { kind: 'json' }
-  if (example !== undefined) return { kind: 'partly-framed' }
+  if (allParts.some(it => it.kind === 'json') && isDominant(windows, isJson)) return { kind: 'json' }
+  if (framedExample !== undefined) return { kind: 'partly-framed' }
   if (!isMostlyFramed && !startsFramed) return { kind: 'any' }
   // The records seem to have schema ids, but none could be validated, perhaps because the registry is down.
-  return all.find(it => it.kind === 'unknown') ?? { kind: 'any' }
+  return allParts.find(it => it.kind === 'unknown') ?? { kind: 'any' }
 }

@@ -1,3 +1,6 @@
+// The steps that the labs about share groups have in common: set up the group, start members, acknowledge records, and report
+// each step. A `Stage` is the running lab: it has the cluster, takes the reported steps, and runs the `atEnd` cleanups.
+// A `Picture` is the drawing beside a step, with one tile per record. The lab calls the record at offset 0 "Order 1".
 import { describeGroup } from '../../../../broker-core/client/admin/describe-group.ts'
 import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import { ShareReader } from '../../../../broker-core/client/share/share-reader.ts'
@@ -12,17 +15,20 @@ import { logEntries, kafkaClient } from './on-brokers.ts'
 /** The topic that the share group consumes. It has one partition. */
 export const sharedTopic = 'orders'
 const groupId = 'workers'
+const pollTimeoutMs = 100
 
 export const orderAt = (offset: number): string => `Order ${offset + 1}`
 
 /** Creates the topic, and applies these configs to the share group for the duration of the run. */
 export async function setUpShareGroup(stage: Stage, settings: Readonly<Record<string, string>> = {}): Promise<void> {
-  const all = { 'share.auto.offset.reset': 'earliest', ...settings }
+  const configs = { 'share.auto.offset.reset': 'earliest', ...settings }
   const group = { type: 'group', name: groupId } as const
-  // A group's configs outlive it.
-  stage.atEnd(() => stage.admin.incrementalAlterConfigs(group, Object.fromEntries(Object.keys(all).map(name => [name, null]))))
+  // A group's configs outlive the group, so they are deleted when the lab ends. A null value deletes a config.
+  stage.atEnd(() =>
+    stage.admin.incrementalAlterConfigs(group, Object.fromEntries(Object.keys(configs).map(name => [name, null]))),
+  )
   // Set the configs first, so that any broker that knows the topic knows them too.
-  await stage.admin.incrementalAlterConfigs(group, all)
+  await stage.admin.incrementalAlterConfigs(group, configs)
   await stage.admin.createTopics([{ name: sharedTopic, numPartitions: 1, replicationFactor: 1 }])
 }
 
@@ -48,6 +54,7 @@ export function startShareMember({ bootstrap, atEnd, signal }: Stage, name: stri
   signal.throwIfAborted()
   const { env, kill } = killableEnv(nodeEnv({ logger: { write: () => undefined } }))
   atEnd(async () => kill())
+  // The result of the latest acknowledgement. The callback below sets it before `commit` resolves.
   let errorCode: string | null = null
   const consumer = new ShareReader(createClient({ bootstrap, clientId: name }, env), {
     groupId,
@@ -63,7 +70,7 @@ export function startShareMember({ bootstrap, atEnd, signal }: Stage, name: stri
     },
   })
   const poll = async (): Promise<readonly AcquiredRecord[]> =>
-    (await consumer.poll(100, signal)).flatMap(delivery =>
+    (await consumer.poll(pollTimeoutMs, signal)).flatMap(delivery =>
       delivery.records.map(record => ({
         offset: record.offset,
         deliveryCount: record.deliveryCount,
@@ -106,17 +113,19 @@ export async function shareGroupPicture(stage: Stage): Promise<Picture> {
 }
 
 function describeTileState(
-  { runs, dropped, workers, startOffset }: PartitionInFlight,
+  { runs: offsetRanges, dropped: archivedRanges, workers: members, startOffset }: PartitionInFlight,
   offset: number,
 ): Pick<PictureTile, 'note' | 'tone'> {
-  const has = (range: { readonly firstOffset: number; readonly lastOffset: number }) =>
+  const containsOffset = (range: { readonly firstOffset: number; readonly lastOffset: number }) =>
     range.firstOffset <= offset && offset <= range.lastOffset
-  const run = runs.find(has)
-  if (dropped.some(has)) return { note: 'archived', tone: 'bad' }
-  if (offset < startOffset || run?.state === 'acknowledged') return { note: 'done', tone: 'good' }
-  if (run?.lock === undefined) return { note: 'waiting' }
-  const holder = workers.find(({ memberId }) => memberId === run.lock?.memberId)?.clientId ?? 'a member'
-  return run.deliveryCount > 1 ? { note: `${holder}, delivery ${run.deliveryCount}`, tone: 'warn' } : { note: holder }
+  const stateRange = offsetRanges.find(containsOffset)
+  if (archivedRanges.some(containsOffset)) return { note: 'archived', tone: 'bad' }
+  if (offset < startOffset || stateRange?.state === 'acknowledged') return { note: 'done', tone: 'good' }
+  if (stateRange?.lock === undefined) return { note: 'waiting' }
+  const holder = members.find(({ memberId }) => memberId === stateRange.lock?.memberId)?.clientId ?? 'a member'
+  return stateRange.deliveryCount > 1
+    ? { note: `${holder}, delivery ${stateRange.deliveryCount}`, tone: 'warn' }
+    : { note: holder }
 }
 
 /** Reports that a member has received these records. */
@@ -124,15 +133,16 @@ export function reportDelivery(
   stage: Stage,
   { name }: LabShareMember,
   records: readonly AcquiredRecord[],
-  picture = shareGroupPicture,
+  drawPicture = shareGroupPicture,
 ): Promise<void> {
-  const numbers = records.map(({ offset }) => offset + 1)
-  const count = records[0]?.deliveryCount ?? 1
-  const text = `${name} gets ${numbers.length === 1 ? 'order' : 'orders'} ${numbers.join(', ')}`
+  const orderNumbers = records.map(({ offset }) => offset + 1)
+  const deliveryCount = records[0]?.deliveryCount ?? 1
+  const text = `${name} gets ${orderNumbers.length === 1 ? 'order' : 'orders'} ${orderNumbers.join(', ')}`
   const position = records[0] && { topic: sharedTopic, partition: 0, offset: records[0].offset }
-  const step = { actor: 'Broker', to: name, stored: { actors: [name], record: numbers.join(' '), position } }
-  return stage.report(count === 1 ? { ...step, text } : { ...step, text: `${text}: delivery ${count}`, tone: 'warn' }, () =>
-    picture(stage),
+  const step = { actor: 'Broker', to: name, stored: { actors: [name], record: orderNumbers.join(' '), position } }
+  return stage.report(
+    deliveryCount === 1 ? { ...step, text } : { ...step, text: `${text}: delivery ${deliveryCount}`, tone: 'warn' },
+    () => drawPicture(stage),
   )
 }
 
@@ -141,12 +151,12 @@ export async function accept(
   stage: Stage,
   { name }: LabShareMember,
   record: AcquiredRecord,
-  picture = shareGroupPicture,
+  drawPicture = shareGroupPicture,
 ): Promise<string | null> {
   const errorCode = await record.acknowledge('accept')
   const text = `${name} accepts order ${record.offset + 1}`
   const step =
     errorCode === null ? ({ text, tone: 'good' } as const) : ({ text: `${text}, but gets ${errorCode}`, tone: 'bad' } as const)
-  await stage.report({ actor: name, to: 'Broker', ...step }, () => picture(stage))
+  await stage.report({ actor: name, to: 'Broker', ...step }, () => drawPicture(stage))
   return errorCode
 }

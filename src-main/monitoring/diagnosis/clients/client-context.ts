@@ -1,3 +1,7 @@
+// The input and the helpers of the checks that look for mistakes in clients.
+// The input is the activity that the local brokers have observed. It consists of tables (`produced`, `consumed`, `members` and so
+// on), whose rows name their client by key. A check returns drafts: findings that have not been ranked, merged and worded yet.
+// Example: a row of `produced` with acks=1 for a replicated topic gives the draft "checkout uses acks=1 for orders."
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
@@ -47,6 +51,7 @@ function indexBy<Key extends string>(field: Key) {
   }
 }
 
+/** For example, `rowsOfClient(activity.consumed, key)` returns the rows of that table whose `client` is `key`. */
 export const rowsOfClient = indexBy('client')
 export const rowsOfGroup = indexBy('groupId')
 export const rowsOfTopic = indexBy('topic')
@@ -86,21 +91,22 @@ const namedClientsMax = 5
 const applicationsMax = 100
 const othersKey = 'others'
 
+/** Groups the rows of producers by application, such as `producer-1` and `producer-2` of one process. */
 export function groupByApplication<Row extends { readonly client: string }>(
   rows: readonly Row[],
   { activity, clientOf }: ClientContext,
 ): Application<Row>[] {
   const model = modelApplications(activity)
   const rowsByApplication = [...groupedBy(rows, row => model.identifyProducer(clientOf(row)).key)]
-  const reported = rowsByApplication.slice(0, applicationsMax)
-  const otherRows = rowsByApplication.slice(applicationsMax).flatMap(([, ownRows]) => ownRows)
-  if (otherRows.length > 0) reported.push([othersKey, otherRows])
-  return reported.map(([key, ownRows]) => {
-    const clients = [...new Set(ownRows.map(clientOf))]
-    const first = clients[0] as ObservedClient
+  const reportedApplications = rowsByApplication.slice(0, applicationsMax)
+  const otherRows = rowsByApplication.slice(applicationsMax).flatMap(([, applicationRows]) => applicationRows)
+  if (otherRows.length > 0) reportedApplications.push([othersKey, otherRows])
+  return reportedApplications.map(([key, applicationRows]) => {
+    const clients = [...new Set(applicationRows.map(clientOf))]
+    const firstClient = clients[0] as ObservedClient
     const sharedName =
-      key === othersKey ? `Each of ${plural(clients.length, 'other client')}` : model.identifyProducer(first).name
-    return { key, name: clients.length === 1 ? clientName(first) : sharedName, clients, rows: ownRows }
+      key === othersKey ? `Each of ${plural(clients.length, 'other client')}` : model.identifyProducer(firstClient).name
+    return { key, name: clients.length === 1 ? clientName(firstClient) : sharedName, clients, rows: applicationRows }
   })
 }
 
@@ -125,14 +131,18 @@ export function clientDraft(clients: readonly ObservedClient[], draft: ClientDra
 
 /** Creates a draft whose key stays the same while the application's producers come and go. */
 export function applicationDraft({ clients, key }: Application<unknown>, draft: ClientDraft): Draft {
-  const newest =
+  const namedClients =
     key === othersKey ? clients : clients.toSorted((one, other) => other.lastMs - one.lastMs).slice(0, namedClientsMax)
-  return clientDraft(newest, { ...draft, sharedCause: key })
+  return clientDraft(namedClients, { ...draft, sharedCause: key })
 }
 
 const noCount: Count = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
 
-/** Adds up counts. Rows may be consecutive in time, so each second in which one of them began also counts as active. */
+/**
+ * Adds up the counters of several rows. `seconds` is the number of distinct seconds with activity. Short-lived clients that
+ * follow each other have few such seconds each, so the result has at least as many as there are distinct seconds in which a row
+ * began.
+ */
 export function sumCounts<Row>(rows: readonly Row[], selectCount: (row: Row) => Count): Count {
   const counts = rows.map(selectCount).filter(it => it.total > 0)
   const sum = counts.reduce(mergeCounts, noCount)
@@ -144,5 +154,5 @@ export function toOccurrences({ firstMs, lastMs, total }: Count): { sinceMs: num
   return { sinceMs: firstMs, lastMs, occurrences: total }
 }
 
-/** Doubles a timeout, and rounds it up to whole seconds. */
+/** Doubles a timeout, and rounds it up to whole seconds: 1,200 ms becomes 3,000 ms. */
 export const raiseLimit = (ms: number): number => Math.ceil(ms / 500) * 1_000

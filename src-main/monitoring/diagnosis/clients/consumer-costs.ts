@@ -1,4 +1,6 @@
-// Hints about consumers that work correctly but wastefully.
+// Hints about consumers that work correctly but wastefully: eager rebalances, a commit per record, and fetching in a busy loop.
+// Each check turns the client activity that the brokers have observed into drafts of findings. In that activity, a counter has a
+// `total`, the number of distinct `seconds` in which it was incremented, and the times of its first and last increment.
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
@@ -10,10 +12,15 @@ import * as settings from '../library-settings.ts'
 import { joinSentences } from '../wording.ts'
 import { clientDraft, type Check, findConsumedTopic, listGroupOffsets, rowsOfGroup } from './client-context.ts'
 
+const stopsMin = 2
+/** A rate counts only if it was measured in at least this many seconds. */
+const activeSecondsMin = 3
+
 export const eagerRebalances: Check = ({ clientOf, activity }) =>
   activity.groupIncidents.flatMap(incidents => {
     const { counts, groupId } = incidents
-    if (counts.stops.total < 2) return []
+    // A stop is an eager rebalance, in which the member gave up all its partitions.
+    if (counts.stops.total < stopsMin) return []
     const library = identifyLibrary(clientOf(incidents))?.library
     // These libraries have neither another protocol nor static members.
     if (library === 'kafkajs' || library === 'kafka-go') return []
@@ -44,20 +51,25 @@ function hasStoppedForRestart({ client, counts }: GroupIncidents, members: reado
   const firstLeaveMs = Math.min(...members.flatMap(it => (it.end?.how === 'left' ? it.end.atMs : [])))
   const lastStopMs = counts.stops.lastMs
   const isRestart = members.some(it => it.firstMs > firstLeaveMs && it.firstMs <= lastStopMs)
-  const stayed = members.filter(it => it.client === client && it.firstMs < firstLeaveMs && it.lastMs >= lastStopMs)
-  return isRestart && stayed.some(it => it.counts.joins.total >= 2)
+  const stayingMembers = members.filter(it => it.client === client && it.firstMs < firstLeaveMs && it.lastMs >= lastStopMs)
+  const hasRejoined = stayingMembers.some(it => it.counts.joins.total > 1)
+  return isRestart && hasRejoined
 }
 
 const singleCommitsMin = 50
 const singleCommitsPerSecondMin = 10
+const singleCommitsShareMin = 0.8
+/** The rate of automatic commits at their default interval of 5 s. */
+const autoCommitsPerSecond = 0.2
 
 export const commitPerRecord: Check = context =>
   context.activity.offsets.flatMap(row => {
     const { clientOf } = context
-    const { steps, stepsOfOne } = row.counts
-    const commitsPerSecond = perActiveSecond(steps)
-    const isMostlySingle = stepsOfOne.total >= Math.max(singleCommitsMin, steps.total * 0.8)
-    if (!isMostlySingle || commitsPerSecond < singleCommitsPerSecondMin || steps.seconds < 3) return []
+    // Only commits that advanced the offsets are counted.
+    const { steps: commits, stepsOfOne: singleRecordCommits } = row.counts
+    const commitsPerSecond = perActiveSecond(commits)
+    const isMostlySingle = singleRecordCommits.total >= Math.max(singleCommitsMin, commits.total * singleCommitsShareMin)
+    if (!isMostlySingle || commitsPerSecond < singleCommitsPerSecondMin || commits.seconds < activeSecondsMin) return []
     const consumed = findConsumedTopic(context, row)
     if (consumed === undefined || !hadFetchedMore(row, consumed)) return []
     return clientDraft([clientOf(row)], {
@@ -68,31 +80,42 @@ export const commitPerRecord: Check = context =>
       role: 'advice',
       level: 'hint',
       sentence: `${clientName(clientOf(row))} commits after each record of ${row.topic}.`,
-      evidence: `${formatCount(stepsOfOne.total)} of ${plural(steps.total, 'commit')} for ${row.groupId} advanced by one record, although it had fetched more. The cluster writes each of them to disk.`,
+      evidence: `${formatCount(singleRecordCommits.total)} of ${plural(commits.total, 'commit')} for ${row.groupId} advanced by one record, although it had fetched more. The cluster writes each of them to disk.`,
       cure: 'Commit once per poll, or every few seconds. After a crash, more records are then processed again.',
-      cost: { unit: 'commits/s', now: commitsPerSecond, cured: Math.max(0.2, consumed.counts.deliveries.total / steps.seconds) },
-      sinceMs: stepsOfOne.firstMs,
+      cost: {
+        unit: 'commits/s',
+        now: commitsPerSecond,
+        cured: Math.max(autoCommitsPerSecond, consumed.counts.deliveries.total / commits.seconds),
+      },
+      sinceMs: singleRecordCommits.firstMs,
       settings: settings.commitPerPoll,
     })
   })
 
-/** A consumer that keeps up receives its records one by one, so committing them one by one is fine. */
+/**
+ * Whether the consumer has committed at least three times per fetch response with records. A consumer that keeps up receives its
+ * records one by one, so committing them one by one is fine.
+ */
 const hadFetchedMore = (row: OffsetActivity, consumed: ConsumedTopic): boolean =>
   row.counts.steps.total >= consumed.counts.deliveries.total * 3
 
 const emptyFetchesPerSecondMin = 20
 /** The rate of an idle consumer with the usual fetch wait of half a second. */
 const usualFetchesPerSecond = 2
+const shortFetchWaitMs = 20
 
 export const busyFetches: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     const client = context.clientOf(consumed)
+    // `emptyFetchSeconds` adds up, over all connections, the seconds in which a connection had an empty fetch.
     const { emptyFetches, emptyFetchSeconds } = client.counts
-    const hasShortWait = consumed.shareGroup === undefined && (consumed.maxWaitMs <= 20 || consumed.minBytes <= 0)
-    const isBusy = emptyFetches.seconds >= 3 && emptyFetches.total >= emptyFetchSeconds.total * emptyFetchesPerSecondMin
+    const hasShortWait = consumed.shareGroup === undefined && (consumed.maxWaitMs <= shortFetchWaitMs || consumed.minBytes <= 0)
+    const isBusy =
+      emptyFetches.seconds >= activeSecondsMin && emptyFetches.total >= emptyFetchSeconds.total * emptyFetchesPerSecondMin
     if (!hasShortWait || !isBusy || isTool(client)) return []
     const fetchesPerSecond = perActiveSecond(emptyFetches)
-    const expectedPerSecond = usualFetchesPerSecond * Math.ceil(emptyFetchSeconds.total / emptyFetches.seconds)
+    const connectionCount = Math.ceil(emptyFetchSeconds.total / emptyFetches.seconds)
+    const expectedPerSecond = usualFetchesPerSecond * connectionCount
     const reason = consumed.minBytes <= 0 ? 'they ask for at least 0 bytes' : `they wait for at most ${consumed.maxWaitMs} ms`
     return clientDraft([client], {
       id: 'busy-fetches',

@@ -1,4 +1,6 @@
 // Checks what consumers fetch: aborted records, records that they skip, and batches that they cannot decompress.
+// Each check turns the activity that the brokers have observed into drafts of findings. `consumed` is one client's activity in
+// one topic, with a fetch position per partition. A draft with `harm` becomes a problem; without it, it is at most a risk.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -17,8 +19,14 @@ import {
   toOccurrences,
 } from './client-context.ts'
 
-/** kafka-python throws once and then stops fetching, which looks the same as a slow handler. */
+/**
+ * On a codec that it lacks, kafka-python throws once and then stops fetching. A slow handler looks the same, so this long a pause
+ * is required.
+ */
 const codecDoubtMs = 5_000
+
+/** A batch that was delivered this often at the same offset is not being processed. */
+const stuckDeliveriesMin = 3
 
 const listGroupIds = (context: ClientContext, consumed: ConsumedTopic): string[] =>
   distinct(listGroupOffsets(context, consumed).map(it => it.groupId))
@@ -44,6 +52,10 @@ export const abortedRecordsRead: Check = context =>
     })
   })
 
+/**
+ * Reports jumps: offset resets after OFFSET_OUT_OF_RANGE, as from offset 100, which retention has deleted, to the log start at
+ * 500.
+ */
 export const positionLost: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     if (consumed.counts.jumps.total === 0) return []
@@ -54,17 +66,17 @@ export const positionLost: Check = context =>
         jump.wasReading || listCommitted(context, consumed, partition).some(it => it.resumedAt.includes(jump.from))
       return isUnwanted ? [{ ...jump, partition }] : []
     })
-    const [first] = jumps
-    if (first === undefined) return []
+    const [firstJump] = jumps
+    if (firstJump === undefined) return []
     const client = context.clientOf(consumed)
-    const skipped = jumps.reduce((sum, { from, to }) => sum + to - from, 0)
+    const skippedCount = jumps.reduce((sum, { from, to }) => sum + to - from, 0)
     const isToEnd = jumps.some(it => it.isToEnd)
     return clientDraft([client], {
       id: 'position-lost',
       of: consumed.topic,
       harm: Harm.fromCounter([consumed], 'jumps'),
-      sentence: `${clientName(client)} skipped up to ${plural(skipped, 'record')} of ${consumed.topic}.`,
-      evidence: `Offset ${formatCount(first.from)} of partition ${first.partition} was deleted before it was consumed. The consumer continued at ${formatCount(first.to)}${first.isToEnd ? ', the end of the partition' : ''}.`,
+      sentence: `${clientName(client)} skipped up to ${plural(skippedCount, 'record')} of ${consumed.topic}.`,
+      evidence: `Offset ${formatCount(firstJump.from)} of partition ${firstJump.partition} was deleted before it was consumed. The consumer continued at ${formatCount(firstJump.to)}${firstJump.isToEnd ? ', the end of the partition' : ''}.`,
       cure: `Keep records for longer than the consumer can lag (retention.ms, retention.bytes).${isToEnd ? ' Reset to the earliest offset instead of the latest; a new group then starts there too.' : ''}`,
       settings: isToEnd ? settings.resetToEarliest : {},
       groups: listGroupIds(context, consumed),
@@ -75,12 +87,12 @@ export const positionLost: Check = context =>
 
 export const missingCodec: Check = context =>
   context.activity.consumed.flatMap(consumed => {
-    const unread = findUnreadCodec(context, consumed)
-    if (unread === undefined) return []
-    const { codec, hasStopped, position } = unread
+    const unreadCodec = findUnreadCodec(context, consumed)
+    if (unreadCodec === undefined) return []
+    const { codec, hasStopped, position } = unreadCodec
     const client = context.clientOf(consumed)
     const producer = rowsOfTopic(context.activity.produced, consumed.topic).find(it => it.codec === codec)
-    const source = producer === undefined ? '' : ` from ${clientName(context.clientOf(producer))}`
+    const producerNote = producer === undefined ? '' : ` from ${clientName(context.clientOf(producer))}`
     const draft = clientDraft([client], {
       id: hasStopped ? 'missing-codec' : 'unread-codec',
       of: consumed.topic,
@@ -88,7 +100,7 @@ export const missingCodec: Check = context =>
       harm: Harm.fromRedelivery(position.repeat),
       harmless: 'If the package is installed, the consumer has stopped there for another reason.',
       sentence: `${clientName(client)} ${hasStopped ? 'stops at' : 'may be unable to read'} ${codec} batches in ${consumed.topic}.`,
-      evidence: `It received a ${codec} batch${source} at offset ${formatCount(position.offset)} of partition ${position.partition}, and has not read past it. Its library needs a package for ${codec}.`,
+      evidence: `It received a ${codec} batch${producerNote} at offset ${formatCount(position.offset)} of partition ${position.partition}, and has not read past it. Its library needs a package for ${codec}.`,
       cure: 'Add the codec to the consumer. Changing the producer does not help with the existing records.',
       settings: settings.codecPackage(codec),
       topics: [consumed.topic],
@@ -99,6 +111,11 @@ export const missingCodec: Check = context =>
     return groups.length === 0 ? [draft] : groups.map(group => ({ ...draft, of: `${consumed.topic} ${group}`, groups: [group] }))
   })
 
+/**
+ * Finds a position at which the consumer received a batch in a codec that its library needs an extra package for, and that it has
+ * never read past. `hasStopped` is true if it behaves as that library does without the package, and false if that is only
+ * possible.
+ */
 function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {
   const library = identifyLibrary(context.clientOf(consumed))?.library
   if (library === undefined) return undefined
@@ -107,12 +124,14 @@ function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {
   for (const position of positions) {
     const codec = position.codecs.find(it => needsPackage(it) && !consumed.codecsRead.includes(it))
     if (codec === undefined) continue
-    const committed = listCommitted(context, consumed, position.partition)
-    if (committed.some(it => it.offset > position.offset)) continue
+    const groupCommits = listCommitted(context, consumed, position.partition)
+    const hasCommittedPastIt = groupCommits.some(it => it.offset > position.offset)
+    if (hasCommittedPastIt) continue
     // kafkajs gives up for good at the first such batch, and aiokafka fetches it again.
-    const hasStopped = library === 'kafkajs' ? !position.isConnected : position.repeat !== null && position.deliveries >= 3
+    const hasStopped =
+      library === 'kafkajs' ? !position.isConnected : position.repeat !== null && position.deliveries >= stuckDeliveriesMin
     const waitedMs = context.activity.asOfMs - (position.deliveredMs ?? context.activity.asOfMs)
-    const mayHaveStopped = library === 'kafka-python' && committed.length > 0 && waitedMs >= codecDoubtMs
+    const mayHaveStopped = library === 'kafka-python' && groupCommits.length > 0 && waitedMs >= codecDoubtMs
     if (hasStopped || mayHaveStopped) return { codec, position, hasStopped }
   }
   return undefined
@@ -150,6 +169,7 @@ function findResetToEnd(context: ClientContext, consumed: ConsumedTopic, { parti
   const { offset, atMs } = startAtEnd
   const logStart = context.topics.get(consumed.topic)?.startOffset?.(partition) ?? offset
   const skipped = offset - logStart
+  // `missingMs` is when OffsetFetch last told the client that its group has no offset.
   const [latestLookup] = listCommitted(context, consumed, partition)
     .filter(it => it.missingMs <= atMs && atMs - it.missingMs < resetWithinMs)
     .sort((one, other) => other.missingMs - one.missingMs)

@@ -1,4 +1,9 @@
-// Checks the members of consumer groups: differing subscriptions, late polls and missed heartbeats.
+// Checks the members of consumer groups: differing subscriptions, late polls and missed heartbeats. Each check turns the activity
+// that the brokers have observed into drafts of findings. A draft with `harm` becomes a problem; without it, it is at most a
+// risk.
+// Example: two members of one group start together, one subscribed to orders and one to payments. That is reported after 3 s. If
+// the second starts later and subscribes to both, it may be a new version in a rolling deployment, and is reported only after 2
+// minutes.
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
@@ -11,14 +16,15 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { Draft } from '../finding.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
+/** `subscription` is the sorted list of topics as one string, for comparisons. */
 type Subscriber = ObservedMember & { readonly topics: readonly string[]; readonly subscription: string }
 
 /** How long the subscriptions of two members must have differed. */
-const settledMs = 3_000
+const differingMinMs = 3_000
 /** The longer threshold for members that may be the old and new version of one application. */
-const deploymentMs = 120_000
+const deploymentMaxMs = 120_000
 /** Members that subscribe within this time were started together. */
-const togetherMs = 1_000
+const startedTogetherMs = 1_000
 /** In larger groups, each subscription is represented by its most recently active members. */
 const comparedMax = 200
 
@@ -34,15 +40,16 @@ export const mixedSubscriptions: Check = context => {
   })
 }
 
+/** Finds two members whose subscriptions have differed for too long, the one that subscribed earlier first. */
 function findDifferingPair(members: readonly Subscriber[]): readonly [Subscriber, Subscriber] | undefined {
   if (members.every(it => it.subscription === members[0]?.subscription)) return undefined
-  const compared = selectCompared(members)
-  const oldestFirst = compared.toSorted((one, other) => one.topicsSinceMs - other.topicsSinceMs)
+  const comparedMembers = selectCompared(members)
+  const oldestFirst = comparedMembers.toSorted((one, other) => one.topicsSinceMs - other.topicsSinceMs)
   for (const [index, older] of oldestFirst.entries())
     for (const newer of oldestFirst.slice(index + 1)) {
       const sideBySideMs = Math.min(older.lastMs, newer.lastMs) - newer.topicsSinceMs
-      if (older.subscription === newer.subscription || sideBySideMs < settledMs) continue
-      if (sideBySideMs >= deploymentMs || !mayBeDeployment(older, newer, compared)) return [older, newer]
+      if (older.subscription === newer.subscription || sideBySideMs < differingMinMs) continue
+      if (sideBySideMs >= deploymentMaxMs || !mayBeDeployment(older, newer, comparedMembers)) return [older, newer]
     }
   return undefined
 }
@@ -57,44 +64,52 @@ function selectCompared(members: readonly Subscriber[]): Subscriber[] {
 
 /** A new version starts later than the old one, and either keeps some of its topics or replaces one of its members. */
 function mayBeDeployment(older: Subscriber, newer: Subscriber, members: readonly Subscriber[]): boolean {
-  if (newer.topicsSinceMs - older.topicsSinceMs < togetherMs) return false
+  const haveStartedTogether = newer.topicsSinceMs - older.topicsSinceMs < startedTogetherMs
+  if (haveStartedTogether) return false
   if (newer.topics.some(topic => older.topics.includes(topic))) return true
-  const oldVersion = members.filter(it => it.subscription === older.subscription)
-  const stopped = oldVersion.filter(it => it.end !== null || it.disconnectedMs !== null)
-  return stopped.some(it => it.lastMs < older.lastMs - togetherMs && it.lastMs > newer.firstMs - deploymentMs)
+  const oldVersionMembers = members.filter(it => it.subscription === older.subscription)
+  const stoppedMembers = oldVersionMembers.filter(it => it.end !== null || it.disconnectedMs !== null)
+  // A replaced member stopped while `older` kept running, and not long before `newer` started.
+  const wasReplaced = ({ lastMs }: Subscriber) =>
+    lastMs < older.lastMs - startedTogetherMs && lastMs > newer.firstMs - deploymentMaxMs
+  return stoppedMembers.some(wasReplaced)
 }
 
-function describeMismatch(context: ClientContext, all: readonly Subscriber[], pair: readonly [Subscriber, Subscriber]): Draft {
+function describeMismatch(
+  context: ClientContext,
+  groupMembers: readonly Subscriber[],
+  pair: readonly [Subscriber, Subscriber],
+): Draft {
   const [older, newer] = pair
   const { groupId } = older
-  const members = all.filter(it => it.lastMs >= newer.topicsSinceMs)
-  const unread = findUnassigned(context, members)
+  const currentMembers = groupMembers.filter(it => it.lastMs >= newer.topicsSinceMs)
+  const unassigned = findUnassigned(context, currentMembers)
   const describe = (it: Subscriber) => `${clientName(context.clientOf(it))} subscribes to ${formatList(it.topics)}`
-  const both = `${describe(older)}; ${describe(newer)}.`
+  const bothSubscriptions = `${describe(older)}; ${describe(newer)}.`
   const clients = pair.map(it => context.clientOf(it))
   const cure = 'Give each application its own group id, and set the offsets of a new group before it starts.'
-  const common = {
+  const commonFields = {
     of: groupId,
     groups: [groupId],
     topics: distinct(pair.flatMap(it => it.topics)),
     cure,
     sinceMs: newer.topicsSinceMs,
   }
-  if (unread.length === 0)
+  if (unassigned.length === 0)
     return clientDraft(clients, {
-      ...common,
+      ...commonFields,
       id: 'mixed-subscriptions',
       level: 'risk',
       harmless: 'This is harmless during a long deployment.',
       sentence: `The members of ${groupId} subscribe to different topics.`,
-      evidence: `${both} They share their rebalances, and when one of them stops, the group looks alive while a topic may have no consumer.`,
+      evidence: `${bothSubscriptions} They share their rebalances, and when one of them stops, the group looks alive while a topic may have no consumer.`,
     })
   return clientDraft(clients, {
-    ...common,
+    ...commonFields,
     id: 'unread-subscription',
-    harm: Harm.fromState('records-unreachable', unread),
-    sentence: `No member of ${groupId} consumes ${plural(unread.length, 'partition')} of ${formatList(distinct(unread.map(it => it.topic)))}.`,
-    evidence: `The members subscribe to different topics: ${both} Those partitions were assigned to no member that subscribes to them.`,
+    harm: Harm.fromState('records-unreachable', unassigned),
+    sentence: `No member of ${groupId} consumes ${plural(unassigned.length, 'partition')} of ${formatList(distinct(unassigned.map(it => it.topic)))}.`,
+    evidence: `The members subscribe to different topics: ${bothSubscriptions} Those partitions were assigned to no member that subscribes to them.`,
   })
 }
 
@@ -104,25 +119,32 @@ function describeMismatch(context: ClientContext, all: readonly Subscriber[], pa
  */
 function findUnassigned({ seesAllClients, topics }: ClientContext, members: readonly Subscriber[]): { readonly topic: string }[] {
   if (!seesAllClients) return []
-  if (members.some(it => it.protocol !== 'classic' || it.joiningSinceMs !== null || it.heartbeatMs === null)) return []
+  const hasFinalAssignment = (it: Subscriber) =>
+    it.protocol === 'classic' && it.joiningSinceMs === null && it.heartbeatMs !== null
+  if (!members.every(hasFinalAssignment)) return []
   return [...new Set(members.flatMap(it => it.topics))].flatMap(topic => {
     const subscribers = members.filter(it => it.topics.includes(topic))
-    const owned = subscribers.flatMap(it => it.assigned ?? []).filter(it => it.topic === topic)
-    const missing = (topics.get(topic)?.partitions ?? 0) - new Set(owned.map(it => it.partition)).size
-    return Array.from({ length: Math.max(0, missing) }, () => ({ topic }))
+    const assignedPartitions = subscribers.flatMap(it => it.assigned ?? []).filter(it => it.topic === topic)
+    const unassignedCount = (topics.get(topic)?.partitions ?? 0) - new Set(assignedPartitions.map(it => it.partition)).size
+    return Array.from({ length: Math.max(0, unassignedCount) }, () => ({ topic }))
   })
 }
 
+/** Suggested if the member's max.poll.interval.ms is unknown. It is twice the default. */
+const fallbackPollIntervalMs = 600_000
+
 export const latePoll: Check = context =>
   context.activity.groupIncidents.flatMap(incidents => {
+    // `latePolls`: the member left and gave the poll interval as its reason.
+    // `absences`: it left without a reason after a whole poll interval without commits, and rejoined later.
     const { absences, latePolls } = incidents.counts
-    const isReported = latePolls.total > 0
-    if (!isReported && !hasRefetched(context, incidents)) return []
+    const hasStatedReason = latePolls.total > 0
+    if (!hasStatedReason && !hasRefetched(context, incidents)) return []
     const client = context.clientOf(incidents)
-    const count = isReported ? latePolls : absences
+    const count = hasStatedReason ? latePolls : absences
     const member = rowsOfClient(context.activity.members, incidents.client).find(it => it.groupId === incidents.groupId)
     const limitMs = incidents.limitMs || member?.rebalanceTimeoutMs
-    const limit = limitMs ? formatDuration(limitMs) : 'too long'
+    const limitText = limitMs ? formatDuration(limitMs) : 'too long'
     return clientDraft([client], {
       id: 'late-poll',
       of: incidents.groupId,
@@ -130,16 +152,17 @@ export const latePoll: Check = context =>
       harm: Harm.fromCounter([incidents], 'latePolls'),
       harmless: 'It may also have left and rejoined on purpose.',
       groups: [incidents.groupId],
-      sentence: `${clientName(client)} ${isReported ? '' : 'probably '}polls too late and drops out of ${incidents.groupId}.`,
-      evidence: isReported
-        ? `It left ${formatTimes(count.total)} because it had not polled for ${limit}. Uncommitted records are processed again.`
-        : `It left ${formatTimes(count.total)} after a whole poll interval without commits, rejoined, and fetched the same records again. Its maximum poll interval is ${limit}.`,
+      sentence: `${clientName(client)} ${hasStatedReason ? '' : 'probably '}polls too late and drops out of ${incidents.groupId}.`,
+      evidence: hasStatedReason
+        ? `It left ${formatTimes(count.total)} because it had not polled for ${limitText}. Uncommitted records are processed again.`
+        : `It left ${formatTimes(count.total)} after a whole poll interval without commits, rejoined, and fetched the same records again. Its maximum poll interval is ${limitText}.`,
       cure: 'Process fewer records per poll, or allow more time between polls. A member that hangs is then noticed later.',
       ...toOccurrences(count),
-      settings: settings.pollInterval(limitMs ? raiseLimit(limitMs) : 600_000),
+      settings: settings.pollInterval(limitMs ? raiseLimit(limitMs) : fallbackPollIntervalMs),
     })
   })
 
+/** Whether the client has received records of the group's topics a second time since its first absence. */
 function hasRefetched({ activity }: ClientContext, { client, counts: { absences }, groupId }: GroupIncidents): boolean {
   if (absences.total === 0) return false
   const topics = new Set(
@@ -150,6 +173,7 @@ function hasRefetched({ activity }: ClientContext, { client, counts: { absences 
   return rowsOfClient(activity.consumed, client).some(it => topics.has(it.topic) && it.counts.repeats.lastMs >= absences.firstMs)
 }
 
+/** Reports silences: the member stayed connected, but sent no heartbeat for longer than its session timeout. */
 export const blockedHeartbeat: Check = ({ clientOf, activity }) =>
   activity.groupIncidents
     .filter(({ counts }) => counts.silences.total > 0)

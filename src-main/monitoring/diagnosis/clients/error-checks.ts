@@ -1,4 +1,8 @@
-// Turns the errors that clients received into findings. A refinement names a more specific cause than the error code alone.
+// Turns the errors that the brokers returned to clients into drafts of findings.
+// By default, the text comes from the error table (`adviceFor`), which has a general cause and fix for each error code. A
+// "refinement" looks at the client's other activity to name a more specific cause, or to dismiss the error as harmless.
+// Example: PRODUCER_FENCED becomes "Two producers have the same transactional id" if another producer has claimed that id, and "A
+// transaction timed out" if none has.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
@@ -27,8 +31,9 @@ import {
 import { formatList } from '../../../shared/text/lists.ts'
 import { changeTopologyFix } from './streams-groups.ts'
 
-/** A retriable error is worth a risk once it has recurred for this long, and for as long as it keeps recurring. */
+/** A retriable error is reported once it has recurred for this long. */
 const recurringMs = 5_000
+/** It is no longer reported once it has not occurred for this long. */
 const stillRecurringMs = 15_000
 /** Kafka Streams recovers from a transaction timeout, so it is only reported after errors in this many different seconds. */
 const streamsTimeoutsMin = 3
@@ -37,13 +42,13 @@ const attemptsMin = 3
 
 /** A more specific cause than the error table can give. `sentence` gets the name, or the number, of the affected clients. */
 interface SpecificCause extends Pick<ClientDraft, 'id' | 'settings'> {
-  sentence(who: string): string
+  sentence(clientNames: string): string
   readonly cause?: string
   readonly fix?: string
   /** Errors with the same id and subject become one finding. By default, the subject is the topic and the group. */
   readonly subject?: string
   /** Clients that cause the error without receiving it. */
-  readonly others?: readonly { readonly client: string }[]
+  readonly causingClients?: readonly { readonly client: string }[]
   /** Reports a retriable error at its first occurrence. */
   readonly isCertain?: boolean
   /** Keeps the finding a risk however long the error persists, with this harmless explanation. */
@@ -55,18 +60,19 @@ type Refinement = (error: ClientError, context: ClientContext) => SpecificCause 
 
 /** Reports the errors that clients received. Each cause becomes one finding, which lists all affected clients. */
 export const receivedErrors: Check = context => {
-  const judged = context.activity.errors.flatMap(error => {
-    const specific = refinements[error.error]?.(error, context)
-    const isRoutine = specific === undefined && adviceFor(error.error).errorClass === 'routine'
-    if (specific === 'harmless' || isRoutine || error.count.total === 0) return []
+  const reportedErrors = context.activity.errors.flatMap(error => {
+    const specificCause = refinements[error.error]?.(error, context)
+    const isRoutine = specificCause === undefined && adviceFor(error.error).errorClass === 'routine'
+    if (specificCause === 'harmless' || isRoutine || error.count.total === 0) return []
     const isRecent = context.activity.asOfMs - error.count.lastMs < stillRecurringMs
     const isRecurring = error.isOngoing && isRecent && error.persistedMs >= recurringMs
-    const isReported = isRecurring || specific?.isCertain === true || hasGivenUp(error, context)
-    if (Harm.fromError(error) === undefined && !isReported) return []
-    const subject = specific?.subject ?? [error.topic, error.groupId]
-    return { error, specific, key: JSON.stringify([specific?.id ?? error.error, subject]) }
+    const isWorthReporting = isRecurring || specificCause?.isCertain === true || hasGivenUp(error, context)
+    const isHarmful = Harm.fromError(error) !== undefined
+    if (!isHarmful && !isWorthReporting) return []
+    const subject = specificCause?.subject ?? [error.topic, error.groupId]
+    return { error, specific: specificCause, key: JSON.stringify([specificCause?.id ?? error.error, subject]) }
   })
-  const drafts = [...groupedBy(judged, it => it.key)].map(([key, withSameCause]) => {
+  const drafts = [...groupedBy(reportedErrors, it => it.key)].map(([key, withSameCause]) => {
     const errors = withSameCause.map(it => it.error).sort((one, other) => other.count.total - one.count.total)
     return describeErrors(context, key, errors, withSameCause[0]?.specific)
   })
@@ -78,38 +84,45 @@ export const receivedErrors: Check = context => {
 function hasGivenUp(error: ClientError, { clientOf }: ClientContext): boolean {
   const { connections, lastMs } = clientOf(error)
   const hasRetried = error.count.total >= attemptsMin && (error.persistedMs >= recurringMs || error.api === 'Metadata')
-  return error.isOngoing && hasRetried && connections === 0 && Math.abs(lastMs - error.count.lastMs) < recurringMs
+  const hasDisconnectedAfterError = connections === 0 && Math.abs(lastMs - error.count.lastMs) < recurringMs
+  return error.isOngoing && hasRetried && hasDisconnectedAfterError
 }
 
-function describeErrors(context: ClientContext, key: string, errors: readonly ClientError[], specific?: SpecificCause): Draft {
+function describeErrors(
+  context: ClientContext,
+  key: string,
+  errors: readonly ClientError[],
+  specificCause?: SpecificCause,
+): Draft {
   const { api, error, message } = errors[0] as ClientError
   const advice = adviceFor(error)
-  const clients = [...new Set([...errors, ...(specific?.others ?? [])].map(it => context.clientOf(it)))]
-  const who = nameOrCount(distinct(clients.map(clientName)), 'client')
+  const clients = [...new Set([...errors, ...(specificCause?.causingClients ?? [])].map(it => context.clientOf(it)))]
+  const clientNames = nameOrCount(distinct(clients.map(clientName)), 'client')
   const count = sumCounts(errors, it => it.count)
   const topics = distinct(errors.map(it => it.topic))
   const groups = distinct(errors.map(it => it.groupId))
   const targets = [...topics, ...groups].map(quoteIfOdd)
-  const target = targets.length === 0 ? '' : ` for ${formatList(targets)}`
+  const targetText = targets.length === 0 ? '' : ` for ${formatList(targets)}`
   const apis = formatList(distinct(errors.map(it => it.api)))
   const errorNames = formatList(distinct(errors.map(it => it.error)))
   const persistedMs = errors.reduce((longest, it) => Math.max(longest, it.persistedMs), 0)
-  const duration = persistedMs < recurringMs ? '' : `, for ${formatSeconds(persistedMs)}`
-  const hasOwnMessage = specific === undefined && message !== null && message !== advice.cause
+  const durationText = persistedMs < recurringMs ? '' : `, for ${formatSeconds(persistedMs)}`
+  const hasOwnMessage = specificCause === undefined && message !== null && message !== advice.cause
   return clientDraft(clients, {
-    id: specific?.id ?? 'request-rejected',
+    id: specificCause?.id ?? 'request-rejected',
     sharedCause: key,
     role: 'error',
-    harm: specific?.harmless === undefined ? errors.map(it => Harm.fromError(it)).find(it => it !== undefined) : undefined,
-    harmless: specific?.harmless ?? 'This is harmless if it ends soon, for example when a broker or a topic becomes available.',
-    sentence: specific?.sentence(who) ?? `${api} fails with ${error} for ${who}.`,
+    harm: specificCause?.harmless === undefined ? errors.map(it => Harm.fromError(it)).find(it => it !== undefined) : undefined,
+    harmless:
+      specificCause?.harmless ?? 'This is harmless if it ends soon, for example when a broker or a topic becomes available.',
+    sentence: specificCause?.sentence(clientNames) ?? `${api} fails with ${error} for ${clientNames}.`,
     evidence: joinSentences(
-      `${apis}${target} failed ${formatTimes(count.total)} with ${errorNames}${duration}.`,
-      specific?.cause ?? advice.cause,
+      `${apis}${targetText} failed ${formatTimes(count.total)} with ${errorNames}${durationText}.`,
+      specificCause?.cause ?? advice.cause,
       hasOwnMessage && `The broker said: ${asSentence(message)}`,
     ),
-    cure: specific?.fix ?? advice.fix,
-    settings: specific?.settings ?? {},
+    cure: specificCause?.fix ?? advice.fix,
+    settings: specificCause?.settings ?? {},
     error: { api, name: error, count: count.total },
     topics,
     groups,
@@ -117,25 +130,25 @@ function describeErrors(context: ClientContext, key: string, errors: readonly Cl
   })
 }
 
-/** A stray space is often the very reason for the error. */
+/** Quotes a name with unusual characters, so that a stray space becomes visible. That is often the reason for the error. */
 const quoteIfOdd = (name: string): string => (/^[\w.-]+$/.test(name) ? name : JSON.stringify(name))
 
-const tooLarge: Refinement = (error, { clientOf }) => {
+const refineTooLarge: Refinement = (error, { clientOf }) => {
   const { batch, topic } = error
   if (batch === null) return undefined
   if (batch.records === 1)
     return {
       id: 'record-too-large',
-      sentence: who => `Records from ${who} are too large for ${topic}.`,
+      sentence: clientNames => `Records from ${clientNames} are too large for ${topic}.`,
       cause: `One record had ${formatBytes(batch.sizeBytes)}.`,
       fix: `Send smaller records, or raise max.message.bytes of the topic to at least ${batch.sizeBytes}.`,
     }
-  // The other libraries split such a batch and send the parts.
+  // Only the libraries in `smallerBatches` fail on an oversized batch. The others split it and send the parts.
   const library = identifyLibrary(clientOf(error))?.library
   if (library === undefined || settings.smallerBatches[library] === undefined) return 'harmless'
   return {
     id: 'batch-too-large',
-    sentence: who => `Batches from ${who} are too large for ${topic}.`,
+    sentence: clientNames => `Batches from ${clientNames} are too large for ${topic}.`,
     cause: `One batch had ${formatBytes(batch.sizeBytes)}. ${library} does not split such a batch, so all its records fail.`,
     fix: 'Keep the batches within max.message.bytes of the topic, or raise that limit.',
     settings: settings.smallerBatches,
@@ -144,55 +157,66 @@ const tooLarge: Refinement = (error, { clientOf }) => {
 
 const adminApi = /^(?:Describe|Delete|Create)|Alter/
 
-/** Admin clients probe for topics, and a producer keeps requesting the metadata of a deleted topic for minutes. */
-const unknownTopic: Refinement = (error, context) => {
+/**
+ * Reports a missing topic only if the client has never used it. Admin clients probe for topics on purpose, and a producer keeps
+ * requesting the metadata of a deleted topic for minutes.
+ */
+const refineUnknownTopic: Refinement = (error, context) => {
   const { api, client, topic } = error
   const { activity, topics } = context
   if (api !== 'Metadata') return adminApi.test(api) ? 'harmless' : undefined
-  const used = [...rowsOfClient(activity.produced, client), ...rowsOfClient(activity.consumed, client)]
-  if (topic === null || topics.has(topic) || used.some(it => it.topic === topic)) return 'harmless'
-  const sentence = (who: string) => `Topic ${topic} does not exist, but is requested by ${who}.`
+  const usedTopics = [...rowsOfClient(activity.produced, client), ...rowsOfClient(activity.consumed, client)]
+  if (topic === null || topics.has(topic) || usedTopics.some(it => it.topic === topic)) return 'harmless'
+  const sentence = (clientNames: string) => `Topic ${topic} does not exist, but is requested by ${clientNames}.`
+  // The sentence says it all, so the empty `cause` replaces the one from the error table.
   if (!isWaitingConsumer(error, context)) return { id: 'unknown-topic', sentence, cause: '' }
   const harmless = 'This is harmless if the consumer is waiting for the topic to be created.'
   return { id: 'unknown-topic', subject: `consumers of ${topic}`, sentence, cause: '', harmless }
 }
 
-/** librdkafka finds its coordinator, but does not join before one of its topics exists. */
+/**
+ * Whether the client is a consumer that is waiting for the topic. librdkafka doesn't join before one of its topics exists, so a
+ * client that has looked up a coordinator also counts, unless it is a transactional producer.
+ */
 function isWaitingConsumer(error: ClientError, { activity, clientOf }: ClientContext): boolean {
   const hasUsed = (api: string) => clientOf(error).apis.some(it => it.api === api)
   const isSubscribed = rowsOfClient(activity.members, error.client).some(it => it.topics?.includes(error.topic ?? ''))
   return isSubscribed || (hasUsed('FindCoordinator') && rowsOfClient(activity.transactionalIds, error.client).length === 0)
 }
 
-/** An authenticated client gets the same error if it authenticates again too soon. */
-const noSasl: Refinement = ({ api, identity }) => {
+/**
+ * Detects SASL on a listener without it. A client with a user is excluded: it gets this error if it authenticates again too soon.
+ */
+const refineSaslState: Refinement = ({ api, identity }) => {
   if (api !== 'SaslHandshake' || identity.user !== '') return undefined
   return {
     id: 'request-rejected',
     subject: 'no SASL',
-    sentence: who => `The listener has no SASL, but gets SASL handshakes from ${who}.`,
+    sentence: clientNames => `The listener has no SASL, but gets SASL handshakes from ${clientNames}.`,
     cause: 'This port does not authenticate its clients, so the user and password were never checked.',
     fix: "Remove the client's SASL settings (security.protocol=PLAINTEXT or SSL), or connect to the port of a SASL listener.",
   }
 }
 
-const oldVersion: Refinement = (error, { clientOf }) => {
+const refineUnsupportedVersion: Refinement = (error, { clientOf }) => {
   const { api, version } = error
   const oldestSupported = knownApis.find(it => it.name === api)?.versions[0] ?? 0
   if (version >= oldestSupported) return undefined
   // ZooKeeper's connect request begins with zeros, which read as Produce version 0 without a client id.
-  if (api === 'Produce' && version === 0 && error.identity.clientId === '' && clientOf(error).apis.length === 1)
+  const mayBeZooKeeperClient =
+    api === 'Produce' && version === 0 && error.identity.clientId === '' && clientOf(error).apis.length === 1
+  if (mayBeZooKeeperClient)
     return {
       id: 'old-api-version',
       subject: error.client,
-      sentence: who => `A ZooKeeper client or a very old producer is connecting: ${who}.`,
+      sentence: clientNames => `A ZooKeeper client or a very old producer is connecting: ${clientNames}.`,
       cause: 'Kafka 4 supports neither, and closes the connection.',
       fix: 'Use a client that connects with bootstrap.servers instead of a ZooKeeper address.',
     }
   return {
     id: 'old-api-version',
     subject: error.client,
-    sentence: who => `${who} sends requests that Kafka 4 no longer supports.`,
+    sentence: clientNames => `${clientNames} sends requests that Kafka 4 no longer supports.`,
     cause: `The broker closes the connection after ${api} version ${version} (${libraryText(clientOf(error))}).`,
     settings: settings.negotiatedVersions,
   }
@@ -201,7 +225,7 @@ const oldVersion: Refinement = (error, { clientOf }) => {
 /** Only the message tells a changed topology from a malformed request. Our brokers and Apache Kafka word it differently. */
 const changedTopologyMessage = /^The topology differs|^Topology updates/
 
-const changedTopology: Refinement = ({ api, groupId, message }) => {
+const refineInvalidRequest: Refinement = ({ api, groupId, message }) => {
   if (api !== 'StreamsGroupHeartbeat' || !changedTopologyMessage.test(message ?? '')) return undefined
   return {
     id: 'request-rejected',
@@ -224,34 +248,34 @@ const describeOtherProtocol = (groupId: string | null): SpecificCause => ({
 })
 
 /** A heartbeat gets GROUP_ID_NOT_FOUND from a group of another type. Other requests get it routinely, if the group does not exist. */
-const otherGroupType: Refinement = ({ api, groupId, message }) =>
+const refineGroupNotFound: Refinement = ({ api, groupId, message }) =>
   api.endsWith('GroupHeartbeat') && / is not a \w+ group/.test(message ?? '') ? describeOtherProtocol(groupId) : undefined
 
-const noCommonAssignor: Refinement = ({ assignors, count, groupId }, { activity }) => {
+const refineInconsistentProtocol: Refinement = ({ assignors, count, groupId }, { activity }) => {
   if (assignors.length === 0) return undefined
-  const present = rowsOfGroup(activity.members, groupId).filter(
+  const membersAtError = rowsOfGroup(activity.members, groupId).filter(
     it => it.firstMs <= count.lastMs && (it.end === null || it.end.atMs >= count.lastMs),
   )
-  if (present.some(it => it.protocol === 'streams')) return describeOtherProtocol(groupId)
-  const members = present.filter(it => it.assignors.length > 0)
-  const common = (members[0]?.assignors ?? []).filter(name => members.every(it => it.assignors.includes(name)))
+  if (membersAtError.some(it => it.protocol === 'streams')) return describeOtherProtocol(groupId)
+  const members = membersAtError.filter(it => it.assignors.length > 0)
+  const commonAssignors = (members[0]?.assignors ?? []).filter(name => members.every(it => it.assignors.includes(name)))
   return {
     id: 'no-common-assignor',
-    sentence: who => `${who} cannot join ${groupId}: there is no common assignor.`,
-    cause: `The consumer offers ${formatList(assignors)}${common.length === 0 ? '' : `, and the members ${formatList(common)}`}.`,
-    settings: settings.assignor(common.find(name => !assignors.includes(name)) ?? ''),
+    sentence: clientNames => `${clientNames} cannot join ${groupId}: there is no common assignor.`,
+    cause: `The consumer offers ${formatList(assignors)}${commonAssignors.length === 0 ? '' : `, and the members ${formatList(commonAssignors)}`}.`,
+    settings: settings.assignor(commonAssignors.find(name => !assignors.includes(name)) ?? ''),
   }
 }
 
-const sharedInstanceId: Refinement = ({ groupId, instanceId }, { activity }) => ({
+const refineFencedInstance: Refinement = ({ groupId, instanceId }, { activity }) => ({
   id: 'shared-instance-id',
   subject: `${groupId} ${instanceId}`,
   sentence: () => `Two consumers of ${groupId} have the same group.instance.id.`,
   cause: `Both use ${instanceId ?? 'the same id'}, so only one of them can be a member at a time.`,
-  others: rowsOfGroup(activity.members, groupId).filter(it => instanceId !== null && it.instanceId === instanceId),
+  causingClients: rowsOfGroup(activity.members, groupId).filter(it => instanceId !== null && it.instanceId === instanceId),
 })
 
-const notMember: Refinement = ({ api, client, count, groupId, isMember }, { activity }) => {
+const refineUnknownMember: Refinement = ({ api, client, count, groupId, isMember }, { activity }) => {
   // An eviction has its own finding, which also names the reason.
   const incidents = rowsOfClient(activity.groupIncidents, client).find(it => it.groupId === groupId)?.counts
   if (incidents !== undefined && incidents.latePolls.total + incidents.silences.total + incidents.absences.total > 0)
@@ -261,18 +285,19 @@ const notMember: Refinement = ({ api, client, count, groupId, isMember }, { acti
   if (rowsOfClient(activity.consumed, client).length === 0) return 'harmless'
   // A member's last commit after leaving is rejected too, but only briefly.
   const wasMember = rowsOfGroup(activity.members, groupId).some(it => it.client === client)
-  if (wasMember && (count.total <= 2 || count.seconds < 2)) return undefined
+  const isBrief = count.total <= 2 || count.seconds < 2
+  if (wasMember && isBrief) return undefined
   return {
     id: 'assign-and-subscribe',
     isCertain: true,
-    sentence: who => `Commits from ${who} are rejected: not a member of ${groupId}.`,
+    sentence: clientNames => `Commits from ${clientNames} are rejected: not a member of ${groupId}.`,
     cause: 'The consumer assigns its own partitions, while others subscribe with the same group id. Its progress is not saved.',
     fix: 'Give the consumer its own group id, and set the offsets of that group before it starts.',
   }
 }
 
 /** The coordinator fences a producer only if another one takes its transactional id, or if its transaction times out. */
-const fenced: Refinement = ({ error, transactionalId, count, identity }, { activity }) => {
+const refineFencedProducer: Refinement = ({ error, transactionalId, count, identity }, { activity }) => {
   // A producer that is only idempotent bumps its epoch and retries.
   if (transactionalId === null) return error === 'INVALID_PRODUCER_EPOCH' ? 'harmless' : undefined
   const rows = rowsOfTransactionalId(activity.transactionalIds, transactionalId)
@@ -285,32 +310,39 @@ const fenced: Refinement = ({ error, transactionalId, count, identity }, { activ
       cause: "One took the id over while the other was still running, so the other's transaction was rejected.",
       fix: 'Give each instance its own id, which it keeps across restarts. If one instance replaces another, stop the old one first.',
       settings: settings.uniqueTransactionalId,
-      others: successors,
+      causingClients: successors,
     }
   // A long rebalance outlasts the 10 s transactions of Kafka Streams, which then recovers by design.
   if (isStreamsThreadClient(identity.clientId) && count.seconds < streamsTimeoutsMin) return 'harmless'
   const timeoutMs = rows.find(it => it.timeoutMs !== null)?.timeoutMs ?? 0
-  const isOldEnough = rows.some(row => row.claims.some(claim => count.lastMs - claim.atMs >= timeoutMs))
-  if (timeoutMs <= 0 || !isOldEnough || rows.every(it => it.fencings.length === 0)) return undefined
+  // A claim is an InitProducerId by a new instance. No transaction can have timed out sooner than `timeoutMs` after it.
+  const couldHaveTimedOut = rows.some(row => row.claims.some(claim => count.lastMs - claim.atMs >= timeoutMs))
+  const wasFenced = rows.some(it => it.fencings.length > 0)
+  if (timeoutMs <= 0 || !couldHaveTimedOut || !wasFenced) return undefined
   return {
     id: 'transaction-timeout',
     subject: transactionalId,
-    sentence: who => `A transaction of ${who} timed out and was aborted.`,
+    sentence: clientNames => `A transaction of ${clientNames} timed out and was aborted.`,
     cause: `No other producer took over ${transactionalId}, and its transactions may last ${formatDuration(timeoutMs)} (transaction.timeout.ms).`,
     fix: 'Do less work in each transaction, or raise its timeout. Consumers with read_committed wait for as long as it is open.',
     settings: settings.transactionTimeout(raiseLimit(timeoutMs)),
   }
 }
 
-/** Finds the producers that fenced a running one. After a restart none is fenced, and after a timeout no newer epoch precedes the error. */
+/**
+ * Finds the producers that took over a transactional id while its owner was still running. A "claim" is the epoch that a new
+ * instance got from InitProducerId, and a "fencing" is a request that was rejected for its epoch.
+ * Example: B claims epoch 5, and then a request with epoch 4 is rejected, so B is a successor. After an ordinary restart there is
+ * no fencing, and after a timeout no claim of a newer epoch precedes it.
+ */
 function findSuccessors(rows: readonly TransactionalIdActivity[]): TransactionalIdActivity[] {
   const fencings = rows.flatMap(it => it.fencings)
   const claims = rows.flatMap(row => row.claims.map(claim => ({ ...claim, row }))).sort((one, other) => one.atMs - other.atMs)
   const listFencingsBetween = (fromMs: number, untilMs = Number.POSITIVE_INFINITY) =>
     fencings.filter(it => it.atMs >= fromMs && it.atMs <= untilMs)
   const claimants = claims.flatMap(({ atMs, producerEpoch, producerId, row }, index) => {
-    const untilNextClaim = listFencingsBetween(atMs, claims[index + 1]?.atMs)
-    const hasFenced = untilNextClaim.some(it => it.producerId === producerId && it.producerEpoch < producerEpoch)
+    const fencingsUntilNextClaim = listFencingsBetween(atMs, claims[index + 1]?.atMs)
+    const hasFenced = fencingsUntilNextClaim.some(it => it.producerId === producerId && it.producerEpoch < producerEpoch)
     return hasFenced ? [row] : []
   })
   // A producer that has to wait for the abort of an open transaction fences its owner before it gets the id.
@@ -318,31 +350,34 @@ function findSuccessors(rows: readonly TransactionalIdActivity[]): Transactional
     const nextClaim = claims.find(it => it.atMs >= abortMs)
     return listFencingsBetween(abortMs, nextClaim?.atMs).length > 0
   }
-  const waiting = rows.filter(row => row.abortsMs.some(hasAbortFenced))
-  return [...claimants, ...waiting]
+  const waitingProducers = rows.filter(row => row.abortsMs.some(hasAbortFenced))
+  return [...claimants, ...waitingProducers]
 }
 
 const refinements: Partial<Readonly<Record<KafkaErrorName, Refinement>>> = {
-  MESSAGE_TOO_LARGE: tooLarge,
-  UNKNOWN_TOPIC_OR_PARTITION: unknownTopic,
-  UNSUPPORTED_VERSION: oldVersion,
-  ILLEGAL_SASL_STATE: noSasl,
-  INVALID_REQUEST: changedTopology,
-  GROUP_ID_NOT_FOUND: otherGroupType,
-  INCONSISTENT_GROUP_PROTOCOL: noCommonAssignor,
-  FENCED_INSTANCE_ID: sharedInstanceId,
-  UNRELEASED_INSTANCE_ID: sharedInstanceId,
-  UNKNOWN_MEMBER_ID: notMember,
-  ILLEGAL_GENERATION: notMember,
-  PRODUCER_FENCED: fenced,
-  INVALID_PRODUCER_EPOCH: fenced,
-  INVALID_TXN_STATE: fenced,
+  MESSAGE_TOO_LARGE: refineTooLarge,
+  UNKNOWN_TOPIC_OR_PARTITION: refineUnknownTopic,
+  UNSUPPORTED_VERSION: refineUnsupportedVersion,
+  ILLEGAL_SASL_STATE: refineSaslState,
+  INVALID_REQUEST: refineInvalidRequest,
+  GROUP_ID_NOT_FOUND: refineGroupNotFound,
+  INCONSISTENT_GROUP_PROTOCOL: refineInconsistentProtocol,
+  FENCED_INSTANCE_ID: refineFencedInstance,
+  UNRELEASED_INSTANCE_ID: refineFencedInstance,
+  UNKNOWN_MEMBER_ID: refineUnknownMember,
+  ILLEGAL_GENERATION: refineUnknownMember,
+  PRODUCER_FENCED: refineFencedProducer,
+  INVALID_PRODUCER_EPOCH: refineFencedProducer,
+  INVALID_TXN_STATE: refineFencedProducer,
 }
 
-/** A fault is a risk at most: the user injected it, and the application may well cope. */
+/**
+ * Reports the injected faults that have failed requests. They are at most a risk: the user injected them, and the application may
+ * cope.
+ */
 export const injectedFaults: Check = ({ activity, clientOf }) => {
-  const replacing = activity.faultHits.filter(it => it.replacesResponse && it.count.total > 0)
-  return [...groupedBy(replacing, it => it.description)].map(([description, hits]) => {
+  const failedRequests = activity.faultHits.filter(it => it.replacesResponse && it.count.total > 0)
+  return [...groupedBy(failedRequests, it => it.description)].map(([description, hits]) => {
     const clients = [...new Set(hits.map(clientOf))]
     const count = sumCounts(hits, it => it.count)
     const apis = distinct(hits.map(it => it.api))

@@ -1,4 +1,8 @@
 // Finds topics that a group joins, but whose producers put the same key into different partitions.
+// A join is "declared" if the group uses the streams protocol, which sends its topology to the brokers. Otherwise it is "guessed"
+// from the subscription. The evidence is the keys that the brokers have sampled, and the partitioners that fit those keys.
+// Example: a group consumes orders and customers. The key "42" is in partition 1 of orders (Java, murmur2) and in partition 4 of
+// customers (librdkafka, CRC32), so the join misses that key. Such a key is called "split".
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
@@ -37,24 +41,25 @@ const scatteringAssignor = /round-?robin|sticky|^uniform$/i
 /** A retry or dead-letter topic has the keys of its main topic, and is consumed by the same group without being joined. */
 const retryTopic = /(^|[._-])(retry|retries|dlt|dlq)([._-]|$)/i
 
-/** Considers the groups that were active in the period of the activity. */
+/** Lists the joins of the groups that were active in the period of the activity. */
 export function listJoins({ activity, topics }: ClientContext): Join[] {
-  const active = activity.members.filter(({ counts }) => counts.heartbeats.total + counts.joins.total > 0)
-  const declared = new Map(activity.topologies.map(it => [it.groupId, it.copartitionGroups]))
-  return [...groupedBy(active, it => it.groupId)].flatMap(([groupId, members]) => {
-    const newest = members.reduce((one, other) => (other.lastMs > one.lastMs ? other : one))
-    const declaredSets = newest.protocol === 'streams' ? declared.get(groupId) : undefined
-    const isDeclared = declaredSets !== undefined
-    const isStreams = isStreamsMember(newest)
-    return (declaredSets ?? [guessJoinedTopics(newest)]).flatMap(candidates => {
+  const activeMembers = activity.members.filter(({ counts }) => counts.heartbeats.total + counts.joins.total > 0)
+  const copartitionedByGroup = new Map(activity.topologies.map(it => [it.groupId, it.copartitionGroups]))
+  return [...groupedBy(activeMembers, it => it.groupId)].flatMap(([groupId, members]) => {
+    const newestMember = members.reduce((one, other) => (other.lastMs > one.lastMs ? other : one))
+    const declaredTopicSets = newestMember.protocol === 'streams' ? copartitionedByGroup.get(groupId) : undefined
+    const isDeclared = declaredTopicSets !== undefined
+    const isStreams = isStreamsMember(newestMember)
+    return (declaredTopicSets ?? [guessJoinedTopics(newestMember)]).flatMap(candidates => {
       const byPartitionCount = groupedBy(candidates, topic => topics.get(topic)?.partitions ?? 1)
       return [...byPartitionCount]
-        .filter(([partitions, joined]) => partitions > 1 && joined.length > 1)
-        .map(([partitions, joined]) => ({ partitions, groupId, topics: distinct(joined), isDeclared, isStreams }))
+        .filter(([partitions, topicNames]) => partitions > 1 && topicNames.length > 1)
+        .map(([partitions, topicNames]) => ({ partitions, groupId, topics: distinct(topicNames), isDeclared, isStreams }))
     })
   })
 }
 
+/** Returns the subscribed topics that the member could be joining. Without an assignor of its own, it gets the broker's default. */
 function guessJoinedTopics({ protocol, assignors, topics }: ObservedMember): string[] {
   const assignor = assignors[0] ?? 'uniform'
   const mayJoin = protocol === 'streams' || (protocol !== 'share' && !scatteringAssignor.test(assignor))
@@ -62,19 +67,20 @@ function guessJoinedTopics({ protocol, assignors, topics }: ObservedMember): str
 }
 
 export const joinedTopics: Check = context => {
-  // The table of a join is often loaded long before the stream arrives.
-  const samples = context.cumulative ?? context
+  // The table of a join is often loaded long before the stream arrives, so all key samples are used, not only recent ones.
+  const sampleContext = context.cumulative ?? context
   const keysByTopic = new Map<string, ProducedKey[]>()
   const listKeys = (topic: string): ProducedKey[] => {
-    if (!keysByTopic.has(topic)) keysByTopic.set(topic, listProducedKeys(samples, topic))
+    if (!keysByTopic.has(topic)) keysByTopic.set(topic, listProducedKeys(sampleContext, topic))
     return keysByTopic.get(topic) ?? []
   }
   return listJoins(context).flatMap(join => {
-    const mismatch = join.isDeclared ? checkDeclared(samples, join, listKeys) : checkGuessed(samples, join, listKeys)
+    const mismatch = join.isDeclared ? checkDeclared(sampleContext, join, listKeys) : checkGuessed(sampleContext, join, listKeys)
     return mismatch === undefined ? [] : describeMismatch(join, mismatch)
   })
 }
 
+/** Identifies a key by two of its hashes, because its sampled text may be truncated. */
 const toKeyId = ({ hashes }: SampledKey): string => `${hashes.murmur2} ${hashes.CRC32}`
 
 /** Returns where each sampled key of a topic was last produced. */
@@ -83,6 +89,7 @@ function listProducedKeys(context: ClientContext, topic: string): ProducedKey[] 
     const partitioner = identifyPartitioner(row, context)[0]?.partitioner
     // Keys that fit no partitioner may date from before the topic grew.
     if (partitioner === undefined && context.activity.grownTopics.includes(topic)) return []
+    // Empty keys are left out, because libraries disagree on whether they are keys.
     return row.sample.keys
       .filter(key => key.text !== '')
       .map(key => ({ ...key, topic, client: context.clientOf(row), partitioner }))
@@ -93,8 +100,8 @@ function listProducedKeys(context: ClientContext, topic: string): ProducedKey[] 
 }
 
 function findSplitKey(keys: readonly ProducedKey[]): Mismatch | undefined {
-  for (const [first, ...others] of groupedBy(keys, toKeyId).values()) {
-    const second = others.find(it => it.partition !== first?.partition)
+  for (const [first, ...otherOccurrences] of groupedBy(keys, toKeyId).values()) {
+    const second = otherOccurrences.find(it => it.partition !== first?.partition)
     if (first !== undefined && second !== undefined) return { sides: [first, second], split: [first, second] }
   }
   return undefined
@@ -102,6 +109,7 @@ function findSplitKey(keys: readonly ProducedKey[]): Mismatch | undefined {
 
 type KeyLister = (topic: string) => readonly ProducedKey[]
 
+/** For a declared join, either is enough: a split key, or producers of two topics that have no partitioner in common. */
 function checkDeclared(context: ClientContext, { topics }: Join, listKeys: KeyLister): Mismatch | undefined {
   const split = findSplitKey(topics.flatMap(listKeys))
   if (split !== undefined) return split
@@ -119,25 +127,25 @@ function checkDeclared(context: ClientContext, { topics }: Join, listKeys: KeyLi
 function checkGuessed(context: ClientContext, { groupId, topics }: Join, listKeys: KeyLister): Mismatch | undefined {
   const model = modelApplications(context.activity)
   const keys = topics.flatMap(listKeys)
-  const isOwn = (key: ProducedKey) => model.findGroupOfProducer(key.client.key) === groupId
-  // An application that repartitions a topic itself has solved the problem.
-  const repartitioned = new Set(keys.filter(isOwn).map(toKeyId))
-  const mismatch = findSplitKey(keys.filter(key => key.partitioner !== undefined && !isOwn(key)))
-  const isSolved = mismatch?.sides.some(({ topic }) => listKeys(topic).some(key => repartitioned.has(toKeyId(key))))
+  const isProducedByGroup = (key: ProducedKey) => model.findGroupOfProducer(key.client.key) === groupId
+  // If the group itself produces the keys of a mismatched topic again, it is repartitioning that topic, which solves the problem.
+  const repartitionedKeyIds = new Set(keys.filter(isProducedByGroup).map(toKeyId))
+  const mismatch = findSplitKey(keys.filter(key => key.partitioner !== undefined && !isProducedByGroup(key)))
+  const isSolved = mismatch?.sides.some(({ topic }) => listKeys(topic).some(key => repartitionedKeyIds.has(toKeyId(key))))
   return isSolved === true ? undefined : mismatch
 }
 
 function describeMismatch({ groupId, partitions, isDeclared, isStreams }: Join, { sides, split }: Mismatch): Draft {
   const [one, other] = sides
-  const both = `${one.topic} and ${other.topic}`
+  const bothTopics = `${one.topic} and ${other.topic}`
   const describeSide = ({ client, partitioner, topic }: Side) =>
     partitioner !== undefined && `${clientName(client)} produces to ${topic} with ${partitioner}.`
-  // Too few keys identify no partitioner, but one is enough to show which side does not use murmur2.
-  const toChange =
+  // A split key shows which side does not use murmur2, even if there are too few keys to identify that side's partitioner.
+  const sidesToChange =
     split?.filter(key => key.hashes.murmur2 % partitions !== key.partition) ?? sides.filter(it => it.partitioner !== 'murmur2')
   return clientDraft([one.client, other.client], {
     id: 'join-partitioners-differ',
-    sharedCause: `${groupId} ${both}`,
+    sharedCause: `${groupId} ${bothTopics}`,
     level: 'hint',
     // Most plain consumers of several topics join nothing, so the guess must not become the headline of their group.
     role: isStreams ? 'other' : 'advice',
@@ -145,8 +153,8 @@ function describeMismatch({ groupId, partitions, isDeclared, isStreams }: Join, 
       ? ''
       : `This is harmless unless ${groupId} joins them, which is only a guess from their equal partition counts.`,
     sentence: isDeclared
-      ? `${groupId} joins ${both}, which are partitioned differently.`
-      : `${groupId} consumes ${both}, which are partitioned differently.`,
+      ? `${groupId} joins ${bothTopics}, which are partitioned differently.`
+      : `${groupId} consumes ${bothTopics}, which are partitioned differently.`,
     evidence: joinSentences(
       ...sides.map(describeSide),
       split === undefined
@@ -155,11 +163,11 @@ function describeMismatch({ groupId, partitions, isDeclared, isStreams }: Join, 
       'A join only matches records with the same partition number, and misses the others without an error.',
     ),
     cure: joinSentences(
-      `${isDeclared ? 'Use' : 'If it joins them, use'} murmur2 for ${distinct(toChange.map(it => it.topic)).join(' and ')}, and produce the existing records again.`,
+      `${isDeclared ? 'Use' : 'If it joins them, use'} murmur2 for ${distinct(sidesToChange.map(it => it.topic)).join(' and ')}, and produce the existing records again.`,
       isStreams && 'Or call repartition() before the join.',
     ),
     settings: settings.murmur2Partitioner,
-    toChange: toChange.map(it => it.client),
+    toChange: sidesToChange.map(it => it.client),
     groups: [groupId],
     topics: [one.topic, other.topic],
   })

@@ -1,4 +1,6 @@
-// Checks for producer settings that lose or duplicate records.
+// Checks for producer settings that lose or duplicate records. Each check turns the activity that the brokers have observed into
+// drafts of findings. A row is one client's activity in one topic. Its counters have a `total`, and the number of distinct
+// `seconds` in which they were incremented. A draft with `harm` becomes a problem; without it, it is at most a risk.
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'
@@ -15,6 +17,8 @@ import {
   toOccurrences,
 } from './client-context.ts'
 
+const acksAll = -1
+
 const countRecords = (row: ProducedTopic) => row.counts.records
 const listTopics = (rows: readonly ProducedTopic[]): string[] => distinct(rows.map(it => it.topic))
 const hasDuplicates = (row: ProducedTopic): boolean => row.counts.duplicates.total > 0
@@ -23,20 +27,21 @@ const connectInternal = /-(statuses|offsets|configs)$|offset-syncs/
 
 /** Recommends only what the latest batches of these producers lack. */
 function recommendIdempotence(rows: readonly ProducedTopic[]): Pick<ClientDraft, 'cure' | 'settings'> {
-  const lacking = rows.filter(it => !it.isIdempotent)
-  if (lacking.length === 0)
+  const nonIdempotentRows = rows.filter(it => !it.isIdempotent)
+  if (nonIdempotentRows.length === 0)
     return {
       cure: 'Its latest batches were idempotent. Deduplicate the earlier records, and check whether another producer shares this client id.',
     }
   const effect = 'The brokers then recognize a batch that they already have.'
-  return lacking.every(it => it.acks === -1)
+  return nonIdempotentRows.every(it => it.acks === acksAll)
     ? { cure: `Enable idempotence. ${effect}`, settings: settings.idempotenceAlone }
     : { cure: `Enable idempotence, which requires acks=all. ${effect}`, settings: settings.idempotence }
 }
 
 export const weakAcks: Check = context => {
   const { activity, topics } = context
-  const isWeak = (it: ProducedTopic) => it.acks !== -1 && countRecords(it).total > 0 && (topics.get(it.topic)?.replicas ?? 1) > 1
+  const isReplicated = (topic: string) => (topics.get(topic)?.replicas ?? 1) > 1
+  const isWeak = (it: ProducedTopic) => it.acks !== acksAll && countRecords(it).total > 0 && isReplicated(it.topic)
   return groupByApplication(activity.produced.filter(isWeak), context).map(application => {
     const { name, rows } = application
     const records = sumCounts(rows, countRecords)
@@ -77,23 +82,26 @@ export const duplicates: Check = context =>
 /** Only for long-lived producers that can be made idempotent. With acks=0 there are no retries. */
 export const noIdempotence: Check = context => {
   const { activity, clientOf } = context
-  const longLived = activity.producers.filter(producer => {
+  const candidateProducers = activity.producers.filter(producer => {
     const { requests, connections } = producer.counts
     const client = clientOf(producer)
     const library = identifyLibrary(client)?.library
     const isFramework = client.clientId.startsWith('faust-') || (library === 'Java' && connectInternal.test(client.clientId))
     const isFixable = library !== 'kafka-go' && !isFramework
-    return isFixable && requests.seconds >= 3 && requests.total >= 2 * connections.total
+    const isLongLived = requests.seconds >= 3 && requests.total >= 2 * connections.total
+    return isFixable && isLongLived
   })
-  const keys = new Set(longLived.map(it => it.client))
+  const candidateKeys = new Set(candidateProducers.map(it => it.client))
   const produced = activity.produced.filter(
-    it => keys.has(it.client) && !it.isIdempotent && it.acks !== 0 && countRecords(it).total > 0,
+    it => candidateKeys.has(it.client) && !it.isIdempotent && it.acks !== 0 && countRecords(it).total > 0,
   )
+  // An application that has already written duplicates is reported by the check above.
   return groupByApplication(produced, context)
     .filter(({ rows }) => !rows.some(hasDuplicates))
     .map(application => {
       const { name, rows } = application
       const records = sumCounts(rows, countRecords)
+      const isConnectorProducer = /^connector-(dlq-)?producer-/.test(name)
       return applicationDraft(application, {
         id: 'no-idempotence',
         role: 'advice',
@@ -102,13 +110,16 @@ export const noIdempotence: Check = context => {
         sentence: `${name} produces to ${nameOrCount(listTopics(rows), 'topic')} without idempotence.`,
         evidence: `It produced ${plural(records.total, 'record')} without a producer id. A retry can store records twice or out of order.`,
         ...recommendIdempotence(rows),
-        ...(/^connector-(dlq-)?producer-/.test(name) && { settings: settings.connectIdempotence }),
+        ...(isConnectorProducer && { settings: settings.connectIdempotence }),
         topics: listTopics(rows),
         sinceMs: records.firstMs,
       })
     })
 }
 
+/**
+ * Reports batches whose timestamps were already older than the topic's retention when they arrived (`ageMs` at the time `atMs`).
+ */
 export const expiredTimestamps: Check = ({ activity, clientOf, topics }) =>
   activity.produced.flatMap(row => {
     const { oldestBatch: batch, topic } = row
@@ -117,6 +128,7 @@ export const expiredTimestamps: Check = ({ activity, clientOf, topics }) =>
     const isDeleted = batch.offset >= 0 && (startOffset?.(batch.partition) ?? 0) > batch.offset
     const wasDeletedEarly = isDeleted && activity.asOfMs - batch.atMs < retentionMs
     const timestampMs = batch.atMs - batch.ageMs
+    // Read as seconds, the timestamp would be within 10% of the arrival time.
     const isInSeconds = Math.abs(timestampMs * 1_000 - batch.atMs) < batch.atMs / 10
     return clientDraft([clientOf(row)], {
       id: 'timestamps-expired',

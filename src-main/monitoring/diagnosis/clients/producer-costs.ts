@@ -1,4 +1,8 @@
-// Hints about producers that work correctly but wastefully.
+// Hints about producers that work correctly but wastefully. Each check turns the activity that the brokers have observed into
+// drafts of findings. A counter in that activity has a `total`, and the number of distinct `seconds` in which it was incremented;
+// rates are per such second. A draft's `cost` compares the current rate (`now`) with the expected rate after the fix (`cured`).
+// Example: 900 requests a second with one record each, every one sent right after the previous response, gives "sends one record
+// at a time".
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ProducerActivity, RequestTimes } from '../../../../broker-core/traffic/producers.ts'
 import { type Count, perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
@@ -30,29 +34,34 @@ const apisOfTests = ['CreateTopics', 'JoinGroup', 'ListOffsets']
 const mayBeKcat = ({ clientId, software }: ObservedClient): boolean =>
   software?.name === 'librdkafka' && /^(rdkafka|kcat)$/.test(clientId)
 
+const reconnectingSecondsMin = 7
+const connectionsPerSecondMin = 5
+
 export const producerPerRecord: Check = context =>
   groupByApplication(context.activity.producers, context).flatMap(application => {
     const { activity } = context
     const connections = sumCounts(application.rows, it => it.counts.connections)
     const records = sumCounts(application.rows, it => it.counts.records)
-    const keepsConnecting = connections.seconds >= 7 && perActiveSecond(connections) >= 5
-    if (!keepsConnecting || records.total > 2 * connections.total) return []
+    const keepsConnecting =
+      connections.seconds >= reconnectingSecondsMin && perActiveSecond(connections) >= connectionsPerSecondMin
+    const reusesConnections = records.total > 2 * connections.total
+    if (!keepsConnecting || reusesConnections) return []
     const testClients = activity.clients.filter(it => it.apis.some(({ api }) => apisOfTests.includes(api)))
     const isTestSuite = sumCounts(testClients, it => it.counts.opened).total >= connections.total / 2
     if (isTestSuite || application.clients.some(mayBeKcat)) return []
     const initRequests = application.clients.flatMap(it => it.apis.filter(({ api }) => api === 'InitProducerId'))
-    const ids = sumCounts(initRequests, it => it.count)
-    const aboutProducerIds =
-      ids.total < connections.total / 2
+    const producerIdRequests = sumCounts(initRequests, it => it.count)
+    const producerIdNote =
+      producerIdRequests.total < connections.total / 2
         ? ''
-        : ` It requested a producer id ${plural(ids.total, 'time')}, and brokers keep each id in memory, by default for a day.`
+        : ` It requested a producer id ${plural(producerIdRequests.total, 'time')}, and brokers keep each id in memory, by default for a day.`
     return applicationDraft(application, {
       id: 'producer-per-record',
       topics: distinct(application.rows.flatMap(it => listTopics(it, activity))),
       role: 'advice',
       level: 'hint',
       sentence: `${application.name} reconnects for nearly every record.`,
-      evidence: `It sent ${plural(records.total, 'record')} on ${plural(connections.total, 'connection')}.${aboutProducerIds}`,
+      evidence: `It sent ${plural(records.total, 'record')} on ${plural(connections.total, 'connection')}.${producerIdNote}`,
       cure: 'Create one producer at startup, and use it for all records.',
       cost: { unit: 'connections/s', now: roundRate(connections), cured: 0 },
       sinceMs: connections.firstMs,
@@ -61,34 +70,51 @@ export const producerPerRecord: Check = context =>
 
 /** A producer that waits for each response creates its next record within this time. One with its own pace does not. */
 const promptMs = 2
+/** The linger.ms that the hint suggests. */
 const lingerMs = 20
 const usualBatchBytes = 16_384
+/** The timing of a producer is judged only with this much evidence. */
+const timingEvidenceMin = { activeSeconds: 4, requestsPerSecond: 10, timedRequests: 16 }
+const promptShareMin = 0.6
+const overlappingShareMax = 0.1
+/** Batches are too small if they have fewer records than this, at a request rate that is high and that linger would cut to a third. */
+const smallBatchRecords = 5
+const wastefulRequestsPerSecondMin = 200
 
-/** Waiting for each record and sending too early both cause small batches, but the fix for the second makes the first worse. */
+/**
+ * Tells apart two causes of small batches. A producer that waits for each response needs to send asynchronously, and more linger
+ * would slow it down. A producer that doesn't wait needs more linger.
+ */
 export const batching: Check = context =>
   context.activity.producers.flatMap(producer => {
     const { batches, records, requests } = producer.counts
-    if (requests.seconds < 4 || roundRate(requests) < 10 || producer.lastRequests.length < 16) return []
+    const lacksEvidence =
+      requests.seconds < timingEvidenceMin.activeSeconds ||
+      roundRate(requests) < timingEvidenceMin.requestsPerSecond ||
+      producer.lastRequests.length < timingEvidenceMin.timedRequests
+    if (lacksEvidence) return []
     const produced = rowsOfClient(context.activity.produced, producer.client)
     if (produced.length === 0) return []
     const getsResponses = produced.every(it => it.acks !== 0)
     const { overlappingShare, promptShare } = measureTiming(producer.lastRequests)
-    // A producer that does not wait has two records in a batch now and then.
-    const isSingle = records.total <= 1.001 * requests.total
-    const isPrompt = promptShare >= 0.6
-    const mayWaitForResponses = getsResponses && overlappingShare < 0.1
-    if (mayWaitForResponses && isSingle && isPrompt) return [describeOneAtATime(producer, context)]
+    // The margin is tiny, because a producer that does not wait has two records in a request now and then.
+    const hasOneRecordPerRequest = records.total <= 1.001 * requests.total
+    const sendsRightAfterResponse = promptShare >= promptShareMin
+    const mayWaitForResponses = getsResponses && overlappingShare < overlappingShareMax
+    if (mayWaitForResponses && hasOneRecordPerRequest && sendsRightAfterResponse) return [describeOneAtATime(producer, context)]
     // With only one of the two signs, it is unclear whether more linger would help or harm.
-    if (mayWaitForResponses && (isSingle || isPrompt)) return []
+    if (mayWaitForResponses && (hasOneRecordPerRequest || sendsRightAfterResponse)) return []
     const rateWithLinger = (requestsPerLinger(context.clientOf(producer), produced) * 1000) / lingerMs
     const expectedRate = Math.max(rateWithLinger, countFullBatchesPerSecond(producer))
-    const isWasteful = records.total < 5 * batches.total && roundRate(requests) >= Math.max(200, 3 * expectedRate)
+    const hasSmallBatches = records.total < smallBatchRecords * batches.total
+    const isWasteful = hasSmallBatches && roundRate(requests) >= Math.max(wastefulRequestsPerSecondMin, 3 * expectedRate)
     return isWasteful ? [describeSmallBatches(producer, expectedRate, context)] : []
   })
 
 /** The maximum number of requests per linger period: one per broker, or with librdkafka one per partition. */
 function requestsPerLinger(client: ObservedClient, produced: readonly ProducedTopic[]): number {
   const partitions = produced.reduce((sum, it) => sum + it.sample.partitions.length, 0)
+  // If the library or the number of brokers is unknown, the higher limit is assumed.
   const isByPartition = client.connections === 0 || (identifyLibrary(client)?.library ?? 'librdkafka') === 'librdkafka'
   return isByPartition ? partitions : Math.min(partitions, client.connections)
 }
@@ -100,20 +126,26 @@ interface RequestTiming {
   readonly promptShare: number
 }
 
+/**
+ * Compares each request with the previous response. `createdMs` is the timestamp of a request's first record, from the client's
+ * clock. `startedMs` and `answeredMs` are when the broker received the request and responded, from the broker's clock.
+ */
 function measureTiming(requests: readonly RequestTimes[]): RequestTiming {
-  // The client's clock may be behind, which must not look like an overlap. This also subtracts linger, which errs towards no finding.
+  // The client's clock may be behind, which must not look like an overlap. The shortest delay between creation and arrival is
+  // taken as the difference between the clocks. It also includes the linger time, so some real overlaps are missed.
   const clockOffsetMs = Math.min(...requests.map(it => it.startedMs - it.createdMs))
   const setsOwnTimestamps = clockOffsetMs > 1_000
-  let overlapping = 0
-  let prompt = 0
+  let overlappingCount = 0
+  let promptCount = 0
   for (const [index, { startedMs, createdMs }] of requests.slice(1).entries()) {
     const previousResponseMs = (requests[index] as RequestTimes).answeredMs
+    // When the record was created, on the broker's clock. The extra millisecond allows for truncated timestamps.
     const beganMs = setsOwnTimestamps ? startedMs : createdMs + clockOffsetMs + 1
-    if (beganMs < previousResponseMs) overlapping += 1
-    if (startedMs - previousResponseMs <= promptMs || Math.abs(createdMs - previousResponseMs) <= promptMs) prompt += 1
+    if (beganMs < previousResponseMs) overlappingCount += 1
+    if (startedMs - previousResponseMs <= promptMs || Math.abs(createdMs - previousResponseMs) <= promptMs) promptCount += 1
   }
-  const compared = requests.length - 1
-  return { overlappingShare: overlapping / compared, promptShare: prompt / compared }
+  const comparedCount = requests.length - 1
+  return { overlappingShare: overlappingCount / comparedCount, promptShare: promptCount / comparedCount }
 }
 
 /** How many batches of the default size its records would fill per second. */
@@ -166,7 +198,9 @@ export const batchTimeout: Check = ({ activity, clientOf }) =>
     if (lastRequests.length === 0 || identifyLibrary(clientOf(producer))?.library !== 'kafka-go') return []
     const gapsMs = lastRequests.slice(1).map((it, index) => it.startedMs - (lastRequests[index] as RequestTimes).answeredMs)
     const waits = gapsMs.filter(ms => ms >= batchTimeoutMs && ms < 1.1 * batchTimeoutMs)
-    if (waits.length < 0.8 * gapsMs.length || counts.records.total > 2 * counts.requests.total) return []
+    const mostlyWaits = waits.length >= 0.8 * gapsMs.length
+    const hasTinyBatches = counts.records.total <= 2 * counts.requests.total
+    if (!mostlyWaits || !hasTinyBatches) return []
     return clientDraft([clientOf(producer)], {
       id: 'batch-timeout',
       role: 'advice',
@@ -181,15 +215,21 @@ export const batchTimeout: Check = ({ activity, clientOf }) =>
     })
   })
 
+const uncompressedBytesPerSecondMin = 50_000
+
 /** Always suggests gzip: it is the only codec that every library supports out of the box, and some consumers may not be running now. */
 export const uncompressed: Check = ({ clientOf, activity }) =>
   activity.produced.flatMap(row => {
     const { batches, bytes } = row.counts
+    // The broker has compressed the start of one sampled batch, to see how much that saves.
     const trial = row.sample.gzipTrial
-    if (row.codec !== 'none' || trial === null || bytes.seconds < 3 || roundRate(bytes) < 50_000) return []
-    const share = trial.gzipBytes / trial.bytes
-    // Small batches shrink less than a large one that happened to be the sample.
-    if (share > 0.5 || trial.bytes > (4 * bytes.total) / batches.total) return []
+    const hasLowVolume = bytes.seconds < 3 || roundRate(bytes) < uncompressedBytesPerSecondMin
+    if (row.codec !== 'none' || trial === null || hasLowVolume) return []
+    const compressionRatio = trial.gzipBytes / trial.bytes
+    const savesLittle = compressionRatio > 0.5
+    // Large batches compress better, so a sample of over four times the average batch size would promise too much.
+    const isSampleUntypical = trial.bytes > (4 * bytes.total) / batches.total
+    if (savesLittle || isSampleUntypical) return []
     return clientDraft([clientOf(row)], {
       id: 'uncompressed',
       of: row.topic,
@@ -197,9 +237,9 @@ export const uncompressed: Check = ({ clientOf, activity }) =>
       role: 'advice',
       level: 'hint',
       sentence: `${clientName(clientOf(row))} produces to ${row.topic} without compression.`,
-      evidence: `It sends ${formatBytes(roundRate(bytes))} a second. With gzip, a sample of ${formatBytes(trial.bytes)} became ${formatPercent(1 - share)} smaller.`,
+      evidence: `It sends ${formatBytes(roundRate(bytes))} a second. With gzip, a sample of ${formatBytes(trial.bytes)} became ${formatPercent(1 - compressionRatio)} smaller.`,
       cure: 'Compress with gzip, which every consumer can read. It costs CPU time; lz4 and zstd cost less, but some libraries need a package for them.',
-      cost: { unit: 'bytes/s', now: roundRate(bytes), cured: Math.round(roundRate(bytes) * share) },
+      cost: { unit: 'bytes/s', now: roundRate(bytes), cured: Math.round(roundRate(bytes) * compressionRatio) },
       sinceMs: bytes.firstMs,
       settings: settings.gzip,
     })

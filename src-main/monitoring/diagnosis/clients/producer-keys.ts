@@ -1,4 +1,9 @@
-// Checks how producers map keys to partitions, from the keys that the brokers have sampled.
+// Checks how producers map keys to partitions, from the keys that the brokers have sampled. Each check returns drafts of
+// findings.
+// A sampled key has its partition and its hash for each known partitioner. A partitioner "fits" a producer if it explains the
+// partition of every key. A key is "split" if two producers have sent it to different partitions.
+// Example: with 6 partitions, two keys that are both where murmur2 puts them identify murmur2 for a Java producer, because the
+// odds against chance are 6² = 36. A partitioner that is not the library's default needs four such keys.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import {
@@ -28,34 +33,36 @@ export interface KeyedProducer {
   readonly keys: readonly SampledKey[]
 }
 
+/** All other libraries default to murmur2. */
 const defaultPartitioners: Partial<Readonly<Record<Library, PartitionerName>>> = { librdkafka: 'CRC32', sarama: 'FNV-1a' }
 
 /**
  * Partitions that were chosen manually, or from an earlier partition count, can match a partitioner by chance. A match is accepted if the
  * odds against chance are at least these. The library's default needs little evidence, so that a short test is enough.
  */
-const oddsNeeded = { usual: 8, usualInOnePartition: 100, otherwise: 1_000 }
+const oddsNeeded = { libraryDefault: 8, libraryDefaultInOnePartition: 100, otherwise: 1_000 }
 
 /** Returns the producer with its partitioner, or an empty list if the sampled keys don't identify one. */
 export function identifyPartitioner(row: ProducedTopic, { clientOf, topics, activity }: ClientContext): KeyedProducer[] {
   const partitions = topics.get(row.topic)?.partitions ?? 1
   // Libraries disagree on whether an empty key is a key.
   const keys = row.sample.keys.filter(key => key.text !== '')
-  const fitting = partitionerNames.filter(partitioner =>
+  const fittingPartitioners = partitionerNames.filter(partitioner =>
     keys.every(key => key.hashes[partitioner] % partitions === key.partition),
   )
   const client = clientOf(row)
   const library = identifyLibrary(client)?.library
-  const usual = library === undefined ? undefined : (defaultPartitioners[library] ?? 'murmur2')
-  const partitioner = fitting.find(it => it === usual) ?? fitting[0]
+  const defaultPartitioner = library === undefined ? undefined : (defaultPartitioners[library] ?? 'murmur2')
+  const partitioner = fittingPartitioners.find(it => it === defaultPartitioner) ?? fittingPartitioners[0]
   if (partitioner === undefined) return []
-  const distinctKeys = new Set(keys.map(key => key.hashes.murmur2)).size
-  const isInOnePartition = distinctKeys > 1 && new Set(keys.map(key => key.partition)).size === 1
-  const isUsual = partitioner === usual && !activity.grownTopics.includes(row.topic)
-  const neededIfUsual = isInOnePartition ? oddsNeeded.usualInOnePartition : oddsNeeded.usual
-  const needed = isUsual ? neededIfUsual : oddsNeeded.otherwise
-  const oddsAgainstChance = partitions ** distinctKeys
-  return oddsAgainstChance >= needed ? [{ client, partitioner, fitting, keys }] : []
+  const distinctKeyCount = new Set(keys.map(key => key.hashes.murmur2)).size
+  const isInOnePartition = distinctKeyCount > 1 && new Set(keys.map(key => key.partition)).size === 1
+  const isLikelyDefault = partitioner === defaultPartitioner && !activity.grownTopics.includes(row.topic)
+  // Keys that are all in one partition suggest that the application chose that partition, so they need more evidence.
+  const oddsForDefault = isInOnePartition ? oddsNeeded.libraryDefaultInOnePartition : oddsNeeded.libraryDefault
+  const oddsMin = isLikelyDefault ? oddsForDefault : oddsNeeded.otherwise
+  const oddsAgainstChance = partitions ** distinctKeyCount
+  return oddsAgainstChance >= oddsMin ? [{ client, partitioner, fitting: fittingPartitioners, keys }] : []
 }
 
 export const differentPartitioners: Check = context =>
@@ -72,10 +79,10 @@ const comparedPerKind = 8
 /** Finds pairs of producers that have no fitting partitioner in common. */
 export function findDisagreements<Producer extends KeyedProducer>(producers: readonly Producer[]): [Producer, Producer][] {
   const byKind = groupedBy(producers, it => `${it.partitioner} ${it.fitting.join()}`)
-  const compared = [...byKind.values()].flatMap(ofKind => ofKind.slice(0, comparedPerKind))
+  const comparedProducers = [...byKind.values()].flatMap(similarProducers => similarProducers.slice(0, comparedPerKind))
   const pairs: [Producer, Producer][] = []
-  for (const [index, one] of compared.entries()) {
-    for (const other of compared.slice(index + 1)) {
+  for (const [index, one] of comparedProducers.entries()) {
+    for (const other of comparedProducers.slice(index + 1)) {
       const agree = one.fitting.some(partitioner => other.fitting.includes(partitioner))
       if (!agree) pairs.push([one, other])
     }
@@ -86,40 +93,45 @@ export function findDisagreements<Producer extends KeyedProducer>(producers: rea
 /** Finds a key that the two producers have sent to different partitions. */
 function findSplitKey(one: KeyedProducer, other: KeyedProducer): readonly [SampledKey, SampledKey] | undefined {
   for (const key of one.keys) {
-    const elsewhere = other.keys.find(it => isSameKey(it, key) && it.partition !== key.partition)
-    if (elsewhere !== undefined) return [key, elsewhere]
+    const keyInOtherPartition = other.keys.find(it => isSameKey(it, key) && it.partition !== key.partition)
+    if (keyInOtherPartition !== undefined) return [key, keyInOtherPartition]
   }
   return undefined
 }
 
-function describeDisagreement(topic: string, one: KeyedProducer, other: KeyedProducer, all: readonly KeyedProducer[]): Draft {
-  const haveOneName = clientName(one.client) === clientName(other.client)
+function describeDisagreement(
+  topic: string,
+  one: KeyedProducer,
+  other: KeyedProducer,
+  allProducers: readonly KeyedProducer[],
+): Draft {
+  const haveSameName = clientName(one.client) === clientName(other.client)
   const formatName = ({ client }: KeyedProducer): string =>
-    haveOneName ? `${clientName(client)} (${libraryText(client)})` : clientName(client)
-  const rules = `${formatName(one)} uses ${one.partitioner}, ${formatName(other)} uses ${other.partitioner}.`
-  const split = findSplitKey(one, other)
-  const seen =
-    split === undefined
+    haveSameName ? `${clientName(client)} (${libraryText(client)})` : clientName(client)
+  const partitionerText = `${formatName(one)} uses ${one.partitioner}, ${formatName(other)} uses ${other.partitioner}.`
+  const splitKey = findSplitKey(one, other)
+  const splitKeyText =
+    splitKey === undefined
       ? 'If both write the same key, it can end up in two partitions.'
-      : `The key "${split[0].text}" is in partition ${split[0].partition} from the first and in partition ${split[1].partition} from the second.`
+      : `The key "${splitKey[0].text}" is in partition ${splitKey[0].partition} from the first and in partition ${splitKey[1].partition} from the second.`
   return clientDraft(
-    all.map(it => it.client),
+    allProducers.map(it => it.client),
     {
-      id: split === undefined ? 'partitioners-differ' : 'key-in-two-partitions',
+      id: splitKey === undefined ? 'partitioners-differ' : 'key-in-two-partitions',
       sharedCause: topic,
       topics: [topic],
-      harm: Harm.fromState('records-misplaced', split ?? []),
+      harm: Harm.fromState('records-misplaced', splitKey ?? []),
       harmless: 'This is harmless if their keys never overlap.',
       sentence: `The producers of ${topic} use different partitioners.`,
-      evidence: `${rules} ${seen} Order, joins and compaction only work within a partition.`,
+      evidence: `${partitionerText} ${splitKeyText} Order, joins and compaction only work within a partition.`,
       cure: 'Use murmur2 in all producers. This moves the keys of the producer that changes, in all its topics, so stop it and let the consumers catch up first. Existing records stay where they are.',
-      toChange: all.filter(it => it.partitioner !== 'murmur2').map(it => it.client),
+      toChange: allProducers.filter(it => it.partitioner !== 'murmur2').map(it => it.client),
       settings: settings.murmur2Partitioner,
     },
   )
 }
 
-/** Kafka Streams, Kafka Connect and MirrorMaker choose some partitions themselves. */
+/** Kafka Streams, Kafka Connect and MirrorMaker (whose ids contain `source->target`) choose some partitions themselves. */
 const isFrameworkProducer = ({ clientId }: ObservedClient): boolean =>
   isStreamsThreadClient(clientId) || /^connector-producer-|->/.test(clientId)
 
@@ -127,20 +139,23 @@ const isFrameworkProducer = ({ clientId }: ObservedClient): boolean =>
 const listDistinctPartitions = (keys: readonly { readonly partition: number }[]): number[] =>
   [...new Set(keys.map(key => key.partition))].sort((a, b) => a - b)
 
+/** Reports a producer that sends one key to several partitions, as a round-robin partitioner does. */
 export const keySpread: Check = ({ activity, clientOf }) =>
   activity.produced.flatMap(row => {
     const client = clientOf(row)
     if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || isFrameworkProducer(client)) return []
     const byKey = groupedBy(row.sample.keys, ({ hashes }) => `${hashes.murmur2} ${hashes.CRC32}`)
-    const spread = [...byKey.values()].find(same => listDistinctPartitions(same).length > 1 && same[0]?.text !== '')
-    if (spread === undefined) return []
+    const spreadKeySamples = [...byKey.values()].find(
+      samples => listDistinctPartitions(samples).length > 1 && samples[0]?.text !== '',
+    )
+    if (spreadKeySamples === undefined) return []
     return clientDraft([client], {
       id: 'key-spread',
       of: row.topic,
       level: 'risk',
       harmless: 'This is fine if the order of records with one key does not matter.',
       sentence: `${clientName(client)} sends one key to several partitions of ${row.topic}.`,
-      evidence: `The key "${spread[0]?.text}" went to partitions ${formatList(listDistinctPartitions(spread))}. Order, joins and compaction only work within a partition.`,
+      evidence: `The key "${spreadKeySamples[0]?.text}" went to partitions ${formatList(listDistinctPartitions(spreadKeySamples))}. Order, joins and compaction only work within a partition.`,
       cure: 'Use a partitioner that hashes the key, and do not set the partition yourself.',
       settings: settings.murmur2Partitioner,
       topics: [row.topic],
@@ -148,27 +163,36 @@ export const keySpread: Check = ({ activity, clientOf }) =>
     })
   })
 
+const hotKeySamplesMin = 12
+/** A key is hot if it has this share of a topic's records. */
+const hotKeyShareMin = 0.6
+
 /** Estimates how many of a producer's records have the most common key of each partition. */
 function estimateCommonKeys(row: ProducedTopic) {
   return row.sample.partitions.flatMap(({ commonKey, count }) => {
-    if (commonKey === null || commonKey.of < 12) return []
+    // `commonKey.matches` of the `commonKey.of` sampled records of the partition had this key.
+    if (commonKey === null || commonKey.of < hotKeySamplesMin) return []
     return [{ row, key: commonKey.key, records: (count.total * commonKey.matches) / commonKey.of }]
   })
 }
 
-/** All producers of a topic count together: each may have one key of its own. */
+/**
+ * Reports a key that most records of a topic have. All producers count together, because each may rightly have one key of its
+ * own.
+ */
 export const hotKey: Check = ({ clientOf, topics, activity }) =>
   [...groupedBy(activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
     const partitions = topics.get(topic)?.partitions ?? 1
     const records = sumCounts(produced, it => it.counts.records)
-    if (partitions < 3 || records.seconds < 4 || perActiveSecond(records) < 100) return []
+    const hasLittleTraffic = records.seconds < 4 || perActiveSecond(records) < 100
+    if (partitions < 3 || hasLittleTraffic) return []
     const byKey = groupedBy(produced.flatMap(estimateCommonKeys), ({ key }) => `${key.partition} ${key.hashes.murmur2}`)
-    return [...byKey.values()].flatMap(ofKey => {
-      const share = ofKey.reduce((sum, it) => sum + it.records, 0) / records.total
-      const key = ofKey[0]?.key
-      if (key === undefined || share < 0.6) return []
+    return [...byKey.values()].flatMap(estimates => {
+      const share = estimates.reduce((sum, it) => sum + it.records, 0) / records.total
+      const key = estimates[0]?.key
+      if (key === undefined || share < hotKeyShareMin) return []
       return clientDraft(
-        ofKey.map(it => clientOf(it.row)),
+        estimates.map(it => clientOf(it.row)),
         {
           id: 'hot-key',
           sharedCause: topic,

@@ -1,4 +1,10 @@
-// Finds groups that receive the same record again and again, as they do when the application fails on it.
+// Finds groups that receive the same record again and again, as they do when the application fails on it (a poison pill).
+// - A repeat is what the brokers observe: one client id fetched the same offset several times. A Fetch request names no group.
+// - A redelivery is a repeat that has been attributed to a group, by comparing it with the committed offsets of the client's
+//   groups.
+// - A loop is the sum of a group's redeliveries of one offset, over all its members.
+// Example: billing has committed offset 42 of orders-0, and its consumer has restarted and fetched offset 42 five more times.
+// That gives the finding "billing keeps retrying offset 42 of orders-0."
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
@@ -40,7 +46,7 @@ interface Redelivery extends Repeat {
   /** Several groups are blamed, so the counts were divided between them. */
   readonly isEstimate: boolean
   /** Other groups to which the consumer may belong instead. */
-  readonly lookalikes: readonly string[]
+  readonly alternativeGroups: readonly string[]
   /** The group cannot get past the offset, as opposed to reloading the topic on purpose. */
   readonly isBlocked: boolean
   readonly hasCommitted: boolean
@@ -64,31 +70,37 @@ export function findLoops(context: ClientContext): Loop[] {
       for (const repeat of repeats) redeliveries.push(...attributeRepeat(context, consumed, partition, repeat))
   }
   const byRecord = groupedBy(redeliveries, it => JSON.stringify([it.groupId, it.consumed.topic, it.partition, it.offset]))
-  return [...byRecord.values()].map(same => mergeRedeliveries(context, same)).filter(it => it.times >= repeatsMin)
+  return [...byRecord.values()]
+    .map(recordRedeliveries => mergeRedeliveries(context, recordRedeliveries))
+    .filter(it => it.times >= repeatsMin)
 }
 
-function mergeRedeliveries(context: ClientContext, same: readonly Redelivery[]): Loop {
-  const first = same[0] as Redelivery
-  const sum = (field: 'times' | 'reconnects') => same.reduce((total, it) => total + it[field], 0)
-  const sinceMs = Math.min(...same.map(it => it.sinceMs))
+function mergeRedeliveries(context: ClientContext, redeliveries: readonly Redelivery[]): Loop {
+  const first = redeliveries[0] as Redelivery
+  const sum = (field: 'times' | 'reconnects') => redeliveries.reduce((total, it) => total + it[field], 0)
+  const sinceMs = Math.min(...redeliveries.map(it => it.sinceMs))
   const members = rowsOfGroup(context.activity.members, first.groupId)
-  const hasRejoined = members.some(
+  // `joins.seconds` is the number of distinct seconds in which the member has joined.
+  const keepsRejoining = members.some(
     ({ counts: { joins } }) => joins.seconds > repeatsMin && joins.lastMs > sinceMs + commitDelayMs,
   )
+  const hasReconnectedEachTime = sum('reconnects') === sum('times')
   const haveAllLeft = members.length > 0 && members.every(it => it.end?.how === 'left')
   return {
     ...first,
     topic: first.consumed.topic,
-    clients: same.map(it => context.clientOf(it.consumed)),
+    clients: redeliveries.map(it => context.clientOf(it.consumed)),
     times: sum('times'),
     sinceMs,
-    lastMs: Math.max(...same.map(it => it.lastMs)),
-    keepsRestarting: sum('reconnects') >= restartsMin || hasRejoined,
-    isPeeking: !first.hasCommitted && sum('reconnects') === sum('times') && haveAllLeft,
+    lastMs: Math.max(...redeliveries.map(it => it.lastMs)),
+    keepsRestarting: sum('reconnects') >= restartsMin || keepsRejoining,
+    isPeeking: !first.hasCommitted && hasReconnectedEachTime && haveAllLeft,
   }
 }
 
-/** Reports one partition for each group and topic, preferably one with harm. */
+/**
+ * Reports one loop for each group and topic, preferably one whose draft has `harm`, which makes it a problem rather than a risk.
+ */
 export const checkPoisonRecords: Check = context =>
   [...groupedBy(findLoops(context), it => JSON.stringify([it.groupId, it.topic])).values()].flatMap(loops => {
     const oldestFirst = loops.toSorted((one, other) => one.lastMs - other.lastMs)
@@ -101,34 +113,35 @@ export const checkPoisonRecords: Check = context =>
 
 function describeLoop(context: ClientContext, loop: Loop, otherPartitions: number): Draft[] {
   const { clients, groupId, topic, partition, offset, times, sinceMs, lastMs } = loop
-  const joined = findAccumulatedMembers(rowsOfGroup(context.activity.members, groupId), sinceMs - commitDelayMs)
-  if (joined.length >= Math.max(repeatsMin, times)) return [describeGrowingGroup(context, loop.consumed, joined)]
-  const odd = context.oddRecords.at(loop)
-  // A candidate is only a guess at the cause.
-  const cause = odd?.isCandidate === false ? odd : undefined
-  if (loop.isPeeking && cause === undefined) return []
-  const isFailing = loop.keepsRestarting || cause !== undefined || times >= delayRepeatsMax
+  const accumulatedMembers = findAccumulatedMembers(rowsOfGroup(context.activity.members, groupId), sinceMs - commitDelayMs)
+  const isCausedByNewMembers = accumulatedMembers.length >= Math.max(repeatsMin, times)
+  if (isCausedByNewMembers) return [describeGrowingGroup(context, loop.consumed, accumulatedMembers)]
+  // An odd record is one at or after the offset that has an unexpected format. A candidate is only a guess at the cause.
+  const oddRecord = context.oddRecords.at(loop)
+  const certainCause = oddRecord?.isCandidate === false ? oddRecord : undefined
+  if (loop.isPeeking && certainCause === undefined) return []
+  const isFailing = loop.keepsRestarting || certainCause !== undefined || times >= delayRepeatsMax
   const [client] = clients
-  const hasOwnName = client !== undefined && clients.length === 1 && listGroupOffsets(context, loop.consumed).length === 1
+  const isSingleClient = client !== undefined && clients.length === 1 && listGroupOffsets(context, loop.consumed).length === 1
   const draft = clientDraft(clients, {
     id: 'poison-record',
     sharedCause: `${groupId} ${topic}`,
     role: 'redelivery',
     harm: loop.isBlocked && isFailing ? Harm.fromRedelivery(loop) : undefined,
     harmless: 'This is harmless if it delays the record on purpose, or is retrying and will give up or succeed.',
-    sentence: `${hasOwnName ? clientName(client) : groupId} keeps retrying offset ${formatCount(offset)} of ${topic}-${partition}.`,
+    sentence: `${isSingleClient ? clientName(client) : groupId} keeps retrying offset ${formatCount(offset)} of ${topic}-${partition}.`,
     evidence: joinSentences(
-      cause?.sentence,
+      certainCause?.sentence,
       `The records from offset ${formatCount(offset)} were delivered ${loop.isEstimate ? 'about ' : ''}${formatCount(times + 1)} times in ${formatSeconds(lastMs - sinceMs)}, and ${groupId} has committed nothing beyond.`,
-      cause === undefined && joinSentences('The consumer probably fails on one of them.', odd?.sentence),
-      loop.lookalikes.length > 0 &&
-        `The consumer may instead belong to ${formatList(loop.lookalikes)}, with the same client id and offset.`,
+      certainCause === undefined && joinSentences('The consumer probably fails on one of them.', oddRecord?.sentence),
+      loop.alternativeGroups.length > 0 &&
+        `The consumer may instead belong to ${formatList(loop.alternativeGroups)}, with the same client id and offset.`,
       otherPartitions > 0 && `It is also stuck on ${plural(otherPartitions, 'other partition')}.`,
     ),
     cure: joinSentences(
-      odd?.fix ?? "Check the application's log and those records.",
+      oddRecord?.fix ?? "Check the application's log and those records.",
       'If a record can never be processed, send it to a dead-letter topic and continue.',
-      !loop.keepsRestarting && cause === undefined && 'To delay a record, pause its partition until it is due.',
+      !loop.keepsRestarting && certainCause === undefined && 'To delay a record, pause its partition until it is due.',
     ),
     groups: [groupId],
     topics: [topic],
@@ -139,29 +152,36 @@ function describeLoop(context: ClientContext, loop: Loop, otherPartitions: numbe
   return [{ ...draft, about: { kind: 'clients', keys: clients.map(it => it.key), records: [{ topic, partition, offset }] } }]
 }
 
-/** The members that joined since `sinceMs` and were still connected when the newest one joined, which those of a crash loop are not. */
+/**
+ * Returns the members that joined since `sinceMs` and were still connected when the newest one joined. There are many if the
+ * application leaks consumers, but not in a crash loop, where each member disconnects before the next joins.
+ */
 function findAccumulatedMembers(members: readonly ObservedMember[], sinceMs: number): readonly ObservedMember[] {
-  const recent = members.filter(it => it.firstMs >= sinceMs && it.end === null && it.assigned !== null)
-  const newestMs = recent.reduce((latest, it) => Math.max(latest, it.firstMs), sinceMs)
-  return recent.filter(it => it.disconnectedMs === null || it.disconnectedMs > newestMs)
+  const newMembers = members.filter(it => it.firstMs >= sinceMs && it.end === null && it.assigned !== null)
+  const newestMs = newMembers.reduce((latest, it) => Math.max(latest, it.firstMs), sinceMs)
+  return newMembers.filter(it => it.disconnectedMs === null || it.disconnectedMs > newestMs)
 }
 
 /** Every new member causes a rebalance, after which uncommitted records are delivered again. No record is to blame for that. */
-function describeGrowingGroup({ clientOf }: ClientContext, { topic }: ConsumedTopic, joined: readonly ObservedMember[]): Draft {
-  const { groupId, firstMs } = joined[0] as ObservedMember
-  return clientDraft([...new Set(joined.map(clientOf))], {
+function describeGrowingGroup(
+  { clientOf }: ClientContext,
+  { topic }: ConsumedTopic,
+  newMembers: readonly ObservedMember[],
+): Draft {
+  const { groupId, firstMs } = newMembers[0] as ObservedMember
+  return clientDraft([...new Set(newMembers.map(clientOf))], {
     id: 'rebalances-repeat',
     sharedCause: groupId,
     role: 'cause',
     level: 'risk',
     harmless: 'This is harmless while the application is scaling up.',
     sentence: `${groupId} keeps rebalancing, because new members keep joining.`,
-    evidence: `${plural(joined.length, 'member')} joined without leaving, and each rebalance redelivered the uncommitted records.`,
+    evidence: `${plural(newMembers.length, 'member')} joined without leaving, and each rebalance redelivered the uncommitted records.`,
     cure: 'Create one consumer and reuse it, or close each consumer when it is done.',
     groups: [groupId],
     topics: [topic],
     sinceMs: firstMs,
-    occurrences: joined.length,
+    occurrences: newMembers.length,
   })
 }
 
@@ -170,17 +190,18 @@ function describeGrowingGroup({ clientOf }: ClientContext, { topic }: ConsumedTo
  * one at which the group's commits have stopped.
  */
 function listSuspects(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat): CommittedPartition[] {
-  const committed = listCommitted(context, consumed, partition)
-  const suspects = committed.filter(it => hasStoppedAt(it, repeat) && wasActiveDuring(context, it.row, repeat))
-  const rank = ({ offset, row }: CommittedPartition) => Number(isRestarting(row, repeat)) + Number(offset === repeat.offset)
-  return suspects.sort((one, other) => rank(other) - rank(one) || other.offset - one.offset)
+  const groupCommits = listCommitted(context, consumed, partition)
+  const suspects = groupCommits.filter(it => hasStoppedAt(it, repeat) && wasActiveDuring(context, it.row, repeat))
+  const countSigns = ({ offset, row }: CommittedPartition) => Number(isRestarting(row, repeat)) + Number(offset === repeat.offset)
+  return suspects.sort((one, other) => countSigns(other) - countSigns(one) || other.offset - one.offset)
 }
 
 /** Whether a group's commits have stopped at the repeated offset or before it, by about the time that the repeats began. */
 function hasStoppedAt({ offset, sinceMs }: CommittedPartition, repeat: Repeat): boolean {
   // librdkafka stores the offset of a record when it hands the record over, so its automatic commit is one past the failing one.
   if (offset > repeat.offset + 1) return false
-  const allowedDelayMs = offset < 0 ? 0 : commitDelayMs
+  const hasCommitted = offset >= 0
+  const allowedDelayMs = hasCommitted ? commitDelayMs : 0
   return sinceMs <= repeat.sinceMs + allowedDelayMs
 }
 
@@ -188,33 +209,39 @@ function hasStoppedAt({ offset, sinceMs }: CommittedPartition, repeat: Repeat): 
 function wasActiveDuring({ activity }: ClientContext, row: OffsetActivity, repeat: Repeat): boolean {
   const members = rowsOfGroup(activity.members, row.groupId).filter(it => it.client === row.client)
   const endsMs = [row.closedMs, ...members.map(it => it.end?.atMs ?? it.disconnectedMs)]
+  // An end of null means that the connection or membership is still open.
   if (endsMs.some(endMs => endMs === null || endMs >= repeat.lastMs)) return true
-  // Of two consumers that keep crashing, one is always down.
+  // A consumer that keeps crashing counts even if it happened to be down when another one caused the last repeat.
   return isRestarting(row, repeat) && repeat.lastMs - row.lastMs < commitDelayMs
 }
 
+/** Whether the group's consumer keeps restarting: it reconnects, and requests its committed offsets (`lookups`) again and again. */
 const isRestarting = ({ counts: { lookups } }: OffsetActivity, repeat: Repeat): boolean =>
   repeat.reconnects >= restartsMin && lookups.seconds > restartsMin && lookups.lastMs >= repeat.sinceMs
 
-/** A Fetch request names no group. Groups that share a client id and an offset are each blamed only if there is a consumer for each. */
+/**
+ * Attributes a repeat to the likeliest group. If several groups share the client id and the committed offset, as many are blamed
+ * as consumers took part in the repeat, plus any that keep restarting. The counts are divided between them.
+ */
 function attributeRepeat(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat): Redelivery[] {
   const suspects = listSuspects(context, consumed, partition, repeat)
-  const atSameOffset = suspects.filter(it => it.offset === suspects[0]?.offset)
-  const blamed = atSameOffset.filter(({ row }, index) => index < repeat.consumers || isRestarting(row, repeat))
-  const hasRestarts = blamed.some(({ row }) => isRestarting(row, repeat))
-  const lookalikes = hasRestarts ? [] : atSameOffset.slice(blamed.length).map(it => it.row.groupId)
-  const times = Math.floor(repeat.times / blamed.length)
+  const topSuspects = suspects.filter(it => it.offset === suspects[0]?.offset)
+  const blamedSuspects = topSuspects.filter(({ row }, index) => index < repeat.consumers || isRestarting(row, repeat))
+  const hasRestarts = blamedSuspects.some(({ row }) => isRestarting(row, repeat))
+  const alternativeGroups = hasRestarts ? [] : topSuspects.slice(blamedSuspects.length).map(it => it.row.groupId)
+  const times = Math.floor(repeat.times / blamedSuspects.length)
   const isRapid = times >= delayRepeatsMax && repeat.lastMs - repeat.sinceMs < times * reloadIntervalMinMs
-  return blamed.map(({ offset, row: { groupId } }) => ({
+  return blamedSuspects.map(({ offset, row: { groupId } }) => ({
     ...repeat,
     times,
-    reconnects: Math.floor(repeat.reconnects / blamed.length),
-    isEstimate: blamed.length > 1,
-    lookalikes,
+    reconnects: Math.floor(repeat.reconnects / blamedSuspects.length),
+    isEstimate: blamedSuspects.length > 1,
+    alternativeGroups,
     consumed,
     partition,
     groupId,
-    // Without any commit, an application that reloads the topic on purpose looks the same, unless it never gets past the offset.
+    // A group without a commit may be reloading the topic on purpose. It counts as blocked only if it never fetches beyond the
+    // offset, or returns to it faster than a reload would.
     isBlocked: offset >= 0 || repeat.deliveriesInPlace > repeatsMin || isRapid,
     hasCommitted: offset >= 0,
   }))

@@ -1,3 +1,6 @@
+// Finds problems of the cluster as a whole: outages, a lost quorum, lost records, failed connectors. Each is returned as a draft
+// of a finding, with a headline (`sentence`), `evidence` and a fix (`cure`). `local` is null unless it is Brokerbench's own
+// cluster.
 import { checkAccess } from './access.ts'
 import { type ClusterState, type LocalState } from './cluster-state.ts'
 import { findLostRecords } from './lost-records.ts'
@@ -8,7 +11,7 @@ import { asSentence } from '../wording.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
 const restartAdvice = 'Remove the cause. The brokers then restart automatically.'
-const about = { kind: 'cluster' } as const
+const aboutCluster = { kind: 'cluster' } as const
 
 /** Finds what is wrong with a cluster, causes first. Groups and clients are diagnosed separately. */
 export function checkCluster(cluster: ClusterState): Draft[] {
@@ -30,10 +33,12 @@ export const isRunning = ({ local }: ClusterState): boolean => local === null ||
 /** Detects an outage, which makes everything else that is known about the cluster stale. */
 export function detectOutage(cluster: ClusterState): Draft | undefined {
   const { failure, local } = cluster
-  const quorum = local === null ? undefined : detectLostQuorum(local)
-  if (local !== null && quorum !== undefined) return withPendingRestart(quorum, local)
+  const lostQuorum = local === null ? undefined : detectLostQuorum(local)
+  if (local !== null && lostQuorum !== undefined) return withPendingRestart(lostQuorum, local)
   if (local?.state === 'failed') return describeFailure(local)
-  if (failure === null || (local !== null && local.state !== 'running')) return undefined
+  // `failure` says why the cluster cannot be reached. That is expected while the local cluster is stopped, starting or stopping.
+  const isExpectedToBeDown = local !== null && local.state !== 'running'
+  if (failure === null || isExpectedToBeDown) return undefined
   const cure = 'Check that its brokers are running, and that the address and credentials of the connection are correct.'
   return {
     id: 'unreachable',
@@ -42,17 +47,21 @@ export function detectOutage(cluster: ClusterState): Draft | undefined {
     sentence: 'The cluster cannot be reached.',
     evidence: failure,
     cure,
-    about,
+    about: aboutCluster,
   }
 }
 
-/** Starting brokers does not help while the cause of their failure lasts. */
+/**
+ * If a failed voter is waiting for its automatic restart, replaces the advice to start it, which cannot help until the cause is
+ * gone.
+ */
 function withPendingRestart(finding: Draft, { brokers, failure }: LocalState): Draft {
   if (failure === null || !brokers.some(it => it.isVoter && it.restart === 'pending')) return finding
   return { ...finding, evidence: `${finding.evidence} ${asSentence(failure)}`, cure: restartAdvice }
 }
 
 function describeFailure(local: LocalState): Draft {
+  // Only a broker that has been running gets a restart state.
   const wasRunning = local.brokers.some(it => it.restart !== undefined)
   const isRestarting = local.brokers.some(it => it.restart === 'pending')
   return {
@@ -62,46 +71,46 @@ function describeFailure(local: LocalState): Draft {
     sentence: wasRunning ? 'The cluster has stopped.' : 'The cluster did not start.',
     evidence: local.failure === null ? '' : asSentence(local.failure),
     cure: isRestarting ? restartAdvice : 'Remove the cause, then start it again.',
-    about,
+    about: aboutCluster,
   }
 }
 
 /** A controller needs a majority of the voters. Starting voters count as up, or every start would raise this finding. */
 export function detectLostQuorum({ brokers }: Pick<LocalState, 'brokers'>): Draft | undefined {
   const voters = brokers.filter(it => it.isVoter)
-  const down = voters.filter(it => it.state === 'stopped' || it.state === 'failed').map(it => it.brokerId)
+  const downVoterIds = voters.filter(it => it.state === 'stopped' || it.state === 'failed').map(it => it.brokerId)
   const majority = Math.floor(voters.length / 2) + 1
-  const needed = majority - (voters.length - down.length)
+  const missingVoters = majority - (voters.length - downVoterIds.length)
   const isAnyBrokerUp = brokers.some(it => it.state === 'running' || it.state === 'starting')
-  if (voters.length === 0 || needed <= 0 || !isAnyBrokerUp) return undefined
-  const someVoters = `${down.length} of ${voters.length} voters ${down.length === 1 ? 'is' : 'are'}`
-  const count = down.length === voters.length ? 'every voter is' : someVoters
-  const startSeveral = `Start ${needed === 1 ? 'one' : needed} of the brokers ${formatList(down)}.`
+  if (voters.length === 0 || missingVoters <= 0 || !isAnyBrokerUp) return undefined
+  const someVoters = `${downVoterIds.length} of ${voters.length} voters ${downVoterIds.length === 1 ? 'is' : 'are'}`
+  const subjectText = downVoterIds.length === voters.length ? 'every voter is' : someVoters
+  const startSeveral = `Start ${missingVoters === 1 ? 'one' : missingVoters} of the brokers ${formatList(downVoterIds)}.`
   return {
     id: 'no-controller',
     role: 'outage',
     harm: Harm.fromState('unavailable', voters),
-    sentence: `No controller: ${count} down.`,
-    evidence: `No leader can change until ${needed === 1 ? 'one is' : `${needed} are`} back.`,
-    cure: down.length === 1 ? `Start broker ${down[0]}.` : startSeveral,
-    about,
+    sentence: `No controller: ${subjectText} down.`,
+    evidence: `No leader can change until ${missingVoters === 1 ? 'one is' : `${missingVoters} are`} back.`,
+    cure: downVoterIds.length === 1 ? `Start broker ${downVoterIds[0]}.` : startSeveral,
+    about: aboutCluster,
   }
 }
 
 function checkConnector({ cause, name, state, tasks }: ClusterState['connectors'][number]): Draft[] {
-  const failed = tasks.filter(it => it.state === 'FAILED')
-  if (state !== 'FAILED' && failed.length === 0) return []
-  const isWhole = state === 'FAILED'
-  const aboutTasks =
-    failed.length === 1
-      ? `Task ${failed[0]?.task} of the connector ${name} has failed.`
-      : `${failed.length} of ${tasks.length} tasks of the connector ${name} have failed.`
+  const failedTasks = tasks.filter(it => it.state === 'FAILED')
+  if (state !== 'FAILED' && failedTasks.length === 0) return []
+  const hasConnectorFailed = state === 'FAILED'
+  const tasksSentence =
+    failedTasks.length === 1
+      ? `Task ${failedTasks[0]?.task} of the connector ${name} has failed.`
+      : `${failedTasks.length} of ${tasks.length} tasks of the connector ${name} have failed.`
   return [
     {
-      id: isWhole ? 'connector-failed' : 'task-failed',
-      harm: Harm.fromState('unavailable', isWhole ? [{ name }] : failed),
-      sentence: isWhole ? `The connector ${name} has failed.` : aboutTasks,
-      evidence: cause ?? failed[0]?.cause ?? '',
+      id: hasConnectorFailed ? 'connector-failed' : 'task-failed',
+      harm: Harm.fromState('unavailable', hasConnectorFailed ? [{ name }] : failedTasks),
+      sentence: hasConnectorFailed ? `The connector ${name} has failed.` : tasksSentence,
+      evidence: cause ?? failedTasks[0]?.cause ?? '',
       cure: 'Remove the cause, then restart it: Kafka Connect does not restart it automatically.',
       about: { kind: 'connector', connector: name },
     },

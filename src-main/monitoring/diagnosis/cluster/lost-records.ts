@@ -5,9 +5,12 @@ import { Harm } from '../harm.ts'
 import { countWithVerb, distinct } from '../wording.ts'
 import type { LocalState } from './cluster-state.ts'
 
+const listedLossesMax = 10
+
 /** Reports what the local brokers found missing at their start, and the committed records that they had to truncate. */
 export function findLostRecords({ brokers }: Pick<LocalState, 'brokers'>): Draft[] {
   const losses = brokers.flatMap(broker => broker.lostRecords ?? [])
+  // Truncated records were saved in the directory `keptIn`. Missing records are gone.
   const missing = losses.filter(loss => loss.keptIn === undefined)
   const truncated = losses.filter(loss => loss.keptIn !== undefined)
   return [
@@ -44,4 +47,4 @@ function describeHarm(losses: readonly LostRecordsView[]) {
 const countPartitions = (losses: readonly LostRecordsView[]): number => distinct(losses.map(formatPartition)).length
 const formatPartition = ({ topic, partition }: LostRecordsView): string => `${topic}-${partition}`
 const listLosses = (losses: readonly LostRecordsView[]): string =>
-  formatList(distinct(losses.map(loss => `${formatPartition(loss)} (${loss.offsets})`)), 10)
+  formatList(distinct(losses.map(loss => `${formatPartition(loss)} (${loss.offsets})`)), listedLossesMax)

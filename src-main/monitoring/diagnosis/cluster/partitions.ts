@@ -1,3 +1,6 @@
+// Finds problems with brokers and replicas: partitions without a leader or under min.insync.replicas, brokers that are down, lost
+// log directories, and replicas out of sync. Each kind gives at most one draft of a finding, for all affected partitions.
+// Example: broker 2 is down and had the only replica of orders-1. That gives "Broker 2 is down: 1 partition has no leader."
 import { oncePer } from '../../../base/once.ts'
 import type { ClusterHealth } from '../../../contract/views/cluster.ts'
 import type { Subject } from '../../../contract/views/findings.ts'
@@ -10,10 +13,10 @@ import { formatList } from '../../../shared/text/lists.ts'
 interface Partition extends ReplicaState {
   readonly topic: TopicState
   /** The ISR without brokers that are down, which the cluster may not have removed yet. */
-  readonly working: readonly number[]
+  readonly liveIsr: readonly number[]
 }
 
-const ascending = (ids: Iterable<number>): number[] => [...new Set(ids)].sort((a, b) => a - b)
+const sortDistinct = (ids: Iterable<number>): number[] => [...new Set(ids)].sort((a, b) => a - b)
 
 /** Local broker states are known directly. A remote broker is down if it is still a replica, but no longer listed. */
 export function listDownBrokers({ brokers, local, topics }: ClusterState): number[] {
@@ -24,32 +27,32 @@ export function listDownBrokers({ brokers, local, topics }: ClusterState): numbe
 const listReplicaBrokers = oncePer((topics: readonly TopicState[]): number[] => {
   const brokerIds = new Set<number>()
   for (const { partitions } of topics) for (const { replicas } of partitions) for (const id of replicas) brokerIds.add(id)
-  return ascending(brokerIds)
+  return sortDistinct(brokerIds)
 })
 
-/** Finds what is wrong with brokers and replicas, in the whole cluster or `only` for one topic. */
-export function findPartitionProblems(cluster: ClusterState, only?: TopicState): Draft[] {
-  const allDown = listDownBrokers(cluster)
-  const partitions = listUnhealthyPartitions(only === undefined ? cluster.topics : [only], allDown)
+/** Finds what is wrong with brokers and replicas, in the whole cluster or for one topic. */
+export function findPartitionProblems(cluster: ClusterState, onlyTopic?: TopicState): Draft[] {
+  const allDownBrokers = listDownBrokers(cluster)
+  const partitions = listUnhealthyPartitions(onlyTopic === undefined ? cluster.topics : [onlyTopic], allDownBrokers)
   const keepAffecting = (brokerIds: readonly number[]) =>
-    only === undefined ? brokerIds : keepReplicaBrokers(partitions, brokerIds)
-  const down = keepAffecting(allDown)
-  const lostDisk = keepAffecting(cluster.brokersWithLostDisk)
+    onlyTopic === undefined ? brokerIds : keepReplicaBrokers(partitions, brokerIds)
+  const downBrokers = keepAffecting(allDownBrokers)
+  const brokersWithLostDisk = keepAffecting(cluster.brokersWithLostDisk)
   const leaderless = partitions.filter(hasNoLeader)
   const withLeader = partitions.filter(it => !hasNoLeader(it))
   const underMinIsr = withLeader.filter(isUnderMinIsr)
   // The findings about unavailable partitions name their brokers that are down. Any other such broker needs its own finding.
-  const hasUnmentionedBroker = keepReplicaBrokers([...leaderless, ...underMinIsr], down).length < down.length
-  const missingReplica = withLeader.filter(it => it.replicas.some(id => down.includes(id)))
-  const explained = new Set([...down, ...lostDisk])
-  const lagging = withLeader.filter(it => !isUnderMinIsr(it) && listLaggingReplicas(it, explained).length > 0)
-  const leaders = leaderless.length === 0 ? describeLeaders(withLeader, down) : ''
+  const hasUnmentionedBroker = keepReplicaBrokers([...leaderless, ...underMinIsr], downBrokers).length < downBrokers.length
+  const withReplicaDown = withLeader.filter(it => it.replicas.some(id => downBrokers.includes(id)))
+  const explainedBrokers = new Set([...downBrokers, ...brokersWithLostDisk])
+  const withLaggingReplica = withLeader.filter(it => !isUnderMinIsr(it) && listLaggingReplicas(it, explainedBrokers).length > 0)
+  const leaderText = leaderless.length === 0 ? describeLeaders(withLeader, downBrokers) : ''
   return [
-    leaderless.length > 0 && noLeader(leaderless, down),
-    underMinIsr.length > 0 && tooFewInSync(underMinIsr, down),
-    hasUnmentionedBroker && brokerDown(down, `${leaders} ${describeMissingReplicas(missingReplica)}`.trim()),
-    lostDisk.length > 0 && diskLost(lostDisk, leaders),
-    lagging.length > 0 && outOfSync(lagging, explained),
+    leaderless.length > 0 && describeNoLeader(leaderless, downBrokers),
+    underMinIsr.length > 0 && describeUnderMinIsr(underMinIsr, downBrokers),
+    hasUnmentionedBroker && describeBrokerDown(downBrokers, `${leaderText} ${describeMissingReplicas(withReplicaDown)}`.trim()),
+    brokersWithLostDisk.length > 0 && describeLostDisk(brokersWithLostDisk, leaderText),
+    withLaggingReplica.length > 0 && describeOutOfSync(withLaggingReplica, explainedBrokers),
   ].filter(it => it !== false)
 }
 
@@ -59,17 +62,18 @@ export function partitionHealth(cluster: ClusterState): Omit<ClusterHealth, 'not
   return {
     offline: partitions.filter(hasNoLeader).length,
     underMinIsr: partitions.filter(isUnderMinIsr).length,
-    underReplicated: partitions.filter(it => it.working.length < it.replicas.length).length,
+    underReplicated: partitions.filter(it => it.liveIsr.length < it.replicas.length).length,
   }
 }
 
 /** Cached, because there may be 100,000 partitions to check. */
-function listUnhealthyPartitions(topics: readonly TopicState[], down: readonly number[]): Partition[] {
+function listUnhealthyPartitions(topics: readonly TopicState[], downBrokers: readonly number[]): Partition[] {
   const cached = getCachedPartitions(topics)
-  if (cached.down === down.join()) return cached.partitions
-  cached.down = down.join()
+  const cacheKey = downBrokers.join()
+  if (cached.key === cacheKey) return cached.partitions
+  cached.key = cacheKey
   const isUnhealthy = ({ leaderId, replicas, isr }: ReplicaState) =>
-    leaderId < 0 || replicas.some(id => down.includes(id) || !isr.includes(id))
+    leaderId < 0 || replicas.some(id => downBrokers.includes(id) || !isr.includes(id))
   cached.partitions = topics.flatMap(topic =>
     topic.partitions.filter(isUnhealthy).map(({ partition, leaderId, replicas, isr }) => ({
       partition,
@@ -77,31 +81,31 @@ function listUnhealthyPartitions(topics: readonly TopicState[], down: readonly n
       replicas,
       isr,
       topic,
-      working: isr.filter(id => !down.includes(id)),
+      liveIsr: isr.filter(id => !downBrokers.includes(id)),
     })),
   )
   return cached.partitions
 }
 
-/** A large cluster is evaluated many times with the same topics. */
-const getCachedPartitions = oncePer((_topics: readonly TopicState[]): { down?: string; partitions: Partition[] } => ({
+/** Returns the mutable cache entry for one list of topics. Its key is the brokers that were down when it was filled. */
+const getCachedPartitions = oncePer((_topics: readonly TopicState[]): { key?: string; partitions: Partition[] } => ({
   partitions: [],
 }))
 
 /** The replicas outside the ISR, except on brokers whose state already explains that. */
-const listLaggingReplicas = ({ replicas, isr }: Partition, explained: ReadonlySet<number>): number[] =>
-  replicas.filter(id => !isr.includes(id) && !explained.has(id))
+const listLaggingReplicas = ({ replicas, isr }: Partition, explainedBrokers: ReadonlySet<number>): number[] =>
+  replicas.filter(id => !isr.includes(id) && !explainedBrokers.has(id))
 
 /** Keeps the brokers that have a replica of any of these partitions. */
 const keepReplicaBrokers = (partitions: readonly Partition[], ids: readonly number[]): number[] =>
   ids.filter(id => partitions.some(it => it.replicas.includes(id)))
 
-/** A crashed broker stays the leader until the controller misses its heartbeats. Without another in-sync replica, it has no successor. */
-const hasNoLeader = ({ leaderId, working }: Partition): boolean => leaderId < 0 || working.length === 0
+/** Also true if all in-sync replicas are down. A crashed broker remains the leader until the controller misses its heartbeats. */
+const hasNoLeader = ({ leaderId, liveIsr }: Partition): boolean => leaderId < 0 || liveIsr.length === 0
 
 /** Brokers cap min.insync.replicas at the replication factor (PROD-08). */
-const isUnderMinIsr = ({ topic, working, replicas }: Partition): boolean =>
-  working.length < Math.min(topic.minInSync ?? 0, replicas.length)
+const isUnderMinIsr = ({ topic, liveIsr, replicas }: Partition): boolean =>
+  liveIsr.length < Math.min(topic.minInSync ?? 0, replicas.length)
 
 const formatPartitions = (partitions: readonly Partition[]): string =>
   formatList(partitions.map(it => `${it.topic.name}-${it.partition}`))
@@ -111,55 +115,55 @@ function chooseSubject([first, ...others]: readonly Partition[]): Subject {
   return others.every(it => it.topic.name === topic) ? { kind: 'topic', topic } : { kind: 'cluster' }
 }
 
-function describeCause(partitions: readonly Partition[], down: readonly number[]): string {
-  const brokerIds = keepReplicaBrokers(partitions, down)
+function describeCause(partitions: readonly Partition[], downBrokers: readonly number[]): string {
+  const brokerIds = keepReplicaBrokers(partitions, downBrokers)
   return brokerIds.length === 0 ? '' : `${brokersWithVerb(brokerIds, 'is', 'are')} down: `
 }
 
-function describeLeaders(partitions: readonly Partition[], down: readonly number[]): string {
-  const waiting = partitions.filter(it => down.includes(it.leaderId)).length
-  return waiting === 0
+function describeLeaders(partitions: readonly Partition[], downBrokers: readonly number[]): string {
+  const waitingCount = partitions.filter(it => downBrokers.includes(it.leaderId)).length
+  return waitingCount === 0
     ? 'Every partition still has a leader.'
-    : `${countWithVerb(waiting, 'partition', 'is', 'are')} waiting for a new leader.`
+    : `${countWithVerb(waitingCount, 'partition', 'is', 'are')} waiting for a new leader.`
 }
 
 const describeMissingReplicas = ({ length }: readonly Partition[]): string =>
   length === 0 ? '' : `${countWithVerb(length, 'partition', 'is', 'are')} missing a replica.`
 
-const noLeader = (partitions: readonly Partition[], down: readonly number[]): Draft => ({
+const describeNoLeader = (partitions: readonly Partition[], downBrokers: readonly number[]): Draft => ({
   id: 'no-leader',
   role: 'outage',
   harm: Harm.fromState('unavailable', partitions),
   topics: distinct(partitions.map(it => it.topic.name)),
-  sentence: `${describeCause(partitions, down)}${countWithVerb(partitions.length, 'partition', 'has', 'have')} no leader.`,
+  sentence: `${describeCause(partitions, downBrokers)}${countWithVerb(partitions.length, 'partition', 'has', 'have')} no leader.`,
   evidence: `No client can produce to or consume from ${formatPartitions(partitions)}.`,
   cure: 'Start the brokers that have its replicas, above all those that were last in sync. Electing another replica loses the records that it lacks.',
   about: chooseSubject(partitions),
 })
 
-const tooFewInSync = (partitions: readonly Partition[], down: readonly number[]): Draft => ({
+const describeUnderMinIsr = (partitions: readonly Partition[], downBrokers: readonly number[]): Draft => ({
   id: 'too-few-in-sync',
   role: 'outage',
   harm: Harm.fromState('unavailable', partitions),
   topics: distinct(partitions.map(it => it.topic.name)),
-  sentence: `${describeCause(partitions, down)}${countWithVerb(partitions.length, 'partition', 'rejects', 'reject')} records with acks=all.`,
+  sentence: `${describeCause(partitions, downBrokers)}${countWithVerb(partitions.length, 'partition', 'rejects', 'reject')} records with acks=all.`,
   evidence: `Fewer replicas of ${formatPartitions(partitions)} are in sync than min.insync.replicas requires.`,
   cure: 'Bring back the brokers with the other replicas. A lower min.insync.replicas lets records through, but keeps fewer copies of them.',
   about: chooseSubject(partitions),
 })
 
-const brokerDown = (down: readonly number[], evidence: string): Draft => ({
+const describeBrokerDown = (downBrokers: readonly number[], evidence: string): Draft => ({
   id: 'broker-down',
   role: 'outage',
   level: 'risk',
   harmless: 'This is expected during a restart.',
-  sentence: `${brokersWithVerb(down, 'is', 'are')} down.`,
+  sentence: `${brokersWithVerb(downBrokers, 'is', 'are')} down.`,
   evidence,
   cure: 'Start it again before another one fails.',
   about: { kind: 'cluster' },
 })
 
-const diskLost = (brokers: readonly number[], evidence: string): Draft => ({
+const describeLostDisk = (brokers: readonly number[], evidence: string): Draft => ({
   id: 'disk-lost',
   role: 'outage',
   level: 'risk',
@@ -170,8 +174,8 @@ const diskLost = (brokers: readonly number[], evidence: string): Draft => ({
   about: { kind: 'cluster' },
 })
 
-function outOfSync(partitions: readonly Partition[], explained: ReadonlySet<number>): Draft {
-  const behind = ascending(partitions.flatMap(it => listLaggingReplicas(it, explained)))
+function describeOutOfSync(partitions: readonly Partition[], explainedBrokers: ReadonlySet<number>): Draft {
+  const laggingBrokers = sortDistinct(partitions.flatMap(it => listLaggingReplicas(it, explainedBrokers)))
   // Whether records with acks=all are accepted depends on a setting that not every user may read.
   const effect = partitions.every(it => it.topic.minInSync !== null)
     ? 'Producing and consuming continue.'
@@ -183,7 +187,7 @@ function outOfSync(partitions: readonly Partition[], explained: ReadonlySet<numb
     harmless: 'This is expected just after a restart.',
     topics: distinct(partitions.map(it => it.topic.name)),
     sentence: `${countWithVerb(partitions.length, 'partition', 'has', 'have')} a replica out of sync.`,
-    evidence: `${brokersWithVerb(behind, 'is', 'are')} behind. ${effect}`,
+    evidence: `${brokersWithVerb(laggingBrokers, 'is', 'are')} behind. ${effect}`,
     cure: 'If the broker does not catch up, check its disk, its network and the replication throttles.',
     about: chooseSubject(partitions),
   }

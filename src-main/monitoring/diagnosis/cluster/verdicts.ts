@@ -1,4 +1,7 @@
-// Combines findings into the diagnosis of a cluster or a topic. Its verdict is the headline of the page.
+// Combines findings into the diagnosis of a cluster or a topic. A draft is a finding that has not been ranked and worded yet.
+// The "verdict" is the headline of the page, with a tone and a line of detail. It is the top finding if there is an "alarm": a
+// problem or a risk that is not merely advice about settings. Otherwise it says how healthy things look.
+// Example: without alarms, the verdict is "All good." with "3 brokers are running, and every group is keeping up."
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import type { Diagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { clusterBrief } from './brief.ts'
@@ -20,31 +23,35 @@ export interface OtherFindings {
 
 /** Most clients commit every 5 s, so younger records may well have been consumed. */
 const keepsUpMs = 10_000
-/** Few clients commit less often than once a minute. */
+/** A group whose oldest unconsumed record is this old counts as late. Few clients commit less often than once a minute. */
 export const lateMs = 60_000
-const inSync = 'All replicas are in sync.'
+const inSyncHeadline = 'All replicas are in sync.'
 const noProblemsSoFar = 'No problems found so far.'
 
 /** Ranks all findings of a cluster, and chooses the headline of its Overview page. */
-export function diagnoseCluster(cluster: ClusterState, others: OtherFindings): Diagnosis {
+export function diagnoseCluster(cluster: ClusterState, otherFindings: OtherFindings): Diagnosis {
   const isOutage = detectOutage(cluster) !== undefined
   // During an outage, findings about groups are stale, or mere consequences.
-  const groups = isRunning(cluster) && !isOutage ? others.groups : []
-  const diagnosis = buildDiagnosis(cluster, [...checkCluster(cluster), ...groups], others.clients)
+  const groupDrafts = isRunning(cluster) && !isOutage ? otherFindings.groups : []
+  const diagnosis = buildDiagnosis(cluster, [...checkCluster(cluster), ...groupDrafts], otherFindings.clients)
   const transition = isOutage ? null : transitionVerdict(cluster)
   const brief = clusterBrief(cluster)
-  const { uncheckedGroups = 0 } = others
+  const { uncheckedGroups = 0 } = otherFindings
   return {
     ...diagnosis,
     ...(brief && { brief }),
     ...(uncheckedGroups > 0 && { uncheckedGroups }),
-    verdict: transition ?? diagnosis.verdict ?? healthyClusterVerdict(cluster, groups, uncheckedGroups),
+    verdict: transition ?? diagnosis.verdict ?? healthyClusterVerdict(cluster, groupDrafts, uncheckedGroups),
   }
 }
 
 /** Hints and advice about settings never become the headline. */
-function buildDiagnosis({ nowMs }: ClusterState, own: readonly Draft[], ofClients: readonly Draft[]): Diagnosis {
-  const ranked = rankDrafts([...own, ...ofClients], nowMs)
+function buildDiagnosis(
+  { nowMs }: ClusterState,
+  clusterAndGroupDrafts: readonly Draft[],
+  clientDrafts: readonly Draft[],
+): Diagnosis {
+  const ranked = rankDrafts([...clusterAndGroupDrafts, ...clientDrafts], nowMs)
   const findings = ranked.map(toFinding)
   const alarmCount = ranked.filter(it => determineLevel(it) !== 'hint' && !isAdvice(it)).length
   const verdict = alarmCount === 0 || findings[0] === undefined ? null : toVerdict(findings[0])
@@ -62,41 +69,45 @@ function transitionVerdict(cluster: ClusterState): Verdict | null {
 
 function healthyClusterVerdict(
   { brokers, groups, isPartial, local }: ClusterState,
-  hints: readonly Draft[],
+  groupDrafts: readonly Draft[],
   uncheckedGroups: number,
 ): Verdict | null {
   if (brokers === null) return null
-  const count = local?.brokers.length ?? brokers.length
-  const running = `${countWithVerb(count, 'broker', 'is', 'are')} running`
-  if (groups === null) return plainVerdict('good', inSync, `${running}. The state of the groups is not known yet.`)
+  const brokerCount = local?.brokers.length ?? brokers.length
+  const runningText = `${countWithVerb(brokerCount, 'broker', 'is', 'are')} running`
+  if (groups === null) return plainVerdict('good', inSyncHeadline, `${runningText}. The state of the groups is not known yet.`)
   if (uncheckedGroups > 0) {
-    const unchecked = `${formatCount(uncheckedGroups)} of ${plural(groups.length, 'group')} ${uncheckedGroups === 1 ? 'has' : 'have'}`
-    return plainVerdict('muted', noProblemsSoFar, `${running}. ${unchecked} not been checked yet.`)
+    const uncheckedText = `${formatCount(uncheckedGroups)} of ${plural(groups.length, 'group')} ${uncheckedGroups === 1 ? 'has' : 'have'}`
+    return plainVerdict('muted', noProblemsSoFar, `${runningText}. ${uncheckedText} not been checked yet.`)
   }
-  const consumers = groups.filter(it => it.topics.length > 0 || isConsumerProtocol(it.protocolType))
-  const consuming = describeGroups(consumers)
-  const rest = `${running}${consuming === '' ? '' : `, and ${consuming}`}.`
-  const doubt = reportLateGroup(consumers, hints) ?? reportUnknownAge(consumers) ?? reportUnknownLag(consumers)
-  if (doubt !== undefined) return doubt
+  const consumerGroups = groups.filter(it => it.topics.length > 0 || isConsumerProtocol(it.protocolType))
+  const groupsText = describeGroups(consumerGroups)
+  const detail = `${runningText}${groupsText === '' ? '' : `, and ${groupsText}`}.`
+  const lagVerdict =
+    reportLateGroup(consumerGroups, groupDrafts) ?? reportUnknownAge(consumerGroups) ?? reportUnknownLag(consumerGroups)
+  if (lagVerdict !== undefined) return lagVerdict
   return isPartial
-    ? plainVerdict('good', 'No problems are visible to this user.', `${rest} The figures may be incomplete.`)
-    : plainVerdict('good', 'All good.', rest)
+    ? plainVerdict('good', 'No problems are visible to this user.', `${detail} The figures may be incomplete.`)
+    : plainVerdict('good', 'All good.', detail)
 }
 
-/** A lagging group may raise no alarm, for example because it was stopped or is catching up. It still prevents "All good". */
-function reportLateGroup(groups: readonly TopicGroup[], hints: readonly Draft[]): Verdict | undefined {
-  const late = groups.filter(it => countLagRecords(it) > 0 && (it.lagMs ?? 0) >= lateMs)
-  const names = new Set(late.map(it => it.group))
-  const hint = hints.find(({ about }) => about.kind === 'group' && names.has(about.group))
-  if (hint !== undefined) return toVerdict(toFinding(hint))
-  return late.length === 0 ? undefined : plainVerdict('good', inSync, `${describeLag(late)}.`)
+/**
+ * Returns a verdict if a group is at least `lateMs` behind. Such a group may raise no alarm, for example because it was stopped
+ * or is catching up, but it still prevents "All good". If there is a hint about the group, that becomes the verdict.
+ */
+function reportLateGroup(groups: readonly TopicGroup[], groupDrafts: readonly Draft[]): Verdict | undefined {
+  const lateGroups = groups.filter(it => countLagRecords(it) > 0 && (it.lagMs ?? 0) >= lateMs)
+  const lateGroupIds = new Set(lateGroups.map(it => it.group))
+  const draft = groupDrafts.find(({ about }) => about.kind === 'group' && lateGroupIds.has(about.group))
+  if (draft !== undefined) return toVerdict(toFinding(draft))
+  return lateGroups.length === 0 ? undefined : plainVerdict('good', inSyncHeadline, `${describeLag(lateGroups)}.`)
 }
 
 /** A group whose lag has an unknown age may be late, so the verdict cannot be "All good" yet. */
 function reportUnknownAge(groups: readonly TopicGroup[]): Verdict | undefined {
   const withUnknownAge = groups.filter(it => countLagRecords(it) > 0 && it.lagMs === null)
   const [worst] = withUnknownAge.sort((a, b) => countLagRecords(b) - countLagRecords(a))
-  return worst && plainVerdict('good', inSync, `${worst.group} has a lag of ${formatLag(worst.lag, 'sentence')}.`)
+  return worst && plainVerdict('good', inSyncHeadline, `${worst.group} has a lag of ${formatLag(worst.lag, 'sentence')}.`)
 }
 
 function reportUnknownLag(groups: readonly TopicGroup[]): Verdict | undefined {
@@ -104,7 +115,7 @@ function reportUnknownLag(groups: readonly TopicGroup[]): Verdict | undefined {
   const inexact = groups.filter(it => it.lag.kind !== 'exact' && !isUnused(it))
   if (inexact.length === 0) return undefined
   const partly = inexact.some(it => it.lag.kind === 'at-least') ? 'partly ' : ''
-  return plainVerdict('good', inSync, `The lag of ${formatList(inexact.map(it => it.group))} is ${partly}unknown.`)
+  return plainVerdict('good', inSyncHeadline, `The lag of ${formatList(inexact.map(it => it.group))} is ${partly}unknown.`)
 }
 
 /** Undefined if no group has significant lag. */
@@ -115,12 +126,13 @@ function describeLag(groups: readonly TopicGroup[]): string | undefined {
     : undefined
 }
 
-/** Empty if no group has an exact lag, or if one is somewhat behind or falling behind: that is no problem yet, but not "keeping up" either. */
+/** Says how many groups are keeping up. Empty if no lag is exact, or if a group is somewhat behind or falling behind. */
 function describeGroups(groups: readonly GroupStatus[]): string {
-  const known = groups.filter(it => it.lag.kind === 'exact')
-  if (known.length === 0 || describeLag(known) !== undefined || known.some(it => it.isLagGrowing === true)) return ''
-  if (known.length === groups.length) return `${known.length === 1 ? 'the group' : 'every group'} is keeping up`
-  return `${formatCount(known.length)} of ${plural(groups.length, 'group')} ${known.length === 1 ? 'is' : 'are'} keeping up`
+  const withExactLag = groups.filter(it => it.lag.kind === 'exact')
+  if (withExactLag.length === 0 || describeLag(withExactLag) !== undefined || withExactLag.some(it => it.isLagGrowing === true))
+    return ''
+  if (withExactLag.length === groups.length) return `${withExactLag.length === 1 ? 'the group' : 'every group'} is keeping up`
+  return `${formatCount(withExactLag.length)} of ${plural(groups.length, 'group')} ${withExactLag.length === 1 ? 'is' : 'are'} keeping up`
 }
 
 type TopicGroup = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
@@ -140,25 +152,25 @@ export interface TopicActivity {
 }
 
 /** The findings about a topic and its groups, worded as in the cluster's diagnosis. */
-export function diagnoseTopic(cluster: ClusterState, activity: TopicActivity, others: OtherFindings): Diagnosis {
+export function diagnoseTopic(cluster: ClusterState, activity: TopicActivity, otherFindings: OtherFindings): Diagnosis {
   const outage = detectOutage(cluster)
   if (outage !== undefined) return buildDiagnosis(cluster, [outage], [])
   if (!isRunning(cluster)) return { ...buildDiagnosis(cluster, [], []), verdict: transitionVerdict(cluster) }
-  const consumers = new Set(activity.consumers?.map(it => it.group))
-  const concerns = ({ about, topics }: Draft) =>
-    about.kind === 'group' ? consumers.has(about.group) : topics?.includes(activity.topic.name)
-  const own = [...findPartitionProblems(cluster, activity.topic), ...others.groups.filter(concerns)]
+  const consumerGroupIds = new Set(activity.consumers?.map(it => it.group))
+  const concernsTopic = ({ about, topics }: Draft) =>
+    about.kind === 'group' ? consumerGroupIds.has(about.group) : topics?.includes(activity.topic.name)
+  const topicDrafts = [...findPartitionProblems(cluster, activity.topic), ...otherFindings.groups.filter(concernsTopic)]
   const diagnosis = buildDiagnosis(
     cluster,
-    own,
-    others.clients.filter(it => concerns(it) && !isAdvice(it)),
+    topicDrafts,
+    otherFindings.clients.filter(it => concernsTopic(it) && !isAdvice(it)),
   )
-  return { ...diagnosis, verdict: diagnosis.verdict ?? healthyTopicVerdict(activity, own) }
+  return { ...diagnosis, verdict: diagnosis.verdict ?? healthyTopicVerdict(activity, topicDrafts) }
 }
 
 function healthyTopicVerdict(
   { isEmpty, mayBeLimited, hasUncheckedGroups, consumers, topic }: TopicActivity,
-  hints: readonly Draft[],
+  groupDrafts: readonly Draft[],
 ): Verdict | null {
   if (isEmpty) return plainVerdict('muted', 'Nothing has been produced yet.')
   if (consumers === null) return null
@@ -173,7 +185,7 @@ function healthyTopicVerdict(
       : plainVerdict('muted', 'No group consumes this topic.', 'A consumer without a group may still consume it.')
   const replicas = `All replicas of ${plural(topic.partitions.length, 'partition')} are in sync.`
   return (
-    reportLateGroup(consumers, hints) ??
+    reportLateGroup(consumers, groupDrafts) ??
     reportUnknownAge(consumers) ??
     reportUnknownLag(consumers) ??
     plainVerdict('good', 'All good.', `${describeConsumers(consumers)} ${replicas}`)
@@ -182,8 +194,8 @@ function healthyTopicVerdict(
 
 /** Only counts groups with members as consuming, and only claims a small lag if the lag of each is known. */
 function describeConsumers(groups: readonly TopicGroup[]): string {
-  const consuming = groups.filter(it => it.state !== 'Empty')
-  if (consuming.length === 0) return `${countWithVerb(groups.length, 'group', 'has', 'have')} offsets here, but no members.`
-  const close = consuming.every(it => it.lagMs !== null) ? ', less than a minute behind' : ''
-  return `${countWithVerb(consuming.length, 'group', 'consumes', 'consume')} it${close}.`
+  const activeGroups = groups.filter(it => it.state !== 'Empty')
+  if (activeGroups.length === 0) return `${countWithVerb(groups.length, 'group', 'has', 'have')} offsets here, but no members.`
+  const lagNote = activeGroups.every(it => it.lagMs !== null) ? ', less than a minute behind' : ''
+  return `${countWithVerb(activeGroups.length, 'group', 'consumes', 'consume')} it${lagNote}.`
 }

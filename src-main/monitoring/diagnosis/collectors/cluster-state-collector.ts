@@ -1,3 +1,7 @@
+// Collects the state of a cluster for its diagnosis: brokers, topics, groups, connectors and rejected clients.
+// Most of it comes from the connection's monitor without a request. Its `sampler` polls metadata and offsets in the background,
+// and its `facts` cache topic configs and log directories. `host` is Brokerbench's own local cluster. The connection's `kind` is
+// `foreign` for a remote cluster, and `directory` for log files that were opened without a broker.
 import { listReassignments } from '../../../../broker-core/client/admin/reassignments.ts'
 import {
   type ClusterMetadata,
@@ -39,7 +43,7 @@ export interface DiagnosisSources {
   readonly nowMs: () => number
 }
 
-/** No request may delay a diagnosis for longer, because it is needed most when requests hang. */
+/** A request may delay a diagnosis by at most this long, because a diagnosis is needed most when requests hang. */
 const waitMs = 300
 /** If the last sample is older, the sampler is waiting for a broker or backing off from a slow cluster. */
 const sampleFreshMs = 2_500
@@ -47,6 +51,9 @@ const sampleFreshMs = 2_500
 const groupsFreshMs = 35_000
 /** A large cluster's topics are rebuilt when their metadata changes, and this often for their configs and reassignments. */
 const topicsFreshMs = 30_000
+const probeTimeoutMs = 10_000
+const configsMaxAgeMs = 10_000
+const configsTimeoutMs = 10_000
 const noPermissions = { learning: [], isComplete: true, used: [], refused: [] }
 
 const checkReplicas = oncePer((topics: ClusterMetadata['topics']) => ({
@@ -71,14 +78,17 @@ export class ClusterStateCollector {
   constructor(sources: DiagnosisSources) {
     const { client, facts, polling, sampler } = sources.monitor
     const signal = sampler.stopped
-    const cached = <T>(everyMs: number, fallback: T, request: () => Promise<T>) =>
-      cachedRequest(everyMs, sources.monitor.client.env, fallback, request)
+    const cached = <T>(options: CacheOptions<T>, request: () => Promise<T>) => cachedRequest(options, client.env, request)
     this.#sources = sources
-    this.#probe = cached(500, null, () => fetchAllTopics(client, { signal, timeoutMs: 10_000 }).then(() => null, reasonOf))
-    this.#refreshConfigs = cached(1_000, undefined, () => facts.refresh(client.cluster().topics, 10_000, 10_000))
-    this.#connectors = cached(5_000, [], () => sources.connectors(signal))
-    this.#permissions = cached(0, undefined, async () => await sources.host?.permissions())
-    this.#addingReplicas = cached(2_000, new Map<string, readonly number[]>(), async () => {
+    this.#probe = cached({ maxAgeMs: 500, fallback: null }, () =>
+      fetchAllTopics(client, { signal, timeoutMs: probeTimeoutMs }).then(() => null, reasonOf),
+    )
+    this.#refreshConfigs = cached({ maxAgeMs: 1_000, fallback: undefined }, () =>
+      facts.refresh(client.cluster().topics, configsMaxAgeMs, configsTimeoutMs),
+    )
+    this.#connectors = cached({ maxAgeMs: 5_000, fallback: [] }, () => sources.connectors(signal))
+    this.#permissions = cached({ maxAgeMs: 0, fallback: undefined }, async () => await sources.host?.permissions())
+    this.#addingReplicas = cached({ maxAgeMs: 2_000, fallback: new Map<string, readonly number[]>() }, async () => {
       const moves = await listReassignments(polling, { signal, timeoutMs: 3_000 })
       return new Map(moves.map(it => [toPartitionKey(it.topic, it.partition), it.addingReplicas]))
     })
@@ -87,29 +97,30 @@ export class ClusterStateCollector {
   async collect(scope: Scope, activity: ClientActivity | undefined): Promise<ClusterState> {
     const { host, kind, monitor, nowMs } = this.#sources
     const { client, facts, sampler } = monitor
-    this.#followBrokers()
+    this.#sampleIfBrokersChanged()
+    const canReadConfigs = sampler.now.value.failure === null && kind !== 'directory'
     const [failure, connectors, access] = await Promise.all([
-      this.#failure(),
+      this.#findFailure(),
       this.#connectors(),
-      this.#access(scope, activity),
-      sampler.now.value.failure === null && kind !== 'directory' && this.#refreshConfigs(),
+      this.#collectAccess(scope, activity),
+      canReadConfigs && this.#refreshConfigs(),
     ])
     const cluster = client.cluster()
-    const topics = await this.#topics(cluster)
+    const topics = await this.#collectTopics(cluster)
     const sample = sampler.now.value
-    const isKnown = sample.asOfMs > 0 || sample.cluster.brokers.size > 0
+    const areBrokersKnown = sample.asOfMs > 0 || sample.cluster.brokers.size > 0
     const areGroupsKnown = sample.failure === null && nowMs() - sample.asOfMs < groupsFreshMs
     const lostDisks = facts.directories()?.filter(it => it.error === 'KAFKA_STORAGE_ERROR' && cluster.brokers.has(it.brokerId))
     return {
       nowMs: nowMs(),
       local: host === undefined ? null : { ...host.view.value, securityFault: findSecurityFault(host.faults) },
       failure,
-      brokers: isKnown ? [...cluster.brokers.keys()] : null,
+      brokers: areBrokersKnown ? [...cluster.brokers.keys()] : null,
       topics,
       brokersWithLostDisk: [...new Set(lostDisks?.map(it => it.brokerId))],
       // Without Describe on the cluster, the controller is unknown.
       isPartial: kind === 'foreign' && (facts.missing.length > 0 || sample.controllerId < 0 || sample.groupsFailure !== null),
-      groups: areGroupsKnown ? sample.groups.map(it => this.#group(it)) : null,
+      groups: areGroupsKnown ? sample.groups.map(it => this.#toGroupStatus(it)) : null,
       connectors,
       access,
     }
@@ -126,14 +137,17 @@ export class ClusterStateCollector {
     }
   }
 
-  /** The brokers' permission report can be large, so it is only fetched after a rejection. */
-  async #access(scope: Scope, activity: ClientActivity | undefined): Promise<ClusterState['access']> {
+  /**
+   * Returns the clients that the local brokers have rejected, or null if there are none in the scope. The brokers' permission
+   * report can be large, so it is only fetched after a rejection.
+   */
+  async #collectAccess(scope: Scope, activity: ClientActivity | undefined): Promise<ClusterState['access']> {
     const { host, nowMs } = this.#sources
     if (host === undefined || activity === undefined) return null
     const sinceMs = scope === 'all' ? 0 : nowMs() - rejectionWindowMs
-    const merged = mergeAccess(activity.access, nowMs())
-    if (!merged.clients.some(({ refusal }) => refusal !== null && refusal.lastMs > sinceMs)) return null
-    const report = { ...((await this.#permissions()) ?? noPermissions), ...merged }
+    const mergedAccess = mergeAccess(activity.access, nowMs())
+    if (!mergedAccess.clients.some(({ refusal }) => refusal !== null && refusal.lastMs > sinceMs)) return null
+    const report = { ...((await this.#permissions()) ?? noPermissions), ...mergedAccess }
     const context = { security: host.shape.security, injected: host.injectedFault(), isOwnClientId: () => false }
     const { clients, refused, rehearsal } = toLocalPermissions(report, context)
     // The reset of a test cluster clears the activity, but not the denials.
@@ -141,15 +155,18 @@ export class ClusterStateCollector {
   }
 
   /** Polls immediately when a broker's state changes. After a slow poll, the sampler would otherwise pause for up to 15 s. */
-  #followBrokers(): void {
+  #sampleIfBrokersChanged(): void {
     const { host, monitor } = this.#sources
     const states = host?.view.value.brokers.map(it => it.state).join()
     if (states !== this.#brokerStates) monitor.sampler.sampleNow()
     this.#brokerStates = states
   }
 
-  /** Any one broker can make a poll fail or hang, so the local cluster is then probed with a metadata request alone. */
-  async #failure(): Promise<string | null> {
+  /**
+   * Returns why the cluster cannot be reached, or null. A single broker can make the sampler's poll fail or hang, so for the
+   * local cluster that is confirmed with a plain metadata request.
+   */
+  async #findFailure(): Promise<string | null> {
     const { host, monitor, nowMs } = this.#sources
     const { asOfMs, failure } = monitor.sampler.now.value
     if (host === undefined) return failure?.message ?? null
@@ -160,47 +177,62 @@ export class ClusterStateCollector {
     return failure === null || hasFreshMetadata ? null : reason
   }
 
-  async #topics({ topics }: ClusterMetadata): Promise<readonly TopicState[]> {
+  async #collectTopics({ topics }: ClusterMetadata): Promise<readonly TopicState[]> {
     const { kind, monitor, nowMs } = this.#sources
-    const last = this.#lastTopics
-    const isReusable =
-      monitor.sampler.budget.isLimited && last?.metadata === topics && Math.abs(nowMs() - last.atMs) < topicsFreshMs
-    if (isReusable) return last.states
+    const lastTopics = this.#lastTopics
+    const isLargeCluster = monitor.sampler.budget.isLimited
+    const isReusable = isLargeCluster && lastTopics?.metadata === topics && Math.abs(nowMs() - lastTopics.atMs) < topicsFreshMs
+    if (isReusable) return lastTopics.states
     const mayBeReassigning = !checkReplicas(topics).isInSync && kind !== 'directory'
-    const adding = mayBeReassigning ? await this.#addingReplicas() : undefined
-    const states = [...topics.values()].map(topic => this.#topic(topic, adding))
+    const addingByPartition = mayBeReassigning ? await this.#addingReplicas() : undefined
+    const states = [...topics.values()].map(topic => this.#toTopicState(topic, addingByPartition))
     this.#lastTopics = { metadata: topics, atMs: nowMs(), states }
     return states
   }
 
-  #group({ group, state, protocolType, topics }: SampledGroup): GroupStatus {
+  #toGroupStatus({ group, state, protocolType, topics }: SampledGroup): GroupStatus {
     const tracker = this.#sources.monitor.sampler.group(group)
     const { lag = unknownLag, lagMs = null } = tracker?.now ?? {}
     return { group, state, protocolType, topics, lag, lagMs, isLagGrowing: judgeLatestSample(tracker).trend === 'growing' }
   }
 
-  #topic({ name, partitions }: TopicMetadata, adding: ReadonlyMap<string, readonly number[]> | undefined): TopicState {
+  #toTopicState(
+    { name, partitions }: TopicMetadata,
+    addingByPartition: ReadonlyMap<string, readonly number[]> | undefined,
+  ): TopicState {
     const minInSync = this.#sources.monitor.facts.config(name, 'min.insync.replicas') ?? null
-    const present = partitions.filter(it => !isElsewhere(it))
+    // An opened log directory has only the partitions of its own broker.
+    const presentPartitions = partitions.filter(it => !isElsewhere(it))
     // A replica that is being added is not expected to be in sync yet.
-    const withoutAddingReplicas = (state: (typeof present)[number]) => {
-      const added = adding?.get(toPartitionKey(name, state.partition))
-      return added === undefined ? state : { ...state, replicas: state.replicas.filter(id => !added.includes(id)) }
+    const withoutAddingReplicas = (state: (typeof presentPartitions)[number]) => {
+      const addingIds = addingByPartition?.get(toPartitionKey(name, state.partition))
+      return addingIds === undefined ? state : { ...state, replicas: state.replicas.filter(id => !addingIds.includes(id)) }
     }
-    return { name, minInSync: minInSync === null ? null : Number(minInSync), partitions: present.map(withoutAddingReplicas) }
+    return {
+      name,
+      minInSync: minInSync === null ? null : Number(minInSync),
+      partitions: presentPartitions.map(withoutAddingReplicas),
+    }
   }
 }
 
-/**
- * Caches a result for `everyMs`, with at most one request in flight. If a refresh is slow, the previous result is returned. `fallback` is
- * returned before the first response and after a failure.
- */
-function cachedRequest<T>(everyMs: number, { clock, timers }: Time, fallback: T, request: () => Promise<T>): () => Promise<T> {
+interface CacheOptions<T> {
+  readonly maxAgeMs: number
+  /** The result before the first response, and after a failure. */
+  readonly fallback: T
+}
+
+/** Caches the result of a request, with at most one in flight. If a refresh takes over `waitMs`, the previous result is returned. */
+function cachedRequest<T>(
+  { maxAgeMs, fallback }: CacheOptions<T>,
+  { clock, timers }: Time,
+  request: () => Promise<T>,
+): () => Promise<T> {
   let result = fallback
   let refreshedAtMs = Number.NEGATIVE_INFINITY
   let pending: Promise<unknown> | undefined
   return async () => {
-    if (pending === undefined && Math.abs(clock.nowMs() - refreshedAtMs) >= everyMs) {
+    if (pending === undefined && Math.abs(clock.nowMs() - refreshedAtMs) >= maxAgeMs) {
       const refreshed = request()
         .catch(() => fallback)
         .then(response => {

@@ -1,3 +1,8 @@
+// Runs the diagnosis of one connection: collects the cluster's state, runs the checks of clients and groups, and caches the
+// result.
+// Checks return drafts, which are then ranked and worded as findings. Client activity is only known for the local cluster
+// (`host`) or behind Brokerbench's proxy. Its scope is `recent` for the UI, or `all` (since the last reset) for tests.
+// The monitor's `sampler` polls metadata and offsets in the background; each poll gives one sample.
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
@@ -26,13 +31,13 @@ const hintHeldMs = 20_000
 
 /** Hints depend on rates that fluctuate around their thresholds. Each hint is held for a while, so that it does not flap. */
 export class SteadyHints {
-  readonly #found = new Map<string, { readonly hint: Draft; readonly atMs: number }>()
+  readonly #heldHints = new Map<string, { readonly hint: Draft; readonly atMs: number }>()
 
   /** Returns the current findings, with the hints in the order in which they first appeared. */
   of(findings: readonly Draft[], nowMs: number): Draft[] {
-    for (const hint of findings) if (hint.level === 'hint') this.#found.set(toDraftKey(hint), { hint, atMs: nowMs })
-    for (const [key, { atMs }] of this.#found) if (Math.abs(nowMs - atMs) >= hintHeldMs) this.#found.delete(key)
-    const hints = [...this.#found.values()].map(({ hint }) => hint)
+    for (const hint of findings) if (hint.level === 'hint') this.#heldHints.set(toDraftKey(hint), { hint, atMs: nowMs })
+    for (const [key, { atMs }] of this.#heldHints) if (Math.abs(nowMs - atMs) >= hintHeldMs) this.#heldHints.delete(key)
+    const hints = [...this.#heldHints.values()].map(({ hint }) => hint)
     return [...findings.filter(it => it.level !== 'hint'), ...hints]
   }
 }
@@ -50,12 +55,15 @@ const freshMs = 900
 const openGroupFreshMs = 3_000
 /** Old key samples hardly change, and reading all activity is expensive. */
 const cumulativeFreshMs = 10_000
-/** How long `all` waits for a fresh sample. */
+/** How long `all()` waits for a fresh sample. */
 const sampledWithinMs = 3_000
-/** A broker that was just killed delays a poll for seconds. Client activity is known without the poll. */
+/** The shorter wait while a broker is down. A killed broker delays a poll for seconds, and client activity is known without it. */
 const sampledWithoutBrokerMs = 750
 /** How long to wait for records to be inspected. The UI gets a late result with its next refresh, but a test calls only once. */
 const inspectedWithinMs: Readonly<Record<Scope, number>> = { recent: 300, all: 5_000 }
+
+const topicDetailsMaxAgeMs = 10_000
+const topicDetailsTimeoutMs = 1_000
 
 /** Waits for two polls, because the one in progress may have started before this call. */
 async function waitForFreshSample({ client, sampler }: DiagnosisSources['monitor'], withinMs: number): Promise<void> {
@@ -77,9 +85,9 @@ export class ConnectionFindings {
   readonly #groups: GroupFindings
   readonly #shareGroups: ShareGroupCollector | undefined
   readonly #records: RecordInspector | undefined
-  #hints = { sinceMs: 0, steady: new SteadyHints() }
+  #hintState = { sinceMs: 0, steady: new SteadyHints() }
   #cumulative: ClientContext | undefined
-  #last: { readonly atMs: number; readonly availability: string; readonly evaluation: Promise<Evaluation> } | undefined
+  #lastEvaluation: { readonly atMs: number; readonly availability: string; readonly evaluation: Promise<Evaluation> } | undefined
 
   constructor(sources: DiagnosisSources, proxyTraffic: () => HostTraffic | undefined = () => undefined) {
     this.#proxyTraffic = proxyTraffic
@@ -93,14 +101,14 @@ export class ConnectionFindings {
 
   /** Diagnoses the current state and the recent client activity. */
   async now(): Promise<Diagnosis> {
-    return (await this.#recent()).diagnosis
+    return (await this.#evaluateRecent()).diagnosis
   }
 
   /** The verdict is null for a topic that is not known yet. */
   async ofTopic(name: string): Promise<Diagnosis> {
     const { sampler } = this.#sources.monitor
     sampler.show({ topics: [name] })
-    const evaluation = await this.#recent()
+    const evaluation = await this.#evaluateRecent()
     const { cluster } = evaluation
     const topic = cluster.topics.find(it => it.name === name)
     if (topic === undefined) return { asOfMs: cluster.nowMs, findings: [], alarmCount: 0, adviceCount: 0, verdict: null }
@@ -111,17 +119,18 @@ export class ConnectionFindings {
     return diagnoseTopic(cluster, { ...activity, hasUncheckedGroups }, evaluation)
   }
 
-  #recent(maxAgeMs = Number.POSITIVE_INFINITY): Promise<Evaluation> {
+  #evaluateRecent(maxAgeMs = Number.POSITIVE_INFINITY): Promise<Evaluation> {
     const { sampler } = this.#sources.monitor
     const { asOfMs, cluster, failure } = sampler.now.value
     const atMs = this.#sources.nowMs()
+    // `surveyIntervalMs` is how often a large cluster's totals are renewed. It is 0 for a small cluster.
     const intervalMs = Math.max(freshMs, 1.5 * sampler.surveyIntervalMs())
-    // The beginning or end of an outage is evaluated without waiting for the interval.
+    // This string changes when an outage begins or ends, which is then evaluated without waiting for the interval.
     const availability = `${asOfMs > 0} ${failure === null} ${cluster.brokers.size}`
-    const limitMs = Math.min(maxAgeMs, availability === this.#last?.availability ? intervalMs : freshMs)
-    if (this.#last === undefined || Math.abs(atMs - this.#last.atMs) >= limitMs)
-      this.#last = { atMs, availability, evaluation: this.#evaluate('recent') }
-    return this.#last.evaluation
+    const limitMs = Math.min(maxAgeMs, availability === this.#lastEvaluation?.availability ? intervalMs : freshMs)
+    if (this.#lastEvaluation === undefined || Math.abs(atMs - this.#lastEvaluation.atMs) >= limitMs)
+      this.#lastEvaluation = { atMs, availability, evaluation: this.#evaluate('recent') }
+    return this.#lastEvaluation.evaluation
   }
 
   /** The findings from a fresh sample and from all client activity since the last reset. */
@@ -135,7 +144,11 @@ export class ConnectionFindings {
   }
 
   async ofGroup(group: string): Promise<GroupDiagnosis | null> {
-    return await this.#groups.of(group, isNeeded => this.#recent(isNeeded ? 0 : openGroupFreshMs))
+    const refresh = (isNeeded: boolean) => {
+      const maxAgeMs = isNeeded ? 0 : openGroupFreshMs
+      return this.#evaluateRecent(maxAgeMs)
+    }
+    return await this.#groups.of(group, refresh)
   }
 
   lastOfGroup(group: string): GroupDiagnosis | undefined {
@@ -154,48 +167,53 @@ export class ConnectionFindings {
   }
 
   async #evaluate(scope: Scope): Promise<Evaluation> {
-    const local = await this.#sources.host?.traffic.activity(scope)
+    const localActivity = await this.#sources.host?.traffic.activity(scope)
     // A proxy sees only some of the clients, so nothing about groups or the cluster follows from it.
-    const proxy = local === undefined ? this.#proxyTraffic() : undefined
-    const activity = local ?? (await proxy?.activity(scope).catch(() => undefined))
+    const proxy = localActivity === undefined ? this.#proxyTraffic() : undefined
+    const activity = localActivity ?? (await proxy?.activity(scope).catch(() => undefined))
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
-    const [cluster, found] = await Promise.all([this.#cluster.collect(scope, local), this.#checkClients(scope, activity)])
-    const steady = scope === 'recent' && activity !== undefined ? this.#holdHints(found, activity) : found
-    // While a permission is still missing, the cluster's own finding says which one.
-    const denied = new Set(cluster.access?.refused.map(it => it.clientId))
+    const [cluster, currentDrafts] = await Promise.all([
+      this.#cluster.collect(scope, localActivity),
+      this.#checkClients(scope, activity),
+    ])
+    const steadyDrafts = scope === 'recent' && activity !== undefined ? this.#holdHints(currentDrafts, activity) : currentDrafts
+    // The cluster's own finding names a missing permission, so the client's less precise authorization error is left out.
+    const deniedClientIds = new Set(cluster.access?.refused.map(it => it.clientId))
     const isKnownDenial = ({ error, role, clients: clientIds }: Draft) =>
-      role === 'error' && error?.name.endsWith('_AUTHORIZATION_FAILED') && clientIds?.every(id => denied.has(id))
-    const clients = steady.filter(it => !isKnownDenial(it))
+      role === 'error' && error?.name.endsWith('_AUTHORIZATION_FAILED') && clientIds?.every(id => deniedClientIds.has(id))
+    const clientDrafts = steadyDrafts.filter(it => !isKnownDenial(it))
     await pauseIfDue()
-    const groups = await this.#checkGroups(scope, local, clients)
+    const groupDrafts = await this.#checkGroups(scope, localActivity, clientDrafts)
     await pauseIfDue()
-    const others = { groups, clients, uncheckedGroups: this.#groups.countUnchecked() }
-    const diagnosis = diagnoseCluster(cluster, others)
+    const otherFindings = { groups: groupDrafts, clients: clientDrafts, uncheckedGroups: this.#groups.countUnchecked() }
+    const diagnosis = diagnoseCluster(cluster, otherFindings)
     if (scope === 'recent') this.latest.set(diagnosis)
-    return { cluster, ...others, diagnosis }
+    return { cluster, ...otherFindings, diagnosis }
   }
 
-  async #checkGroups(scope: Scope, activity: ClientActivity | undefined, ofClients: readonly Draft[]): Promise<Draft[]> {
+  async #checkGroups(scope: Scope, activity: ClientActivity | undefined, clientDrafts: readonly Draft[]): Promise<Draft[]> {
     const hasShareGroups = this.#sources.monitor.sampler.now.value.groups.some(isShareGroup)
     const shareGroups = hasShareGroups ? await this.#shareGroups?.now(scope === 'all' ? activity?.sinceMs : undefined) : undefined
-    return await this.#explainStuck(scope, await this.#groups.all(activity, shareGroups, ofClients))
+    return await this.#explainStuck(scope, await this.#groups.all(activity, shareGroups, clientDrafts))
   }
 
-  /** Adds what is odd about the records at which groups are stuck. */
+  /** If a group is stuck at a record with an unexpected format (an "odd" record), adds that to the group's draft. */
   async #explainStuck(scope: Scope, drafts: readonly Draft[]): Promise<Draft[]> {
     const listStuckRecords = ({ id, about }: Draft) =>
       id === 'member-stuck' && about.kind === 'group' ? (about.records ?? []) : []
     await this.#records?.inspect(drafts.flatMap(listStuckRecords), inspectedWithinMs[scope])
     return drafts.map(draft => {
-      const [odd] = listStuckRecords(draft).flatMap(it => this.#records?.at(it) ?? [])
-      return odd ? { ...draft, evidence: `${draft.evidence} ${odd.sentence}`, cure: `${odd.fix} ${draft.cure}` } : draft
+      const [oddRecord] = listStuckRecords(draft).flatMap(it => this.#records?.at(it) ?? [])
+      return oddRecord
+        ? { ...draft, evidence: `${draft.evidence} ${oddRecord.sentence}`, cure: `${oddRecord.fix} ${draft.cure}` }
+        : draft
     })
   }
 
   /** Resetting the client activity also clears the held hints. */
   #holdHints(drafts: readonly Draft[], { asOfMs, sinceMs }: ClientActivity): Draft[] {
-    if (sinceMs !== this.#hints.sinceMs) this.#hints = { sinceMs, steady: new SteadyHints() }
-    return this.#hints.steady.of(drafts, asOfMs)
+    if (sinceMs !== this.#hintState.sinceMs) this.#hintState = { sinceMs, steady: new SteadyHints() }
+    return this.#hintState.steady.of(drafts, asOfMs)
   }
 
   async #checkClients(scope: Scope, activity: ClientActivity | undefined): Promise<Draft[]> {
@@ -204,42 +222,49 @@ export class ConnectionFindings {
     const { host, nowMs } = this.#sources
     const oddRecords = this.#records ?? noOddRecords
     const context = createClientContext(activity, { topics, seesAllClients: host !== undefined, oddRecords })
+    // The positions at which consumers keep retrying or have disconnected. Their records are read, to look for odd ones.
     const stops = [...findLoops(context), ...findExits(context)]
     await this.#records?.inspect(stops, inspectedWithinMs[scope])
-    const odd = stops.flatMap(it => oddRecords.at(it) ?? [])
+    const oddAtStops = stops.flatMap(it => oddRecords.at(it) ?? [])
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
-    const found = [checkRegistry(host?.traffic.registry.activity(scope, nowMs()) ?? [], topics, odd)]
+    const draftLists = [checkRegistry(host?.traffic.registry.activity(scope, nowMs()) ?? [], topics, oddAtStops)]
     const cumulative = scope === 'recent' ? await this.#loadCumulative(context) : undefined
     for (const drafts of checkClients({ ...context, cumulative })) {
-      found.push(drafts)
+      draftLists.push(drafts)
       await pauseIfDue()
     }
-    return found.flat()
+    return draftLists.flat()
   }
 
   /** All activity since the start. Only the check of joins needs it. */
-  async #loadCumulative(recent: ClientContext): Promise<ClientContext | undefined> {
-    if (listJoins(recent).length === 0) {
+  async #loadCumulative(recentContext: ClientContext): Promise<ClientContext | undefined> {
+    if (listJoins(recentContext).length === 0) {
       this.#cumulative = undefined
       return undefined
     }
-    const { asOfMs, sinceMs } = recent.activity
-    const known = this.#cumulative?.activity
-    if (known?.sinceMs === sinceMs && Math.abs(asOfMs - known.asOfMs) < cumulativeFreshMs) return this.#cumulative
-    const all = await (this.#sources.host?.traffic ?? this.#proxyTraffic())?.activity('all').catch(() => undefined)
-    this.#cumulative = all && createClientContext(all, recent)
+    const { asOfMs, sinceMs } = recentContext.activity
+    const cachedActivity = this.#cumulative?.activity
+    if (cachedActivity?.sinceMs === sinceMs && Math.abs(asOfMs - cachedActivity.asOfMs) < cumulativeFreshMs)
+      return this.#cumulative
+    const allActivity = await (this.#sources.host?.traffic ?? this.#proxyTraffic())?.activity('all').catch(() => undefined)
+    this.#cumulative = allActivity && createClientContext(allActivity, recentContext)
     return this.#cumulative
   }
 
-  /** The sampler may not know a topic yet that was created a moment ago. */
+  /**
+   * Describes the topics from the last sample. Fetches new metadata if a topic that is being produced to is not in the sample
+   * yet.
+   */
   async #describeTopics({ produced, consumed }: ClientActivity): Promise<ReadonlyMap<string, TopicShape>> {
     const { client, facts: details, sampler } = this.#sources.monitor
-    const sampled = sampler.now.value.cluster
-    const missing = [...new Set(produced.map(it => it.topic))].filter(topic => !sampled.topics.has(topic))
-    const fetchTopics = () => fetchAllTopics(client, { current: missing, timeoutMs: 1_000 }).catch(() => sampled)
-    const { topics } = missing.length === 0 ? sampled : await fetchTopics()
+    const sampledCluster = sampler.now.value.cluster
+    const unsampledTopics = [...new Set(produced.map(it => it.topic))].filter(topic => !sampledCluster.topics.has(topic))
+    const fetchTopics = () => fetchAllTopics(client, { current: unsampledTopics, timeoutMs: 1_000 }).catch(() => sampledCluster)
+    const { topics } = unsampledTopics.length === 0 ? sampledCluster : await fetchTopics()
     const hasStartAtEnd = consumed.some(it => it.positions.some(position => position.startAtEnd !== null))
-    if (hasStartAtEnd || produced.some(it => it.oldestBatch !== null)) await details.refresh(topics, 10_000, 1_000)
+    const hasOldBatches = produced.some(it => it.oldestBatch !== null)
+    // Only the checks for these two cases need start offsets and retention times.
+    if (hasStartAtEnd || hasOldBatches) await details.refresh(topics, topicDetailsMaxAgeMs, topicDetailsTimeoutMs)
     const toShape = (name: string, partitions: readonly { readonly replicas: readonly number[] }[]): TopicShape => ({
       partitions: partitions.length,
       replicas: partitions[0]?.replicas.length ?? 1,

@@ -1,3 +1,8 @@
+// Follows the committed offsets of groups from sample to sample, and finds out what keeps the stalled ones from consuming.
+// An "obstacle" is a reason that is not the group's fault: an open transaction, or a lag that consists only of transaction
+// markers. A partition with an obstacle is "excused": the clock that measures its stall starts again.
+// Example: a group has had a lag of 1 for a minute. A fetch shows that this offset is a commit marker, so the group is not stuck.
+// A large cluster (`budget.isLimited`) has a budget for requests, so its groups are sampled and checked in turns.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { abortAfter } from '../../../base/scheduling/abort-after.ts'
 import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
@@ -10,7 +15,7 @@ import { GroupObstacles, markersMax } from './group-obstacles.ts'
 
 type Sources = Pick<ConnectionMonitor, 'polling' | 'refusals' | 'sampler'>
 
-/** Obstacles, such as an open transaction, are only checked after this wait. A group that commits every 5 s has none, and checking costs requests. */
+/** Checking for obstacles costs requests, so it waits until records have been uncommitted for longer than the usual 5 s. */
 const obstacleCheckAfterMs = 7_000
 export const obstacleFetchesPerRound = 32
 const obstacleTimeoutMs = 1_500
@@ -20,8 +25,8 @@ const limitedObstacleTimeoutMs = 10_000
 const checkBytesPerPartition = 120
 
 /** A partition with lag, and the progress of its group. */
-interface Waiting {
-  readonly at: PartitionLag
+interface LaggingPartition {
+  readonly partitionLag: PartitionLag
   readonly progress: GroupProgress
 }
 
@@ -52,6 +57,7 @@ export class FollowedGroups {
         const isUneventful =
           isKeepingUpInTurn(now) && !isRebalancing(sampler.listed(group)?.state ?? '') && !sampler.onScreen.groups.has(group)
         if (isUneventful) this.#followed.delete(group)
+        // `progress` adds the new sample to the group's history.
         else this.progress(group)
       }
     })
@@ -63,10 +69,11 @@ export class FollowedGroups {
     const group = sampler.listed(name)
     const lag = sampler.group(name)?.now
     if (group === undefined || lag === undefined) return undefined
-    const known = this.#followed.get(name) ?? { progress: new GroupProgress(), lag: undefined }
-    this.#followed.set(name, known)
-    if (lag !== known.lag && lag.asOfMs !== null && !lag.isStale)
-      known.progress.add({
+    const followedGroup = this.#followed.get(name) ?? { progress: new GroupProgress(), lag: undefined }
+    this.#followed.set(name, followedGroup)
+    const isNewSample = lag !== followedGroup.lag
+    if (isNewSample && lag.asOfMs !== null && !lag.isStale)
+      followedGroup.progress.add({
         atMs: lag.asOfMs,
         state: group.state,
         coordinatorId: group.coordinatorId,
@@ -75,8 +82,8 @@ export class FollowedGroups {
         isReset: lag.reset !== null,
         wasQueued: lag.wasQueued,
       })
-    known.lag = lag
-    return known.progress
+    followedGroup.lag = lag
+    return followedGroup.progress
   }
 
   /** Estimates what `checkObstacles` would request for this group. */
@@ -86,6 +93,7 @@ export class FollowedGroups {
     const names = [...new Set(stalled.map(it => it.topic))]
     return {
       bytes: names.reduce((bytes, name) => bytes + (topics.get(name)?.partitions.length ?? 0) * checkBytesPerPartition, 0),
+      // Only a small lag can consist of markers, so only that is fetched.
       fetches: stalled.filter(it => (it.endOffset ?? 0) - it.offset <= markersMax).length,
     }
   }
@@ -95,7 +103,7 @@ export class FollowedGroups {
     const { polling, sampler } = this.#sources
     const { isLimited } = sampler.budget
     const stalled = groups.flatMap(group => this.#listStalled(group))
-    // Each round of a large cluster is about other groups.
+    // In a large cluster, each round checks different groups, so the cached transactions don't apply.
     if (isLimited) this.obstacles.expire()
     const signal = abortAfter(polling.env.timers, isLimited ? limitedObstacleTimeoutMs : obstacleTimeoutMs, sampler.stopped)
     await Promise.all([
@@ -106,38 +114,45 @@ export class FollowedGroups {
 
   /** Restarts the wait of each blocked partition: time in which a group was unable to consume does not count as a stall of its members. */
   excuse(groups: readonly SampledGroup[], sample: ClusterSample): void {
-    const held = new Map(this.obstacles.held.map(it => [toPartitionKey(it.topic, it.partition), it.waitingGroups]))
-    const isHeld = (at: TopicPartition, group: string) =>
-      held.size > 0 && held.get(toPartitionKey(at.topic, at.partition))?.includes(group) === true
+    const blockedGroupsByPartition = new Map(
+      this.obstacles.held.map(it => [toPartitionKey(it.topic, it.partition), it.waitingGroups]),
+    )
+    const isBlockedByTransaction = (at: TopicPartition, group: string) =>
+      blockedGroupsByPartition.size > 0 &&
+      blockedGroupsByPartition.get(toPartitionKey(at.topic, at.partition))?.includes(group) === true
     for (const group of groups) {
-      for (const { at, progress } of this.#listWaiting(group)) {
+      for (const { partitionLag: at, progress } of this.#listLagging(group)) {
         const hasRecords = this.obstacles.hasRecordsFrom(at)
         if (hasRecords === true) progress.confirmRecord(at)
-        if (hasRecords === false || !hasLeader(sample, at) || isHeld(at, group.group)) progress.excuse(at, sample.asOfMs)
+        if (hasRecords === false || !hasLeader(sample, at) || isBlockedByTransaction(at, group.group))
+          progress.excuse(at, sample.asOfMs)
       }
+      // A Streams task cannot consume while it is restoring its state.
       const members = group.type === 'streams' ? (this.#sources.sampler.description(group.group)?.members ?? []) : []
       for (const at of members.flatMap(it => it.restoring ?? [])) this.progress(group.group)?.excuse(at, sample.asOfMs)
     }
   }
 
-  /** The partitions with lag, unless the group is abandoned, as thousands may be. */
-  #listWaiting({ group, state }: SampledGroup): Waiting[] {
+  /** Returns the partitions with lag. An abandoned group has none here, because a cluster may have thousands of those. */
+  #listLagging({ group, state }: SampledGroup): LaggingPartition[] {
     const progress = this.progress(group)
-    if (progress === undefined || (state === 'Empty' && progress.commits === 0)) return []
+    const isAbandoned = state === 'Empty' && progress?.commits === 0
+    if (progress === undefined || isAbandoned) return []
     const lags = this.#sources.sampler.group(group)?.now.lags.list() ?? []
-    return lags.filter(at => (at.lag ?? 0) > 0).map(at => ({ at, progress }))
+    return lags.filter(at => (at.lag ?? 0) > 0).map(partitionLag => ({ partitionLag, progress }))
   }
 
+  /** Returns the lagging partitions that may have an obstacle: no commit was seen, they had one before, or the commit is late. */
   #listStalled(group: SampledGroup): PartitionLag[] {
-    const isStalled = ({ at, progress }: Waiting) => {
-      const known = progress.of(at)
-      if (known === undefined || known.movedMs === null || known.wasExcused) return true
+    const isStalled = ({ partitionLag, progress }: LaggingPartition) => {
+      const partitionProgress = progress.of(partitionLag)
+      if (partitionProgress === undefined || partitionProgress.movedMs === null || partitionProgress.wasExcused) return true
       const asOfMs = progress.lastMs ?? 0
-      return asOfMs - (known.waitingSinceMs ?? asOfMs) >= obstacleCheckAfterMs
+      return asOfMs - (partitionProgress.waitingSinceMs ?? asOfMs) >= obstacleCheckAfterMs
     }
-    return this.#listWaiting(group)
+    return this.#listLagging(group)
       .filter(isStalled)
-      .map(it => it.at)
+      .map(it => it.partitionLag)
   }
 }
 

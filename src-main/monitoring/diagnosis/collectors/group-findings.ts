@@ -1,3 +1,10 @@
+// Decides which consumer groups to diagnose in each round, diagnoses them from the sampler's data, and caches the results.
+// - A suspect is a group that passes a cheap filter, for example because its lag is a few seconds old. Others have no findings.
+// - A troubled group is one whose members look wrong to the local brokers, whatever its lag. It is always a suspect.
+// - An obstacle is an open transaction or a transaction marker ahead of a stalled group. Checking for them costs requests.
+// - A large cluster (`budget.isLimited`) has a budget for requests, so each round admits only the suspects that it can afford.
+// Example: of 5,000 groups, 300 are suspects. A round examines the 200 most urgent. The other 100 keep their earlier results or,
+// if they have none, count as not checked yet.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { takeHighest } from '../../../base/take-highest.ts'
@@ -28,16 +35,18 @@ interface Round {
   readonly activity: ClientActivity | undefined
   readonly shareGroups: ReadonlyMap<string, ShareGroupActivity>
   /** Cached so that a group's page shows exactly the same text as the list. */
-  readonly examined: Map<string, Examined>
+  readonly examined: Map<string, Examination>
   readonly clientDrafts: ReadonlyMap<string, readonly { readonly draft: Draft }[]>
 }
 
-type Examined = ReturnType<typeof examineGroup>
+type Examination = ReturnType<typeof examineGroup>
 
-/** The last findings of a suspect (a group that may have findings), with the round that produced them and the group's revision at that time. */
-interface Found extends Examined {
+/** The last result for a suspect. */
+interface SuspectResult extends Examination {
   readonly roundNumber: number
+  /** The group's revision in that round. It increases with every change of the group, its lag or its members. */
   readonly revision: number
+  /** False if nothing was found, but the samples so far could have missed a problem. */
   readonly isConclusive: boolean
 }
 
@@ -46,7 +55,7 @@ const oldMs = 15_000
 const configsFreshMs = 60_000
 /** A group is diagnosed once its oldest unconsumed record is this old. */
 const lateMs = 3_000
-/** Further suspects take turns. Meanwhile they keep their findings, or count as not checked yet. */
+/** At most this many suspects are examined in one round. The others take turns. */
 const diagnosedPerRound = 200
 /** In a large cluster, a suspect waits for a description of its members that is at most this much older than its sample. */
 const descriptionMaxAgeMs = 60_000
@@ -58,17 +67,14 @@ const firstRoundMs = 3_000
 /** A member is quiet after this long without a request. Heartbeats are usually 3 or 5 s apart. */
 const quietMs = 6_000
 
-/**
- * Diagnoses groups from the sampler's data. A cheap filter selects the suspects, and each round examines the most urgent of them. Only
- * stalled groups cause additional requests.
- */
+/** Holds the results of the last round. Each call of `all` is one round. */
 export class GroupFindings {
   readonly #sources: Sources
   readonly #followed: FollowedGroups
-  #found = new Map<string, Found>()
+  #lastResults = new Map<string, SuspectResult>()
   #round: Round | undefined
   #roundCount = 0
-  #unchecked = 0
+  #uncheckedCount = 0
 
   constructor(sources: Sources, nowMs: () => number) {
     this.#sources = sources
@@ -79,38 +85,44 @@ export class GroupFindings {
   async all(
     activity: ClientActivity | undefined,
     shareGroups: Round['shareGroups'] = new Map(),
-    ofClients: readonly Draft[] = [],
+    clientDrafts: readonly Draft[] = [],
   ): Promise<Draft[]> {
     const { polling, sampler } = this.#sources
-    const troubled = findTroubledGroups(activity)
-    for (const [group, shareGroup] of shareGroups) if (isTroubled(shareGroup)) troubled.add(group)
+    const troubledGroups = findTroubledGroups(activity)
+    for (const [group, shareGroup] of shareGroups) if (isTroubled(shareGroup)) troubledGroups.add(group)
     // A large cluster selects its groups before checking their obstacles, because the budget does not allow checking all.
-    const earlySuspects = sampler.budget.isLimited ? this.#listSuspects(troubled) : undefined
-    const admitted = earlySuspects && this.#admit(earlySuspects, troubled)
+    // Both of these are undefined for a small cluster, which checks the obstacles of all groups and selects afterwards.
+    const largeClusterSuspects = sampler.budget.isLimited ? this.#listSuspects(troubledGroups) : undefined
+    const admitted = largeClusterSuspects && this.#admit(largeClusterSuspects, troubledGroups)
     await this.#checkObstacles(admitted ?? sampler.now.value.groups)
     const sample = sampler.now.value
+    // Time spent behind an obstacle must not count as a stall.
     this.#followed.excuse(admitted ?? sample.groups, sample)
-    const round: Round = { sample, activity, shareGroups, clientDrafts: indexByGroup(ofClients), examined: new Map() }
+    const round: Round = { sample, activity, shareGroups, clientDrafts: indexByGroup(clientDrafts), examined: new Map() }
     this.#round = round
     this.#roundCount += 1
     const roundNumber = this.#roundCount
-    const suspects = earlySuspects ?? this.#listSuspects(troubled)
-    const due = new Set(admitted ?? this.#takeMostUrgent(suspects, troubled))
-    const found = new Map<string, Found>()
+    const suspects = largeClusterSuspects ?? this.#listSuspects(troubledGroups)
+    const dueGroups = new Set(admitted ?? this.#takeMostUrgent(suspects, troubledGroups))
+    const isSmallCluster = admitted === undefined
+    const results = new Map<string, SuspectResult>()
     const pauseIfDue = createTimeSlicer(polling.env)
     for (const group of suspects) {
-      if (due.has(group)) await pauseIfDue()
+      if (dueGroups.has(group)) await pauseIfDue()
       const { group: name, revision } = group
-      const result = due.has(group) ? { ...this.#conclude(group, round), roundNumber, revision } : this.#found.get(name)
-      if (result !== undefined) found.set(name, result)
-      const needsMembers = (result?.drafts.length ?? 0) > 0 || troubled.has(name)
-      if (admitted === undefined && needsMembers) sampler.describeSoon(name)
+      const result = dueGroups.has(group)
+        ? { ...this.#conclude(group, round), roundNumber, revision }
+        : this.#lastResults.get(name)
+      if (result !== undefined) results.set(name, result)
+      const needsMembers = (result?.drafts.length ?? 0) > 0 || troubledGroups.has(name)
+      if (isSmallCluster && needsMembers) sampler.describeSoon(name)
     }
-    this.#found = found
+    this.#lastResults = results
+    // Groups whose offsets were never read are left out here, because `unreadGroups` counts them.
     const isUndecided = ({ group }: SampledGroup) =>
-      found.get(group)?.isConclusive !== true && sampler.group(group)?.now.asOfMs !== null
-    this.#unchecked = suspects.filter(isUndecided).length + (sample.progress?.unreadGroups ?? 0)
-    return [...found.values()].flatMap(it => it.drafts)
+      results.get(group)?.isConclusive !== true && sampler.group(group)?.now.asOfMs !== null
+    this.#uncheckedCount = suspects.filter(isUndecided).length + (sample.progress?.unreadGroups ?? 0)
+    return [...results.values()].flatMap(it => it.drafts)
   }
 
   /**
@@ -120,9 +132,10 @@ export class GroupFindings {
   async of(name: string, refresh: (isNeeded: boolean) => Promise<unknown>): Promise<GroupDiagnosis | null> {
     const { sampler } = this.#sources
     const isOpening = sampler.budget.isLimited && !sampler.onScreen.groups.isOpen(name)
-    if (!this.#isLarge(name)) sampler.describeSoon(name)
+    if (!this.#hasManyPartitions(name)) sampler.describeSoon(name)
     sampler.show({ groups: [name] })
-    if (isOpening || sampler.now.value.asOfMs === 0 || sampler.listed(name) === undefined) await sampler.nextRound(firstRoundMs)
+    const isNotSampledYet = sampler.now.value.asOfMs === 0 || sampler.listed(name) === undefined
+    if (isOpening || isNotSampledYet) await sampler.nextRound(firstRoundMs)
     await refresh(isOpening)
     const round = this.#round
     const group = sampler.listed(name)
@@ -130,36 +143,37 @@ export class GroupFindings {
     // Without the round's check of its obstacles, a group that is waiting for a transaction would seem to be stuck.
     const isLeftForLater = sampler.budget.isLimited && !round.examined.has(name) && this.#isSuspect(group)
     if (!isLeftForLater) return this.#examine(group, round).diagnosis
-    const earlier = this.#found.get(name) ?? createUnknownResult(round.sample, notChecked, sampler.group(name)?.now.lag)
-    return earlier.diagnosis
+    const earlierResult =
+      this.#lastResults.get(name) ?? createUnknownResult(round.sample, notChecked, sampler.group(name)?.now.lag)
+    return earlierResult.diagnosis
   }
 
   /** Starts no diagnosis. Undefined if the group was no suspect in the last round, or if that was long ago. */
   last(name: string): GroupDiagnosis | undefined {
     const ageMs = this.#sources.sampler.now.value.asOfMs - (this.#round?.sample.asOfMs ?? 0)
-    return ageMs < lastDiagnosisMaxAgeMs ? this.#found.get(name)?.diagnosis : undefined
+    return ageMs < lastDiagnosisMaxAgeMs ? this.#lastResults.get(name)?.diagnosis : undefined
   }
 
   /** False if the group may have findings that nobody has looked for yet. */
   isChecked(group: SampledGroup): boolean {
-    const found = this.#found.get(group.group)
-    if (found !== undefined) return found.isConclusive
+    const lastResult = this.#lastResults.get(group.group)
+    if (lastResult !== undefined) return lastResult.isConclusive
     const sampledMs = this.#sources.sampler.group(group.group)?.now.asOfMs ?? null
     return sampledMs !== null && !this.#isSuspect(group)
   }
 
   /** The groups that were unread in the last round, or that it has left for later. */
   countUnchecked(): number {
-    return this.#unchecked
+    return this.#uncheckedCount
   }
 
   /** Describing or examining such a group takes long, so that waits for its next sample even if its page is open. */
-  #isLarge(group: string): boolean {
+  #hasManyPartitions(group: string): boolean {
     return (this.#sources.sampler.group(group)?.partitionCount ?? 0) > foregroundOffsetsMax
   }
 
-  #listSuspects(troubled: ReadonlySet<string>): ListedSampledGroup[] {
-    return this.#sources.sampler.now.value.groups.filter(it => troubled.has(it.group) || this.#isSuspect(it))
+  #listSuspects(troubledGroups: ReadonlySet<string>): ListedSampledGroup[] {
+    return this.#sources.sampler.now.value.groups.filter(it => troubledGroups.has(it.group) || this.#isSuspect(it))
   }
 
   /** A cheap filter: other groups cannot have findings. */
@@ -169,21 +183,29 @@ export class GroupFindings {
     if (lag === undefined) return false
     const { isLimited } = sampler.budget
     if (isLimited && isIncomplete(lag)) return true
+    // A group that is sampled only in turns gets a higher limit, unless its page is open.
     const findLimitMs = () => (isLimited && !sampler.onScreen.groups.isOpen(group) ? lateInTurnMs : lateMs)
     const isLate = (knownRecords(lag.lag) ?? 0) > 0 && (lag.lagMs === null || lag.lagMs >= findLimitMs())
-    const isWaiting = state === 'PreparingRebalance' || isNotReady(state)
+    const isWaitingForAssignment = state === 'PreparingRebalance' || isNotReady(state)
     const rebalancedMs = sampler.recentRebalances(group)?.at(-1)?.atMs
     const hasRebalanced = rebalancedMs !== undefined && (!isLimited || rebalancedMs > (lag.asOfMs ?? 0) - churnWindowMs)
-    return isLate || hasLostPosition(lag) || isWaiting || hasRebalanced
+    return isLate || hasLostPosition(lag) || isWaitingForAssignment || hasRebalanced
   }
 
-  /** What is on screen or in trouble comes first. New suspects follow, by lost records and lag, and then those that have waited longest. */
-  #takeMostUrgent(suspects: readonly ListedSampledGroup[], troubled: ReadonlySet<string>): ListedSampledGroup[] {
+  /**
+   * Returns the suspects to examine in this round, in this order:
+   * - groups whose page is open, and troubled groups;
+   * - new suspects that are visible in a list or have lost their position;
+   * - other new suspects, highest lag first;
+   * - suspects that were examined before, longest ago first.
+   */
+  #takeMostUrgent(suspects: readonly ListedSampledGroup[], troubledGroups: ReadonlySet<string>): ListedSampledGroup[] {
     const { sampler } = this.#sources
     const measureUrgency = ({ group }: SampledGroup): number => {
-      if (sampler.onScreen.groups.isOpen(group) || troubled.has(group)) return Number.POSITIVE_INFINITY
-      const found = this.#found.get(group)
-      if (found !== undefined) return 1 / (1 + found.roundNumber)
+      if (sampler.onScreen.groups.isOpen(group) || troubledGroups.has(group)) return Number.POSITIVE_INFINITY
+      const lastResult = this.#lastResults.get(group)
+      // This is below 1, so every new suspect, with at least 2, comes first.
+      if (lastResult !== undefined) return 1 / (1 + lastResult.roundNumber)
       const lag = sampler.group(group)?.now
       if (lag === undefined || sampler.onScreen.groups.has(group) || hasLostPosition(lag)) return Number.MAX_SAFE_INTEGER
       return 2 + (knownRecords(lag.lag) ?? 0)
@@ -192,21 +214,23 @@ export class GroupFindings {
   }
 
   /** Chooses the suspects of a large cluster that have changed, whose members are known, and whose obstacles the budget can afford. */
-  #admit(suspects: readonly ListedSampledGroup[], troubled: ReadonlySet<string>): ListedSampledGroup[] {
+  #admit(suspects: readonly ListedSampledGroup[], troubledGroups: ReadonlySet<string>): ListedSampledGroup[] {
     const { budget, onScreen } = this.#sources.sampler
     const hasChanged = ({ group, revision }: ListedSampledGroup) =>
-      troubled.has(group) ||
-      (onScreen.groups.isOpen(group) && !this.#isLarge(group)) ||
-      this.#found.get(group)?.revision !== revision
-    const ready = suspects.filter(group => hasChanged(group) && this.#prepare(group))
+      troubledGroups.has(group) ||
+      (onScreen.groups.isOpen(group) && !this.#hasManyPartitions(group)) ||
+      this.#lastResults.get(group)?.revision !== revision
+    const readySuspects = suspects.filter(group => hasChanged(group) && this.#checkReadiness(group))
     const admitted: ListedSampledGroup[] = []
     let bytesLeft = budget.available('findings')
     let fetchesLeft = obstacleFetchesPerRound
-    for (const group of this.#takeMostUrgent(ready, troubled)) {
+    for (const group of this.#takeMostUrgent(readySuspects, troubledGroups)) {
       const { bytes, fetches } = this.#followed.estimateCheck(group)
       const hasBytes = bytesLeft > (onScreen.groups.isOpen(group.group) ? -openDebtBytes : 0)
+      // The first group that needs fetches gets them, even if it needs more than a round allows.
       const hasFetches = fetches <= fetchesLeft || fetchesLeft === obstacleFetchesPerRound
-      if (bytes > 0 && !(hasBytes && hasFetches)) continue
+      const needsRequests = bytes > 0
+      if (needsRequests && !(hasBytes && hasFetches)) continue
       admitted.push(group)
       bytesLeft -= bytes
       fetchesLeft -= fetches
@@ -215,12 +239,12 @@ export class GroupFindings {
   }
 
   /** Returns whether enough is known to examine a group of a large cluster. If its members are missing, requests them. */
-  #prepare({ group, state, error }: SampledGroup): boolean {
+  #checkReadiness({ group, state, error }: SampledGroup): boolean {
     const { sampler } = this.#sources
     const lag = sampler.group(group)?.now
     if (lag === undefined || lag.asOfMs === null) return false
     if (error !== null || lag.isStale) return true
-    // One sample does not show whether a lag moves. Nearly every active group has some, and the second sample clears the healthy ones.
+    // Nearly every active group has some lag, and only a second sample shows whether it is moving. So a group waits for that.
     const hasOnlyOneSample = !Number.isFinite(lag.stepMs)
     if (hasOnlyOneSample && !hasLostPosition(lag) && !sampler.onScreen.groups.isOpen(group)) return false
     if (state === 'Empty') return true
@@ -238,14 +262,19 @@ export class GroupFindings {
       const lags = sampler.group(group)?.now.lags.list() ?? []
       return lags.some(it => (it.lagMs ?? 0) >= oldMs)
     }
-    const lagging = groups.filter(hasOldRecords)
-    facts.prioritize(lagging.flatMap(it => it.topics))
-    if (lagging.length > 0) void facts.refresh(cluster.topics, configsFreshMs, 0)
+    const laggingGroups = groups.filter(hasOldRecords)
+    // Old records may be near their retention time. The topic configs that tell are requested, but not awaited.
+    const waitMs = 0
+    facts.prioritize(laggingGroups.flatMap(it => it.topics))
+    if (laggingGroups.length > 0) void facts.refresh(cluster.topics, configsFreshMs, waitMs)
     await this.#followed.checkObstacles(groups)
   }
 
-  /** In a large cluster, finding nothing is only a result if the group's few samples could have shown a stall. */
-  #conclude(group: SampledGroup, round: Round): Examined & Pick<Found, 'isConclusive'> {
+  /**
+   * Examines a group, and decides whether the result is conclusive. In a large cluster, finding nothing counts only if the
+   * group's few samples could have shown a stall. If they could not, this asks the sampler for more.
+   */
+  #conclude(group: SampledGroup, round: Round): Examination & Pick<SuspectResult, 'isConclusive'> {
     const { sampler } = this.#sources
     const examined = this.#examine(group, round)
     if (!sampler.budget.isLimited || examined.drafts.length > 0) return { ...examined, isConclusive: true }
@@ -261,13 +290,13 @@ export class GroupFindings {
     return { ...examined, isConclusive }
   }
 
-  #examine(group: SampledGroup, round: Round): Examined {
+  #examine(group: SampledGroup, round: Round): Examination {
     const examined = round.examined.get(group.group) ?? this.#examineAnew(group, round)
     round.examined.set(group.group, examined)
     return examined
   }
 
-  #examineAnew(group: SampledGroup, { sample, activity, shareGroups, clientDrafts }: Round): Examined {
+  #examineAnew(group: SampledGroup, { sample, activity, shareGroups, clientDrafts }: Round): Examination {
     const { facts, sampler } = this.#sources
     const { group: name, type, protocolType, coordinatorId, topics, error } = group
     const tracker = sampler.group(name)
@@ -302,8 +331,8 @@ export class GroupFindings {
   }
 }
 
-function indexByGroup(ofClients: readonly Draft[]): Round['clientDrafts'] {
-  const relevant = ofClients.filter(it => !isAdvice(it))
+function indexByGroup(clientDrafts: readonly Draft[]): Round['clientDrafts'] {
+  const relevant = clientDrafts.filter(it => !isAdvice(it))
   const entries = relevant.flatMap(draft => (draft.groups ?? []).map(group => ({ group, draft })))
   return groupedBy(entries, it => it.group)
 }
@@ -312,8 +341,10 @@ const notChecked = 'It has not been checked yet.'
 
 const isIncomplete = ({ isStale, isPartlyRead }: GroupLag): boolean => isStale || isPartlyRead
 
+/** Whether a committed offset is outside its log: the records were deleted, or the offset is past the end. */
 const hasLostPosition = ({ removed, pastEnd }: GroupLag): boolean => removed > 0 || pastEnd !== null
 
+/** Whether a partition's lag consists only of transaction markers. */
 const hasOnlyMarkers = (at: PartitionLag | undefined): boolean => at !== undefined && (at.lag ?? 0) > 0 && !at.isBehind
 
 /** Undefined if it is unknown, or if the topic keeps its records. */
@@ -326,17 +357,17 @@ export function findRetentionMs(details: Pick<Sources['facts'], 'config'>, topic
 function findTroubledGroups(activity: ClientActivity | undefined): Set<string> {
   if (activity === undefined) return new Set()
   const { asOfMs, members, commits } = activity
-  const committing = new Set(commits.map(it => it.groupId))
-  const troubled = members.filter(member => {
+  const committingGroups = new Set(commits.map(it => it.groupId))
+  const troubledMembers = members.filter(member => {
     if (member.end !== null) return asOfMs - member.end.atMs < oldMs
     const isQuiet = member.disconnectedMs !== null || asOfMs - member.lastMs > quietMs
-    const hasNeverCommitted = !committing.has(member.groupId) && asOfMs - member.firstMs > oldMs
+    const hasNeverCommitted = !committingGroups.has(member.groupId) && asOfMs - member.firstMs > oldMs
     return isQuiet || hasNeverCommitted
   })
-  return new Set(troubled.map(it => it.groupId))
+  return new Set(troubledMembers.map(it => it.groupId))
 }
 
-const createUnknownResult = ({ asOfMs }: ClusterSample, why: string, lag: Lag = unknownLag): Examined => ({
+const createUnknownResult = ({ asOfMs }: ClusterSample, why: string, lag: Lag = unknownLag): Examination => ({
   drafts: [],
   diagnosis: {
     asOfMs,

@@ -11,6 +11,7 @@ type Offset = TopicPartition & { readonly offset: number }
 
 interface ObstacleSources {
   readonly client: KafkaClient
+  /** Keeps requests from being repeated after an authorization error. */
   readonly denials: DenialCache
   readonly endOffset: (topic: string, partition: number) => number | undefined
   readonly nowMs: () => number
@@ -18,7 +19,7 @@ interface ObstacleSources {
   readonly fetchesMax: number
 }
 
-/** A higher lag is assumed to include real records, without fetching them. */
+/** A lag of up to this many offsets may consist only of transaction markers. A higher one is assumed to include records. */
 export const markersMax = 50
 const fetchConcurrency = 8
 const heldMaxAgeMs = 3_000
@@ -26,14 +27,16 @@ const heldMaxAgeMs = 3_000
 const toOffsetKey = ({ topic, partition, offset }: Offset): string => `${topic}/${partition} ${offset}`
 
 /**
- * Finds out what lies ahead of stalled groups: an open transaction, only transaction markers, or records. If a request fails, that
- * stays unknown.
+ * Finds out what lies ahead of stalled groups: an open transaction, only transaction markers, or records. If a request fails,
+ * that stays unknown. Example: a group at offset 10 of a log that ends at 11 has a lag of 1, but nothing to consume if offset 10
+ * is a commit marker.
  */
 export class GroupObstacles {
   readonly #sources: ObstacleSources
   /** Results for the offsets at which groups are currently stalled. `end` is the end offset at the time of the fetch. */
   #checks = new Map<string, { readonly end: number; readonly hasRecords: boolean | undefined }>()
   #heldAtMs = Number.NEGATIVE_INFINITY
+  /** The partitions in which an open transaction holds back read_committed consumers. */
   held: readonly HeldPartition[] = []
 
   constructor(sources: ObstacleSources) {
@@ -54,12 +57,12 @@ export class GroupObstacles {
     const { client, denials, fetchesMax } = this.#sources
     const offsets = new Map(stalled.map(it => [toOffsetKey(it), it]))
     this.#checks = new Map([...this.#checks].filter(([key]) => offsets.has(key)))
-    const due = [...offsets].filter(([key, at]) => {
+    const uncheckedOffsets = [...offsets].filter(([key, at]) => {
       const check = this.#checks.get(key)
       const end = this.#findEnd(at)
       return end - at.offset <= markersMax && check?.hasRecords !== true && check?.end !== end
     })
-    await mapConcurrently(due.slice(0, fetchesMax), fetchConcurrency, async ([key, at]) => {
+    await mapConcurrently(uncheckedOffsets.slice(0, fetchesMax), fetchConcurrency, async ([key, at]) => {
       const end = this.#findEnd(at)
       const read = () => hasRecordsFrom(client, at, end, signal)
       const hasRecords = await denials.guard(`Fetch ${at.topic}`, read).catch(() => undefined)
@@ -69,7 +72,7 @@ export class GroupObstacles {
 
   /** Updates `held` for the topics of these offsets. */
   async checkTransactions(
-    { cluster, groups: all }: { readonly cluster: ClusterMetadata; readonly groups: readonly SampledGroup[] },
+    { cluster, groups: allGroups }: { readonly cluster: ClusterMetadata; readonly groups: readonly SampledGroup[] },
     stalled: readonly Offset[],
     signal: AbortSignal,
   ): Promise<void> {
@@ -80,14 +83,15 @@ export class GroupObstacles {
     }
     if (Math.abs(nowMs() - this.#heldAtMs) < heldMaxAgeMs) return
     this.#heldAtMs = nowMs()
-    const names = new Set(stalled.map(it => it.topic))
-    const topics = new Map([...cluster.topics].filter(([name]) => names.has(name)))
-    const groups = all.filter(group => group.topics.some(topic => names.has(topic)))
+    const topicNames = new Set(stalled.map(it => it.topic))
+    const topics = new Map([...cluster.topics].filter(([name]) => topicNames.has(name)))
+    const groups = allGroups.filter(group => group.topics.some(topic => topicNames.has(topic)))
     const sources = { transactions: [], groups, cluster: { ...cluster, topics }, nowMs, signal }
-    const found = await findHeldPartitions(client, sources).catch(() => undefined)
+    const result = await findHeldPartitions(client, sources).catch(() => undefined)
     // Keep the previous result after a timeout: a slow cluster has not ended its transactions.
-    if (found === undefined && signal.aborted) return
-    this.held = [...(found?.held ?? []), ...(found?.unnamed ?? []).map(it => heldByUnknown(it, groups, nowMs()))]
+    if (result === undefined && signal.aborted) return
+    // In the `unnamed` partitions, the last stable offset shows an open transaction, but its producer is unknown.
+    this.held = [...(result?.held ?? []), ...(result?.unnamed ?? []).map(it => toHeldByUnknownProducer(it, groups, nowMs()))]
   }
 
   /** Makes the next `checkTransactions` send its requests, however recent the last ones are. */
@@ -100,11 +104,18 @@ export class GroupObstacles {
   }
 }
 
-/** The fallback for a user who may not read the topic. It allows for one marker between a group and the transaction. */
-function heldByUnknown(ends: HeldPartitions['unnamed'][number], groups: readonly SampledGroup[], nowMs: number): HeldPartition {
+/**
+ * Describes a transaction whose producer is unknown, as for a user who may not read the topic. A group counts as waiting for it
+ * if it is at most one offset before the last stable offset, because that one may be a marker.
+ */
+function toHeldByUnknownProducer(
+  partitionEnds: HeldPartitions['unnamed'][number],
+  groups: readonly SampledGroup[],
+  nowMs: number,
+): HeldPartition {
   const hasReachedTransaction = ({ topic, partition, offset }: Offset) =>
-    topic === ends.topic && partition === ends.partition && offset >= ends.lastStableOffset - 1
+    topic === partitionEnds.topic && partition === partitionEnds.partition && offset >= partitionEnds.lastStableOffset - 1
   const waitingGroups = groups.filter(it => it.committed.some(hasReachedTransaction)).map(it => it.group)
   const producer = { producerId: -1, producerEpoch: -1, transactionalId: null, isHanging: false }
-  return { ...ends, ...producer, lastWrittenAtMs: nowMs, lastActiveAtMs: nowMs, isBlocking: false, waitingGroups }
+  return { ...partitionEnds, ...producer, lastWrittenAtMs: nowMs, lastActiveAtMs: nowMs, isBlocking: false, waitingGroups }
 }

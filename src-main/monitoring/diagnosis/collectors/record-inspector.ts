@@ -1,3 +1,6 @@
+// Reads the records around a "stop": an offset at which a consumer of the local cluster is stuck, keeps retrying, or has
+// disconnected. It looks for an "odd" record there, whose format differs from that of its neighbours or contradicts its schema.
+// Example: a group keeps retrying offset 42, which is plain text among Avro records. After `inspect`, `at` returns that record.
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { once } from '../../../base/once.ts'
 import { resultWithin, type Time } from '../../../base/scheduling/time.ts'
@@ -17,7 +20,7 @@ export interface RecordSources {
 
 const recordsBefore = 10
 const recordsAfter = 200
-/** Further stops take turns. Callers list the most important ones first. */
+/** One call inspects at most this many stops, and the others take turns. Callers list the most important ones first. */
 const stopsAtOnce = 24
 /** How long a result is reused. It is multiplied by the number of turns, so that more stops don't cause more load. */
 const freshMs = 10_000
@@ -25,7 +28,7 @@ const resultsKeptMin = 1_000
 
 const toStopKey = ({ topic, partition, offset, exit }: Stop): string => JSON.stringify([topic, partition, offset, exit])
 
-/** Reads the records at which consumers of the local cluster have stopped. If they cannot be read in time, nothing is said about them. */
+/** Caches the result for each stop. If the records cannot be read in time, `at` says nothing about them. */
 export class RecordInspector implements OddRecords {
   readonly #sources: RecordSources
   readonly #host: ClusterHost
@@ -43,25 +46,28 @@ export class RecordInspector implements OddRecords {
   }
 
   async inspect(stops: readonly Stop[], withinMs: number): Promise<void> {
-    // These requests would use up the hits of a fault that is meant for the application.
-    if (stops.length === 0 || this.#host.faults.list().some(it => it.ended === null)) return
+    if (stops.length === 0) return
+    // An injected fault may be limited to a number of requests. The fetches here must not use those up.
+    const hasActiveFault = this.#host.faults.list().some(it => it.ended === null)
+    if (hasActiveFault) return
     const openReader = once(async () => {
       const formats = await import('../records/record-formats.ts')
       return await formats.openFormatReader(this.#sources.registry())
     })
-    const distinct = [...new Map(stops.map(stop => [toStopKey(stop), stop])).values()]
-    for (const stop of this.#listDue(distinct)) {
-      const known = this.#results.get(toStopKey(stop))
-      const result = { atMs: this.#time.clock.nowMs(), odd: known?.odd, done: Promise.resolve<unknown>(undefined) }
+    const distinctStops = [...new Map(stops.map(stop => [toStopKey(stop), stop])).values()]
+    for (const stop of this.#listDue(distinctStops)) {
+      const previousResult = this.#results.get(toStopKey(stop))
+      // The previous result stays in place until the new one has arrived.
+      const result = { atMs: this.#time.clock.nowMs(), odd: previousResult?.odd, done: Promise.resolve<unknown>(undefined) }
       result.done = this.#examine(stop, openReader).then(
         odd => {
           result.odd = odd
         },
         () => undefined,
       )
-      setNewest(this.#results, toStopKey(stop), result, Math.max(resultsKeptMin, 4 * distinct.length))
+      setNewest(this.#results, toStopKey(stop), result, Math.max(resultsKeptMin, 4 * distinctStops.length))
     }
-    const pending = distinct.flatMap(stop => this.#results.get(toStopKey(stop))?.done ?? [])
+    const pending = distinctStops.flatMap(stop => this.#results.get(toStopKey(stop))?.done ?? [])
     await resultWithin(this.#time.timers, withinMs, Promise.all(pending))
   }
 
@@ -81,12 +87,16 @@ export class RecordInspector implements OddRecords {
   async #examine(stop: Stop, openReader: () => ReturnType<typeof openFormatReader>): Promise<OddRecord | undefined> {
     const { subjects, readFormats } = await openReader()
     const { topic, partition, offset, exit } = stop
-    // After an ordinary exit, only a contradiction with the registry is reported.
+    // An exit is ordinary if the consumer has no group, or has committed all that it received. Then only a record that contradicts
+    // the schema registry is reported, which is impossible if the registry has no subjects.
     const isOrdinaryExit = exit !== undefined && (exit.commit === 'no-group' || offset >= exit.end)
     if (isOrdinaryExit && subjects.size === 0) return undefined
     const read = (from: number, count: number) => this.#sources.read({ topic, partition, offset: Math.max(0, from) }, count)
-    const [before, after] = await Promise.all([read(offset - recordsBefore, recordsBefore), read(offset, recordsAfter)])
-    const records = [...before.filter(it => it.offset < offset), ...after].filter(
+    const [earlierRecords, laterRecords] = await Promise.all([
+      read(offset - recordsBefore, recordsBefore),
+      read(offset, recordsAfter),
+    ])
+    const records = [...earlierRecords.filter(it => it.offset < offset), ...laterRecords].filter(
       it => it.control === null && it.damage === undefined,
     )
     const { registry } = this.#host.traffic

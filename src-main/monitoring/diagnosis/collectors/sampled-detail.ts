@@ -5,7 +5,10 @@ import type { GroupLagTracker } from '../../../sampling/groups/group-lag.ts'
 import { findPartitionIndex } from '../../../sampling/groups/partition-rows.ts'
 import { type DescribedMember, toPartitionKey, type SampledGroup } from '../../../sampling/polling/probe.ts'
 
-/** Describes a group as `groups.detail` does, but from its last sample and without a request. */
+/**
+ * Builds the same view of a group as the call `groups.detail`, but from the group's last sample, without a request. It has a row
+ * for each partition that has a committed offset, is known to lack one, or is assigned to a member.
+ */
 export function buildSampledDetail(
   { facts, sampler }: Pick<ConnectionMonitor, 'facts' | 'sampler'>,
   group: Omit<SampledGroup, 'committed'>,
@@ -23,21 +26,21 @@ export function buildSampledDetail(
     memberId: null,
     metadata: null,
   })
-  const committed = tracker.now.lags
+  const committedRows = tracker.now.lags
     .list()
     .map(({ topic, partition, offset, endOffset, lag, lagMs }) =>
       Object.assign(createRow(topic, partition), { committed: offset, endOffset, lag, lagMs }),
     )
-  const others = new Map(
+  const uncommittedRows = new Map(
     tracker.now.uncommitted.map(({ topic, partition }) => [toPartitionKey(topic, partition), createRow(topic, partition)]),
   )
   // The members of a share group share its partitions, so none of them is the owner.
   const owners = group.type === 'share' ? [] : members
   for (const { memberId, assignment } of owners)
     for (const at of assignment) {
-      const found = committed[findPartitionIndex(tracker.now.lags.partitions, at)]
-      if (found !== undefined) found.memberId = memberId
-      else others.set(toPartitionKey(at.topic, at.partition), { ...createRow(at.topic, at.partition), memberId })
+      const committedRow = committedRows[findPartitionIndex(tracker.now.lags.partitions, at)]
+      if (committedRow !== undefined) committedRow.memberId = memberId
+      else uncommittedRows.set(toPartitionKey(at.topic, at.partition), { ...createRow(at.topic, at.partition), memberId })
     }
   return {
     summary: summarizeGroup(group, tracker, members.length),
@@ -45,7 +48,7 @@ export function buildSampledDetail(
     assignor: null,
     epoch: null,
     members: members.map(memberView),
-    partitions: [...committed, ...others.values()],
+    partitions: [...committedRows, ...uncommittedRows.values()],
     missing: [],
   }
 }

@@ -1,4 +1,9 @@
-// The entry point of a group's diagnosis: runs the checks, and derives the verdict, the trend and the state of each member.
+// The entry point of a group's diagnosis: runs the checks, and derives the verdict (the page's headline), the lag trend and the
+// state of each member. Checks return drafts, which are ranked and worded as findings.
+// A partition's `waiting` is its lag without transaction markers. It is "stalled" if its commit is overdue; the result calls
+// those partitions `standing`, and those that an open transaction blocks `held`.
+// Example: one member has not committed its partitions for minutes although records are waiting. It gets the state `stuck`, and
+// that finding becomes the verdict.
 import { knownRecords, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import type { GroupDiagnosis, MemberDiagnosis, StalledPartition } from '../../../contract/views/findings.ts'
@@ -36,6 +41,7 @@ import { type Draft, toVerdict, toFindings } from '../finding.ts'
 import { formatSeconds, joinSentences, nameOrCount, distinct } from '../wording.ts'
 import { concatenate, groupDraft, toPartitionPosition } from './group-draft.ts'
 
+/** Churn means that members keep joining and leaving. It is looked for in this period. */
 export const churnWindowMs = 300_000
 /** A member that stays longer does not count as churn. */
 const shortStayMs = 120_000
@@ -47,23 +53,24 @@ const calmAfterMinMs = 30_000
 /** Detects members that keep joining and leaving, interrupting the others each time. */
 function checkChurn(context: GroupContext): Draft[] {
   const { nowMs, rebalances = [] } = context
-  const recent = rebalances.filter(it => it.atMs > nowMs - churnWindowMs)
-  const stays = findShortStays(recent)
-  const first = stays[0]
-  const last = stays.at(-1)
-  if (first === undefined || last === undefined || stays.length < staysMin || context.members.length === 0) return []
-  const everyMs = (last.untilMs - first.untilMs) / (stays.length - 1)
-  if (nowMs - last.untilMs > Math.max(calmAfterMinMs, 2 * everyMs)) return []
-  const sinceFirstStay = recent.filter(it => it.atMs >= first.fromMs)
+  const recentRebalances = rebalances.filter(it => it.atMs > nowMs - churnWindowMs)
+  const stays = findShortStays(recentRebalances)
+  const firstStay = stays[0]
+  const lastStay = stays.at(-1)
+  if (firstStay === undefined || lastStay === undefined || stays.length < staysMin || context.members.length === 0) return []
+  const everyMs = (lastStay.untilMs - firstStay.untilMs) / (stays.length - 1)
+  const hasCalmedDown = nowMs - lastStay.untilMs > Math.max(calmAfterMinMs, 2 * everyMs)
+  if (hasCalmedDown) return []
+  const sinceFirstStay = recentRebalances.filter(it => it.atMs >= firstStay.fromMs)
   const draft = groupDraft(context, {
     id: 'rebalances-repeat',
     role: 'symptom',
     level: 'risk',
     harmless: 'This is harmless if instances are started and stopped on purpose.',
     sentence: `${context.name} keeps rebalancing.`,
-    evidence: `It rebalanced ${sinceFirstStay.length} times in ${formatSeconds(nowMs - first.fromMs)}. The last time: ${sinceFirstStay.at(-1)?.reason}.`,
+    evidence: `It rebalanced ${sinceFirstStay.length} times in ${formatSeconds(nowMs - firstStay.fromMs)}. The last time: ${sinceFirstStay.at(-1)?.reason}.`,
     cure: 'Find out why members come and go: an application that restarts, a new consumer for each request, or a consumer that polls too late.',
-    sinceMs: first.fromMs,
+    sinceMs: firstStay.fromMs,
   })
   return [{ ...draft, clients: distinct(stays.map(it => it.clientId)) }]
 }
@@ -81,11 +88,11 @@ function findShortStays(rebalances: readonly Rebalance[]): Stay[] {
   const stays: Stay[] = []
   for (const { atMs, joined, left, membersAfter } of rebalances) {
     // No member is interrupted if none remains, as when each test of a suite starts its own consumer.
-    const isAlone = membersAfter !== null && membersAfter <= joined.length
-    for (const { memberId, clientId } of isAlone ? [] : left) {
+    const hasNoRemainingMember = membersAfter !== null && membersAfter <= joined.length
+    for (const { memberId, clientId } of hasNoRemainingMember ? [] : left) {
       const fromMs = joinedMs.get(memberId)
-      const isNext = fromMs !== undefined && fromMs >= (stays.at(-1)?.untilMs ?? 0)
-      if (isNext && atMs - fromMs <= shortStayMs) stays.push({ clientId, fromMs, untilMs: atMs })
+      const followsLastStay = fromMs !== undefined && fromMs >= (stays.at(-1)?.untilMs ?? 0)
+      if (followsLastStay && atMs - fromMs <= shortStayMs) stays.push({ clientId, fromMs, untilMs: atMs })
     }
     for (const { memberId } of joined) joinedMs.set(memberId, atMs)
   }
@@ -99,25 +106,26 @@ function checkDelayedRebalance(context: GroupContext): Draft[] {
   // The detail can be newer than the last sample, and then `settledSinceMs` is the start of the previous state.
   const isWaiting = detail.summary.state === 'PreparingRebalance' && progress.state === 'PreparingRebalance'
   if (!isWaiting || waitedMs < minStallThresholdMs) return []
-  const late = members.filter(
+  // These members are sending heartbeats, but have not sent their JoinGroup.
+  const lateMembers = members.filter(
     ({ activity }) => activity?.member.joiningSinceMs === null && activity.member.counts.heartbeats.lastMs > 0,
   )
-  const lateNames = late.map(it => it.name)
-  const who = late.length === 0 ? 'a member' : nameOrCount(lateNames, 'member')
+  const lateNames = lateMembers.map(it => it.name)
+  const awaitedMembers = lateMembers.length === 0 ? 'a member' : nameOrCount(lateNames, 'member')
   return [
     groupDraft(context, {
       id: 'rebalance-held-up',
       role: 'symptom',
       level: 'risk',
       harmless: 'This is harmless if it is finishing a long batch.',
-      sentence: `The rebalance of ${context.name} has waited ${formatSeconds(waitedMs)} for ${who}.`,
+      sentence: `The rebalance of ${context.name} has waited ${formatSeconds(waitedMs)} for ${awaitedMembers}.`,
       evidence:
-        late.length === 0
+        lateMembers.length === 0
           ? 'A member has not rejoined: it is busy with records, or it has exited without leaving the group.'
           : 'A member rejoins only when it polls. Partitions that move are not consumed meanwhile.',
       cure: 'Find out what keeps the member from polling.',
       sinceMs: progress.settledSinceMs,
-      members: late,
+      members: lateMembers,
     }),
   ]
 }
@@ -125,6 +133,7 @@ function checkDelayedRebalance(context: GroupContext): Draft[] {
 /** A member with its symptoms. */
 interface MemberSymptoms {
   readonly consumer: MemberContext
+  /** Set if the member has disconnected or gone silent, but still has its partitions. */
   readonly absence: Absence | undefined
   readonly stalled: readonly PartitionState[]
 }
@@ -134,30 +143,35 @@ export const diagnoseGroup = (input: GroupInput): GroupDiagnosis => examineGroup
 
 /** Also returns the group's own drafts, for the diagnosis of the cluster. */
 export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiagnosis; readonly drafts: readonly Draft[] } {
-  const unjudged = buildGroupContext(input)
-  const absences = findAbsentMembers(unjudged)
+  const contextWithoutTrend = buildGroupContext(input)
+  const absences = findAbsentMembers(contextWithoutTrend)
   const absenceByMember = new Map(absences.map(it => [it.consumer, it]))
-  const symptoms = unjudged.members.map(consumer => findSymptoms(unjudged, consumer, absenceByMember.get(consumer)))
-  const members = symptoms.map(it => diagnoseMember(unjudged, it))
-  const held = findBlockedPartitions(unjudged).map(toPartitionPosition)
-  const stalled = concatenate(members.map(it => it.standing))
-  const { trend, isOnSchedule, readPerSecond } = judgePace(unjudged, held.length + stalled.length)
-  const context: JudgedContext = { ...unjudged, ...trend }
+  const symptoms = contextWithoutTrend.members.map(consumer =>
+    findSymptoms(contextWithoutTrend, consumer, absenceByMember.get(consumer)),
+  )
+  const members = symptoms.map(it => diagnoseMember(contextWithoutTrend, it))
+  const blockedPartitions = findBlockedPartitions(contextWithoutTrend).map(toPartitionPosition)
+  const stalledPartitions = concatenate(members.map(it => it.standing))
+  const { trend, isOnSchedule, readPerSecond } = judgePace(
+    contextWithoutTrend,
+    blockedPartitions.length + stalledPartitions.length,
+  )
+  const context: JudgedContext = { ...contextWithoutTrend, ...trend }
   const drafts = checkGroup(context, symptoms, absences)
   const findings = toFindings([...(input.clientDrafts ?? []), ...drafts], context.nowMs)
-  const [worst] = findings
-  const keepsUp = worst === undefined && isOnSchedule
+  const [worstFinding] = findings
+  const keepsUp = worstFinding === undefined && isOnSchedule
   const diagnosis: GroupDiagnosis = {
     asOfMs: context.nowMs,
-    verdict: worst === undefined ? verdictWithDeleted(context) : toVerdict(worst),
+    verdict: worstFinding === undefined ? verdictWithDeleted(context) : toVerdict(worstFinding),
     findings,
     members,
     lag: context.detail.summary.lag,
     topicLags: sumByTopic(context.partitions),
     ...trend,
     keepingUp: context.partitions.filter(it => keepsUp || isAwaitingCommit(it)).map(it => it.name),
-    held,
-    standing: stalled,
+    held: blockedPartitions,
+    standing: stalledPartitions,
     readPerSecond,
     writtenPerSecond: context.produceRate,
   }
@@ -180,22 +194,23 @@ function sumByTopic(partitions: readonly PartitionState[]): NonNullable<GroupDia
   return [...sums].map(([topic, { records, isExact }]) => ({ topic, lag: toTotalLag(records, isExact) }))
 }
 
-function judgePace(context: GroupContext, stoppedPartitions: number) {
+/** Derives the lag trend and the consume rate. `stoppedCount` is the number of partitions that are stalled or blocked. */
+function judgePace(context: GroupContext, stoppedCount: number) {
   const { detail, members, partitions, produceRate, totals = [] } = context
   const hasNoConsumer = members.length === 0 && !commitsWithoutMembers(context)
-  const hasStopped = hasNoConsumer || stoppedPartitions > 0
+  const hasStopped = hasNoConsumer || stoppedCount > 0
   // Once commits stop, the rate between the last ones is stale.
   const readPerSecond = hasStopped ? (detail.summary.committedPerSecond ?? null) : context.consumeRate
   // A group that commits rarely keeps up although its lag grows most of the time.
   const isOnSchedule = !hasStopped && isKeepingUp(context)
-  const lagging = partitions.filter(it => it.waiting > 0)
-  // The sawtooth of earlier commits says nothing about a group that has stopped altogether.
-  const isAllStopped = hasNoConsumer || (hasStopped && stoppedPartitions >= lagging.length)
+  const laggingPartitions = partitions.filter(it => it.waiting > 0)
+  // If the whole group has stopped, only the samples since then show its trend. Earlier ones would show the lag falling at commits.
+  const isAllStopped = hasNoConsumer || (hasStopped && stoppedCount >= laggingPartitions.length)
   const emptySinceMs = hasNoConsumer ? context.progress.settledSinceMs : 0
-  const lastCommitMs = lagging.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
+  const lastCommitMs = laggingPartitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
   const sinceMs = isAllStopped ? Math.max(emptySinceMs, lastCommitMs) : 0
-  const recent = sinceMs === 0 ? totals : totals.filter(it => it.atMs >= sinceMs)
-  const trend = judgeTrend(detail.summary, recent, {
+  const relevantTotals = sinceMs === 0 ? totals : totals.filter(it => it.atMs >= sinceMs)
+  const trend = judgeTrend(detail.summary, relevantTotals, {
     isKeepingUp: isOnSchedule,
     hasStopped,
     consumeRate: readPerSecond,
@@ -213,8 +228,8 @@ function findSymptoms(context: GroupContext, consumer: MemberContext, absence: A
 
 /** Causes come before their effects, and an effect that a cause explains is left out. */
 function checkGroup(context: JudgedContext, symptoms: readonly MemberSymptoms[], absences: readonly Absence[]): Draft[] {
-  const stuck = symptoms.filter(it => it.absence === undefined && it.stalled.length > 0)
-  const ofShareGroup = checkShareGroup(context)
+  const stuckMembers = symptoms.filter(it => it.absence === undefined && it.stalled.length > 0)
+  const shareGroupDrafts = checkShareGroup(context)
   const causes = [
     ...checkNotReady(context),
     ...describeAbsences(context, absences),
@@ -222,8 +237,8 @@ function checkGroup(context: JudgedContext, symptoms: readonly MemberSymptoms[],
     ...(isShareGroup(context.detail.summary) ? [] : checkChurn(context)),
     ...(absences.length === 0 ? checkDelayedRebalance(context) : []),
     ...checkTransactions(context),
-    ...describeStuckMembers(context, stuck),
-    ...(ofShareGroup.length > 0 ? ofShareGroup : checkUnaccepted(context)),
+    ...describeStuckMembers(context, stuckMembers),
+    ...(shareGroupDrafts.length > 0 ? shareGroupDrafts : checkUnaccepted(context)),
   ]
   return [
     ...checkPastEnd(context),
@@ -236,6 +251,7 @@ function checkGroup(context: JudgedContext, symptoms: readonly MemberSymptoms[],
   ]
 }
 
+/** The verdict of a group without findings. It becomes a warning if records were deleted before the group committed them. */
 function verdictWithDeleted(context: JudgedContext): GroupDiagnosis['verdict'] {
   const verdict = verdictWithoutFindings(context)
   const { removed = 0 } = context.detail.summary

@@ -1,3 +1,8 @@
+// Reconstructs a group's history from before its first sample, using the client activity that the local brokers have observed.
+// Sampling starts only with the first diagnosis, and a single call at the end of a test must find what continuous sampling would
+// have found.
+// Example: the first sample shows a lag. The brokers saw the last commit 60 s ago, and the oldest waiting record 50 s ago, so the
+// partition has already been waiting for 50 s rather than 0.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { Count } from '../../../../broker-core/traffic/tally.ts'
@@ -7,10 +12,7 @@ import { rowsOfGroup, rowsOfTopic, sumCounts } from '../clients/client-context.t
 import type { Rebalance } from './group-input.ts'
 import type { PartitionProgress } from './progress.ts'
 
-// The sampler starts with the first diagnosis. These functions reconstruct the time before it from what the brokers have observed, so
-// that a single call at the end of a test suite finds what continuous sampling would have found.
-
-/** Records that waited this long for a commit, and were still left behind by it, are a backlog. */
+/** A record counts as backlog if it was already this old at a commit that did not cover it. */
 const backlogMs = 10_000
 
 type Offsets = ClientActivity['offsets']
@@ -20,13 +22,13 @@ function indexTopicCommits(rows: Offsets) {
   return {
     byPartition: groupedBy(partitions, it => it.partition),
     /** When a commit last advanced an offset of the topic. */
-    lastStepMs: rows.reduce((last, it) => Math.max(last, it.counts.steps.lastMs), 0),
+    lastAdvanceMs: rows.reduce((last, it) => Math.max(last, it.counts.steps.lastMs), 0),
   }
 }
 
 const indexCommits = oncePer((rows: Offsets) => {
   const byTopic = groupedBy(rows, it => it.topic)
-  return new Map([...byTopic].map(([topic, ofTopic]) => [topic, indexTopicCommits(ofTopic)]))
+  return new Map([...byTopic].map(([topic, topicRows]) => [topic, indexTopicCommits(topicRows)]))
 })
 
 const indexProduced = oncePer((rows: ClientActivity['produced']) => {
@@ -42,21 +44,25 @@ export function withEarlierProgress(
   activity: ClientActivity,
 ): PartitionProgress {
   if (partition.lagMs === null || progress.waitingSinceMs === null) return progress
-  const ofTopic = indexCommits(rowsOfGroup(activity.offsets, summary.group)).get(partition.topic)
-  const commits = ofTopic?.byPartition.get(partition.partition)?.filter(it => it.offset === partition.committed) ?? []
-  const produced = indexProduced(rowsOfTopic(activity.produced, partition.topic)).get(partition.partition) ?? []
-  const { firstMs, lastMs } = sumCounts(produced, it => it.count)
+  const topicCommits = indexCommits(rowsOfGroup(activity.offsets, summary.group)).get(partition.topic)
+  const commitsAtOffset =
+    topicCommits?.byPartition.get(partition.partition)?.filter(it => it.offset === partition.committed) ?? []
+  const producedCounts = indexProduced(rowsOfTopic(activity.produced, partition.topic)).get(partition.partition) ?? []
+  const { firstMs: firstProducedMs, lastMs: lastProducedMs } = sumCounts(producedCounts, it => it.count)
   // The application may set older timestamps, so a record cannot have waited for longer than the partition has been produced to.
-  const producedMs = Math.max(asOfMs - partition.lagMs, firstMs, activity.sinceMs, activity.resumedMs)
-  const committedMs = commits.length === 0 ? null : commits.reduce((first, it) => Math.min(first, it.sinceMs), Infinity)
-  const hasCommitted = committedMs !== null && (ofTopic?.lastStepMs ?? 0) >= committedMs
-  const hasBacklog = hasCommitted && committedMs - producedMs >= backlogMs
+  const oldestRecordMs = Math.max(asOfMs - partition.lagMs, firstProducedMs, activity.sinceMs, activity.resumedMs)
+  const committedMs =
+    commitsAtOffset.length === 0 ? null : commitsAtOffset.reduce((first, it) => Math.min(first, it.sinceMs), Infinity)
+  // `committedMs` is when a client first used the current offset. It may only have fetched it, unless a commit has advanced since.
+  const hasCommitted = committedMs !== null && (topicCommits?.lastAdvanceMs ?? 0) >= committedMs
+  const hasBacklog = hasCommitted && committedMs - oldestRecordMs >= backlogMs
+  const wasProducedToSinceCommit = lastProducedMs > (committedMs ?? 0) + backlogMs
   return {
     ...progress,
-    waitingSinceMs: Math.min(progress.waitingSinceMs, Math.max(producedMs, committedMs ?? 0)),
+    waitingSinceMs: Math.min(progress.waitingSinceMs, Math.max(oldestRecordMs, committedMs ?? 0)),
     movedMs: hasCommitted ? committedMs : null,
-    producedMs: progress.producedMs ?? (lastMs > (committedMs ?? 0) + backlogMs ? lastMs : null),
-    behindSinceMs: hasBacklog ? producedMs : null,
+    producedMs: progress.producedMs ?? (wasProducedToSinceCommit ? lastProducedMs : null),
+    behindSinceMs: hasBacklog ? oldestRecordMs : null,
     workedOffMs: hasBacklog ? committedMs : null,
   }
 }
@@ -71,7 +77,8 @@ export function averageRates(
   const topics = [...new Set(offsets.map(it => it.topic))]
   const producedRows = topics.flatMap(topic => rowsOfTopic(activity.produced, topic))
   const produced = sumCounts(producedRows, it => it.counts.records)
-  if (consumed.lastMs - consumed.firstMs < backlogMs) return undefined
+  const commitSpanMs = consumed.lastMs - consumed.firstMs
+  if (commitSpanMs < backlogMs) return undefined
   const toRate = ({ total, firstMs }: Count) => (total * 1_000) / Math.max(1_000, activity.asOfMs - firstMs)
   const isStillProduced = activity.asOfMs - produced.lastMs < backlogMs
   return { consumed: toRate(consumed), produced: isStillProduced ? toRate(produced) : 0 }
@@ -89,14 +96,14 @@ export function earlierRebalances(
     .flatMap(({ client, memberId, firstMs, end, disconnectedMs }) => {
       const member = { memberId, clientId: findClientId(client), host: '' }
       const leftMs = end?.atMs ?? disconnectedMs
-      const joined = { atMs: firstMs, reason: `${member.clientId} joined`, joined: [member], left: [] }
+      const joinEvent = { atMs: firstMs, reason: `${member.clientId} joined`, joined: [member], left: [] }
       return leftMs === null
-        ? [joined]
-        : [joined, { atMs: leftMs, reason: `${member.clientId} left`, joined: [], left: [member] }]
+        ? [joinEvent]
+        : [joinEvent, { atMs: leftMs, reason: `${member.clientId} left`, joined: [], left: [member] }]
     })
-  const earlier = events.filter(it => it.atMs < beforeMs).sort((one, other) => one.atMs - other.atMs)
+  const earlierEvents = events.filter(it => it.atMs < beforeMs).sort((one, other) => one.atMs - other.atMs)
   let membersAfter = 0
-  return earlier.map(event => {
+  return earlierEvents.map(event => {
     membersAfter += event.joined.length - event.left.length
     return { ...event, membersAfter }
   })

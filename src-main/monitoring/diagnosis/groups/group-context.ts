@@ -1,118 +1,24 @@
+// Turns the raw inputs of a group's diagnosis into the state of each partition and member, which all checks share.
+// The inputs are the latest sample (`detail`), the history of its committed offsets (`progress`) and, only for the local cluster,
+// the client activity that the brokers have observed. A "wait" is the time from when records were first seen uncommitted until
+// the next commit.
+// Example: a partition is committed at 90 and ends at 100, and has had lag without a commit for 40 s. It gets `nextOffset` 90,
+// `waiting` 10 and `stalledMs` 40,000. Whether that is overdue depends on its owner's `commitIntervalMs`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
+import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
 import { isShareGroup, memberName } from '../../../shared/wording/member-name.ts'
-import type { GroupDetail, GroupMember, GroupPartition, GroupSummary } from '../../../contract/views/groups.ts'
+import type { GroupDetail, GroupMember, GroupPartition } from '../../../contract/views/groups.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import { oncePer } from '../../../base/once.ts'
-import { type GroupEvidence, modelApplications } from '../../applications/application-model.ts'
-import { parseStreamsClientId } from '../../applications/client-ids.ts'
-import { isOurOwn } from '../libraries.ts'
 import { averageRates, earlierRebalances, withEarlierProgress } from './earlier-history.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
 import type { TrendVerdict } from './lag-trend.ts'
 import { indexByPartition, type PartitionIndex } from './partition-index.ts'
 import { GroupProgress, type PartitionProgress, type OffsetSample, type Wait } from './progress.ts'
-import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
-import type { Position } from '../../../../broker-core/traffic/positions.ts'
-import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
+import { getActivityIndex, indexAssigned, type MemberActivity } from './activity-index.ts'
 
-/** The activity of one member, as observed by the brokers. */
-export interface MemberActivity {
-  readonly member: ObservedMember
-  readonly client: ObservedClient | undefined
-  readonly commits: CommitActivity | undefined
-  /** A Fetch request names no member, so this position may belong to another consumer with the same client id. */
-  position(at: TopicPartition): (Position & { readonly isReadCommitted: boolean }) | undefined
-  /** In a streams group, when the partition's task last received records to restore its state; otherwise 0. */
-  restoredMs(at: TopicPartition): number
-}
-
-/** A connected consumer that uses a group's offsets without joining it, as Flink does. */
-interface StandaloneConsumer {
-  readonly commits: CommitActivity | undefined
-}
-
-interface ActivityIndex {
-  member(group: string, memberId: string): MemberActivity | undefined
-  clientId(key: string): string
-  standalone(group: GroupSummary): StandaloneConsumer | undefined
-}
-
-/** Cached, because the same client activity serves thousands of groups. */
-const getActivityIndex = oncePer(indexActivity)
-const indexAssigned = oncePer((member: ObservedMember) => indexByPartition(member.assigned ?? []))
-const indexHeld = oncePer((held: readonly HeldPartition[]) => indexByPartition(held))
-const indexPositions = oncePer((consumed: ClientActivity['consumed']) =>
-  indexByPartition(
-    consumed.flatMap(({ topic, isReadCommitted, positions }) => positions.map(it => ({ ...it, topic, isReadCommitted }))),
-  ),
-)
-
-function indexActivity(clientActivity: ClientActivity): ActivityIndex {
-  const members = new Map(clientActivity.members.map(it => [`${it.memberId} ${it.groupId}`, it]))
-  const commits = new Map(clientActivity.commits.map(it => [`${it.memberId} ${it.groupId}`, it]))
-  const clients = new Map(clientActivity.clients.map(it => [it.key, it]))
-  const consumedByClient = groupedBy(clientActivity.consumed, it => it.client)
-  const findRestoredMs = indexRestores(clientActivity, clients)
-  const findMember: ActivityIndex['member'] = (group, memberId) => {
-    const member = members.get(`${memberId} ${group}`)
-    if (member === undefined) return undefined
-    const findPositions = indexPositions(consumedByClient.get(member.client) ?? [])
-    return {
-      member,
-      client: clients.get(member.client),
-      commits: commits.get(`${memberId} ${group}`),
-      position: at => findPositions(at).at(-1),
-      restoredMs: at => findRestoredMs(member, at),
-    }
-  }
-  return { member: findMember, clientId: key => clients.get(key)?.clientId ?? '', standalone: indexStandalone(clientActivity) }
-}
-
-/**
- * Returns a lookup of when a Kafka Streams instance last fetched a changelog of one of its active tasks, which it does only to restore
- * that task. The changelogs of standby tasks do not count.
- */
-function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string, ObservedClient>) {
-  const parseId = (client: string) => parseStreamsClientId(clients.get(client)?.clientId ?? '')
-  const toKey = (client: string, topic: string, partition: number): string =>
-    `${partitionName(topic, partition)} ${parseId(client)?.instance ?? ''}`
-  const restoredMs = new Map<string, number>()
-  for (const { client, topic, positions } of consumed.filter(it => parseId(it.client)?.role === 'restore-consumer'))
-    for (const { partition, deliveredMs } of positions) {
-      const key = toKey(client, topic, partition)
-      restoredMs.set(key, Math.max(restoredMs.get(key) ?? 0, deliveredMs ?? 0))
-    }
-  return (member: ObservedMember, at: TopicPartition): number => {
-    const changelogs = restoredMs.size > 0 && indexAssigned(member)(at)[0]?.changelogs
-    if (!changelogs) return 0
-    // A table can use its source topic as its changelog.
-    const topics = [at.topic, ...changelogs]
-    return Math.max(0, ...topics.map(topic => restoredMs.get(toKey(member.client, topic, at.partition)) ?? 0))
-  }
-}
-
-function indexStandalone(activity: ClientActivity): ActivityIndex['standalone'] {
-  const { clients, commits, consumed, members } = activity
-  const model = modelApplications(activity)
-  // The fetches of a client that is also a member of some group prove nothing about another consumer with its id.
-  const others = new Set([...members.map(it => it.client), ...clients.filter(isOurOwn).map(it => it.key)])
-  const connected = consumed.filter(it => !others.has(it.client) && it.positions.some(position => position.isConnected))
-  const fetching = groupedBy(connected, it => it.client)
-  const commitsByGroup = groupedBy(commits, it => it.groupId)
-  return ({ group, protocolType, topics }) => {
-    // In a group that has had members, a client that only requested its offsets may be one that has left.
-    const accepted: readonly GroupEvidence[] =
-      protocolType === '' ? ['transaction', 'commit', 'lookup'] : ['transaction', 'commit']
-    const ownTopics = new Set(topics)
-    const found = model
-      .listClients(group)
-      .find(({ client, evidence }) => accepted.includes(evidence) && fetching.get(client)?.some(it => ownTopics.has(it.topic)))
-    return found && { commits: commitsByGroup.get(group)?.find(it => it.client === found.client && it.memberId === '') }
-  }
-}
+export type { MemberActivity }
 
 /** The inputs of a group's diagnosis, organized by partition and by member. */
 export interface GroupContext extends GroupInput {
@@ -125,6 +31,7 @@ export interface GroupContext extends GroupInput {
   readonly unowned: Owner
   /** Whether the brokers see a consumer that uses the group's offsets without being a member. */
   readonly hasStandalone: boolean
+  /** The sum of `waiting` over all partitions. */
   readonly waiting: number
   /** Records per second. */
   readonly consumeRate: number | null
@@ -143,6 +50,7 @@ export interface PartitionState extends GroupPartition {
   /** How long the current member has gone without committing the waiting records. */
   readonly stalledMs: number
   readonly progress: Readonly<PartitionProgress> | undefined
+  /** The open transaction that the group is waiting for in this partition. */
   readonly heldBy: HeldPartition | undefined
 }
 
@@ -170,21 +78,25 @@ const handOverMs = 4_000
 /** Until a group has been sampled for this long, its rates come from the client activity. */
 const ratesKnownAfterMs = 5_000
 
-export function buildGroupContext(given: GroupInput): GroupContext {
-  const { detail, clientActivity } = given
+const indexHeld = oncePer((held: readonly HeldPartition[]) => indexByPartition(held))
+
+export function buildGroupContext(rawInput: GroupInput): GroupContext {
+  const { detail, clientActivity } = rawInput
   const name = detail.summary.group
-  const progress = given.progress ?? buildProgress(given.earlier === undefined ? [detail] : [given.earlier, detail])
-  const index = clientActivity && getActivityIndex(clientActivity)
-  const activity = new Map(detail.members.map(it => [it.memberId, index?.member(name, it.memberId)]))
-  const beforeMs = Math.min(progress.startedMs ?? 0, given.rebalances?.[0]?.atMs ?? Number.POSITIVE_INFINITY)
-  const earlier = clientActivity && index ? earlierRebalances(name, clientActivity, beforeMs, index.clientId) : []
-  const input = { ...given, rebalances: [...earlier, ...(given.rebalances ?? [])] }
-  const findHeld = indexHeld(given.held ?? [])
+  const progress = rawInput.progress ?? buildProgress(rawInput.earlier === undefined ? [detail] : [rawInput.earlier, detail])
+  const activityIndex = clientActivity && getActivityIndex(clientActivity)
+  const activityByMember = new Map(detail.members.map(it => [it.memberId, activityIndex?.member(name, it.memberId)]))
+  // Rebalances from before the sampled history are reconstructed from the client activity.
+  const historyStartMs = Math.min(progress.startedMs ?? 0, rawInput.rebalances?.[0]?.atMs ?? Number.POSITIVE_INFINITY)
+  const reconstructedRebalances =
+    clientActivity && activityIndex ? earlierRebalances(name, clientActivity, historyStartMs, activityIndex.clientId) : []
+  const input = { ...rawInput, rebalances: [...reconstructedRebalances, ...(rawInput.rebalances ?? [])] }
+  const findHeld = indexHeld(rawInput.held ?? [])
   const partitions = detail.partitions.map(it =>
-    buildPartitionState(it, input, progress, activity.get(it.memberId ?? ''), findHeld),
+    buildPartitionState(it, input, progress, activityByMember.get(it.memberId ?? ''), findHeld),
   )
-  const standalone = detail.members.length === 0 ? index?.standalone(detail.summary) : undefined
-  const byMember = groupedBy(partitions, it => it.memberId)
+  const standalone = detail.members.length === 0 ? activityIndex?.standalone(detail.summary) : undefined
+  const partitionsByMember = groupedBy(partitions, it => it.memberId)
   return {
     ...input,
     progress,
@@ -192,12 +104,12 @@ export function buildGroupContext(given: GroupInput): GroupContext {
     nowMs: detail.asOfMs,
     partitions,
     members: detail.members.map(member => ({
-      ...buildOwner(byMember.get(member.memberId) ?? [], activity.get(member.memberId), input),
+      ...buildOwner(partitionsByMember.get(member.memberId) ?? [], activityByMember.get(member.memberId), input),
       member,
       name: memberName(detail.members, member.memberId),
-      activity: activity.get(member.memberId),
+      activity: activityByMember.get(member.memberId),
     })),
-    unowned: buildOwner(byMember.get(null) ?? [], standalone, input),
+    unowned: buildOwner(partitionsByMember.get(null) ?? [], standalone, input),
     hasStandalone: standalone !== undefined,
     waiting: waitingIn(partitions),
     ...chooseRates(input, progress),
@@ -231,35 +143,41 @@ const clampLag = ({ lag }: GroupPartition): number => Math.max(0, lag ?? 0)
 function buildPartitionState(
   partition: GroupPartition,
   input: GroupInput,
-  all: GroupProgress,
+  groupProgress: GroupProgress,
   activity: MemberActivity | undefined,
   findHeld: PartitionIndex<HeldPartition>,
 ): PartitionState {
   const { detail, rebalances } = input
-  const sampled = all.of(partition)
-  const wasWaitingAtStart = sampled !== undefined && sampled.waitingSinceMs === all.startedMs && !sampled.wasExcused
+  const sampledProgress = groupProgress.of(partition)
+  // A wait that was already running at the first sample may have begun earlier, which the client activity can tell.
+  const wasWaitingAtStart =
+    sampledProgress !== undefined && sampledProgress.waitingSinceMs === groupProgress.startedMs && !sampledProgress.wasExcused
   const progress =
-    wasWaitingAtStart && input.clientActivity ? withEarlierProgress(sampled, partition, detail, input.clientActivity) : sampled
+    wasWaitingAtStart && input.clientActivity
+      ? withEarlierProgress(sampledProgress, partition, detail, input.clientActivity)
+      : sampledProgress
   // Before the first commit, the lag counts from the first record that the member received.
-  const delivery = partition.committed === null ? activity?.position(partition)?.firstDelivery : undefined
-  const offset = partition.committed ?? delivery?.offset ?? 0
-  const lag = delivery ? Math.max(0, (partition.endOffset ?? 0) - offset) : clampLag(partition)
+  const firstDelivery = partition.committed === null ? activity?.position(partition)?.firstDelivery : undefined
+  const offset = partition.committed ?? firstDelivery?.offset ?? 0
+  const lag = firstDelivery ? Math.max(0, (partition.endOffset ?? 0) - offset) : clampLag(partition)
   // Undefined if it is unknown whether records follow, or only transaction markers.
   let hasRecords: boolean | undefined = lag > 0
-  if (hasRecords && !delivery)
+  if (hasRecords && !firstDelivery)
     hasRecords = input.hasRecordsFrom?.({ topic: partition.topic, partition: partition.partition, offset })
   // A single unchecked offset may be a marker, which some libraries never commit.
-  const isStalled = hasRecords ?? lag > 1
+  const hasWorkToDo = hasRecords ?? lag > 1
   const ownedSinceMs = (activity && indexAssigned(activity.member)(partition)[0]?.sinceMs) ?? rebalances?.at(-1)?.atMs ?? 0
-  const sinceMs = Math.max(
-    progress?.waitingSinceMs ?? delivery?.atMs ?? detail.asOfMs,
+  // A stall counts only since the member got the partition, finished restoring its state, and the computer last woke up.
+  const stalledSinceMs = Math.max(
+    progress?.waitingSinceMs ?? firstDelivery?.atMs ?? detail.asOfMs,
     ownedSinceMs,
     activity?.restoredMs(partition) ?? 0,
     input.clientActivity?.resumedMs ?? 0,
   )
+  // A consumer that is known to use read_uncommitted is not blocked by transactions.
   const mayBeHeld = lag !== 0 && activity?.position(partition)?.isReadCommitted !== false
-  const holds = (it: HeldPartition) => offset <= it.lastStableOffset && it.waitingGroups.includes(detail.summary.group)
-  // Spreading the partition would take several times as long as the rest of the diagnosis.
+  const blocksGroup = (it: HeldPartition) => offset <= it.lastStableOffset && it.waitingGroups.includes(detail.summary.group)
+  // The fields are copied one by one, because `...partition` would take several times as long as the rest of the diagnosis.
   return {
     topic: partition.topic,
     partition: partition.partition,
@@ -273,40 +191,43 @@ function buildPartitionState(
     name: partitionName(partition.topic, partition.partition),
     nextOffset: offset,
     waiting: hasRecords === false ? 0 : lag,
-    stalledMs: isStalled ? Math.max(0, detail.asOfMs - sinceMs) : 0,
+    stalledMs: hasWorkToDo ? Math.max(0, detail.asOfMs - stalledSinceMs) : 0,
     progress,
-    heldBy: mayBeHeld ? findHeld(partition).find(holds) : undefined,
+    heldBy: mayBeHeld ? findHeld(partition).find(blocksGroup) : undefined,
   }
 }
 
 /**
- * Some libraries only commit when offsets have changed, so the intervals between their requests are only used while few waits are known.
+ * Estimates the commit interval of whoever owns these partitions, from how long their records waited for recent commits.
+ * While few such waits are known, the pauses between the owner's OffsetCommit requests are used as well. They are less reliable,
+ * because some libraries commit only when offsets have changed.
  */
 function buildOwner(
   partitions: readonly PartitionState[],
   activity: Pick<MemberActivity, 'commits'> | undefined,
   { rebalances = [] }: GroupInput,
 ): Owner {
-  let count = 0
-  let longestMs = 0
+  let waitCount = 0
+  let longestWaitMs = 0
   let lastWaitMs = 0
   for (const { progress } of partitions) {
     if (progress === undefined || progress.waits.length === 0) continue
     const waits = summarizeWaits(progress.waits, rebalances)
-    count = Math.max(count, waits.count)
-    longestMs = Math.max(longestMs, waits.longestMs)
+    waitCount = Math.max(waitCount, waits.count)
+    longestWaitMs = Math.max(longestWaitMs, waits.longestMs)
     lastWaitMs = Math.max(lastWaitMs, waits.lastMs)
   }
-  const commits = count >= sureAfterCommits ? undefined : activity?.commits
+  const commits = waitCount >= sureAfterCommits ? undefined : activity?.commits
   const pauses = summarizeWaits(commits === undefined ? [] : listCommitPauses(commits), rebalances)
   return {
     partitions,
-    commitIntervalMs: count + pauses.count === 0 ? null : Math.max(longestMs, pauses.longestMs),
-    isCommitIntervalKnown: Math.max(count, pauses.count) >= sureAfterCommits,
+    commitIntervalMs: waitCount + pauses.count === 0 ? null : Math.max(longestWaitMs, pauses.longestMs),
+    isCommitIntervalKnown: Math.max(waitCount, pauses.count) >= sureAfterCommits,
     lastWaitMs,
   }
 }
 
+/** Turns the durations between the last commits, which end at `lastMs`, into periods with a start and an end. */
 function listCommitPauses({ lastMs, pausesMs }: CommitActivity): Wait[] {
   let untilMs = lastMs - pausesMs.reduce((sum, ms) => sum + ms, 0)
   return pausesMs.map(pauseMs => {
@@ -321,7 +242,8 @@ function summarizeWaits(waits: readonly Wait[], rebalances: readonly Rebalance[]
   const summary = { count: 0, longestMs: 0, lastMs: 0 }
   for (const { fromMs, untilMs } of waits) {
     const rebalancedMs = findLastRebalanceMs(rebalances, untilMs + handOverMs)
-    if (rebalancedMs >= untilMs - handOverMs) continue
+    const isNearRebalance = rebalancedMs >= untilMs - handOverMs
+    if (isNearRebalance) continue
     summary.count += 1
     summary.lastMs = untilMs - Math.max(fromMs, rebalancedMs)
     summary.longestMs = Math.max(summary.longestMs, summary.lastMs)
@@ -341,19 +263,30 @@ function findLastRebalanceMs(rebalances: readonly Rebalance[], untilMs: number):
   return low === 0 ? Number.NEGATIVE_INFINITY : (rebalances[low - 1] as Rebalance).atMs
 }
 
-/** Prefers the sampler's produce rate, which notices the end of a burst sooner. A share group keeps consuming past its start offset. */
+/**
+ * Chooses the best source for each rate:
+ * - Right after sampling has begun, both are the averages from the client activity.
+ * - The produce rate is the sampler's, which notices the end of a burst sooner than the rate from commit to commit.
+ * - The consume rate is measured from commit to commit. A share group uses the sampler's, because it consumes past its start
+ *   offset.
+ */
 function chooseRates(
   { detail, clientActivity }: GroupInput,
   progress: GroupProgress,
 ): Pick<GroupContext, 'consumeRate' | 'produceRate'> {
   const { summary } = detail
-  const rounded = (rate: number | null) => (rate === null ? null : Math.max(0, Math.round(rate * 10) / 10))
+  const roundRate = (rate: number | null) => (rate === null ? null : Math.max(0, Math.round(rate * 10) / 10))
   const { committedPerSecond = null, lagGrowthPerSecond } = summary
-  const produced = committedPerSecond === null || lagGrowthPerSecond === null ? null : committedPerSecond + lagGrowthPerSecond
+  const sampledProduceRate =
+    committedPerSecond === null || lagGrowthPerSecond === null ? null : committedPerSecond + lagGrowthPerSecond
   const isJustSampled = detail.asOfMs - (progress.startedMs ?? 0) < ratesKnownAfterMs
-  const average = isJustSampled && clientActivity ? averageRates(detail, clientActivity) : undefined
-  if (average !== undefined) return { consumeRate: rounded(average.consumed), produceRate: rounded(average.produced) }
-  const measured = progress.rates()
-  const consumed = isShareGroup(summary) ? (committedPerSecond ?? measured?.consumed) : measured?.consumed
-  return { consumeRate: rounded(consumed ?? null), produceRate: rounded(produced ?? measured?.produced ?? null) }
+  const averagesSinceStart = isJustSampled && clientActivity ? averageRates(detail, clientActivity) : undefined
+  if (averagesSinceStart !== undefined)
+    return { consumeRate: roundRate(averagesSinceStart.consumed), produceRate: roundRate(averagesSinceStart.produced) }
+  const commitToCommit = progress.rates()
+  const consumeRate = isShareGroup(summary) ? (committedPerSecond ?? commitToCommit?.consumed) : commitToCommit?.consumed
+  return {
+    consumeRate: roundRate(consumeRate ?? null),
+    produceRate: roundRate(sampledProduceRate ?? commitToCommit?.produced ?? null),
+  }
 }

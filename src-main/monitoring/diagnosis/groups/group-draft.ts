@@ -1,3 +1,4 @@
+// Helpers that the checks of groups use to word their drafts. A draft is a finding that has not been ranked and merged yet.
 import { formatCount, pluralRate } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { formatLag, knownRecords, type Lag, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
@@ -24,6 +25,9 @@ export function concatenate<Item>(lists: readonly (readonly Item[])[]): Item[] {
   return items
 }
 
+/** Uses the lag of the summary rather than `waiting`, so that sentences agree with the figure that the page shows below them. */
+export const describeLag = ({ detail }: GroupContext): string => formatLag(detail.summary.lag, 'sentence')
+
 export const formatRecordRate = (rate: number): string => pluralRate(rate, 'record')
 
 export const toPartitionPosition = ({ topic, partition, nextOffset }: PartitionState): PartitionPosition => ({
@@ -44,7 +48,10 @@ export type GroupDraft = Omit<DraftContent, 'about' | 'clients' | 'groups'> &
 /** Findings are sent to the UI every second, and a group may consume every topic. */
 const listedMax = 100
 
-/** Creates a draft about a group. Its list of clients is never shortened, because they decide which findings explain each other. */
+/**
+ * Creates a draft about a group. Topics and records are limited to `listedMax`. The list of clients is never shortened, because
+ * ranking matches a cause with its effects by client id.
+ */
 export function groupDraft({ name: group, partitions }: GroupContext, draft: GroupDraft): Draft {
   const { members = [], records = [] } = draft
   const topics = draft.topics ?? listAffectedTopics(records, members, partitions)

@@ -1,9 +1,11 @@
+// Estimates how fast a group's lag is changing, from the lag right after each commit.
+// Lag forms a sawtooth: it rises between commits and falls with each one. The lag right after a commit is free of that pattern. A
+// sample only shows that a commit happened since the previous sample, so it gives that lag as a range (an error bar).
+// Example: a sample shows that the lag fell to 120, and about 100 records arrived since the previous sample. So the lag at the
+// commit was between about 20 (`low`) and 120 (`high`). The result is the range of slopes of all lines that pass through such
+// bars.
 import { commitIntervalMaxMs, type LagPoint } from './lag-points.ts'
 import { computeMidpoint, type ErrorBar, findSlopeRange, measureNoise, type SlopeRange } from './slope-range.ts'
-
-// Lag forms a sawtooth: it rises between commits and falls with each one. The lag right after a commit is free of that.
-// A sample only shows that a commit has happened since the previous sample, so it gives that lag with an error bar: the records that
-// arrived in between.
 
 export interface CommitLag extends ErrorBar {
   /** The largest unusual rise between two samples since the previous commit. */
@@ -23,17 +25,20 @@ export function listCommitLags(points: readonly LagPoint[], commitRate: number):
     const { atMs, records, change, stepMs, total } = points[index] as LagPoint
     const previous = points[index - 1] as LagPoint
     const previousRisePerSecond = (previous.change * 1_000) / previous.stepMs
+    // An upper bound for the records that arrived since the previous sample, at the highest of the known rates.
     const estimateArrived = (appendedPerSecond: number | null | undefined) => {
       const rate = Math.max(commitRate, appendedPerSecond ?? 0, previousRisePerSecond)
       return (errorMargin * rate * Math.min(stepMs, commitIntervalMaxMs)) / 1_000
     }
-    const arrived = estimateArrived(total.appendedPerSecond)
+    const arrivedRecords = estimateArrived(total.appendedPerSecond)
     // The sample's own produce rate includes any burst, so the usual rise is estimated from the previous sample's.
     const usualRise = estimateArrived(previous.total.appendedPerSecond ?? total.appendedPerSecond)
     burst = Math.max(burst, change - usualRise)
+    // A commit shows as a fall of the lag or, if the commit rate covers only the time since the previous sample, in that rate.
     const hasCommitted = change < 0 || (stepMs >= commitRateWindowMs && (total.committedPerSecond ?? 0) > 0)
+    // A sample without lag counts too, because everything has been committed.
     if (!hasCommitted && records > 0) continue
-    commits.push({ atMs, low: Math.max(0, records - arrived), high: records, burst })
+    commits.push({ atMs, low: Math.max(0, records - arrivedRecords), high: records, burst })
     burst = 0
   }
   return commits
@@ -41,10 +46,13 @@ export function listCommitLags(points: readonly LagPoint[], commitRate: number):
 
 /** A run of commits in which each one has left a lower lag than the previous one. */
 export interface Decline {
+  /** How many commits in a row lowered the lag. */
   readonly commits: number
+  /** By how much the lag fell in total. */
   readonly records: number
-  /** If false, the timing of the samples may explain it. */
+  /** Whether it fell by more than the error bars. If not, the timing of the samples may explain it. */
   readonly exceedsError: boolean
+  /** The commit with the lowest lag, which ends the decline. */
   readonly last: CommitLag
 }
 
@@ -54,10 +62,12 @@ export function listDeclines(commits: readonly CommitLag[]): Decline[] {
   let start = 0
   for (let index = 1; index < commits.length; index++) {
     const last = commits[index - 1] as CommitLag
-    if ((commits[index] as CommitLag).high < last.high) continue
-    const run = commits.slice(start, index - 1)
-    const exceedsError = run.some(it => it.low > last.high)
-    if (run[0] !== undefined) declines.push({ commits: run.length, records: run[0].high - last.high, exceedsError, last })
+    const isStillDeclining = (commits[index] as CommitLag).high < last.high
+    if (isStillDeclining) continue
+    const commitsBeforeLast = commits.slice(start, index - 1)
+    const exceedsError = commitsBeforeLast.some(it => it.low > last.high)
+    if (commitsBeforeLast[0] !== undefined)
+      declines.push({ commits: commitsBeforeLast.length, records: commitsBeforeLast[0].high - last.high, exceedsError, last })
     start = index
   }
   return declines
@@ -70,15 +80,15 @@ export const isShortDecline = ({ commits }: Decline): boolean => commits <= 3
 function estimateAmplitude(commits: readonly CommitLag[]): number {
   const nowMs = commits.at(-1)?.atMs ?? 0
   const isRecent = ({ last }: Decline) => nowMs - last.atMs <= commitIntervalMaxMs
-  const declines = listDeclines(commits)
+  const largestFirst = listDeclines(commits)
     .filter(it => it.exceedsError)
     .sort((one, other) => other.records - one.records)
-  // The largest decline was a single event if it has not recurred within the longest commit interval.
-  const [largest, secondLargest] = declines.filter(isShortDecline)
-  const short = largest !== undefined && isRecent(largest) ? largest : secondLargest
-  // Many members that commit one after the other cause long declines, but these recur often.
-  const thirdLargestRecent = declines.filter(isRecent)[2]
-  return Math.max(short?.records ?? 0, thirdLargestRecent?.records ?? 0)
+  // The largest short decline counts only if it is recent. An old one may have been a single event, so the second largest is used.
+  const [largest, secondLargest] = largestFirst.filter(isShortDecline)
+  const recurringShortDecline = largest !== undefined && isRecent(largest) ? largest : secondLargest
+  // Many members that commit one after the other cause long declines. Those count if at least three have occurred recently.
+  const thirdLargestRecent = largestFirst.filter(isRecent)[2]
+  return Math.max(recurringShortDecline?.records ?? 0, thirdLargestRecent?.records ?? 0)
 }
 
 /** Two usual commit intervals, less some jitter. */
@@ -92,8 +102,9 @@ const amplitudeMargin = 1.5
 const periodFactor = 1.5
 
 /**
- * Returns the slopes that the lag may have now, or undefined if there are too few commits. Each longer period narrows the range, until
- * one contradicts the more recent ones because the trend has changed.
+ * Returns the slopes that the lag may have now, in records per second, or undefined if there are too few commits.
+ * It fits lines to the last 3 commits, then to the last 5, 8 and so on. Each longer period narrows the range, until one
+ * contradicts the more recent ones because the trend has changed.
  */
 export function estimateSlopeRange(commits: readonly CommitLag[]): SlopeRange | undefined {
   const amplitude = estimateAmplitude(commits)
@@ -103,19 +114,30 @@ export function estimateSlopeRange(commits: readonly CommitLag[]): SlopeRange | 
   const variation = Math.max(largestDecline, noiseMargin * measureNoise(commits))
   let range: SlopeRange | undefined
   for (const period of periods) {
-    const burst = period.slice(1).reduce((most, it) => Math.max(most, it.burst), 0)
-    // Offsets are whole numbers, which adds one record.
-    const allowance = 1 + Math.max(noiseMargin * measureNoise(period), amplitudeMargin * Math.max(amplitude, burst))
-    // Unless the whole window is a straight line, noise or the end of an earlier trend may tilt the line within the error bars.
-    const tilt = Math.min(variation, computeMeanError(period))
-    const { min, max } = extendToZero(findSlopeRange(period, allowance), findSlopeRange(period, allowance + tilt))
+    const { min, max } = fitPeriod(period, amplitude, variation)
     if (range !== undefined && isContradiction(range, { min, max })) break
     range = range === undefined ? { min, max } : { min: Math.max(min, range.min), max: Math.min(max, range.max) }
   }
   return range
 }
 
-/** A period in which the trend has changed has a wide range, which may still overlap the recent one. */
+/**
+ * Returns the slopes that fit the commits of one period. `amplitude` is the height of the sawtooth that the members' commits cause,
+ * and `variation` is how far the lag strays from a straight line over all commits. Both are in records.
+ */
+function fitPeriod(period: readonly CommitLag[], amplitude: number, variation: number): SlopeRange {
+  const largestBurst = period.slice(1).reduce((most, it) => Math.max(most, it.burst), 0)
+  // Each error bar is lengthened by this many records. Offsets are whole numbers, which adds one record.
+  const allowance = 1 + Math.max(noiseMargin * measureNoise(period), amplitudeMargin * Math.max(amplitude, largestBurst))
+  // Noise, or the end of an earlier trend, may tilt the line within the error bars. A direction must also hold with that added.
+  const tiltAllowance = Math.min(variation, computeMeanError(period))
+  return extendToZero(findSlopeRange(period, allowance), findSlopeRange(period, allowance + tiltAllowance))
+}
+
+/**
+ * Whether a longer period disagrees with the recent ones. A period in which the trend has changed has a wide range that may still
+ * overlap the recent range, so distant midpoints count too.
+ */
 function isContradiction(recent: SlopeRange, longer: SlopeRange): boolean {
   const isDisjoint = longer.min > recent.max || longer.max < recent.min
   return isDisjoint || Math.abs(computeMidpoint(longer) - computeMidpoint(recent)) > recent.max - recent.min
@@ -123,7 +145,7 @@ function isContradiction(recent: SlopeRange, longer: SlopeRange): boolean {
 
 const computeMeanError = (bars: readonly ErrorBar[]): number => bars.reduce((sum, it) => sum + it.high - it.low, 0) / bars.length
 
-/** A range shows a direction only if the wider one does too. */
+/** Returns `range` if even the wider range shows a direction. Otherwise extends it to include 0, so that it shows none. */
 const extendToZero = (range: SlopeRange, wider: SlopeRange): SlopeRange =>
   wider.min > 0 || wider.max < 0 ? range : { min: Math.min(0, range.min), max: Math.max(0, range.max) }
 

@@ -1,3 +1,8 @@
+// Measures whether a group's lag is growing, shrinking or steady, from its samples ("points").
+// Lag forms a sawtooth: it rises between commits and falls with each of them. So the trend is normally that of the lag right
+// after each commit. If the lag has stopped falling altogether, its rise is measured directly instead.
+// Example: lags of 100, 150 and 200 after commits 5 s apart give about +10 records/s, if the samples are precise enough.
+// Each result needs evidence: the lag is only called steady if the samples would have shown a change.
 import { type CommitLag, estimateSlopeRange, isShortDecline, listCommitLags, listDeclines } from './lag-at-commits.ts'
 import {
   averageCommitRate,
@@ -11,9 +16,6 @@ import {
 } from './lag-points.ts'
 import { computeMidpoint } from './slope-range.ts'
 
-// Lag rises between commits and falls with each of them, so its trend is that of the lag at commits. Each verdict needs evidence:
-// samples that show no change make the lag steady only if they would have shown one.
-
 /** Records per second: positive if the lag is growing, 0 if it is steady, and null if the samples don't tell. */
 export type LagChange = number | null
 
@@ -21,22 +23,23 @@ export type LagChange = number | null
 const margin = 1.5
 /** Two usual commit intervals. */
 const riseMinMs = 10_000
-/** A lag that has not moved for less than this may be waiting for the next record of a slow producer. */
+/** A lag is steady once it has not moved for this long. Until then, it may be waiting for the next record of a slow producer. */
 const quietMinMs = 120_000
 /** A lag is steady once the samples rule out a change of this share of the group's throughput. */
 const steadyShare = 0.005
-/** A larger estimated change, which the samples cannot prove yet, leaves the trend unknown. */
+/** A steady lag also needs a best estimate below this share of the throughput. Otherwise the trend stays unknown. */
 const levelShare = 0.0015
 
 export function measureLagChange(points: readonly LagPoint[]): LagChange {
   if (points.length < 3) return null
-  const lastFall = points.findLastIndex(it => it.change < 0)
+  const lastFallIndex = points.findLastIndex(it => it.change < 0)
   const commitRate = estimateCommitRate(points)
   const commits = listCommitLags(points, commitRate)
-  const sinceFall = points.slice(Math.max(0, lastFall))
-  if (lastFall === -1 || isFallOverdue(points, sinceFall, estimateCycleMs(points))) {
+  const sinceFall = points.slice(Math.max(0, lastFallIndex))
+  const hasStoppedFalling = lastFallIndex === -1 || isFallOverdue(points, sinceFall, estimateCycleMs(points))
+  if (hasStoppedFalling) {
     const rise = measureRise(sinceFall)
-    // Samples that are far apart can show commits without a fall.
+    // Samples that are far apart can show commits without a fall. This checks for a commit in the last two samples.
     const isCommitting = (commits.at(-1)?.atMs ?? 0) > (sinceFall.at(-3) as LagPoint).atMs
     if (rise !== null || !isCommitting) return rise
   }
@@ -45,9 +48,9 @@ export function measureLagChange(points: readonly LagPoint[]): LagChange {
 
 /** Averages over whole commit intervals, so that the result does not change from one sample to the next. */
 function estimateCommitRate(points: readonly LagPoint[]): number {
-  const firstFall = points.findIndex(it => it.change < 0)
-  const lastFall = points.findLastIndex(it => it.change < 0)
-  return averageCommitRate(firstFall < lastFall ? points.slice(firstFall + 1, lastFall + 1) : points)
+  const firstFallIndex = points.findIndex(it => it.change < 0)
+  const lastFallIndex = points.findLastIndex(it => it.change < 0)
+  return averageCommitRate(firstFallIndex < lastFallIndex ? points.slice(firstFallIndex + 1, lastFallIndex + 1) : points)
 }
 
 /** The fastest decline that the samples allow, in records per second. They can limit it long before they show the direction. */
@@ -66,14 +69,18 @@ function measureChangeAtCommits(commits: readonly CommitLag[], commitRate: numbe
   return isPrecise && isLevel ? 0 : measureGrowthAcrossBatches(commits)
 }
 
-/** A group that is working off a batch is still falling behind if each batch leaves a higher lag. */
+/**
+ * Detects growth when records arrive in large batches that the group then works off. The lag is falling most of the time, but the
+ * group is still falling behind if each batch ends at a higher lag, such as 100, 300 and 500. Returns null otherwise.
+ */
 function measureGrowthAcrossBatches(commits: readonly CommitLag[]): LagChange {
   const batches = listDeclines(commits).filter(it => it.exceedsError && !isShortDecline(it))
+  // The lowest lags at the ends of the last three batches.
   const [first, second, third] = batches.slice(-3).map(it => it.last)
-  const now = commits.at(-1)
-  if (first === undefined || second === undefined || third === undefined || now === undefined) return null
-  const isRising = first.high < second.low && second.high < third.low && third.high < now.high
-  const isOngoing = now.atMs - third.atMs <= third.atMs - first.atMs
+  const latestCommit = commits.at(-1)
+  if (first === undefined || second === undefined || third === undefined || latestCommit === undefined) return null
+  const isRising = first.high < second.low && second.high < third.low && third.high < latestCommit.high
+  const isOngoing = latestCommit.atMs - third.atMs <= third.atMs - first.atMs
   return isRising && isOngoing ? ((third.high - first.high) * 1_000) / (third.atMs - first.atMs) : null
 }
 
@@ -84,6 +91,7 @@ function isFallOverdue(points: readonly LagPoint[], sinceFall: readonly LagPoint
   if (sinceFall.length < 5) return false
   const rise = (sinceFall.at(-1) as LagPoint).records - fall.records
   const isOld = (point: LagPoint) => point.atMs < fall.atMs - commitIntervalMaxMs
+  // A rise that is larger than every recent fall is suspicious after one cycle. A smaller one may await a rare, large commit.
   const exceedsRecentFalls = points.every(it => isOld(it) || -it.change < rise)
   const expectedWithinMs = exceedsRecentFalls ? Math.max(cycleMs, riseMinMs) : commitIntervalMaxMs
   return spanMs > margin * expectedWithinMs
@@ -93,55 +101,69 @@ function isFallOverdue(points: readonly LagPoint[], sinceFall: readonly LagPoint
 const recentRises = 8
 const rateOverMs = 30_000
 
-/** A lag that never falls has no variation, so it is growing for as long as it keeps rising at its own pace. */
+/**
+ * Measures a lag that has not fallen in these points. It is growing if it keeps rising at its usual intervals, and steady if it
+ * has not risen for much longer than those. In between, the result is unknown.
+ */
 function measureRise(points: readonly LagPoint[]): LagChange {
   const rises = points.filter(it => it.change > 0)
-  const last = rises.at(-1)
-  if (last === undefined) return computeSpanMs(points) >= quietMinMs ? 0 : null
-  const recent = rises.filter((it, index) => index >= rises.length - recentRises || last.atMs - it.atMs <= rateOverMs)
-  const pausesMs = recent.slice(1).map((it, index) => it.atMs - (recent[index] as LagPoint).atMs)
+  const lastRise = rises.at(-1)
+  if (lastRise === undefined) return computeSpanMs(points) >= quietMinMs ? 0 : null
+  const latestRises = rises.filter((it, index) => index >= rises.length - recentRises || lastRise.atMs - it.atMs <= rateOverMs)
+  const pausesMs = latestRises.slice(1).map((it, index) => it.atMs - (latestRises[index] as LagPoint).atMs)
   const longestPauseMs = Math.max(0, ...pausesMs)
-  const quietMs = (points.at(-1) as LagPoint).atMs - last.atMs
-  // A single record may be all that the window shows of a straight line.
-  if (rises.length === 1 && last.change === 1) return null
-  if (quietMs >= Math.max(quietMinMs, 3 * longestPauseMs)) return 0
-  if (quietMs > 2 * longestPauseMs || computeSpanMs(rises) < riseMinMs || mayBeAliased(points)) return null
-  return computeSlope(recent[0] as LagPoint, last)
+  const sinceLastRiseMs = (points.at(-1) as LagPoint).atMs - lastRise.atMs
+  // One rise by a single record may be a very slow growth, or none.
+  if (rises.length === 1 && lastRise.change === 1) return null
+  const hasStoppedRising = sinceLastRiseMs >= Math.max(quietMinMs, 3 * longestPauseMs)
+  if (hasStoppedRising) return 0
+  const isNextRiseLate = sinceLastRiseMs > 2 * longestPauseMs
+  if (isNextRiseLate || computeSpanMs(rises) < riseMinMs || mayBeAliased(points)) return null
+  return computeSlope(latestRises[0] as LagPoint, lastRise)
 }
 
 /** The chance that this many randomly timed samples of a sawtooth all rise is 1 in 40,320. */
 const irregularSamplesMin = 8
 
-/** Whether the rise may only come from samples that each land a little later in the commit interval. */
+/**
+ * Whether the rise may be an artefact of sampling (aliasing). For example, samples every 61 s of a group that commits every 60 s
+ * each land a second later after a commit, so a healthy lag seems to rise steadily.
+ */
 function mayBeAliased(points: readonly LagPoint[]): boolean {
   const first = points[0] as LagPoint
   const last = points.at(-1) as LagPoint
   // The first point's rate covers the time before it.
   const amplitude = estimateHiddenAmplitude(averageCommitRate(points.slice(1)), Math.max(first.stepMs, last.stepMs))
-  // One burst on top of an aliased line is no growth either.
+  // The largest single rise is left out, because one burst on top of an aliased line is no growth either.
   const burst = points.reduce((most, it) => Math.max(most, it.change), 0)
   const fitsIntoSawtooth = last.records - first.records - burst < margin * amplitude
   return fitsIntoSawtooth && (points.length < irregularSamplesMin || isPeriodic(points))
 }
 
-/** Whether the samples follow one interval, even if some were skipped. The newest one may have been taken early. */
+/**
+ * Whether three quarters of the intervals between samples are within 10% of a multiple of one interval, which allows for skipped
+ * samples. The newest sample is left out, because it may have been taken early.
+ */
 function isPeriodic(points: readonly LagPoint[]): boolean {
-  const steps = points.slice(1, -1).map(it => it.stepMs)
-  const shortestMs = steps.reduce((least, ms) => Math.min(least, ms))
-  const medianMs = steps.toSorted((one, other) => one - other)[Math.floor(steps.length / 2)] as number
-  const isMultiple = (ms: number, ofMs: number) => Math.abs(ms - Math.round(ms / ofMs) * ofMs) <= 0.1 * ofMs
-  return [shortestMs, medianMs].some(ofMs => steps.filter(ms => isMultiple(ms, ofMs)).length >= 0.75 * steps.length)
+  const intervalsMs = points.slice(1, -1).map(it => it.stepMs)
+  const shortestMs = intervalsMs.reduce((least, ms) => Math.min(least, ms))
+  const medianMs = intervalsMs.toSorted((one, other) => one - other)[Math.floor(intervalsMs.length / 2)] as number
+  const isMultiple = (ms: number, baseMs: number) => Math.abs(ms - Math.round(ms / baseMs) * baseMs) <= 0.1 * baseMs
+  return [shortestMs, medianMs].some(
+    baseMs => intervalsMs.filter(ms => isMultiple(ms, baseMs)).length >= 0.75 * intervalsMs.length,
+  )
 }
 
-/** A short window may only show that the traffic has begun. */
-const youngBlockMinMs = 20_000
+/** Each third of the window must be at least this long. A shorter window may only show that the traffic has begun. */
+const blockMinMs = 20_000
 
 /** For a group whose lag is small: whether its lowest lag has risen in each third of the window. */
 export function growsThroughout(points: readonly LagPoint[]): boolean {
   const blockMs = Math.floor(computeSpanMs(points) / 3)
-  const ageMs = points.reduce((most, it) => Math.max(most, it.total.lagMs ?? commitIntervalMaxMs), youngBlockMinMs)
+  const oldestAgeMs = points.reduce((most, it) => Math.max(most, it.total.lagMs ?? commitIntervalMaxMs), blockMinMs)
   // Each third must include a commit, and the age of the oldest unconsumed record shows how far apart the commits are.
-  if (blockMs < Math.min(ageMs, commitIntervalMaxMs)) return false
+  if (blockMs < Math.min(oldestAgeMs, commitIntervalMaxMs)) return false
+  // A trough is the sample with the lowest lag of its third.
   const troughs = findTroughs(points, blockMs)
   return troughs.every((it, index) => it.records > (troughs[index - 1]?.records ?? -1))
 }

@@ -1,3 +1,6 @@
+// Prepares the samples of a group's total lag for the analysis of its trend, and measures their basic properties.
+// Lag forms a sawtooth: it rises as records arrive, and falls with each commit. A cycle is the time from one fall to the next.
+// Example: the lags 10, 20, 5 at intervals of 1 s become points with the changes 0, +10 and -15. The last one shows a commit.
 import type { LagSample } from '../../../contract/views/groups.ts'
 
 /** One sample of a group's total lag. */
@@ -24,19 +27,23 @@ const denseStepMaxMs = 4_000
 /** Even in a large cluster, a group is sampled more often than this. */
 const gapMinMs = 1_800_000
 
-/** Returns the samples since the last gap. Lower bounds are left out, because the missing partitions may be doing the opposite. */
+/**
+ * Returns the samples since the last gap in sampling. Samples that give only a lower bound of the lag are left out, because the
+ * partitions that they lack may have the opposite trend.
+ */
 export function toLagPoints(totals: readonly LagTotal[]): LagPoint[] {
   let points: { -readonly [Field in keyof LagPoint]: LagPoint[Field] }[] = []
   for (const total of totals) {
     const { atMs, lag } = total
     if (lag.kind !== 'exact') continue
-    const last = points.at(-1)
-    const stepMs = atMs - (last?.atMs ?? atMs)
-    if (last === undefined || stepMs < 0 || stepMs > Math.max(gapMinMs, 3 * last.stepMs)) {
+    const previousPoint = points.at(-1)
+    const stepMs = atMs - (previousPoint?.atMs ?? atMs)
+    const startsAnew = previousPoint === undefined || stepMs < 0 || stepMs > Math.max(gapMinMs, 3 * previousPoint.stepMs)
+    if (startsAnew) {
       points = [{ atMs, records: lag.records, change: 0, stepMs: Number.POSITIVE_INFINITY, total }]
     } else if (stepMs > 0) {
-      if (points.length === 1) last.stepMs = stepMs
-      points.push({ atMs, records: lag.records, change: lag.records - last.records, stepMs, total })
+      if (points.length === 1) previousPoint.stepMs = stepMs
+      points.push({ atMs, records: lag.records, change: lag.records - previousPoint.records, stepMs, total })
     }
   }
   return points
@@ -47,16 +54,16 @@ export const computeSpanMs = (points: readonly LagPoint[]): number => (points.at
 export const computeSlope = (from: LagPoint, to: LagPoint): number =>
   ((to.records - from.records) * 1_000) / (to.atMs - from.atMs)
 
-/** The longest time for which the group has had a lag that did not fall, before it fell. With periodic commits, their interval. */
+/** Returns the longest time for which the group had a lag before it fell. With periodic commits, that is their interval. */
 export function estimateCycleMs(points: readonly LagPoint[]): number {
-  const falls = points.filter(it => it.change < 0).length
+  const fallCount = points.filter(it => it.change < 0).length
   let cycleMs = 0
-  let sinceMs = points[0]?.atMs ?? 0
+  let cycleStartMs = points[0]?.atMs ?? 0
   for (const { atMs, records, change } of points) {
-    if (change < 0) cycleMs = Math.max(cycleMs, atMs - sinceMs)
-    if (change < 0 || records === 0) sinceMs = atMs
+    if (change < 0) cycleMs = Math.max(cycleMs, atMs - cycleStartMs)
+    if (change < 0 || records === 0) cycleStartMs = atMs
   }
-  const estimateMs = falls < 2 ? Math.max(cycleMs, assumedCommitIntervalMs) : cycleMs
+  const estimateMs = fallCount < 2 ? Math.max(cycleMs, assumedCommitIntervalMs) : cycleMs
   return Math.min(estimateMs, commitIntervalMaxMs)
 }
 
@@ -83,16 +90,16 @@ export const estimateHiddenAmplitude = (commitRate: number, stepMs: number): num
 export function findTroughs(points: readonly LagPoint[], blockMs: number): LagPoint[] {
   const endMs = points.at(-1)?.atMs ?? 0
   // An incomplete first block may lack its trough.
-  const blocks = Math.floor(computeSpanMs(points) / blockMs)
+  const blockCount = Math.floor(computeSpanMs(points) / blockMs)
   const troughs: LagPoint[] = []
-  let current = blocks
+  let currentBlock = blockCount
   for (const point of points) {
     // Blocks are numbered backwards from the last point.
     const block = Math.max(0, Math.ceil((endMs - point.atMs) / blockMs) - 1)
-    if (block >= blocks) continue
-    if (block !== current) troughs.push(point)
+    if (block >= blockCount) continue
+    if (block !== currentBlock) troughs.push(point)
     else if (point.records <= (troughs.at(-1) as LagPoint).records) troughs[troughs.length - 1] = point
-    current = block
+    currentBlock = block
   }
   return troughs
 }

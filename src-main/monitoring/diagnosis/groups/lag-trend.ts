@@ -1,3 +1,7 @@
+// Names the trend of a group's lag: caught-up, keeping-up, growing, shrinking, steady or unknown. `totals` are the samples of the
+// group's total lag, oldest first. `lagMs` is the age of the oldest unconsumed record.
+// Example: a lag of 400 records that are at most 3 s old is `keeping-up`, because they are only awaiting the next commit. If they
+// are a minute old and each commit leaves more lag than the previous one, it is `growing`.
 import { oncePer } from '../../../base/once.ts'
 import { secondsToCatchUp, type LagTrend } from '../../../contract/lag.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
@@ -37,7 +41,7 @@ export const isAwaitingCommit = ({ lagMs }: Pick<GroupSummary, 'lagMs'>): boolea
 
 export const isClearlyFaster = (rate: number, other: number): boolean => rate > other * sameRate
 
-/** A lower bound has no trend, because the missing partitions may be doing the opposite. */
+/** A lag that is only a lower bound has no trend, because the missing partitions may have the opposite one. */
 export function judgeTrend(group: CurrentLag, totals: readonly LagTotal[], clues: TrendClues = {}): TrendVerdict {
   if (group.lag.kind !== 'exact') return unknownTrend
   if (group.lag.records === 0) return { trend: 'caught-up', trendPerSecond: 0 }
@@ -46,7 +50,9 @@ export function judgeTrend(group: CurrentLag, totals: readonly LagTotal[], clues
     const change = growsThroughout(points) ? (measureLagChange(points) ?? 0) : 0
     return change > 0 ? { trend: 'growing', trendPerSecond: change } : { trend: 'keeping-up', trendPerSecond: 0 }
   }
-  if (clues.hasStopped !== true && totals.length > 0 && mayCommitSoon(points)) return unknownTrend
+  const isTooEarlyToTell = clues.hasStopped !== true && totals.length > 0 && mayCommitSoon(points)
+  if (isTooEarlyToTell) return unknownTrend
+  // Rates are imprecise, so they are used only if there are no samples, or if the group is consuming nothing at all.
   const canUseRates = totals.length === 0 || (clues.hasStopped === true && clues.consumeRate === 0)
   const change = measureLagChange(points) ?? (canUseRates ? compareRates(clues) : null)
   if (change === null) return unknownTrend
@@ -74,7 +80,10 @@ function compareRates({ consumeRate = null, produceRate = null }: TrendClues): L
   return areDifferent ? produceRate - consumeRate : null
 }
 
-/** For an unknown trend. The consume rate varies with the timing of the samples, so it only counts if the totals allow it. */
+/**
+ * Whether a group whose trend is unknown may be catching up. Its consume rate varies with the timing of the samples, so a higher
+ * one counts only if the samples of the lag allow such a decline.
+ */
 export function mayBeCatchingUp(totals: readonly LagTotal[], consumeRate: number, produceRate: number): boolean {
   if (isWorkingOffBurst(totals, consumeRate, produceRate)) return true
   if (!isClearlyFaster(consumeRate, produceRate)) return false
@@ -82,15 +91,15 @@ export function mayBeCatchingUp(totals: readonly LagTotal[], consumeRate: number
   return isClearlyFaster(highestPossibleConsumeRate, produceRate)
 }
 
-/** A burst raises the produce rate of at most two samples that are far apart, so it does not move the median of five. */
+/** The usual produce rate is the median of this many samples. A burst raises the rate of at most two, so it doesn't move that. */
 const medianSamples = 5
 
 /** Whether the produce rate only exceeds the consume rate because it still includes a burst. */
 export function isWorkingOffBurst(totals: readonly LagTotal[], consumeRate: number, produceRate: number): boolean {
   const rates = totals.slice(-medianSamples).flatMap(it => it.appendedPerSecond ?? [])
-  const median = rates.sort((one, other) => one - other)[Math.floor(medianSamples / 2)]
-  if (median === undefined || rates.length < medianSamples) return false
-  return isClearlyFaster(produceRate, consumeRate) && consumeRate > 2 * median
+  const usualProduceRate = rates.sort((one, other) => one - other)[Math.floor(medianSamples / 2)]
+  if (usualProduceRate === undefined || rates.length < medianSamples) return false
+  return isClearlyFaster(produceRate, consumeRate) && consumeRate > 2 * usualProduceRate
 }
 
 type TotalsSource = Pick<GroupLagTracker, 'jumps' | 'latest' | 'listTotals'>
@@ -99,14 +108,18 @@ type TotalsSource = Pick<GroupLagTracker, 'jumps' | 'latest' | 'listTotals'>
 export function listTrendTotals(tracker: TotalsSource | undefined): readonly LagTotal[] {
   const totals = tracker?.listTotals() ?? []
   const resetMs = tracker?.jumps.findLast(it => it.cause !== 'deletion')?.toMs
-  const start = resetMs === undefined ? -1 : totals.findLastIndex(it => it.atMs < resetMs)
-  // A reset that is later than all totals was made before the clock went back.
-  return start === -1 || start === totals.length - 1 ? totals : totals.slice(start + 1)
+  if (resetMs === undefined) return totals
+  const lastIndexBeforeReset = totals.findLastIndex(it => it.atMs < resetMs)
+  // A reset that is later than all totals was made before the clock went back, so it is ignored.
+  const isResetWithinTotals = lastIndexBeforeReset !== -1 && lastIndexBeforeReset !== totals.length - 1
+  return isResetWithinTotals ? totals.slice(lastIndexBeforeReset + 1) : totals
 }
 
 type ListedTrend = Pick<ListedGroup, 'trend' | 'trendPerSecond' | 'secondsToCatchUp'>
 
-/** Thousands of groups are listed every few seconds, but most of them are sampled much less often. */
+/**
+ * Returns the mutable cache entry of a sample. Thousands of groups are listed every few seconds, but most are sampled less often.
+ */
 const getCachedVerdict = oncePer((_sample: LagTotal): { verdict?: TrendVerdict } => ({}))
 
 /** The trend for the list of groups: that of the group's diagnosis, or else that of its latest sample. */

@@ -1,4 +1,8 @@
 // Checks a group's committed offsets against its topics: deleted records, open transactions, and partitions without a consumer.
+// Each check returns drafts of findings. For a partition, `waiting` is its lag without transaction markers, `stalledMs` is how
+// long those records have gone without a commit, and `progress.movedMs` is the time of the last commit that advanced its offset.
+// A "standalone" consumer uses the group's offsets without joining it, as after `assign()`. An empty `protocolType` means that
+// the group never had a member.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
@@ -18,6 +22,7 @@ const unassignedMinMs = 10_000
 const retentionShare = 0.9
 /** Brokers check for expired segments every five minutes. */
 const deletedWithinMs = 600_000
+const unknownProducerId = -1
 /** A topic counts as active for this long after its last record. */
 const producedWithinMs = 300_000
 
@@ -42,53 +47,59 @@ export const describeDeleted = (records: number): string =>
   `${plural(records, 'record')} ${records === 1 ? 'was' : 'were'} deleted before being committed.`
 
 export function checkDeleted(context: GroupContext): Draft[] {
-  const { removed = 0 } = context.detail.summary
-  if (removed === 0 || context.members.length === 0) return []
+  const { removed: deletedRecords = 0 } = context.detail.summary
+  if (deletedRecords === 0 || context.members.length === 0) return []
   // Kafka Streams purges its own repartition topics, and can do so just before its commit becomes visible.
-  const affected = context.partitions.filter(it => (it.startOffset ?? 0) > (it.committed ?? Number.POSITIVE_INFINITY))
+  const affectedPartitions = context.partitions.filter(it => (it.startOffset ?? 0) > (it.committed ?? Number.POSITIVE_INFINITY))
   const isStreams = context.partitions.some(it => it.topic.startsWith(`${context.name}-`) && it.topic.endsWith('-repartition'))
-  const isPurged = isStreams && affected.every(it => it.topic.endsWith('-repartition'))
+  const isPurged = isStreams && affectedPartitions.every(it => it.topic.endsWith('-repartition'))
   if (isPurged) return []
   return [
     groupDraft(context, {
       id: 'deleted-unread',
       level: 'risk',
       harmless: 'This is harmless if they had already been processed.',
-      sentence: `${plural(removed, 'record')} ${removed === 1 ? 'was' : 'were'} deleted before ${context.name} committed them.`,
+      sentence: `${plural(deletedRecords, 'record')} ${deletedRecords === 1 ? 'was' : 'were'} deleted before ${context.name} committed them.`,
       evidence: 'Retention or a DeleteRecords request removed them.',
       cure: 'Keep records for longer, or consume them faster.',
     }),
   ]
 }
 
-/** Skips records that are far past their retention time: they have a misleading timestamp, or share a segment with newer records. */
+/**
+ * Reports the oldest unconsumed record that is close to its retention time. Skips records that are far past that time: they have
+ * a misleading timestamp, or share a segment with newer records.
+ */
 export function checkRetention(context: GroupContext): Draft[] {
-  let first: { readonly partition: PartitionState; readonly ageMs: number; readonly limitMs: number } | undefined
+  let oldest: { readonly partition: PartitionState; readonly ageMs: number; readonly retentionMs: number } | undefined
   for (const partition of context.partitions) {
     const ageMs = partition.lagMs ?? 0
-    if (partition.waiting === 0 || ageMs < minStallThresholdMs || ageMs <= (first?.ageMs ?? 0)) continue
-    const limitMs = context.retentionMs?.(partition.topic)
-    const isDue = limitMs !== undefined && ageMs >= limitMs * retentionShare
-    if (isDue && ageMs <= 2 * limitMs + deletedWithinMs) first = { partition, ageMs, limitMs }
+    if (partition.waiting === 0 || ageMs < minStallThresholdMs || ageMs <= (oldest?.ageMs ?? 0)) continue
+    const retentionMs = context.retentionMs?.(partition.topic)
+    const isNearRetention = retentionMs !== undefined && ageMs >= retentionMs * retentionShare
+    if (isNearRetention && ageMs <= 2 * retentionMs + deletedWithinMs) oldest = { partition, ageMs, retentionMs }
   }
-  if (first === undefined) return []
+  if (oldest === undefined) return []
   return [
     groupDraft(context, {
       id: 'unread-near-retention',
       level: 'risk',
       harmless: 'This is harmless if the group no longer needs them.',
-      topics: [first.partition.topic],
-      sentence: `${first.partition.name} may soon delete records that ${context.name} has not consumed.`,
-      evidence: `The oldest is ${formatDuration(first.ageMs)} old, and the topic keeps records for ${formatDuration(first.limitMs)}. They are deleted when the newest record of their segment is that old.`,
+      topics: [oldest.partition.topic],
+      sentence: `${oldest.partition.name} may soon delete records that ${context.name} has not consumed.`,
+      evidence: `The oldest is ${formatDuration(oldest.ageMs)} old, and the topic keeps records for ${formatDuration(oldest.retentionMs)}. They are deleted when the newest record of their segment is that old.`,
       cure: 'Raise retention.ms of the topic until the group has caught up.',
     }),
   ]
 }
 
-/** Nothing is known about the transaction of an unknown producer, so it counts as blocking once the group has waited for long. */
+/**
+ * Returns the partitions in which an open transaction is blocking the group. If its producer is unknown, so is its age, and it
+ * counts as blocking once the group has not committed for `checkpointPauseMs`.
+ */
 export function findBlockedPartitions({ partitions, nowMs, progress }: GroupContext): PartitionState[] {
   return partitions.filter(partition => {
-    if (partition.heldBy?.producerId !== -1) return partition.heldBy?.isBlocking === true
+    if (partition.heldBy?.producerId !== unknownProducerId) return partition.heldBy?.isBlocking === true
     const waitingSinceMs = partition.progress?.movedMs ?? progress.settledSinceMs
     return nowMs - waitingSinceMs >= checkpointPauseMs
   })
@@ -96,24 +107,27 @@ export function findBlockedPartitions({ partitions, nowMs, progress }: GroupCont
 
 export function checkTransactions(context: GroupContext): Draft[] {
   const partitions = findBlockedPartitions(context)
-  const held = partitions[0]?.heldBy
-  if (held === undefined) return []
-  const isNamed = held.producerId >= 0
-  const owner = held.transactionalId ?? held.idOfProducer ?? (isNamed ? `producer ${held.producerId}` : 'its producer')
-  const who = isNamed
-    ? `${owner} last produced ${formatSeconds(context.nowMs - held.lastActiveAtMs)} ago.`
+  const transaction = partitions[0]?.heldBy
+  if (transaction === undefined) return []
+  const isProducerKnown = transaction.producerId >= 0
+  const owner =
+    transaction.transactionalId ??
+    transaction.idOfProducer ??
+    (isProducerKnown ? `producer ${transaction.producerId}` : 'its producer')
+  const producerSentence = isProducerKnown
+    ? `${owner} last produced ${formatSeconds(context.nowMs - transaction.lastActiveAtMs)} ago.`
     : 'The cluster does not report its producer.'
-  const names = partitions.map(it => it.name)
+  const partitionNames = partitions.map(it => it.name)
   return [
     groupDraft(context, {
       id: 'held-by-transaction',
-      sharedCause: `${held.producerId} ${held.topic}`,
+      sharedCause: `${transaction.producerId} ${transaction.topic}`,
       role: 'cause',
-      harm: Harm.fromState('records-unreachable', held.isHanging ? [held] : []),
+      harm: Harm.fromState('records-unreachable', transaction.isHanging ? [transaction] : []),
       harmless: 'This is harmless if the transaction is meant to take that long.',
       topics: distinct(partitions.map(it => it.topic)),
-      sentence: `An open transaction is blocking ${nameOrCount(names, 'partition')}.`,
-      evidence: `${who} Consumers with read_committed wait until it ends.`,
+      sentence: `An open transaction is blocking ${nameOrCount(partitionNames, 'partition')}.`,
+      evidence: `${producerSentence} Consumers with read_committed wait until it ends.`,
       cure: `Commit or abort the transaction in ${owner}, or abort it on the Transactions page.`,
     }),
   ]
@@ -122,7 +136,10 @@ export function checkTransactions(context: GroupContext): Draft[] {
 const isProducedTo = ({ nowMs }: GroupContext, partitions: readonly PartitionState[]): boolean =>
   partitions.some(it => nowMs - (it.progress?.producedMs ?? Number.NEGATIVE_INFINITY) < producedWithinMs)
 
-/** An application that assigns partitions manually commits without joining. A single commit may just be a reset. */
+/**
+ * Whether a standalone consumer is committing for the group. If the brokers cannot see such a consumer, two recent commits are
+ * required, because a single one may just be an offset reset.
+ */
 export function commitsWithoutMembers(context: GroupContext): boolean {
   const { detail, hasStandalone, nowMs, partitions, progress, unowned } = context
   if (hasStandalone) return !isCommitOverdue(context)
@@ -134,7 +151,10 @@ export function commitsWithoutMembers(context: GroupContext): boolean {
 const isCommitOverdue = ({ partitions, unowned }: GroupContext): boolean =>
   partitions.some(it => it.stalledMs >= overdueAfterMs(unowned))
 
-/** On another cluster, a job that is between two checkpoints looks the same as an abandoned group. */
+/**
+ * Whether a group without members may belong to a job that commits rarely, such as Flink between two checkpoints. On a remote
+ * cluster, which shows no client activity, that looks the same as an abandoned group.
+ */
 export function mayBeBetweenCommits(context: GroupContext): boolean {
   const { clientActivity, detail, progress } = context
   const mayBeStandalone = detail.summary.protocolType === '' || progress.commits > 0
@@ -145,10 +165,10 @@ const isLagUnknown = (partition: PartitionState): boolean => toPartitionLag(part
 export const hasUnknownLag = (partitions: readonly PartitionState[]): boolean => partitions.some(isLagUnknown)
 
 export function describeUnknownLag(partitions: readonly PartitionState[]): string {
-  const unknown = partitions.filter(isLagUnknown)
-  const names = formatList(unknown.map(it => it.name))
-  if (unknown.some(it => it.committed !== null || it.endOffset === null)) return `The lag of ${names} is unknown.`
-  const records = unknown.reduce((sum, it) => sum + (it.endOffset ?? 0) - (it.startOffset ?? 0), 0)
+  const unknownPartitions = partitions.filter(isLagUnknown)
+  const names = formatList(unknownPartitions.map(it => it.name))
+  if (unknownPartitions.some(it => it.committed !== null || it.endOffset === null)) return `The lag of ${names} is unknown.`
+  const records = unknownPartitions.reduce((sum, it) => sum + (it.endOffset ?? 0) - (it.startOffset ?? 0), 0)
   return `The lag of ${names} is unknown: ${countWithVerb(records, 'record', 'has', 'have')} no committed offset.`
 }
 
@@ -164,8 +184,9 @@ export function describeBacklog(context: GroupContext): string {
       explainEmptyLag(context),
     )
   const lagging = partitions.filter(it => it.waiting > 0)
-  const oldestMs = lagging.reduce((most, it) => Math.max(most, it.lagMs ?? -1), -1)
-  const ageMs = oldestMs === -1 ? detail.summary.lagMs : oldestMs
+  const unknownAge = -1
+  const oldestMs = lagging.reduce((most, it) => Math.max(most, it.lagMs ?? unknownAge), unknownAge)
+  const ageMs = oldestMs === unknownAge ? detail.summary.lagMs : oldestMs
   return asSentence(`${formatWaiting(partitions)}${ageMs === null ? '' : `, the oldest for ${formatDuration(ageMs)}`}`)
 }
 
@@ -193,12 +214,12 @@ export function checkStopped(context: JudgedContext): Draft[] {
 }
 
 /** The partitions of a share group that no member is assigned. */
-function findUnshared({ detail, partitions }: GroupContext): PartitionState[] {
+function findUnassignedInShareGroup({ detail, partitions }: GroupContext): PartitionState[] {
   const assigned = new Map<string, Set<number>>()
   for (const { topic, partitions: numbers } of detail.members.flatMap(it => it.assigned)) {
-    const ofTopic = assigned.get(topic) ?? new Set()
-    for (const partition of numbers) ofTopic.add(partition)
-    assigned.set(topic, ofTopic)
+    const assignedNumbers = assigned.get(topic) ?? new Set()
+    for (const partition of numbers) assignedNumbers.add(partition)
+    assigned.set(topic, assignedNumbers)
   }
   return partitions.filter(it => assigned.get(it.topic)?.has(it.partition) !== true)
 }
@@ -207,19 +228,19 @@ function findUnshared({ detail, partitions }: GroupContext): PartitionState[] {
 export function checkUnassigned(context: GroupContext, minMs = unassignedMinMs): Draft[] {
   const { detail, members } = context
   if (members.length === 0 || isRebalancing(detail.summary.state) || isNotReady(detail.summary.state)) return []
-  const candidates = isShareGroup(detail.summary) ? findUnshared(context) : context.unowned.partitions
-  const unread = candidates.filter(it => it.waiting > 0 && it.stalledMs >= minMs)
-  if (unread.length === 0) return []
-  const names = unread.map(it => it.name)
+  const candidates = isShareGroup(detail.summary) ? findUnassignedInShareGroup(context) : context.unowned.partitions
+  const unconsumedPartitions = candidates.filter(it => it.waiting > 0 && it.stalledMs >= minMs)
+  if (unconsumedPartitions.length === 0) return []
+  const names = unconsumedPartitions.map(it => it.name)
   return [
     groupDraft(context, {
       id: 'partition-unassigned',
       role: 'symptom',
-      level: isProducedTo(context, unread) ? 'risk' : 'hint',
+      level: isProducedTo(context, unconsumedPartitions) ? 'risk' : 'hint',
       harmless: 'This is harmless if the group has unsubscribed on purpose.',
-      topics: distinct(unread.map(it => it.topic)),
+      topics: distinct(unconsumedPartitions.map(it => it.topic)),
       sentence: `No member of ${context.name} is assigned ${nameOrCount(names, 'partition')}.`,
-      evidence: `${formatWaiting(unread)} in ${formatList(names)}.`,
+      evidence: `${formatWaiting(unconsumedPartitions)} in ${formatList(names)}.`,
       cure: 'Subscribe to the topic again, or delete these offsets if the group no longer needs them.',
     }),
   ]

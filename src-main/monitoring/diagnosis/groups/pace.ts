@@ -1,8 +1,12 @@
-// Judges whether a group keeps up with its producers, and words the verdict of a group without findings.
-import { isShareGroup, consumerNames } from '../../../shared/wording/member-name.ts'
-import { formatRate, formatSlowRate, plural } from '../../../shared/text/numbers.ts'
+// Judges whether a group keeps up with its producers, and words the verdict (the page's headline) of a group without findings.
+// `waiting` is lag without transaction markers, and `stalledMs` is how long it has gone without a commit. An "owner" is whoever
+// commits a set of partitions: a member, or a consumer outside the group. `progress.movedMs` is the time of a partition's last
+// commit.
+// Example: 100 records arrive per second, and 400 are waiting. That is less than 5 s of traffic, so "The group is keeping up."
+import { isShareGroup } from '../../../shared/wording/member-name.ts'
+import { formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
-import { formatLag, secondsToCatchUp } from '../../../contract/lag.ts'
+import { secondsToCatchUp } from '../../../contract/lag.ts'
 import {
   commitsWithoutMembers,
   describeBacklog,
@@ -13,44 +17,36 @@ import {
   mayBeBetweenCommits,
 } from './offsets.ts'
 import { fewRecords, isNotReady, isRebalancing } from './progress.ts'
-import { isClearlyFaster, isWorkingOffBurst, mayBeCatchingUp } from './lag-trend.ts'
-import {
-  findMostWaiting,
-  type JudgedContext,
-  type Owner,
-  type PartitionState,
-  type GroupContext,
-  waitingIn,
-} from './group-context.ts'
+import type { JudgedContext, Owner, GroupContext } from './group-context.ts'
 import { fetchStatus, minStallThresholdMs } from './stalled-partitions.ts'
 import { type Draft, plainVerdict } from '../finding.ts'
 import { asSentence, formatSeconds, joinSentences } from '../wording.ts'
-import { type GroupDraft, groupDraft, formatWaiting, formatRecordRate } from './group-draft.ts'
+import { describeLag, groupDraft, formatWaiting, formatRecordRate } from './group-draft.ts'
+import { explainSlowness } from './slowness.ts'
 
 /** A lag of fewer records than are produced in this time is normal. */
 const normalLagSeconds = 5
-/** A partition with at least this share of its member's lag is named instead of the member. */
-const ownShare = 0.9
 /** A commit interval this long is worth mentioning, since most clients commit every 5 s. */
-const rareMinMs = 10_000
+const rareCommitIntervalMs = 10_000
+
+/** A commit is still on schedule if it takes this many times the usual interval, plus `commitSlackMs`. */
+const commitJitterFactor = 1.25
+const commitSlackMs = 2_000
 
 type Rule = (context: JudgedContext) => Verdict | undefined
 
-/** The first rule that returns a verdict applies. */
+/** Each rule returns a verdict, or undefined if it doesn't apply. The first verdict is used. */
 const rules: readonly Rule[] = [
-  notReady,
-  noOffsets,
-  noConsumers,
-  keepsUpWithTrend,
-  rebalancing,
-  unassigned,
-  withoutMembers,
-  notCommitted,
-  catchesUp,
+  judgeNotReady,
+  judgeNoOffsets,
+  judgeNoConsumers,
+  judgeKeepingUpWithTrend,
+  judgeRebalancing,
+  judgeUnassigned,
+  judgeStandaloneConsumer,
+  judgeCommitPause,
+  judgeCatchingUp,
 ]
-
-/** Sentences state the same lag as the figure below them. */
-const describeLag = ({ detail }: GroupContext): string => formatLag(detail.summary.lag, 'sentence')
 
 /** The verdict for a group without findings. */
 export function verdictWithoutFindings(context: JudgedContext): Verdict {
@@ -58,8 +54,8 @@ export function verdictWithoutFindings(context: JudgedContext): Verdict {
     const verdict = rule(context)
     if (verdict !== undefined) return verdict
   }
-  const slow = explainSlowness(context)
-  if (slow !== undefined) return plainVerdict('info', slow.sentence, slow.evidence)
+  const slowness = explainSlowness(context)
+  if (slowness !== undefined) return plainVerdict('info', slowness.sentence, slowness.evidence)
   return plainVerdict('info', `The lag is ${describeLag(context)}.`, explainMissingPace(context))
 }
 
@@ -71,11 +67,12 @@ function explainMissingPace({ consumeRate, partitions, trend }: JudgedContext): 
 
 /** Only reports a group that has been lagging for a while, since every group lags after a burst. */
 export function checkLag(context: JudgedContext): Draft[] {
+  // `behindSinceMs` is since when a partition's commits have failed to cover the records that were waiting.
   const sinceMs = context.partitions.reduce((first, it) => Math.min(first, it.progress?.behindSinceMs ?? first), context.nowMs)
   if (context.nowMs - sinceMs < minStallThresholdMs) return []
-  if (noConsumers(context) !== undefined || keepsUpWithTrend(context) !== undefined) return []
-  const slow = explainSlowness(context)
-  if (slow === undefined) return []
+  if (judgeNoConsumers(context) !== undefined || judgeKeepingUpWithTrend(context) !== undefined) return []
+  const slowness = explainSlowness(context)
+  if (slowness === undefined) return []
   return [
     groupDraft(context, {
       id: 'group-behind',
@@ -83,18 +80,21 @@ export function checkLag(context: JudgedContext): Draft[] {
       level: 'risk',
       harmless: 'This is harmless during a temporary peak.',
       sinceMs,
-      ...slow,
+      ...slowness,
     }),
   ]
 }
 
 const notReadyReason = 'It gets no tasks while a source topic or an internal topic is missing, or partition counts do not match.'
 
-function notReady({ detail }: GroupContext): Verdict | undefined {
+function judgeNotReady({ detail }: GroupContext): Verdict | undefined {
   return isNotReady(detail.summary.state) ? plainVerdict('info', 'The group is not ready.', notReadyReason) : undefined
 }
 
-/** Only the members are told the cause. Where their requests are observed, a finding about that cause replaces this one. */
+/**
+ * Reports a streams group that stays in the state NotReady. Only its members are told why. If the brokers observe their requests,
+ * a finding about that cause replaces this one.
+ */
 export function checkNotReady(context: GroupContext): Draft[] {
   const { detail, name, nowMs, progress } = context
   const waitedMs = nowMs - progress.settledSinceMs
@@ -113,33 +113,36 @@ export function checkNotReady(context: GroupContext): Draft[] {
   ]
 }
 
-function noOffsets({ detail: { summary }, partitions, members }: GroupContext): Verdict | undefined {
+function judgeNoOffsets({ detail: { summary }, partitions, members }: GroupContext): Verdict | undefined {
   if (partitions.some(it => it.committed !== null)) {
     if (partitions.some(it => it.lag !== null)) return undefined
     return plainVerdict('warn', 'The lag is unknown.', 'The end offsets could not be read.')
   }
-  const connected =
+  const connectedText =
     members.length === 0 ? '' : `${plural(members.length, 'member')} ${members.length === 1 ? 'is' : 'are'} connected`
-  if (isShareGroup(summary)) return plainVerdict('muted', 'The share group has no offsets yet.', connected && `${connected}.`)
-  if (!['', 'consumer', 'streams'].includes(summary.protocolType)) {
-    const who = summary.protocolType === 'connect' ? 'Workers of Kafka Connect' : `Clients of the type ${summary.protocolType}`
+  if (isShareGroup(summary))
+    return plainVerdict('muted', 'The share group has no offsets yet.', connectedText && `${connectedText}.`)
+  const isForConsuming = ['', 'consumer', 'streams'].includes(summary.protocolType)
+  if (!isForConsuming) {
+    const clientKind =
+      summary.protocolType === 'connect' ? 'Workers of Kafka Connect' : `Clients of the type ${summary.protocolType}`
     return plainVerdict(
       'muted',
       'This group consumes no records.',
-      joinSentences(`${who} use it to share their work.`, connected && `${connected}.`),
+      joinSentences(`${clientKind} use it to share their work.`, connectedText && `${connectedText}.`),
     )
   }
   if (partitions.length > 0 && partitions.every(it => it.endOffset === null))
     return plainVerdict('muted', 'The lag is unknown.', 'Its topics could not be read. This user may lack Describe on them.')
-  return plainVerdict('muted', 'No offset has been committed yet.', connected && `${connected}, and the lag is unknown.`)
+  return plainVerdict('muted', 'No offset has been committed yet.', connectedText && `${connectedText}, and the lag is unknown.`)
 }
 
-function noConsumers(context: GroupContext): Verdict | undefined {
+function judgeNoConsumers(context: GroupContext): Verdict | undefined {
   if (context.members.length > 0 || context.hasStandalone || commitsWithoutMembers(context)) return undefined
   // Only a second commit can tell a reset from an application that commits without joining.
-  const movedMs = context.partitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
+  const lastCommitMs = context.partitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
   const backlog = describeBacklog(context)
-  if (context.nowMs - movedMs < minStallThresholdMs && !isShareGroup(context.detail.summary))
+  if (context.nowMs - lastCommitMs < minStallThresholdMs && !isShareGroup(context.detail.summary))
     return plainVerdict('info', 'The group has no members, but its offsets have just changed.', backlog)
   const tone = context.waiting === 0 ? 'muted' : 'info'
   return mayBeBetweenCommits(context)
@@ -147,11 +150,12 @@ function noConsumers(context: GroupContext): Verdict | undefined {
     : plainVerdict(tone, 'The group has no consumers.', backlog)
 }
 
-export const isKeepingUp = (context: GroupContext): boolean => (keepsUp(context) ?? waitsForTransaction(context))?.tone === 'good'
+export const isKeepingUp = (context: GroupContext): boolean =>
+  (judgeKeepingUp(context) ?? judgeTransactionWait(context))?.tone === 'good'
 
-/** Each commit may look fine while the lag creeps up over the whole window. */
-function keepsUpWithTrend(context: JudgedContext): Verdict | undefined {
-  const verdict = keepsUp(context) ?? waitsForTransaction(context)
+/** Withholds a good verdict if the lag is creeping up over the whole window, although each single commit looks fine. */
+function judgeKeepingUpWithTrend(context: JudgedContext): Verdict | undefined {
+  const verdict = judgeKeepingUp(context) ?? judgeTransactionWait(context)
   if (verdict?.tone !== 'good' || context.trend !== 'growing') return verdict
   const rate = formatSlowRate(context.trendPerSecond ?? 0)
   return plainVerdict(
@@ -166,11 +170,14 @@ function commitsOnSchedule({ partitions, commitIntervalMs }: Owner): boolean {
   return partitions.every(({ waiting, stalledMs, progress }) => {
     if (waiting <= fewRecords) return true
     const hasNoBacklog = progress?.behindSinceMs === null
-    return hasNoBacklog && commitIntervalMs !== null && stalledMs <= 1.25 * commitIntervalMs + 2_000
+    return hasNoBacklog && commitIntervalMs !== null && stalledMs <= commitJitterFactor * commitIntervalMs + commitSlackMs
   })
 }
 
-function keepsUp(context: GroupContext): Verdict | undefined {
+/**
+ * A group keeps up if its lag is small, is no more than one commit interval of traffic, or is awaiting a rare but regular commit.
+ */
+function judgeKeepingUp(context: GroupContext): Verdict | undefined {
   const { partitions, waiting } = context
   const produceRate = context.produceRate ?? 0
   const owners = [...context.members, context.unowned]
@@ -178,19 +185,20 @@ function keepsUp(context: GroupContext): Verdict | undefined {
   const lastWaitMs = owners.reduce((most, it) => Math.max(most, it.lastWaitMs), 0)
   const longestStallMs = partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)
   const isOnSchedule = owners.every(commitsOnSchedule)
-  const commitsRarely = isOnSchedule && commitIntervalMs >= rareMinMs && context.progress.commits > 0
+  const commitsRarely = isOnSchedule && commitIntervalMs >= rareCommitIntervalMs && context.progress.commits > 0
   const isLagSmall = waiting <= Math.max(fewRecords, produceRate * normalLagSeconds) && longestStallMs < minStallThresholdMs
   const fitsCommitInterval = isOnSchedule && waiting <= produceRate * (commitIntervalMs / 1_000 + normalLagSeconds)
   const isBetweenRareCommits = commitsRarely && longestStallMs <= 2 * commitIntervalMs
   if (!isLagSmall && !fitsCommitInterval && !isBetweenRareCommits) return undefined
-  if (hasUnknownLag(partitions)) return partlyUnknown(context)
-  const mentionsInterval = commitsRarely && !isShareGroup(context.detail.summary) && lastWaitMs >= rareMinMs && waiting > 0
-  const rest = joinSentences(
+  if (hasUnknownLag(partitions)) return describePartlyUnknownLag(context)
+  const mentionsInterval =
+    commitsRarely && !isShareGroup(context.detail.summary) && lastWaitMs >= rareCommitIntervalMs && waiting > 0
+  const detailText = joinSentences(
     describeConsumption(context),
     mentionsInterval && `Last commit interval: ${formatSeconds(lastWaitMs)}.`,
     explainEmptyLag(context),
   )
-  return plainVerdict('good', 'The group is keeping up.', rest)
+  return plainVerdict('good', 'The group is keeping up.', detailText)
 }
 
 function describeConsumption(context: GroupContext): string {
@@ -200,24 +208,28 @@ function describeConsumption(context: GroupContext): string {
   return `Its lag is ${describeLag(context)}.`
 }
 
-/** The group has consumed everything that it can. A transaction that is blocking has a finding instead. */
-function waitsForTransaction(context: GroupContext): Verdict | undefined {
+/** Applies if the group has consumed everything up to an open transaction. One that blocks for too long has a finding instead. */
+function judgeTransactionWait(context: GroupContext): Verdict | undefined {
   const { partitions } = context
-  const held = partitions.find(it => it.heldBy !== undefined)?.heldBy
-  if (held === undefined || partitions.some(it => it.heldBy === undefined && it.waiting > fewRecords)) return undefined
-  if (hasUnknownLag(partitions)) return partlyUnknown(context)
-  return held.transactionalId === null
+  const transaction = partitions.find(it => it.heldBy !== undefined)?.heldBy
+  if (transaction === undefined || partitions.some(it => it.heldBy === undefined && it.waiting > fewRecords)) return undefined
+  if (hasUnknownLag(partitions)) return describePartlyUnknownLag(context)
+  return transaction.transactionalId === null
     ? plainVerdict('info', 'The group is waiting for an open transaction.', `Its lag is ${describeLag(context)}.`)
-    : plainVerdict('good', 'The group is keeping up.', `It is waiting for ${held.transactionalId} to commit its transaction.`)
+    : plainVerdict(
+        'good',
+        'The group is keeping up.',
+        `It is waiting for ${transaction.transactionalId} to commit its transaction.`,
+      )
 }
 
-function partlyUnknown(context: GroupContext): Verdict {
+function describePartlyUnknownLag(context: GroupContext): Verdict {
   const main =
     context.detail.summary.lag.kind === 'at-least' ? `The lag is ${describeLag(context)}.` : 'The lag is partly unknown.'
   return plainVerdict('info', main, describeUnknownLag(context.partitions))
 }
 
-function rebalancing({ detail, partitions }: GroupContext): Verdict | undefined {
+function judgeRebalancing({ detail, partitions }: GroupContext): Verdict | undefined {
   if (!isRebalancing(detail.summary.state)) return undefined
   return plainVerdict(
     'info',
@@ -226,12 +238,14 @@ function rebalancing({ detail, partitions }: GroupContext): Verdict | undefined 
   )
 }
 
-function unassigned(context: GroupContext): Verdict | undefined {
-  const [found] = checkUnassigned(context, 0)
-  return found && plainVerdict('info', found.sentence, found.evidence)
+function judgeUnassigned(context: GroupContext): Verdict | undefined {
+  // Unlike the finding, the verdict doesn't require that the records have waited for a while.
+  const waitedMinMs = 0
+  const [draft] = checkUnassigned(context, waitedMinMs)
+  return draft && plainVerdict('info', draft.sentence, draft.evidence)
 }
 
-function withoutMembers(context: GroupContext): Verdict | undefined {
+function judgeStandaloneConsumer(context: GroupContext): Verdict | undefined {
   const { consumeRate, members, partitions } = context
   if (members.length > 0 || !commitsWithoutMembers(context)) return undefined
   if (consumeRate === null)
@@ -245,23 +259,27 @@ function withoutMembers(context: GroupContext): Verdict | undefined {
 }
 
 /** A pause in commits that is too short for an alarm. */
-function notCommitted(context: GroupContext): Verdict | undefined {
+function judgeCommitPause(context: GroupContext): Verdict | undefined {
   const { nowMs, partitions, members, produceRate } = context
   const longestStallMs = partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)
   const lastCommitMs = partitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
   const pauseMs = Math.min(longestStallMs, nowMs - lastCommitMs)
   const commitIntervalMs = members.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
-  if (pauseMs < Math.max(rareMinMs, 1.25 * commitIntervalMs)) return undefined
+  if (pauseMs < Math.max(rareCommitIntervalMs, commitJitterFactor * commitIntervalMs)) return undefined
   if (isShareGroup(context.detail.summary))
     return plainVerdict(
       'info',
       `The start offset has not advanced for ${formatSeconds(pauseMs)}.`,
       asSentence(formatWaiting(partitions, 'not accepted yet')),
     )
-  const count = asSentence(
+  const waitingText = asSentence(
     `${formatWaiting(partitions, 'not committed')}${produceRate === 0 ? ', and nothing is being produced' : ''}`,
   )
-  return plainVerdict('info', `No commit was seen for ${formatSeconds(pauseMs)}.`, `${count} ${explainMissingCommits(context)}`)
+  return plainVerdict(
+    'info',
+    `No commit was seen for ${formatSeconds(pauseMs)}.`,
+    `${waitingText} ${explainMissingCommits(context)}`,
+  )
 }
 
 function explainMissingCommits(context: GroupContext): string {
@@ -272,7 +290,7 @@ function explainMissingCommits(context: GroupContext): string {
     : 'Either its members commit rarely, or they are blocked.'
 }
 
-function catchesUp(context: JudgedContext): Verdict | undefined {
+function judgeCatchingUp(context: JudgedContext): Verdict | undefined {
   const seconds = secondsToCatchUp(context.detail.summary.lag, context.trendPerSecond)
   if (context.trend !== 'shrinking' || seconds === null) return undefined
   return plainVerdict(
@@ -280,78 +298,4 @@ function catchesUp(context: JudgedContext): Verdict | undefined {
     'The group is catching up.',
     `Its lag of ${describeLag(context)} will be gone in about ${formatSeconds(seconds * 1_000)}.`,
   )
-}
-
-/** At least half of the lag, and twice the average share. */
-const isMost = (share: number, count: number): boolean => count > 1 && share >= Math.max(0.5, Math.min(0.9, 2 / count))
-const percent = (share: number): string => `${Math.round(share * 100)}%`
-
-type Slowness = Pick<GroupDraft, 'sentence' | 'evidence' | 'cure' | 'members'>
-
-function explainSlowness(context: JudgedContext): Slowness | undefined {
-  const { members } = context
-  const ofAll = describePace(context)
-  const worst = findMostWaiting(context.partitions)
-  if (ofAll === undefined || worst === undefined) return undefined
-  const cure =
-    members.length < context.partitions.length || isShareGroup(context.detail.summary)
-      ? 'Process records faster, or add members.'
-      : 'Process records faster. More members would get no partition.'
-  return findSlowMember(context, worst) ?? findHotPartition(context, worst) ?? { ...ofAll, cure, members }
-}
-
-/** Undefined unless the group is known not to be catching up. */
-function describePace(context: JudgedContext): Pick<Slowness, 'sentence' | 'evidence'> | undefined {
-  const { consumeRate, name, produceRate, trend, trendPerSecond } = context
-  if (consumeRate === null || produceRate === null) return undefined
-  const lag = describeLag(context)
-  const rates = isClearlyFaster(produceRate, consumeRate)
-    ? `It consumes ${formatRate(consumeRate).replace('/s', '')} of ${formatRecordRate(produceRate)}, with a lag of ${lag}.`
-    : undefined
-  const sentence = `${name} is not catching up.`
-  const sameRates = `It consumes only as fast as records arrive, ${formatRecordRate(consumeRate)}, with a lag of ${lag}.`
-  switch (trend) {
-    case 'growing':
-      return {
-        sentence: `${name} is falling behind.`,
-        evidence: rates ?? `Its lag of ${lag} is growing by ${formatSlowRate(trendPerSecond ?? 0)}.`,
-      }
-    case 'steady':
-      return isWorkingOffBurst(context.totals ?? [], consumeRate, produceRate) ? undefined : { sentence, evidence: sameRates }
-    case 'unknown':
-      return mayBeCatchingUp(context.totals ?? [], consumeRate, produceRate)
-        ? undefined
-        : { sentence, evidence: rates ?? sameRates }
-    case 'caught-up':
-    case 'keeping-up':
-    case 'shrinking':
-      return undefined
-  }
-}
-
-function findSlowMember({ members, name, waiting }: GroupContext, worst: PartitionState): Slowness | undefined {
-  const consumer = members.find(it => isMost(waitingIn(it.partitions) / waiting, members.length))
-  if (consumer === undefined || worst.waiting >= waitingIn(consumer.partitions) * ownShare) return undefined
-  const partitions = consumer.partitions.filter(it => it.waiting > 0).length
-  return {
-    sentence: `${consumer.name} has most of the lag of ${name}.`,
-    evidence: `It has ${percent(waitingIn(consumer.partitions) / waiting)} of the lag, on ${plural(partitions, 'partition')}.`,
-    cure: 'Either this member is slower than the others, or its partitions get more records.',
-    members: [consumer],
-  }
-}
-
-function findHotPartition(
-  { detail, name, partitions, members, waiting }: GroupContext,
-  worst: PartitionState,
-): Slowness | undefined {
-  if (!isMost(worst.waiting / waiting, partitions.length)) return undefined
-  const names = consumerNames(detail, worst)
-  const consumedBy = names.length === 1 ? `, and ${names[0]} consumes it` : `, and ${plural(names.length, 'member')} consume it`
-  return {
-    sentence: `${worst.name} has most of the lag of ${name}.`,
-    evidence: `It has ${percent(worst.waiting / waiting)} of the lag${names.length === 0 ? '' : consumedBy}.`,
-    cure: 'Either a few keys have most of the records, or its records take longer.',
-    members: members.filter(it => it.member.memberId === worst.memberId),
-  }
 }

@@ -1,3 +1,5 @@
+// Stores the commit history of each partition of a group as rows of numbers, because a group may have 100,000 partitions.
+// A "wait" runs from the first sample in which a partition has lag at its committed offset, until the next commit.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { PartitionRows } from '../../../sampling/groups/partition-rows.ts'
 
@@ -17,7 +19,9 @@ export interface PartitionProgress {
   wasExcused: boolean
   /** How long records waited for each of the last commits. */
   waits: readonly Wait[]
+  /** When a commit last advanced the offset. */
   movedMs: number | null
+  /** When the end offset last grew. */
   producedMs: number | null
   /** Since when each commit has left records behind that were already waiting at the previous commit; null if the last one did not. */
   behindSinceMs: number | null
@@ -62,6 +66,7 @@ export class ProgressRows {
     return this.#rows.partitions.length
   }
 
+  /** `likelyRow` is tried first, which saves a search if the partitions are the same as in the previous sample. */
   find(partition: TopicPartition, likelyRow?: number): PartitionProgress | undefined {
     const row = this.#rows.find(partition, likelyRow)
     return row === -1 ? undefined : this.#read(row)

@@ -1,3 +1,7 @@
+// Tracks how a group's committed offsets move from sample to sample, to tell how long records wait and how often it commits.
+// A "wait" runs from the first sample in which a partition has lag at its committed offset, until the next commit.
+// Example: samples at 0 s, 1 s and 5 s show offset 10 without lag, offset 10 with lag, and offset 30. That records a wait of 4 s.
+// All waits start again after a gap in sampling, an offset reset or a change of the group's state, and during a rebalance.
 import { comparePartitions, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { closeSamplesMs } from '../../../sampling/offset-history.ts'
 import { noWaits, type PartitionProgress, ProgressRows, type Wait } from './progress-rows.ts'
@@ -23,6 +27,7 @@ interface SampledPartition extends TopicPartition {
   readonly lag: number | null
 }
 
+/** The sums of the committed offsets and of the end offsets over all partitions. */
 interface Totals {
   readonly atMs: number
   readonly committed: number
@@ -48,6 +53,7 @@ export class GroupProgress {
   /** The totals at each commit of the last 30 s, or at the last three commits. */
   #totals: Totals[] = []
   #last: Omit<OffsetSample, 'partitions'> | undefined
+  /** The interval between the last two samples. */
   #stepMs = Number.POSITIVE_INFINITY
   /** The time of the first sample. */
   startedMs: number | undefined
@@ -75,34 +81,36 @@ export class GroupProgress {
     this.startedMs ??= atMs
     const previousMs = this.#last?.atMs ?? atMs
     const isInterrupted = this.#beginSample(sample)
-    const before = this.#partitions
-    const sorted = sortedList === undefined ? partitions.toSorted(comparePartitions) : partitions
-    this.#partitions = new ProgressRows(sortedList ?? sorted)
+    const previousRows = this.#partitions
+    const sortedPartitions = sortedList === undefined ? partitions.toSorted(comparePartitions) : partitions
+    this.#partitions = new ProgressRows(sortedList ?? sortedPartitions)
     const totals = { atMs, committed: 0, end: 0 }
-    let hasMoved = false
-    let isComparable = !isInterrupted && before.size === partitions.length
-    for (const [row, at] of sorted.entries()) {
+    let hasCommitted = false
+    // Rates can be computed only between totals that cover the same partitions, all with known end offsets.
+    let areTotalsComparable = !isInterrupted && previousRows.size === partitions.length
+    for (const [row, at] of sortedPartitions.entries()) {
       const { offset, lag } = at
-      const known = before.find(at, row)
+      const previousProgress = previousRows.find(at, row)
       // After a reset to an earlier offset, only the commit intervals remain valid.
-      const continues = known !== undefined && !isInterrupted && offset >= known.offset
-      // An end offset that is unknown has not moved, and one that is known for the first time has not grown.
-      const end = lag === null ? Math.max(offset, continues ? known.end : 0) : offset + lag
-      const progress = continues ? known : initialProgress(offset, end, known?.waits ?? noWaits)
+      const isContinuous = previousProgress !== undefined && !isInterrupted && offset >= previousProgress.offset
+      // While the lag is unknown, the end offset is assumed not to have moved.
+      const end = lag === null ? Math.max(offset, isContinuous ? previousProgress.end : 0) : offset + lag
+      const progress = isContinuous ? previousProgress : initialProgress(offset, end, previousProgress?.waits ?? noWaits)
+      // The first known end offset is only a starting point. It must not look as if records had been produced.
       if (!progress.isEndKnown) {
         progress.end = end
         progress.endAtWaitStart = end
       }
-      isComparable &&= continues && progress.isEndKnown && lag !== null
+      areTotalsComparable &&= isContinuous && progress.isEndKnown && lag !== null
       progress.isEndKnown ||= lag !== null
-      hasMoved ||= offset > progress.offset
+      hasCommitted ||= offset > progress.offset
       advance(progress, offset, end, { atMs, previousMs, wasQueued: sample.wasQueued === true })
       this.#partitions.write(row, progress)
       totals.committed += offset
       totals.end += end
     }
-    if (hasMoved) this.commits += 1
-    this.#addTotals(totals, hasMoved, isComparable)
+    if (hasCommitted) this.commits += 1
+    this.#addTotals(totals, hasCommitted, areTotalsComparable)
   }
 
   /** Restarts the partition's wait, because the group could not have consumed from it until now. */
@@ -112,6 +120,7 @@ export class GroupProgress {
     )
   }
 
+  /** Notes that the committed offset is known to be followed by a record, and not only by a transaction marker. */
   confirmRecord(partition: TopicPartition): void {
     this.#partitions.update(partition, it => ({ ...it, isRecord: true }))
   }
@@ -127,25 +136,26 @@ export class GroupProgress {
 
   /** Makes this the last sample. Returns true if the waits must start again: after a gap, a reset or a change of state, or in a rebalance. */
   #beginSample(sample: Omit<OffsetSample, 'partitions'>): boolean {
-    const last = this.#last
-    const stepMs = sample.atMs - (last?.atMs ?? Number.NEGATIVE_INFINITY)
+    const previousSample = this.#last
+    const stepMs = sample.atMs - (previousSample?.atMs ?? Number.NEGATIVE_INFINITY)
     const isLate = sample.wasQueued !== true && stepMs > Math.max(gapMinMs, 3 * this.#stepMs)
-    const isGap = last?.coordinatorId !== sample.coordinatorId || stepMs < 0 || isLate
+    const isGap = previousSample?.coordinatorId !== sample.coordinatorId || stepMs < 0 || isLate
     this.#last = sample
     this.#stepMs = stepMs
     if (isGap) this.watchedSinceMs = sample.atMs
-    const isSettled = !isGap && sample.isReset !== true && last.state === sample.state
+    const isSettled = !isGap && sample.isReset !== true && previousSample.state === sample.state
     if (isSettled) return isRebalancing(sample.state)
     this.settledSinceMs = sample.atMs
     this.commits = 0
     return true
   }
 
-  #addTotals(now: Totals, hasMoved: boolean, isComparable: boolean): void {
-    const { atMs } = now
-    const isIdle = !hasMoved && now.committed === now.end && atMs - (this.#totals.at(-1)?.atMs ?? atMs) > gapMinMs
-    if (!isComparable || isIdle) this.#totals = [now]
-    else if (hasMoved) this.#totals.push(now)
+  /** Keeps the totals at each commit. The list starts again if they are not comparable, or if idle time would lower the rates. */
+  #addTotals(totals: Totals, hasCommitted: boolean, isComparable: boolean): void {
+    const { atMs } = totals
+    const isIdle = !hasCommitted && totals.committed === totals.end && atMs - (this.#totals.at(-1)?.atMs ?? atMs) > gapMinMs
+    if (!isComparable || isIdle) this.#totals = [totals]
+    else if (hasCommitted) this.#totals.push(totals)
     while (this.#totals.length > 3 && atMs - (this.#totals[0]?.atMs ?? atMs) > ratesOverMs) this.#totals.shift()
   }
 }
@@ -171,6 +181,7 @@ interface Step {
   readonly wasQueued: boolean
 }
 
+/** Updates `progress` in place with the partition's offsets in a new sample. */
 function advance(progress: PartitionProgress, offset: number, end: number, step: Step): void {
   const { atMs } = step
   if (offset > progress.offset) noteCommit(progress, offset, step)
@@ -188,14 +199,15 @@ function advance(progress: PartitionProgress, offset: number, end: number, step:
   }
 }
 
+/** Updates `progress` in place for a commit: records the wait that it ends, and whether it has left a backlog. */
 function noteCommit(progress: PartitionProgress, offset: number, { atMs, previousMs, wasQueued }: Step): void {
   // Between distant samples, the commit may have come at any time. Only the part of the wait that samples have shown counts.
   const isDistant = wasQueued && atMs - previousMs > closeSamplesMs
   const wait = { fromMs: progress.waitingSinceMs ?? atMs, untilMs: isDistant ? previousMs : atMs }
-  if (!isDistant || wait.untilMs > wait.fromMs) progress.waits = progress.waits.slice(1 - waitsMax).concat(wait)
-  const isBehind = progress.waitingSinceMs !== null && offset + fewRecords < progress.endAtWaitStart
-  progress.behindSinceMs = isBehind ? (progress.behindSinceMs ?? atMs) : null
-  if (isBehind) progress.workedOffMs = atMs
+  if (!isDistant || wait.untilMs > wait.fromMs) progress.waits = progress.waits.slice(-(waitsMax - 1)).concat(wait)
+  const leavesBacklog = progress.waitingSinceMs !== null && offset + fewRecords < progress.endAtWaitStart
+  progress.behindSinceMs = leavesBacklog ? (progress.behindSinceMs ?? atMs) : null
+  if (leavesBacklog) progress.workedOffMs = atMs
   progress.movedMs = atMs
   progress.waitingSinceMs = null
   progress.isRecord = false

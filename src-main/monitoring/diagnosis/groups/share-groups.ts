@@ -1,3 +1,9 @@
+// Checks a share group for records that keep being redelivered, block their partition, lose their locks or are dropped. Each
+// check returns drafts of findings.
+// The records "in flight" in a partition lie between its start offset (everything before is done) and its end offset (the next
+// record to deliver). A "run" is a range of them with the same state. A "drop" is a range that the group has given up on.
+// Example: one member holds the record at the start offset, and all later ones are done. Once `recordLocksMax` records are in
+// flight, no more can be delivered, which gives "One record is blocking orders-0".
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import type { DroppedRecords, PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
@@ -42,29 +48,30 @@ const recordAt = ({ topic, partition }: PartitionInFlight, offset: number): Part
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, it) => all + it, 0)
 
 function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
-  const returning = partitions
+  const redelivered = partitions
     .filter(isRedelivered)
     .flatMap(inFlight => {
       const run = inFlight.mostDelivered
       return run === undefined || run.state === 'archiving' ? [] : { inFlight, run }
     })
     .sort((one, other) => other.run.deliveryCount - one.run.deliveryCount)
-  const [worst] = returning
-  if (worst === undefined) return []
-  const { inFlight, run } = worst
-  const isOne = returning.length === 1 && countRunRecords(run) === 1
+  const [mostRedelivered] = redelivered
+  if (mostRedelivered === undefined) return []
+  const { inFlight, run } = mostRedelivered
+  const isSingleRecord = redelivered.length === 1 && countRunRecords(run) === 1
+  // While the record is acquired, its current delivery is counted but has not failed yet.
   const failuresLeft = inFlight.deliveryCountLimit - run.deliveryCount + (run.state === 'acquired' ? 1 : 0)
-  const ending = failuresLeft <= 1 ? 'The next failure drops' : `${failuresLeft} more failures drop`
+  const outlookText = failuresLeft <= 1 ? 'The next failure drops' : `${failuresLeft} more failures drop`
   return [
     groupDraft(context, {
       id: 'record-comes-back',
       level: 'risk',
       harmless: 'This is harmless if the failure is temporary.',
-      sentence: `${isOne ? 'One record keeps' : 'Records keep'} being redelivered to ${context.name}.`,
-      evidence: `${formatPosition(recordAt(inFlight, run.firstOffset))} was delivered ${run.deliveryCount} times, and never accepted. ${ending} it.`,
+      sentence: `${isSingleRecord ? 'One record keeps' : 'Records keep'} being redelivered to ${context.name}.`,
+      evidence: `${formatPosition(recordAt(inFlight, run.firstOffset))} was delivered ${run.deliveryCount} times, and never accepted. ${outlookText} it.`,
       cure: `Check the record. If no member can ever process it, reject it at its first delivery.`,
       members: context.members.filter(({ member }) => member.memberId === run.lock?.memberId),
-      records: returning.map(it => recordAt(it.inFlight, it.run.firstOffset)),
+      records: redelivered.map(it => recordAt(it.inFlight, it.run.firstOffset)),
     }),
   ]
 }
@@ -78,13 +85,14 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
   const membersById = groupedBy(context.members, it => it.member.memberId)
   return atLimit.flatMap(inFlight => {
     const { startOffset, endOffset, readableEndOffset, recordLocksMax, runs } = inFlight
+    // The lock on the record at the start offset.
     const lock = runs[0]?.lock
     if (lock === undefined) return []
     const [partition] = findPartition(inFlight)
     // A renewed lock has a low age, so also consider how long the start offset has been stalled.
     const heldMs = Math.max(lock.ageMs, partition?.committed === startOffset ? partition.stalledMs : 0)
-    const open = sum(runs.filter(isOpen).map(countRunRecords))
-    if (heldMs < blockedMinMs || open > recordLocksMax * openShareMax) return []
+    const openRecords = sum(runs.filter(isOpen).map(countRunRecords))
+    if (heldMs < blockedMinMs || openRecords > recordLocksMax * openShareMax) return []
     const members = membersById.get(lock.memberId) ?? []
     const record = recordAt(inFlight, startOffset)
     const name = partitionName(inFlight.topic, inFlight.partition)
@@ -103,23 +111,26 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
   })
 }
 
-/** Acknowledgements are also rejected after a leader change, which is not the member's fault. */
+/**
+ * Reports members whose locks expire. A rejected acknowledgement (`refused`) counts only together with an expired lock, because
+ * acknowledgements are also rejected after a leader change, which is not the member's fault.
+ */
 function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroupActivity): Draft[] {
   const byMember = groupedBy(lostLocks, it => it.memberId)
-  const lock = formatSeconds(partitions[0]?.lockDurationMs ?? 0)
+  const lockDuration = formatSeconds(partitions[0]?.lockDurationMs ?? 0)
   return context.members.flatMap(consumer => {
-    const lost = byMember.get(consumer.member.memberId) ?? []
-    const expired = sum(lost.map(it => it.expired))
-    const isLate = lost.some(it => it.expired > 0 && it.refused > 0)
-    if (!isLate && expired < expiredMin) return []
+    const memberLosses = byMember.get(consumer.member.memberId) ?? []
+    const expiredCount = sum(memberLosses.map(it => it.expired))
+    const isLate = memberLosses.some(it => it.expired > 0 && it.refused > 0)
+    if (!isLate && expiredCount < expiredMin) return []
     return groupDraft(context, {
       id: isLate ? 'acknowledged-too-late' : 'locks-run-out',
       of: consumer.member.memberId,
-      harm: Harm.fromState('records-rejected', isLate ? lost : []),
+      harm: Harm.fromState('records-rejected', isLate ? memberLosses : []),
       harmless: 'This is harmless if the member was restarted.',
       sentence: isLate ? `${consumer.name} acknowledges too late.` : `The locks of ${consumer.name} keep expiring.`,
       evidence: joinSentences(
-        `It held ${plural(expired, 'record')} for longer than the lock duration of ${lock}.`,
+        `It held ${plural(expiredCount, 'record')} for longer than the lock duration of ${lockDuration}.`,
         isLate
           ? 'Its later acknowledgements were rejected, so its work did not count.'
           : 'Each time counts as a failed delivery.',
@@ -167,23 +178,24 @@ function describeDropCause({ cause, deliveryCount }: DroppedRecords): string {
   return `${cause === 'released' ? 'was released' : 'lost its lock'} in the last of its ${deliveryCount} deliveries,`
 }
 
+/** Reports recent drops, with one draft for each of the `dropKinds`. */
 export function checkDrops(context: GroupContext): Draft[] {
   const { partitions = [], droppedWithinMs = 0 } = context.shareGroup ?? {}
   const drops = partitions.flatMap(inFlight => {
-    const recent = inFlight.dropped.filter(drop => drop.agoMs < droppedWithinMs)
-    return recent.map(drop => ({ inFlight, drop }))
+    const recentDrops = inFlight.dropped.filter(drop => drop.agoMs < droppedWithinMs)
+    return recentDrops.map(drop => ({ inFlight, drop }))
   })
   const byPartition = groupedBy(drops, it => it.inFlight)
-  const mayBeMore = [...byPartition.values()].some(ofPartition => ofPartition.length >= dropsKept)
-  return [...groupedBy(drops, it => classifyDrop(it.drop))].map(([kind, ofKind]) => {
-    const { inFlight, drop } = ofKind.reduce((newest, it) => (it.drop.agoMs < newest.drop.agoMs ? it : newest))
+  const mayBeMore = [...byPartition.values()].some(partitionDrops => partitionDrops.length >= dropsKept)
+  return [...groupedBy(drops, it => classifyDrop(it.drop))].map(([kind, dropsOfKind]) => {
+    const { inFlight, drop } = dropsOfKind.reduce((newest, it) => (it.drop.agoMs < newest.drop.agoMs ? it : newest))
     const { outcome, isLoss, ...draft } = dropKinds[kind]
-    const count = sum(ofKind.map(it => countRunRecords(it.drop)))
+    const count = sum(dropsOfKind.map(it => countRunRecords(it.drop)))
     const record = recordAt(inFlight, drop.lastOffset)
-    const memberIds = new Set(ofKind.map(it => it.drop.memberId))
+    const memberIds = new Set(dropsOfKind.map(it => it.drop.memberId))
     return groupDraft(context, {
       ...draft,
-      ...(isLoss ? { harm: Harm.fromState('records-lost', ofKind) } : { level: 'hint' }),
+      ...(isLoss ? { harm: Harm.fromState('records-lost', dropsOfKind) } : { level: 'hint' }),
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
       evidence: `${formatPosition(record)} ${describeDropCause(drop)} ${formatSeconds(drop.agoMs)} ago. It is not delivered to ${context.name} again.`,
       members: context.members.filter(({ member }) => memberIds.has(member.memberId)),

@@ -1,0 +1,117 @@
+// Indexes the client activity that the local brokers have observed, so that a group's diagnosis can look up each of its members:
+// its requests, its commits and its fetch positions. In that activity, a row names its client by key.
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
+import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
+import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
+import type { GroupSummary } from '../../../contract/views/groups.ts'
+import { oncePer } from '../../../base/once.ts'
+import { type GroupEvidence, modelApplications } from '../../applications/application-model.ts'
+import { parseStreamsClientId } from '../../applications/client-ids.ts'
+import { isOurOwn } from '../libraries.ts'
+import { indexByPartition } from './partition-index.ts'
+import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
+import type { Position } from '../../../../broker-core/traffic/positions.ts'
+import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
+
+/** The activity of one member, as observed by the brokers. */
+export interface MemberActivity {
+  readonly member: ObservedMember
+  readonly client: ObservedClient | undefined
+  readonly commits: CommitActivity | undefined
+  /** A Fetch request names no member, so this position may belong to another consumer with the same client id. */
+  position(at: TopicPartition): (Position & { readonly isReadCommitted: boolean }) | undefined
+  /** In a streams group, when the partition's task last received records to restore its state; otherwise 0. */
+  restoredMs(at: TopicPartition): number
+}
+
+/** A connected consumer that uses a group's offsets without joining it, as Flink does. */
+interface StandaloneConsumer {
+  readonly commits: CommitActivity | undefined
+}
+
+interface ActivityIndex {
+  member(group: string, memberId: string): MemberActivity | undefined
+  clientId(key: string): string
+  standalone(group: GroupSummary): StandaloneConsumer | undefined
+}
+
+/** Cached, because the same client activity serves thousands of groups. */
+export const getActivityIndex = oncePer(indexActivity)
+export const indexAssigned = oncePer((member: ObservedMember) => indexByPartition(member.assigned ?? []))
+const indexPositions = oncePer((consumed: ClientActivity['consumed']) =>
+  indexByPartition(
+    consumed.flatMap(({ topic, isReadCommitted, positions }) => positions.map(it => ({ ...it, topic, isReadCommitted }))),
+  ),
+)
+
+function indexActivity(clientActivity: ClientActivity): ActivityIndex {
+  const members = new Map(clientActivity.members.map(it => [`${it.memberId} ${it.groupId}`, it]))
+  const commits = new Map(clientActivity.commits.map(it => [`${it.memberId} ${it.groupId}`, it]))
+  const clients = new Map(clientActivity.clients.map(it => [it.key, it]))
+  const consumedByClient = groupedBy(clientActivity.consumed, it => it.client)
+  const findRestoredMs = indexRestores(clientActivity, clients)
+  const findMember: ActivityIndex['member'] = (group, memberId) => {
+    const member = members.get(`${memberId} ${group}`)
+    if (member === undefined) return undefined
+    const findPositions = indexPositions(consumedByClient.get(member.client) ?? [])
+    return {
+      member,
+      client: clients.get(member.client),
+      commits: commits.get(`${memberId} ${group}`),
+      position: at => findPositions(at).at(-1),
+      restoredMs: at => findRestoredMs(member, at),
+    }
+  }
+  return { member: findMember, clientId: key => clients.get(key)?.clientId ?? '', standalone: indexStandalone(clientActivity) }
+}
+
+/**
+ * Returns a lookup of when a Kafka Streams instance last fetched a changelog of one of its active tasks, which it does only to restore
+ * that task. The changelogs of standby tasks do not count.
+ */
+function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string, ObservedClient>) {
+  const parseId = (client: string) => parseStreamsClientId(clients.get(client)?.clientId ?? '')
+  const toKey = (client: string, topic: string, partition: number): string =>
+    `${partitionName(topic, partition)} ${parseId(client)?.instance ?? ''}`
+  const restoredMs = new Map<string, number>()
+  for (const { client, topic, positions } of consumed.filter(it => parseId(it.client)?.role === 'restore-consumer'))
+    for (const { partition, deliveredMs } of positions) {
+      const key = toKey(client, topic, partition)
+      restoredMs.set(key, Math.max(restoredMs.get(key) ?? 0, deliveredMs ?? 0))
+    }
+  return (member: ObservedMember, at: TopicPartition): number => {
+    const changelogs = restoredMs.size > 0 && indexAssigned(member)(at)[0]?.changelogs
+    if (!changelogs) return 0
+    // A table can use its source topic as its changelog.
+    const topics = [at.topic, ...changelogs]
+    return Math.max(0, ...topics.map(topic => restoredMs.get(toKey(member.client, topic, at.partition)) ?? 0))
+  }
+}
+
+/** Returns a lookup of the connected consumer, if any, that uses a group's offsets without being a member. */
+function indexStandalone(activity: ClientActivity): ActivityIndex['standalone'] {
+  const { clients, commits, consumed, members } = activity
+  const model = modelApplications(activity)
+  // The fetches of a client that is also a member of some group prove nothing about another consumer with its id.
+  const excludedClients = new Set([...members.map(it => it.client), ...clients.filter(isOurOwn).map(it => it.key)])
+  const connectedRows = consumed.filter(
+    it => !excludedClients.has(it.client) && it.positions.some(position => position.isConnected),
+  )
+  const fetchesByClient = groupedBy(connectedRows, it => it.client)
+  const commitsByGroup = groupedBy(commits, it => it.groupId)
+  return ({ group, protocolType, topics }) => {
+    // A `lookup` (OffsetFetch) is enough only if the group never had members, which an empty protocol type shows. Otherwise the
+    // client may be a member that has left.
+    const acceptedEvidence: readonly GroupEvidence[] =
+      protocolType === '' ? ['transaction', 'commit', 'lookup'] : ['transaction', 'commit']
+    const groupTopics = new Set(topics)
+    const link = model
+      .listClients(group)
+      .find(
+        ({ client, evidence }) =>
+          acceptedEvidence.includes(evidence) && fetchesByClient.get(client)?.some(it => groupTopics.has(it.topic)),
+      )
+    return link && { commits: commitsByGroup.get(group)?.find(it => it.client === link.client && it.memberId === '') }
+  }
+}

@@ -1,0 +1,88 @@
+// Explains why a group is not catching up: one member or one partition has most of the lag, or else the whole group is too slow.
+// `waiting` is lag without transaction markers. Example: with 800 of 1,000 waiting records in orders-3, one of six partitions, the
+// explanation is "orders-3 has most of the lag of billing."
+import { isShareGroup, consumerNames } from '../../../shared/wording/member-name.ts'
+import { formatRate, formatSlowRate, plural } from '../../../shared/text/numbers.ts'
+import { isClearlyFaster, isWorkingOffBurst, mayBeCatchingUp } from './lag-trend.ts'
+import { findMostWaiting, type JudgedContext, type PartitionState, type GroupContext, waitingIn } from './group-context.ts'
+import { describeLag, type GroupDraft, formatRecordRate } from './group-draft.ts'
+
+/** A partition with at least this share of its member's lag is named instead of the member. */
+const dominantPartitionShare = 0.9
+
+/** Whether one of `count` members or partitions has most of the lag: 90% of it among two, 67% among three, and 50% among more. */
+const hasMostOfLag = (share: number, count: number): boolean => count > 1 && share >= Math.max(0.5, Math.min(0.9, 2 / count))
+const percent = (share: number): string => `${Math.round(share * 100)}%`
+
+type Slowness = Pick<GroupDraft, 'sentence' | 'evidence' | 'cure' | 'members'>
+
+/** Returns undefined if the group is catching up, or may be. */
+export function explainSlowness(context: JudgedContext): Slowness | undefined {
+  const { members } = context
+  const groupPace = describePace(context)
+  const mostLagging = findMostWaiting(context.partitions)
+  if (groupPace === undefined || mostLagging === undefined) return undefined
+  const cure =
+    members.length < context.partitions.length || isShareGroup(context.detail.summary)
+      ? 'Process records faster, or add members.'
+      : 'Process records faster. More members would get no partition.'
+  return findSlowMember(context, mostLagging) ?? findHotPartition(context, mostLagging) ?? { ...groupPace, cure, members }
+}
+
+/** Undefined unless the group is known not to be catching up. */
+function describePace(context: JudgedContext): Pick<Slowness, 'sentence' | 'evidence'> | undefined {
+  const { consumeRate, name, produceRate, trend, trendPerSecond } = context
+  if (consumeRate === null || produceRate === null) return undefined
+  const lag = describeLag(context)
+  const tooSlowText = isClearlyFaster(produceRate, consumeRate)
+    ? `It consumes ${formatRate(consumeRate).replace('/s', '')} of ${formatRecordRate(produceRate)}, with a lag of ${lag}.`
+    : undefined
+  const sentence = `${name} is not catching up.`
+  const sameRateText = `It consumes only as fast as records arrive, ${formatRecordRate(consumeRate)}, with a lag of ${lag}.`
+  switch (trend) {
+    case 'growing':
+      return {
+        sentence: `${name} is falling behind.`,
+        evidence: tooSlowText ?? `Its lag of ${lag} is growing by ${formatSlowRate(trendPerSecond ?? 0)}.`,
+      }
+    case 'steady':
+      return isWorkingOffBurst(context.totals ?? [], consumeRate, produceRate) ? undefined : { sentence, evidence: sameRateText }
+    case 'unknown':
+      return mayBeCatchingUp(context.totals ?? [], consumeRate, produceRate)
+        ? undefined
+        : { sentence, evidence: tooSlowText ?? sameRateText }
+    case 'caught-up':
+    case 'keeping-up':
+    case 'shrinking':
+      return undefined
+  }
+}
+
+function findSlowMember({ members, name, waiting }: GroupContext, mostLagging: PartitionState): Slowness | undefined {
+  const consumer = members.find(it => hasMostOfLag(waitingIn(it.partitions) / waiting, members.length))
+  if (consumer === undefined) return undefined
+  const isCausedByOnePartition = mostLagging.waiting >= waitingIn(consumer.partitions) * dominantPartitionShare
+  if (isCausedByOnePartition) return undefined
+  const partitions = consumer.partitions.filter(it => it.waiting > 0).length
+  return {
+    sentence: `${consumer.name} has most of the lag of ${name}.`,
+    evidence: `It has ${percent(waitingIn(consumer.partitions) / waiting)} of the lag, on ${plural(partitions, 'partition')}.`,
+    cure: 'Either this member is slower than the others, or its partitions get more records.',
+    members: [consumer],
+  }
+}
+
+function findHotPartition(
+  { detail, name, partitions, members, waiting }: GroupContext,
+  mostLagging: PartitionState,
+): Slowness | undefined {
+  if (!hasMostOfLag(mostLagging.waiting / waiting, partitions.length)) return undefined
+  const names = consumerNames(detail, mostLagging)
+  const consumedBy = names.length === 1 ? `, and ${names[0]} consumes it` : `, and ${plural(names.length, 'member')} consume it`
+  return {
+    sentence: `${mostLagging.name} has most of the lag of ${name}.`,
+    evidence: `It has ${percent(mostLagging.waiting / waiting)} of the lag${names.length === 0 ? '' : consumedBy}.`,
+    cure: 'Either a few keys have most of the records, or its records take longer.',
+    members: members.filter(it => it.member.memberId === mostLagging.memberId),
+  }
+}
