@@ -1,3 +1,8 @@
+// Implements `KafkaClient`, whose methods are documented in kafka-client.ts. A request takes these steps: the router turns its
+// destination (such as "the leader of orders-0") into an address, the pool provides a connection, a version is negotiated, and
+// the *write guard* admits it. The write guard rejects changes on a read-only connection, and is told the outcome of all others
+// through `endWrite`.
+
 import { type Endpoint, isSameEndpoint } from '../kafka/env/network.ts'
 import { type Api, oldestRequestVersion } from '../kafka/protocol/api.ts'
 import { findCoordinator } from '../kafka/protocol/messages/10-find-coordinator.ts'
@@ -29,21 +34,25 @@ import { type Warn, warnings } from './warnings.ts'
 import { findResponseError, listResources } from './write-guard.ts'
 
 /** Returns the highest version within the limits that client and broker share. Throws UNSUPPORTED_VERSION. */
-function requestVersion(
+function chooseVersion(
   connection: Pick<OutboundConnection, 'negotiatedVersion' | 'apiRanges'>,
   api: Api,
   bounds: { readonly versionMin?: number | undefined; readonly versionMax?: number | undefined },
   context: ErrorContext,
 ): number {
-  // The newest version of some APIs is not final yet, but test builds of brokers advertise it all the same.
-  const newest = api.latestVersionUnstable === true ? api.versions[1] - 1 : api.versions[1]
-  const version = connection.negotiatedVersion(api, Math.min(bounds.versionMax ?? newest, Math.max(newest, api.versions[0])))
+  const [oldestKnown, newestKnown] = api.versions
+  // The newest version of some APIs is not final yet, but test builds of brokers advertise it anyway.
+  const newestStable = api.latestVersionUnstable === true ? newestKnown - 1 : newestKnown
+  // If the only version of an API is unstable, a caller can still select it with `versionMax`.
+  const newestAllowed = Math.max(newestStable, oldestKnown)
+  const version = connection.negotiatedVersion(api, Math.min(bounds.versionMax ?? newestStable, newestAllowed))
   if (version !== undefined && version >= (bounds.versionMin ?? 0)) return version
-  const theirs = connection.apiRanges.byKey.get(api.key)
-  if (theirs === undefined) throw unsupportedApi(api.name, 0, context)
-  const needed = Math.max(bounds.versionMin ?? 0, oldestRequestVersion(api))
-  if (theirs[1] < needed) throw unsupportedApi(api.name, needed, context)
-  const detail = `this broker supports only versions ${theirs[0]} to ${theirs[1]} of ${api.name}, which are too new for this request`
+  const brokerRange = connection.apiRanges.byKey.get(api.key)
+  if (brokerRange === undefined) throw unsupportedApi(api.name, 0, context)
+  const [brokerMin, brokerMax] = brokerRange
+  const neededVersion = Math.max(bounds.versionMin ?? 0, oldestRequestVersion(api))
+  if (brokerMax < neededVersion) throw unsupportedApi(api.name, neededVersion, context)
+  const detail = `this broker supports only versions ${brokerMin} to ${brokerMax} of ${api.name}, which are too new for this request`
   throw new KafkaClientError('UNSUPPORTED_VERSION', context, detail)
 }
 
@@ -99,8 +108,8 @@ class Client implements KafkaClient {
       this.#pool,
     )
     this.#coordinators = new CoordinatorCache(body => this.send(findCoordinator, body, { to: 'any' }))
-    const known = { pool: this.#pool, metadata: this.#metadata, coordinators: this.#coordinators }
-    this.#router = new Router(this.settings, env.random, known)
+    const routingState = { pool: this.#pool, metadata: this.#metadata, coordinators: this.#coordinators }
+    this.#router = new Router(this.settings, env.random, routingState)
   }
 
   cluster() {
@@ -139,19 +148,20 @@ class Client implements KafkaClient {
   ): Promise<Res> {
     if (this.#isClosed) throw new KafkaClientError('CLOSED')
     return this.#withEndpoint(destination, options, endpoint => {
-      const response = this.#request(api, body, endpoint, contextOf(destination), options)
+      const response = this.#request(api, body, endpoint, toErrorContext(destination), options)
+      // Pending requests on the shared connection are counted, so that the router can choose the least loaded broker.
       return options.connectionName === undefined ? this.#pool.trackPending(endpoint, response) : response
     })
   }
 
   /** Calls `use` with the destination's address. If that leads to another cluster, the metadata may be stale, so it is refreshed once. */
   async #withEndpoint<T>(destination: Destination, { signal }: SendOptions, use: (endpoint: Endpoint) => Promise<T>): Promise<T> {
-    for (let isFirst = true; ; isFirst = false) {
+    for (let isFirstAttempt = true; ; isFirstAttempt = false) {
       const endpoint = await orCancelled(this.#router.endpointOf(destination), signal)
       try {
         return await orCancelled(use(endpoint), signal)
       } catch (error) {
-        if (!isFirst || !isOtherCluster(error)) throw error
+        if (!isFirstAttempt || !isOtherCluster(error)) throw error
         this.#metadata.forgetAll()
         await orCancelled(this.#metadata.refresh([]), signal)
       }
@@ -171,8 +181,8 @@ class Client implements KafkaClient {
     })
   }
 
-  noteLeader(...known: Parameters<KafkaClient['noteLeader']>): void {
-    this.#metadata.noteLeader(...known)
+  noteLeader(...args: Parameters<KafkaClient['noteLeader']>): void {
+    this.#metadata.noteLeader(...args)
   }
 
   async coordinator(of: CoordinatorType, key: string, options: SendOptions = {}): Promise<number> {
@@ -182,12 +192,12 @@ class Client implements KafkaClient {
 
   async versionsOf(api: Api, destination: Destination): Promise<readonly [min: number, max: number] | undefined> {
     const connection = await this.#withEndpoint(destination, {}, endpoint =>
-      this.#connection(endpoint, sharedConnection, { broker: this.#nameOf(endpoint) }),
+      this.#getConnection(endpoint, sharedConnection, { broker: this.#describeBroker(endpoint) }),
     )
-    const theirs = connection.apiRanges.byKey.get(api.key)
-    if (theirs === undefined) return undefined
-    const common = [Math.max(theirs[0], oldestRequestVersion(api)), Math.min(theirs[1], api.versions[1])] as const
-    return common[0] <= common[1] ? common : undefined
+    const brokerRange = connection.apiRanges.byKey.get(api.key)
+    if (brokerRange === undefined) return undefined
+    const commonRange = [Math.max(brokerRange[0], oldestRequestVersion(api)), Math.min(brokerRange[1], api.versions[1])] as const
+    return commonRange[0] <= commonRange[1] ? commonRange : undefined
   }
 
   closeConnections(connectionName: string): void {
@@ -206,7 +216,7 @@ class Client implements KafkaClient {
     options: SendOptions = {},
   ): Promise<void> {
     const call = await this.#withEndpoint(destination, options, endpoint =>
-      this.#prepare(api, body, endpoint, contextOf(destination), options),
+      this.#prepareRequest(api, body, endpoint, toErrorContext(destination), options),
     )
     call.connection.send(api, call.version, call.request)
     call.endWrite?.(undefined)
@@ -216,16 +226,23 @@ class Client implements KafkaClient {
     api: Api<Req, Res>,
     body: RequestBody<Req>,
     endpoint: Endpoint,
-    about: ErrorContext,
+    destinationContext: ErrorContext,
     options: SendOptions,
   ): Promise<Res> {
-    const { connection, version, request, context, endWrite } = await this.#prepare(api, body, endpoint, about, options)
+    const { connection, version, request, context, endWrite } = await this.#prepareRequest(
+      api,
+      body,
+      endpoint,
+      destinationContext,
+      options,
+    )
     const { timeoutMs = this.settings.requestTimeoutMs, onBytes } = options
-    // A timeout closes the connection, so all its requests would start over on a broker that is merely slow.
+    // By default, a read keeps waiting while data is arriving. A timeout would close the connection, and all its requests would
+    // start over, although the broker is only slow.
     const waitsWhileReceiving = options.waitsWhileReceiving ?? (options.timeoutMs === undefined && isReadRequest(api, request))
     try {
       const response = (await connection.call(api, version, request, { timeoutMs, onBytes, waitsWhileReceiving })) as Res
-      this.#pool.answered(endpoint, options.connectionName ?? sharedConnection, throttleTimeOf(response))
+      this.#pool.answered(endpoint, options.connectionName ?? sharedConnection, readThrottleTime(response))
       endWrite?.(findResponseError(response))
       return response
     } catch (error) {
@@ -235,16 +252,16 @@ class Client implements KafkaClient {
   }
 
   /** Every request passes through here, so none can bypass the write guard. */
-  async #prepare<Req>(
+  async #prepareRequest<Req>(
     api: Api<Req, unknown>,
     body: RequestBody<Req>,
     endpoint: Endpoint,
-    about: ErrorContext,
+    destinationContext: ErrorContext,
     options: SendOptions,
   ) {
-    const context: ErrorContext = { ...about, api: api.name, broker: this.#nameOf(endpoint) }
-    const connection = await this.#connection(endpoint, options.connectionName ?? sharedConnection, context)
-    const version = requestVersion(connection, api, options, context)
+    const context: ErrorContext = { ...destinationContext, api: api.name, broker: this.#describeBroker(endpoint) }
+    const connection = await this.#getConnection(endpoint, options.connectionName ?? sharedConnection, context)
+    const version = chooseVersion(connection, api, options, context)
     // Requests are plain objects, so a function can only be one that creates the request.
     const request = typeof body === 'function' ? (body as (version: number) => Req)(version) : body
     const endWrite = isReadRequest(api, request)
@@ -253,7 +270,7 @@ class Client implements KafkaClient {
     return { connection, version, context, endWrite, request: request as Parameters<OutboundConnection['call']>[2] }
   }
 
-  async #connection(endpoint: Endpoint, connectionName: string, context: ErrorContext): Promise<OutboundConnection> {
+  async #getConnection(endpoint: Endpoint, connectionName: string, context: ErrorContext): Promise<OutboundConnection> {
     try {
       return await this.#pool.connection(endpoint, connectionName, context)
     } catch (error) {
@@ -277,7 +294,7 @@ class Client implements KafkaClient {
     if (error.code === 'NOT_CONTROLLER') this.#metadata.forgetBrokers()
   }
 
-  #nameOf(endpoint: Endpoint): string {
+  #describeBroker(endpoint: Endpoint): string {
     for (const node of this.cluster().brokers.values()) {
       if (isSameEndpoint(node, endpoint)) return `broker ${node.nodeId} at ${node.host}:${node.port}`
     }
@@ -285,13 +302,13 @@ class Client implements KafkaClient {
   }
 }
 
-function contextOf(destination: Destination): ErrorContext {
+function toErrorContext(destination: Destination): ErrorContext {
   if (destination.to === 'leader') return { topic: destination.topic, partition: destination.partition }
   return destination.to === 'coordinator' ? coordinatorContext(destination.of, destination.key) : {}
 }
 
-/** WIRE-14: nearly every response contains it. */
-function throttleTimeOf(response: unknown): number {
+/** Returns 0 for the few responses without a throttle time (WIRE-14 in docs/rules). */
+function readThrottleTime(response: unknown): number {
   return (response as { readonly throttleTimeMs?: number }).throttleTimeMs ?? 0
 }
 

@@ -22,66 +22,70 @@ export class Router {
   readonly #metadata: MetadataCache
   readonly #coordinators: CoordinatorCache
 
-  constructor(settings: Pick<ClientSettings, 'metadataMaxAgeMs'>, random: Pick<Random, 'fraction'>, known: KnownCluster) {
+  constructor(settings: Pick<ClientSettings, 'metadataMaxAgeMs'>, random: Pick<Random, 'fraction'>, cluster: KnownCluster) {
     this.#settings = settings
     this.#random = random
-    this.#pool = known.pool
-    this.#metadata = known.metadata
-    this.#coordinators = known.coordinators
+    this.#pool = cluster.pool
+    this.#metadata = cluster.metadata
+    this.#coordinators = cluster.coordinators
   }
 
   async endpointOf(destination: Destination): Promise<Endpoint> {
     switch (destination.to) {
       case 'any':
-        return this.#someBroker()
+        return this.#chooseAnyBroker()
       case 'controller':
-        return this.#controller()
+        return this.#findController()
       case 'address':
         return destination.endpoint
       case 'broker':
-        return this.#broker(destination.nodeId)
+        return this.#findBroker(destination.nodeId)
       case 'coordinator':
         return this.#coordinators.find(destination.of, destination.key)
       case 'leader':
-        return this.#leader(destination.topic, destination.partition)
+        return this.#findLeader(destination.topic, destination.partition)
     }
   }
 
   /** Chooses a random one of the least loaded brokers, so that a slow one gets no backlog. Avoids those that have failed recently. */
-  async #someBroker(): Promise<Endpoint> {
+  async #chooseAnyBroker(): Promise<Endpoint> {
     if (this.#metadata.brokersAreStale()) await this.#metadata.refresh([])
-    const all = [...this.#metadata.cluster().brokers.values()]
-    const healthy = all.filter(node => !this.#pool.failedRecently(node))
-    const candidates = healthy.length > 0 ? healthy : all
+    const brokers = [...this.#metadata.cluster().brokers.values()]
+    const healthyBrokers = brokers.filter(node => !this.#pool.failedRecently(node))
+    const candidates = healthyBrokers.length > 0 ? healthyBrokers : brokers
     const pendingMin = Math.min(...candidates.map(node => this.#pool.countPending(node)))
-    const nodes = candidates.filter(node => this.#pool.countPending(node) === pendingMin)
-    const node = nodes[Math.floor(this.#random.fraction() * nodes.length)]
+    const leastLoaded = candidates.filter(node => this.#pool.countPending(node) === pendingMin)
+    const node = leastLoaded[Math.floor(this.#random.fraction() * leastLoaded.length)]
     if (node === undefined) throw new KafkaClientError('BROKER_NOT_AVAILABLE')
     return node
   }
 
-  async #controller(): Promise<Endpoint> {
+  async #findController(): Promise<Endpoint> {
     if (this.#metadata.brokersAreStale()) await this.#metadata.refresh([])
     const node = this.#metadata.cluster().brokers.get(this.#metadata.cluster().controllerId)
-    return node === undefined || this.#pool.failedRecently(node) ? this.#someBroker() : node
+    return node === undefined || this.#pool.failedRecently(node) ? this.#chooseAnyBroker() : node
   }
 
-  async #broker(nodeId: number): Promise<BrokerNode> {
+  async #findBroker(nodeId: number): Promise<BrokerNode> {
     if (!this.#metadata.cluster().brokers.has(nodeId)) await this.#metadata.refresh([])
     const node = this.#metadata.cluster().brokers.get(nodeId)
     if (node === undefined) throw new KafkaClientError('BROKER_NOT_AVAILABLE', { broker: `broker ${nodeId}` })
     return node
   }
 
-  async #leader(topic: string, partition: number): Promise<BrokerNode> {
-    const known = await this.freshTopic(topic)
+  async #findLeader(topic: string, partition: number): Promise<BrokerNode> {
+    const topicMetadata = await this.freshTopic(topic)
     const context = { topic, partition }
-    const state = known.partitions[partition]
-    if (state === undefined) throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', context)
-    if (state.leaderId < 0) throw new KafkaClientError('LEADER_NOT_AVAILABLE', context)
-    const node = this.#metadata.cluster().brokers.get(state.leaderId)
+    const partitionMetadata = topicMetadata.partitions[partition]
+    if (partitionMetadata === undefined) throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', context)
+    if (partitionMetadata.leaderId < 0) throw new KafkaClientError('LEADER_NOT_AVAILABLE', context)
+    const node = this.#metadata.cluster().brokers.get(partitionMetadata.leaderId)
     if (node === undefined)
-      throw new KafkaClientError('LEADER_NOT_AVAILABLE', context, `broker ${state.leaderId}, its leader, is not there`)
+      throw new KafkaClientError(
+        'LEADER_NOT_AVAILABLE',
+        context,
+        `broker ${partitionMetadata.leaderId}, its leader, is not there`,
+      )
     return node
   }
 
@@ -90,7 +94,7 @@ export class Router {
     if (this.#metadata.topicAgeMs(name) > maxAgeMs) await this.#metadata.refreshTopic(name)
     const topic = this.#metadata.cluster().topics.get(name)
     if (topic === undefined) throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', { topic: name })
-    // The API shows which permission is missing.
+    // The error names the API, so that its message can say which permission is missing.
     if (topic.error === 'TOPIC_AUTHORIZATION_FAILED') throw new KafkaClientError(topic.error, { api: 'Metadata', topic: name })
     if (topic.error !== 'NONE') throw new KafkaClientError(topic.error, { topic: name })
     return topic

@@ -1,3 +1,7 @@
+// What brokers have observed about their clients, and how the observations of several brokers are merged. Each list is a table of
+// *rows*, and rows with the same key are combined. Example: broker 1 has counted 30 records that a client produced to `orders`,
+// and broker 2 has counted 12. The merged table has one row with 42, and the other fields of the more recently active row.
+
 import { mergeByKey } from '../kafka/base/grouped-by.ts'
 import type { AccessActivity } from './authentications.ts'
 import type { ClientError } from './client-errors.ts'
@@ -55,43 +59,43 @@ type TableName = {
 type RowOf<Name extends TableName> = ClientActivity[Name][number]
 
 /** Merges the activity of several brokers. Counts are added up; for everything else, the newest value wins. */
-export function mergeActivity(all: readonly ClientActivity[], nowMs: number): ClientActivity {
-  const merge = <Name extends TableName>(
+export function mergeActivity(activities: readonly ClientActivity[], nowMs: number): ClientActivity {
+  const mergeTable = <Name extends TableName>(
     name: Name,
     keyOf: (row: RowOf<Name>) => string,
-    mergeTwo: (one: RowOf<Name>, other: RowOf<Name>) => RowOf<Name>,
+    mergeTwo: (row: RowOf<Name>, otherRow: RowOf<Name>) => RowOf<Name>,
   ): RowOf<Name>[] =>
     mergeByKey(
-      all.flatMap(it => it[name] as readonly RowOf<Name>[]),
+      activities.flatMap(it => it[name] as readonly RowOf<Name>[]),
       keyOf,
       mergeTwo,
     )
   return {
     asOfMs: nowMs,
-    sinceMs: all.length === 0 ? nowMs : Math.max(...all.map(it => it.sinceMs)),
-    startedMs: Math.min(nowMs, ...all.map(it => it.startedMs)),
-    resumedMs: Math.max(0, ...all.map(it => it.resumedMs)),
-    forgotten: all.reduce((sum, it) => sum + it.forgotten, 0),
-    clients: merge('clients', it => it.key, mergeClients),
-    produced: merge('produced', it => `${it.topic} ${it.client}`, mergeProducedTopics),
-    producers: merge('producers', it => it.client, mergeProducers),
-    errors: merge('errors', it => it.key, mergeErrors),
-    faultHits: merge('faultHits', it => `${it.client} ${it.api} ${it.description}`, mergeCounted),
-    grownTopics: [...new Set(all.flatMap(it => it.grownTopics))],
-    consumed: merge('consumed', it => `${it.topic} ${it.client} ${it.shareGroup ?? ''}`, mergeConsumedTopics),
-    members: merge('members', it => `${it.memberId} ${it.groupId}`, mergeMembers),
-    topologies: merge(
+    sinceMs: activities.length === 0 ? nowMs : Math.max(...activities.map(it => it.sinceMs)),
+    startedMs: Math.min(nowMs, ...activities.map(it => it.startedMs)),
+    resumedMs: Math.max(0, ...activities.map(it => it.resumedMs)),
+    forgotten: activities.reduce((sum, it) => sum + it.forgotten, 0),
+    clients: mergeTable('clients', it => it.key, mergeClients),
+    produced: mergeTable('produced', it => `${it.topic} ${it.client}`, mergeProducedTopics),
+    producers: mergeTable('producers', it => it.client, mergeProducers),
+    errors: mergeTable('errors', it => it.key, mergeErrors),
+    faultHits: mergeTable('faultHits', it => `${it.client} ${it.api} ${it.description}`, mergeRowsWithOneCount),
+    grownTopics: [...new Set(activities.flatMap(it => it.grownTopics))],
+    consumed: mergeTable('consumed', it => `${it.topic} ${it.client} ${it.shareGroup ?? ''}`, mergeConsumedTopics),
+    members: mergeTable('members', it => `${it.memberId} ${it.groupId}`, mergeMembers),
+    topologies: mergeTable(
       'topologies',
       it => it.groupId,
-      (_, other) => other,
+      (_, otherRow) => otherRow,
     ),
-    offsets: merge('offsets', it => `${it.client} ${it.topic} ${it.groupId}`, mergeRows),
-    groupIncidents: merge('groupIncidents', it => `${it.client} ${it.groupId}`, mergeRows),
-    metadataRequests: merge('metadataRequests', it => it.client, mergeRows),
-    commits: merge('commits', it => `${it.client} ${it.memberId} ${it.groupId}`, mergeRows),
-    transactionalIds: merge('transactionalIds', it => `${it.client} ${it.transactionalId}`, mergeTransactionalIds),
-    access: all.flatMap(it => it.access),
-    wrongPorts: merge('wrongPorts', it => `${it.kind} ${it.host} ${it.clientId}`, mergeCounted),
+    offsets: mergeTable('offsets', it => `${it.client} ${it.topic} ${it.groupId}`, mergeRowsWithCounts),
+    groupIncidents: mergeTable('groupIncidents', it => `${it.client} ${it.groupId}`, mergeRowsWithCounts),
+    metadataRequests: mergeTable('metadataRequests', it => it.client, mergeRowsWithCounts),
+    commits: mergeTable('commits', it => `${it.client} ${it.memberId} ${it.groupId}`, mergeRowsWithCounts),
+    transactionalIds: mergeTable('transactionalIds', it => `${it.client} ${it.transactionalId}`, mergeTransactionalIds),
+    access: activities.flatMap(it => it.access),
+    wrongPorts: mergeTable('wrongPorts', it => `${it.kind} ${it.host} ${it.clientId}`, mergeRowsWithOneCount),
   }
 }
 
@@ -100,71 +104,84 @@ interface CountedRow {
   readonly counts: Counts<string>
 }
 
-function mergeRows<Row extends CountedRow>(one: Row, other: Row): Row {
+function mergeRowsWithCounts<Row extends CountedRow>(row: Row, otherRow: Row): Row {
   const counts: Record<string, Count> = {}
-  for (const name in one.counts) counts[name] = mergeCounts(one.counts[name] as Count, other.counts[name] as Count)
-  return { ...(other.lastMs > one.lastMs ? other : one), counts }
+  for (const name in row.counts) counts[name] = mergeCounts(row.counts[name] as Count, otherRow.counts[name] as Count)
+  return { ...(otherRow.lastMs > row.lastMs ? otherRow : row), counts }
 }
 
-const mergeCounted = <Row extends { readonly count: Count }>(one: Row, other: Row): Row => ({
-  ...(other.count.lastMs > one.count.lastMs ? other : one),
-  count: mergeCounts(one.count, other.count),
+const mergeRowsWithOneCount = <Row extends { readonly count: Count }>(row: Row, otherRow: Row): Row => ({
+  ...(otherRow.count.lastMs > row.count.lastMs ? otherRow : row),
+  count: mergeCounts(row.count, otherRow.count),
 })
 
-/** Returns `one` if both measure the same. */
-const pickGreater = <T>(one: T, other: T, measure: (value: T) => number): T => (measure(other) > measure(one) ? other : one)
+/** Returns the value with the greater measure, or the first one in a tie. */
+const pickGreater = <T>(value: T, otherValue: T, measure: (value: T) => number): T =>
+  measure(otherValue) > measure(value) ? otherValue : value
 
-const mergeClients = (one: ObservedClient, other: ObservedClient): ObservedClient => ({
-  ...mergeRows(one, other),
-  connections: one.connections + other.connections,
-  apis: mergeByKey([...one.apis, ...other.apis], it => it.api, mergeCounted),
-  lastClosing: pickGreater(one.lastClosing, other.lastClosing, closing => closing?.atMs ?? 0),
+const mergeClients = (row: ObservedClient, otherRow: ObservedClient): ObservedClient => ({
+  ...mergeRowsWithCounts(row, otherRow),
+  connections: row.connections + otherRow.connections,
+  apis: mergeByKey([...row.apis, ...otherRow.apis], it => it.api, mergeRowsWithOneCount),
+  lastClosing: pickGreater(row.lastClosing, otherRow.lastClosing, closing => closing?.atMs ?? 0),
 })
 
-function mergeProducedTopics(one: ProducedTopic, other: ProducedTopic): ProducedTopic {
-  const first = one.sample
-  const second = other.sample
-  const partitions = mergeByKey([...first.partitions, ...second.partitions], it => String(it.partition), mergeCounted)
-  const gzipTrial = pickGreater(first.gzipTrial, second.gzipTrial, trial => trial?.bytes ?? 0)
-  const oldestBatch = pickGreater(one.oldestBatch, other.oldestBatch, batch => batch?.ageMs ?? 0)
-  return { ...mergeRows(one, other), oldestBatch, sample: { partitions, keys: [...first.keys, ...second.keys], gzipTrial } }
-}
-
-const mergeProducers = (one: ProducerActivity, other: ProducerActivity): ProducerActivity => ({
-  ...mergeRows(one, other),
-  lastRequests: mergeRequestTimes(one.lastRequests, other.lastRequests),
-})
-
-const mergeErrors = (one: ClientError, other: ClientError): ClientError => ({
-  ...mergeCounted(one, other),
-  persistedMs: Math.max(one.persistedMs, other.persistedMs),
-})
-
-const mergeTransactionalIds = (one: TransactionalIdActivity, other: TransactionalIdActivity): TransactionalIdActivity => ({
-  ...mergeRows(one, other),
-  isConnected: one.isConnected || other.isConnected,
-  timeoutMs: one.timeoutMs ?? other.timeoutMs,
-  claims: [...one.claims, ...other.claims],
-  abortsMs: [...one.abortsMs, ...other.abortsMs],
-  fencings: [...one.fencings, ...other.fencings],
-})
-
-const mergeConsumedTopics = (one: ConsumedTopic, other: ConsumedTopic): ConsumedTopic => ({
-  ...mergeRows(one, other),
-  codecsRead: [...new Set([...one.codecsRead, ...other.codecsRead])],
-  positions: mergeByKey(
-    [...one.positions, ...other.positions],
+function mergeProducedTopics(row: ProducedTopic, otherRow: ProducedTopic): ProducedTopic {
+  const sample = row.sample
+  const otherSample = otherRow.sample
+  const partitions = mergeByKey(
+    [...sample.partitions, ...otherSample.partitions],
     it => String(it.partition),
-    (first, second) => (second.requestedMs > first.requestedMs ? second : first),
+    mergeRowsWithOneCount,
+  )
+  const gzipTrial = pickGreater(sample.gzipTrial, otherSample.gzipTrial, trial => trial?.bytes ?? 0)
+  const oldestBatch = pickGreater(row.oldestBatch, otherRow.oldestBatch, batch => batch?.ageMs ?? 0)
+  return {
+    ...mergeRowsWithCounts(row, otherRow),
+    oldestBatch,
+    sample: { partitions, keys: [...sample.keys, ...otherSample.keys], gzipTrial },
+  }
+}
+
+const mergeProducers = (row: ProducerActivity, otherRow: ProducerActivity): ProducerActivity => ({
+  ...mergeRowsWithCounts(row, otherRow),
+  lastRequests: mergeRequestTimes(row.lastRequests, otherRow.lastRequests),
+})
+
+const mergeErrors = (row: ClientError, otherRow: ClientError): ClientError => ({
+  ...mergeRowsWithOneCount(row, otherRow),
+  persistedMs: Math.max(row.persistedMs, otherRow.persistedMs),
+})
+
+const mergeTransactionalIds = (row: TransactionalIdActivity, otherRow: TransactionalIdActivity): TransactionalIdActivity => ({
+  ...mergeRowsWithCounts(row, otherRow),
+  isConnected: row.isConnected || otherRow.isConnected,
+  timeoutMs: row.timeoutMs ?? otherRow.timeoutMs,
+  claims: [...row.claims, ...otherRow.claims],
+  abortsMs: [...row.abortsMs, ...otherRow.abortsMs],
+  fencings: [...row.fencings, ...otherRow.fencings],
+})
+
+const mergeConsumedTopics = (row: ConsumedTopic, otherRow: ConsumedTopic): ConsumedTopic => ({
+  ...mergeRowsWithCounts(row, otherRow),
+  codecsRead: [...new Set([...row.codecsRead, ...otherRow.codecsRead])],
+  positions: mergeByKey(
+    [...row.positions, ...otherRow.positions],
+    it => String(it.partition),
+    (position, otherPosition) => (otherPosition.requestedMs > position.requestedMs ? otherPosition : position),
   ),
 })
 
-/** A new coordinator has seen only heartbeats, so the settings come from the previous one. */
-function mergeMembers(one: ObservedMember, other: ObservedMember): ObservedMember {
-  const newest = mergeRows(one, other)
-  const older = other.lastMs > one.lastMs ? one : other
-  if (newest.rebalanceTimeoutMs !== null) return newest
-  const { assigned, assignors, firstMs, instanceId, protocolType, rebalanceTimeoutMs, sessionTimeoutMs, topics } = older
+/**
+ * A member sends its settings only when it joins. After a coordinator change, the newer row has seen only heartbeats, so the
+ * settings are taken from the older row.
+ */
+function mergeMembers(row: ObservedMember, otherRow: ObservedMember): ObservedMember {
+  const newestRow = mergeRowsWithCounts(row, otherRow)
+  const olderRow = otherRow.lastMs > row.lastMs ? row : otherRow
+  const hasSeenJoin = newestRow.rebalanceTimeoutMs !== null
+  if (hasSeenJoin) return newestRow
+  const { assigned, assignors, firstMs, instanceId, protocolType, rebalanceTimeoutMs, sessionTimeoutMs, topics } = olderRow
   const settings = { assignors, firstMs, instanceId, protocolType, rebalanceTimeoutMs, sessionTimeoutMs, topics }
-  return { ...newest, ...settings, assigned: newest.assigned ?? assigned }
+  return { ...newestRow, ...settings, assigned: newestRow.assigned ?? assigned }
 }

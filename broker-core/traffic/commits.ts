@@ -33,6 +33,7 @@ interface CommitRow {
   readonly memberId: string
   isTransactional: boolean
   lastMs: number
+  /** The time of the last commit without an error. */
   acceptedMs: number | null
   readonly pausesMs: number[]
   readonly tallies: Tallies<(typeof countNames)[number]>
@@ -44,21 +45,23 @@ interface CommitResponse {
 }
 
 const rowsMax = 5_000
-const pausesMax = 8
-const pauseMinMs = 250
+const intervalsMax = 8
+const intervalMinMs = 250
 /** Rows are kept this long, so that the commit interval of a client that rarely commits stays known. */
 const retentionMs = 3_600_000
 
+/** Observes OffsetCommit and TxnOffsetCommit responses, and keeps one row for each client, group and member. */
 export class CommitTracker {
   readonly table = new ActivityTable<CommitRow>(rowsMax)
   readonly observers: readonly ApiObserver[] = [
-    observe(offsetCommit, { answered: (...seen) => this.#committed(...seen) }),
-    observe(txnOffsetCommit, { answered: (...seen) => this.#committed(...seen) }),
+    observe(offsetCommit, { answered: (...args) => this.#onCommitResponse(...args) }),
+    observe(txnOffsetCommit, { answered: (...args) => this.#onCommitResponse(...args) }),
   ]
 
   activity(scope: Scope, nowMs: number): CommitActivity[] {
+    const isStillRelevant = (row: CommitRow) => nowMs - row.lastMs < retentionMs && row.client.connections > 0
     return this.table
-      .rows(scope, nowMs, row => nowMs - row.lastMs < retentionMs && row.client.connections > 0)
+      .rows(scope, nowMs, isStillRelevant)
       .map(({ client, groupId, memberId, isTransactional, lastMs, pausesMs, tallies }) => ({
         client: client.identity.key,
         groupId,
@@ -71,6 +74,7 @@ export class CommitTracker {
   }
 
   lastCommits(): LastCommit[] {
+    // The scope `all` ignores the time.
     return this.table
       .rows('all', 0)
       .flatMap(({ client, groupId, memberId, isTransactional, acceptedMs }) =>
@@ -78,27 +82,27 @@ export class CommitTracker {
       )
   }
 
-  #committed(exchange: Exchange<CommitApi>, response: CommitResponse | undefined, nowMs: number): void {
-    const row = this.#row(exchange, nowMs)
+  #onCommitResponse(exchange: Exchange<CommitApi>, response: CommitResponse | undefined, nowMs: number): void {
+    const row = this.#findOrAddRow(exchange, nowMs)
     const errorCode = firstError(response)
     row.isTransactional = exchange.api.key === txnOffsetCommit.key
     row.lastMs = nowMs
     if (errorCode !== 0) return row.tallies.refused.add(nowMs)
     row.tallies.commits.add(nowMs)
-    const pauseMs = nowMs - (row.acceptedMs ?? nowMs)
-    if (pauseMs >= pauseMinMs) row.pausesMs.push(pauseMs)
-    if (row.pausesMs.length > pausesMax) row.pausesMs.shift()
+    const intervalMs = nowMs - (row.acceptedMs ?? nowMs)
+    if (intervalMs >= intervalMinMs) row.pausesMs.push(intervalMs)
+    if (row.pausesMs.length > intervalsMax) row.pausesMs.shift()
     row.acceptedMs = nowMs
   }
 
-  #row({ client, request }: Exchange<CommitApi>, lastMs: number): CommitRow {
+  #findOrAddRow({ client, request }: Exchange<CommitApi>, lastMs: number): CommitRow {
     const groupId = truncateText(request.groupId)
     const memberId = truncateText(request.memberId)
     const key = `${client.id} ${memberId} ${groupId}`
-    const known = this.table.get(key)
-    if (known !== undefined) return known
-    const empty = { isTransactional: false, acceptedMs: null, pausesMs: [], tallies: newTallies(countNames) }
-    return this.table.add(key, { client, groupId, memberId, lastMs, ...empty })
+    const existingRow = this.table.get(key)
+    if (existingRow !== undefined) return existingRow
+    const initialValues = { isTransactional: false, acceptedMs: null, pausesMs: [], tallies: newTallies(countNames) }
+    return this.table.add(key, { client, groupId, memberId, lastMs, ...initialValues })
   }
 }
 

@@ -1,3 +1,9 @@
+// Detects, from the group requests that clients send, members that exceed `max.poll.interval.ms` or their session timeout, and
+// eager rebalances that stop a member. Java gives "consumer poll timeout has expired" as its reason for leaving, but other
+// libraries give none, so a late poll is sometimes inferred. Example with a poll interval of 300 s: a member commits at 12:00:00,
+// leaves without a reason at 12:05:00, and rejoins at 12:07:00. Its departure is *suspect*, and counts as an absence when it
+// rejoins. Nothing is blamed on the application if this process was *paused* meanwhile, as when the computer slept.
+
 import { errorCode } from '../kafka/model/kafka-errors.ts'
 import type { Api, ResponseOf } from '../kafka/protocol/api.ts'
 import { offsetCommit } from '../kafka/protocol/messages/08-offset-commit.ts'
@@ -37,8 +43,8 @@ export interface GroupIncidents {
   readonly counts: Counts<(typeof countNames)[number]>
 }
 
-type Plain = Omit<GroupIncidents, 'client' | 'counts'>
-type IncidentRow = { -readonly [Name in keyof Plain]: Plain[Name] } & {
+type IncidentFields = Omit<GroupIncidents, 'client' | 'counts'>
+type IncidentRow = { -readonly [Name in keyof IncidentFields]: IncidentFields[Name] } & {
   readonly client: Client
   readonly tallies: Tallies<(typeof countNames)[number]>
 }
@@ -50,7 +56,8 @@ interface Membership {
   readonly sessionTimeoutMs: number
   readonly pollIntervalMs: number
   readonly joinedMs: number
-  heardMs: number
+  lastContactMs: number
+  /** The time of its last commit; 0 if there was none. */
   committedMs: number
   /** When the member gave up its partitions in the current rebalance. */
   stoppedMs: number | null
@@ -61,23 +68,29 @@ interface Membership {
 type GroupApi = Api<{ readonly groupId: string; readonly memberId: string }>
 
 const rowsMax = 2_000
+/** With these assignors, every rebalance revokes all partitions. `RoundRobinAssigner` is that of KafkaJS. */
 const eagerAssignors = new Set(['range', 'roundrobin', 'sticky', 'RoundRobinAssigner'])
 /** An auto-commit can happen this long after the last poll. */
-const commitIntervalMs = 5_500
+const autoCommitDelayMs = 5_500
 /** An application that merely resubscribes commits, leaves and rejoins within this time. */
 const resubscribeMs = 200
-const unknownMember = errorCode('UNKNOWN_MEMBER_ID')
+const unknownMemberCode = errorCode('UNKNOWN_MEMBER_ID')
 
-/** Detects members that exceed their poll interval or session timeout, and rebalances that stop them. */
 export class GroupIncidentTracker {
   readonly table = new ActivityTable<IncidentRow>(rowsMax)
   readonly observers: readonly ApiObserver[] = [
-    observe(joinGroup, { answered: (...seen) => this.#joined(...seen) }),
-    observe(syncGroup, { answered: (exchange, response, nowMs) => this.#synced(exchange, response?.errorCode ?? 0, nowMs) }),
-    observe(heartbeat, { answered: (exchange, response, nowMs) => void this.#touch(exchange, response?.errorCode ?? 0, nowMs) }),
-    observe(offsetCommit, { answered: (...seen) => this.#committed(...seen) }),
-    observe(leaveGroup, { answered: (exchange, _, nowMs) => this.#left(exchange, exchange.request.members[0]?.reason, nowMs) }),
-    ...observeHeartbeats((...seen) => this.#onGroupHeartbeat(...seen)),
+    observe(joinGroup, { answered: (...args) => this.#onJoinResponse(...args) }),
+    observe(syncGroup, {
+      answered: (exchange, response, nowMs) => this.#onSyncResponse(exchange, response?.errorCode ?? 0, nowMs),
+    }),
+    observe(heartbeat, {
+      answered: (exchange, response, nowMs) => void this.#recordContact(exchange, response?.errorCode ?? 0, nowMs),
+    }),
+    observe(offsetCommit, { answered: (...args) => this.#onCommitResponse(...args) }),
+    observe(leaveGroup, {
+      answered: (exchange, _, nowMs) => this.#onLeave(exchange, exchange.request.members[0]?.reason, nowMs),
+    }),
+    ...observeHeartbeats((...args) => this.#onGroupHeartbeat(...args)),
   ]
   readonly #memberships = new WeakMap<Connection, Membership>()
   /** The last membership that each client left, for an application that restarts before it rejoins. */
@@ -85,7 +98,10 @@ export class GroupIncidentTracker {
   readonly #pauses: PauseDetector
   readonly #members: Pick<MemberTracker, 'markEvicted'>
 
-  /** `members` must observe each request first. It learns of evictions here, so that a record's history agrees with the findings. */
+  /**
+   * `members` must observe each request before this tracker does, because `markEvicted` annotates the departure that it has just
+   * recorded.
+   */
   constructor(pauses: PauseDetector, members: Pick<MemberTracker, 'markEvicted'>) {
     this.#pauses = pauses
     this.#members = members
@@ -97,51 +113,62 @@ export class GroupIncidentTracker {
       .map(({ client, tallies, ...row }) => ({ ...row, client: client.identity.key, counts: readCounts(tallies, scope, nowMs) }))
   }
 
-  #joined(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
+  #onJoinResponse(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
     const { request, startedMs } = exchange
-    this.#rejoined(exchange, nowMs)
-    const known = this.#touch(exchange, response?.errorCode ?? 0, nowMs)
+    this.#countAbsenceIfSuspect(exchange, nowMs)
+    const membership = this.#recordContact(exchange, response?.errorCode ?? 0, nowMs)
     if (response?.errorCode !== 0) return
-    if (known === undefined) this.#begin(exchange, response.memberId, request.sessionTimeoutMs, request.rebalanceTimeoutMs, nowMs)
-    else if (eagerAssignors.has(response.protocolName ?? '')) known.stoppedMs ??= startedMs
+    if (membership === undefined)
+      this.#startMembership(exchange, response.memberId, request.sessionTimeoutMs, request.rebalanceTimeoutMs, nowMs)
+    else if (eagerAssignors.has(response.protocolName ?? '')) membership.stoppedMs ??= startedMs
   }
 
-  #synced(exchange: Exchange<typeof syncGroup>, code: number, nowMs: number): void {
-    const membership = this.#touch(exchange, code, nowMs)
-    if (membership === undefined || membership.stoppedMs === null || code !== 0) return
-    const row = this.#count(exchange, 'stops', nowMs)
+  #onSyncResponse(exchange: Exchange<typeof syncGroup>, responseCode: number, nowMs: number): void {
+    const membership = this.#recordContact(exchange, responseCode, nowMs)
+    if (membership === undefined || membership.stoppedMs === null || responseCode !== 0) return
+    const row = this.#countIncident(exchange, 'stops', nowMs)
     row.tallies.stoppedMs.add(nowMs, nowMs - membership.stoppedMs)
     membership.stoppedMs = null
   }
 
-  #committed(
+  #onCommitResponse(
     exchange: Exchange<typeof offsetCommit>,
     response: ResponseOf<typeof offsetCommit> | undefined,
     nowMs: number,
   ): void {
-    const code = response?.topics[0]?.partitions[0]?.errorCode ?? 0
-    const membership = this.#touch(exchange, code, nowMs)
+    const responseCode = response?.topics[0]?.partitions[0]?.errorCode ?? 0
+    const membership = this.#recordContact(exchange, responseCode, nowMs)
     if (membership !== undefined) membership.committedMs = nowMs
   }
 
-  /** The broker sets the session timeout, so silences are not detected. Members of share groups have no poll interval. */
-  #onGroupHeartbeat(exchange: HeartbeatExchange, { memberId, rebalanceTimeoutMs }: Heartbeat, code: number, nowMs: number): void {
+  /**
+   * Handles the heartbeats of consumer and streams groups. Their session timeout is set by the broker and unknown here, so
+   * silences are not detected. Share groups are skipped, because their members have no poll interval.
+   */
+  #onGroupHeartbeat(
+    exchange: HeartbeatExchange,
+    { memberId, rebalanceTimeoutMs }: Heartbeat,
+    responseCode: number,
+    nowMs: number,
+  ): void {
     const { memberEpoch } = exchange.request
     if (rebalanceTimeoutMs === undefined) return
-    if (memberEpoch < 0) return this.#left(exchange, null, nowMs)
-    if (memberEpoch > 0 || code !== 0) return
-    this.#rejoined(exchange, nowMs)
-    this.#begin(exchange, memberId, Number.POSITIVE_INFINITY, rebalanceTimeoutMs, nowMs)
+    const isLeaving = memberEpoch < 0
+    if (isLeaving) return this.#onLeave(exchange, null, nowMs)
+    const hasJoined = memberEpoch === 0 && responseCode === 0
+    if (!hasJoined) return
+    this.#countAbsenceIfSuspect(exchange, nowMs)
+    this.#startMembership(exchange, memberId, Number.POSITIVE_INFINITY, rebalanceTimeoutMs, nowMs)
   }
 
-  #left(exchange: Exchange<GroupApi>, reason: string | null | undefined, atMs: number): void {
-    const membership = this.#membershipOf(exchange)
+  #onLeave(exchange: Exchange<GroupApi>, reason: string | null | undefined, atMs: number): void {
+    const membership = this.#findMembership(exchange)
     const reportsLatePoll = /poll timeout|max\.poll\.interval/i.test(reason ?? '')
     // If this process was paused, as when the computer slept, a late poll is not the application's fault.
     const lastProgressMs = membership?.committedMs || membership?.joinedMs || atMs
     const wasPaused = this.#pauses.resumedMs > lastProgressMs
     if (reportsLatePoll && !wasPaused) {
-      const row = this.#count(exchange, 'latePolls', atMs)
+      const row = this.#countIncident(exchange, 'latePolls', atMs)
       row.limitMs = membership?.pollIntervalMs ?? 0
     }
     if (membership === undefined || membership.end !== null) return
@@ -156,29 +183,37 @@ export class GroupIncidentTracker {
     this.#members.markEvicted(groupId, memberId, eviction)
   }
 
-  #rejoined(exchange: Exchange<GroupApi>, nowMs: number): void {
-    const membership = this.#membershipOf(exchange) ?? this.#departures.get(exchange.client)
+  /**
+   * Called when a client joins. Counts its previous departure as an absence if that was suspect, and not just a quick
+   * resubscription.
+   */
+  #countAbsenceIfSuspect(exchange: Exchange<GroupApi>, nowMs: number): void {
+    const membership = this.#findMembership(exchange) ?? this.#departures.get(exchange.client)
     if (!membership?.end?.isSuspect || membership.groupId !== exchange.request.groupId) return
     const { atMs } = membership.end
     if (exchange.startedMs - atMs >= resubscribeMs) {
-      const row = this.#count(exchange, 'absences', nowMs)
+      const row = this.#countIncident(exchange, 'absences', nowMs)
       row.limitMs = membership.pollIntervalMs
     }
     membership.end = { atMs, isSuspect: false }
   }
 
-  /** Records a sign of life, and returns the request's membership unless that has ended. */
-  #touch(exchange: Exchange<GroupApi>, code: number, nowMs: number): Membership | undefined {
-    const membership = this.#membershipOf(exchange)
+  /**
+   * Records that the member has sent a request, and returns its membership. If the response is UNKNOWN_MEMBER_ID, it ends the
+   * membership instead, and counts a silence if the session had expired. Returns undefined for an unknown or ended membership.
+   */
+  #recordContact(exchange: Exchange<GroupApi>, responseCode: number, nowMs: number): Membership | undefined {
+    const membership = this.#findMembership(exchange)
     if (membership?.memberId !== exchange.request.memberId || membership.end !== null) return undefined
-    if (code !== unknownMember) {
-      membership.heardMs = nowMs
+    if (responseCode !== unknownMemberCode) {
+      membership.lastContactMs = nowMs
       return membership
     }
-    const silentMs = exchange.startedMs - membership.heardMs
+    const silentMs = exchange.startedMs - membership.lastContactMs
     const limitMs = membership.sessionTimeoutMs
-    if (silentMs >= limitMs && membership.heardMs >= this.#pauses.resumedMs) {
-      const row = this.#count(exchange, 'silences', nowMs)
+    const wasPaused = membership.lastContactMs < this.#pauses.resumedMs
+    if (silentMs >= limitMs && !wasPaused) {
+      const row = this.#countIncident(exchange, 'silences', nowMs)
       row.silentMs = silentMs
       row.limitMs = limitMs
       this.#markEvicted(membership, { limit: 'session-timeout', limitMs, isInferred: false })
@@ -187,22 +222,29 @@ export class GroupIncidentTracker {
     return undefined
   }
 
-  #begin(exchange: Exchange<GroupApi>, memberId: string, sessionTimeoutMs: number, pollIntervalMs: number, nowMs: number): void {
+  #startMembership(
+    exchange: Exchange<GroupApi>,
+    memberId: string,
+    sessionTimeoutMs: number,
+    pollIntervalMs: number,
+    nowMs: number,
+  ): void {
     const { connection, request } = exchange
-    const times = { joinedMs: nowMs, heardMs: nowMs, committedMs: 0, stoppedMs: null, end: null }
-    this.#memberships.set(connection, { groupId: request.groupId, memberId, sessionTimeoutMs, pollIntervalMs, ...times })
+    const initialState = { joinedMs: nowMs, lastContactMs: nowMs, committedMs: 0, stoppedMs: null, end: null }
+    this.#memberships.set(connection, { groupId: request.groupId, memberId, sessionTimeoutMs, pollIntervalMs, ...initialState })
   }
 
-  #membershipOf({ connection, request }: Exchange<GroupApi>): Membership | undefined {
+  #findMembership({ connection, request }: Exchange<GroupApi>): Membership | undefined {
     const membership = this.#memberships.get(connection)
     return membership?.groupId === request.groupId ? membership : undefined
   }
 
-  #count({ client, request }: Exchange<GroupApi>, name: (typeof countNames)[number], lastMs: number): IncidentRow {
+  #countIncident({ client, request }: Exchange<GroupApi>, name: (typeof countNames)[number], lastMs: number): IncidentRow {
     const groupId = truncateText(request.groupId)
     const key = `${client.id} ${groupId}`
-    const empty = { limitMs: 0, silentMs: 0 }
-    const row = this.table.get(key) ?? this.table.add(key, { client, groupId, lastMs, ...empty, tallies: newTallies(countNames) })
+    const initialValues = { limitMs: 0, silentMs: 0 }
+    const row =
+      this.table.get(key) ?? this.table.add(key, { client, groupId, lastMs, ...initialValues, tallies: newTallies(countNames) })
     row.lastMs = lastMs
     row.tallies[name].add(lastMs)
     return row
@@ -212,5 +254,5 @@ export class GroupIncidentTracker {
 /** Whether the member has been in its group for a whole poll interval, and has not committed during it. */
 function wasIdleForPollInterval({ committedMs, joinedMs, pollIntervalMs }: Membership, atMs: number): boolean {
   if (pollIntervalMs <= 0 || atMs - joinedMs < pollIntervalMs) return false
-  return atMs - committedMs >= Math.max(resubscribeMs, pollIntervalMs - commitIntervalMs)
+  return atMs - committedMs >= Math.max(resubscribeMs, pollIntervalMs - autoCommitDelayMs)
 }

@@ -1,3 +1,6 @@
+// Reads ConsumerGroupHeartbeat, ShareGroupHeartbeat and StreamsGroupHeartbeat into one common form, so that the trackers of
+// client activity can treat the three protocols alike.
+
 import { setNewest } from '../kafka/base/newest-entries.ts'
 import type { Api, RequestOf, ResponseOf } from '../kafka/protocol/api.ts'
 import { type HeartbeatApi, heartbeatApis, type HeartbeatProtocol } from '../kafka/protocol/group-heartbeats.ts'
@@ -49,8 +52,9 @@ const listCopartitionGroups = ({ copartitionGroups, sourceTopics, repartitionSou
 const topologiesMax = 200
 
 /**
- * A streams group assigns tasks, and only its topology says which partitions they consume. Members send it only when they join, so a
- * broker also adds the topologies that its coordinator has taken over from another.
+ * The topologies of streams groups, by group id. Such a group assigns tasks, and only its topology says which topics they
+ * consume. Members send the topology only when they join. So a broker that becomes a group's coordinator also adds the stored
+ * topology here.
  */
 export class StreamsTopologies {
   readonly #byGroup = new Map<string, Topology>()
@@ -71,9 +75,13 @@ export class StreamsTopologies {
   }
 }
 
-type Reader<A> = (request: RequestOf<A>, response: ResponseOf<A> | undefined, topologies?: StreamsTopologies) => Heartbeat
+type HeartbeatReader<A> = (
+  request: RequestOf<A>,
+  response: ResponseOf<A> | undefined,
+  topologies?: StreamsTopologies,
+) => Heartbeat
 
-const readConsumer: Reader<typeof heartbeatApis.consumer> = (request, response) => ({
+const readConsumer: HeartbeatReader<typeof heartbeatApis.consumer> = (request, response) => ({
   protocol: 'consumer',
   memberId: response?.memberId || request.memberId,
   instanceId: request.instanceId ?? undefined,
@@ -83,7 +91,7 @@ const readConsumer: Reader<typeof heartbeatApis.consumer> = (request, response) 
   assigned: response?.assignment?.topicPartitions,
 })
 
-const readShare: Reader<typeof heartbeatApis.share> = (request, response) => ({
+const readShare: HeartbeatReader<typeof heartbeatApis.share> = (request, response) => ({
   protocol: 'share',
   memberId: request.memberId,
   topics: request.subscribedTopicNames ?? undefined,
@@ -91,11 +99,12 @@ const readShare: Reader<typeof heartbeatApis.share> = (request, response) => ({
 })
 
 /** Only active tasks count as assigned, because standbys consume no input. */
-const readStreams: Reader<typeof heartbeatApis.streams> = (request, response, topologies) => {
-  const accepted = response?.errorCode === 0 ? response : undefined
-  if (accepted && request.topology !== null) topologies?.set(request.groupId, request.topology.subtopologies)
-  const topology = accepted?.activeTasks ? topologies?.get(request.groupId) : undefined
-  const tasks = new Map(accepted?.activeTasks?.map(it => [it.subtopologyId, it.partitions]))
+const readStreams: HeartbeatReader<typeof heartbeatApis.streams> = (request, response, topologies) => {
+  const acceptedResponse = response?.errorCode === 0 ? response : undefined
+  if (acceptedResponse && request.topology !== null) topologies?.set(request.groupId, request.topology.subtopologies)
+  // The topology is only needed if the response has a new assignment. Otherwise topics and partitions are reported as unchanged.
+  const topology = acceptedResponse?.activeTasks ? topologies?.get(request.groupId) : undefined
+  const partitionsBySubtopology = new Map(acceptedResponse?.activeTasks?.map(it => [it.subtopologyId, it.partitions]))
   return {
     protocol: 'streams',
     memberId: request.memberId,
@@ -103,15 +112,15 @@ const readStreams: Reader<typeof heartbeatApis.streams> = (request, response, to
     rebalanceTimeoutMs: request.rebalanceTimeoutMs,
     topics: topology && [...new Set(topology.flatMap(listInputTopics))],
     assigned: topology?.flatMap(subtopology => {
-      const partitions = tasks.get(subtopology.subtopologyId)
+      const partitions = partitionsBySubtopology.get(subtopology.subtopologyId)
       const changelogs = subtopology.stateChangelogTopics.map(it => it.name)
       return partitions === undefined ? [] : listInputTopics(subtopology).map(topic => ({ topic, partitions, changelogs }))
     }),
-    statuses: accepted?.status ?? undefined,
+    statuses: acceptedResponse?.status ?? undefined,
   }
 }
 
-const readers = new Map<Api, Reader<never>>([
+const readers = new Map<Api, HeartbeatReader<never>>([
   [heartbeatApis.consumer, readConsumer],
   [heartbeatApis.share, readShare],
   [heartbeatApis.streams, readStreams],

@@ -1,3 +1,8 @@
+// Tracks group members from the requests that they send: their settings, subscriptions, assignments and departures. It works
+// without access to the coordinator, so a proxy can use it too. There is one *row* for each group and member id. A member is
+// *expelled* if the coordinator rejects it as unknown or fenced, and *lost* if its connection has closed without a LeaveGroup. An
+// *ownership* is the period in which a member had one partition.
+
 import { unlessMalformed } from '../kafka/base/bytes/wire-format-error.ts'
 import { partitionName, type TopicPartition } from '../kafka/model/ids.ts'
 import { errorCode } from '../kafka/model/kafka-errors.ts'
@@ -111,8 +116,8 @@ export interface Ownership extends OwnedPartition {
   readonly isRevoked: boolean
 }
 
-type Plain = Omit<ObservedMember, 'client' | 'counts' | 'disconnectedMs'>
-type MemberRow = { -readonly [Name in keyof Plain]: Plain[Name] } & {
+type MemberFields = Omit<ObservedMember, 'client' | 'counts' | 'disconnectedMs'>
+type MemberRow = { -readonly [Name in keyof MemberFields]: MemberFields[Name] } & {
   client: Client
   connection: Connection
   readonly tallies: Tallies<(typeof memberCountNames)[number]>
@@ -123,7 +128,7 @@ type GroupApi = Api<{ readonly groupId: string }>
 /** A member whose connection has been closed. */
 export type LostMember = Pick<ObservedMember, 'groupId' | 'memberId' | 'protocol'>
 
-/** The weight of a member's row, where each of its topics and partitions weighs 1. */
+/** The table's memory is limited by weight. A row weighs this much, plus 1 for each of its topics and partitions. */
 const rowWeight = 20
 const weightMax = 10_000 * rowWeight
 const assignorsMax = 8
@@ -143,34 +148,34 @@ const expelledCodes = new Set([errorCode('UNKNOWN_MEMBER_ID'), errorCode('FENCED
 export class MemberTracker {
   readonly table: ActivityTable<MemberRow> = new ActivityTable<MemberRow>(
     weightMax,
-    row => rowWeight + (row.topics?.length ?? 0) + (row.assigned?.length ?? 0) + (this.#revoked.get(row)?.length ?? 0),
+    row => rowWeight + (row.topics?.length ?? 0) + (row.assigned?.length ?? 0) + (this.#revokedOwnerships.get(row)?.length ?? 0),
   )
   readonly observers: readonly ApiObserver[]
-  readonly #names: TopicNames
+  readonly #topicNames: TopicNames
   /** The members that `takeLost` has already returned. */
-  readonly #taken = new WeakSet<MemberRow>()
+  readonly #reportedAsLost = new WeakSet<MemberRow>()
   /** The partitions that each member has most recently given up. */
-  readonly #revoked = new WeakMap<MemberRow, readonly Ownership[]>()
+  readonly #revokedOwnerships = new WeakMap<MemberRow, readonly Ownership[]>()
   /** In the newer protocols, a member keeps its id when it rejoins, and so can depart several times. */
   readonly #departures = new WeakMap<MemberRow, readonly Departure[]>()
 
   constructor(names: TopicNames, topologies: StreamsTopologies) {
-    this.#names = names
+    this.#topicNames = names
     this.observers = [
       observe(joinGroup, {
         requested: exchange => this.#onJoinRequest(exchange),
-        answered: (...seen) => this.#onJoinResponse(...seen),
+        answered: (...args) => this.#onJoinResponse(...args),
       }),
-      observe(syncGroup, { answered: (...seen) => this.#onSyncResponse(...seen) }),
-      observe(heartbeat, { answered: (...seen) => this.#onHeartbeat(...seen) }),
+      observe(syncGroup, { answered: (...args) => this.#onSyncResponse(...args) }),
+      observe(heartbeat, { answered: (...args) => this.#onHeartbeat(...args) }),
       observe(leaveGroup, { answered: (exchange, _, nowMs) => this.#onLeave(exchange, nowMs) }),
-      ...observeHeartbeats((...seen) => this.#onGroupHeartbeat(...seen), topologies),
+      ...observeHeartbeats((...args) => this.#onGroupHeartbeat(...args), topologies),
     ]
   }
 
   activity(scope: Scope, nowMs: number): ObservedMember[] {
-    const isKept = (row: MemberRow) => nowMs - row.lastMs < getRetentionMs(row)
-    return this.table.rows(scope, nowMs, isKept).map(({ client, connection, tallies, ...row }) => ({
+    const isWithinRetention = (row: MemberRow) => nowMs - row.lastMs < getRetentionMs(row)
+    return this.table.rows(scope, nowMs, isWithinRetention).map(({ client, connection, tallies, ...row }) => ({
       ...row,
       client: client.identity.key,
       disconnectedMs: connection.closedMs,
@@ -179,12 +184,12 @@ export class MemberTracker {
   }
 
   memberships(): ObservedMembership[] {
-    return this.table.rows('all', 0).map(row => {
+    return this.#listAllRows().map(row => {
       const { groupId, memberId, instanceId, topics, firstMs, rebalanceTimeoutMs, connection } = row
       const untilMs = row.end?.atMs ?? connection.closedMs
       const ownedUntilMs = Math.min(untilMs ?? Number.POSITIVE_INFINITY, row.lastMs + ownedAfterRequestMs)
       const ownerships = [
-        ...(this.#revoked.get(row) ?? []),
+        ...(this.#revokedOwnerships.get(row) ?? []),
         ...(row.assigned ?? []).map(it => ({ ...it, untilMs: ownedUntilMs, isRevoked: false })),
       ]
       return {
@@ -206,32 +211,37 @@ export class MemberTracker {
 
   /** Records why the member has just departed. */
   markEvicted(groupId: string, memberId: string, eviction: Eviction): void {
-    const row = this.table.get(keyOf(groupId, memberId))
+    const row = this.table.get(toRowKey(groupId, memberId))
     const departure = row && this.#departures.get(row)?.at(-1)
     if (departure !== undefined) departure.eviction = eviction
   }
 
   /** Returns the members that disconnected without leaving their group. Each is returned only once. */
   takeLost(): LostMember[] {
-    const lost = this.table
-      .rows('all', 0)
-      .filter(row => row.connection.closedMs !== null && row.end === null && !this.#taken.has(row))
-    for (const row of lost) this.#taken.add(row)
-    return lost.map(({ groupId, memberId, protocol }) => ({ groupId, memberId, protocol }))
+    const lostRows = this.#listAllRows().filter(
+      row => row.connection.closedMs !== null && row.end === null && !this.#reportedAsLost.has(row),
+    )
+    for (const row of lostRows) this.#reportedAsLost.add(row)
+    return lostRows.map(({ groupId, memberId, protocol }) => ({ groupId, memberId, protocol }))
   }
 
   /** Resets the counters. Members that may still be in their group are kept, because they send their settings only when they join. */
   forgetPast(): void {
-    for (const row of this.table.rows('all', 0))
-      if (row.end === null && !this.#taken.has(row)) Object.assign(row.tallies, newTallies(memberCountNames))
-      else this.table.delete(keyOf(row.groupId, row.memberId))
+    for (const row of this.#listAllRows())
+      if (row.end === null && !this.#reportedAsLost.has(row)) Object.assign(row.tallies, newTallies(memberCountNames))
+      else this.table.delete(toRowKey(row.groupId, row.memberId))
+  }
+
+  #listAllRows(): MemberRow[] {
+    // The scope `all` ignores the time.
+    return this.table.rows('all', 0)
   }
 
   #onJoinRequest(exchange: Exchange<typeof joinGroup>): void {
     const { request, startedMs } = exchange
-    const row = this.table.get(keyOf(request.groupId, request.memberId))
+    const row = this.table.get(toRowKey(request.groupId, request.memberId))
     if (row === undefined) return
-    touch(row, exchange, startedMs)
+    recordRequest(row, exchange, startedMs)
     row.joiningSinceMs = startedMs
   }
 
@@ -240,66 +250,71 @@ export class MemberTracker {
     const code = response?.errorCode ?? 0
     const assignsMemberId = code === 0 || code === errorCode('MEMBER_ID_REQUIRED')
     const assignedId = assignsMemberId ? response?.memberId : undefined
-    const row = this.#member(exchange, assignedId || request.memberId, code, nowMs, assignsMemberId)
+    const row = this.#updateSender(exchange, assignedId || request.memberId, code, nowMs, assignsMemberId)
     if (row === undefined) return
     row.joiningSinceMs = null
     row.heartbeatMs = null
     if (code === 0) row.tallies.joins.add(nowMs)
-    const [preferred] = request.protocols
-    const isConsumer = request.protocolType === 'consumer' && preferred !== undefined
+    const [preferredProtocol] = request.protocols
+    const isConsumer = request.protocolType === 'consumer' && preferredProtocol !== undefined
     row.instanceId = request.groupInstanceId && truncateText(request.groupInstanceId)
     row.protocolType = truncateText(request.protocolType)
     row.sessionTimeoutMs = request.sessionTimeoutMs
     row.rebalanceTimeoutMs = request.rebalanceTimeoutMs < 0 ? null : request.rebalanceTimeoutMs
     row.assignors = request.protocols.slice(0, assignorsMax).map(({ name }) => truncateText(name))
-    const subscription = isConsumer ? tryDecode(consumerProtocolSubscription, preferred.metadata) : undefined
-    this.#subscribe(row, subscription?.topics ?? null, nowMs)
+    const subscription = isConsumer ? tryDecode(consumerProtocolSubscription, preferredProtocol.metadata) : undefined
+    this.#updateSubscription(row, subscription?.topics ?? null, nowMs)
   }
 
   #onSyncResponse(exchange: Exchange<typeof syncGroup>, response: ResponseOf<typeof syncGroup> | undefined, nowMs: number): void {
-    const row = this.#member(exchange, exchange.request.memberId, response?.errorCode ?? 0, nowMs)
+    const row = this.#updateSender(exchange, exchange.request.memberId, response?.errorCode ?? 0, nowMs)
     if (row?.protocolType !== 'consumer' || response?.errorCode !== 0) return
     const topics = tryDecode(consumerProtocolAssignment, response.assignment)?.assignedPartitions ?? []
-    this.#assign(row, topics, nowMs)
+    this.#updateAssignment(row, topics, nowMs)
   }
 
   #onHeartbeat(exchange: Exchange<typeof heartbeat>, response: ResponseOf<typeof heartbeat> | undefined, nowMs: number): void {
-    const row = this.#member(exchange, exchange.request.memberId, response?.errorCode ?? 0, nowMs)
+    const row = this.#updateSender(exchange, exchange.request.memberId, response?.errorCode ?? 0, nowMs)
     if (row !== undefined) countHeartbeat(row, nowMs)
   }
 
   /** An administrator can also remove members, so the sender of the request is not assumed to be the member. */
   #onLeave({ request }: Exchange<typeof leaveGroup>, atMs: number): void {
-    const leaving = request.members.length > 0 ? request.members : [{ memberId: request.memberId, reason: null }]
-    for (const { memberId, reason } of leaving) {
-      const row = this.table.get(keyOf(request.groupId, memberId))
-      if (row !== undefined) this.#end(row, { how: 'left', reason: reason && truncateText(reason), atMs })
+    // Before version 3, the request has a single member id instead of a list.
+    const leavingMembers = request.members.length > 0 ? request.members : [{ memberId: request.memberId, reason: null }]
+    for (const { memberId, reason } of leavingMembers) {
+      const row = this.table.get(toRowKey(request.groupId, memberId))
+      if (row !== undefined) this.#recordDeparture(row, { how: 'left', reason: reason && truncateText(reason), atMs })
     }
   }
 
-  #onGroupHeartbeat(exchange: HeartbeatExchange, seen: Heartbeat, code: number, nowMs: number): void {
+  #onGroupHeartbeat(exchange: HeartbeatExchange, groupHeartbeat: Heartbeat, code: number, nowMs: number): void {
     const { memberEpoch } = exchange.request
-    const { protocol, instanceId, rebalanceTimeoutMs = -1, assignor, topics, assigned, statuses } = seen
-    const row = this.#member(exchange, seen.memberId, code, nowMs)
+    const { protocol, instanceId, rebalanceTimeoutMs = -1, assignor, topics, assigned, statuses } = groupHeartbeat
+    const row = this.#updateSender(exchange, groupHeartbeat.memberId, code, nowMs)
     if (row === undefined) return
     row.protocol = protocol
     row.protocolType = protocol
-    if (memberEpoch < 0) return this.#end(row, { how: 'left', reason: null, atMs: nowMs })
-    if (memberEpoch === 0) row.tallies.joins.add(nowMs)
+    const isLeaving = memberEpoch < 0
+    if (isLeaving) return this.#recordDeparture(row, { how: 'left', reason: null, atMs: nowMs })
+    const isJoining = memberEpoch === 0
+    if (isJoining) row.tallies.joins.add(nowMs)
     countHeartbeat(row, nowMs)
     if (instanceId !== undefined) row.instanceId = truncateText(instanceId)
     if (rebalanceTimeoutMs >= 0) row.rebalanceTimeoutMs = rebalanceTimeoutMs
     if (assignor !== undefined) row.assignors = [truncateText(assignor)]
-    if (topics !== undefined) this.#subscribe(row, topics, nowMs)
-    // The checks that use assignments assume that a partition has only one consumer in a group.
-    if (assigned !== undefined && protocol !== 'share') this.#assign(row, assigned, nowMs)
+    if (topics !== undefined) this.#updateSubscription(row, topics, nowMs)
+    // Assignments of share groups are not recorded, because the code that reads them assumes one consumer per partition and
+    // group.
+    if (assigned !== undefined && protocol !== 'share') this.#updateAssignment(row, assigned, nowMs)
     if (statuses !== undefined) this.#updateStatuses(row, statuses, nowMs)
   }
 
   #updateStatuses(row: MemberRow, statuses: NonNullable<Heartbeat['statuses']>, nowMs: number): void {
-    // Kafka Streams exits on some statuses. Keep its client as long as the member, so that the finding can still name it.
-    const hasTrouble = statuses.some(it => it.statusCode !== streamsStatus.ASSIGNMENT_DELAYED)
-    row.client.keptUntilMs = hasTrouble ? nowMs + leftRetentionMs : 0
+    // Kafka Streams exits on some statuses. Keep the client's row as long as the member's, so that a finding can still name the
+    // client.
+    const hasProblemStatus = statuses.some(it => it.statusCode !== streamsStatus.ASSIGNMENT_DELAYED)
+    row.client.keptUntilMs = hasProblemStatus ? nowMs + leftRetentionMs : 0
     row.statuses = statuses.slice(0, statusesMax).map(({ statusCode, statusDetail }) => ({
       code: statusCode,
       detail: statusDetail.slice(0, detailLengthMax),
@@ -307,55 +322,58 @@ export class MemberTracker {
     }))
   }
 
-  /** Returns the member that sent a request. A new member is added only if the coordinator accepted it. */
-  #member(exchange: Exchange<GroupApi>, memberId: string, code: number, nowMs: number, isAccepted = code === 0) {
-    const key = keyOf(exchange.request.groupId, memberId)
+  /**
+   * Updates and returns the row of the member that sent a request. A row is created only if the coordinator accepted the member.
+   * Returns undefined if there is no row, or if the response shows that the member was expelled.
+   */
+  #updateSender(exchange: Exchange<GroupApi>, memberId: string, code: number, nowMs: number, isAccepted = code === 0) {
+    const key = toRowKey(exchange.request.groupId, memberId)
     const isNew = this.table.get(key) === undefined
     if (isNew && (!isAccepted || memberId === '')) return undefined
     const row = this.table.get(key) ?? this.table.add(key, newRow(exchange, memberId, nowMs))
     if (expelledCodes.has(code)) {
       // Leave `lastMs` unchanged: it shows how long the member was silent.
-      this.#end(row, { how: 'expelled', reason: null, atMs: nowMs })
+      this.#recordDeparture(row, { how: 'expelled', reason: null, atMs: nowMs })
       row.joiningSinceMs = null
       return undefined
     }
     if (code === 0) row.end = null
-    this.#taken.delete(row)
-    return touch(row, exchange, nowMs)
+    this.#reportedAsLost.delete(row)
+    return recordRequest(row, exchange, nowMs)
   }
 
-  #end(row: MemberRow, end: NonNullable<ObservedMember['end']>): void {
+  #recordDeparture(row: MemberRow, end: NonNullable<ObservedMember['end']>): void {
     if (row.end !== null) return
     row.end = end
     const departure = { how: end.how, atMs: end.atMs, eviction: null }
     this.#departures.set(row, [...(this.#departures.get(row) ?? []), departure].slice(-departuresMax))
   }
 
-  #subscribe(row: MemberRow, topics: readonly string[] | null, nowMs: number): void {
-    const before = row.topics?.length ?? 0
+  #updateSubscription(row: MemberRow, topics: readonly string[] | null, nowMs: number): void {
+    const previousCount = row.topics?.length ?? 0
     if (row.topics?.toSorted().join() !== topics?.toSorted().join()) row.topicsSinceMs = nowMs
     row.topics = topics?.map(topic => (topic.length > topicNameLengthMax ? truncateText(topic) : topic)) ?? null
-    this.table.grew(Math.max(0, (topics?.length ?? 0) - before))
+    this.table.grew(Math.max(0, (topics?.length ?? 0) - previousCount))
   }
 
-  #assign(row: MemberRow, topics: readonly AssignedTopic[], nowMs: number): void {
+  #updateAssignment(row: MemberRow, topics: readonly AssignedTopic[], nowMs: number): void {
     const partitions = topics.flatMap(topic => this.#listPartitions(topic))
     row.connection.assignments += 1
-    const previous = row.assigned ?? []
-    const ownedSinceMs = new Map(previous.map(owned => [toPartitionName(owned), owned.sinceMs]))
+    const previousPartitions = row.assigned ?? []
+    const ownedSinceMs = new Map(previousPartitions.map(owned => [toPartitionName(owned), owned.sinceMs]))
     const assignedNames = new Set(partitions.map(toPartitionName))
-    const revoked = previous
+    const revoked = previousPartitions
       .filter(owned => !assignedNames.has(toPartitionName(owned)))
       .map(owned => ({ ...owned, untilMs: nowMs, isRevoked: true }))
-    const revokedEarlier = this.#revoked.get(row) ?? []
-    this.#revoked.set(row, [...revokedEarlier, ...revoked].slice(-revokedMax))
+    const revokedEarlier = this.#revokedOwnerships.get(row) ?? []
+    this.#revokedOwnerships.set(row, [...revokedEarlier, ...revoked].slice(-revokedMax))
     row.assigned = partitions.map(partition => ({ ...partition, sinceMs: ownedSinceMs.get(toPartitionName(partition)) ?? nowMs }))
     this.table.grew(Math.max(0, partitions.length - ownedSinceMs.size) + revoked.length)
   }
 
   /** A topic whose name is unknown is listed under its id. */
   #listPartitions({ topic: name, topicId = '', partitions, changelogs }: AssignedTopic): AssignedPartition[] {
-    const topic = name ?? this.#names(topicId) ?? topicId
+    const topic = name ?? this.#topicNames(topicId) ?? topicId
     return partitions.map(partition => ({ topic, partition, ...(changelogs && { changelogs }) }))
   }
 }
@@ -367,9 +385,9 @@ function getRetentionMs({ end, sessionTimeoutMs }: MemberRow): number {
   return Math.min(vanishedRetentionMs, (sessionTimeoutMs ?? 0) + leftRetentionMs)
 }
 
-const keyOf = (groupId: string, memberId: string): string => `${memberId} ${groupId}`
+const toRowKey = (groupId: string, memberId: string): string => `${memberId} ${groupId}`
 
-function touch(row: MemberRow, { client, connection }: Exchange, nowMs: number): MemberRow {
+function recordRequest(row: MemberRow, { client, connection }: Exchange, nowMs: number): MemberRow {
   row.client = client
   row.connection = connection
   row.lastMs = nowMs

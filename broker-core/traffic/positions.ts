@@ -1,5 +1,11 @@
-// Follows a client's fetch position in each partition, to detect rewinds, redeliveries and offset resets. A Fetch request names no group
-// or member, so consumers with the same client id share one row, and are told apart by their connections.
+// Follows a client's fetch position in each partition. A Fetch request names no group or member, so consumers with the same
+// client id share one row, and are told apart by their connections.
+// - A *delivery* is a response with records.
+// - A *rewind* is a request for a lower offset than the previous one.
+// - A *repeat* is a delivery of records that the consumer has already received.
+// - A *jump* is a forward offset reset after OFFSET_OUT_OF_RANGE.
+// Example: a consumer receives offsets 100 to 149, fails on 120, seeks back and receives 120 to 149 again. That is one repeat at
+// offset 120. If it keeps failing there, the repeat's `times` grows, which points to a poison pill.
 
 import { type CompressionName, compressionNames } from '../kafka/env/codec.ts'
 import type { Records } from '../kafka/protocol/api.ts'
@@ -90,6 +96,7 @@ export interface PositionRow {
   deliveredMs: number | null
   firstDelivery: Position['firstDelivery']
   receivingSinceMs: number
+  /** True if the partition is part of a fetch session, so that every Fetch of the connection requests it implicitly. */
   isInSession: boolean
   connection: Connection
   readonly batches: DeliveredBatches
@@ -125,18 +132,18 @@ interface TopicRow {
 }
 
 /** Call this when a request names another offset than the current one. */
-export function movePosition(row: TopicRow, position: PositionRow, to: number, connection: Connection, atMs: number): void {
+export function movePosition(topicRow: TopicRow, position: PositionRow, to: number, connection: Connection, atMs: number): void {
   const { pendingReset, offset: from, wasReading } = position
   const hasConsumed = to > from && position.deliveries > 0 && position.connection === connection
   if (pendingReset !== null && to > from) {
     position.jump = { from, to, wasReading, isToEnd: pendingReset.isToEnd, atMs }
-    row.tallies.jumps.add(atMs)
+    topicRow.tallies.jumps.add(atMs)
   } else if (hasConsumed) {
-    row.tallies.offsets.add(atMs, to - from)
-    row.codecsRead |= position.batches.codecs
+    topicRow.tallies.offsets.add(atMs, to - from)
+    topicRow.codecsRead |= position.batches.codecs
     position.deliveredUpTo = Math.max(position.deliveredUpTo, to)
   }
-  if (to < from) row.tallies.rewinds.add(atMs)
+  if (to < from) topicRow.tallies.rewinds.add(atMs)
   if (!hasConsumed) position.batches.forgetTransactions()
   position.wasReading = hasConsumed && pendingReset === null
   position.pendingReset = null
@@ -178,27 +185,34 @@ export function markOutOfRange(position: PositionRow | undefined): void {
   if (position !== undefined) position.pendingReset ??= { isToEnd: false }
 }
 
-export function recordDelivery(row: TopicRow, partition: number, records: Records, connection: Connection, nowMs: number): void {
-  const position = row.positions.get(partition)
+export function recordDelivery(
+  topicRow: TopicRow,
+  partition: number,
+  records: Records,
+  connection: Connection,
+  nowMs: number,
+): void {
+  const position = topicRow.positions.get(partition)
   if (position === undefined) return
   const lastRequester = position.connection
   // Another consumer with the same client id may have sent a request while this one was waiting for its response.
   const mustSwitch = connection !== lastRequester && hasSavedProgress(position, connection)
   if (mustSwitch) switchConsumer(position, connection)
-  deliver(row, position, records, connection, nowMs)
+  deliver(topicRow, position, records, connection, nowMs)
   if (mustSwitch) switchConsumer(position, lastRequester)
 }
 
-function deliver(row: TopicRow, position: PositionRow, records: Records, connection: Connection, nowMs: number): void {
+function deliver(topicRow: TopicRow, position: PositionRow, records: Records, connection: Connection, nowMs: number): void {
   const { batches, offset } = position
   if (position.deliveries > 0) batches.forgetTransactions()
-  const aborted = batches.take(records, row.isReadCommitted)
-  if (aborted > 0) row.tallies.aborted.add(nowMs, aborted)
+  const abortedCount = batches.inspect(records, topicRow.isReadCommitted)
+  if (abortedCount > 0) topicRow.tallies.aborted.add(nowMs, abortedCount)
   const isNewConnection = position.deliveredTo !== connection.id && !hasSavedProgress(position, connection)
+  // 0 means that nothing has been delivered yet.
   if (isNewConnection || position.receivingSinceMs === 0) position.receivingSinceMs = nowMs
   // A fetch session also delivers partitions that its request did not name, so `offset` may be that of another connection.
   const isOwnOffset = connection === position.connection
-  if (isOwnOffset) detectRepeat(row, position, isNewConnection, nowMs)
+  if (isOwnOffset) detectRepeat(topicRow, position, isNewConnection, nowMs)
   position.followsOtherConsumer = !isOwnOffset
   position.deliveredTo = connection.id
   position.deliveredUpTo = Math.max(position.deliveredUpTo, offset + 1)
@@ -208,14 +222,14 @@ function deliver(row: TopicRow, position: PositionRow, records: Records, connect
 }
 
 /** Counts a delivery as a repeat if the same consumer, or one that has disconnected, has received these records before. */
-function detectRepeat(row: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
+function detectRepeat(topicRow: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
   if (!position.followsOtherConsumer) {
-    if (hasRewound(position)) countRepeat(row, position, isNewConnection, nowMs)
+    if (hasRewound(position)) countRepeat(topicRow, position, isNewConnection, nowMs)
     return
   }
   if (!isNewConnection) return
   // A new connection next to a running consumer may belong to another group. It counts as a restart only if a closed one began here too.
-  if (hasClosedConnectionAtOffset(position)) countRepeat(row, position, isNewConnection, nowMs)
+  if (hasClosedConnectionAtOffset(position)) countRepeat(topicRow, position, isNewConnection, nowMs)
   else rememberStart(position, nowMs)
 }
 
@@ -242,30 +256,35 @@ function rememberStart(position: PositionRow, nowMs: number): void {
   })
 }
 
-function countRepeat(row: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
+function countRepeat(topicRow: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
   const { connection, offset, repeats } = position
-  const previous = repeats.find(repeat => repeat.offset === offset)
-  const isFirst = previous === undefined || previous.times === 0
-  const stillOpen = isFirst ? [] : previous.connections.filter(other => other !== connection && other.closedMs === null)
-  const connections = [...stillOpen, connection].slice(-repeatConnectionsMax)
+  const previousRepeat = repeats.find(repeat => repeat.offset === offset)
+  const isFirstRepeat = previousRepeat === undefined || previousRepeat.times === 0
+  const openConnections = isFirstRepeat
+    ? []
+    : previousRepeat.connections.filter(other => other !== connection && other.closedMs === null)
+  const connections = [...openConnections, connection].slice(-repeatConnectionsMax)
   storeRepeat(position, {
     offset,
-    times: (previous?.times ?? 0) + 1,
-    reconnects: (previous?.reconnects ?? 0) + (isNewConnection ? 1 : 0),
-    consumers: Math.max(previous?.consumers ?? 0, connections.length),
+    times: (previousRepeat?.times ?? 0) + 1,
+    reconnects: (previousRepeat?.reconnects ?? 0) + (isNewConnection ? 1 : 0),
+    consumers: Math.max(previousRepeat?.consumers ?? 0, connections.length),
     connections,
-    sinceMs: isFirst ? nowMs : previous.sinceMs,
+    sinceMs: isFirstRepeat ? nowMs : previousRepeat.sinceMs,
     lastMs: nowMs,
   })
-  row.tallies.repeats.add(nowMs)
+  topicRow.tallies.repeats.add(nowMs)
 }
 
-/** Replaces the entry for the same offset. Drops those that only the current connection was repeating, because it has moved on. */
+/**
+ * Stores a repeat in place of an entry for the same offset. Entries at other offsets that involve only the current connection are
+ * dropped, because that consumer has moved on.
+ */
 function storeRepeat(position: PositionRow, repeat: RepeatRow): void {
-  const kept = position.repeats.filter(
+  const otherRepeats = position.repeats.filter(
     ({ offset, connections }) => offset !== repeat.offset && connections.some(other => other !== position.connection),
   )
-  position.repeats = [...kept, repeat].slice(-repeatsMax)
+  position.repeats = [...otherRepeats, repeat].slice(-repeatsMax)
 }
 
 /** Takes back the most recent delivery, because its response never reached the consumer. */
@@ -285,28 +304,28 @@ export function leaveSession(position: PositionRow | undefined, connection: Conn
   position.isInSession = false
 }
 
-export function toPosition(partition: number, row: PositionRow): Position {
-  const { batches, connection, deliveredMs, deliveries, firstDelivery, jump, offset, sinceMs, startAtEnd } = row
-  const requestedMs = row.isInSession ? Math.max(row.requestedMs, connection.lastFetchMs) : row.requestedMs
+export function toPosition(partition: number, position: PositionRow): Position {
+  const { batches, connection, deliveredMs, deliveries, firstDelivery, jump, offset, sinceMs, startAtEnd } = position
+  const requestedMs = position.isInSession ? Math.max(position.requestedMs, connection.lastFetchMs) : position.requestedMs
   const isConnected = connection.closedMs === null
   const codecs = deliveries > 0 ? codecNames(batches.codecs) : []
-  const delivered = {
+  const deliveryFields = {
     deliveries,
     deliveredMs,
     firstDelivery,
-    receivingSinceMs: row.receivingSinceMs,
+    receivingSinceMs: position.receivingSinceMs,
     deliveredEnd: batches.endOffset,
   }
-  const repeats = row.repeats.filter(it => it.times > 0).map(it => toRepeat(row, it))
+  const repeats = position.repeats.filter(it => it.times > 0).map(it => toRepeat(position, it))
   const repeat = repeats.at(-1) ?? null
-  return { partition, offset, sinceMs, requestedMs, ...delivered, isConnected, codecs, repeat, repeats, jump, startAtEnd }
+  return { partition, offset, sinceMs, requestedMs, ...deliveryFields, isConnected, codecs, repeat, repeats, jump, startAtEnd }
 }
 
-function toRepeat(row: PositionRow, { connections, ...repeat }: RepeatRow): Repeat {
-  const otherConnections = connections.filter(connection => connection !== row.connection)
+function toRepeat(position: PositionRow, { connections, ...repeat }: RepeatRow): Repeat {
+  const otherConnections = connections.filter(connection => connection !== position.connection)
   const consumers: ConnectionProgress[] = [
-    row,
-    ...otherConnections.flatMap(connection => row.savedProgress?.get(connection) ?? []),
+    position,
+    ...otherConnections.flatMap(connection => position.savedProgress?.get(connection) ?? []),
   ]
   const stillAtOffset = consumers.filter(({ offset }) => offset === repeat.offset)
   return { ...repeat, deliveriesInPlace: Math.max(0, ...stillAtOffset.map(({ deliveries }) => deliveries)) }
@@ -343,8 +362,11 @@ export const codecNames = (codecs: CodecBits): CompressionName[] => compressionN
 const headersMax = 16
 const transactionalHeadersMax = 500
 const transactionsMax = 16
-/** A marker has one record, whose five fields before the key take a byte each. The key ends with the type. */
-const markerTypeAt = batchHeaderBytes + 8
+/**
+ * Where a transaction marker says "commit" or "abort": after five one-byte fields of its record, in the last of the key's four
+ * bytes.
+ */
+const markerTypePosition = batchHeaderBytes + 8
 
 /** Inspects the headers of the batches that one consumer fetches from one partition. */
 class DeliveredBatches {
@@ -353,53 +375,57 @@ class DeliveredBatches {
   /** See `Position.deliveredEnd`. */
   endOffset = -1
   /** The record counts of transactions whose marker has not been seen yet, by producer id. */
-  #open: Map<number, number> | undefined
+  #openTransactions: Map<number, number> | undefined
 
-  /** Returns how many of the delivered records are now known to be aborted. It may undercount. */
-  take({ chunks }: Records, isReadCommitted: boolean): number {
-    let aborted = 0
-    let headers = 0
+  /**
+   * Updates `codecs` and `endOffset` from a response. Returns how many delivered records are now known to be aborted; it may
+   * undercount.
+   */
+  inspect({ chunks }: Records, isReadCommitted: boolean): number {
+    let abortedCount = 0
+    let headerCount = 0
     this.codecs = 0
     for (const chunk of chunks) {
-      for (let at = 0; at < chunk.length; at += batchSizeBytes(chunk, at)) {
-        headers += 1
-        const limit = this.#open === undefined ? headersMax : transactionalHeadersMax
-        if (headers > limit || !isCompleteBatch(chunk, at)) {
+      for (let batchStart = 0; batchStart < chunk.length; batchStart += batchSizeBytes(chunk, batchStart)) {
+        headerCount += 1
+        const limit = this.#openTransactions === undefined ? headersMax : transactionalHeadersMax
+        if (headerCount > limit || !isCompleteBatch(chunk, batchStart)) {
           this.forgetTransactions()
           this.endOffset = -1
-          return aborted
+          return abortedCount
         }
-        this.codecs |= 1 << compressionNames.indexOf(batchCompression(chunk, at) ?? 'none')
-        const isTransactional = batchIsTransactional(chunk, at)
-        this.endOffset = isTransactional ? -1 : batchLastOffset(chunk, at) + 1
-        if (!isReadCommitted && isTransactional) aborted += this.#trackTransaction(chunk, at)
+        this.codecs |= 1 << compressionNames.indexOf(batchCompression(chunk, batchStart) ?? 'none')
+        const isTransactional = batchIsTransactional(chunk, batchStart)
+        this.endOffset = isTransactional ? -1 : batchLastOffset(chunk, batchStart) + 1
+        if (!isReadCommitted && isTransactional) abortedCount += this.#trackTransaction(chunk, batchStart)
       }
     }
-    return aborted
+    return abortedCount
   }
 
   /** Call this after skipping batches, because one of them may have committed an open transaction. */
   forgetTransactions(): void {
-    this.#open?.clear()
+    this.#openTransactions?.clear()
   }
 
   /** Returns the record count of the transaction if this batch is its abort marker, and 0 otherwise. */
-  #trackTransaction(chunk: Uint8Array, at: number): number {
-    this.#open ??= new Map<number, number>()
-    const open = this.#open
-    const producerId = batchProducerId(chunk, at)
-    const records = open.get(producerId) ?? 0
-    if (batchIsControl(chunk, at)) {
-      open.delete(producerId)
-      return chunk[at + markerTypeAt] === controlTypes.abort ? records : 0
+  #trackTransaction(chunk: Uint8Array, batchStart: number): number {
+    this.#openTransactions ??= new Map<number, number>()
+    const openTransactions = this.#openTransactions
+    const producerId = batchProducerId(chunk, batchStart)
+    const recordCount = openTransactions.get(producerId) ?? 0
+    if (batchIsControl(chunk, batchStart)) {
+      openTransactions.delete(producerId)
+      return chunk[batchStart + markerTypePosition] === controlTypes.abort ? recordCount : 0
     }
-    if (records > 0 || open.size < transactionsMax) open.set(producerId, records + batchRecordCount(chunk, at))
+    if (recordCount > 0 || openTransactions.size < transactionsMax)
+      openTransactions.set(producerId, recordCount + batchRecordCount(chunk, batchStart))
     return 0
   }
 }
 
-export function isCompleteBatch(chunk: Uint8Array, at: number): boolean {
-  if (at + batchHeaderBytes > chunk.length) return false
-  const sizeBytes = batchSizeBytes(chunk, at)
-  return sizeBytes >= batchHeaderBytes && at + sizeBytes <= chunk.length
+export function isCompleteBatch(chunk: Uint8Array, batchStart: number): boolean {
+  if (batchStart + batchHeaderBytes > chunk.length) return false
+  const sizeBytes = batchSizeBytes(chunk, batchStart)
+  return sizeBytes >= batchHeaderBytes && batchStart + sizeBytes <= chunk.length
 }

@@ -1,3 +1,8 @@
+// Observes the client requests and responses of one broker or proxy, for the views of client activity and for findings. `Traffic`
+// passes each *exchange* (a request with its connection and client) to *trackers*, each of which follows one subject, such as
+// commits, in a bounded table of rows. A *peer* is the client's end of a connection. A *scope* selects recent activity or all of
+// it. A *recording* is a live list of requests for a watcher, and a *fault* is an error or a delay that the user injects.
+
 import type { Clock } from '../kafka/env/clock.ts'
 import type { Compression } from '../kafka/env/codec.ts'
 import type { Api, RequestOf } from '../kafka/protocol/api.ts'
@@ -75,13 +80,13 @@ const rowsPerPage = 1_000
 const unsupportedVersion = errorCode('UNSUPPORTED_VERSION')
 
 /** Marks connections from other nodes, so that their client id is checked only once. */
-const peerNode = null
+const nodeConnection = null
 
-/** Tracks client activity from the requests and responses of a broker or proxy, in bounded memory. It never modifies them. */
+/** Tracks client activity in bounded memory. It never modifies a request or a response. */
 export class Traffic implements TrafficQueries {
   readonly recording: Recording
   readonly #options: TrafficOptions
-  readonly #connections = new WeakMap<Peer, Connection | typeof peerNode>()
+  readonly #connections = new WeakMap<Peer, Connection | typeof nodeConnection>()
   readonly #history: HistoryTracker
   readonly #clients = new ClientTracker()
   readonly signIns = new AuthenticationTracker(this.#clients)
@@ -97,7 +102,7 @@ export class Traffic implements TrafficQueries {
     answered: () => undefined,
   }
   readonly #commits = new CommitTracker()
-  readonly #ids = new TransactionalIdTracker()
+  readonly #transactionalIds = new TransactionalIdTracker()
   readonly #metadata = new MetadataTracker()
   readonly #pauses = new PauseDetector()
   readonly #incidents: GroupIncidentTracker
@@ -122,27 +127,27 @@ export class Traffic implements TrafficQueries {
     this.#consumed = new FetchTracker(options.topicNames)
     this.#offsets = new OffsetTracker(options.topicNames, this.#consumed)
     this.#produced = new ProduceTracker(options.topicNames, options.compression)
-    for (const part of [
+    for (const tracker of [
       this.#produced,
       this.#producers,
       this.#consumed,
       this.#commits,
       this.#members,
-      this.#ids,
+      this.#transactionalIds,
       this.#offsets,
       this.#incidents,
       this.#metadata,
       this.#history,
     ])
-      for (const observer of part.observers)
+      for (const observer of tracker.observers)
         this.#observers.set(observer.api.key, [...(this.#observers.get(observer.api.key) ?? []), observer])
   }
 
   /** Call this for every request. If it returns an exchange, `answered` must be called with it. */
   requested(frame: Uint8Array, decoded: DecodedRequest, peer: Peer): Exchange | undefined {
     const { apiVersion: version, clientId, correlationId } = decoded.header
-    const connection = this.#connectionOf(peer, clientId)
-    if (connection === peerNode || decoded.kind === 'unknown-api') return undefined
+    const connection = this.#findOrAddConnection(peer, clientId)
+    if (connection === nodeConnection || decoded.kind === 'unknown-api') return undefined
     const { api } = decoded
     if (api === apiVersions) {
       if (decoded.kind === 'request') recordSoftware(connection, decoded.body, clientId)
@@ -157,40 +162,43 @@ export class Traffic implements TrafficQueries {
     const request = decoded.kind === 'request' ? decoded.body : undefined
     const isFaulted = connection.faultedRequest === correlationId
     const exchange: Exchange = { api, version, request, connection, client, startedMs, isFaulted }
+    // The body could not be decoded, because the broker does not support its version.
     if (request === undefined) {
       this.#errors.failed(exchange, { code: unsupportedVersion }, startedMs)
       return undefined
     }
     connection.waiting += 1
-    for (const observer of this.#observersOf(api)) observer.requested?.(exchange)
+    for (const observer of this.#listObservers(api)) observer.requested?.(exchange)
     return exchange
   }
 
   /**
-   * `response` is undefined if the protocol has none. `hasFailed` means that the connection is closed instead; `response` then holds the
-   * errors that the client is not told, as with acks=0.
+   * Call this when a request has been handled. `response` is undefined if the protocol has none. `hasFailed` means that the
+   * connection is closed instead of a response being sent. `response` then has the errors that the client never sees, as with
+   * acks=0.
    */
   answered(exchange: Exchange, response: unknown, reply: ReplyChunks, hasFailed = false): void {
     const { api, client, connection } = exchange
     connection.waiting -= 1
     const nowMs = this.#options.clock.nowMs()
-    if (this.#countsErrors(exchange, nowMs)) this.#errors.answered(exchange, response, nowMs)
+    if (this.#shouldCountErrors(exchange, nowMs)) this.#errors.answered(exchange, response, nowMs)
     if (hasFailed) return
     let sizeBytes = 0
     for (const chunk of reply ?? []) sizeBytes += chunk.length
     this.recording.encoded(reply, response, sizeBytes)
     client.tallies.bytesOut.add(nowMs, sizeBytes)
-    for (const observer of this.#observersOf(api)) observer.answered?.(exchange, response, nowMs)
+    for (const observer of this.#listObservers(api)) observer.answered?.(exchange, response, nowMs)
   }
 
   /** Call this when an injected fault hits a request: for a Fetch after `answered`, and for all others before `requested`. */
   faultHit(peer: Peer, { api, header, body }: HitRequest, fault: Fault): void {
-    const connection = this.#connectionOf(peer, header.clientId)
-    if (connection === peerNode || api === apiVersions) return
+    const connection = this.#findOrAddConnection(peer, header.clientId)
+    if (connection === nodeConnection || api === apiVersions) return
     const nowMs = this.#options.clock.nowMs()
     const client = this.#clients.of(connection, header.clientId, peer, nowMs)
     this.#faultHits.hit(client, api.name, fault, nowMs)
     if (!replacesResponse(fault)) return
+    // With `applied`, the request takes effect although the client gets an error.
     if (api === produce && body !== undefined && fault.error !== undefined && fault.applied !== true) {
       const rejection = { client: client.identity, error: fault.error, atMs: nowMs }
       this.#history.rejections.add(body as RequestOf<typeof produce>, rejection, fault.topic)
@@ -208,9 +216,9 @@ export class Traffic implements TrafficQueries {
 
   /** Call this after authentication, when `peer` has its new principal. SASL requests are not observed, because they hold secrets. */
   signedIn(peer: Peer, clientId: string): void {
-    const connection = this.#connectionOf(peer, clientId)
+    const connection = this.#findOrAddConnection(peer, clientId)
     const nowMs = this.#options.clock.nowMs()
-    if (connection !== peerNode) this.signIns.signedIn(this.#clients.of(connection, clientId, peer, nowMs), nowMs)
+    if (connection !== nodeConnection) this.signIns.signedIn(this.#clients.of(connection, clientId, peer, nowMs), nowMs)
   }
 
   activity(scope: Scope): ClientActivity {
@@ -220,7 +228,7 @@ export class Traffic implements TrafficQueries {
       sinceMs: this.#sinceMs,
       startedMs: this.#sinceMs,
       resumedMs: this.#pauses.resumedMs,
-      forgotten: this.#tables().reduce((sum, table) => sum + table.forgotten, 0),
+      forgotten: this.#listTables().reduce((sum, table) => sum + table.forgotten, 0),
       clients: this.#clients.activity(scope, nowMs),
       produced: this.#produced.activity(scope, nowMs),
       producers: this.#producers.activity(scope, nowMs),
@@ -234,7 +242,7 @@ export class Traffic implements TrafficQueries {
       groupIncidents: this.#incidents.activity(scope, nowMs),
       metadataRequests: this.#metadata.activity(scope, nowMs),
       commits: this.#commits.activity(scope, nowMs),
-      transactionalIds: this.#ids.activity(scope, nowMs),
+      transactionalIds: this.#transactionalIds.activity(scope, nowMs),
       access: [this.signIns.activity()],
       wrongPorts: this.wrongPorts.activity(scope, nowMs),
     }
@@ -245,26 +253,27 @@ export class Traffic implements TrafficQueries {
   }
 
   history(query: HistoryQuery | null): TrafficHistory {
-    const all = this.#history.read(this.#sinceMs)
-    return query === null ? all : selectHistory(all, query)
+    const fullHistory = this.#history.read(this.#sinceMs)
+    return query === null ? fullHistory : selectHistory(fullHistory, query)
   }
 
   pageCount(): number {
-    const large = [
+    const largeTrackers = [
       this.#clients,
       this.#produced,
       this.#consumed,
       this.#commits,
       this.#members,
-      this.#ids,
+      this.#transactionalIds,
       this.#offsets,
       this.#errors,
     ]
-    return 1 + Math.floor(large.reduce((sum, { table }) => sum + table.size, 0) / rowsPerPage)
+    return 1 + Math.floor(largeTrackers.reduce((sum, { table }) => sum + table.size, 0) / rowsPerPage)
   }
 
   activityPage(scope: Scope, page: Page): ClientActivity {
     const activity = readPage(page, () => this.activity(scope))
+    // Only the first page reports the evicted rows, because merging adds up the pages.
     return page.index === 0 ? activity : { ...activity, forgotten: 0 }
   }
 
@@ -272,15 +281,15 @@ export class Traffic implements TrafficQueries {
     this.#history.clear()
     this.#sinceMs = this.#options.clock.nowMs()
     // Members and transactional producers send their settings only once, so `forgetPast` keeps the rows of those that are still there.
-    const lasting: readonly object[] = [this.#members.table, this.#ids.table]
-    for (const table of this.#tables())
-      if (lasting.includes(table)) table.forgotten = 0
+    const retainedTables: readonly object[] = [this.#members.table, this.#transactionalIds.table]
+    for (const table of this.#listTables())
+      if (retainedTables.includes(table)) table.forgotten = 0
       else table.clear()
     this.#produced.grownTopics.clear()
     this.signIns.beginAgain()
     this.wrongPorts.table.clear()
     this.#members.forgetPast()
-    this.#ids.forgetPast()
+    this.#transactionalIds.forgetPast()
   }
 
   recorded(watcherId: number, keys: readonly string[] | null): RecordedRequests {
@@ -297,43 +306,48 @@ export class Traffic implements TrafficQueries {
   }
 
   connectedTransactionalIds(): string[] {
-    return this.#ids.connected()
+    return this.#transactionalIds.connected()
   }
 
+  /** Undoes the deliveries that were recorded for a Fetch response which a fault has kept from the client. */
   #retractFetch(connection: Connection, { error, topic }: Fault): void {
-    const onlyTopic = error === undefined || fetchSessionErrors.some(it => it === error) ? undefined : topic
-    this.#consumed.retract(connection, onlyTopic)
-    this.#history.deliveries.retract(connection.fetches, onlyTopic)
+    const affectsWholeResponse = error === undefined || fetchSessionErrors.some(it => it === error)
+    const affectedTopic = affectsWholeResponse ? undefined : topic
+    this.#consumed.retract(connection, affectedTopic)
+    this.#history.deliveries.retract(connection.fetches, affectedTopic)
   }
 
-  /** Only errors that reach the client count. A producer that aborts while it shuts down has lost nothing, whatever the response. */
-  #countsErrors({ api, request, connection, isFaulted }: Exchange, nowMs: number): boolean {
+  /**
+   * Errors do not count if they never reach the client, or just after this process was paused. Neither do errors of an EndTxn
+   * that aborts: a producer that aborts while it shuts down has lost nothing, whatever the response.
+   */
+  #shouldCountErrors({ api, request, connection, isFaulted }: Exchange, nowMs: number): boolean {
     if (isFaulted || connection.closedMs !== null || this.#pauses.isRecovering(nowMs)) return false
     return api !== endTxn || (request as RequestOf<typeof endTxn>).committed
   }
 
-  #tables() {
-    const producerTrackers = [this.#produced, this.#producers, this.#ids]
+  #listTables() {
+    const producerTrackers = [this.#produced, this.#producers, this.#transactionalIds]
     const consumerTrackers = [this.#consumed, this.#commits, this.#members, this.#offsets, this.#incidents]
     return [this.#clients, this.#errors, this.#faultHits, this.#metadata, ...producerTrackers, ...consumerTrackers].map(
       ({ table }) => table,
     )
   }
 
-  #observersOf(api: Api): readonly ApiObserver[] {
+  #listObservers(api: Api): readonly ApiObserver[] {
     return this.#observers.get(api.key) ?? noObservers
   }
 
-  #connectionOf(peer: Peer, clientId: string | null): Connection | typeof peerNode {
-    const known = this.#connections.get(peer)
-    if (known !== undefined) return known
-    const connection = this.#options.isNode(clientId ?? '') ? peerNode : newConnection(peer, this.#options.clock.nowMs())
+  #findOrAddConnection(peer: Peer, clientId: string | null): Connection | typeof nodeConnection {
+    const knownConnection = this.#connections.get(peer)
+    if (knownConnection !== undefined) return knownConnection
+    const connection = this.#options.isNode(clientId ?? '') ? nodeConnection : newConnection(peer, this.#options.clock.nowMs())
     this.#connections.set(peer, connection)
-    if (connection !== peerNode) peer.whenClosed?.(end => this.#closed(connection, peer, end))
+    if (connection !== nodeConnection) peer.whenClosed?.(end => this.#onClosed(connection, peer, end))
     return connection
   }
 
-  #closed(connection: Connection, peer: Peer, end: ConnectionEnd): void {
+  #onClosed(connection: Connection, peer: Peer, end: ConnectionEnd): void {
     const nowMs = this.#options.clock.nowMs()
     connection.closedMs = nowMs
     connection.fetches.closedMs = nowMs

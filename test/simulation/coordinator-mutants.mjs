@@ -230,8 +230,8 @@ export const coordinatorMutants = [
     seed: 2,
     why: 'they are not read any more (CG-03)',
     file: `${groups}/consumer/leave.ts`,
-    find: `else refreshEpoch(draft, context, nowMs, true)`,
-    put: `else refreshEpoch(draft, context, nowMs, false)`,
+    find: `else refreshEpoch(draft, context, nowMs, { hasChangedMembers: true })`,
+    put: `else refreshEpoch(draft, context, nowMs, { hasChangedMembers: false })`,
     workload: 'groups',
   },
   {

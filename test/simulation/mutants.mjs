@@ -56,8 +56,8 @@ export const mutants = [
     name: 'histories are not compared',
     why: 'a follower keeps records that its leader never had (FETCH-07)',
     file: 'broker-core/broker/server/fetch/read-partition.ts',
-    find: `return isSame ? undefined : end`,
-    put: `return isSame || end.epoch >= 0 ? undefined : end`,
+    find: `return hasSameHistory ? undefined : end`,
+    put: `return hasSameHistory || end.epoch >= 0 ? undefined : end`,
   },
   {
     name: 'does not truncate when told to',
@@ -141,9 +141,8 @@ export const mutants = [
     seed: 2,
     why: 'it stays in sync although it lost records (LEAD-06, KIP-966)',
     file: 'broker-core/broker/controller/decisions/register-broker.ts',
-    find: `if (!isSame && request.previousBrokerEpoch !== known?.brokerEpoch)
-    records.push(...uncleanShutdownRecords(state, request.brokerId))
-  else if (isRestart) records.push(...cleanRestartRecords(state, known, request))`,
+    find: `if (isUncleanStart) records.push(...uncleanShutdownRecords(state, request.brokerId))
+  else if (isRestart) records.push(...cleanRestartRecords(state, registered, request))`,
     put: ``,
   },
   {

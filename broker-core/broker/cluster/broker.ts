@@ -1,3 +1,7 @@
+// Starts one broker: opens its log directories and listeners, joins the metadata quorum, and connects the components that handle
+// requests. `RunningBroker` is the handle with which the app, the CLI and tests control it. Ids such as REPL-19 refer to
+// docs/rules.
+
 import type { ContinuedOffset } from '../replication/continued-offsets.ts'
 import type { ClusterSettings, SettingsResult } from '../controller/decisions/cluster-settings.ts'
 import { emptyImage, type MetadataView } from '../controller/image.ts'
@@ -50,11 +54,12 @@ export interface RunningBroker {
   readonly clusterId: string
   /** Resolves when the broker is registered, unfenced and caught up with the metadata; rejects when it stops or fails before. */
   readonly ready: Promise<void>
-  /** How far this node has applied the metadata log. */
+  /** The offset up to which this node has applied the metadata log. */
   metadataOffset(): number
   /**
-   * Controlled shutdown (REPL-19), flush, checkpoints, clean-shutdown marker. Resolves when everything has ended; safe to call
-   * again. `handsOver: false` leaves out the first step, for brokers that end together: nobody would be left to take over.
+   * Performs a controlled shutdown (REPL-19), flushes the logs, and writes the checkpoints and the clean-shutdown marker.
+   * Resolves when everything has stopped, and is safe to call again. `handsOver: false` skips the controlled shutdown. Use it
+   * when all brokers stop together, because no broker would be left to take over leadership.
    */
   stop(how?: { readonly handsOver: boolean }): Promise<void>
   /**
@@ -73,14 +78,14 @@ export interface RunningBroker {
    * Undefined unless this node is the active controller.
    */
   settings(replacement?: ClusterSettings): Promise<SettingsResult | undefined>
-  /** For slices: appends batches at the offsets that they have, if this broker leads the partition. */
+  /** Imports batches from a slice of another cluster with their original offsets, if this broker leads the partition. */
   place(placed: PlacedBatches): KafkaErrorName
   /**
    * Prepares the first log directory for being copied or linked while this thread is blocked. Returns the files that a clean stop would
    * add, or none if the preparation failed: the copy is then like the directory after a crash.
    */
   readyForCopy(): StopFiles
-  /** Does one task for one replica now. Rejects with StorageFailure. */
+  /** Runs a maintenance task on one replica immediately. Rejects with StorageFailure. */
   maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult>
   /**
    * The permissions that users have needed. The users in `learning` may do everything from now on, so that the report shows all that
@@ -95,13 +100,16 @@ export interface RunningBroker {
   readonly failed: Promise<Error>
 }
 
-/** What the owner of a broker learns while it happens. */
+/** Hooks for the code that starts a broker. */
 interface BrokerObserver {
-  /** While it opens its directories after an unclean stop, one after the other. */
+  /** Reports the progress of log recovery after an unclean shutdown, for one log directory after the other. */
   onRecovery?(progress: RecoveryProgress): void
-  /** Before this node, as the active controller, changes feature levels. */
+  /** Called before this node, as the active controller, changes feature levels. */
   readonly beforeLevels?: BeforeLevels | undefined
-  /** For brokers that start together: clients are held until this resolves, and the metadata has reached the offset that it gives. */
+  /**
+   * For brokers that start together. Client requests are delayed until this resolves to a metadata offset, and this broker has
+   * reached that offset.
+   */
   readonly clusterReady?: Promise<number> | undefined
 }
 
@@ -113,41 +121,42 @@ type StartBroker = (config: BrokerConfig, env: Env, observer?: BrokerObserver, f
  */
 export const startBroker: StartBroker = async (initialConfig, hostEnv, observer = {}, faults) => {
   if (!initialConfig.isBroker) return startControllerOnly(initialConfig, hostEnv)
-  // A copy, because `changeSecurity` changes the properties while the broker is running.
-  const given = new Map(initialConfig.given)
-  const config = { ...initialConfig, given }
+  // `given` holds the configured broker properties. They are copied, because `changeSecurity` changes them at run time.
+  const properties = new Map(initialConfig.given)
+  const config = { ...initialConfig, given: properties }
   const env = { ...hostEnv, logger: new BrokerLoggers(hostEnv.logger) }
   const failure = brokerFailure()
-  // Storage asks for topic configurations before there is any metadata.
-  const newest: { metadata?: MetadataView } = {}
-  const nothingKnown = emptyImage('')
+  // Storage needs topic configurations before there is any metadata, so `metadata` is set once the node has been opened.
+  const lateBound: { metadata?: MetadataView } = {}
+  const imageBeforeStart = emptyImage('')
   const layers: BrokerLayers = {
     nodeId: config.nodeId,
     given: config.given,
-    image: () => newest.metadata?.image() ?? nothingKnown,
+    image: () => lateBound.metadata?.image() ?? imageBeforeStart,
   }
-  const traffic = clientTraffic(env, layers)
+  const traffic = createTrafficMonitor(env, layers)
   const readConfigs = () => waitingForLocks(env, () => readStoredConfigs(config, env))
   const security = await brokerSecurity({ config, env, layers, traffic, readStoredConfigs: readConfigs })
-  const shared = { config, given, env, layers, security, traffic, faults }
+  const shared = { config, given: properties, env, layers, security, traffic, faults }
   const settings = coordinatorSettings(config, layers)
-  // A disk failure is fatal during the start. Once the broker is running, it only takes its directory offline.
-  const diskFailed: { report(failure: StorageFailure): void } = { report: failure.fail }
+  // A disk failure is fatal during the start. Once the broker is running, the handler is replaced by one that takes only the
+  // failed directory offline.
+  const diskFailureHandler: { report(failure: StorageFailure): void } = { report: failure.fail }
   const storage = waitingForLocks(env, () =>
     openStorage(config, env, {
       configOf: topic => effectiveTopicConfig(layers, topic),
       cordoned: paths => cordonedAmong(brokerValue(layers, cordonedDirectoriesProperty) ?? '', paths),
       // No producer expires before the metadata says how long to remember it.
       producerIdExpirationMs: () =>
-        newest.metadata === undefined ? Number.POSITIVE_INFINITY : Number(brokerValue(layers, 'producer.id.expiration.ms')),
-      onFailure: error => diskFailed.report(error),
+        lateBound.metadata === undefined ? Number.POSITIVE_INFINITY : Number(brokerValue(layers, 'producer.id.expiration.ms')),
+      onFailure: error => diskFailureHandler.report(error),
       onRecoveryProgress: progress => observer.onRecovery?.(progress),
     }),
   )
   const { listeners, node } = await openNode(config, security, env, storage, failure.fail)
-  newest.metadata = node.metadata
+  lateBound.metadata = node.metadata
   const connectToBroker = brokerConnector(shared, node.metadata)
-  const serving = servingParts(
+  const requestHandling = createRequestHandling(
     { ...shared, connectToBroker },
     {
       node,
@@ -155,11 +164,11 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
       settings,
       beforeLevels: observer.beforeLevels,
       bug: failure.fail,
-      storageFailed: error => diskFailed.report(error),
+      storageFailed: error => diskFailureHandler.report(error),
     },
   )
-  const running = runBroker({ ...shared, ...serving, failure, storage, listeners, node }, observer.clusterReady)
-  diskFailed.report = running.diskFailed
+  const running = runBroker({ ...shared, ...requestHandling, failure, storage, listeners, node }, observer.clusterReady)
+  diskFailureHandler.report = running.diskFailed
   return running.broker
 }
 
@@ -178,12 +187,13 @@ interface OpenedParts {
   readonly storage: OpenStorage
   readonly settings: CoordinatorSettings
   readonly beforeLevels: BeforeLevels | undefined
+  /** Reports an unexpected error, which stops the broker. */
   bug(error: unknown): void
   storageFailed(error: StorageFailure): void
 }
 
-/** Everything that answers requests. None of it can prevent a start. */
-function servingParts(shared: SharedParts, { beforeLevels, bug, node, settings, storage, storageFailed }: OpenedParts) {
+/** Creates the components that handle requests: replicas, coordinators and dispatchers. None of them can prevent a start. */
+function createRequestHandling(shared: SharedParts, { beforeLevels, bug, node, settings, storage, storageFailed }: OpenedParts) {
   const { config, env } = shared
   const topics = topicCreation({
     controller: node.channel,
@@ -201,6 +211,7 @@ function servingParts(shared: SharedParts, { beforeLevels, bug, node, settings, 
     internalTopics: topics.internalTopics,
     brokerEpoch: node.brokerEpoch,
   })
+  // The share partitions and the data plane refer to each other, so the replicas are looked up lazily.
   const replicas = () => data.replicas
   const shares = shareWiring({ ...shared, metadata: node.metadata, store: coordinators.shareStore, topics, replicas, bug })
   const data: DataPlane = dataPlane({
@@ -232,7 +243,7 @@ function servingParts(shared: SharedParts, { beforeLevels, bug, node, settings, 
   return { ...dispatches, data, coordination: coordinators, shares }
 }
 
-const clientTraffic = ({ clock, compression }: Env, layers: BrokerLayers): Traffic =>
+const createTrafficMonitor = ({ clock, compression }: Env, layers: BrokerLayers): Traffic =>
   new Traffic({
     clock,
     compression,
@@ -241,7 +252,10 @@ const clientTraffic = ({ clock, compression }: Env, layers: BrokerLayers): Traff
     isNode: id => nodeClientId.test(id),
   })
 
-/** The steps that can still prevent a start: a port may be taken, the metadata log may be damaged. */
+/**
+ * Opens the listeners and the metadata log. This fails if a port is taken or the log is damaged, and then releases the log
+ * directories.
+ */
 async function openNode(
   config: BrokerConfig,
   security: BrokerSecurity,

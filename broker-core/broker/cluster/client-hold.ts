@@ -14,8 +14,11 @@ export const clusterWaitMs = 10_000
 
 /** Delays the requests of clients while a broker starts. Other brokers are served, so that replicas can catch up meanwhile. */
 export class ClientHold {
-  /** Undefined once released. Only a connection's first frame is sure to have a client id: SASL tokens may come without a header. */
-  #isExempt: WeakMap<RequestOrigin, boolean> | undefined = new WeakMap()
+  /**
+   * Whether each connection is exempt from the delay; undefined after `release`. The first frame decides, because only that one
+   * is sure to have a client id: SASL tokens may come without a header.
+   */
+  #exemptionByConnection: WeakMap<RequestOrigin, boolean> | undefined = new WeakMap()
   #resolve: () => void = () => {}
   readonly #released = new Promise<void>(resolve => (this.#resolve = resolve))
 
@@ -23,22 +26,22 @@ export class ClientHold {
     return {
       served: dispatch.served,
       handle: (frame, caller) =>
-        this.#holds(frame, caller) ? this.#handleLater(dispatch, frame, caller) : dispatch.handle(frame, caller),
+        this.#mustDelay(frame, caller) ? this.#handleLater(dispatch, frame, caller) : dispatch.handle(frame, caller),
     }
   }
 
   release(): void {
-    this.#isExempt = undefined
+    this.#exemptionByConnection = undefined
     this.#resolve()
   }
 
-  #holds(frame: Uint8Array, caller: RequestOrigin): boolean {
-    if (this.#isExempt === undefined) return false
-    if (!this.#isExempt.has(caller)) {
+  #mustDelay(frame: Uint8Array, caller: RequestOrigin): boolean {
+    if (this.#exemptionByConnection === undefined) return false
+    if (!this.#exemptionByConnection.has(caller)) {
       const clientId = clientIdOf(frame) ?? ''
-      this.#isExempt.set(caller, clientId === setupClientId || nodeClientId.test(clientId))
+      this.#exemptionByConnection.set(caller, clientId === setupClientId || nodeClientId.test(clientId))
     }
-    return this.#isExempt.get(caller) === false
+    return this.#exemptionByConnection.get(caller) === false
   }
 
   async #handleLater(dispatch: Dispatch, frame: Uint8Array, caller: RequestOrigin): Promise<Reply> {

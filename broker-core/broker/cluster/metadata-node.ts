@@ -1,3 +1,6 @@
+// Assembles the KRaft side of a node: its Raft replica of the metadata log, the loader that turns committed records into a
+// metadata image, the controller, and the node's registrations with the active controller.
+
 import { assert } from '../../kafka/base/assert.ts'
 import { uuidFromRandom } from '../../kafka/base/bytes/uuid.ts'
 import { createRaftNode } from '../consensus/node.ts'
@@ -39,7 +42,7 @@ interface MetadataNodeOptions {
   readonly env: Env
   readonly storage: OpenStorage
   readonly listeners: ListenerPair
-  /** A broken invariant of the quorum, or a failure of its log. */
+  /** Reports a broken invariant of the quorum, or a failure of its log. The node then stops. */
   bug(error: unknown): void
 }
 
@@ -51,7 +54,7 @@ export interface MetadataNode {
   readonly metadata: MetadataLoader
   readonly controller: Controller
   readonly channel: ControllerChannel
-  /** Epoch of this run; -1 before registration. */
+  /** The broker epoch since this node last started; -1 before registration. */
   brokerEpoch(): number
   /** See `RunningRegistration`. */
   reportLogEnds: RunningRegistration['reportLogEnds']
@@ -59,7 +62,7 @@ export interface MetadataNode {
   join(): void
   /** Joins the quorum and registers as a broker. The controller listener must already serve. */
   start(): RunningRegistration
-  /** Tells the controller the listeners of this configuration, if they are not those that it knows. */
+  /** Sends the listeners of this configuration to the controller, if they differ from the registered ones. */
   announce(config: BrokerConfig): Promise<void>
   /** Tells the active controller that the protocol of this node's controller listener has changed. */
   registerControllerAgain(): void
@@ -72,10 +75,10 @@ export interface MetadataNode {
 export function metadataNode(options: MetadataNodeOptions): MetadataNode {
   const { config, storage } = options
   const env: Env = { ...options.env, timers: guardedTimers(options.env.timers, options.bug) }
-  const { connect, raft, leave } = openQuorum(options, env)
-  const hosted = readHostedNodes(config.given)
-  const incarnationId = createIncarnationId(uuidFromRandom(env.random.bytes(16)), hosted)
-  const metadata = metadataLoader({ ...env, clusterId: storage.clusterId, correct: it => withCurrentAddresses(it, hosted) })
+  const { connect, raft, closeQuorum } = openQuorum(options, env)
+  const hostedNodes = readHostedNodes(config.given)
+  const incarnationId = createIncarnationId(uuidFromRandom(env.random.bytes(16)), hostedNodes)
+  const metadata = metadataLoader({ ...env, clusterId: storage.clusterId, correct: it => withCurrentAddresses(it, hostedNodes) })
   raft.subscribe(levelGuard(() => raft.highWatermark))
   raft.subscribe(metadata.listener)
   metadata.snapshotInto(raft, {
@@ -118,7 +121,7 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
       registration = registerBroker({ ...registrationOptions(options, channel, metadata), incarnationId })
       return registration
     },
-    announce: async next => await registration?.announce(endpointsOf(next, options.listeners)),
+    announce: async nextConfig => await registration?.announce(listAdvertisedEndpoints(nextConfig, options.listeners)),
     registerControllerAgain() {
       stopControllerRegistration()
       stopControllerRegistration = registerAsController(config, channel, env)
@@ -126,12 +129,12 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
     async stop() {
       stopComponents()
       await raft.stop()
-      leave()
+      closeQuorum()
     },
     kill() {
       stopComponents()
       raft.abandon()
-      leave()
+      closeQuorum()
     },
   }
 }
@@ -155,8 +158,8 @@ function registerAsController({ controllerListener, ...config }: BrokerConfig, c
 }
 
 /** Only nodes that can lead the quorum write the first records of a cluster. */
-function readBootstrap({ controllerListener, logDirectories: [first] }: BrokerConfig, env: Env) {
-  return controllerListener === undefined || first === undefined ? undefined : readBootstrapFile(first, env)
+function readBootstrap({ controllerListener, logDirectories: [firstDirectory] }: BrokerConfig, env: Env) {
+  return controllerListener === undefined || firstDirectory === undefined ? undefined : readBootstrapFile(firstDirectory, env)
 }
 
 /** Returns this node's raft node, its connector to other controllers, and a function that closes its log and connections. */
@@ -172,9 +175,9 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
   const log = openRaftLog({ directory, disk, clock: env.clock, codecs: env, logger: env.logger })
   const requestTimeoutMs = configNumber(config, 'controller.quorum.request.timeout.ms')
   // The connector and the peers need the raft node, which is created from them.
-  const known: { raft?: RaftNode } = {}
-  const connect = controllerConnector({ ...options, env }, () => known.raft?.leaderAndEpoch().leaderId)
-  const peers = raftPeers({ nodeId, endpointsOf: id => known.raft?.endpointsOf(id) ?? [], requestTimeoutMs, connect })
+  const lateBound: { raft?: RaftNode } = {}
+  const connect = controllerConnector({ ...options, env }, () => lateBound.raft?.leaderAndEpoch().leaderId)
+  const peers = raftPeers({ nodeId, endpointsOf: id => lateBound.raft?.endpointsOf(id) ?? [], requestTimeoutMs, connect })
   const raft = createRaftNode({
     nodeId,
     directoryId,
@@ -199,11 +202,11 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
       fetchTimeoutMs: configNumber(config, 'controller.quorum.fetch.timeout.ms'),
     },
   })
-  known.raft = raft
+  lateBound.raft = raft
   return {
     raft,
     connect,
-    leave() {
+    closeQuorum() {
       peers.close()
       log.close()
     },
@@ -216,8 +219,10 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
  */
 function checkForLostLog({ config, storage }: MetadataNodeOptions, disk: Disk): boolean {
   const hasPartitions = storage.directories.all.some(directory => [...directory.logs()].length > 0)
-  if (!hasPartitions || config.controllerListener === undefined || hasStoredRecords(storage.metadataLogPath, disk)) return false
+  if (!hasPartitions || config.controllerListener === undefined) return false
+  if (hasStoredRecords(storage.metadataLogPath, disk)) return false
   const voterCount = Math.max(config.voters.length, config.bootstrapServers.length)
+  // Of two voters, neither can be elected without the other. So this node only abstains in a larger quorum.
   const othersHaveMajority = voterCount > 2
   if (!isOnlyVoter(config, config.controllerListener.port)) return othersHaveMajority
   throw new LogDirectoryRefused(
@@ -234,37 +239,39 @@ function isOnlyVoter({ nodeId, voters, bootstrapServers }: BrokerConfig, control
 /** The static voters by id. If this node is configured with port 0, its entry gets the port that it has bound. */
 function listVoters({ config, listeners }: MetadataNodeOptions): Map<number, Endpoint> {
   const voters = new Map<number, Endpoint>(config.voters.map(({ nodeId, host, port }) => [nodeId, { host, port }]))
-  const own = voters.get(config.nodeId)
-  if (own?.port === 0 && listeners.controller !== undefined)
-    voters.set(config.nodeId, { ...own, port: listeners.controller.port })
+  const ownEndpoint = voters.get(config.nodeId)
+  if (ownEndpoint?.port === 0 && listeners.controller !== undefined)
+    voters.set(config.nodeId, { ...ownEndpoint, port: listeners.controller.port })
   return voters
 }
 
 /** The address of this node's controller listener, as other nodes learn it. */
 function controllerListeners({ config, listeners }: MetadataNodeOptions): VoterListener[] {
-  const { controllerListener: own } = config
-  if (own === undefined || listeners.controller === undefined) return []
-  return [{ name: own.name, host: own.host, port: own.advertisedPort ?? listeners.controller.port }]
+  const { controllerListener: listener } = config
+  if (listener === undefined || listeners.controller === undefined) return []
+  return [{ name: listener.name, host: listener.host, port: listener.advertisedPort ?? listeners.controller.port }]
 }
 
 /** A node asks other nodes for the leader, never itself. */
 const isOwnListener = (options: MetadataNodeOptions, server: Endpoint): boolean =>
   controllerListeners(options).some(listener => isSameEndpoint(listener, server))
 
+/** Returns the id that a listener's security protocol has on the wire. */
 const protocolNumber = (config: Pick<BrokerConfig, 'given'>, listener: string): number =>
   securityProtocols.indexOf(protocolOf(config.given, listener))
 
-function endpointsOf(config: BrokerConfig, listeners: ListenerPair) {
-  const endpoint = ({ host, name, port }: ListenerConfig, realPort: number | undefined) => ({
+/** A listener that is configured with port 0 is advertised with the port that it has bound. */
+function listAdvertisedEndpoints(config: BrokerConfig, listeners: ListenerPair) {
+  const toEndpoint = ({ host, name, port }: ListenerConfig, boundPort: number | undefined) => ({
     name,
     host,
     securityProtocol: protocolNumber(config, name),
-    port: port === 0 ? (realPort ?? 0) : port,
+    port: port === 0 ? (boundPort ?? 0) : port,
   })
   return [
-    endpoint(config.advertised, listeners.client.port),
-    ...config.otherListeners.flatMap((other, index) =>
-      other.advertised === undefined ? [] : [endpoint(other.advertised, listeners.others[index]?.port)],
+    toEndpoint(config.advertised, listeners.client.port),
+    ...config.otherListeners.flatMap((listener, index) =>
+      listener.advertised === undefined ? [] : [toEndpoint(listener.advertised, listeners.others[index]?.port)],
     ),
   ]
 }
@@ -276,7 +283,7 @@ function registrationOptions(options: MetadataNodeOptions, channel: ControllerCh
     nodeId,
     clusterId: storage.clusterId,
     rack,
-    listeners: endpointsOf(config, listeners),
+    listeners: listAdvertisedEndpoints(config, listeners),
     logDirectoryIds: storage.directories.all.map(directory => directory.directoryId),
     offlineLogDirectoryIds: () =>
       storage.directories.all.filter(directory => directory.failure !== undefined).map(directory => directory.directoryId),
@@ -292,8 +299,8 @@ function registrationOptions(options: MetadataNodeOptions, channel: ControllerCh
 }
 
 /**
- * Timers whose callbacks may fail. An error in a callback (a bug, a failed disk) ends the broker in order instead of its whole
- * thread.
+ * Wraps timers so that an error in a callback (a bug, a failed disk) is passed to `failed`. It then stops the broker in an
+ * orderly way, instead of crashing the whole thread.
  */
 function guardedTimers(timers: Timers, failed: (error: unknown) => void): Timers {
   const guarded = (callback: () => void) => () => {

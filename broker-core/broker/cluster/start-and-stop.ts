@@ -1,3 +1,7 @@
+// Runs a broker whose components have been created. It starts in this order: serve the controller listener, register with the
+// controller, open the replicas, serve the client listeners. It ends by `stop` (a clean shutdown), by `kill` (like a crash), or
+// by a failure, which kills it. Ids such as DISK-38 refer to docs/rules.
+
 import type { Dispatch } from '../server/dispatch.ts'
 import type { ConnectionLimits } from '../server/quotas/connection-limits.ts'
 import { isBusy } from '../../kafka/env/disk.ts'
@@ -44,43 +48,50 @@ interface BrokerParts {
 interface BrokerRun {
   readonly broker: RunningBroker
   /**
-   * DISK-38: takes the partitions of the failed directory offline. Without any directory left, or without the one of the
-   * metadata, the broker ends.
+   * DISK-38: takes the partitions of the failed log directory offline. The broker stops if no directory is left, or if the first
+   * one has failed, which holds the metadata log.
    */
   diskFailed(failure: StorageFailure): void
 }
 
-/** A clean stop of all brokers must fit into 5 s, and the last ones have no quorum left to ask. */
+/**
+ * The timeout of a controlled shutdown. Stopping all brokers must take less than 5 s, and the last ones to stop get no response,
+ * because the quorum is gone.
+ */
 const controlledShutdownMs = 1_500
 const progressEveryMs = 500
 
 /** Starts the parts of a broker in order, and returns the handle that stops them. */
-export function runBroker(wired: BrokerParts, clusterReady: Promise<number> | undefined): BrokerRun {
-  const hold = new ClientHold()
-  const parts: BrokerParts = { ...wired, clientDispatch: listener => hold.wrap(wired.clientDispatch(listener)) }
+export function runBroker(createdParts: BrokerParts, clusterReady: Promise<number> | undefined): BrokerRun {
+  // Requests from clients are delayed until `admitClients`. Other brokers are served earlier.
+  const clientHold = new ClientHold()
+  const parts: BrokerParts = {
+    ...createdParts,
+    clientDispatch: listener => clientHold.wrap(createdParts.clientDispatch(listener)),
+  }
   const { config, data, env, failure, listeners, node, security, storage } = parts
-  /** Set by the first of stop, kill and failure. Later ones get the same promise. */
-  let ending: Promise<void> | undefined
+  /** Set by the first stop, kill or failure. Later calls return the same promise. */
+  let termination: Promise<void> | undefined
   const { controller } = listeners
   controller?.serve(security.dispatch(controller.name, parts.controllerDispatch), parts.controllerLimits)
   const registration = node.start()
   const serving = whenRegistered(node, config.nodeId, registration).then(() => startServing())
   const ready = Promise.all([serving, registration.ready]).then(() => {})
   ready.then(admitClients, (error: unknown) => {
-    // Stopping during the start is not a failure; a refused registration is.
-    if (ending === undefined) failure.fail(error)
+    // `ready` also rejects if the broker is stopped during its start. That is not a failure, but a rejected registration is.
+    if (termination === undefined) failure.fail(error)
   })
 
   async function admitClients(): Promise<void> {
     if (clusterReady !== undefined) await waitForCluster(clusterReady, node.metadata, env.timers)
-    hold.release()
+    clientHold.release()
   }
   async function startServing(): Promise<void> {
-    if (ending !== undefined) return
+    if (termination !== undefined) return
     await followStores(security, node.metadata, config.nodeId)
-    if (ending !== undefined) return
+    if (termination !== undefined) return
     await data.start()
-    if (ending !== undefined) return
+    if (termination !== undefined) return
     for (const directory of storage.directories.online) directory.startMaintenance(maintenanceIntervals(config))
     for (const listener of [listeners.client, ...listeners.others])
       listener.serve(parts.clientDispatch(listener.name), parts.clientLimits(listener.name))
@@ -89,7 +100,7 @@ export function runBroker(wired: BrokerParts, clusterReady: Promise<number> | un
   }
   failure.onFail(error => {
     env.logger.write('error', 'broker.failed', { broker: config.nodeId, kind: error.name, error: failureText(error) })
-    ending ??= killAndLogErrors(parts)
+    termination ??= killAndLogErrors(parts)
   })
 
   return {
@@ -114,12 +125,11 @@ export function runBroker(wired: BrokerParts, clusterReady: Promise<number> | un
       },
       settings: replacement => node.controller.perform(state => decideSettings(state, replacement)),
       releaseLostClients: () => parts.coordination.releaseLostClients(),
-      stop: ({ handsOver } = { handsOver: true }) => (ending ??= stop(parts, handsOver ? registration : undefined)),
-      kill: () => (ending ??= kill(parts)),
+      stop: ({ handsOver } = { handsOver: true }) => (termination ??= stop(parts, handsOver ? registration : undefined)),
+      kill: () => (termination ??= kill(parts)),
     },
     diskFailed(error) {
-      const [first] = storage.directories.all
-      if (storage.directories.online.length === 0 || first?.failure !== undefined) return failure.fail(error)
+      if (hasLostEssentialStorage(storage)) return failure.fail(error)
       for (const directory of storage.directories.all) {
         if (directory.failure !== undefined) data.assignment.directoryFailed(directory.path)
       }
@@ -127,12 +137,17 @@ export function runBroker(wired: BrokerParts, clusterReady: Promise<number> | un
   }
 }
 
+function hasLostEssentialStorage({ directories }: OpenStorage): boolean {
+  const [metadataDirectory] = directories.all
+  return directories.online.length === 0 || metadataDirectory?.failure !== undefined
+}
+
 /** Stops cleanly. If `registration` is given, a controlled shutdown first moves leadership to other brokers. */
 async function stop(parts: BrokerParts, registration: RunningRegistration | undefined): Promise<void> {
   const { config, data, env, listeners, node, storage } = parts
   if (registration?.state() === 'running' && configBoolean(config, 'controlled.shutdown.enable')) {
-    const answer = await Promise.race([registration.controlledShutdown(controlledShutdownMs), whenAlone(node, config.nodeId)])
-    env.logger.write('info', 'broker.controlled-shutdown', { broker: config.nodeId, answer })
+    const outcome = await Promise.race([registration.controlledShutdown(controlledShutdownMs), whenAlone(node, config.nodeId)])
+    env.logger.write('info', 'broker.controlled-shutdown', { broker: config.nodeId, answer: outcome })
   }
   data.assignment.resignAll()
   parts.shares.close()
@@ -145,7 +160,7 @@ async function stop(parts: BrokerParts, registration: RunningRegistration | unde
   env.logger.write('info', 'broker.stopped', { broker: config.nodeId })
 }
 
-/** A disk failure costs this directory its clean-shutdown marker, not the others. The lock is released anyway. */
+/** If closing fails, only this directory is left without a clean-shutdown marker. Its lock is released in any case. */
 async function closeDirectory({ config, env, node }: BrokerParts, directory: LogDirectory): Promise<void> {
   let reportedMs = env.clock.monotonicMs()
   // Closing thousands of logs takes seconds. Report progress, so that the caller can tell this from a broker that hangs.
@@ -162,6 +177,7 @@ async function closeDirectory({ config, env, node }: BrokerParts, directory: Log
   }
 }
 
+/** Returns the files that a clean shutdown would add to the first log directory; none if it has failed or a file is locked. */
 function readyForCopy({ node, storage }: BrokerParts): StopFiles {
   try {
     return storage.directories.all[0]?.readyForCopy(node.brokerEpoch()) ?? new Map()
@@ -207,8 +223,8 @@ function whenAlone(node: MetadataNode, nodeId: number): Promise<'alone'> {
 }
 
 /**
- * Resolves when this node's metadata contains the registration of this run. Everything before it is known then, so that no role
- * of an earlier run is taken up on the way.
+ * Resolves when this node's metadata contains its current registration. All earlier records have been applied by then, so the
+ * broker cannot become leader or follower because of a record from before its restart.
  */
 function whenRegistered(node: MetadataNode, nodeId: number, registration: RunningRegistration): Promise<void> {
   const isRegistered = () => {

@@ -1,3 +1,8 @@
+// The shared state of one KRaft node. The node has one role at a time, such as follower, candidate or leader. The behaviour of
+// each role is in its own file, and works on the `Core` defined here. Example: when a candidate wins an election, it calls
+// `become` with the leader role. That persists the election state, ends the candidate's timer and work, and starts those of the
+// leader.
+
 import type { CancelTimer, Clock, Random, Timers } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { Endpoint } from '../../kafka/env/network.ts'
@@ -52,7 +57,8 @@ interface RaftTimeouts {
   /** How long the leader holds a fetch when there is nothing new. */
   readonly fetchMaxWaitMs: number
   /**
-   * The longest first wait after a start. The pre-vote makes an early election harmless, and three new nodes are ready sooner.
+   * The maximum delay before the first election after a start. It is short, so that a new cluster is ready sooner. The pre-vote
+   * makes an early election harmless.
    */
   readonly firstElectionDelayMaxMs: number
 }
@@ -67,9 +73,9 @@ const defaultRaftTimeouts: RaftTimeouts = {
 
 /** What a follower remembers about one leader. */
 interface Following {
-  /** Monotonic: when this node may send its next UpdateRaftVoter to the leader. */
+  /** The monotonic time at which this node may send its next UpdateRaftVoter to the leader. */
   updateAgainMs: number
-  /** Monotonic: when this node may ask again to become a voter. */
+  /** The monotonic time at which this node may send its next request to become a voter. */
   joinAgainMs: number
 }
 
@@ -80,7 +86,7 @@ export interface Core {
   readonly nodeId: number
   readonly self: ReplicaKey
   readonly members: Members
-  /** According to the latest voters in the log, committed or not. */
+  /** Whether this node is in the latest voter set of the log, committed or not. */
   readonly isVoter: boolean
   /** Whether this node stands for election: it is a voter, or its removal may not be committed yet. */
   readonly canBeCandidate: boolean
@@ -112,16 +118,18 @@ export interface Core {
   spawn(work: Promise<void>): void
   /** Resolves after `delayMs`, also when the role has changed meanwhile. */
   pause(delayMs: number): Promise<void>
-  /** Call it after records were appended. Returns true when some of them concern the quorum itself. */
+  /** Call it after records were appended. Returns true if they change the voters or kraft.version. */
   logGrew(): boolean
-  /** Never goes back. Hands newly committed batches to the listeners. */
+  /** Delivers newly committed batches to the listeners. The high watermark never decreases. */
   advanceHighWatermark(to: number): void
-  /** After a snapshot from the leader has replaced the log. */
+  /** Call it after a snapshot from the leader has replaced the log. */
   snapshotLoaded(id: OffsetAndEpoch): void
+  /** Resolves to true when the record at `offset` is committed, or to false if this node stops leading `epoch` first. */
   whenCommitted(offset: number, epoch: number): Promise<boolean>
   subscribe(listener: RaftListener): void
   /** Loads the latest snapshot into the listeners and restores the persisted role. */
   open(): void
+  /** Ends the current role and its timer for good. */
   shut(): void
 }
 
@@ -144,8 +152,8 @@ class Node implements Core {
   stopped = false
   leading: Leading | undefined
   following: Following | undefined
-  readonly #enter: (core: Core) => void
-  readonly #leave: (core: Core) => void
+  readonly #enterRole: (core: Core) => void
+  readonly #leaveRole: (core: Core) => void
   readonly #delivery: RaftDelivery
   #cancelRoleTimer: CancelTimer = () => {}
 
@@ -163,12 +171,12 @@ class Node implements Core {
       bootstrapServers: options.bootstrapServers ?? [],
       voterAddresses: options.voterAddresses,
       listenerName: options.listeners?.[0]?.name ?? 'CONTROLLER',
-      own: options.listeners?.[0],
+      ownEndpoint: options.listeners?.[0],
     })
     this.members.load()
     this.role = restoredRole(options.state.load(), log.lastEpoch, nodeId)
-    this.#enter = enter
-    this.#leave = leave
+    this.#enterRole = enter
+    this.#leaveRole = leave
     this.#delivery = new RaftDelivery(log, options.timers, () => ({
       leaderId: this.leaderId(),
       epoch: this.role.epoch,
@@ -206,16 +214,17 @@ class Node implements Core {
     const before = electionStateOf(this.role, this.self)
     const role = move(this.role, next, this.self)
     const after = electionStateOf(role, this.self)
-    if (!isSameElection(before, after)) this.#save(after)
+    if (!isSameElection(before, after)) this.#saveElectionState(after)
     this.#cancelRoleTimer()
-    this.#leave(this)
+    this.#leaveRole(this)
     this.role = role
     this.turn += 1
     this.hasFetched = false
     if (role.kind === 'leader') this.electionAttempts = 0
     this.#delivery.announce()
+    // Callers that wait for a commit in an epoch that this node no longer leads get a negative result.
     this.#delivery.lose(role.kind === 'leader' ? role.epoch : undefined)
-    this.#enter(this)
+    this.#enterRole(this)
   }
 
   observeEpoch(epoch: number, leaderId: number | undefined): boolean {
@@ -250,14 +259,19 @@ class Node implements Core {
     const before = this.members.inForce
     if (!this.members.grew()) return false
     const { kraftVersion, voters, votersOffset } = this.members.inForce
-    const names = [...voters.values()].map(keyText).join(', ')
-    this.options.logger.write('info', 'raft.voters', { node: this.nodeId, offset: votersOffset, kraftVersion, voters: names })
-    // The state file also names directories when the node votes by them.
-    if (kraftVersion !== before.kraftVersion) this.#save(electionStateOf(this.role, this.self))
+    const voterNames = [...voters.values()].map(keyText).join(', ')
+    this.options.logger.write('info', 'raft.voters', {
+      node: this.nodeId,
+      offset: votersOffset,
+      kraftVersion,
+      voters: voterNames,
+    })
+    // The format of the state file depends on kraft.version: from version 1 on, a vote includes the candidate's directory id.
+    if (kraftVersion !== before.kraftVersion) this.#saveElectionState(electionStateOf(this.role, this.self))
     return true
   }
 
-  #save(state: ElectionState): void {
+  #saveElectionState(state: ElectionState): void {
     this.options.state.save(state, this.members.inForce.kraftVersion)
   }
 
@@ -285,14 +299,14 @@ class Node implements Core {
     // The snapshot at offset 0, from formatting, names the voters but contains nothing that was ever committed.
     if (snapshot !== undefined && snapshot.endOffset > 0) this.#delivery.snapshotLoaded(snapshot)
     this.#delivery.announce()
-    this.#enter(this)
+    this.#enterRole(this)
   }
 
   shut(): void {
     this.stopped = true
     this.turn += 1
     this.#cancelRoleTimer()
-    this.#leave(this)
+    this.#leaveRole(this)
     this.#delivery.stop()
   }
 }

@@ -23,26 +23,33 @@ interface MembersOptions {
   /** Name of the controller listener. */
   readonly listenerName: string
   /** The address on which this node listens. */
-  readonly own: Endpoint | undefined
+  readonly ownEndpoint: Endpoint | undefined
 }
 
 /** How many addresses of other nodes are remembered. The oldest is dropped first. */
 const addressesMax = 32
 
-/** The members of the quorum according to this node's log, and their addresses. Call it whenever the log changes. */
+/** As in Kafka, the bootstrap servers have the node ids -2, -3 and so on. */
+const firstBootstrapServerId = -2
+
+/**
+ * The voters of the quorum according to this node's log, and the addresses of other nodes. The owner of the log must report each
+ * change of it: `grew` after an append, `truncated` after a truncation, `covered` after a snapshot has removed the start of the
+ * log, and `replaced` after a snapshot from the leader has replaced all of it.
+ */
 export class Members {
   readonly #options: MembersOptions
   readonly #history: VoterHistory
   /** The offset up to which the log has been searched for membership records. */
   #seenTo = 0
-  /** Addresses that nodes gave of themselves since this process started: more recent than any record. */
-  readonly #ownAddresses = new Map<number, Endpoint>()
-  /** Addresses that other nodes reported. */
-  readonly #reportedAddresses = new Map<number, Endpoint>()
+  /** Addresses that nodes reported for themselves since this process started. They are more recent than any record. */
+  readonly #selfReportedAddresses = new Map<number, Endpoint>()
+  /** Addresses that a node reported for another node. */
+  readonly #secondHandAddresses = new Map<number, Endpoint>()
 
   constructor(options: MembersOptions) {
     this.#options = options
-    this.#history = new VoterHistory({ kraftVersion: 0, voters: staticSet(options) })
+    this.#history = new VoterHistory({ kraftVersion: 0, voters: buildStaticVoterSet(options) })
   }
 
   /** Reads the latest snapshot and the log above it. */
@@ -67,6 +74,7 @@ export class Members {
     return this.#options.listenerName
   }
 
+  /** The voters other than this node. */
   get others(): readonly Voter[] {
     return [...this.voters.values()].filter(voter => voter.id !== this.#options.self.id)
   }
@@ -76,15 +84,16 @@ export class Members {
   }
 
   /**
-   * True for a voter, and for a former voter until it knows that its removal is committed. The record may be on no other node:
-   * then its log is the most complete one, and no other node can be elected (Raft's dissertation, 4.2.2). It does not count its
-   * own vote.
+   * True for a voter, and for a former voter until it knows that its removal is committed. The removal record may be in no other
+   * log. This node's log is then the most complete one, so no other node could be elected (Raft dissertation, 4.2.2). A former
+   * voter does not count its own vote.
    */
   canBeCandidate(highWatermark: number): boolean {
     const { before, offset } = this.#history.latestChange()
     return this.isVoter() || (offset >= highWatermark && isVoterOf(before.voters, this.#options.self))
   }
 
+  /** Returns the membership according to the records below `endOffset`. */
   below(endOffset: number): QuorumMembership {
     return this.#history.below(endOffset)
   }
@@ -98,17 +107,18 @@ export class Members {
     return records.length > 0
   }
 
+  /** Call it after the log was truncated to `endOffset`. */
   truncated(endOffset: number): void {
     this.#history.truncateTo(endOffset)
     this.#seenTo = Math.min(this.#seenTo, endOffset)
   }
 
-  /** A snapshot of this node covers the log up to its start. */
+  /** Call it after a snapshot of this node has advanced the log start offset. */
   covered(): void {
     this.#history.forgetBelow(this.#options.log.startOffset)
   }
 
-  /** A snapshot replaced the whole log. */
+  /** Call it after a snapshot has replaced the whole log. */
   replaced(id: OffsetAndEpoch): void {
     const { log } = this.#options
     this.#history.restartAt(id.endOffset, log.readSnapshotMembership(id))
@@ -118,33 +128,41 @@ export class Members {
   /** Remembers an address of a node. `isOwnAddress` is true if that node reported the address itself. */
   learn(nodeId: number, endpoint: Endpoint, isOwnAddress: boolean): void {
     if (nodeId < 0 || endpoint.host === '' || endpoint.port <= 0) return
-    const book = isOwnAddress ? this.#ownAddresses : this.#reportedAddresses
-    setNewest(book, nodeId, endpoint, addressesMax)
+    const addresses = isOwnAddress ? this.#selfReportedAddresses : this.#secondHandAddresses
+    setNewest(addresses, nodeId, endpoint, addressesMax)
   }
 
   /**
-   * Possible addresses of a node, best first. A voter may have moved without a record of it, when all ports of a machine were
-   * taken. Then it is found among the bootstrap servers, and a node that answers in its place says so (INVALID_VOTER_KEY). A
-   * leader that gave its own address has only that one: when it does not answer there, it is gone.
+   * Returns the possible addresses of a node, best first: the one that it reported itself, the one in the voter set, the one that
+   * another node reported, and then the bootstrap servers. These are included because a voter may have moved to another port
+   * without a record of it. If a different node is listening there, it responds with INVALID_VOTER_KEY. For a leader that
+   * reported its own address, only that address is returned: if the leader does not respond there, it is down.
    */
   endpointsOf(nodeId: number, leaderId: number | undefined): readonly Endpoint[] {
     const { bootstrapServers, voterAddresses } = this.#options
-    if (nodeId < -1) {
-      // As in Kafka, the bootstrap servers have the ids -2, -3 and so on.
-      const index = -2 - nodeId
+    if (nodeId <= firstBootstrapServerId) {
+      const index = firstBootstrapServerId - nodeId
       return bootstrapServers.slice(index, index + 1)
     }
     if (voterAddresses !== undefined) return voterAddresses[nodeId] === undefined ? [] : [voterAddresses[nodeId]]
-    const ownAddress = nodeId === this.#options.self.id ? this.#options.own : this.#ownAddresses.get(nodeId)
-    if (ownAddress !== undefined && nodeId === leaderId) return [ownAddress]
-    const known = [ownAddress, endpointOfVoter(this.voters.get(nodeId), this.listenerName), this.#reportedAddresses.get(nodeId)]
-    const all = [...known.filter(endpoint => endpoint !== undefined), ...bootstrapServers]
-    return all.filter((one, index) => all.findIndex(other => isSameEndpoint(one, other)) === index)
+    const selfReportedAddress =
+      nodeId === this.#options.self.id ? this.#options.ownEndpoint : this.#selfReportedAddresses.get(nodeId)
+    if (selfReportedAddress !== undefined && nodeId === leaderId) return [selfReportedAddress]
+    const knownAddresses = [
+      selfReportedAddress,
+      endpointOfVoter(this.voters.get(nodeId), this.listenerName),
+      this.#secondHandAddresses.get(nodeId),
+    ]
+    const candidates = [...knownAddresses.filter(endpoint => endpoint !== undefined), ...bootstrapServers]
+    return removeDuplicates(candidates)
   }
 }
 
+const removeDuplicates = (endpoints: readonly Endpoint[]): Endpoint[] =>
+  endpoints.filter((endpoint, index) => endpoints.findIndex(other => isSameEndpoint(endpoint, other)) === index)
+
 /** The directories and versions of static voters are unknown. */
-const staticSet = ({ staticVoters, listenerName }: MembersOptions): VoterSet =>
+const buildStaticVoterSet = ({ staticVoters, listenerName }: MembersOptions): VoterSet =>
   voterSet(
     [...staticVoters].map(([id, { host, port }]) => ({
       id,

@@ -1,3 +1,7 @@
+// The leader's validation of AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter and an upgrade of kraft.version (KIP-853).
+// `whyNotNow` and `whyNever` return the error that prevents a change, or undefined. The `judge…` functions return the new voter
+// set, or an error. Example: with the voters 1, 2 and 3, adding 4 returns {1, 2, 3, 4}, and adding 3 returns DUPLICATE_VOTER.
+
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { QuorumMembership } from './voter-history.ts'
 import {
@@ -33,9 +37,10 @@ interface LeaderState {
 }
 
 /**
- * Conditions for every change (KIP-853). Any two majorities share a node only if the voter sets differ by one change. Therefore
- * the previous change must be committed, and by a record of this leader's own epoch: otherwise a replaced leader could have a
- * different change in its log (the flaw of Raft's first single-server changes).
+ * Returns a retriable error while no change may start. The majorities of two voter sets are only sure to overlap if the sets
+ * differ by one voter. So the previous change must be committed first. The leader must also have committed a record of its own
+ * epoch, or else a former leader could have a different change in its log (the known flaw of Raft's original single-server
+ * changes).
  */
 export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {
   const { highWatermark, membership } = state
@@ -50,13 +55,13 @@ export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {
   return undefined
 }
 
-/** The reason why this kind of change is impossible with the present kraft.version. */
-export const whyNever = (membership: QuorumMembership, what: string): ChangeOutcome | undefined =>
+/** Returns an error if kraft.version is 0, which has static voters. `verb` names the change in the message, such as "add". */
+export const whyNever = (membership: QuorumMembership, verb: string): ChangeOutcome | undefined =>
   membership.kraftVersion > 0
     ? undefined
     : refusedChange(
         'UNSUPPORTED_VERSION',
-        `The cluster cannot ${what} voters: its kraft.version is 0. Upgrade that feature to 1 first.`,
+        `The cluster cannot ${verb} voters: its kraft.version is 0. Upgrade that feature to 1 first.`,
       )
 
 /** The voters after a change, or the reason why it is rejected. */
@@ -64,32 +69,32 @@ type Judgement = { readonly voters: VoterSet } | ChangeOutcome
 export const isOutcome = (judgement: Judgement): judgement is ChangeOutcome => 'error' in judgement
 
 export function judgeAdd({ voters, kraftVersion }: QuorumMembership, voter: Voter): Judgement {
-  const next = withVoter(voters, voter)
-  if (next === undefined)
+  const nextVoters = withVoter(voters, voter)
+  if (nextVoters === undefined)
     return refusedChange(
       'DUPLICATE_VOTER',
       `${keyText(voter)} cannot be added: id ${voter.id} is a voter already, ${formatVoters(voters)}.`,
     )
   if (!supportsKRaftVersion(voter, kraftVersion))
     return refusedChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
-  return { voters: next }
+  return { voters: nextVoters }
 }
 
 export function judgeRemove({ voters }: QuorumMembership, key: ReplicaKey): Judgement {
-  const next = withoutVoter(voters, key)
-  if (next !== undefined) return { voters: next }
+  const nextVoters = withoutVoter(voters, key)
+  if (nextVoters !== undefined) return { voters: nextVoters }
   if (voters.size === 1 && isVoterOf(voters, key))
     return refusedChange('INVALID_REQUEST', `${keyText(key)} is the last voter and cannot be removed.`)
   return refusedChange('VOTER_NOT_FOUND', `${keyText(key)} cannot be removed: the voters are ${formatVoters(voters)}.`)
 }
 
 export function judgeUpdate({ voters, kraftVersion }: QuorumMembership, voter: Voter): Judgement {
-  const next = withUpdatedVoter(voters, voter)
-  if (next === undefined)
+  const nextVoters = withUpdatedVoter(voters, voter)
+  if (nextVoters === undefined)
     return refusedChange('VOTER_NOT_FOUND', `${keyText(voter)} is not among the voters ${formatVoters(voters)}.`)
   if (!supportsKRaftVersion(voter, kraftVersion))
     return refusedChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
-  return { voters: next }
+  return { voters: nextVoters }
 }
 
 /**
@@ -103,11 +108,14 @@ export function judgeUpgrade(
 ): { readonly voters: VoterSet } | { readonly why: string } {
   const { kraftVersion, voters } = membership
   if (level < kraftVersion) return { why: "Can't downgrade the version of this feature." }
-  const silent = [...voters.keys()].filter(id => !reportedVoters.has(id))
-  if (silent.length > 0) return { why: `Voters ${silent.join(', ')} have not told the leader their directory and versions yet.` }
-  const unable = [...reportedVoters.values()].filter(voter => voters.has(voter.id) && !supportsKRaftVersion(voter, level))
-  if (unable.length > 0)
-    return { why: `Voters ${unable.map(voter => voter.id).join(', ')} do not support kraft.version ${level}.` }
+  const unreportedIds = [...voters.keys()].filter(id => !reportedVoters.has(id))
+  if (unreportedIds.length > 0)
+    return { why: `Voters ${unreportedIds.join(', ')} have not told the leader their directory and versions yet.` }
+  const incompatibleVoters = [...reportedVoters.values()].filter(
+    voter => voters.has(voter.id) && !supportsKRaftVersion(voter, level),
+  )
+  if (incompatibleVoters.length > 0)
+    return { why: `Voters ${incompatibleVoters.map(voter => voter.id).join(', ')} do not support kraft.version ${level}.` }
   return { voters: new Map([...voters.keys()].map(id => [id, reportedVoters.get(id) as Voter])) }
 }
 

@@ -16,6 +16,7 @@ export type MembershipChange =
   | { readonly kind: 'kraft-version'; readonly level: number }
   | { readonly kind: 'voters'; readonly voters: VoterSet }
 
+/** Returns a text that is equal for two voter sets with the same node ids and directory ids, whatever their addresses. */
 const joinKeys = (voters: VoterSet): string =>
   voterKeys(voters)
     .map(key => keyText(key))
@@ -28,9 +29,10 @@ interface Entry {
 }
 
 /**
- * The memberships along the metadata log. The latest one in the log applies, committed or not (Raft's dissertation, 4.1): a
- * leader counts by the new set from its append on, and a follower stands for election by it as soon as it has the record.
- * Truncation removes memberships too. Snapshots bound the history, because what they cover is dropped.
+ * The memberships along the metadata log. The latest one in the log applies, committed or not (Raft dissertation, 4.1): a leader
+ * counts majorities in the new voter set as soon as it has appended the record, and a follower uses that set in elections as soon
+ * as it has fetched the record. Truncating the log removes memberships too. The history stays short, because entries that a
+ * snapshot covers are dropped.
  */
 export class VoterHistory {
   /** The membership that applies before the first entry. */
@@ -51,15 +53,17 @@ export class VoterHistory {
   }
 
   /**
-   * The latest change of the voters: the membership before it, and its offset. A record that only gives new addresses is not a
-   * change. Without any change since the base, returns the base at offset -1.
+   * Returns the offset of the latest change of the voters, and the membership before it. A record that only updates addresses is
+   * not a change. Example: after {1, 2} at offset 5, {1, 2, 3} at offset 9 and a new address for voter 2 at offset 12, it returns
+   * offset 9 and {1, 2}. The offset is -1 if the voters have not changed since `#base`.
    */
   latestChange(): { readonly before: QuorumMembership; readonly offset: number } {
-    const keys = joinKeys(this.latest().voters)
-    const lastDifferent = this.#entries.findLastIndex(entry => joinKeys(entry.membership.voters) !== keys)
-    const offset = this.#entries[lastDifferent + 1]?.offset ?? -1
-    const before = this.#entries[lastDifferent]?.membership ?? this.#base
-    return joinKeys(before.voters) === keys ? { before, offset: -1 } : { before, offset }
+    const latestKeys = joinKeys(this.latest().voters)
+    const indexBeforeChange = this.#entries.findLastIndex(entry => joinKeys(entry.membership.voters) !== latestKeys)
+    const offset = this.#entries[indexBeforeChange + 1]?.offset ?? -1
+    const before = this.#entries[indexBeforeChange]?.membership ?? this.#base
+    const hasChanged = joinKeys(before.voters) !== latestKeys
+    return { before, offset: hasChanged ? offset : -1 }
   }
 
   /** Adds the next control record of the log. */
@@ -85,11 +89,14 @@ export class VoterHistory {
     this.#entries = this.#entries.filter(entry => entry.offset >= startOffset)
   }
 
-  /** A snapshot replaced the whole log. One without a membership (kraft.version 0) keeps the voters from the configuration. */
+  /**
+   * Starts again from a snapshot that has replaced the whole log. `changes` are the snapshot's control records. With
+   * kraft.version 0 there are none, and the voters from the configuration remain.
+   */
   restartAt(endOffset: number, changes: readonly MembershipChange[]): void {
     this.#entries = []
     for (const change of changes) {
-      // The voters come from an unknown record below the snapshot's end, which is committed in any case.
+      // The offset of the original record is unknown. Any offset inside the snapshot will do, because they are all committed.
       const votersOffset = endOffset - 1
       this.#base =
         change.kind === 'voters'

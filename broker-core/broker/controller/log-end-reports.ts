@@ -1,3 +1,6 @@
+// Our extension of BrokerHeartbeat for unclean recovery (LEAD-07 in docs/rules). When no replica of a partition is known to be
+// complete, each broker reports where its log ends, and the controller elects the most complete one.
+
 import { Reader } from '../../kafka/base/bytes/reader.ts'
 import { Writer } from '../../kafka/base/bytes/writer.ts'
 import type { RequestOf } from '../../kafka/protocol/api.ts'
@@ -6,16 +9,22 @@ import { array } from '../../kafka/protocol/schema/array.ts'
 import { bool, int32, int64, uuid } from '../../kafka/protocol/schema/primitives.ts'
 import { findUnknownTag, struct, withUnknownTag } from '../../kafka/protocol/schema/struct.ts'
 
-/** LEAD-07: where a replica's log ends, while its partition needs unclean recovery. */
+/** Where the log of one replica ends. */
 export interface LogEndReport {
   readonly topicId: string
   readonly partition: number
-  /** The partition's leader epoch. The log cannot change before the next one. */
+  /**
+   * The partition's current leader epoch. The report stays valid during this epoch, because a log without a leader cannot change.
+   */
   readonly leaderEpoch: number
   /** The leader epoch of the record before `endOffset`; -1 if the log has none. */
   readonly lastEpoch: number
-  /** The log end offset. A log with a gap reports only its committed part, so that an intact replica with that part is elected. */
+  /**
+   * The offset by which replicas are compared: normally the log end offset. A log with a gap reports only its committed part, so
+   * that an intact replica which has that part is elected instead.
+   */
   readonly endOffset: number
+  /** The real log end offset, even if the log has a gap. */
   readonly logEndOffset: number
   /** DISK-42: the replica knows that it has lost records. */
   readonly hasLostRecords: boolean
@@ -23,7 +32,7 @@ export interface LogEndReport {
 
 type Heartbeat = RequestOf<typeof brokerHeartbeat>
 
-/** A tagged field of BrokerHeartbeat. Kafka numbers its own from 0, and skips those that it does not know. */
+/** The tagged field that carries the reports. Kafka numbers its own tags from 0, and skips tags that it does not know. */
 const logEndsTag = 10_000
 
 const layout = array(

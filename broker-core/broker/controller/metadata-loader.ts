@@ -10,11 +10,11 @@ import type { MetadataRecord } from './metadata-records.ts'
 import { decodeMetadataRecord, encodeMetadataRecord } from './metadata-record-codec.ts'
 
 /**
- * The committed metadata of this node. It listens to the quorum, keeps the newest image, reports changes to subscribers, and
- * writes snapshots so that the log stays small. Each node has one, used by broker and controller.
+ * The committed metadata of this node. The loader applies records from the quorum to an image (an immutable view of all
+ * metadata), reports each change to its subscribers, and writes snapshots so that the log stays small. Broker and controller
+ * share one.
  *
- *   const metadata = metadataLoader({ clusterId, timers, logger })
- *   raft.subscribe(metadata.listener); metadata.snapshotInto(raft); raft.start()
+ * Usage: `raft.subscribe(metadata.listener)`, then `metadata.snapshotInto(raft)`, then `raft.start()`.
  */
 export interface MetadataLoader extends MetadataView {
   readonly listener: RaftListener
@@ -34,13 +34,13 @@ interface MetadataLoaderOptions {
   readonly clusterId: string
   readonly timers: Timers
   readonly logger: Logger
-  /** Corrects each record before it is applied. */
+  /** Rewrites each record before it is applied, for example to replace an outdated broker address. */
   readonly correct?: (record: MetadataRecord) => MetadataRecord
 }
 
 const defaultLimits: SnapshotLimits = { bytes: 20 * 1024 * 1024, intervalMs: 3_600_000 }
 
-/** The number of calls that may wait for an offset. Further ones get the response of an expired deadline. */
+/** The maximum number of pending `whenAtLeast` calls. Further calls return false at once, as if they had timed out. */
 const waitersMax = 10_000
 
 interface Waiter {
@@ -54,17 +54,17 @@ class Loader implements MetadataLoader {
   readonly listener: RaftListener
   readonly #options: MetadataLoaderOptions
   readonly #subscribers = new Set<MetadataSubscriber>()
-  readonly #applied = { bytes: 0, batches: 0 }
+  readonly #appliedSinceSnapshot = { bytes: 0, batches: 0 }
   #image: MetadataImage
   #waiters: Waiter[] = []
-  #snapshots: SnapshotWriter | undefined
+  #snapshotWriter: SnapshotWriter | undefined
 
   constructor(options: MetadataLoaderOptions) {
     this.#options = options
     this.#image = emptyImage(options.clusterId)
     this.listener = {
-      loadSnapshot: (values, endOffset, epoch) => this.#load(values, { offset: endOffset, epoch }),
-      commit: batch => this.#commit(batch),
+      loadSnapshot: (values, endOffset, epoch) => this.#loadSnapshot(values, { offset: endOffset, epoch }),
+      commit: batch => this.#applyBatch(batch),
       leaderChanged() {},
     }
   }
@@ -83,7 +83,7 @@ class Loader implements MetadataLoader {
     if (this.#waiters.length >= waitersMax) return Promise.resolve(false)
     return new Promise(resolve => {
       const cancel = this.#options.timers.after(timeoutMs, () => {
-        this.#waiters = this.#waiters.filter(each => each !== waiter)
+        this.#waiters = this.#waiters.filter(other => other !== waiter)
         resolve(false)
       })
       const waiter: Waiter = {
@@ -98,47 +98,47 @@ class Loader implements MetadataLoader {
   }
 
   snapshotInto(raft: RaftNode, limits = defaultLimits): void {
-    this.#snapshots = new SnapshotWriter(raft, limits, this.#options, this)
+    this.#snapshotWriter = new SnapshotWriter(raft, limits, this.#options, this)
   }
 
   sinceSnapshot(): { readonly bytes: number; readonly batches: number } {
-    return this.#applied
+    return this.#appliedSinceSnapshot
   }
 
-  forgetApplied(): void {
-    this.#applied.bytes = 0
-    this.#applied.batches = 0
+  resetSnapshotCounters(): void {
+    this.#appliedSinceSnapshot.bytes = 0
+    this.#appliedSinceSnapshot.batches = 0
   }
 
-  #load(values: readonly Uint8Array[], position: { offset: number; epoch: number }): void {
+  #loadSnapshot(values: readonly Uint8Array[], position: { offset: number; epoch: number }): void {
     const draft = draftImage(emptyImage(this.#options.clusterId))
     applyValues(draft, values, this.#options)
-    this.forgetApplied()
+    this.resetSnapshotCounters()
     this.#publish(toReplacementDelta(this.#image, draft.finish(position)))
   }
 
-  #commit(batch: RaftBatch): void {
+  #applyBatch(batch: RaftBatch): void {
     const draft = draftImage(this.#image)
     applyValues(draft, batch.values, this.#options)
-    for (const value of batch.values) this.#applied.bytes += value.length
-    this.#applied.batches += 1
+    for (const value of batch.values) this.#appliedSinceSnapshot.bytes += value.length
+    this.#appliedSinceSnapshot.batches += 1
     this.#publish(draft.finish({ offset: batch.lastOffset + 1, epoch: batch.epoch }))
-    if (batch.values.length > 0) this.#snapshots?.writeIfDue()
+    if (batch.values.length > 0) this.#snapshotWriter?.writeIfDue()
   }
 
   #publish(delta: MetadataDelta): void {
     this.#image = delta.next
     for (const subscriber of this.#subscribers) subscriber(delta)
-    const due = this.#waiters.filter(waiter => waiter.offset <= this.#image.offset)
-    if (due.length === 0) return
+    const satisfiedWaiters = this.#waiters.filter(waiter => waiter.offset <= this.#image.offset)
+    if (satisfiedWaiters.length === 0) return
     this.#waiters = this.#waiters.filter(waiter => waiter.offset > this.#image.offset)
-    for (const waiter of due) waiter.resolve(true)
+    for (const waiter of satisfiedWaiters) waiter.resolve(true)
   }
 }
 
 /**
- * Records encoded at a time. The rest follows in a later turn of the event loop, since a large image would stop its broker for
- * half a second.
+ * A snapshot encodes this many records per turn of the event loop. Encoding a large image at once would block the broker for half
+ * a second.
  */
 const recordsPerStep = 500
 
@@ -148,7 +148,7 @@ class SnapshotWriter {
   readonly #limits: SnapshotLimits
   readonly #options: MetadataLoaderOptions
   readonly #loader: Loader
-  #isTimeUp = false
+  #hasIntervalElapsed = false
   #isWriting = false
   #cancelTimer: CancelTimer | undefined
 
@@ -161,28 +161,31 @@ class SnapshotWriter {
 
   writeIfDue(): void {
     this.#cancelTimer ??= this.#options.timers.after(this.#limits.intervalMs, () => {
-      this.#isTimeUp = true
+      this.#hasIntervalElapsed = true
       this.writeIfDue()
     })
     const image = this.#loader.image()
-    const isDue = this.#isTimeUp || this.#loader.sinceSnapshot().bytes >= this.#limits.bytes
+    const isDue = this.#hasIntervalElapsed || this.#loader.sinceSnapshot().bytes >= this.#limits.bytes
     if (!isDue || this.#isWriting || image.offset <= this.#raft.snapshotEndOffset) return
     this.#isWriting = true
-    this.#isTimeUp = false
+    this.#hasIntervalElapsed = false
     this.#cancelTimer()
     this.#cancelTimer = undefined
-    this.#loader.forgetApplied()
-    this.#step(image, eachImageRecord(image), [])
+    this.#loader.resetSnapshotCounters()
+    this.#encodeNextRecords(image, eachImageRecord(image), [])
   }
 
-  /** The image is immutable, so the log may continue meanwhile. */
-  #step(image: MetadataImage, records: Generator<MetadataRecord>, values: Uint8Array[]): void {
+  /**
+   * Appends the next encoded records to `values`, and schedules itself until all are done. The image is immutable, so new batches
+   * may be applied meanwhile.
+   */
+  #encodeNextRecords(image: MetadataImage, records: Generator<MetadataRecord>, values: Uint8Array[]): void {
     for (let count = 0; count < recordsPerStep; count++) {
       const next = records.next()
       if (next.done === true) return this.#write(image, values)
       values.push(encodeMetadataRecord(next.value, metadataVersionOf(image)))
     }
-    this.#options.timers.soon(() => this.#step(image, records, values))
+    this.#options.timers.soon(() => this.#encodeNextRecords(image, records, values))
   }
 
   #write(image: MetadataImage, values: readonly Uint8Array[]): void {

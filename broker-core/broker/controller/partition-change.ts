@@ -1,3 +1,9 @@
+// Computes the PartitionChangeRecord for one partition, like Kafka's PartitionChangeBuilder. The ELR is the set of eligible
+// leader replicas (KIP-966): replicas that left the ISR when it fell below min.insync.replicas, and still have all committed
+// records.
+// Example: leader 1, ISR [1, 2], min.insync.replicas 2. Broker 1 is fenced, so the caller requests the ISR [2]. The record then
+// has leader 2, ISR [2] and ELR [1]. Ids such as LEAD-04 refer to docs/rules.
+
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { PartitionImage } from './image.ts'
 import { leaderUnchanged, noLeader, partitionChange, type PartitionChangeRecord } from './metadata-records.ts'
@@ -36,7 +42,13 @@ export interface WantedChange {
   readonly directories?: readonly string[]
 }
 
-interface Target {
+/** The leader recovery state RECOVERING (KIP-704). RECOVERED is 0. */
+const recovering = 1
+/** The leader recovery state of a record that does not change it. */
+const recoveryStateUnchanged = -1
+
+/** The state that the partition is to have. The steps of `changeRecordFor` update it in place, one after the other. */
+interface TargetState {
   isr: readonly number[]
   replicas: readonly number[]
   adding: readonly number[]
@@ -56,7 +68,7 @@ export function changeRecordFor(
   context: ChangeContext,
   wanted: WantedChange = {},
 ): PartitionChangeRecord | undefined {
-  const target: Target = {
+  const target: TargetState = {
     isr: wanted.isr ?? partition.isr,
     replicas: wanted.replicas ?? partition.replicas,
     adding: wanted.addingReplicas ?? partition.addingReplicas,
@@ -67,37 +79,43 @@ export function changeRecordFor(
     leader: partition.leader,
   }
   completeReassignment(target)
-  const unclean = wanted.uncleanShutdownReplicas ?? []
-  if (context.hasElr) updateElr(partition, context, target, unclean)
-  // Without ELR the last replica stays in the ISR, so this state has to show that its log may be incomplete.
-  else if (target.isr.length === 0 && partition.isr.some(replica => unclean.includes(replica))) target.recoveryState = 1
-  const leader = elect(partition, context, target, wanted.recoveredLeader)
-  applyElection(partition, target, leader)
+  const uncleanShutdownReplicas = wanted.uncleanShutdownReplicas ?? []
+  if (context.hasElr) {
+    updateElr(partition, context, target, uncleanShutdownReplicas)
+  } else if (target.isr.length === 0 && partition.isr.some(replica => uncleanShutdownReplicas.includes(replica))) {
+    // Without ELR, the last replica stays in the ISR even after an unclean shutdown. RECOVERING shows that its log may be incomplete.
+    target.recoveryState = recovering
+  }
+  const electionResult = elect(partition, context, target, wanted.recoveredLeader)
+  applyElection(partition, target, electionResult)
   return buildRecord(partition, context, target, wanted)
 }
 
 /** LEAD-07: the partition has no leader, and no replica is known to have all committed records. */
 export function needsUncleanRecovery(partition: PartitionImage): boolean {
   if (partition.leader !== noLeader || partition.eligibleLeaderReplicas.length > 0) return false
-  return partition.isr.length === 0 || (partition.isr.length === 1 && partition.leaderRecoveryState === 1)
+  return partition.isr.length === 0 || (partition.isr.length === 1 && partition.leaderRecoveryState === recovering)
 }
 
-/** For a partition that needs unclean recovery; undefined if the metadata does not say. */
+/**
+ * Returns the last leader of a partition that needs unclean recovery. That is the only member of its ISR or, if the ISR is empty,
+ * of its last known ELR. Undefined if there is not exactly one.
+ */
 export function findLastLeader({ isr, lastKnownElr }: PartitionImage): number | undefined {
-  const [last, ...others] = isr.length > 0 ? isr : lastKnownElr
-  return others.length === 0 ? last : undefined
+  const [lastLeader, ...otherReplicas] = isr.length > 0 ? isr : lastKnownElr
+  return otherReplicas.length === 0 ? lastLeader : undefined
 }
 
 /**
  * LEAD-09: a reassignment is complete when every added replica is in sync and, if the number of replicas shrinks, every remaining
  * one is.
  */
-function completeReassignment(target: Target): void {
+function completeReassignment(target: TargetState): void {
   if (target.adding.length === 0 && target.removing.length === 0) return
   const replicas = target.replicas.filter(replica => !target.removing.includes(replica))
   const isr = target.isr.filter(replica => !target.removing.includes(replica))
-  const required = target.adding.length < target.removing.length ? replicas : target.adding
-  if (replicas.length === 0 || isr.length === 0 || !required.every(replica => isr.includes(replica))) return
+  const mustBeInSync = target.adding.length < target.removing.length ? replicas : target.adding
+  if (replicas.length === 0 || isr.length === 0 || !mustBeInSync.every(replica => isr.includes(replica))) return
   target.replicas = replicas
   target.isr = isr
   target.adding = []
@@ -105,7 +123,12 @@ function completeReassignment(target: Target): void {
 }
 
 /** LEAD-04: a replica that leaves an ISR below its minimum stays eligible, unless it stopped uncleanly. */
-function updateElr(partition: PartitionImage, context: ChangeContext, target: Target, unclean: readonly number[]): void {
+function updateElr(
+  partition: PartitionImage,
+  context: ChangeContext,
+  target: TargetState,
+  uncleanShutdownReplicas: readonly number[],
+): void {
   if (target.isr.length >= Math.min(context.minInsyncReplicas, target.replicas.length)) {
     target.elr = []
     target.lastKnownElr = []
@@ -113,42 +136,52 @@ function updateElr(partition: PartitionImage, context: ChangeContext, target: Ta
   }
   const candidates = new Set([...partition.eligibleLeaderReplicas, ...partition.isr])
   target.elr = [...candidates].filter(
-    replica => !target.isr.includes(replica) && !unclean.includes(replica) && target.replicas.includes(replica),
+    replica => !target.isr.includes(replica) && !uncleanShutdownReplicas.includes(replica) && target.replicas.includes(replica),
   )
 }
 
-interface Elected {
+interface ElectionResult {
   readonly leader: number
   readonly isUnclean: boolean
 }
 
-function elect(partition: PartitionImage, context: ChangeContext, target: Target, recoveredLeader: number | undefined): Elected {
+/**
+ * Tries these in order: the preferred replica (in a preferred election), the current leader, any replica with all committed
+ * records, the choice of unclean recovery, and any live replica (in an unclean election).
+ */
+function elect(
+  partition: PartitionImage,
+  context: ChangeContext,
+  target: TargetState,
+  recoveredLeader: number | undefined,
+): ElectionResult {
   const isAcceptable = (replica: number): boolean =>
     context.isAcceptableLeader(replica, partition.directories[partition.replicas.indexOf(replica)])
   // LEAD-05: while there is an in-sync replica, no other one may lead. An eligible leader might lack records that it had not
   // flushed, and under it the in-sync replicas would be neither in the ISR nor in the ELR.
   const candidates = target.isr.length > 0 || !context.hasElr ? target.isr : target.elr
   const awaitsRecovery = needsUncleanRecovery(partition) && target.replicas.length > 1
-  const isClean = (replica: number): boolean => !awaitsRecovery && candidates.includes(replica) && isAcceptable(replica)
-  const preferred = target.replicas[0]
-  if (context.election === 'preferred' && preferred !== undefined && isClean(preferred))
-    return { leader: preferred, isUnclean: false }
+  const canLeadCleanly = (replica: number): boolean => !awaitsRecovery && candidates.includes(replica) && isAcceptable(replica)
+  const preferredReplica = target.replicas[0]
+  if (context.election === 'preferred' && preferredReplica !== undefined && canLeadCleanly(preferredReplica))
+    return { leader: preferredReplica, isUnclean: false }
   const isLeaderStillReplica = target.replicas.includes(partition.leader)
-  if (isLeaderStillReplica && isClean(partition.leader)) return { leader: partition.leader, isUnclean: false }
-  const clean = target.replicas.find(isClean)
-  if (clean !== undefined) return { leader: clean, isUnclean: false }
-  // LEAD-07: a sole replica has no other log to be compared with.
-  const isSoleReplica = target.replicas.length === 1 && needsUncleanRecovery(partition) && findLastLeader(partition) === preferred
-  const recovered = isSoleReplica ? preferred : recoveredLeader
-  if (recovered !== undefined && isAcceptable(recovered)) return { leader: recovered, isUnclean: true }
+  if (isLeaderStillReplica && canLeadCleanly(partition.leader)) return { leader: partition.leader, isUnclean: false }
+  const cleanLeader = target.replicas.find(canLeadCleanly)
+  if (cleanLeader !== undefined) return { leader: cleanLeader, isUnclean: false }
+  // LEAD-07: if there is only one replica, unclean recovery has no logs to compare, so that replica is elected at once.
+  const isSoleReplica =
+    target.replicas.length === 1 && needsUncleanRecovery(partition) && findLastLeader(partition) === preferredReplica
+  const recoveryLeader = isSoleReplica ? preferredReplica : recoveredLeader
+  if (recoveryLeader !== undefined && isAcceptable(recoveryLeader)) return { leader: recoveryLeader, isUnclean: true }
   if (context.election === 'unclean') {
-    const alive = target.replicas.find(isAcceptable)
-    if (alive !== undefined) return { leader: alive, isUnclean: true }
+    const uncleanLeader = target.replicas.find(isAcceptable)
+    if (uncleanLeader !== undefined) return { leader: uncleanLeader, isUnclean: true }
   }
   return { leader: noLeader, isUnclean: false }
 }
 
-function applyElection(partition: PartitionImage, target: Target, elected: Elected): void {
+function applyElection(partition: PartitionImage, target: TargetState, elected: ElectionResult): void {
   target.leader = elected.leader
   if (elected.leader === partition.leader) return
   if (elected.isUnclean) {
@@ -157,9 +190,9 @@ function applyElection(partition: PartitionImage, target: Target, elected: Elect
     // Replicas that were eligible are not any more, because they lack what the new leader writes.
     target.elr = []
     target.lastKnownElr = []
-    target.recoveryState = 1
+    target.recoveryState = recovering
   } else if (elected.leader !== noLeader && !target.isr.includes(elected.leader)) {
-    // LEAD-05
+    // LEAD-05: a leader from the ELR moves into the ISR.
     target.isr = [elected.leader]
     target.elr = target.elr.filter(replica => replica !== elected.leader)
   }
@@ -168,41 +201,41 @@ function applyElection(partition: PartitionImage, target: Target, elected: Elect
 function buildRecord(
   partition: PartitionImage,
   context: ChangeContext,
-  target: Target,
+  target: TargetState,
   wanted: WantedChange,
 ): PartitionChangeRecord | undefined {
-  const isr = target.isr.length === 0 && !context.hasElr ? keptIsr(partition, target) : target.isr
+  const isr = target.isr.length === 0 && !context.hasElr ? retainLastIsr(partition, target) : target.isr
   const isIsrEmptied = context.hasElr && isr.length === 0 && partition.isr.length > 0
+  // Remember the last leader for unclean recovery (see `findLastLeader`).
   if (isIsrEmptied && target.replicas.includes(partition.leader)) target.lastKnownElr = [partition.leader]
-  const isRemoval = partition.replicas.some(replica => !target.replicas.includes(replica))
-  const leaderMoves = target.leader !== partition.leader
+  const removesReplica = partition.replicas.some(replica => !target.replicas.includes(replica))
+  const isLeaderChanging = target.leader !== partition.leader
   const record: PartitionChangeRecord = {
     ...partitionChange(context.topicId, partition.partition),
-    isr: changed(partition.isr, isr),
-    // REPL-10: removing a replica increases the leader epoch, so that the removed one is fenced.
-    leader: leaderMoves || isRemoval ? target.leader : leaderUnchanged,
-    replicas: changed(partition.replicas, target.replicas),
-    addingReplicas: changed(partition.addingReplicas, target.adding),
-    removingReplicas: changed(partition.removingReplicas, target.removing),
-    eligibleLeaderReplicas: changed(partition.eligibleLeaderReplicas, target.elr),
-    lastKnownElr: changed(partition.lastKnownElr, target.lastKnownElr),
-    leaderRecoveryState: target.recoveryState === partition.leaderRecoveryState ? -1 : target.recoveryState,
+    isr: listIfChanged(partition.isr, isr),
+    // REPL-10: naming the leader increases the leader epoch, even if it is the same leader. That fences a removed replica.
+    leader: isLeaderChanging || removesReplica ? target.leader : leaderUnchanged,
+    replicas: listIfChanged(partition.replicas, target.replicas),
+    addingReplicas: listIfChanged(partition.addingReplicas, target.adding),
+    removingReplicas: listIfChanged(partition.removingReplicas, target.removing),
+    eligibleLeaderReplicas: listIfChanged(partition.eligibleLeaderReplicas, target.elr),
+    lastKnownElr: listIfChanged(partition.lastKnownElr, target.lastKnownElr),
+    leaderRecoveryState: target.recoveryState === partition.leaderRecoveryState ? recoveryStateUnchanged : target.recoveryState,
     directories: changedDirectories(partition, target.replicas, wanted),
   }
   return isNoChange(record) ? undefined : record
 }
 
 /**
- * Without ELR the last in-sync replica stays in the ISR although it is gone, and only it may lead again. If it is no longer a
- * replica (after a reassignment was cancelled, with unclean elections allowed), the first remaining one may lead, and has to
- * recover (LEAD-03).
+ * Returns the ISR to store instead of an empty one when ELR is disabled. The last in-sync replica stays in the ISR although it is
+ * offline, and only it may lead again. If it is no longer a replica (a reassignment was cancelled, with unclean elections
+ * allowed), the first remaining replica takes its place, and `target` is marked as RECOVERING (LEAD-03).
  */
-function keptIsr(partition: PartitionImage, target: Target): readonly number[] {
+function retainLastIsr(partition: PartitionImage, target: TargetState): readonly number[] {
   const isr = partition.isr.filter(replica => target.replicas.includes(replica))
-  // An ISR that became empty while there were eligible replicas does not say who has the data, so no replica may lead because of
-  // it.
+  // An ISR that became empty while ELR was still enabled stays empty, because it is unknown which replica has the data.
   if (isr.length > 0 || partition.isr.length === 0) return isr
-  target.recoveryState = 1
+  target.recoveryState = recovering
   return target.replicas.slice(0, 1)
 }
 
@@ -212,17 +245,17 @@ function changedDirectories(
   replicas: readonly number[],
   wanted: WantedChange,
 ): readonly string[] | null {
-  const given = (replica: number) => wanted.directories?.[wanted.replicas?.indexOf(replica) ?? -1]
-  const kept = (replica: number) => partition.directories[partition.replicas.indexOf(replica)]
-  return changed(
+  const findWantedDirectory = (replica: number) => wanted.directories?.[wanted.replicas?.indexOf(replica) ?? -1]
+  const findCurrentDirectory = (replica: number) => partition.directories[partition.replicas.indexOf(replica)]
+  return listIfChanged(
     partition.directories,
-    replicas.map(replica => given(replica) ?? kept(replica) ?? zeroUuid),
+    replicas.map(replica => findWantedDirectory(replica) ?? findCurrentDirectory(replica) ?? zeroUuid),
   )
 }
 
 const isNoChange = (record: PartitionChangeRecord): boolean =>
   record.leader === leaderUnchanged &&
-  record.leaderRecoveryState < 0 &&
+  record.leaderRecoveryState === recoveryStateUnchanged &&
   [
     record.isr,
     record.replicas,
@@ -234,9 +267,9 @@ const isNoChange = (record: PartitionChangeRecord): boolean =>
   ].every(list => list === null)
 
 /** Returns null for an unchanged list, as a PartitionChangeRecord has it. */
-function changed<T>(before: readonly T[], after: readonly T[]): readonly T[] | null {
-  return sameList(before, after) ? null : after
+function listIfChanged<T>(before: readonly T[], after: readonly T[]): readonly T[] | null {
+  return isSameList(before, after) ? null : after
 }
 
-const sameList = <T>(a: readonly T[], b: readonly T[]): boolean =>
+const isSameList = <T>(a: readonly T[], b: readonly T[]): boolean =>
   a.length === b.length && a.every((item, index) => item === b[index])

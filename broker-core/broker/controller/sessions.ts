@@ -7,8 +7,9 @@ import type { LogEndReport } from './log-end-reports.ts'
  * where its controlled shutdown began. The next active controller starts with a new session for every broker.
  */
 export interface SessionBook extends BrokerSessions {
+  /** Starts or extends a broker's session. `metadataOffset` is how far the broker has read the metadata log. */
   renew(brokerId: number, metadataOffset: number, nowMs: number): void
-  /** For a broker that has a session. */
+  /** Stores the log ends that a broker reported for unclean recovery. Does nothing if the broker has no session. */
   replaceLogEnds(brokerId: number, reports: readonly LogEndReport[]): void
   /** The records that started the broker's controlled shutdown end at `offset`. Only the first call counts. */
   shutdownDecided(brokerId: number, offset: number): void
@@ -29,6 +30,9 @@ interface Session {
   metadataOffset: number
 }
 
+/** The metadata offset of a broker that has not sent a heartbeat to this controller yet. */
+const unknownOffset = -1
+
 export function openSessions(options: {
   readonly sessionTimeoutMs: number
   image(): MetadataImage
@@ -36,15 +40,15 @@ export function openSessions(options: {
 }): SessionBook {
   const { sessionTimeoutMs } = options
   const sessions = new Map<number, Session>()
-  const shutdowns = new Map<number, number>()
-  const live = (image: MetadataImage) => [...image.brokers.values()].filter(broker => !broker.fenced)
-  for (const broker of live(options.image()))
-    sessions.set(broker.brokerId, { startedMs: options.nowMs(), lastContactMs: options.nowMs(), metadataOffset: -1 })
+  const shutdownOffsets = new Map<number, number>()
+  const listUnfenced = (image: MetadataImage) => [...image.brokers.values()].filter(broker => !broker.fenced)
+  for (const broker of listUnfenced(options.image()))
+    sessions.set(broker.brokerId, { startedMs: options.nowMs(), lastContactMs: options.nowMs(), metadataOffset: unknownOffset })
   // REPL-19: the offset of a shutdown that an earlier controller decided is unknown. So the other brokers must have read the newest
   // record before that broker may stop.
-  for (const { brokerId, inControlledShutdown } of live(options.image()))
-    if (inControlledShutdown) shutdowns.set(brokerId, options.image().offset - 1)
-  const expiryOf = (brokerId: number): number =>
+  for (const { brokerId, inControlledShutdown } of listUnfenced(options.image()))
+    if (inControlledShutdown) shutdownOffsets.set(brokerId, options.image().offset - 1)
+  const getExpiryMs = (brokerId: number): number =>
     (sessions.get(brokerId)?.lastContactMs ?? Number.NEGATIVE_INFINITY) + sessionTimeoutMs
 
   return {
@@ -64,28 +68,31 @@ export function openSessions(options: {
     logEnd: (brokerId, topicId, partition) => sessions.get(brokerId)?.logEnds?.get(`${topicId}-${partition}`),
     ageMs: brokerId => options.nowMs() - (sessions.get(brokerId)?.startedMs ?? options.nowMs()),
     shutdownDecided(brokerId, offset) {
-      if (!shutdowns.has(brokerId)) shutdowns.set(brokerId, offset)
+      if (!shutdownOffsets.has(brokerId)) shutdownOffsets.set(brokerId, offset)
     },
     forget(brokerId) {
       sessions.delete(brokerId)
-      shutdowns.delete(brokerId)
+      shutdownOffsets.delete(brokerId)
     },
     renewAll(nowMs) {
       for (const session of sessions.values()) session.lastContactMs = nowMs
     },
     expired: (image, nowMs) =>
-      live(image)
+      listUnfenced(image)
         .map(broker => broker.brokerId)
-        .filter(brokerId => expiryOf(brokerId) <= nowMs),
+        .filter(brokerId => getExpiryMs(brokerId) <= nowMs),
     nextExpiryMs(image) {
-      const expiries = live(image).map(broker => expiryOf(broker.brokerId))
+      const expiries = listUnfenced(image).map(broker => getExpiryMs(broker.brokerId))
       return expiries.length === 0 ? undefined : Math.min(...expiries)
     },
-    hasSession: brokerId => expiryOf(brokerId) > options.nowMs(),
+    hasSession: brokerId => getExpiryMs(brokerId) > options.nowMs(),
     lowestActiveOffset() {
-      const active = live(options.image()).filter(broker => !broker.inControlledShutdown)
-      return Math.min(Number.POSITIVE_INFINITY, ...active.map(broker => sessions.get(broker.brokerId)?.metadataOffset ?? -1))
+      const activeBrokers = listUnfenced(options.image()).filter(broker => !broker.inControlledShutdown)
+      return Math.min(
+        Number.POSITIVE_INFINITY,
+        ...activeBrokers.map(broker => sessions.get(broker.brokerId)?.metadataOffset ?? unknownOffset),
+      )
     },
-    shutdownOffset: brokerId => shutdowns.get(brokerId),
+    shutdownOffset: brokerId => shutdownOffsets.get(brokerId),
   }
 }

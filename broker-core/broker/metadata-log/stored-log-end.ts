@@ -6,35 +6,39 @@ import { batchStarts } from '../../kafka/records/batch-iterator.ts'
 import type { OffsetAndEpoch } from '../consensus/ports.ts'
 
 /**
- * Where the metadata log in the directory `log` ends, without opening or changing it. Undefined if the log is gone, or lacks the
- * snapshot or a segment that its last records depend on.
+ * Returns where the metadata log in `directory` ends, without opening or changing it. Returns undefined if the log is gone, or if
+ * there is a gap between the latest snapshot and the last segment.
  */
-export function findStoredLogEnd(log: string, disk: ReadableDisk): OffsetAndEpoch | undefined {
-  const names = disk.exists(log) ? disk.list(log) : []
+export function findStoredLogEnd(directory: string, disk: ReadableDisk): OffsetAndEpoch | undefined {
+  const names = disk.exists(directory) ? disk.list(directory) : []
   const snapshots = names.flatMap(name => parseCheckpointFileName(name) ?? [])
-  const snapshot = snapshots.toSorted((a, b) => b.endOffset - a.endOffset)[0]
-  const bases = baseOffsetsIn(names, '.log')
-  // A freshly formatted node has only a snapshot. It creates a segment before `quorum-state`, so that file alone means a lost log.
-  if (bases.length === 0) return names.includes('quorum-state') ? undefined : snapshot
-  let end: OffsetAndEpoch = snapshot ?? { endOffset: 0, epoch: 0 }
-  for (const [index, base] of bases.entries()) {
-    if (base > end.endOffset) return undefined
-    const isInSnapshot = (bases[index + 1] ?? Number.POSITIVE_INFINITY) <= end.endOffset
-    if (!isInSnapshot) end = extendBySegment(end, readWhole(`${log}/${segmentFileName(base, '.log')}`, disk))
+  const latestSnapshot = snapshots.toSorted((a, b) => b.endOffset - a.endOffset)[0]
+  const baseOffsets = baseOffsetsIn(names, '.log')
+  // A freshly formatted node has only a snapshot. A node that has run creates a segment before it writes `quorum-state`, so that
+  // file without any segment means that the log was lost.
+  if (baseOffsets.length === 0) return names.includes('quorum-state') ? undefined : latestSnapshot
+  let end: OffsetAndEpoch = latestSnapshot ?? { endOffset: 0, epoch: 0 }
+  for (const [index, baseOffset] of baseOffsets.entries()) {
+    const followsGap = baseOffset > end.endOffset
+    if (followsGap) return undefined
+    const nextBaseOffset = baseOffsets[index + 1] ?? Number.POSITIVE_INFINITY
+    const isCoveredBySnapshot = nextBaseOffset <= end.endOffset
+    if (!isCoveredBySnapshot) end = extendBySegment(end, readWhole(`${directory}/${segmentFileName(baseOffset, '.log')}`, disk))
   }
   return end
 }
 
-/** Whether the metadata log in the directory `log` has any record or snapshot of records. Reads no file. */
-export function hasStoredRecords(log: string, disk: ReadableDisk & Pick<Disk, 'sizeOf'>): boolean {
+/** Whether the metadata log in `directory` has any record, or a snapshot of records. Uses only file names and sizes. */
+export function hasStoredRecords(directory: string, disk: ReadableDisk & Pick<Disk, 'sizeOf'>): boolean {
   const hasRecords = (name: string) =>
-    name.endsWith('.log') ? disk.sizeOf(`${log}/${name}`) > 0 : (parseCheckpointFileName(name)?.endOffset ?? 0) > 0
-  return disk.list(log).some(hasRecords)
+    name.endsWith('.log') ? disk.sizeOf(`${directory}/${name}`) > 0 : (parseCheckpointFileName(name)?.endOffset ?? 0) > 0
+  return disk.list(directory).some(hasRecords)
 }
 
+/** Returns the end of the segment's last batch, or `end` if the segment does not reach beyond it. */
 function extendBySegment(end: OffsetAndEpoch, segment: Uint8Array): OffsetAndEpoch {
-  let last: number | undefined
-  for (const at of batchStarts(segment)) last = at
-  if (last === undefined || batchLastOffset(segment, last) < end.endOffset) return end
-  return { endOffset: batchLastOffset(segment, last) + 1, epoch: batchLeaderEpoch(segment, last) }
+  let lastBatchPosition: number | undefined
+  for (const position of batchStarts(segment)) lastBatchPosition = position
+  if (lastBatchPosition === undefined || batchLastOffset(segment, lastBatchPosition) < end.endOffset) return end
+  return { endOffset: batchLastOffset(segment, lastBatchPosition) + 1, epoch: batchLeaderEpoch(segment, lastBatchPosition) }
 }

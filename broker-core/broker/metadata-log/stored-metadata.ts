@@ -26,17 +26,21 @@ export function readStoredMetadata(directory: string, env: ReadingEnv): { image:
 
 const registrationTypes = [registerBrokerRecord.key, brokerRegistrationChangeRecord.key]
 
-/** The epoch of the last run in which the broker was unfenced; -1 if the log shows none. Decodes only the registrations. */
+/** A metadata record begins with its frame version and its type, one byte each. */
+const recordTypePosition = 1
+/** In a BrokerRegistrationChangeRecord, `fenced` is -1 for "unfenced", 0 for "unchanged" and 1 for "fenced". */
+const changeToUnfenced = -1
+
+/** Returns the latest broker epoch in which the broker was unfenced; -1 if the log shows none. Decodes only the registrations. */
 export function findLastUnfencedEpoch(directory: string, brokerId: number, env: ReadingEnv): number {
   let epoch = -1
   visitStoredLog(directory, env, batch => {
     if (batchIsControl(batch, 0)) return
     for (const { value } of recordsOf(batch, env.compression)) {
-      // A record begins with the version of its frame and its type, one byte each.
-      if (value === null || !registrationTypes.includes(value[1])) continue
+      if (value === null || !registrationTypes.includes(value[recordTypePosition])) continue
       const record = decodeMetadataRecord(value)
       const isRegisteredUnfenced = record.type === 'RegisterBrokerRecord' && !record.fenced
-      const isUnfencing = record.type === 'BrokerRegistrationChangeRecord' && record.fenced === -1
+      const isUnfencing = record.type === 'BrokerRegistrationChangeRecord' && record.fenced === changeToUnfenced
       if ((isRegisteredUnfenced || isUnfencing) && record.brokerId === brokerId) epoch = record.brokerEpoch
     }
   })

@@ -1,3 +1,7 @@
+// A local cluster runs all its nodes inside one *host* process. A *run* is one start of that cluster, and may use other ports
+// than the previous one. Example: the metadata log says that broker 1 listens on port 9092, but this run uses 9192.
+// `withCurrentAddresses` then rewrites the old registration to 9192 while it is loaded.
+
 import type { Endpoint } from '../../kafka/env/network.ts'
 import type { MetadataRecord } from '../controller/metadata-records.ts'
 
@@ -5,9 +9,9 @@ import type { MetadataRecord } from '../controller/metadata-records.ts'
 export const hostedNodesProperty = 'hosted.nodes'
 
 /**
- * Where the nodes of a local cluster listen in this run. The addresses in the metadata log are those of earlier runs. They may belong to
- * the original or a copy of the data directory by now, and no id tells the two apart. So the host's addresses replace them where they
- * are read, and neither a node nor a client ever gets an old one.
+ * Where the nodes of a local cluster listen in this run. An address from an earlier run may now belong to a cluster that was
+ * started from a copy of the data directory, and that has the same ids. So neither a node nor a client may ever get an old
+ * address.
  */
 export interface HostedNodes {
   /** Random, and the same for all nodes. The incarnation ids of their registrations end with it. */
@@ -38,9 +42,9 @@ export function withCurrentAddresses(record: MetadataRecord, hosted: HostedNodes
   if (hosted === undefined || record.type !== 'RegisterBrokerRecord' || record.incarnationId.endsWith(hosted.runId)) return record
   const listeners = hosted.brokers[record.brokerId]
   if (listeners === undefined) return record
-  const endPoints = record.endPoints.flatMap(former => {
-    const current = listeners[former.name]
-    return current === undefined ? [] : [{ ...former, ...current }]
+  const endPoints = record.endPoints.flatMap(storedEndpoint => {
+    const currentEndpoint = listeners[storedEndpoint.name]
+    return currentEndpoint === undefined ? [] : [{ ...storedEndpoint, ...currentEndpoint }]
   })
   return { ...record, endPoints }
 }

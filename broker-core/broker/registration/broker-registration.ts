@@ -1,3 +1,8 @@
+// The broker's side of its lifecycle (KIP-631), like Kafka's BrokerLifecycleManager. The broker registers with the active
+// controller (`starting`), catches up with the metadata while it is fenced (`recovery`), is unfenced (`running`), and finally
+// requests a controlled shutdown. Heartbeats are periodic, but events that the controller should know of trigger one at once. Ids
+// such as REPL-19 refer to docs/rules.
+
 import { resourceTypes } from '../../kafka/model/config-values.ts'
 import { assert } from '../../kafka/base/assert.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
@@ -57,7 +62,9 @@ interface BrokerRegistrationOptions {
   /** KIP-966: undefined after an unclean stop. */
   readonly previousBrokerEpoch: number | undefined
   readonly channel: ControllerChannel
-  /** Its offset tells the controller whether this broker has caught up, so it must already be applied. */
+  /**
+   * The metadata that this broker has applied. Heartbeats report its offset, which tells the controller whether it has caught up.
+   */
   readonly metadata: MetadataView
   readonly env: Pick<Env, 'clock' | 'timers' | 'logger'>
   /** broker.heartbeat.interval.ms, broker.session.timeout.ms */
@@ -67,7 +74,9 @@ interface BrokerRegistrationOptions {
   readonly registrationTimeoutMs: number
 }
 
+/** The delay between two attempts to register. */
 const registrationPauseMs = 100
+/** The heartbeat interval during a controlled shutdown. */
 const shutdownPauseMs = 20
 /** Heartbeats follow each other quickly until the broker is unfenced for the first time. */
 const startPauseMs = 10
@@ -86,14 +95,14 @@ class Registration implements RunningRegistration {
   #options: BrokerRegistrationOptions
   readonly #settleReady: { resolve(): void; reject(error: Error): void }
   #state: BrokerState = 'starting'
-  #epoch = -1
+  #brokerEpoch = -1
   #isFenced = true
   #isStopped = false
   #isSending = false
-  #isDueAgain = false
+  #isAnotherHeartbeatDue = false
   #cancelTimer: CancelTimer = () => {}
   #unsubscribe: () => void = () => {}
-  #shutdownAllowed: () => void = () => {}
+  #onShutdownAllowed: () => void = () => {}
   #logEnds: () => readonly LogEndReport[] = () => []
 
   constructor(options: BrokerRegistrationOptions) {
@@ -116,15 +125,15 @@ class Registration implements RunningRegistration {
   }
 
   brokerEpoch(): number {
-    return this.#epoch
+    return this.#brokerEpoch
   }
 
   controlledShutdown(timeoutMs: number): Promise<'allowed' | 'timed-out'> {
-    if (this.#epoch < 0 || this.#isStopped) return Promise.resolve('timed-out')
+    if (this.#brokerEpoch < 0 || this.#isStopped) return Promise.resolve('timed-out')
     this.#state = 'pending-controlled-shutdown'
     return new Promise(resolve => {
       const cancel = this.#options.env.timers.after(timeoutMs, () => resolve('timed-out'))
-      this.#shutdownAllowed = () => {
+      this.#onShutdownAllowed = () => {
         cancel()
         resolve('allowed')
       }
@@ -135,11 +144,11 @@ class Registration implements RunningRegistration {
   async announce(listeners: BrokerRegistrationOptions['listeners']): Promise<void> {
     const { channel, logDirectoryIds, nodeId, sessionTimeoutMs: timeoutMs } = this.#options
     if (JSON.stringify(listeners) === JSON.stringify(this.#options.listeners)) return
-    const offline = this.#options.offlineLogDirectoryIds()
-    const next = { ...this.#options, listeners, logDirectoryIds: logDirectoryIds.filter(id => !offline.includes(id)) }
-    const { errorCode } = await channel.send(brokerRegistration, registrationRequest(next), { timeoutMs })
+    const offlineIds = this.#options.offlineLogDirectoryIds()
+    const nextOptions = { ...this.#options, listeners, logDirectoryIds: logDirectoryIds.filter(id => !offlineIds.includes(id)) }
+    const { errorCode } = await channel.send(brokerRegistration, registrationRequest(nextOptions), { timeoutMs })
     if (errorCode !== 0) throw new Error(`broker ${nodeId} cannot register its listeners: ${errorName(errorCode)}`)
-    this.#options = next
+    this.#options = nextOptions
     // Only a heartbeat tells the controller which directories are cordoned.
     void this.#sendHeartbeat()
   }
@@ -169,19 +178,23 @@ class Registration implements RunningRegistration {
       const response = await this.#trySend(() => channel.send(brokerRegistration, request, { timeoutMs }))
       if (this.#isStopped) return
       if (response?.errorCode === 0) {
-        this.#epoch = response.brokerEpoch
+        this.#brokerEpoch = response.brokerEpoch
         this.#state = 'recovery'
-        env.logger.write('info', 'broker.registered', { broker: nodeId, epoch: this.#epoch })
-        await metadata.whenAtLeast(this.#epoch + 1, timeoutMs)
+        env.logger.write('info', 'broker.registered', { broker: nodeId, epoch: this.#brokerEpoch })
+        // The broker epoch is the offset of the registration record. A heartbeat can unfence the broker only after it has applied
+        // that record.
+        await metadata.whenAtLeast(this.#brokerEpoch + 1, timeoutMs)
         return this.#sendHeartbeat()
       }
-      const problem = response === undefined ? 'no controller' : errorName(response.errorCode)
-      env.logger.write('warn', 'broker.registration-refused', { broker: nodeId, error: problem })
-      const isFinal = response !== undefined && problem !== 'DUPLICATE_BROKER_REGISTRATION' && problem !== 'NOT_CONTROLLER'
-      // If a level is too new, the metadata that is on its way stops this broker first, and names the level.
-      if (problem === 'UNSUPPORTED_VERSION') await metadata.whenAtLeast(Number.POSITIVE_INFINITY, timeoutMs)
-      if (isFinal || env.clock.monotonicMs() >= deadlineMs) {
-        return this.#settleReady.reject(new Error(`broker ${nodeId} cannot register: ${problem}`))
+      const errorText = response === undefined ? 'no controller' : errorName(response.errorCode)
+      env.logger.write('warn', 'broker.registration-refused', { broker: nodeId, error: errorText })
+      const isPermanentError =
+        response !== undefined && errorText !== 'DUPLICATE_BROKER_REGISTRATION' && errorText !== 'NOT_CONTROLLER'
+      // The cluster uses a feature level that this release does not support. Wait for the full timeout: the metadata that is
+      // still being fetched will stop this broker first, with an error that names the level.
+      if (errorText === 'UNSUPPORTED_VERSION') await metadata.whenAtLeast(Number.POSITIVE_INFINITY, timeoutMs)
+      if (isPermanentError || env.clock.monotonicMs() >= deadlineMs) {
+        return this.#settleReady.reject(new Error(`broker ${nodeId} cannot register: ${errorText}`))
       }
       await new Promise<void>(resolve => env.timers.after(registrationPauseMs, resolve))
     }
@@ -189,9 +202,9 @@ class Registration implements RunningRegistration {
 
   /** Sends one heartbeat at a time. If another one becomes due meanwhile, it follows at once. */
   async #sendHeartbeat(): Promise<void> {
-    if (this.#isStopped || this.#epoch < 0) return
+    if (this.#isStopped || this.#brokerEpoch < 0) return
     if (this.#isSending) {
-      this.#isDueAgain = true
+      this.#isAnotherHeartbeatDue = true
       return
     }
     const { channel, env, sessionTimeoutMs } = this.#options
@@ -203,16 +216,17 @@ class Registration implements RunningRegistration {
     this.#isSending = false
     if (this.#isStopped) return
     if (response !== undefined) this.#onHeartbeatResponse(response)
-    const isDueAgain = this.#isDueAgain
-    this.#isDueAgain = false
-    if (isDueAgain) return this.#sendHeartbeat()
-    this.#cancelTimer = env.timers.after(this.#pauseMs(), () => void this.#sendHeartbeat())
+    const isAnotherHeartbeatDue = this.#isAnotherHeartbeatDue
+    this.#isAnotherHeartbeatDue = false
+    if (isAnotherHeartbeatDue) return this.#sendHeartbeat()
+    this.#cancelTimer = env.timers.after(this.#chooseHeartbeatIntervalMs(), () => void this.#sendHeartbeat())
   }
 
   #heartbeatRequest(): RequestOf<typeof brokerHeartbeat> {
     return {
       brokerId: this.#options.nodeId,
-      brokerEpoch: this.#epoch,
+      brokerEpoch: this.#brokerEpoch,
+      // The image's offset is exclusive, but the request needs the last applied offset.
       currentMetadataOffset: this.#options.metadata.image().offset - 1,
       wantFence: false,
       wantShutDown: this.#state === 'pending-controlled-shutdown',
@@ -225,33 +239,36 @@ class Registration implements RunningRegistration {
     const { env, nodeId } = this.#options
     if (response.errorCode !== 0) return this.#onHeartbeatError(errorName(response.errorCode))
     if (response.isFenced !== this.#isFenced) {
-      env.logger.write('info', response.isFenced ? 'broker.fenced' : 'broker.unfenced', { broker: nodeId, epoch: this.#epoch })
+      env.logger.write('info', response.isFenced ? 'broker.fenced' : 'broker.unfenced', {
+        broker: nodeId,
+        epoch: this.#brokerEpoch,
+      })
     }
     this.#isFenced = response.isFenced
     if (!this.#isFenced && this.#state === 'recovery') {
       this.#state = 'running'
-      this.#readyWhenSeen()
+      this.#resolveReadyIfUnfencedInImage()
     }
     if (response.shouldShutDown && this.#state === 'pending-controlled-shutdown') {
       this.#state = 'shutting-down'
-      this.#shutdownAllowed()
+      this.#onShutdownAllowed()
     }
   }
 
-  #onHeartbeatError(problem: string): void {
+  #onHeartbeatError(errorText: string): void {
     const { env, nodeId } = this.#options
-    env.logger.write('warn', 'broker.heartbeat-refused', { broker: nodeId, epoch: this.#epoch, error: problem })
-    // The broker was unregistered while it runs, so it registers again.
-    if (problem !== 'BROKER_ID_NOT_REGISTERED' || this.#state === 'pending-controlled-shutdown') return
-    this.#epoch = -1
+    env.logger.write('warn', 'broker.heartbeat-refused', { broker: nodeId, epoch: this.#brokerEpoch, error: errorText })
+    // If the broker was unregistered while it is running, it registers again, unless it is shutting down anyway.
+    if (errorText !== 'BROKER_ID_NOT_REGISTERED' || this.#state === 'pending-controlled-shutdown') return
+    this.#brokerEpoch = -1
     void this.#register()
   }
 
   /**
-   * The heartbeat response is ahead of this broker's own image. `ready` waits for the image, so that clients find the broker in
-   * it.
+   * A heartbeat response can say "unfenced" before this broker's own metadata image does. `ready` waits for the image, so that
+   * clients find the broker in its Metadata responses.
    */
-  #readyWhenSeen(): void {
+  #resolveReadyIfUnfencedInImage(): void {
     const { metadata, nodeId } = this.#options
     if (this.#state === 'running' && metadata.image().brokers.get(nodeId)?.fenced === false) this.#settleReady.resolve()
   }
@@ -259,18 +276,19 @@ class Registration implements RunningRegistration {
   #onMetadataChange(delta: MetadataDelta): void {
     if (this.#isFenced) return
     // KIP-1066: the controller must learn of cordoned directories before it places more replicas there.
-    if (delta.changedConfigKeys.has(configKey(resourceTypes.broker, String(this.#options.nodeId)))) void this.#sendHeartbeat()
+    const ownConfigKey = configKey(resourceTypes.broker, String(this.#options.nodeId))
+    if (delta.changedConfigKeys.has(ownConfigKey)) void this.#sendHeartbeat()
     if (!delta.brokersChanged) return
-    this.#readyWhenSeen()
-    // REPL-19: the controller allows a broker to stop when the others know the new leaders. A heartbeat at once saves it the
-    // wait.
+    this.#resolveReadyIfUnfencedInImage()
+    // REPL-19: a broker in controlled shutdown may stop only when the other brokers have applied its leader changes. Report this
+    // broker's new metadata offset at once, so that the stopping broker does not wait for the next periodic heartbeat.
     for (const broker of delta.next.brokers.values()) {
-      const before = delta.previous.brokers.get(broker.brokerId)
-      if (broker.inControlledShutdown && before?.inControlledShutdown === false) void this.#sendHeartbeat()
+      const previousBroker = delta.previous.brokers.get(broker.brokerId)
+      if (broker.inControlledShutdown && previousBroker?.inControlledShutdown === false) void this.#sendHeartbeat()
     }
   }
 
-  #pauseMs(): number {
+  #chooseHeartbeatIntervalMs(): number {
     if (this.#state === 'pending-controlled-shutdown') return shutdownPauseMs
     if (this.#state === 'recovery') return startPauseMs
     return this.#isFenced ? fencedPauseMs : this.#options.heartbeatIntervalMs

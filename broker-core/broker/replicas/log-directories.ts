@@ -1,3 +1,9 @@
+// Manages all `log.dirs` of a broker: finds the directory of a replica, and chooses one for a new replica.
+// - A *future log* is the copy that is built while a replica moves between two directories of this broker.
+// - A *stray* is a log on disk that the metadata does not assign to this broker. It is renamed, not deleted.
+// - A *loss* is an entry in a directory's `missingRecords`: offsets that a replica once had, and no longer has.
+// Ids such as DISK-42 refer to docs/rules.
+
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { Disk } from '../../kafka/env/disk.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
@@ -20,7 +26,6 @@ export interface LogDirectoriesOptions {
   cordoned?(paths: readonly string[]): readonly string[]
 }
 
-/** All `log.dirs` of a broker: finds a log, and chooses a directory for a new one. */
 export class LogDirectories {
   readonly #directories: readonly LogDirectory[]
   readonly #disk: Disk
@@ -74,24 +79,24 @@ export class LogDirectories {
   }
 
   /**
-   * KIP-858: true when the metadata places the replica in a directory that is not available, while one of ours is missing. The
-   * replica must not start anew elsewhere. If all of ours are online, the directory was removed from `log.dirs`, and the replica
-   * is copied again.
+   * KIP-858: true if the replica may be in one of this broker's directories that is offline or could not be opened. It must then
+   * not be created again elsewhere. `directoryId` is the replica's directory according to the metadata. If all directories are
+   * online, an unknown id means that its directory was removed from `log.dirs`; see `isReplaced`.
    */
   isOutOfReach(directoryId: string | undefined): boolean {
-    const isMissing = this.#unopened.length > 0 || this.online.length < this.#directories.length
-    if (!isMissing || directoryId === undefined || directoryId === zeroUuid) return false
+    const hasUnavailableDirectory = this.#unopened.length > 0 || this.online.length < this.#directories.length
+    if (!hasUnavailableDirectory || directoryId === undefined || directoryId === zeroUuid) return false
     return !this.online.some(directory => directory.directoryId === directoryId)
   }
 
   /**
-   * Returns the existing log, or the copy that was about to replace it, or a new log. A new one goes to the requested directory,
-   * otherwise to the one with the fewest logs that is not cordoned. If all are cordoned, it still goes to one of them, because
-   * the controller chose this broker. Throws StorageFailure or DirectoryTaken.
+   * Returns the existing log, or else its future log, or else a new log. A new log goes to the requested directory, or to the
+   * uncordoned one with the fewest logs. If all are cordoned, it still goes to one of them, because the controller has chosen
+   * this broker. Throws StorageFailure or DirectoryTaken.
    */
   createLog(spec: LogSpec, requestedPath?: string): PartitionLog {
-    const home = this.#resolveDirectory(spec)
-    const log = home?.createLog(spec) ?? this.#replaceMissingLog(spec, requestedPath)
+    const existingDirectory = this.#resolveDirectory(spec)
+    const log = existingDirectory?.createLog(spec) ?? this.#replaceMissingLog(spec, requestedPath)
     log.reconfigure(spec.config)
     return log
   }
@@ -118,7 +123,7 @@ export class LogDirectories {
 
   /** Records that these replicas were lost with a whole log directory, checkpoints included. Durable when it returns. */
   noteLostReplicas(partitions: readonly TopicPartition[]): void {
-    const { missingRecords } = this.#emptiest()
+    const { missingRecords } = this.#findEmptiestDirectory()
     for (const partition of partitions) missingRecords.set(partition, [unknownEnd])
     missingRecords.flush()
   }
@@ -126,8 +131,10 @@ export class LogDirectories {
   /** Call this once every assigned replica has its log. A loss without a log then belongs to a partition that is no longer here. */
   forgetUnassignedLosses(): void {
     for (const directory of this.online) {
-      const unassigned = directory.missingRecords.all().filter(loss => directory.log(loss.topic, loss.partition) === undefined)
-      for (const loss of unassigned) directory.missingRecords.set(loss, [])
+      const unassignedLosses = directory.missingRecords
+        .all()
+        .filter(loss => directory.log(loss.topic, loss.partition) === undefined)
+      for (const loss of unassignedLosses) directory.missingRecords.set(loss, [])
     }
   }
 
@@ -136,29 +143,30 @@ export class LogDirectories {
    * log is then deleted.
    */
   #resolveDirectory({ topic, partition, topicId }: LogSpec): LogDirectory | undefined {
-    const homes = this.#directories.flatMap(directory => {
+    const matches = this.#directories.flatMap(directory => {
       const log = directory.log(topic, partition)
       return log?.topicId === topicId ? [{ directory, log }] : []
     })
-    homes.sort((one, other) => other.log.logEndOffset - one.log.logEndOffset)
-    for (const { directory } of homes.slice(1)) if (directory.failure === undefined) directory.deleteLog(topic, partition)
-    // A log whose `partition.metadata` was lost is taken for this one; otherwise a second log would start beside it.
-    return homes[0]?.directory ?? this.#directories.find(directory => directory.log(topic, partition)?.topicId === zeroUuid)
+    matches.sort((a, b) => b.log.logEndOffset - a.log.logEndOffset)
+    for (const { directory } of matches.slice(1)) if (directory.failure === undefined) directory.deleteLog(topic, partition)
+    // A log that has lost its `partition.metadata` has no topic id. It is reused, so that no second log is created next to it.
+    return matches[0]?.directory ?? this.#directories.find(directory => directory.log(topic, partition)?.topicId === zeroUuid)
   }
 
   /**
-   * The log is missing: lost with its disk, or set aside when the swap was interrupted. Its copy starts with the same records, so
-   * it is better than nothing.
+   * Turns the future log into the replica's log, if there is one. This is used when the current log was lost with its disk, or
+   * was renamed by a move that a crash interrupted. The future log has at least the older records.
    */
   #promoteFutureLog({ topic, partition, topicId, config }: LogSpec): PartitionLog | undefined {
-    const holder = this.online.find(directory => directory.future(topic, partition)?.topicId === topicId)
-    return holder?.promoteFuture({ topic, partition, config })
+    const futureDirectory = this.online.find(directory => directory.future(topic, partition)?.topicId === topicId)
+    return futureDirectory?.promoteFuture({ topic, partition, config })
   }
 
   #chooseDirectory(requestedPath: string | undefined): LogDirectory {
-    return this.online.find(directory => directory.path === requestedPath) ?? this.#emptiest()
+    return this.online.find(directory => directory.path === requestedPath) ?? this.#findEmptiestDirectory()
   }
 
+  /** Whether `directory` holds exactly this log. */
   isInSame(log: PartitionLog, directory: LogDirectory): boolean {
     return directory.log(log.topic, log.partition) === log
   }
@@ -172,55 +180,62 @@ export class LogDirectories {
 
   /** Does one task for one replica now. Rejects with StorageFailure. */
   async maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult> {
-    const home = this.online.find(directory => directory.log(topic, partition) !== undefined)
-    return (await home?.maintainNow(topic, partition, task)) ?? { ok: false, reason: 'the broker has no replica of it' }
+    const existingDirectory = this.online.find(directory => directory.log(topic, partition) !== undefined)
+    return (
+      (await existingDirectory?.maintainNow(topic, partition, task)) ?? { ok: false, reason: 'the broker has no replica of it' }
+    )
   }
 
+  /** Renames the logs that are not assigned to this broker to `-stray`, and deletes such future logs. */
   setStraysAside(isAssigned: (log: PartitionLog) => boolean): void {
     for (const directory of this.online) {
       const strays = [...directory.logs()].filter(log => !isAssigned(log))
       for (const log of strays) directory.setStray(log.topic, log.partition)
-      for (const copy of [...directory.futures()].filter(log => !isAssigned(log)))
-        directory.deleteFuture(copy.topic, copy.partition)
+      for (const futureLog of [...directory.futures()].filter(log => !isAssigned(log)))
+        directory.deleteFuture(futureLog.topic, futureLog.partition)
     }
   }
 
+  /** Describes every configured directory, for DescribeLogDirs. */
   views(): LogDirectoryReport[] {
     const cordoned = new Set(this.cordoned)
-    const opened = this.#directories.map(directory => ({
+    const openedReports = this.#directories.map(directory => ({
       path: directory.path,
       isOffline: directory.failure !== undefined,
       isCordoned: cordoned.has(directory.path),
       space: this.#readSpace(directory.path),
       replicas: directory.failure === undefined ? this.#replicasIn(directory) : [],
     }))
-    const unopened = this.#unopened.map(path => ({
+    const unopenedReports = this.#unopened.map(path => ({
       path,
       isOffline: true,
       isCordoned: cordoned.has(path),
       space: this.#readSpace(path),
       replicas: [],
     }))
-    return [...opened, ...unopened]
+    return [...openedReports, ...unopenedReports]
   }
 
   #replicasIn(directory: LogDirectory): ReplicaSize[] {
-    const currentEnd = ({ topic, partition }: PartitionLog) =>
-      this.online.find(other => other.log(topic, partition) !== undefined)?.log(topic, partition)?.logEndOffset
+    const findCurrentLogEnd = ({ topic, partition }: PartitionLog) =>
+      this.online.find(candidate => candidate.log(topic, partition) !== undefined)?.log(topic, partition)?.logEndOffset
     return [
-      ...[...directory.logs()].map(log => replicaSize(log, log.highWatermark, false)),
-      ...[...directory.futures()].map(log => replicaSize(log, currentEnd(log) ?? log.logEndOffset, true)),
+      ...[...directory.logs()].map(log => replicaSize(log, log.highWatermark, { isFuture: false })),
+      ...[...directory.futures()].map(log => replicaSize(log, findCurrentLogEnd(log) ?? log.logEndOffset, { isFuture: true })),
     ]
   }
 
-  #emptiest(): LogDirectory {
+  #findEmptiestDirectory(): LogDirectory {
     const cordoned = new Set(this.cordoned)
-    const free = this.online.filter(directory => !cordoned.has(directory.path))
-    const counted = (free.length > 0 ? free : this.online).map(directory => ({ directory, count: [...directory.logs()].length }))
-    counted.sort((one, other) => one.count - other.count)
-    const chosen = counted[0]?.directory ?? this.#directories[0]
-    if (chosen === undefined) throw new Error('a broker has at least one log directory')
-    return chosen
+    const uncordoned = this.online.filter(directory => !cordoned.has(directory.path))
+    const logCounts = (uncordoned.length > 0 ? uncordoned : this.online).map(directory => ({
+      directory,
+      count: [...directory.logs()].length,
+    }))
+    logCounts.sort((a, b) => a.count - b.count)
+    const chosenDirectory = logCounts[0]?.directory ?? this.#directories[0]
+    if (chosenDirectory === undefined) throw new Error('a broker has at least one log directory')
+    return chosenDirectory
   }
 
   #readSpace(path: string): LogDirectoryReport['space'] {
@@ -233,13 +248,16 @@ export class LogDirectories {
   }
 }
 
-/** Kafka reserves the first hundred ids for states such as "not assigned yet". */
+/**
+ * Kafka reserves the first hundred ids for states such as "unassigned". In base64, only their last 2 of 22 characters are not
+ * zero.
+ */
 const isReservedDirectoryId = (directoryId: string): boolean => directoryId.startsWith(zeroUuid.slice(0, 20))
 
-const replicaSize = (log: PartitionLog, wholeEnd: number, isFuture: boolean): ReplicaSize => ({
+const replicaSize = (log: PartitionLog, targetEndOffset: number, { isFuture }: { readonly isFuture: boolean }): ReplicaSize => ({
   topic: log.topic,
   partition: log.partition,
   sizeBytes: log.sizeBytes,
-  offsetLag: Math.max(0, wholeEnd - log.logEndOffset),
+  offsetLag: Math.max(0, targetEndOffset - log.logEndOffset),
   isFuture,
 })

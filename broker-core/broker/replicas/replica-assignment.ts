@@ -1,3 +1,11 @@
+// Makes this broker's replicas match the metadata: it creates and deletes logs, makes replicas leaders or followers, and applies
+// topic configurations. The work is written as generators, and may pause at each `yield` to keep the event loop responsive.
+// - A *stray* is a log on disk that the metadata does not assign to this broker.
+// - *Case twins* are topics such as `orders` and `Orders`, which would share a directory on a case-insensitive file system. Their
+// replicas are blocked until one of the topics is gone.
+// - A replica is *out of reach* if it is assigned to this broker but cannot be opened, for example because its disk is offline.
+// Ids such as DISK-42 refer to docs/rules.
+
 import { resourceTypes } from '../../kafka/model/config-values.ts'
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
@@ -42,37 +50,39 @@ export interface LeadershipChange {
 }
 
 /**
- * How long applying metadata may keep the thread. Opening a log takes a millisecond or more, and the quorum calls an election
- * after a second.
+ * How long applying metadata may block the thread without a pause. Opening a log takes a millisecond or more, and the quorum
+ * starts an election after a second of silence.
  */
 const stretchMs = 20
 
-/** Makes this broker's replicas match the metadata: logs, roles, followed leaders, configuration. */
 export class ReplicaAssignment {
   readonly #options: ReplicaAssignmentOptions
-  /** Leaderships that were reported, with their epoch. A replica whose disk failed is no longer a leader when it resigns. */
-  readonly #led = new Map<Partition, number>()
+  /**
+   * The leader epoch of each leadership that was reported to `leadershipChanged`. `replica.isLeader` cannot replace this, because
+   * it is already false when a replica resigns after a disk failure.
+   */
+  readonly #reportedLeaderships = new Map<Partition, number>()
   readonly #work: SteppedWork
-  readonly #twins: CaseTwins
+  readonly #caseTwins: CaseTwins
 
   constructor(options: ReplicaAssignmentOptions) {
     this.#options = options
     const { clock, timers } = options.partitionPorts
     this.#work = new SteppedWork({ clock, timers, stretchMs, bug: options.bug })
-    this.#twins = new CaseTwins(options)
+    this.#caseTwins = new CaseTwins(options)
   }
 
   /** Changes are applied in the order of the calls. A change of a few partitions is applied when this returns. */
   apply(delta: MetadataDelta): void {
-    void this.#work.add(this.#stepsOf(delta))
+    void this.#work.add(this.#applyDeltaInSteps(delta))
   }
 
   /** Applies the first image after a start: everything in it is new, and logs that are not in it are strays. */
   applyAll(image: MetadataImage): Promise<void> {
-    return this.#work.add(this.#firstSteps(image))
+    return this.#work.add(this.#applyImageInSteps(image))
   }
 
-  *#stepsOf(delta: MetadataDelta): Generator<void> {
+  *#applyDeltaInSteps(delta: MetadataDelta): Generator<void> {
     for (const topic of delta.deletedTopics) yield* this.#removeTopic(topic)
     for (const topicId of new Set([...delta.changedTopicIds, ...this.#releaseTwins(delta.next)])) {
       const topic = delta.next.topicsById.get(topicId)
@@ -81,41 +91,46 @@ export class ReplicaAssignment {
     yield* this.#applyConfigs(delta.changedConfigKeys, delta.next)
   }
 
-  *#firstSteps(image: MetadataImage): Generator<void> {
+  *#applyImageInSteps(image: MetadataImage): Generator<void> {
     const { directories, nodeId } = this.#options
     const isAssigned = (topic: TopicImage | undefined, partition: number) =>
       topic?.partitions[partition]?.replicas.includes(nodeId) === true
-    // The log of a deleted `orders` must make way for that of a new `Orders`.
+    // Remove strays by name first, so that the log of a deleted `orders` does not block the directory of a new `Orders`.
     directories.setStraysAside(log => isAssigned(image.topicsByName.get(log.topic), log.partition))
     this.#noteLostReplicas(image)
     for (const topic of image.topicsById.values()) yield* this.#assignTopic(topic, image)
+    // Now that the assigned logs are open and have their topic ids, remove the remaining strays by id.
     directories.setStraysAside(
-      log => isAssigned(image.topicsById.get(log.topicId), log.partition) || this.#twins.isBlocked(log.topic, log.partition),
+      log => isAssigned(image.topicsById.get(log.topicId), log.partition) || this.#caseTwins.isBlocked(log.topic, log.partition),
     )
     directories.forgetUnassignedLosses()
     this.#options.recovery.warnOfMissingRecords()
   }
 
-  /** DISK-42: only the metadata remembers the replicas of a log directory that was replaced. */
+  /**
+   * DISK-42: records a loss for each replica whose log directory was replaced by an empty one. Only the metadata still lists
+   * them.
+   */
   #noteLostReplicas(image: MetadataImage): void {
     const { directories, nodeId, partitionPorts } = this.#options
-    const inReplaced = partitionsWhere(image, ({ replicas, directories: ids }) =>
-      directories.isReplaced(ids[replicas.indexOf(nodeId)]),
+    const partitionsInReplacedDirectory = partitionsWhere(image, ({ replicas, directories: directoryIds }) =>
+      directories.isReplaced(directoryIds[replicas.indexOf(nodeId)]),
     )
-    const lost = [...inReplaced]
+    const lostPartitions = [...partitionsInReplacedDirectory]
       .map(({ topic, partition }) => ({ topic: topic.name, partition: partition.partition }))
       .filter(({ topic, partition }) => directories.directoryOf(topic, partition) === undefined)
     try {
-      if (lost.length > 0) directories.noteLostReplicas(lost)
+      if (lostPartitions.length > 0) directories.noteLostReplicas(lostPartitions)
     } catch (error) {
       if (!(error instanceof StorageFailure)) throw error
       partitionPorts.storageFailed(error)
     }
   }
 
+  /** Returns the ids of the topics whose replicas are no longer blocked by a case twin, and must be assigned again. */
   #releaseTwins(image: MetadataImage): Iterable<string> {
     try {
-      return this.#twins.release(image)
+      return this.#caseTwins.release(image)
     } catch (error) {
       if (!(error instanceof StorageFailure)) throw error
       this.#options.partitionPorts.storageFailed(error)
@@ -126,7 +141,7 @@ export class ReplicaAssignment {
   /** Ends every role because the broker stops. Logs stay as they are, and no more metadata is applied. */
   resignAll(): void {
     this.#work.stop()
-    for (const replica of [...this.#led.keys()]) this.#resign(replica)
+    for (const replica of [...this.#reportedLeaderships.keys()]) this.#resign(replica)
   }
 
   /** No more metadata is applied; roles stay as they are. */
@@ -149,14 +164,15 @@ export class ReplicaAssignment {
     const { nodeId, replicas } = this.#options
     for (const partition of topic.partitions) {
       const replica = replicas.getById(topic.topicId, partition.partition)
-      if (partition.replicas.includes(nodeId)) this.#assign(partition, replica ?? this.#create(topic, partition, image))
-      else if (replica !== undefined) this.#remove(replica, 'NOT_LEADER_OR_FOLLOWER')
+      if (partition.replicas.includes(nodeId))
+        this.#applyPartitionState(partition, replica ?? this.#openReplica(topic, partition, image))
+      else if (replica !== undefined) this.#removeReplica(replica, 'NOT_LEADER_OR_FOLLOWER')
       else replicas.forgetOutOfReach(topic.topicId, partition.partition)
       yield
     }
   }
 
-  #assign(partition: PartitionImage, replica: Partition | undefined): void {
+  #applyPartitionState(partition: PartitionImage, replica: Partition | undefined): void {
     const { nodeId, followers } = this.#options
     if (replica === undefined || replica.isOffline) return
     this.#reportDirectory(replica, partition)
@@ -166,24 +182,27 @@ export class ReplicaAssignment {
     if (!isNewEpoch) return
     if (partition.leader !== nodeId) followers.follow(replica, partition.leader, partition.leaderEpoch)
     if (!replica.isLeader) return this.#resign(replica)
-    this.#led.set(replica, partition.leaderEpoch)
+    this.#reportedLeaderships.set(replica, partition.leaderEpoch)
     this.#options.leadershipChanged({ replica, leaderEpoch: partition.leaderEpoch, isLeader: true })
   }
 
-  /** With a single directory there is nothing to report, unless the metadata names another one: a disk that was replaced. */
-  #reportDirectory(replica: Partition, { partition, replicas, directories: recorded }: PartitionImage): void {
+  /**
+   * KIP-858: tells the controller the replica's log directory if the metadata has a different one. A broker with a single
+   * directory only does so if the metadata names a directory at all, as after a disk was replaced.
+   */
+  #reportDirectory(replica: Partition, { partition, replicas, directories: directoryIdsInMetadata }: PartitionImage): void {
     const { directories, moves, nodeId } = this.#options
-    const onRecord = recorded[replicas.indexOf(nodeId)] ?? zeroUuid
-    if (directories.all.length < 2 && onRecord === zeroUuid) return
+    const idInMetadata = directoryIdsInMetadata[replicas.indexOf(nodeId)] ?? zeroUuid
+    if (directories.all.length < 2 && idInMetadata === zeroUuid) return
     const directoryId = moves.directoryIdOf(replica)
-    if (directoryId === undefined || directoryId === onRecord) return
+    if (directoryId === undefined || directoryId === idInMetadata) return
     this.#options.directoryChosen({ topicId: replica.topicId, partition, directoryId })
   }
 
-  #create(topic: TopicImage, partition: PartitionImage, image: MetadataImage): Partition | undefined {
+  #openReplica(topic: TopicImage, partition: PartitionImage, image: MetadataImage): Partition | undefined {
     const { directories, layers, moves, nodeId, partitionPorts, replicas } = this.#options
     const directoryId = partition.directories[partition.replicas.indexOf(nodeId)]
-    if (directories.isOutOfReach(directoryId) || this.#twins.blockIfColliding(image, topic, partition)) {
+    if (directories.isOutOfReach(directoryId) || this.#caseTwins.blockIfColliding(image, topic, partition)) {
       replicas.setOutOfReach(topic.topicId, partition.partition)
       return undefined
     }
@@ -191,6 +210,7 @@ export class ReplicaAssignment {
     try {
       const spec = { topic: topic.name, partition: partition.partition, topicId: topic.topicId, config }
       const log = directories.createLog(spec, moves.takeRequestedPath(spec.topic, spec.partition))
+      // This is 0, except after a test cluster was reset and its offsets continue where they were.
       const startOffset = replicas.continued.startOfNewLog(spec)
       if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset)
       const replica = new Partition(log, nodeId, partition, partitionPorts)
@@ -210,20 +230,20 @@ export class ReplicaAssignment {
   *#removeTopic(topic: TopicImage): Generator<void> {
     for (const { partition } of topic.partitions) {
       const replica = this.#options.replicas.getById(topic.topicId, partition)
-      if (replica !== undefined) this.#remove(replica, 'UNKNOWN_TOPIC_OR_PARTITION')
+      if (replica !== undefined) this.#removeReplica(replica, 'UNKNOWN_TOPIC_OR_PARTITION')
       this.#options.replicas.forgetOutOfReach(topic.topicId, partition)
       yield
     }
   }
 
-  /** `answer` is sent to requests that still wait for this replica (PROD-10). */
-  #remove(replica: Partition, answer: KafkaErrorName): void {
+  /** Stops a replica and deletes its log. Requests that are still waiting for it get `pendingRequestError` (PROD-10). */
+  #removeReplica(replica: Partition, pendingRequestError: KafkaErrorName): void {
     const { directories, followers, moves, partitionPorts, replicas } = this.#options
     followers.unfollow(replica)
     moves.cancel(replica)
     this.#options.recovery.forget(replica)
     this.#resign(replica)
-    replica.goOffline(answer)
+    replica.goOffline(pendingRequestError)
     replicas.remove(replica)
     try {
       directories.deleteLog(replica.log)
@@ -234,9 +254,9 @@ export class ReplicaAssignment {
   }
 
   #resign(replica: Partition): void {
-    const leaderEpoch = this.#led.get(replica)
+    const leaderEpoch = this.#reportedLeaderships.get(replica)
     if (leaderEpoch === undefined) return
-    this.#led.delete(replica)
+    this.#reportedLeaderships.delete(replica)
     this.#options.leadershipChanged({ replica, leaderEpoch, isLeader: false })
   }
 

@@ -1,3 +1,9 @@
+// The broker's side of recovering from lost records. At startup, each log lists the offset ranges that it has lost in
+// `log.missing`. A *gap* is such a range with records after it; other ranges are at the end of the log.
+// Example: a follower has lost the segment with offsets 100 to 199. It truncates to 100 and fetches from the leader again. When
+// it is back in the ISR, the repair is finished, and `log.records-recovered` is logged. If the replica becomes leader instead,
+// nobody can supply the records, and `log.records-lost` is logged. Ids such as LEAD-07 refer to docs/rules.
+
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { PartitionImage } from '../controller/image.ts'
 import type { LogEndReport } from '../controller/log-end-reports.ts'
@@ -14,17 +20,17 @@ interface ReplicaRecoveryOptions {
 }
 
 /** How many partitions a warning names. */
-const namedMax = 3
+const listedPartitionsMax = 3
 
 /**
- * The broker's side of recovering from lost records. It reports log ends while the controller has to compare them (LEAD-07), and tracks
- * each replica with missing records (DISK-42) until it has fetched them again, or it is clear that no replica has them.
+ * Tracks each replica with missing records until they are recovered or known to be lost (DISK-42). It also reports log ends to
+ * the controller while a partition needs unclean recovery (LEAD-07).
  */
 export class ReplicaRecovery {
   readonly #options: ReplicaRecoveryOptions
   readonly #awaitingElection = new Set<Partition>()
   /** The replicas with missing records, and the leader epoch in which their partition last needed unclean recovery, if it did. */
-  readonly #damaged = new Map<Partition, number | undefined>()
+  readonly #damagedReplicas = new Map<Partition, number | undefined>()
 
   constructor(options: ReplicaRecoveryOptions) {
     this.#options = options
@@ -43,19 +49,22 @@ export class ReplicaRecovery {
 
   forget(replica: Partition): void {
     this.#awaitingElection.delete(replica)
-    this.#damaged.delete(replica)
+    this.#damagedReplicas.delete(replica)
   }
 
-  /** One warning for all replicas that depend on the others, because a lost directory can hold thousands. */
+  /**
+   * Warns of the damaged replicas that may get their records back from another replica. There is one warning for all of them,
+   * because a lost directory can hold thousands.
+   */
   warnOfMissingRecords(): void {
-    const replicas = [...this.#damaged.keys()].filter(replica => replica.assignment.replicas.length > 1)
+    const replicas = [...this.#damagedReplicas.keys()].filter(replica => replica.assignment.replicas.length > 1)
     if (replicas.length === 0) return
-    const named = replicas
-      .slice(0, namedMax)
+    const descriptions = replicas
+      .slice(0, listedPartitionsMax)
       .map(({ topic, partition, log }) => `${topic}-${partition} (${describeRanges(log.missing)})`)
     this.#options.logger.write('warn', 'log.records-missing', {
-      partitions: named.join(', '),
-      more: replicas.length - named.length,
+      partitions: descriptions.join(', '),
+      more: replicas.length - descriptions.length,
     })
   }
 
@@ -64,8 +73,8 @@ export class ReplicaRecovery {
 
   #advanceRepair(replica: Partition, state: PartitionImage): void {
     const { nodeId, logger } = this.#options
-    const recoveryEpoch = needsUncleanRecovery(state) ? state.leaderEpoch : this.#damaged.get(replica)
-    this.#damaged.set(replica, recoveryEpoch)
+    const recoveryEpoch = needsUncleanRecovery(state) ? state.leaderEpoch : this.#damagedReplicas.get(replica)
+    this.#damagedReplicas.set(replica, recoveryEpoch)
     if (state.leader === noLeader) return
     if (state.leader === nodeId) return this.#finishRepair(replica, findLostAtLeader(replica))
     if (state.isr.includes(nodeId)) return this.#finishRepair(replica, findLostAtFollower(replica, recoveryEpoch))
@@ -75,18 +84,19 @@ export class ReplicaRecovery {
       logger.write('warn', 'log.refetching', { topic: replica.topic, partition: replica.partition, directory })
   }
 
-  #finishRepair(replica: Partition, gone: readonly MissingRange[]): void {
+  #finishRepair(replica: Partition, lostRanges: readonly MissingRange[]): void {
     const { logger } = this.#options
     const { topic, partition } = replica
-    if (gone.length === 0) logger.write('info', 'log.records-recovered', { topic, partition })
-    else logger.write('error', 'log.records-lost', { topic, partition, offsets: describeRanges(gone) })
+    if (lostRanges.length === 0) logger.write('info', 'log.records-recovered', { topic, partition })
+    else logger.write('error', 'log.records-lost', { topic, partition, offsets: describeRanges(lostRanges) })
     replica.log.settleMissing()
-    this.#damaged.delete(replica)
+    this.#damagedReplicas.delete(replica)
   }
 }
 
 function describeLogEnd({ topicId, partition, leaderEpoch, log }: Partition): LogEndReport {
   const lastGap = log.missing.findLast(isGap)
+  // A log with a gap reports only its committed part, so that an intact replica which has that part wins the election.
   const endOffset = lastGap === undefined ? log.logEndOffset : Math.max(log.highWatermark, lastGap.to)
   const lastEpoch = log.epochOfOffset(endOffset - 1) ?? -1
   return {

@@ -49,11 +49,11 @@ export type AppendOutcome =
 
 export interface AppendOptions {
   readonly origin: 'client' | 'coordinator'
-  /** PROD-08: true for acks=-1. */
+  /** PROD-08: true for acks=all, which needs `min.insync.replicas`. */
   readonly requiresIsr: boolean
   readonly produceVersion?: number
-  /** Markers only. */
+  /** Only set for transaction markers. */
   readonly transactionVersion?: number
-  /** Refuses unless this is still the leader epoch; used by coordinators. */
+  /** The append is rejected unless this is still the leader epoch. Used by coordinators. */
   readonly expectedLeaderEpoch?: number
 }

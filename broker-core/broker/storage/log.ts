@@ -1,3 +1,8 @@
+// One partition's log. This class ties together the segments, the leader epoch cache, the producer state and the *tail*, an
+// in-memory cache of the newest batches. Most methods pass `#state` to a function in another file, and partition-log.ts documents
+// them. *Missing* ranges are offsets that the log was found to have lost at startup. A *gap* is such a range with records after
+// it. Ids such as DISK-39 refer to docs/rules.
+
 import { batchBaseOffset, batchLeaderEpoch } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import type { BatchRules } from '../../kafka/records/batch-validation.ts'
@@ -34,13 +39,13 @@ import type { SegmentList } from './segments/segment-list.ts'
 import type { Segment } from './segments/segment.ts'
 import { abortedOverlapping } from './segments/transaction-index.ts'
 
-/** One partition's log (PartitionLog). It coordinates segments, indexes, epochs, producers and the tail in memory. */
 export class Log implements PartitionLog {
   readonly topic: string
   readonly partition: number
   readonly directory: string
   readonly segments: SegmentList
   readonly epochs: EpochCache
+  /** Tracks truncations while this log is being copied to another log directory. */
   readonly copying: CopyWatch
   readonly #state: LogState
   #topicId: string
@@ -83,6 +88,7 @@ export class Log implements PartitionLog {
   get latestEpoch(): number | undefined {
     return this.epochs.latestEpoch
   }
+  /** Increases whenever segments are removed or truncated. */
   get generation(): number {
     return this.#state.generation
   }
@@ -102,15 +108,15 @@ export class Log implements PartitionLog {
   get missing(): readonly MissingRange[] {
     const ranges = this.#state.context.missingRecords.get(this)
     if (ranges.length === 0) return ranges
-    const unreported = ranges.filter(({ kind }) => kind !== 'reported-gap')
-    // Compaction leaves gaps of its own.
-    return this.config.compact ? unreported.filter(({ kind }) => kind !== 'possible-gap') : unreported
+    const unreportedRanges = ranges.filter(({ kind }) => kind !== 'reported-gap')
+    // In a compacted topic, a `possible-gap` between two segments is the normal result of compaction, not a loss.
+    return this.config.compact ? unreportedRanges.filter(({ kind }) => kind !== 'possible-gap') : unreportedRanges
   }
 
   get lastStableOffset(): number {
-    const unstable = this.#state.producers.firstUnstableOffset()
-    if (unstable === undefined || unstable >= this.#state.highWatermark) return this.#state.highWatermark
-    return Math.max(unstable, this.#state.logStartOffset)
+    const firstUnstableOffset = this.#state.producers.firstUnstableOffset()
+    if (firstUnstableOffset === undefined || firstUnstableOffset >= this.#state.highWatermark) return this.#state.highWatermark
+    return Math.max(firstUnstableOffset, this.#state.logStartOffset)
   }
 
   appendAsLeader(batches: Uint8Array, options: LeaderAppend): AppendResult {
@@ -134,15 +140,16 @@ export class Log implements PartitionLog {
   appendAsFollower(batches: Uint8Array, options: { leaderEpochMax: number }): { lastOffset: number; batchCount: number } {
     assertOpen(this.#state)
     const { sizeBytes, batchCount } = validFromLeader(this.#state, batches, options.leaderEpochMax)
-    for (let at = 0; at < sizeBytes; at = batchEnd(batches, at)) {
-      const epoch = batchLeaderEpoch(batches, at)
-      if (epoch >= 0) this.epochs.assign(epoch, batchBaseOffset(batches, at))
+    for (let position = 0; position < sizeBytes; position = batchEnd(batches, position)) {
+      const epoch = batchLeaderEpoch(batches, position)
+      if (epoch >= 0) this.epochs.assign(epoch, batchBaseOffset(batches, position))
     }
     try {
       if (sizeBytes > 0)
         appendBatches(this.#state, sizeBytes === batches.length ? batches : batches.subarray(0, sizeBytes), 'follower')
     } catch (error) {
-      // The next fetch must not name an epoch whose records a locked file kept out.
+      // The append has failed, for example on a locked file. Remove the epochs of the batches that were not written, so that the
+      // next fetch does not report them to the leader.
       this.epochs.truncateFromEnd(this.#state.logEndOffset)
       throw error
     }
@@ -164,12 +171,12 @@ export class Log implements PartitionLog {
     this.#state.snapshots.openForReload(this.segments, 0)
   }
 
-  advanceHighWatermark(to: number): boolean {
-    return advanceHighWatermark(this.#state, to)
+  advanceHighWatermark(newOffset: number): boolean {
+    return advanceHighWatermark(this.#state, newOffset)
   }
 
-  advanceLogStartOffset(to: number): boolean {
-    const hasMoved = advanceLogStartOffset(this.#state, to)
+  advanceLogStartOffset(newOffset: number): boolean {
+    const hasMoved = advanceLogStartOffset(this.#state, newOffset)
     if (hasMoved) this.#state.context.noteLogStartMoved()
     return hasMoved
   }
@@ -180,23 +187,25 @@ export class Log implements PartitionLog {
 
   settleMissing(): void {
     const { missingRecords } = this.#state.context
-    // Otherwise a start after a crash would find a lost first segment, and report it, again.
+    // Store the new log start. Otherwise a restart after a crash would detect and report a lost first segment again.
     this.#state.durability.storeLogStart(this.logEndOffset)
-    const remaining = missingRecords.get(this).filter(range => isGap(range) && range.to > this.logStartOffset)
+    // Gaps that still exist are remembered as reported, so that the next startup does not report them again.
+    const remainingGaps = missingRecords.get(this).filter(range => isGap(range) && range.to > this.logStartOffset)
     missingRecords.set(
       this,
-      remaining.map(range => ({ ...range, kind: 'reported-gap' })),
+      remainingGaps.map(range => ({ ...range, kind: 'reported-gap' })),
     )
   }
 
   truncateToFirstGap(): string | undefined {
     const { missing } = this
-    const first = missing.find(isGap)
-    if (first === undefined) return undefined
-    const to = Math.max(this.highWatermark, ...missing.map(range => range.to))
+    const firstGap = missing.find(isGap)
+    if (firstGap === undefined) return undefined
+    const missingEnd = Math.max(this.highWatermark, ...missing.map(range => range.to))
     const kind = missing.some(range => range.kind === 'open-end') ? 'open-end' : 'end'
-    const directory = truncateAndKeep(this.#state, first.from)
-    this.#state.context.missingRecords.set(this, [{ kind, from: this.logEndOffset, to }])
+    const directory = truncateAndKeep(this.#state, firstGap.from)
+    // All missing ranges become a single one at the end of the log, which the follower fetches from the leader.
+    this.#state.context.missingRecords.set(this, [{ kind, from: this.logEndOffset, to: missingEnd }])
     return directory
   }
 
@@ -208,7 +217,7 @@ export class Log implements PartitionLog {
     truncateFullyAndStartAt(this.#state, offset)
   }
 
-  /** REPL-18: the copied log has no more records below `offset`, its end. */
+  /** REPL-18: advances the end of a future log to `offset` without records, because its source log has none up to there. */
   skipTo(offset: number): void {
     assertOpen(this.#state)
     roll(this.#state, offset)
@@ -229,8 +238,8 @@ export class Log implements PartitionLog {
     this.#state.firstDirtyOffset = offset
   }
 
-  replaceSegments(old: readonly Segment[], fresh: Segment): void {
-    replaceSegments(this.#state, old, fresh)
+  replaceSegments(oldSegments: readonly Segment[], cleanedSegment: Segment): void {
+    replaceSegments(this.#state, oldSegments, cleanedSegment)
   }
 
   beginLeaderEpoch(epoch: number): void {
@@ -259,16 +268,18 @@ export class Log implements PartitionLog {
 
   offsetOfMaxTimestamp(belowOffset: number): TimedOffset | undefined {
     const { env, files } = this.#state.context
-    const found = files.toleratingLocks(() =>
+    const timedOffset = files.toleratingLocks(() =>
       findOffsetOfMaxTimestamp(this.segments, env.compression, this.#state.logStartOffset),
     )
-    return found !== undefined && found.offset < belowOffset ? found : undefined
+    return timedOffset !== undefined && timedOffset.offset < belowOffset ? timedOffset : undefined
   }
 
   abortedTransactions(fromOffset: number, toOffset: number): readonly AbortedRange[] {
-    const indexes = this.segments.from(fromOffset).filter(segment => segment.transactionIndex.exists)
-    if (indexes.length === 0) return []
-    const entries = this.#state.context.files.toleratingLocks(() => indexes.map(segment => segment.transactionIndex.entries()))
+    const segmentsWithIndex = this.segments.from(fromOffset).filter(segment => segment.transactionIndex.exists)
+    if (segmentsWithIndex.length === 0) return []
+    const entries = this.#state.context.files.toleratingLocks(() =>
+      segmentsWithIndex.map(segment => segment.transactionIndex.entries()),
+    )
     return abortedOverlapping(entries, fromOffset, toOffset)
   }
 
@@ -304,8 +315,8 @@ export class Log implements PartitionLog {
   }
 
   /** Returns the bytes deleted. */
-  applyRetention(what: 'due' | 'below-start' = 'due'): number {
-    return applyRetention(this.#state, what)
+  applyRetention(scope: 'due' | 'below-start' = 'due'): number {
+    return applyRetention(this.#state, scope)
   }
 
   expireProducers(): number {
@@ -318,10 +329,10 @@ export class Log implements PartitionLog {
     // A log that never had a record has nothing to lose.
     if (this.#state.logEndOffset > 0) this.#state.durability.flush(this.#state.logEndOffset)
     this.writeEpochs()
-    // Not synced: after a loss of power the next start only has to replay or rebuild them.
+    // The snapshot and the sealed indexes are not synced, because the next startup can rebuild them after a power failure.
     this.#state.snapshots.take(this.#state.producers, this.#state.logEndOffset)
     if (this.segments.active.isActive) this.segments.active.seal()
-    // Unlike the other indexes, an incomplete transaction index cannot be recognised.
+    // The transaction index is synced, because startup could not tell that it is incomplete.
     this.segments.active.transactionIndex.sync()
     this.abandon()
   }

@@ -1,3 +1,6 @@
+// The interface through which the rest of the broker uses a partition's log. Records that are *kept aside* are moved to a
+// `-stray` directory instead of being deleted. Ids such as DISK-38 refer to docs/rules.
+
 import type { BatchRejection } from '../../kafka/records/batch-validation.ts'
 import type { MissingRange } from './recovery/missing-ranges.ts'
 
@@ -43,11 +46,11 @@ export interface PartitionLog {
   advanceLogStartOffset(to: number): boolean
   /** Makes the advanced log start durable. One write covers all logs of the directory, so advance them all first. */
   flushLogStartOffset(): void
-  /** The missing records were fetched again, or were reported as gone. */
+  /** Clears `missing`. Call it when those records have been fetched again, or have been reported as lost. */
   settleMissing(): void
   /**
-   * For followers: truncates to the first gap, so that it is filled from the leader. The later records are kept aside, in the
-   * directory that it returns.
+   * For followers: truncates to the first missing range that has records after it, so that the range is fetched from the leader.
+   * The later records are kept aside. Returns their directory, or undefined if there were none.
    */
   truncateToFirstGap(): string | undefined
   /** REPL-13: removes everything at and above `offset`. Committed records are kept aside (DISK-44). */
@@ -59,7 +62,7 @@ export interface PartitionLog {
   /** REPL-12: the largest known epoch <= `epoch` and its end offset; (-1, -1) when unknown. */
   endOffsetOfEpoch(epoch: number): { epoch: number; endOffset: number }
   epochOfOffset(offset: number): number | undefined
-  /** Whether a restore of the local cluster has brought this offset back. */
+  /** Whether the record at this offset was written before the local cluster was restored from a snapshot. */
   isRestored(offset: number): boolean
   /** LO-05: the first record below `belowOffset` with a timestamp >= `timestampMs`. */
   offsetForTime(timestampMs: number, belowOffset: number): TimedOffset | undefined
@@ -82,8 +85,8 @@ export interface LeaderAppend {
   /** Version of the Produce request, for rules that depend on it. */
   readonly produceVersion?: number | undefined
   /**
-   * Of the producer that the marker belongs to: since version 2, a marker that ends an open transaction has a higher epoch than
-   * its data (TXN-12).
+   * Only for transaction markers. From version 2 on, a marker that ends an open transaction has a higher producer epoch than the
+   * transaction's records (TXN-12).
    */
   readonly transactionVersion?: number | undefined
 }

@@ -14,7 +14,7 @@ export interface ConfigResource {
   readonly name: string
 }
 
-const sources = [
+const sourcesByCode = [
   'unknown',
   'topic',
   'broker',
@@ -30,10 +30,10 @@ const sources = [
  * Where a value comes from: `topic` is set on the topic, `broker` and `brokersDefault` are set dynamically, `static` comes from a
  * properties file.
  */
-export type KafkaConfigSource = (typeof sources)[number]
+export type KafkaConfigSource = (typeof sourcesByCode)[number]
 
-const types = ['unknown', 'boolean', 'string', 'int', 'short', 'long', 'double', 'list', 'class', 'password'] as const
-type ConfigType = (typeof types)[number]
+const typesByCode = ['unknown', 'boolean', 'string', 'int', 'short', 'long', 'double', 'list', 'class', 'password'] as const
+type ConfigType = (typeof typesByCode)[number]
 
 export interface ConfigValue {
   readonly name: string
@@ -56,12 +56,15 @@ export interface DescribedConfigs extends Outcome {
 interface DescribeOptions extends RetryOptions {
   readonly documentation?: boolean
   readonly names?: readonly string[]
-  /** False halves the response. */
+  /** Default: true. Without synonyms, the response is about half as large. */
   readonly synonyms?: boolean
 }
 
 /** The response takes about 3 kB per topic, and a broker must write all of it within the time of one request. */
 const resourcesPerRequest = 500
+const firstVersionWithDocumentation = 3
+/** Stands for the broker id of resources that every broker can describe. */
+const anyBroker = ''
 
 /** Sends the resources of a broker to that broker, and all others to any broker. Returns one result per resource. */
 export async function describeConfigs(
@@ -69,22 +72,23 @@ export async function describeConfigs(
   resources: readonly ConfigResource[],
   options: DescribeOptions = {},
 ): Promise<readonly DescribedConfigs[]> {
-  const byBroker = groupedBy(resources, resource => (isOneBroker(resource) ? resource.name : ''))
-  const requests = [...byBroker].map(async ([brokerId, some]) => {
-    const described: DescribedConfigs[] = []
-    for (let at = 0; at < some.length; at += resourcesPerRequest) {
-      const batch = some.slice(at, at + resourcesPerRequest)
-      described.push(...(await describeAt(client, destinationOf(brokerId), batch, options)))
+  const byBroker = groupedBy(resources, resource => (belongsToOneBroker(resource) ? resource.name : anyBroker))
+  const requests = [...byBroker].map(async ([brokerId, brokerResources]) => {
+    const describedResources: DescribedConfigs[] = []
+    for (let start = 0; start < brokerResources.length; start += resourcesPerRequest) {
+      const batch = brokerResources.slice(start, start + resourcesPerRequest)
+      describedResources.push(...(await describeAt(client, toDestination(brokerId), batch, options)))
     }
-    return described
+    return describedResources
   })
   return (await Promise.all(requests)).flat()
 }
 
-const isOneBroker = ({ type, name }: ConfigResource): boolean => (type === 'broker' && name !== '') || type === 'brokerLogger'
+const belongsToOneBroker = ({ type, name }: ConfigResource): boolean =>
+  (type === 'broker' && name !== '') || type === 'brokerLogger'
 
-const destinationOf = (brokerId: string): Destination =>
-  brokerId === '' ? { to: 'any' } : { to: 'broker', nodeId: Number(brokerId) }
+const toDestination = (brokerId: string): Destination =>
+  brokerId === anyBroker ? { to: 'any' } : { to: 'broker', nodeId: Number(brokerId) }
 
 async function describeAt(
   client: KafkaClient,
@@ -92,7 +96,7 @@ async function describeAt(
   resources: readonly ConfigResource[],
   options: DescribeOptions,
 ): Promise<readonly DescribedConfigs[]> {
-  const wanted = resources.map(({ type, name }) => ({
+  const requestedResources = resources.map(({ type, name }) => ({
     resourceType: resourceTypes[type],
     resourceName: name,
     configurationKeys: options.names ?? null,
@@ -102,38 +106,38 @@ async function describeAt(
       client.send(
         describeConfigsApi,
         version => ({
-          resources: wanted,
+          resources: requestedResources,
           includeSynonyms: options.synonyms ?? true,
-          includeDocumentation: version >= 3 && (options.documentation ?? false),
+          includeDocumentation: version >= firstVersionWithDocumentation && (options.documentation ?? false),
         }),
         destination,
         signalOf(options),
       ),
     options,
   )
-  return reply.results.map(describedConfigs)
+  return reply.results.map(toDescribedConfigs)
 }
 
 type Result = ResponseOf<typeof describeConfigsApi>['results'][number]
 
-function describedConfigs(result: Result): DescribedConfigs {
+function toDescribedConfigs(result: Result): DescribedConfigs {
   return {
-    resource: { type: typeOf(result.resourceType), name: result.resourceName },
+    resource: { type: findResourceType(result.resourceType), name: result.resourceName },
     ...outcomeOf(result.errorCode, result.errorMessage),
     configs: result.configs.map(config => ({
       name: config.name,
       value: config.value,
-      source: sources[config.configSource] ?? 'unknown',
-      type: types[config.configType] ?? 'unknown',
+      source: sourcesByCode[config.configSource] ?? 'unknown',
+      type: typesByCode[config.configType] ?? 'unknown',
       isReadOnly: config.readOnly,
       isSensitive: config.isSensitive,
-      synonyms: config.synonyms.map(({ name, value, source }) => ({ name, value, source: sources[source] ?? 'unknown' })),
+      synonyms: config.synonyms.map(({ name, value, source }) => ({ name, value, source: sourcesByCode[source] ?? 'unknown' })),
       documentation: config.documentation,
     })),
   }
 }
 
-function typeOf(code: number): ConfigResource['type'] {
+function findResourceType(code: number): ConfigResource['type'] {
   const names = Object.keys(resourceTypes) as (keyof typeof resourceTypes)[]
   return names.find(name => resourceTypes[name] === code) ?? 'topic'
 }
@@ -162,12 +166,12 @@ export async function alterConfigs(
     resources: [{ resourceType: resourceTypes[resource.type], resourceName: resource.name, configs }],
     validateOnly: options.validateOnly ?? false,
   }
-  const reply = isOneBroker(resource)
+  const reply = belongsToOneBroker(resource)
     ? await client.retry(
         () => client.send(incrementalAlterConfigs, body, { to: 'broker', nodeId: Number(resource.name) }, signalOf(options)),
         options,
       )
-    : await controllerCall(client, incrementalAlterConfigs, body, it => it.responses.map(one => one.errorCode), options)
+    : await controllerCall(client, incrementalAlterConfigs, body, it => it.responses.map(response => response.errorCode), options)
   const result = reply.responses[0]
   return outcomeOf(result?.errorCode ?? -1, result?.errorMessage)
 }
@@ -179,9 +183,9 @@ export async function describeTopicConfigs(
   options: RetryOptions & { readonly documentation?: boolean } = {},
 ): Promise<readonly ConfigValue[]> {
   return client.retry(async () => {
-    const [described] = await describeConfigs(client, [{ type: 'topic', name: topic }], options)
-    if (described === undefined) return []
-    throwOnError(errorCode(described.error), { api: describeConfigsApi.name, topic }, described.message)
-    return described.configs
+    const [topicResult] = await describeConfigs(client, [{ type: 'topic', name: topic }], options)
+    if (topicResult === undefined) return []
+    throwOnError(errorCode(topicResult.error), { api: describeConfigsApi.name, topic }, topicResult.message)
+    return topicResult.configs
   }, options)
 }

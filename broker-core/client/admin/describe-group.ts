@@ -1,3 +1,6 @@
+// Describes groups of every type (classic, consumer, share and streams) in one common form. Each type has its own API, and a
+// broker rejects a request for a group of another type. So if the type is unknown, the APIs are tried in turn.
+
 import { groupedBy } from '../../kafka/base/grouped-by.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../kafka/protocol/embedded/consumer-protocol.ts'
@@ -54,16 +57,21 @@ export async function describeGroup(
   groupId: string,
   options: RetryOptions & { readonly type?: GroupType } = {},
 ): Promise<GroupDescription> {
-  const kinds = { consumer: describeConsumer, classic: describeClassic, share: describeShare, streams: describeStreams }
+  const describersByType = {
+    consumer: describeConsumer,
+    classic: describeClassic,
+    share: describeShare,
+    streams: describeStreams,
+  }
   const { type = 'unknown' } = options
-  const expected = type === 'unknown' ? [] : [kinds[type]]
-  const order = new Set([...expected, ...Object.values(kinds)])
+  const expectedDescriber = type === 'unknown' ? [] : [describersByType[type]]
+  const describers = new Set([...expectedDescriber, ...Object.values(describersByType)])
   let failure: unknown
-  for (const describe of order) {
+  for (const describe of describers) {
     try {
       return await client.retry(() => describe(client, groupId, options), options)
     } catch (error) {
-      if (!(error instanceof KafkaClientError) || !wrongType.has(error.code)) throw error
+      if (!(error instanceof KafkaClientError) || !wrongTypeErrors.has(error.code)) throw error
       // The broker's message says only that the group is not of this type, which would mislead someone who has misspelled its name.
       if (error.code === 'GROUP_ID_NOT_FOUND')
         failure = new KafkaClientError(error.code, { group: groupId }, `Group ${groupId} not found.`)
@@ -82,26 +90,29 @@ export async function describeListedGroups(
   groups: readonly ListedGroup[],
 ): Promise<ReadonlyMap<string, GroupDescription>> {
   const describeAt = async (nodeId: number, type: GroupType, ids: readonly string[]): Promise<GroupDescription[]> => {
-    const to = { to: 'broker', nodeId } as const
+    const destination = { to: 'broker', nodeId } as const
     if (type === 'consumer') {
-      const reply = await client.send(consumerGroupDescribe, { groupIds: ids, includeAuthorizedOperations: false }, to)
-      return reply.groups.filter(it => it.errorCode === 0).map(it => epochGroup(type, it, nodeId))
+      const reply = await client.send(consumerGroupDescribe, { groupIds: ids, includeAuthorizedOperations: false }, destination)
+      return reply.groups.filter(it => it.errorCode === 0).map(it => toGroupDescription(type, it, nodeId))
     }
     if (type !== 'classic') return []
-    const reply = await client.send(describeGroups, { groups: ids, includeAuthorizedOperations: false }, to)
+    const reply = await client.send(describeGroups, { groups: ids, includeAuthorizedOperations: false }, destination)
     // Older brokers also call a group `Dead` if it has changed its type since the listing.
-    return reply.groups.filter(it => it.errorCode === 0 && it.groupState !== 'Dead').map(it => classicGroup(it, nodeId))
+    return reply.groups.filter(it => it.errorCode === 0 && it.groupState !== 'Dead').map(it => toClassicDescription(it, nodeId))
   }
-  const batches = [...groupedBy(groups, it => `${it.coordinatorId} ${it.type}`).values()].map(async some => {
-    const { coordinatorId, type } = some[0] as ListedGroup
-    const ids = some.map(it => it.groupId)
+  const batches = [...groupedBy(groups, it => `${it.coordinatorId} ${it.type}`).values()].map(async batch => {
+    const { coordinatorId, type } = batch[0] as ListedGroup
+    const ids = batch.map(it => it.groupId)
     return await describeAt(coordinatorId, type, ids).catch(() => [])
   })
   const described = (await Promise.all(batches)).flat()
   return new Map(described.map(group => [group.groupId, group]))
 }
 
-const wrongType: ReadonlySet<string> = new Set(['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION', 'INVALID_REQUEST'])
+const wrongTypeErrors: ReadonlySet<string> = new Set(['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION', 'INVALID_REQUEST'])
+
+/** The error code for a response that lacks the requested group. */
+const unknownServerError = -1
 
 type Describe = (client: KafkaClient, groupId: string, options: RetryOptions) => Promise<GroupDescription>
 
@@ -111,28 +122,33 @@ const describeConsumer: Describe = async (client, groupId, options) => {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
   const reply = await client.send(consumerGroupDescribe, body, coordinatorOf(groupId), signalOf(options))
   const group = reply.groups[0]
-  throwOnError(group?.errorCode ?? -1, { api: consumerGroupDescribe.name, group: groupId }, group?.errorMessage)
-  return epochGroup('consumer', group as NonNullable<typeof group>, await client.coordinator('group', groupId))
+  throwOnError(group?.errorCode ?? unknownServerError, { api: consumerGroupDescribe.name, group: groupId }, group?.errorMessage)
+  return toGroupDescription('consumer', group as NonNullable<typeof group>, await client.coordinator('group', groupId))
 }
 
 const describeShare: Describe = async (client, groupId, options) => {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
   const reply = await client.send(shareGroupDescribe, body, coordinatorOf(groupId), signalOf(options))
   const group = reply.groups[0]
-  throwOnError(group?.errorCode ?? -1, { api: shareGroupDescribe.name, group: groupId }, group?.errorMessage)
-  return epochGroup('share', group as NonNullable<typeof group>, await client.coordinator('group', groupId))
+  throwOnError(group?.errorCode ?? unknownServerError, { api: shareGroupDescribe.name, group: groupId }, group?.errorMessage)
+  return toGroupDescription('share', group as NonNullable<typeof group>, await client.coordinator('group', groupId))
 }
 
 const describeStreams: Describe = async (client, groupId, options) => {
   const group = await streamsGroupOf(client, groupId, options)
   const { groupState: state, groupEpoch, assignmentEpoch } = group
-  const inputs = (group.topology?.subtopologies ?? []).map(listInputTopics)
-  const subscribedTopics = [...new Set(inputs.flat())]
-  // A subtopology has as many tasks as its largest input has partitions, so its other inputs may lack some of those numbers.
-  const shared = new Set(inputs.filter(it => it.length > 1).flat())
-  const cluster = shared.size > 0 && group.members.length > 0 ? await client.refresh([...shared], options) : undefined
+  const inputsBySubtopology = (group.topology?.subtopologies ?? []).map(listInputTopics)
+  const subscribedTopics = [...new Set(inputsBySubtopology.flat())]
+  // A subtopology has as many tasks as its largest input topic has partitions. With inputs of 6 and 3 partitions, task 5 reads
+  // only the first topic. So for subtopologies with several inputs, the partition counts are needed to leave out partitions that
+  // do not exist.
+  const topicsInMultiInputTasks = new Set(inputsBySubtopology.filter(it => it.length > 1).flat())
+  const cluster =
+    topicsInMultiInputTasks.size > 0 && group.members.length > 0
+      ? await client.refresh([...topicsInMultiInputTasks], options)
+      : undefined
   const exists = ({ topic, partition }: TopicPartition): boolean => {
-    if (!shared.has(topic)) return true
+    if (!topicsInMultiInputTasks.has(topic)) return true
     const partitionCount = cluster?.topics.get(topic)?.partitions.length ?? 0
     const isCountUnknown = partitionCount === 0
     return isCountUnknown || partition < partitionCount
@@ -150,10 +166,10 @@ const describeStreams: Describe = async (client, groupId, options) => {
     targetAssignment: partitionsOfTasks(group, member.targetAssignment).filter(exists),
     restoring: partitionsOfTasks(group, findRestoringTasks(member)).filter(exists),
   }))
-  const kind = { type: 'streams', protocolType: 'streams', assignor: group.assignorName ?? '' } as const
+  const typeFields = { type: 'streams', protocolType: 'streams', assignor: group.assignorName ?? '' } as const
   return {
     groupId,
-    ...kind,
+    ...typeFields,
     state,
     groupEpoch,
     assignmentEpoch,
@@ -162,12 +178,12 @@ const describeStreams: Describe = async (client, groupId, options) => {
   }
 }
 
-type EpochGroup =
+type ConsumerOrShareGroup =
   | ResponseOf<typeof consumerGroupDescribe>['groups'][number]
   | ResponseOf<typeof shareGroupDescribe>['groups'][number]
-type EpochAssignment = EpochGroup['members'][number]['assignment']
+type MemberAssignment = ConsumerOrShareGroup['members'][number]['assignment']
 
-function epochGroup(type: 'consumer' | 'share', group: EpochGroup, coordinatorId: number): GroupDescription {
+function toGroupDescription(type: 'consumer' | 'share', group: ConsumerOrShareGroup, coordinatorId: number): GroupDescription {
   return {
     groupId: group.groupId,
     type,
@@ -184,15 +200,15 @@ function epochGroup(type: 'consumer' | 'share', group: EpochGroup, coordinatorId
       rackId: member.rackId,
       subscribedTopics: member.subscribedTopicNames,
       subscribedPattern: 'subscribedTopicRegex' in member ? member.subscribedTopicRegex : null,
-      assignment: partitionsOf(member.assignment),
-      targetAssignment: 'targetAssignment' in member ? partitionsOf(member.targetAssignment) : null,
+      assignment: listAssignedPartitions(member.assignment),
+      targetAssignment: 'targetAssignment' in member ? listAssignedPartitions(member.targetAssignment) : null,
       memberEpoch: member.memberEpoch,
     })),
     coordinatorId,
   }
 }
 
-const partitionsOf = (assignment: EpochAssignment): readonly TopicPartition[] =>
+const listAssignedPartitions = (assignment: MemberAssignment): readonly TopicPartition[] =>
   assignment.topicPartitions.flatMap(({ topicName, partitions }) =>
     partitions.map(partition => ({ topic: topicName, partition })),
   )
@@ -201,13 +217,13 @@ const describeClassic: Describe = async (client, groupId, options) => {
   const body = { groups: [groupId], includeAuthorizedOperations: false }
   const reply = await client.send(describeGroups, body, coordinatorOf(groupId), signalOf(options))
   const group = reply.groups[0]
-  throwOnError(group?.errorCode ?? -1, { api: describeGroups.name, group: groupId }, group?.errorMessage)
-  return classicGroup(group as NonNullable<typeof group>, await client.coordinator('group', groupId))
+  throwOnError(group?.errorCode ?? unknownServerError, { api: describeGroups.name, group: groupId }, group?.errorMessage)
+  return toClassicDescription(group as NonNullable<typeof group>, await client.coordinator('group', groupId))
 }
 
 type ClassicGroup = ResponseOf<typeof describeGroups>['groups'][number]
 
-function classicGroup(group: ClassicGroup, coordinatorId: number): GroupDescription {
+function toClassicDescription(group: ClassicGroup, coordinatorId: number): GroupDescription {
   return {
     groupId: group.groupId,
     type: 'classic',
@@ -216,12 +232,12 @@ function classicGroup(group: ClassicGroup, coordinatorId: number): GroupDescript
     assignor: group.protocolData,
     groupEpoch: -1,
     assignmentEpoch: -1,
-    members: group.members.map(member => classicMember(member, group.protocolType)),
+    members: group.members.map(member => toClassicMember(member, group.protocolType)),
     coordinatorId,
   }
 }
 
-function classicMember(member: ClassicGroup['members'][number], protocolType: string): DescribedGroupMember {
+function toClassicMember(member: ClassicGroup['members'][number], protocolType: string): DescribedGroupMember {
   const subscription = readSubscription(member.memberMetadata, protocolType)
   return {
     memberId: member.memberId,
@@ -243,19 +259,19 @@ function classicMember(member: ClassicGroup['members'][number], protocolType: st
  */
 function readSubscription(bytes: Uint8Array, protocolType: string) {
   return protocolType === 'consumer' && bytes.length > 0
-    ? attempt(() => decodeVersioned(consumerProtocolSubscription, bytes))
+    ? tryDecode(() => decodeVersioned(consumerProtocolSubscription, bytes))
     : undefined
 }
 
 export function readAssignment(bytes: Uint8Array, protocolType: string): readonly TopicPartition[] {
   if (protocolType !== 'consumer' || bytes.length === 0) return []
-  const assignment = attempt(() => decodeVersioned(consumerProtocolAssignment, bytes))
+  const assignment = tryDecode(() => decodeVersioned(consumerProtocolAssignment, bytes))
   return (assignment?.assignedPartitions ?? []).flatMap(({ topic, partitions }) =>
     partitions.map(partition => ({ topic, partition })),
   )
 }
 
-function attempt<T>(read: () => T): T | undefined {
+function tryDecode<T>(read: () => T): T | undefined {
   try {
     return read()
   } catch {

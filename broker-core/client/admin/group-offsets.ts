@@ -24,8 +24,13 @@ export interface OffsetFetchOptions extends RetryOptions {
   readonly partitions?: readonly TopicPartition[]
 }
 
-/** Newer versions use topic ids and are not used, because deleted topics would have no name. */
+/** Later versions of OffsetFetch and OffsetCommit use topic ids. They are avoided, because a deleted topic would have no name. */
 const lastVersionWithNames = 9
+/** The first version of OffsetFetch that can request all offsets of a group. */
+const firstVersionWithAllTopics = 2
+const firstVersionWithRequireStable = 7
+/** The first version that supports several groups in one request. */
+const firstVersionWithGroups = 8
 
 /** Reads the committed offsets of a group, for the given partitions or for all that have one. Changes nothing. */
 export async function committedOffsets(
@@ -36,16 +41,19 @@ export async function committedOffsets(
   const context = { api: offsetFetch.name, group: groupId }
   return client.retry(async () => {
     const destination = { to: 'coordinator', of: 'group', key: groupId } as const
-    const sendOptions = { versionMin: 2, versionMax: lastVersionWithNames, ...signalOf(options) }
-    const reply = await client.send(offsetFetch, version => fetchBody(groupId, options, version), destination, sendOptions)
+    const sendOptions = { versionMin: firstVersionWithAllTopics, versionMax: lastVersionWithNames, ...signalOf(options) }
+    const reply = await client.send(
+      offsetFetch,
+      version => buildFetchRequest(groupId, options, version),
+      destination,
+      sendOptions,
+    )
+    // Before version 8, the fields of the only group are at the top level of the response.
     const group = reply.groups[0] ?? reply
     throwOnError(group.errorCode, context)
-    return committedIn(group.topics)
+    return toCommittedOffsets(group.topics)
   }, options)
 }
-
-/** The first version that supports several groups in one request. */
-const firstVersionWithGroups = 8
 
 /**
  * Reads the committed offsets of many groups of one coordinator in one request. Groups with an error are missing from the result,
@@ -57,10 +65,10 @@ export async function committedOffsetsAt(
   groupIds: readonly string[],
   options: OffsetFetchOptions = {},
 ): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
-  const found = new Map<string, readonly CommittedOffset[]>()
+  const offsetsByGroup = new Map<string, readonly CommittedOffset[]>()
   for (const [groupId, result] of await requestOffsetsAt(client, coordinatorId, groupIds, options))
-    if (!(result instanceof KafkaClientError)) found.set(groupId, result)
-  return found
+    if (!(result instanceof KafkaClientError)) offsetsByGroup.set(groupId, result)
+  return offsetsByGroup
 }
 
 /** Like `committedOffsetsAt`, but returns the error of a group instead of leaving it out. */
@@ -81,42 +89,45 @@ export async function requestOffsetsAt(
   const body = { ...offsetFetch.request.zero, groups }
   const reply = await client.send(offsetFetch, body, { to: 'broker', nodeId: coordinatorId }, sendOptions)
   const toResult = ({ groupId: group, errorCode, topics }: FetchReply['groups'][number]) =>
-    errorCode === 0 ? committedIn(topics) : new KafkaClientError(errorName(errorCode), { api: offsetFetch.name, group })
+    errorCode === 0 ? toCommittedOffsets(topics) : new KafkaClientError(errorName(errorCode), { api: offsetFetch.name, group })
   return new Map(reply.groups.map(group => [group.groupId, toResult(group)]))
 }
 
 function toRequestedTopics(partitions: readonly TopicPartition[] | undefined) {
   if (partitions === undefined) return null
-  return groupByTopic(partitions).map(([name, some]) => ({
+  return groupByTopic(partitions).map(([name, topicPartitions]) => ({
     name,
     topicId: zeroUuid,
-    partitionIndexes: some.map(it => it.partition),
+    partitionIndexes: topicPartitions.map(it => it.partition),
   }))
 }
 
-function fetchBody(
+function buildFetchRequest(
   groupId: string,
   options: { readonly partitions?: readonly TopicPartition[]; readonly requireStable?: boolean },
   version: number,
 ) {
   const topics = toRequestedTopics(options.partitions)
-  const body = { ...offsetFetch.request.zero, requireStable: version >= 7 && (options.requireStable ?? false) }
-  if (version < 8) return { ...body, groupId, topics }
+  const body = {
+    ...offsetFetch.request.zero,
+    requireStable: version >= firstVersionWithRequireStable && (options.requireStable ?? false),
+  }
+  if (version < firstVersionWithGroups) return { ...body, groupId, topics }
   return { ...body, groups: [{ groupId, memberId: null, memberEpoch: -1, topics }] }
 }
 
 type FetchReply = ResponseOf<typeof offsetFetch>
 type FetchedTopics = FetchReply['topics'] | FetchReply['groups'][number]['topics']
 
-function committedIn(topics: FetchedTopics): readonly CommittedOffset[] {
+function toCommittedOffsets(topics: FetchedTopics): readonly CommittedOffset[] {
   return topics.flatMap(({ name, partitions }) =>
-    partitions.map(fetched => ({
+    partitions.map(partitionResult => ({
       topic: name,
-      partition: fetched.partitionIndex,
-      offset: fetched.committedOffset,
-      leaderEpoch: fetched.committedLeaderEpoch,
-      metadata: fetched.metadata ?? '',
-      error: errorName(fetched.errorCode),
+      partition: partitionResult.partitionIndex,
+      offset: partitionResult.committedOffset,
+      leaderEpoch: partitionResult.committedLeaderEpoch,
+      metadata: partitionResult.metadata ?? '',
+      error: errorName(partitionResult.errorCode),
     })),
   )
 }
@@ -143,8 +154,9 @@ type CommitOptions = RetryOptions & { readonly member?: CommittingMember }
 const offsetsPerCommit = 2_000
 
 /**
- * Sets committed offsets. Returns one result per partition. Without a member, a large number is split into several requests. Only a failure
- * of the first one is thrown, so that the caller learns which offsets have been changed.
+ * Sets committed offsets, and returns one result per partition. Without a member, many offsets are split into several requests.
+ * If the first request fails, its error is thrown. If a later one fails, the remaining partitions get an error as their result,
+ * so that the caller learns which offsets have been changed.
  */
 export async function alterGroupOffsets(
   client: KafkaClient,
@@ -154,13 +166,13 @@ export async function alterGroupOffsets(
 ): Promise<readonly (TopicPartition & Outcome)[]> {
   if (options.member !== undefined || offsets.length <= offsetsPerCommit) return commitOffsets(client, groupId, offsets, options)
   const outcomes: (readonly (TopicPartition & Outcome)[])[] = []
-  for (let at = 0; at < offsets.length; at += offsetsPerCommit) {
+  for (let start = 0; start < offsets.length; start += offsetsPerCommit) {
     try {
-      outcomes.push(await commitOffsets(client, groupId, offsets.slice(at, at + offsetsPerCommit), options))
+      outcomes.push(await commitOffsets(client, groupId, offsets.slice(start, start + offsetsPerCommit), options))
     } catch (error) {
-      if (at === 0 || !(error instanceof KafkaClientError)) throw error
+      if (start === 0 || !(error instanceof KafkaClientError)) throw error
       const failure = { error: 'UNKNOWN_SERVER_ERROR', message: error.message } as const
-      outcomes.push(offsets.slice(at).map(({ topic, partition }) => ({ topic, partition, ...failure })))
+      outcomes.push(offsets.slice(start).map(({ topic, partition }) => ({ topic, partition, ...failure })))
       break
     }
   }
@@ -180,21 +192,21 @@ function commitOffsets(
     generationIdOrMemberEpoch: member?.generationOrEpoch ?? -1,
     memberId: member?.memberId ?? '',
     groupInstanceId: member?.instanceId ?? null,
-    topics: groupByTopic(offsets).map(([name, some]) => ({
+    topics: groupByTopic(offsets).map(([name, topicPartitions]) => ({
       name,
       topicId: zeroUuid,
-      partitions: some.map(stored => ({
-        partitionIndex: stored.partition,
-        committedOffset: stored.offset,
-        committedLeaderEpoch: stored.leaderEpoch ?? -1,
-        committedMetadata: stored.metadata ?? '',
+      partitions: topicPartitions.map(offsetToStore => ({
+        partitionIndex: offsetToStore.partition,
+        committedOffset: offsetToStore.offset,
+        committedLeaderEpoch: offsetToStore.leaderEpoch ?? -1,
+        committedMetadata: offsetToStore.metadata ?? '',
       })),
     })),
   }
   return client.retry(async () => {
     const destination = { to: 'coordinator', of: 'group', key: groupId } as const
     const reply = await client.send(offsetCommit, body, destination, { versionMax: lastVersionWithNames, ...signalOf(options) })
-    return outcomesIn(reply.topics, groupId)
+    return toOutcomes(reply.topics, groupId)
   }, options)
 }
 
@@ -205,19 +217,19 @@ export async function deleteGroupOffsets(
   partitions: readonly TopicPartition[],
   options: RetryOptions = {},
 ): Promise<readonly (TopicPartition & Outcome)[]> {
-  const topics = groupByTopic(partitions).map(([name, some]) => ({
+  const topics = groupByTopic(partitions).map(([name, topicPartitions]) => ({
     name,
-    partitions: some.map(it => ({ partitionIndex: it.partition })),
+    partitions: topicPartitions.map(it => ({ partitionIndex: it.partition })),
   }))
   return client.retry(async () => {
     const destination = { to: 'coordinator', of: 'group', key: groupId } as const
     const reply = await client.send(offsetDelete, { groupId, topics }, destination, signalOf(options))
     throwOnError(reply.errorCode, { api: offsetDelete.name, group: groupId })
-    return outcomesIn(reply.topics, groupId)
+    return toOutcomes(reply.topics, groupId)
   }, options)
 }
 
-type Topics = readonly {
+type TopicResults = readonly {
   readonly name: string
   readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[]
 }[]
@@ -226,7 +238,7 @@ type Topics = readonly {
  * If the coordinator has moved or is still loading, it may report that for only some partitions. The whole request is then sent
  * again.
  */
-function outcomesIn(topics: Topics, groupId: string): readonly (TopicPartition & Outcome)[] {
+function toOutcomes(topics: TopicResults, groupId: string): readonly (TopicPartition & Outcome)[] {
   for (const { partitions } of topics) for (const { errorCode } of partitions) throwIfCoordinatorMoved(errorCode, groupId)
   return topics.flatMap(({ name, partitions }) =>
     partitions.map(it => ({ topic: name, partition: it.partitionIndex, ...outcomeOf(it.errorCode) })),

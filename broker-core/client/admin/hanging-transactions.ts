@@ -20,40 +20,44 @@ export interface OpenTransaction extends TopicPartition, ActiveProducer {}
 export const longestTransactionMs = 900_000
 
 /**
- * Finds open transactions whose coordinator does not know that the partition is part of them. Nobody will ever end them, so the
- * last stable offset does not move any more (KIP-664, like `kafka-transactions find-hanging`). The partitions are asked before
- * the coordinators, so a transaction that ends in between looks as if it were hanging. Therefore only those count whose producer
- * has written nothing for `quietMs`.
+ * Finds open transactions whose coordinator does not know that the partition is part of them. Nothing will ever end them, so the
+ * last stable offset is stuck (KIP-664, like `kafka-transactions find-hanging`). The partitions are queried before the
+ * coordinators, so a transaction that ends in between would look hanging. Therefore a transaction only counts if its producer has
+ * written nothing for `quietMs`.
  */
 export async function findHangingTransactions(
   client: KafkaClient,
   partitions: readonly TopicPartition[],
   options: RetryOptions & { readonly quietMs?: number } = {},
 ): Promise<readonly OpenTransaction[]> {
-  const open = await listOpenTransactions(client, partitions, options)
+  const openTransactions = await listOpenTransactions(client, partitions, options)
   const quietSinceMs = client.env.clock.nowMs() - (options.quietMs ?? longestTransactionMs)
-  const suspects = open.filter(({ lastTimestampMs }) => lastTimestampMs <= quietSinceMs)
+  const suspects = openTransactions.filter(({ lastTimestampMs }) => lastTimestampMs <= quietSinceMs)
   if (suspects.length === 0) return []
   const producerIds = [...new Set(suspects.map(({ producerId }) => producerId))]
-  const listed = await listTransactions(client, { ...options, producerIds })
-  const described = await Promise.all(listed.map(({ transactionalId }) => describeIfExists(client, transactionalId, options)))
+  const listedTransactions = await listTransactions(client, { ...options, producerIds })
+  const descriptions = await Promise.all(
+    listedTransactions.map(({ transactionalId }) => describeIfExists(client, transactionalId, options)),
+  )
   return hangingAmong(
     suspects,
-    described.filter(one => one !== undefined),
+    descriptions.filter(description => description !== undefined),
   )
 }
 
 /** Returns the open transactions that no coordinator knows. */
 export function hangingAmong(
-  open: readonly OpenTransaction[],
-  coordinated: readonly Pick<TransactionDescription, 'producerId' | 'partitions'>[],
+  openTransactions: readonly OpenTransaction[],
+  coordinatorTransactions: readonly Pick<TransactionDescription, 'producerId' | 'partitions'>[],
 ): readonly OpenTransaction[] {
-  const known = new Set(
-    coordinated.flatMap(({ producerId, partitions }) =>
+  const coordinatedPartitions = new Set(
+    coordinatorTransactions.flatMap(({ producerId, partitions }) =>
       partitions.map(({ topic, partition }) => `${producerId} ${topic}-${partition}`),
     ),
   )
-  return open.filter(({ producerId, topic, partition }) => !known.has(`${producerId} ${topic}-${partition}`))
+  return openTransactions.filter(
+    ({ producerId, topic, partition }) => !coordinatedPartitions.has(`${producerId} ${topic}-${partition}`),
+  )
 }
 
 const partitionsPerRequest = 1_000
@@ -65,23 +69,27 @@ async function listOpenTransactions(
   options: RetryOptions,
 ): Promise<readonly OpenTransaction[]> {
   const { topics } = client.cluster()
-  const found = new Map<string, readonly ActiveProducer[]>()
+  const producersByPartition = new Map<string, readonly ActiveProducer[]>()
   const byLeader = groupedBy(partitions, it => topics.get(it.topic)?.partitions[it.partition]?.leaderId ?? -1)
-  const readLeader = async ([nodeId, led]: [number, TopicPartition[]]) => {
-    for (let at = 0; at < led.length; at += partitionsPerRequest) {
-      const batch = led.slice(at, at + partitionsPerRequest)
+  const readLeader = async ([nodeId, ledPartitions]: [number, TopicPartition[]]) => {
+    for (let start = 0; start < ledPartitions.length; start += partitionsPerRequest) {
+      const batch = ledPartitions.slice(start, start + partitionsPerRequest)
+      // A timeout of 0 means a single attempt. The loop below retries the partitions that are still missing.
       const responses = await describeProducersOn(client, nodeId, batch, { ...options, timeoutMs: 0 }).catch(() => [])
-      for (const { topic, partition, producers } of responses) found.set(partitionName(topic, partition), producers)
+      for (const { topic, partition, producers } of responses)
+        producersByPartition.set(partitionName(topic, partition), producers)
     }
   }
   await Promise.all([...byLeader].filter(([nodeId]) => nodeId >= 0).map(readLeader))
-  const open: OpenTransaction[] = []
+  const openTransactions: OpenTransaction[] = []
   for (const partition of partitions) {
     const producers =
-      found.get(partitionName(partition.topic, partition.partition)) ?? (await describeProducers(client, partition, options))
-    for (const producer of producers) if (producer.transactionStartOffset >= 0) open.push({ ...producer, ...partition })
+      producersByPartition.get(partitionName(partition.topic, partition.partition)) ??
+      (await describeProducers(client, partition, options))
+    for (const producer of producers)
+      if (producer.transactionStartOffset >= 0) openTransactions.push({ ...producer, ...partition })
   }
-  return open
+  return openTransactions
 }
 
 /** Undefined if the transactional id has expired since it was listed. */

@@ -39,8 +39,8 @@ export async function describeLogDirectories(
 ): Promise<readonly DescribedLogDir[]> {
   const brokerIds = options.brokerIds ?? [...client.cluster().brokers.keys()]
   const results = await Promise.allSettled(brokerIds.map(brokerId => describeAtBroker(client, brokerId, options)))
-  const [failed] = results.filter(it => it.status === 'rejected')
-  if (failed !== undefined && results.every(it => it.status === 'rejected')) throw failed.reason
+  const [firstFailure] = results.filter(it => it.status === 'rejected')
+  if (firstFailure !== undefined && results.every(it => it.status === 'rejected')) throw firstFailure.reason
   return results.flatMap(it => (it.status === 'fulfilled' ? it.value : []))
 }
 
@@ -72,9 +72,13 @@ async function describeAtBroker(
   }, options)
 }
 
+/** Returns the `topics` field of the request, in which null means all partitions. */
 async function selectPartitions(client: KafkaClient, { topics: names, partitions }: LogDirOptions) {
   if (partitions !== undefined)
-    return groupByTopic(partitions).map(([topic, some]) => ({ topic, partitions: some.map(it => it.partition) }))
+    return groupByTopic(partitions).map(([topic, topicPartitions]) => ({
+      topic,
+      partitions: topicPartitions.map(it => it.partition),
+    }))
   if (names === undefined) return null
   const cluster = await client.refresh(names)
   return names.map(topic => ({ topic, partitions: (cluster.topics.get(topic)?.partitions ?? []).map(it => it.partition) }))

@@ -18,12 +18,13 @@ type OffsetsOrError = readonly CommittedOffset[] | KafkaClientError
 const entriesPerRequest = 8_000
 const groupsPerRequestMax = 1_000
 /** The assumed size of a group whose offsets are all requested. */
-const usualPartitions = 40
-const singleRequestsAtOnce = 16
+const assumedPartitionsPerGroup = 40
+const concurrentRequestsMax = 16
 
 /**
- * Reads the committed offsets of many groups, in batches for each coordinator. A share group has its start offsets instead. Partitions
- * without an offset are omitted. A group that cannot be read has its error, even after a cancellation, so that the others are kept.
+ * Reads the committed offsets of many groups, in batches for each coordinator. Groups that a batch does not deliver are then read
+ * one by one. For a share group, it reads the start offsets instead. Partitions without an offset are omitted. An error,
+ * including a cancellation, becomes the result of the groups that it affects, so that the other results are kept.
  */
 export async function readOffsetsOfGroups(
   client: KafkaClient,
@@ -31,27 +32,35 @@ export async function readOffsetsOfGroups(
   options: OffsetFetchOptions = {},
 ): Promise<ReadonlyMap<string, OffsetsOrError>> {
   const results = new Map<string, OffsetsOrError>()
-  const readCoordinator = async ([coordinatorId, own]: [number | null, LocatedGroup[]]) => {
-    const ids = own.filter(it => it.type !== 'share').map(it => it.groupId)
-    if (coordinatorId !== null) await readBatches(client, coordinatorId, ids, options, results)
-    const remaining = own.filter(it => !results.has(it.groupId))
-    await readSingly(client, remaining, options, results)
+  const readCoordinator = async ([coordinatorId, coordinatedGroups]: [number | null, LocatedGroup[]]) => {
+    const groupIds = coordinatedGroups.filter(it => it.type !== 'share').map(it => it.groupId)
+    if (coordinatorId !== null) await readBatches(client, coordinatorId, groupIds, options, results)
+    const remainingGroups = coordinatedGroups.filter(it => !results.has(it.groupId))
+    await readOneByOne(client, remainingGroups, options, results)
   }
   await Promise.all([...groupedBy(groups, it => it.coordinatorId)].map(readCoordinator))
   return results
 }
 
-/** Adds no result for a group with a retriable error, and stops if the broker is too old for batches or unreachable. */
+/**
+ * Adds the results of batched requests to `results`. Leaves out groups with a retriable error, and stops if the broker is
+ * unreachable or too old for batches.
+ */
 async function readBatches(
   client: KafkaClient,
   coordinatorId: number,
-  ids: readonly string[],
+  groupIds: readonly string[],
   options: OffsetFetchOptions,
   results: Map<string, OffsetsOrError>,
 ): Promise<void> {
-  const size = Math.min(groupsPerRequestMax, Math.ceil(entriesPerRequest / (options.partitions?.length ?? usualPartitions)))
-  for (let at = 0; at < ids.length; at += size) {
-    const batch = await requestOffsetsAt(client, coordinatorId, ids.slice(at, at + size), options).catch(toClientError)
+  const batchSize = Math.min(
+    groupsPerRequestMax,
+    Math.ceil(entriesPerRequest / (options.partitions?.length ?? assumedPartitionsPerGroup)),
+  )
+  for (let start = 0; start < groupIds.length; start += batchSize) {
+    const batch = await requestOffsetsAt(client, coordinatorId, groupIds.slice(start, start + batchSize), options).catch(
+      toClientError,
+    )
     if (batch instanceof KafkaClientError) return
     for (const [groupId, result] of batch) {
       if (!(result instanceof KafkaClientError)) results.set(groupId, result.filter(isCommitted))
@@ -60,31 +69,33 @@ async function readBatches(
   }
 }
 
-async function readSingly(
+/** Sends one request per group, with retries, and adds a result for every group to `results`. */
+async function readOneByOne(
   client: KafkaClient,
   groups: readonly LocatedGroup[],
   options: OffsetFetchOptions,
   results: Map<string, OffsetsOrError>,
 ): Promise<void> {
   // The concurrent readers share this iterator, so each group is read once.
-  const waiting = groups.values()
-  // Once the coordinator has used up the timeout, each further group would wait for it again.
-  let outage: KafkaClientError | undefined
-  const readWaiting = async () => {
-    for (const group of waiting) {
-      const result = outage ?? (await readGroup(client, group, options).catch(toClientError))
-      if (result instanceof KafkaClientError && (result.retriable || result.code === 'CANCELLED')) outage = result
+  const pendingGroups = groups.values()
+  // Once one group has used up its retries or was cancelled, the remaining groups get the same error. Otherwise each of them
+  // would wait for the whole timeout again.
+  let coordinatorError: KafkaClientError | undefined
+  const readPendingGroups = async () => {
+    for (const group of pendingGroups) {
+      const result = coordinatorError ?? (await readGroup(client, group, options).catch(toClientError))
+      if (result instanceof KafkaClientError && (result.retriable || result.code === 'CANCELLED')) coordinatorError = result
       results.set(group.groupId, result)
     }
   }
-  await Promise.all(Array.from({ length: Math.min(singleRequestsAtOnce, groups.length) }, readWaiting))
+  await Promise.all(Array.from({ length: Math.min(concurrentRequestsMax, groups.length) }, readPendingGroups))
 }
 
 async function readGroup(client: KafkaClient, { groupId, type }: LocatedGroup, options: OffsetFetchOptions) {
   if (type !== 'share') return (await committedOffsets(client, groupId, options)).filter(isCommitted)
-  const requested = options.partitions && new Set(options.partitions.map(nameOf))
+  const requestedNames = options.partitions && new Set(options.partitions.map(toPartitionName))
   return (await shareOffsets(client, groupId, options))
-    .filter(it => it.startOffset >= 0 && (requested?.has(nameOf(it)) ?? true))
+    .filter(it => it.startOffset >= 0 && (requestedNames?.has(toPartitionName(it)) ?? true))
     .map(
       ({ topic, partition, startOffset, leaderEpoch }): CommittedOffset => ({
         topic,
@@ -97,7 +108,7 @@ async function readGroup(client: KafkaClient, { groupId, type }: LocatedGroup, o
     )
 }
 
-const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
+const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
 
 const isCommitted = ({ error, offset }: CommittedOffset): boolean => error === 'NONE' && offset >= 0
 

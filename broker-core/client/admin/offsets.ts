@@ -1,3 +1,8 @@
+// ListOffsets for many partitions at once. The work is done in *rounds*. A round sends the unanswered queries to their leaders,
+// and sorts the outcomes into `answers` (an offset or a permanent error) and `failures` (retriable errors). Rounds are repeated
+// until no failure is left, or until the timeout. Example: of 100 partitions, one has no leader. The first round answers 99, and
+// later rounds request only the last one, which gets LEADER_NOT_AVAILABLE if the time runs out.
+
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
 import { listOffsets as listOffsetsApi } from '../../kafka/protocol/messages/02-list-offsets.ts'
@@ -30,10 +35,13 @@ export interface OffsetAnswer extends OffsetQuery {
 
 const specialTimes = { latest: -1, earliest: -2, maxTimestamp: -3, earliestLocal: -4 } as const
 
-/** Older brokers take these for times before 1970, and answer with the first offset. -5 and -6 belong to tiered storage. */
+/**
+ * The first ListOffsets version for each special timestamp. Older brokers would treat it as a time before 1970, and return the
+ * first offset. -5 and -6 belong to tiered storage.
+ */
 const versionsBySpecialTime: Readonly<Record<number, number>> = { [-3]: 7, [-4]: 8, [-5]: 9, [-6]: 11 }
 
-const timeOf = (at: OffsetSpec): number => (typeof at === 'string' ? specialTimes[at] : at.timestampMs)
+const toTimestamp = (at: OffsetSpec): number => (typeof at === 'string' ? specialTimes[at] : at.timestampMs)
 
 /**
  * Looks up offsets at the leaders of the partitions, at all brokers at the same time. The answers are in the order of the
@@ -47,18 +55,18 @@ export async function listOffsets(
 ): Promise<readonly OffsetAnswer[]> {
   const answers = new Map<OffsetQuery, OffsetAnswer>()
   const failures = new Map<OffsetQuery, KafkaClientError>()
-  const round = async (): Promise<void> => {
+  const runRound = async (): Promise<void> => {
     failures.clear()
-    const open = queries.filter(it => !answers.has(it))
-    await queryLeaders(client, open, { answers, failures }, options)
+    const openQueries = queries.filter(it => !answers.has(it))
+    await queryLeaders(client, openQueries, { answers, failures }, options)
     const [failure] = failures.values()
     if (failure !== undefined) throw failure
   }
-  await client.retry(round, options).catch((error: unknown) => {
+  await client.retry(runRound, options).catch((error: unknown) => {
     // When the retries are used up, the failures of single partitions become their results.
     if (!(error instanceof KafkaClientError) || error.code === 'INCONSISTENT_CLUSTER_ID' || failures.size === 0) throw error
   })
-  return queries.map(it => answers.get(it) ?? unanswered(it, failures.get(it)?.code ?? 'UNKNOWN_SERVER_ERROR'))
+  return queries.map(it => answers.get(it) ?? toErrorAnswer(it, failures.get(it)?.code ?? 'UNKNOWN_SERVER_ERROR'))
 }
 
 export type ListOffsetsOptions = TopicOptions & {
@@ -67,9 +75,11 @@ export type ListOffsetsOptions = TopicOptions & {
   readonly includesUnreplicated?: boolean
 }
 
+const consumerReplicaId = -1
+/** Kafka's replica id for debugging tools, which may see records above the high watermark. */
 const debuggingReplicaId = -2
 
-const unanswered = ({ topic, partition, at }: OffsetQuery, error: ClientErrorCode): OffsetAnswer => ({
+const toErrorAnswer = ({ topic, partition, at }: OffsetQuery, error: ClientErrorCode): OffsetAnswer => ({
   topic,
   partition,
   at,
@@ -79,20 +89,20 @@ const unanswered = ({ topic, partition, at }: OffsetQuery, error: ClientErrorCod
   error,
 })
 
-/** `failures` are errors that may go away with another request. */
+/** The outcomes so far. The functions below add to these maps. */
 interface Round {
   readonly answers: Map<OffsetQuery, OffsetAnswer>
   readonly failures: Map<OffsetQuery, KafkaClientError>
 }
 
 /** Records an error for queries of one topic. They share one Error object, because creating 100,000 of them takes seconds. */
-function noteError(client: KafkaClient, round: Round, queries: readonly OffsetQuery[], code: ClientErrorCode): void {
+function recordError(client: KafkaClient, round: Round, queries: readonly OffsetQuery[], code: ClientErrorCode): void {
   const [{ topic, partition }] = queries as [OffsetQuery]
   const failure = new KafkaClientError(code, { topic, partition })
   if (failure.retriable) client.noteFailure(failure)
   for (const query of queries)
     if (failure.retriable) round.failures.set(query, failure)
-    else round.answers.set(query, unanswered(query, code))
+    else round.answers.set(query, toErrorAnswer(query, code))
 }
 
 /** Contains the leader's epoch, so that a broker that is no longer the leader refuses instead of answering with old offsets. */
@@ -107,31 +117,34 @@ async function queryLeaders(
   round: Round,
   options: ListOffsetsOptions,
 ): Promise<void> {
-  const lookups = groupByTopic(queries).map(async ([topic, ofTopic]) => ({
-    ofTopic,
+  const lookups = groupByTopic(queries).map(async ([topic, topicQueries]) => ({
+    ofTopic: topicQueries,
     leaders: await findLeaders(client, topic, options),
   }))
   const byLeader = new Map<number, QueryWithEpoch[]>()
-  for (const { ofTopic, leaders } of await Promise.all(lookups)) {
-    for (const query of ofTopic) {
+  for (const { ofTopic: topicQueries, leaders } of await Promise.all(lookups)) {
+    for (const query of topicQueries) {
+      // A string is the error code of the whole topic.
       if (typeof leaders === 'string') {
-        round.answers.set(query, unanswered(query, leaders))
+        round.answers.set(query, toErrorAnswer(query, leaders))
         continue
       }
       const leader = leaders[query.partition]
       if (leader === undefined) {
-        noteError(client, round, [query], 'UNKNOWN_TOPIC_OR_PARTITION')
+        recordError(client, round, [query], 'UNKNOWN_TOPIC_OR_PARTITION')
       } else if (leader.leaderId < 0) {
-        noteError(client, round, [query], leader.error === 'NONE' ? 'LEADER_NOT_AVAILABLE' : leader.error)
+        recordError(client, round, [query], leader.error === 'NONE' ? 'LEADER_NOT_AVAILABLE' : leader.error)
       } else {
-        const led = byLeader.get(leader.leaderId) ?? []
-        led.push({ topic: query.topic, partition: query.partition, query, currentLeaderEpoch: leader.leaderEpoch })
-        byLeader.set(leader.leaderId, led)
+        const leaderQueries = byLeader.get(leader.leaderId) ?? []
+        leaderQueries.push({ topic: query.topic, partition: query.partition, query, currentLeaderEpoch: leader.leaderEpoch })
+        byLeader.set(leader.leaderId, leaderQueries)
       }
     }
   }
-  const requests = [...byLeader].flatMap(([nodeId, led]) => splitRepeatedPartitions(led).map(part => ({ nodeId, part })))
-  await Promise.all(requests.map(({ nodeId, part }) => queryLeader(client, nodeId, part, round, options)))
+  const requests = [...byLeader].flatMap(([nodeId, leaderQueries]) =>
+    splitRepeatedPartitions(leaderQueries).map(batch => ({ nodeId, part: batch })),
+  )
+  await Promise.all(requests.map(({ nodeId, part: batch }) => queryLeader(client, nodeId, batch, round, options)))
 }
 
 /**
@@ -139,16 +152,16 @@ async function queryLeaders(
  * requests.
  */
 function splitRepeatedPartitions(queries: readonly QueryWithEpoch[]): readonly (readonly QueryWithEpoch[])[] {
-  const parts: QueryWithEpoch[][] = []
+  const batches: QueryWithEpoch[][] = []
   const timesSeen = new Map<string, number>()
   for (const query of queries) {
     const name = partitionName(query.topic, query.partition)
     const index = timesSeen.get(name) ?? 0
     timesSeen.set(name, index + 1)
-    parts[index] ??= []
-    parts[index].push(query)
+    batches[index] ??= []
+    batches[index].push(query)
   }
-  return parts
+  return batches
 }
 
 /** Returns the partitions with their leaders, or the error of the topic if it does not go away. */
@@ -158,8 +171,8 @@ async function findLeaders(
   options: TopicOptions,
 ): Promise<readonly PartitionMetadata[] | ClientErrorCode> {
   try {
-    const known = await client.topic(topic, options)
-    return known.partitions
+    const topicMetadata = await client.topic(topic, options)
+    return topicMetadata.partitions
   } catch (error) {
     if (error instanceof KafkaClientError && error.context.topic === topic) return error.code
     throw error
@@ -169,36 +182,38 @@ async function findLeaders(
 async function queryLeader(
   client: KafkaClient,
   nodeId: number,
-  some: readonly QueryWithEpoch[],
+  leaderQueries: readonly QueryWithEpoch[],
   round: Round,
   options: ListOffsetsOptions,
 ): Promise<void> {
-  const queries = some.map(it => it.query)
+  const queries = leaderQueries.map(it => it.query)
   const body = {
     ...listOffsetsApi.request.zero,
-    replicaId: options.includesUnreplicated === true ? debuggingReplicaId : -1,
+    replicaId: options.includesUnreplicated === true ? debuggingReplicaId : consumerReplicaId,
     isolationLevel: isolationCodes[options.isolation ?? 'read_uncommitted'],
     timeoutMs: client.settings.requestTimeoutMs,
-    topics: groupByTopic(some).map(([name, ofTopic]) => ({
+    topics: groupByTopic(leaderQueries).map(([name, topicQueries]) => ({
       name,
-      partitions: ofTopic.map(({ partition, currentLeaderEpoch, query }) => ({
+      partitions: topicQueries.map(({ partition, currentLeaderEpoch, query }) => ({
         partitionIndex: partition,
         currentLeaderEpoch,
-        timestamp: timeOf(query.at),
+        timestamp: toTimestamp(query.at),
       })),
     })),
   }
   try {
-    const bounds = { versionMin: versionNeeded(queries), ...signalOf(options) }
-    const reply = await client.send(listOffsetsApi, body, { to: 'broker', nodeId }, bounds)
-    const found = new Map(reply.topics.flatMap(topic => topic.partitions.map(it => [`${it.partitionIndex} ${topic.name}`, it])))
+    const sendOptions = { versionMin: findVersionNeeded(queries), ...signalOf(options) }
+    const reply = await client.send(listOffsetsApi, body, { to: 'broker', nodeId }, sendOptions)
+    const resultsByPartition = new Map(
+      reply.topics.flatMap(topic => topic.partitions.map(it => [`${it.partitionIndex} ${topic.name}`, it])),
+    )
     for (const query of queries) {
-      const partition = found.get(`${query.partition} ${query.topic}`)
+      const partition = resultsByPartition.get(`${query.partition} ${query.topic}`)
       if (partition === undefined || partition.errorCode !== 0)
-        noteError(client, round, [query], errorName(partition?.errorCode ?? -1))
+        recordError(client, round, [query], errorName(partition?.errorCode ?? -1))
       else {
         const { offset, timestamp, leaderEpoch } = partition
-        // Spreading the query would take most of the time of a request for thousands of partitions.
+        // The fields are copied one by one, because `...query` is too slow for thousands of partitions.
         round.answers.set(query, {
           topic: query.topic,
           partition: query.partition,
@@ -213,14 +228,14 @@ async function queryLeader(
   } catch (error) {
     if (!(error instanceof KafkaClientError) || ['CANCELLED', 'CLOSED', 'INCONSISTENT_CLUSTER_ID'].includes(error.code))
       throw error
-    for (const [, ofTopic] of groupByTopic(queries)) noteError(client, round, ofTopic, ofLeader(error).code)
+    for (const [, topicQueries] of groupByTopic(queries)) recordError(client, round, topicQueries, ofLeader(error).code)
   }
 }
 
 /** The version of ListOffsets that introduced this kind of query. */
-export const versionForOffsetSpec = (at: OffsetSpec): number => versionsBySpecialTime[timeOf(at)] ?? 1
+export const versionForOffsetSpec = (at: OffsetSpec): number => versionsBySpecialTime[toTimestamp(at)] ?? 1
 
-const versionNeeded = (queries: readonly OffsetQuery[]): number =>
+const findVersionNeeded = (queries: readonly OffsetQuery[]): number =>
   queries.reduce((version, { at }) => Math.max(version, versionForOffsetSpec(at)), 1)
 
 export interface PartitionRange extends TopicPartition {

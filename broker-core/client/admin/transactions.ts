@@ -12,6 +12,9 @@ import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
 import { signalOf } from './controller-call.ts'
 import { groupByTopic } from './group-by-topic.ts'
 
+/** The error code for a response that lacks the requested entry. */
+const unknownServerError = -1
+
 export interface ListedTransaction {
   readonly transactionalId: string
   readonly producerId: number
@@ -43,11 +46,11 @@ export async function listTransactions(
     client.retry(async () => {
       const reply = await client.send(listTransactionsApi, body, { to: 'broker', nodeId: coordinatorId }, signalOf(options))
       throwOnError(reply.errorCode, { api: listTransactionsApi.name, broker: `broker ${coordinatorId}` })
-      return reply.transactionStates.map(({ transactionState, ...rest }) => ({ ...rest, state: transactionState, coordinatorId }))
+      return reply.transactionStates.map(({ transactionState, ...ids }) => ({ ...ids, state: transactionState, coordinatorId }))
     }, options),
   )
-  const all = (await Promise.all(requests)).flat()
-  return all.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+  const transactions = (await Promise.all(requests)).flat()
+  return transactions.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
 }
 
 export interface TransactionDescription {
@@ -70,14 +73,14 @@ export async function describeTransaction(
   return client.retry(async () => {
     const destination = { to: 'coordinator', of: 'transaction', key: transactionalId } as const
     const reply = await client.send(describeTransactions, { transactionalIds: [transactionalId] }, destination, signalOf(options))
-    const found = reply.transactionStates[0]
-    throwOnError(found?.errorCode ?? -1, { api: describeTransactions.name, transactionalId })
-    return toDescription(found as DescribedState)
+    const result = reply.transactionStates[0]
+    throwOnError(result?.errorCode ?? unknownServerError, { api: describeTransactions.name, transactionalId })
+    return toDescription(result as DescribedState)
   }, options)
 }
 
 /** One request describes at most this many ids, so that responses stay small. */
-const describedAtOnce = 500
+const idsPerRequest = 500
 
 /**
  * Describes many listed ids with few requests, since each coordinator answers for all of its ids. Ids that have expired or moved to
@@ -93,17 +96,18 @@ export async function describeListedTransactions(
     it => it.coordinatorId,
     it => it.transactionalId,
   )
-  const described = new Map<string, TransactionDescription>()
+  const descriptions = new Map<string, TransactionDescription>()
   const describeAt = async (nodeId: number, ids: readonly string[]) => {
-    for (let from = 0; from < ids.length; from += describedAtOnce) {
-      const transactionalIds = ids.slice(from, from + describedAtOnce)
+    for (let start = 0; start < ids.length; start += idsPerRequest) {
+      const transactionalIds = ids.slice(start, start + idsPerRequest)
       const send = () => client.send(describeTransactions, { transactionalIds }, { to: 'broker', nodeId }, signalOf(options))
       const { transactionStates } = await client.retry(send, options)
-      for (const state of transactionStates) if (state.errorCode === 0) described.set(state.transactionalId, toDescription(state))
+      for (const state of transactionStates)
+        if (state.errorCode === 0) descriptions.set(state.transactionalId, toDescription(state))
     }
   }
   await Promise.all([...byCoordinator].map(([nodeId, ids]) => describeAt(nodeId, ids)))
-  return described
+  return descriptions
 }
 
 type DescribedState = ResponseOf<typeof describeTransactions>['transactionStates'][number]
@@ -118,12 +122,18 @@ const toDescription = (state: DescribedState): TransactionDescription => ({
   partitions: state.topics.flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition }))),
 })
 
+/** Version 6 of InitProducerId adds two-phase commit (KIP-939), which is not needed here. */
+const lastVersionBeforeTwoPhaseCommit = 5
+
 /** Ends the open transaction of an id: a new producer fences the present one, and the coordinator aborts its transaction. */
 export async function abortTransaction(client: KafkaClient, transactionalId: string, options: RetryOptions = {}): Promise<void> {
   const destination = { to: 'coordinator', of: 'transaction', key: transactionalId } as const
   const body = { ...initProducerId.request.zero, transactionalId, transactionTimeoutMs: 1_000 }
   await client.retry(async () => {
-    const reply = await client.send(initProducerId, body, destination, { ...signalOf(options), versionMax: 5 })
+    const reply = await client.send(initProducerId, body, destination, {
+      ...signalOf(options),
+      versionMax: lastVersionBeforeTwoPhaseCommit,
+    })
     throwOnError(reply.errorCode, { api: initProducerId.name, transactionalId })
   }, options)
 }
@@ -147,9 +157,13 @@ export async function describeProducers(
   return client.retry(async () => {
     const body = { topics: [{ name: topic, partitionIndexes: [partition] }] }
     const reply = await client.send(describeProducersApi, body, { to: 'leader', topic, partition }, signalOf(options))
-    const found = reply.topics[0]?.partitions[0]
-    throwOnError(found?.errorCode ?? -1, { api: describeProducersApi.name, topic, partition }, found?.errorMessage)
-    return (found?.activeProducers ?? []).map(toActiveProducer)
+    const result = reply.topics[0]?.partitions[0]
+    throwOnError(
+      result?.errorCode ?? unknownServerError,
+      { api: describeProducersApi.name, topic, partition },
+      result?.errorMessage,
+    )
+    return (result?.activeProducers ?? []).map(toActiveProducer)
   }, options)
 }
 
@@ -164,7 +178,10 @@ export async function describeProducersOn(
   options: RetryOptions = {},
 ): Promise<readonly (TopicPartition & { readonly producers: readonly ActiveProducer[] })[]> {
   const body = {
-    topics: groupByTopic(partitions).map(([name, own]) => ({ name, partitionIndexes: own.map(it => it.partition) })),
+    topics: groupByTopic(partitions).map(([name, topicPartitions]) => ({
+      name,
+      partitionIndexes: topicPartitions.map(it => it.partition),
+    })),
   }
   const send = () => client.send(describeProducersApi, body, { to: 'broker', nodeId }, signalOf(options))
   const { topics } = await client.retry(send, options)
@@ -207,7 +224,7 @@ export async function abortHangingTransaction(
   }
   await client.retry(async () => {
     const reply = await client.send(writeTxnMarkers, { markers: [marker] }, { to: 'leader', topic, partition }, signalOf(options))
-    const code = reply.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? -1
-    throwOnError(code, { api: writeTxnMarkers.name, topic, partition }, code === -1 ? errorName(code) : undefined)
+    const code = reply.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? unknownServerError
+    throwOnError(code, { api: writeTxnMarkers.name, topic, partition }, code === unknownServerError ? errorName(code) : undefined)
   }, options)
 }

@@ -1,3 +1,7 @@
+// The connections of one client. Each broker has one *shared* connection for ordinary requests, and may have *named* ones for
+// requests that would block it, such as long polls. A *slot* is one connection, including the time while it is being opened. A
+// broker is *silent* if it has not responded to a metadata request that another broker, asked later, has already answered.
+
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import type { Endpoint } from '../../kafka/env/network.ts'
 import type { OutboundConnection } from '../../kafka/wire/outbound-connection.ts'
@@ -16,6 +20,7 @@ export const sharedConnection = 'general'
  */
 const connectionsMax = 256
 
+/** How long other brokers are preferred after a failed attempt to connect, and after a silence. */
 const avoidFailedMs = 5_000
 const avoidSilentMs = 30_000
 
@@ -29,6 +34,7 @@ interface Slot {
   /** Undefined while it is being opened. */
   connection?: OutboundConnection
   usedAtMs: number
+  /** Nothing is sent before this time, because the broker has throttled the client. */
   sendAfterMs: number
 }
 
@@ -36,7 +42,7 @@ interface Slot {
 export class BrokerPool {
   readonly #settings: ClientSettings
   readonly #env: ClientEnv
-  readonly #guard: ClusterGuard
+  readonly #clusterGuard: ClusterGuard
   readonly #slots = new Map<string, Slot>()
   /** The time of the last failed attempt to connect, by address. */
   readonly #failures = new Map<string, number>()
@@ -45,30 +51,30 @@ export class BrokerPool {
   /** The requests that are waiting for a shared connection or for a response on it, by address. */
   readonly #pendingCounts = new Map<string, number>()
   #isClosed = false
-  #cancelSweep: CancelTimer | undefined
+  #cancelIdleCheck: CancelTimer | undefined
 
   constructor(settings: ClientSettings, env: ClientEnv, cluster: Pick<ClusterGuardPorts, 'onReplaced'>) {
     this.#settings = settings
     this.#env = env
     const { tls, sasl, clientId, connectTimeoutMs } = settings
     const options = { clientId, requestTimeoutMs: connectTimeoutMs, tls, sasl }
-    this.#guard = new ClusterGuard(settings, {
+    this.#clusterGuard = new ClusterGuard(settings, {
       clock: env.clock,
       open: brokerOpener(options, env),
       onReplaced: () => {
-        for (const slot of this.#slots.values()) if (slot.connection !== undefined) this.#drop(slot)
+        for (const slot of this.#slots.values()) if (slot.connection !== undefined) this.#closeSlot(slot)
         cluster.onReplaced()
       },
     })
   }
 
   identity(): ClusterIdentity | undefined {
-    return this.#guard.identity()
+    return this.#clusterGuard.identity()
   }
 
   /** Rejects with INCONSISTENT_CLUSTER_ID if one of these addresses led to another cluster before, and still does. */
   async checkRefused(brokers: readonly Endpoint[]): Promise<void> {
-    for (const broker of brokers.filter(it => this.#guard.hasRefused(it))) {
+    for (const broker of brokers.filter(it => this.#clusterGuard.hasRefused(it))) {
       await this.connection(broker, sharedConnection, {}).catch((error: unknown) => {
         if (isOtherCluster(error)) throw error
       })
@@ -78,17 +84,17 @@ export class BrokerPool {
   /** Returns an open connection. Rejects with KafkaClientError. A failed attempt is not kept, so the next call tries again. */
   async connection(endpoint: Endpoint, name: string, context: ErrorContext): Promise<OutboundConnection> {
     if (this.#isClosed) throw new KafkaClientError('CLOSED')
-    const key = this.#keyOf(endpoint, name)
+    const key = this.#chooseKey(endpoint, name)
     const slot = this.#slots.get(key) ?? this.#open(key, endpoint, name)
     slot.usedAtMs = this.#env.clock.monotonicMs()
     try {
       const connection = await slot.opening
       this.#failures.delete(addressOf(endpoint))
-      await this.#throttled(slot)
+      await this.#waitForThrottle(slot)
       // A connection that was opened after `close` would never be closed.
       if (this.#isClosed) throw new KafkaClientError('CLOSED')
       if (connection.isOpen()) return connection
-      this.#forget(slot)
+      this.#removeSlot(slot)
       // The connection broke while it was idle. Opening a new one is not a retry, because nothing was sent yet. Another call may
       // have started that already.
       return await (this.#slots.get(key) ?? this.#open(key, endpoint, name)).opening
@@ -101,9 +107,9 @@ export class BrokerPool {
 
   /** True for some seconds after a failed attempt to connect or a silence, so that other brokers are tried first. */
   failedRecently(endpoint: Endpoint): boolean {
-    const agoMs = (times: ReadonlyMap<string, number>) =>
+    const measureAgeMs = (times: ReadonlyMap<string, number>) =>
       this.#env.clock.monotonicMs() - (times.get(addressOf(endpoint)) ?? Number.NEGATIVE_INFINITY)
-    return agoMs(this.#failures) < avoidFailedMs || agoMs(this.#silences) < avoidSilentMs
+    return measureAgeMs(this.#failures) < avoidFailedMs || measureAgeMs(this.#silences) < avoidSilentMs
   }
 
   countPending(endpoint: Endpoint): number {
@@ -117,8 +123,8 @@ export class BrokerPool {
     try {
       return await request
     } finally {
-      const left = this.countPending(endpoint) - 1
-      if (left > 0) this.#pendingCounts.set(address, left)
+      const remainingCount = this.countPending(endpoint) - 1
+      if (remainingCount > 0) this.#pendingCounts.set(address, remainingCount)
       else this.#pendingCounts.delete(address)
     }
   }
@@ -133,7 +139,7 @@ export class BrokerPool {
    */
   answered(endpoint: Endpoint, name: string, throttleTimeMs: number): void {
     if (this.#silences.size > 0) this.#silences.delete(addressOf(endpoint))
-    const slot = this.#slots.get(this.#keyOf(endpoint, name))
+    const slot = this.#slots.get(this.#chooseKey(endpoint, name))
     if (slot === undefined) return
     slot.usedAtMs = this.#env.clock.monotonicMs()
     if (throttleTimeMs <= 0) return
@@ -141,14 +147,17 @@ export class BrokerPool {
     this.#settings.onThrottle(throttleTimeMs)
   }
 
-  /** Waits here, because the broker would not read the request before, and its timeout would already be running. */
-  async #throttled(slot: Slot): Promise<void> {
+  /**
+   * The client waits before sending, because the broker would not read the request earlier, while its timeout would already be
+   * running.
+   */
+  async #waitForThrottle(slot: Slot): Promise<void> {
     const waitMs = slot.sendAfterMs - this.#env.clock.monotonicMs()
     if (waitMs > 0) await pause(this.#env.timers, waitMs)
   }
 
   closeNamed(name: string): void {
-    for (const slot of this.#slots.values()) if (slot.name === name) this.#drop(slot)
+    for (const slot of this.#slots.values()) if (slot.name === name) this.#closeSlot(slot)
   }
 
   /** The number of connections, including those that are being opened. For tests and diagnostics. */
@@ -158,48 +167,49 @@ export class BrokerPool {
 
   async close(): Promise<void> {
     this.#isClosed = true
-    this.#cancelSweep?.()
+    this.#cancelIdleCheck?.()
     const slots = [...this.#slots.values()]
-    for (const slot of slots) this.#drop(slot)
+    for (const slot of slots) this.#closeSlot(slot)
     await Promise.all(slots.map(slot => slot.opening.then(it => it.closed).catch(() => undefined)))
   }
 
-  #keyOf(endpoint: Endpoint, name: string): string {
-    const own = `${addressOf(endpoint)}/${name}`
-    if (name === sharedConnection || this.#slots.has(own) || this.#slots.size < connectionsMax) return own
+  /** Returns the key of the named connection, or that of the shared one if the limit allows no further connection. */
+  #chooseKey(endpoint: Endpoint, name: string): string {
+    const namedKey = `${addressOf(endpoint)}/${name}`
+    if (name === sharedConnection || this.#slots.has(namedKey) || this.#slots.size < connectionsMax) return namedKey
     return `${addressOf(endpoint)}/${sharedConnection}`
   }
 
   #open(key: string, endpoint: Endpoint, name: string): Slot {
-    const opening = this.#guard.connect(endpoint)
+    const opening = this.#clusterGuard.connect(endpoint)
     const slot: Slot = { key, name, opening, usedAtMs: this.#env.clock.monotonicMs(), sendAfterMs: 0 }
     this.#slots.set(key, slot)
     opening.then(
       connection => {
         slot.connection = connection
-        return connection.closed.then(() => this.#forget(slot))
+        return connection.closed.then(() => this.#removeSlot(slot))
       },
-      () => this.#forget(slot),
+      () => this.#removeSlot(slot),
     )
-    this.#sweepLater()
+    this.#scheduleIdleCheck()
     return slot
   }
 
-  #forget(slot: Slot): void {
+  #removeSlot(slot: Slot): void {
     if (this.#slots.get(slot.key) === slot) this.#slots.delete(slot.key)
   }
 
-  #drop(slot: Slot): void {
-    this.#forget(slot)
+  #closeSlot(slot: Slot): void {
+    this.#removeSlot(slot)
     slot.opening.then(connection => connection.close()).catch(() => undefined)
   }
 
-  #sweepLater(): void {
-    this.#cancelSweep ??= this.#env.timers.after(this.#settings.idleConnectionMs / 2, () => {
-      this.#cancelSweep = undefined
-      const before = this.#env.clock.monotonicMs() - this.#settings.idleConnectionMs
-      for (const slot of this.#slots.values()) if (slot.usedAtMs < before) this.#drop(slot)
-      if (this.#slots.size > 0) this.#sweepLater()
+  #scheduleIdleCheck(): void {
+    this.#cancelIdleCheck ??= this.#env.timers.after(this.#settings.idleConnectionMs / 2, () => {
+      this.#cancelIdleCheck = undefined
+      const idleCutoffMs = this.#env.clock.monotonicMs() - this.#settings.idleConnectionMs
+      for (const slot of this.#slots.values()) if (slot.usedAtMs < idleCutoffMs) this.#closeSlot(slot)
+      if (this.#slots.size > 0) this.#scheduleIdleCheck()
     })
   }
 }

@@ -1,3 +1,10 @@
+// Keeps a client from talking to the wrong cluster, by checking the cluster id of every new connection. The *pin* holds the
+// expected id, and is shared by all clients of a saved connection. A wrong id is a *mismatch*, of which there are two kinds:
+// - A *replacement*: a bootstrap address now leads to another cluster, for example because the cluster was recreated.
+// - Any other: one address leads elsewhere, as when a remote broker advertises localhost:9092 and a local cluster listens there.
+// In both cases the connection is closed with INCONSISTENT_CLUSTER_ID. `givenBy` lists the bootstrap addresses that have reported
+// the expected id.
+
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import type { Clock } from '../../kafka/env/clock.ts'
 import { type Endpoint, isSameEndpoint } from '../../kafka/env/network.ts'
@@ -37,13 +44,13 @@ export const replacementOf = (error: unknown): ClusterReplacedError | undefined 
   isOtherCluster(error) && error.cause instanceof ClusterReplacedError ? error.cause : undefined
 
 /**
- * Keeps a client on the cluster of its pin. The cluster behind an address can be replaced at any time, and a cluster may advertise
- * addresses at which another one listens, so the cluster id of every new connection is checked before the connection is used.
- * That takes a login, so a client with credentials never checks again after a mismatch.
+ * Opens connections, and checks their cluster id before they are used. Reading the id requires authentication. So a client with
+ * SASL credentials never reconnects to an address after a mismatch, which would send them to the wrong cluster again.
  */
 export class ClusterGuard {
   readonly #settings: GuardSettings
   readonly #ports: ClusterGuardPorts
+  /** The latest mismatch error for each address. */
   readonly #refusals = new Map<string, { readonly error: KafkaClientError; readonly atMs: number }>()
   #cluster: ClusterIdentity | undefined
 
@@ -69,9 +76,9 @@ export class ClusterGuard {
     if (refusal !== undefined && this.#ports.clock.monotonicMs() - refusal.atMs < refusalValidMs) throw refusal.error
     let connection: OutboundConnection | undefined
     try {
-      this.#checkMismatches(endpoint)
+      this.#checkEarlierMismatches(endpoint)
       connection = await this.#ports.open(endpoint)
-      this.#admit(endpoint, await clusterIdOf(connection))
+      this.#checkClusterId(endpoint, await clusterIdOf(connection))
       this.#refusals.delete(addressOf(endpoint))
       return connection
     } catch (error) {
@@ -82,20 +89,23 @@ export class ClusterGuard {
     }
   }
 
-  /** Adopts the cluster id that the pin expects: before the first connection, and later only if the pin may move its clients. */
+  /**
+   * Takes the expected cluster id from the pin before the first connection. Later changes are adopted only with
+   * `pin.movesClients`.
+   */
   #followPin(): void {
     const { pin } = this.#settings
-    const before = this.#cluster
-    if (before !== undefined && pin.movesClients !== true) return
+    const previousCluster = this.#cluster
+    if (previousCluster !== undefined && pin.movesClients !== true) return
     const id = pin.expectedId()
-    if (id === undefined || id === before?.id) return
+    if (id === undefined || id === previousCluster?.id) return
     this.#cluster = { id, givenBy: [] }
     this.#refusals.clear()
-    if (before !== undefined) this.#ports.onReplaced()
+    if (previousCluster !== undefined) this.#ports.onReplaced()
   }
 
   /** Throws if this address is known to belong to another cluster, so that the credentials are not sent there again. */
-  #checkMismatches(endpoint: Endpoint): void {
+  #checkEarlierMismatches(endpoint: Endpoint): void {
     const { pin, sasl } = this.#settings
     if (sasl === undefined || this.#cluster === undefined) return
     const mismatch = findMismatch(pin, addressOf(endpoint), this.#cluster.id)
@@ -103,19 +113,19 @@ export class ClusterGuard {
   }
 
   /** Throws unless `id` is that of the client's cluster. Remembers the bootstrap addresses that have reported it. */
-  #admit(endpoint: Endpoint, id: ClusterId): void {
+  #checkClusterId(endpoint: Endpoint, id: ClusterId): void {
     const { pin, bootstrap, sasl } = this.#settings
     this.#cluster ??= { id: pin.learn(id), givenBy: [] }
     const cluster = this.#cluster
     const isBootstrap = bootstrap.some(it => isSameEndpoint(it, endpoint))
-    const hasReportedOwnId = cluster.givenBy.some(it => isSameEndpoint(it, endpoint))
+    const hasReportedExpectedId = cluster.givenBy.some(it => isSameEndpoint(it, endpoint))
     if (cluster.id === id) {
-      if (isBootstrap && !hasReportedOwnId)
+      if (isBootstrap && !hasReportedExpectedId)
         this.#cluster = { id, givenBy: [...cluster.givenBy, { host: endpoint.host, port: endpoint.port }] }
       return
     }
     // The cluster was replaced if this address used to lead to it, or if no bootstrap address has led to the expected one yet.
-    const isReplacement = hasReportedOwnId || (isBootstrap && cluster.givenBy.length === 0)
+    const isReplacement = hasReportedExpectedId || (isBootstrap && cluster.givenBy.length === 0)
     const mismatch = { address: addressOf(endpoint), expectedId: cluster.id, foundId: id, isReplacement }
     if (sasl !== undefined) pin.mismatches?.add(mismatch)
     throw this.#toError(mismatch, cluster)
@@ -124,20 +134,25 @@ export class ClusterGuard {
   #toError({ address, foundId, isReplacement }: Mismatch, cluster: ClusterIdentity): KafkaClientError {
     const { pin, bootstrap } = this.#settings
     if (!isReplacement) return createOtherClusterError(address, foundId, cluster, bootstrap.map(addressOf).includes(address))
-    const replaced = new ClusterReplacedError(address, cluster.id, foundId, pin.advice)
-    return new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, replaced.message, replaced)
+    const replacedError = new ClusterReplacedError(address, cluster.id, foundId, pin.advice)
+    return new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, replacedError.message, replacedError)
   }
 }
 
-function createOtherClusterError(address: string, id: ClusterId, own: ClusterIdentity, isBootstrap: boolean): KafkaClientError {
-  const [origin] = own.givenBy
-  const expected =
-    origin === undefined
-      ? `this connection is to ${describeClusterId(own.id)}`
-      : `the bootstrap address ${addressOf(origin)} belongs to ${describeClusterId(own.id)}`
+function createOtherClusterError(
+  address: string,
+  id: ClusterId,
+  expectedCluster: ClusterIdentity,
+  isBootstrap: boolean,
+): KafkaClientError {
+  const [bootstrapEndpoint] = expectedCluster.givenBy
+  const expectation =
+    bootstrapEndpoint === undefined
+      ? `this connection is to ${describeClusterId(expectedCluster.id)}`
+      : `the bootstrap address ${addressOf(bootstrapEndpoint)} belongs to ${describeClusterId(expectedCluster.id)}`
   const advice = isBootstrap
     ? 'Check that the bootstrap addresses and advertised.listeners name only brokers of one cluster.'
     : 'Set advertised.listeners to addresses at which this computer reaches the brokers of that cluster.'
-  const detail = `The broker at ${address} belongs to ${describeClusterId(id)}, but ${expected}. ${advice}`
+  const detail = `The broker at ${address} belongs to ${describeClusterId(id)}, but ${expectation}. ${advice}`
   return new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, detail)
 }

@@ -1,3 +1,7 @@
+// The client's immutable view of the cluster, and the functions that merge Metadata responses into it. Whatever has not changed
+// keeps its object identity, so callers can compare with `===`. Example: a response reports a new leader for `orders-1`. That
+// partition and its topic are new objects in the result, but `orders-0` and all other topics are the same objects as before.
+
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { errorName, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
@@ -24,7 +28,10 @@ export interface PartitionMetadata {
   readonly error: KafkaErrorName
 }
 
-/** Whether the partition is on another broker. This occurs when a log directory is opened, which has only its own broker's partitions. */
+/**
+ * Whether the partition is on another broker. This occurs when the app opens a single broker's log directory as if it were a
+ * cluster.
+ */
 export const isElsewhere = ({ leaderId, error }: PartitionMetadata): boolean => leaderId < 0 && error === 'REPLICA_NOT_AVAILABLE'
 
 export interface TopicMetadata {
@@ -55,120 +62,137 @@ type ReplyPartition = ReplyTopic['partitions'][number]
 /** Collects the topics of a response, each merged with what is known about it. */
 export class RepliedTopics {
   readonly byName = new Map<string, TopicMetadata>()
-  readonly #shareIds = createIdSharing()
+  readonly #internIds = createIdInterner()
 
-  add(known: ClusterMetadata, topic: ReplyTopic): void {
+  add(cluster: ClusterMetadata, topic: ReplyTopic): void {
     if (topic.name !== null && topic.name !== '')
-      this.byName.set(topic.name, mergeTopic(known.topics.get(topic.name), topic, this.#shareIds))
+      this.byName.set(topic.name, mergeTopic(cluster.topics.get(topic.name), topic, this.#internIds))
   }
 }
 
 /**
- * Applies a response to the metadata. `requested` are the requested topics, or null for all. Other topics stay unchanged.
- * Requested topics that no longer exist are removed.
- *
- * A topic that has not changed keeps its identity, and so does the map of all topics, so that callers can skip their work.
- * `replied` may have further topics of the response.
+ * Applies a response to the metadata. `requestedTopics` is null if all were requested. Requested topics that no longer exist are
+ * removed, and other topics stay unchanged. A large response is decoded in steps; `repliedTopics` then already has its topics.
  */
 export function withReply(
-  known: ClusterMetadata,
+  cluster: ClusterMetadata,
   reply: Reply,
-  requested: readonly string[] | null,
-  replied = new RepliedTopics(),
+  requestedTopics: readonly string[] | null,
+  repliedTopics = new RepliedTopics(),
 ): ClusterMetadata {
-  for (const topic of reply.topics) replied.add(known, topic)
+  for (const topic of reply.topics) repliedTopics.add(cluster, topic)
   return {
-    clusterId: reply.clusterId ?? known.clusterId,
+    clusterId: reply.clusterId ?? cluster.clusterId,
     controllerId: reply.controllerId,
-    brokers: reply.brokers.length === 0 ? known.brokers : new Map(reply.brokers.map(node => [node.nodeId, node])),
-    topics: mergeTopics(known.topics, replied.byName, requested),
+    brokers: reply.brokers.length === 0 ? cluster.brokers : new Map(reply.brokers.map(node => [node.nodeId, node])),
+    topics: mergeTopics(cluster.topics, repliedTopics.byName, requestedTopics),
   }
 }
 
 type Topics = ClusterMetadata['topics']
 
-function mergeTopics(known: Topics, replied: Topics, requested: readonly string[] | null): Topics {
-  const hasRemoved = (requested ?? [...known.keys()]).some(name => known.has(name) && !replied.has(name))
-  const hasChanged = [...replied.values()].some(topic => known.get(topic.name) !== topic)
-  if (!hasRemoved && !hasChanged) return known
-  if (requested === null) return replied
-  const topics = new Map(known)
-  for (const name of requested) topics.delete(name)
-  for (const [name, topic] of replied) topics.set(name, topic)
+function mergeTopics(cachedTopics: Topics, repliedTopics: Topics, requestedTopics: readonly string[] | null): Topics {
+  const hasRemoved = (requestedTopics ?? [...cachedTopics.keys()]).some(
+    name => cachedTopics.has(name) && !repliedTopics.has(name),
+  )
+  const hasChanged = [...repliedTopics.values()].some(topic => cachedTopics.get(topic.name) !== topic)
+  if (!hasRemoved && !hasChanged) return cachedTopics
+  if (requestedTopics === null) return repliedTopics
+  const topics = new Map(cachedTopics)
+  for (const name of requestedTopics) topics.delete(name)
+  for (const [name, topic] of repliedTopics) topics.set(name, topic)
   return topics
 }
 
-type ShareIds = (brokerIds: readonly number[]) => readonly number[]
+type InternIds = (brokerIds: readonly number[]) => readonly number[]
 
-/** Equal lists of brokers share one array, because a large cluster has 300,000 lists but few different ones. */
-function createIdSharing(): ShareIds {
+/**
+ * Returns a function that gives the same array for equal lists of broker ids. A large cluster has 300,000 lists, but few distinct
+ * ones.
+ */
+function createIdInterner(): InternIds {
   /** A node of a trie, which has one level for each broker id in a list. */
-  interface Prefix {
+  interface TrieNode {
     ids?: readonly number[]
-    readonly longer: Map<number, Prefix>
+    readonly children: Map<number, TrieNode>
   }
-  const empty: Prefix = { longer: new Map() }
+  const root: TrieNode = { children: new Map() }
   return brokerIds => {
-    let prefix = empty
+    let trieNode = root
     for (const brokerId of brokerIds) {
-      if (!prefix.longer.has(brokerId)) prefix.longer.set(brokerId, { longer: new Map() })
-      prefix = prefix.longer.get(brokerId) as Prefix
+      if (!trieNode.children.has(brokerId)) trieNode.children.set(brokerId, { children: new Map() })
+      trieNode = trieNode.children.get(brokerId) as TrieNode
     }
-    prefix.ids ??= brokerIds
-    return prefix.ids
+    trieNode.ids ??= brokerIds
+    return trieNode.ids
   }
 }
 
-function mergeTopic(known: TopicMetadata | undefined, topic: ReplyTopic, shareIds: ShareIds): TopicMetadata {
-  const before = known?.topicId === topic.topicId ? known : undefined
-  const partitions = topic.partitions.map((replied): PartitionMetadata => {
-    const previous = before?.partitions[replied.partitionIndex]
+function mergeTopic(cachedTopic: TopicMetadata | undefined, topic: ReplyTopic, internIds: InternIds): TopicMetadata {
+  const previousTopic = cachedTopic?.topicId === topic.topicId ? cachedTopic : undefined
+  const partitions = topic.partitions.map((repliedPartition): PartitionMetadata => {
+    const previousPartition = previousTopic?.partitions[repliedPartition.partitionIndex]
     // An outdated broker may name an older leader than the known one. The higher epoch of the same topic wins (KIP-320).
-    const isOutdated = previous !== undefined && previous.leaderEpoch > replied.leaderEpoch && topic.topicId !== zeroUuid
-    if (previous !== undefined && (isOutdated || isSamePartition(previous, replied))) return previous
+    const isOutdated =
+      previousPartition !== undefined &&
+      previousPartition.leaderEpoch > repliedPartition.leaderEpoch &&
+      topic.topicId !== zeroUuid
+    if (previousPartition !== undefined && (isOutdated || isSamePartition(previousPartition, repliedPartition)))
+      return previousPartition
     return {
-      partition: replied.partitionIndex,
-      leaderId: replied.leaderId,
-      leaderEpoch: replied.leaderEpoch,
-      replicas: shareIds(replied.replicaNodes),
-      isr: shareIds(replied.isrNodes),
-      offlineReplicas: shareIds(replied.offlineReplicas),
-      error: errorName(replied.errorCode),
+      partition: repliedPartition.partitionIndex,
+      leaderId: repliedPartition.leaderId,
+      leaderEpoch: repliedPartition.leaderEpoch,
+      replicas: internIds(repliedPartition.replicaNodes),
+      isr: internIds(repliedPartition.isrNodes),
+      offlineReplicas: internIds(repliedPartition.offlineReplicas),
+      error: errorName(repliedPartition.errorCode),
     }
   })
   partitions.sort((a, b) => a.partition - b.partition)
   const error = errorName(topic.errorCode)
-  if (before?.error === error && before.isInternal === topic.isInternal && haveSameItems(before.partitions, partitions))
-    return before
+  if (
+    previousTopic?.error === error &&
+    previousTopic.isInternal === topic.isInternal &&
+    haveSameItems(previousTopic.partitions, partitions)
+  )
+    return previousTopic
   return { name: topic.name ?? '', topicId: topic.topicId, isInternal: topic.isInternal, error, partitions }
 }
 
-const isSamePartition = (known: PartitionMetadata, replied: ReplyPartition): boolean =>
-  known.leaderId === replied.leaderId &&
-  known.leaderEpoch === replied.leaderEpoch &&
-  known.error === errorName(replied.errorCode) &&
-  haveSameItems(known.replicas, replied.replicaNodes) &&
-  haveSameItems(known.isr, replied.isrNodes) &&
-  haveSameItems(known.offlineReplicas, replied.offlineReplicas)
+const isSamePartition = (cachedPartition: PartitionMetadata, repliedPartition: ReplyPartition): boolean =>
+  cachedPartition.leaderId === repliedPartition.leaderId &&
+  cachedPartition.leaderEpoch === repliedPartition.leaderEpoch &&
+  cachedPartition.error === errorName(repliedPartition.errorCode) &&
+  haveSameItems(cachedPartition.replicas, repliedPartition.replicaNodes) &&
+  haveSameItems(cachedPartition.isr, repliedPartition.isrNodes) &&
+  haveSameItems(cachedPartition.offlineReplicas, repliedPartition.offlineReplicas)
 
 const haveSameItems = <T>(left: readonly T[], right: readonly T[]): boolean =>
   left.length === right.length && left.every((item, index) => item === right[index])
 
 /**
- * Applies a leader that a Produce or Fetch response named (KIP-951). Returns the same object if the known leader is not older.
+ * Applies a leader that a Produce or Fetch response named (KIP-951). Returns `cluster` itself unless that leader is newer and has
+ * an address.
  */
 export function withLeader(
-  known: ClusterMetadata,
-  at: { readonly topic: string; readonly partition: number },
+  cluster: ClusterMetadata,
+  topicPartition: { readonly topic: string; readonly partition: number },
   leader: { readonly leaderId: number; readonly leaderEpoch: number },
   nodes: readonly BrokerNode[],
 ): ClusterMetadata {
-  const topic = known.topics.get(at.topic)
-  const before = topic?.partitions[at.partition]
-  if (topic === undefined || before === undefined || before.leaderEpoch >= leader.leaderEpoch || leader.leaderId < 0) return known
-  const brokers = new Map(known.brokers)
+  const topic = cluster.topics.get(topicPartition.topic)
+  const previousPartition = topic?.partitions[topicPartition.partition]
+  if (
+    topic === undefined ||
+    previousPartition === undefined ||
+    previousPartition.leaderEpoch >= leader.leaderEpoch ||
+    leader.leaderId < 0
+  )
+    return cluster
+  const brokers = new Map(cluster.brokers)
   for (const node of nodes) brokers.set(node.nodeId, node)
-  if (!brokers.has(leader.leaderId)) return known
-  const partitions = topic.partitions.map(it => (it === before ? { ...it, ...leader } : it))
-  return { ...known, brokers, topics: new Map(known.topics).set(at.topic, { ...topic, partitions }) }
+  if (!brokers.has(leader.leaderId)) return cluster
+  const partitions = topic.partitions.map(it => (it === previousPartition ? { ...it, ...leader } : it))
+  return { ...cluster, brokers, topics: new Map(cluster.topics).set(topicPartition.topic, { ...topic, partitions }) }
 }

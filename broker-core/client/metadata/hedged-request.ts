@@ -1,3 +1,7 @@
+// A *hedged* request is sent to a second source if the first one is slow, and the first response wins. Example with a delay of
+// 500 ms: broker A hangs, so after 500 ms the request also goes to broker B. B responds, its response is returned, and
+// `onOvertaken` is called for A.
+
 import type { Timers } from '../../kafka/env/clock.ts'
 
 export interface HedgedRequest<Source, Reply> {
@@ -18,20 +22,21 @@ export function sendHedged<Source, Reply>(
   { send, hedgeAfterMs, isArriving, onOvertaken, timers }: HedgedRequest<Source, Reply>,
 ): Promise<Reply | undefined> {
   return new Promise((resolve, reject) => {
-    const untried = [...sources]
+    const untriedSources = [...sources]
     const inFlight: Source[] = []
     let cancelTimer: (() => void) | undefined
     const stop = () => {
       cancelTimer?.()
-      untried.length = 0
+      untriedSources.length = 0
       inFlight.length = 0
     }
     function onReply(source: Source, reply: Reply | undefined): void {
       const index = inFlight.indexOf(source)
+      // The search has already ended.
       if (index < 0) return
       inFlight.splice(index, 1)
       if (reply === undefined) return tryNext()
-      for (const silent of inFlight.slice(0, index)) onOvertaken(silent)
+      for (const slowerSource of inFlight.slice(0, index)) onOvertaken(slowerSource)
       stop()
       resolve(reply)
     }
@@ -40,13 +45,13 @@ export function sendHedged<Source, Reply>(
     }
     function tryNext(): void {
       cancelTimer?.()
-      const source = untried.shift()
+      const source = untriedSources.shift()
       if (source === undefined) {
         if (inFlight.length === 0) resolve(undefined)
         return
       }
       inFlight.push(source)
-      const waitMs = untried.length === 0 ? undefined : hedgeAfterMs(source)
+      const waitMs = untriedSources.length === 0 ? undefined : hedgeAfterMs(source)
       if (waitMs !== undefined) tryNextAfter(waitMs)
       send(source).then(
         reply => onReply(source, reply),

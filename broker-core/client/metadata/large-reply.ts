@@ -17,38 +17,43 @@ const sliceBytes = 100_000
  */
 export class LargeReply {
   readonly #layout: Layout<Reply>
-  readonly #from: Reader
+  readonly #reader: Reader
 
-  constructor(layout: Layout<Reply>, from: Reader) {
+  constructor(layout: Layout<Reply>, reader: Reader) {
     this.#layout = layout
-    this.#from = from
+    this.#reader = reader
   }
 
   /** Passes the topics to `onTopic`, and returns the other fields. Rejects with WireFormatError. */
   async decode(timers: Pick<Timers, 'soon'>, onTopic: (topic: ReplyTopic) => void): Promise<Reply> {
     const reply: Record<string, unknown> = { ...metadata.response.zero }
+    // `parts.plain` lists the fields of the response in wire order, without the tagged ones.
     for (const { name, layout } of this.#layout.parts?.plain ?? []) {
       if (name === 'topics') await this.#decodeTopics(layout.elements as Elements, timers, onTopic)
-      else reply[name] = layout.read(this.#from)
+      else reply[name] = layout.read(this.#reader)
     }
     return reply as Reply
   }
 
+  /** Decodes the array of topics, and yields to the event loop after every `sliceBytes`. */
   async #decodeTopics(topics: Elements, timers: Pick<Timers, 'soon'>, onTopic: (topic: ReplyTopic) => void): Promise<void> {
-    const from = this.#from
-    let sliceStart = from.position
-    for (let left = topics.readCount(from); left > 0; left--) {
-      onTopic(topics.layout.read(from) as ReplyTopic)
-      if (from.position - sliceStart < sliceBytes) continue
+    const reader = this.#reader
+    let sliceStart = reader.position
+    for (let remainingTopics = topics.readCount(reader); remainingTopics > 0; remainingTopics--) {
+      onTopic(topics.layout.read(reader) as ReplyTopic)
+      if (reader.position - sliceStart < sliceBytes) continue
       await new Promise<void>(resolve => timers.soon(resolve))
-      sliceStart = from.position
+      sliceStart = reader.position
     }
   }
 }
 
 function deferIfLarge(wire: Wire): Layout<Reply | LargeReply> {
   const layout = metadata.response.layout(wire)
-  return { ...layout, read: from => (from.remaining() > largeReplyBytes ? new LargeReply(layout, from) : layout.read(from)) }
+  return {
+    ...layout,
+    read: reader => (reader.remaining() > largeReplyBytes ? new LargeReply(layout, reader) : layout.read(reader)),
+  }
 }
 
 /** The Metadata API, except that a large response is returned undecoded. */

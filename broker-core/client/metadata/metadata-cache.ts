@@ -1,3 +1,7 @@
+// Caches the client's cluster metadata, and refreshes it. A refresh is *hedged*: if a broker is slow, the request also goes to
+// the next one, and the first response wins. The `forget…` methods only mark data as stale; it stays readable until it is
+// replaced.
+
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
@@ -26,7 +30,7 @@ const hedgeDelayMs = 500
 /** A second download of a large response would slow down the first, so it is a last resort. */
 const largeHedgeDelayMs = 10_000
 
-/** Keeps the latest metadata. Old topics are kept for `cluster()`, so their number is not limited. */
+/** Topics are never evicted, because `cluster()` returns all that are known. */
 export class MetadataCache {
   readonly #settings: Pick<ClientSettings, 'bootstrap' | 'createsTopics'>
   readonly #send: SendRequest
@@ -34,11 +38,12 @@ export class MetadataCache {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #timers: Timers
   /** The duration of the last request for all topics, and of the last one for selected topics. */
-  readonly #tookMs = { all: 0, some: 0 }
+  readonly #lastDurationMs = { all: 0, some: 0 }
   readonly #listeners = new Set<(cluster: ClusterMetadata) => void>()
-  readonly #running = new Map<string, Promise<ClusterMetadata>>()
-  readonly #topicAtMs = new Map<string, number>()
-  #gathering: { readonly names: Set<string>; readonly refreshed: Promise<ClusterMetadata> } | undefined
+  readonly #runningRefreshes = new Map<string, Promise<ClusterMetadata>>()
+  readonly #topicRefreshedAtMs = new Map<string, number>()
+  /** The topics that `refreshTopic` has collected for its next request. */
+  #pendingTopicBatch: { readonly names: Set<string>; readonly refreshed: Promise<ClusterMetadata> } | undefined
   #cluster = noMetadata
   #confirmedAtMs = Number.NEGATIVE_INFINITY
   #requestCount = 0
@@ -72,20 +77,23 @@ export class MetadataCache {
     return this.#transferredBytes
   }
 
-  /** Infinity for a topic that is unknown, marked as stale, or came with an error: a permission can be given at any moment. */
+  /**
+   * Returns Infinity for a topic that is unknown or marked as stale. Errors are not cached either, because a missing permission,
+   * for example, can be granted at any moment.
+   */
   topicAgeMs(name: string): number {
-    const atMs = this.#cluster.topics.get(name)?.error === 'NONE' ? this.#topicAtMs.get(name) : undefined
+    const atMs = this.#cluster.topics.get(name)?.error === 'NONE' ? this.#topicRefreshedAtMs.get(name) : undefined
     return atMs === undefined ? Number.POSITIVE_INFINITY : this.#clock.monotonicMs() - atMs
   }
 
   /** Marks the topic as stale, so that it is requested again when it is needed. */
   forgetTopic(name: string): void {
-    this.#topicAtMs.delete(name)
+    this.#topicRefreshedAtMs.delete(name)
   }
 
   /** Marks all topics and brokers as stale. */
   forgetAll(): void {
-    this.#topicAtMs.clear()
+    this.#topicRefreshedAtMs.clear()
     this.forgetBrokers()
   }
 
@@ -95,11 +103,11 @@ export class MetadataCache {
   }
 
   noteLeader(
-    at: { readonly topic: string; readonly partition: number },
+    topicPartition: { readonly topic: string; readonly partition: number },
     leader: { readonly leaderId: number; readonly leaderEpoch: number },
     nodes: readonly BrokerNode[],
   ): void {
-    this.#replace(withLeader(this.#cluster, at, leader, nodes))
+    this.#replace(withLeader(this.#cluster, topicPartition, leader, nodes))
   }
 
   /**
@@ -108,45 +116,46 @@ export class MetadataCache {
    */
   refresh(topics: readonly string[] | null): Promise<ClusterMetadata> {
     const key = topics === null ? '*' : JSON.stringify(topics)
-    const running = this.#running.get(key)
-    if (running !== undefined) return running
-    const started = this.#refreshFromAnyBroker(topics).finally(() => this.#running.delete(key))
-    this.#running.set(key, started)
-    return started
+    const runningRefresh = this.#runningRefreshes.get(key)
+    if (runningRefresh !== undefined) return runningRefresh
+    const newRefresh = this.#refreshFromAnyBroker(topics).finally(() => this.#runningRefreshes.delete(key))
+    this.#runningRefreshes.set(key, newRefresh)
+    return newRefresh
   }
 
   /** Topics that are asked for in the same turn share one request: a group may have offsets in thousands of them. */
   refreshTopic(name: string): Promise<ClusterMetadata> {
-    if (this.#gathering === undefined) {
+    if (this.#pendingTopicBatch === undefined) {
       const names = new Set<string>()
       const refreshed = Promise.resolve().then(() => {
-        this.#gathering = undefined
+        this.#pendingTopicBatch = undefined
         return this.refresh([...names])
       })
-      this.#gathering = { names, refreshed }
+      this.#pendingTopicBatch = { names, refreshed }
     }
-    this.#gathering.names.add(name)
-    return this.#gathering.refreshed
+    this.#pendingTopicBatch.names.add(name)
+    return this.#pendingTopicBatch.refreshed
   }
 
   async #refreshFromAnyBroker(topics: readonly string[] | null): Promise<ClusterMetadata> {
     const body = {
       ...metadata.request.zero,
-      topics: topics === null ? null : topics.map(name => ({ ...topicZero, name })),
+      topics: topics === null ? null : topics.map(name => ({ topicId: zeroUuid, name })),
       allowAutoTopicCreation: this.#settings.createsTopics,
     }
-    const replied = new RepliedTopics()
-    const reply = await this.#decode(await this.#firstReply(body), replied)
-    // A cluster that advertises the address of another one is refused as a whole, not only when that broker has its turn.
+    const repliedTopics = new RepliedTopics()
+    const reply = await this.#decode(await this.#requestFromAnyBroker(body), repliedTopics)
+    // Reject the whole response if it advertises an address that is known to lead to another cluster. Otherwise only the requests
+    // to that one broker would fail.
     await this.#pool.checkRefused(reply.brokers)
-    this.#update(reply, topics, replied)
+    this.#update(reply, topics, repliedTopics)
     return this.#cluster
   }
 
-  async #decode(reply: Reply | LargeReply, replied: RepliedTopics): Promise<Reply> {
+  async #decode(reply: Reply | LargeReply, repliedTopics: RepliedTopics): Promise<Reply> {
     if (!(reply instanceof LargeReply)) return reply
     try {
-      return await reply.decode(this.#timers, topic => replied.add(this.#cluster, topic))
+      return await reply.decode(this.#timers, topic => repliedTopics.add(this.#cluster, topic))
     } catch (error) {
       throw error instanceof WireFormatError
         ? new KafkaClientError('NOT_KAFKA', { api: metadata.name }, error.message, error)
@@ -154,41 +163,46 @@ export class MetadataCache {
     }
   }
 
-  /** An address that leads to another cluster does not end the search, because the broker may only have moved to a new one. */
-  async #firstReply(body: RequestOf<typeof metadata>): Promise<Reply | LargeReply> {
+  /**
+   * Returns the first response of any candidate. An address that leads to another cluster does not end the search, because only
+   * that broker may have moved.
+   */
+  async #requestFromAnyBroker(body: RequestOf<typeof metadata>): Promise<Reply | LargeReply> {
     let failure: unknown = new KafkaClientError('CONNECTION_FAILED')
-    const size = body.topics === null ? 'all' : 'some'
-    const baseMs = size === 'all' && this.#allTopicsBytes > largeReplyBytes ? largeHedgeDelayMs : hedgeDelayMs
-    let isArriving = false
-    const first = await sendHedged(this.#candidates(), {
+    const scope = body.topics === null ? 'all' : 'some'
+    const baseDelayMs = scope === 'all' && this.#allTopicsBytes > largeReplyBytes ? largeHedgeDelayMs : hedgeDelayMs
+    let hasReceivedData = false
+    const firstResponse = await sendHedged(this.#listCandidates(), {
       send: endpoint =>
-        this.#timedReply(endpoint, body, () => (isArriving = true)).catch((error: unknown) => {
-          if (!(error instanceof KafkaClientError) || isFinal(error)) throw error
-          // A wrong cluster explains more than later failures do, and a replaced cluster explains most.
+        this.#sendAndMeasure(endpoint, body, () => (hasReceivedData = true)).catch((error: unknown) => {
+          if (!(error instanceof KafkaClientError) || isSameAtEveryBroker(error)) throw error
+          // Keep the most helpful error: "the cluster was replaced" before "another cluster" before the latest other error.
           if (!isOtherCluster(failure) || replacementOf(error) !== undefined) failure = error
           return undefined
         }),
-      // The first response decides which cluster the client belongs to, so the bootstrap addresses keep their order.
-      hedgeAfterMs: () => (this.#cluster.brokers.size > 1 ? baseMs + 2 * this.#tookMs[size] : undefined),
+      // Hedge only when several brokers are known. The very first response decides which cluster the client belongs to, so the
+      // bootstrap addresses are tried strictly in order.
+      hedgeAfterMs: () => (this.#cluster.brokers.size > 1 ? baseDelayMs + 2 * this.#lastDurationMs[scope] : undefined),
       isArriving: () => {
-        const wasArriving = isArriving
-        isArriving = false
-        return wasArriving
+        const hadReceivedData = hasReceivedData
+        hasReceivedData = false
+        return hadReceivedData
       },
       onOvertaken: endpoint => this.#pool.noteSilent(endpoint),
       timers: this.#timers,
     })
-    if (first === undefined) throw failure
-    this.#tookMs[size] = first.tookMs
-    return first.reply
+    if (firstResponse === undefined) throw failure
+    this.#lastDurationMs[scope] = firstResponse.tookMs
+    return firstResponse.reply
   }
 
-  async #timedReply(endpoint: Endpoint, body: RequestOf<typeof metadata>, onReceived: () => void) {
+  /** Returns the response and its duration, or undefined if the broker tells the client to go back to its bootstrap addresses. */
+  async #sendAndMeasure(endpoint: Endpoint, body: RequestOf<typeof metadata>, onReceived: () => void) {
     const sentAtMs = this.#clock.monotonicMs()
-    const isAll = body.topics === null
+    const isForAllTopics = body.topics === null
     let replyBytes = 0
     const reply = await this.#send(endpoint, body, {
-      ...(isAll && this.#allTopicsBytes > largeReplyBytes && { connectionName: 'all topics' }),
+      ...(isForAllTopics && this.#allTopicsBytes > largeReplyBytes && { connectionName: 'all topics' }),
       waitsWhileReceiving: true,
       onBytes: (bytes, direction) => {
         this.#transferredBytes += bytes
@@ -197,7 +211,7 @@ export class MetadataCache {
         onReceived()
       },
     })
-    if (isAll) this.#allTopicsBytes = replyBytes
+    if (isForAllTopics) this.#allTopicsBytes = replyBytes
     if (!(reply instanceof LargeReply) && reply.errorCode === errorCode('REBOOTSTRAP_REQUIRED')) return undefined
     return { reply, tookMs: this.#clock.monotonicMs() - sentAtMs }
   }
@@ -213,45 +227,46 @@ export class MetadataCache {
   }
 
   /**
-   * The known brokers in turn, to spread the load, then the bootstrap addresses, because the whole cluster may have moved
-   * (KIP-899).
+   * Returns the addresses to try. The known brokers come first, in rotating order to spread the load. The bootstrap addresses
+   * follow, because the whole cluster may have moved (KIP-899). Addresses that have failed recently are moved to the end.
    */
-  #candidates(): readonly Endpoint[] {
-    const known = [...this.#cluster.brokers.values()]
-    const from = known.length === 0 ? 0 : this.#requestCount % known.length
-    if (known.length > 0) this.#requestCount += 1
-    const all = [...known.slice(from), ...known.slice(0, from), ...this.#settings.bootstrap]
-    const seen = new Set<string>()
-    const distinct: Endpoint[] = []
-    for (const endpoint of all) {
+  #listCandidates(): readonly Endpoint[] {
+    const knownBrokers = [...this.#cluster.brokers.values()]
+    const firstIndex = knownBrokers.length === 0 ? 0 : this.#requestCount % knownBrokers.length
+    if (knownBrokers.length > 0) this.#requestCount += 1
+    const endpoints = [...knownBrokers.slice(firstIndex), ...knownBrokers.slice(0, firstIndex), ...this.#settings.bootstrap]
+    const seenAddresses = new Set<string>()
+    const distinctEndpoints: Endpoint[] = []
+    for (const endpoint of endpoints) {
       const address = `${endpoint.host}:${endpoint.port}`
-      if (!seen.has(address)) distinct.push(endpoint)
-      seen.add(address)
+      if (!seenAddresses.has(address)) distinctEndpoints.push(endpoint)
+      seenAddresses.add(address)
     }
-    return [...distinct.filter(it => !this.#pool.failedRecently(it)), ...distinct.filter(it => this.#pool.failedRecently(it))]
+    return [
+      ...distinctEndpoints.filter(it => !this.#pool.failedRecently(it)),
+      ...distinctEndpoints.filter(it => this.#pool.failedRecently(it)),
+    ]
   }
 
-  #update(reply: Reply, topics: readonly string[] | null, replied: RepliedTopics): void {
+  #update(reply: Reply, topics: readonly string[] | null, repliedTopics: RepliedTopics): void {
     const nowMs = this.#clock.monotonicMs()
     this.#confirmedAtMs = nowMs
     this.#brokersAreStale = reply.brokers.length === 0
-    if (topics === null) this.#topicAtMs.clear()
-    for (const name of topics ?? []) this.#topicAtMs.delete(name)
-    const next = withReply(this.#cluster, reply, topics, replied)
-    for (const { name } of replied.byName.values()) this.#topicAtMs.set(name, nowMs)
-    this.#replace(next)
+    if (topics === null) this.#topicRefreshedAtMs.clear()
+    for (const name of topics ?? []) this.#topicRefreshedAtMs.delete(name)
+    const nextCluster = withReply(this.#cluster, reply, topics, repliedTopics)
+    for (const { name } of repliedTopics.byName.values()) this.#topicRefreshedAtMs.set(name, nowMs)
+    this.#replace(nextCluster)
   }
 
-  #replace(next: ClusterMetadata): void {
-    if (next === this.#cluster) return
-    this.#cluster = next
-    for (const listener of this.#listeners) listener(next)
+  #replace(nextCluster: ClusterMetadata): void {
+    if (nextCluster === this.#cluster) return
+    this.#cluster = nextCluster
+    for (const listener of this.#listeners) listener(nextCluster)
   }
 }
 
 /** True if another broker would return the same error. */
-function isFinal(error: KafkaClientError): boolean {
+function isSameAtEveryBroker(error: KafkaClientError): boolean {
   return ['CLOSED', 'CANCELLED', 'INVALID_CONFIG', 'SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_VERSION'].includes(error.code)
 }
-
-const topicZero = { topicId: zeroUuid }

@@ -3,52 +3,71 @@
 
 import { CompressionError, type CompressionName } from './codec.ts'
 
+const littleEndian = true
+const int32Bytes = 4
+
 const xerialHeaderBytes = 16
-/** `82 SNAPPY 00`, version 1, compatible with 1. */
+/** The part of the header before the two versions. */
+const xerialSignatureBytes = 8
+/**
+ * Kafka wraps snappy in the "xerial" framing of snappy-java: this header, and then blocks that each start with an int32 length.
+ * The header is `82 SNAPPY 00`, the version 1, and the compatible version 1.
+ */
 export const xerialMagic = new Uint8Array([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1])
 
-/** The versions after the first eight bytes do not matter. */
-export const isXerial = (bytes: Uint8Array, at = 0): boolean =>
-  at + xerialHeaderBytes <= bytes.length && xerialMagic.every((byte, index) => index >= 8 || bytes[at + index] === byte)
+/** Whether a xerial header starts at `position`, with any versions. */
+export const isXerial = (bytes: Uint8Array, position = 0): boolean =>
+  position + xerialHeaderBytes <= bytes.length &&
+  xerialMagic.every((byte, index) => index >= xerialSignatureBytes || bytes[position + index] === byte)
 
 /** Raw snappy blocks of xerial streams. As in Java's decoder, streams may follow each other, and an incomplete length ends them. */
 export function xerialBlocks(bytes: Uint8Array): Uint8Array[] {
   const view = viewOf(bytes)
   const blocks: Uint8Array[] = []
-  for (let at = 0; at + 4 <= bytes.length; ) {
-    if (isXerial(bytes, at)) {
-      at += xerialHeaderBytes
+  for (let position = 0; position + int32Bytes <= bytes.length; ) {
+    if (isXerial(bytes, position)) {
+      position += xerialHeaderBytes
       continue
     }
-    const length = view.getInt32(at)
-    at += 4
-    if (length < 0 || at + length > bytes.length) throw new CompressionError(`snappy: block of ${length} bytes`)
-    blocks.push(bytes.subarray(at, at + length))
-    at += length
+    const length = view.getInt32(position)
+    position += int32Bytes
+    if (length < 0 || position + length > bytes.length) throw new CompressionError(`snappy: block of ${length} bytes`)
+    blocks.push(bytes.subarray(position, position + length))
+    position += length
   }
   return blocks
 }
 
-/** The decompressed size that a raw snappy block states. The decoder enforces it. */
+const varintBytesMax = 5
+const varintContinuationBit = 0x80
+const varintValueMask = 0x7f
+
+/** Returns the decompressed size, which a raw snappy block states at its start as a varint. The decoder enforces it. */
 export function snappyBlockBytes(block: Uint8Array): number {
   let size = 0
   let scale = 1
-  for (let at = 0; at < Math.min(5, block.length); at++) {
-    const byte = block[at]!
-    size += (byte & 127) * scale
-    if (byte < 128) return size
-    scale *= 128
+  for (let position = 0; position < Math.min(varintBytesMax, block.length); position++) {
+    const byte = block[position]!
+    size += (byte & varintValueMask) * scale
+    if ((byte & varintContinuationBit) === 0) return size
+    scale *= 2 ** 7
   }
   throw new CompressionError('snappy: no length')
 }
 
+// An LZ4 frame is a magic number (4 bytes), the FLG byte, the BD byte, optional fields, a header checksum (1 byte), and then blocks.
 const lz4Magic = 0x184d2204
+const lz4FlagsPosition = 4
+const lz4BlockDescriptorPosition = 5
+const lz4HeaderBytesMin = 7
+const lz4ContentSizeBytes = 8
 // The bits of a frame's FLG byte.
 const lz4IndependentBlocksBit = 0x20
 const lz4BlockChecksumBit = 0x10
 const lz4ContentSizeBit = 0x08
 const lz4ContentChecksumBit = 0x04
 const lz4DictionaryIdBit = 0x01
+/** The maximum block size for each code in bits 4 to 6 of the BD byte. */
 export const lz4BlockBytes: Readonly<Record<number, number>> = { 4: 65536, 5: 262144, 6: 1048576, 7: 4194304 }
 export const lz4BlockBytesMax = 4194304
 /** An LZ4 block decompresses to at most 255 times its size. */
@@ -59,23 +78,28 @@ export const lz4OutputBound = (bytes: Uint8Array): number => measureLz4Frame(byt
 
 /** Reads the block headers of the first frame. `end` is the position after it. */
 export function measureLz4Frame(bytes: Uint8Array): { readonly bound: number; readonly end: number } {
-  if (bytes.length < 7) throw new CompressionError('lz4: frame cut off')
+  if (bytes.length < lz4HeaderBytesMin) throw new CompressionError('lz4: frame cut off')
   const view = viewOf(bytes)
-  if (view.getUint32(0, true) !== lz4Magic) throw new CompressionError('lz4: no frame')
-  const flags = bytes[4]!
-  const blockMax = lz4BlockBytes[(bytes[5]! >> 4) & 7]
+  if (view.getUint32(0, littleEndian) !== lz4Magic) throw new CompressionError('lz4: no frame')
+  const flags = bytes[lz4FlagsPosition]!
+  const blockSizeCode = (bytes[lz4BlockDescriptorPosition]! >> 4) & 0b111
+  const blockMax = lz4BlockBytes[blockSizeCode]
   if (blockMax === undefined) throw new CompressionError('lz4: block size')
-  const blockChecksumBytes = flags & lz4BlockChecksumBit ? 4 : 0
-  let at = 7 + (flags & lz4ContentSizeBit ? 8 : 0) + (flags & lz4DictionaryIdBit ? 4 : 0)
+  const blockChecksumBytes = flags & lz4BlockChecksumBit ? int32Bytes : 0
+  const contentChecksumBytes = flags & lz4ContentChecksumBit ? int32Bytes : 0
+  const contentSizeBytes = flags & lz4ContentSizeBit ? lz4ContentSizeBytes : 0
+  const dictionaryIdBytes = flags & lz4DictionaryIdBit ? int32Bytes : 0
+  let position = lz4HeaderBytesMin + contentSizeBytes + dictionaryIdBytes
   let bound = 0
   for (;;) {
-    if (at + 4 > bytes.length) throw new CompressionError('lz4: block cut off')
-    const header = view.getUint32(at, true)
-    if (header === 0) return { bound, end: at + 4 + (flags & lz4ContentChecksumBit ? 4 : 0) }
+    if (position + int32Bytes > bytes.length) throw new CompressionError('lz4: block cut off')
+    // The highest bit of a block header means "uncompressed", and the others are the size. A header of 0 ends the frame.
+    const header = view.getUint32(position, littleEndian)
+    if (header === 0) return { bound, end: position + int32Bytes + contentChecksumBytes }
     const size = header & 0x7fffffff
     const isUncompressed = header >>> 31 === 1
     bound += isUncompressed ? size : Math.min(blockMax, size * lz4RatioMax)
-    at += 4 + size + blockChecksumBytes
+    position += int32Bytes + size + blockChecksumBytes
   }
 }
 
@@ -83,6 +107,14 @@ export function measureLz4Frame(bytes: Uint8Array): { readonly bound: number; re
 export const isSkippableMagic = (magic: number): boolean => magic >>> 4 === 0x184d2a5
 
 const zstdMagic = 0xfd2fb528
+/** The magic number and the length of a skippable frame. */
+const skippableHeaderBytes = 8
+const zstdBlockHeaderBytes = 3
+// The frame header descriptor is the byte after the magic number. Its two highest bits are the content size flag.
+const zstdSingleSegmentBit = 0x20
+const zstdChecksumBit = 0x04
+const zstdDictionaryFlagMask = 0x03
+// Block types. An RLE block stores one byte, and its size says how often that byte is repeated.
 const zstdRleBlock = 1
 const zstdCompressedBlock = 2
 export const zstdBlockBytesMax = 128 * 1024
@@ -97,64 +129,68 @@ interface ZstdFrames {
 export function findZstdFrames(bytes: Uint8Array): ZstdFrames {
   const view = viewOf(bytes)
   const frames = []
-  let at = 0
-  while (at + 8 <= bytes.length) {
-    const magic = view.getUint32(at, true)
+  let position = 0
+  while (position + skippableHeaderBytes <= bytes.length) {
+    const magic = view.getUint32(position, littleEndian)
     if (isSkippableMagic(magic)) {
-      at += 8 + view.getUint32(at + 4, true)
+      position += skippableHeaderBytes + view.getUint32(position + int32Bytes, littleEndian)
       continue
     }
     if (magic !== zstdMagic) break
-    const { bound, end } = measureZstdFrame(bytes, view, at)
-    frames.push({ bytes: bytes.subarray(at, end), bound })
-    at = end
+    const { bound, end } = measureZstdFrame(bytes, view, position)
+    frames.push({ bytes: bytes.subarray(position, end), bound })
+    position = end
   }
-  if (at > bytes.length) throw new CompressionError('zstd: frame cut off')
-  if (at === 0 && bytes.length > 0) throw new CompressionError('zstd: no frame')
-  return { frames, end: at }
+  if (position > bytes.length) throw new CompressionError('zstd: frame cut off')
+  if (position === 0 && bytes.length > 0) throw new CompressionError('zstd: no frame')
+  return { frames, end: position }
 }
 
 /** RFC 8878 section 3.1.1: header, then blocks until the one marked last, then an optional checksum. */
 function measureZstdFrame(bytes: Uint8Array, view: DataView, start: number): { bound: number; end: number } {
-  const descriptor = bytes[start + 4]!
-  const isSingleSegment = (descriptor & 0x20) !== 0
+  const descriptor = bytes[start + int32Bytes]!
+  const isSingleSegment = (descriptor & zstdSingleSegmentBit) !== 0
   const windowBytes = isSingleSegment ? 0 : 1
-  const dictionaryBytes = [0, 1, 2, 4][descriptor & 3]!
-  const checksumBytes = descriptor & 4 ? 4 : 0
+  const dictionaryBytes = [0, 1, 2, 4][descriptor & zstdDictionaryFlagMask]!
+  const checksumBytes = descriptor & zstdChecksumBit ? int32Bytes : 0
   const sizeFlag = descriptor >> 6
   const hasContentSize = sizeFlag !== 0 || isSingleSegment
-  const contentSizeAt = start + 5 + windowBytes + dictionaryBytes
-  let at = contentSizeAt + (hasContentSize ? 1 << sizeFlag : 0)
+  const descriptorEnd = start + int32Bytes + 1
+  const contentSizeAt = descriptorEnd + windowBytes + dictionaryBytes
+  const contentSizeBytes = hasContentSize ? 1 << sizeFlag : 0
+  let position = contentSizeAt + contentSizeBytes
   let bound = 0
   for (let isLast = false; !isLast; ) {
-    if (at + 3 > bytes.length) throw new CompressionError('zstd: block cut off')
-    const header = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16)
+    if (position + zstdBlockHeaderBytes > bytes.length) throw new CompressionError('zstd: block cut off')
+    // Bit 0 of a block header marks the last block, bits 1 and 2 are the type, and the others are the size.
+    const header = bytes[position]! | (bytes[position + 1]! << 8) | (bytes[position + 2]! << 16)
     const size = header >> 3
     const type = (header >> 1) & 3
     isLast = (header & 1) !== 0
     bound += type === zstdCompressedBlock ? zstdBlockBytesMax : size
-    at += 3 + (type === zstdRleBlock ? 1 : size)
+    position += zstdBlockHeaderBytes + (type === zstdRleBlock ? 1 : size)
   }
-  if (hasContentSize && at <= bytes.length) bound = Math.min(bound, readContentSize(view, contentSizeAt, sizeFlag))
-  return { bound, end: at + checksumBytes }
+  if (hasContentSize && position <= bytes.length) bound = Math.min(bound, readContentSize(view, contentSizeAt, sizeFlag))
+  return { bound, end: position + checksumBytes }
 }
 
-function readContentSize(view: DataView, at: number, sizeFlag: number): number {
+/** The field has 1, 2, 4 or 8 bytes. The 2-byte form stores the size minus 256. */
+function readContentSize(view: DataView, position: number, sizeFlag: number): number {
   switch (sizeFlag) {
     case 0:
-      return view.getUint8(at)
+      return view.getUint8(position)
     case 1:
-      return view.getUint16(at, true) + 256
+      return view.getUint16(position, littleEndian) + 256
     case 2:
-      return view.getUint32(at, true)
+      return view.getUint32(position, littleEndian)
     default:
-      return Number(view.getBigUint64(at, true))
+      return Number(view.getBigUint64(position, littleEndian))
   }
 }
 
 /** Throws CompressionError for framing that Java's decoders reject but ours tolerate, as they must for stored batches. */
 export function checkFraming(codec: CompressionName | undefined, bytes: Uint8Array): void {
-  if (codec === 'lz4' && (bytes[4]! & lz4IndependentBlocksBit) === 0)
+  if (codec === 'lz4' && (bytes[lz4FlagsPosition]! & lz4IndependentBlocksBit) === 0)
     throw new CompressionError('lz4: the blocks are linked, but Kafka requires independent blocks')
   if (codec === 'zstd' && findZstdFrames(bytes).end < bytes.length) throw new CompressionError('zstd: bytes after the last frame')
 }

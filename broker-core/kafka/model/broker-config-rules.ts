@@ -36,28 +36,30 @@ export function isDefaultValue({ fallback, type }: BrokerConfigEntry, value: str
 
 type ReadText = (name: string) => string | null
 type ReadNumber = (name: string) => number
+/** A constraint that the type and the range of a single property cannot express. */
 interface CombinationRule {
   /** The properties concerned. The message is about the first one. */
   readonly names: readonly string[]
-  readonly isBroken: (numbers: ReadNumber, texts: ReadText) => boolean
-  readonly must: string
+  readonly isBroken: (readNumber: ReadNumber, readText: ReadText) => boolean
+  /** The part of the message after the property's name. */
+  readonly requirement: string
 }
 
-const atMost = (name: string, other: string): CombinationRule => ({
-  names: [name, other],
-  isBroken: numbers => numbers(name) > numbers(other),
-  must: `must be less than or equal to ${other}`,
+const atMost = (name: string, limitName: string): CombinationRule => ({
+  names: [name, limitName],
+  isBroken: readNumber => readNumber(name) > readNumber(limitName),
+  requirement: `must be less than or equal to ${limitName}`,
 })
 /** For example, `group.share.session.timeout.ms` must lie between `group.share.min.…` and `group.share.max.…`. */
-const bounded = (prefix: string, ...names: readonly string[]): CombinationRule[] =>
+const requireWithinMinAndMax = (prefix: string, ...names: readonly string[]): CombinationRule[] =>
   names.flatMap(name => [
     atMost(`${prefix}.min.${name}`, `${prefix}.${name}`),
     atMost(`${prefix}.${name}`, `${prefix}.max.${name}`),
   ])
 const unlimitedOrPositive = (name: string): CombinationRule => ({
   names: [name],
-  isBroken: numbers => numbers(name) === 0,
-  must: 'must be -1 (unlimited) or at least 1',
+  isBroken: readNumber => readNumber(name) === 0,
+  requirement: 'must be -1 (unlimited) or at least 1',
 })
 
 const cleanerBytesMin = 1_048_576
@@ -66,45 +68,56 @@ const combinationRules: readonly CombinationRule[] = [
   ...['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'].map(unlimitedOrPositive),
   atMost('replica.fetch.wait.max.ms', 'replica.socket.timeout.ms'),
   atMost('replica.fetch.wait.max.ms', 'replica.lag.time.max.ms'),
-  ...bounded('group.consumer', ...groupTimes),
-  ...bounded('group.share', ...groupTimes, 'record.lock.duration.ms', 'delivery.count.limit', 'partition.max.record.locks'),
+  ...requireWithinMinAndMax('group.consumer', ...groupTimes),
+  ...requireWithinMinAndMax(
+    'group.share',
+    ...groupTimes,
+    'record.lock.duration.ms',
+    'delivery.count.limit',
+    'partition.max.record.locks',
+  ),
   atMost('group.share.max.size', 'group.share.max.share.sessions'),
-  ...bounded('group.streams', ...groupTimes),
+  ...requireWithinMinAndMax('group.streams', ...groupTimes),
   atMost('group.streams.num.warmup.replicas', 'group.streams.max.warmup.replicas'),
   atMost('group.streams.min.task.offset.interval.ms', 'group.streams.task.offset.interval.ms'),
   {
     names: ['log.cleaner.dedupe.buffer.size', 'log.cleaner.threads'],
-    isBroken: numbers => numbers('log.cleaner.dedupe.buffer.size') / numbers('log.cleaner.threads') <= cleanerBytesMin,
-    must: 'must be more than 1 MiB for each of log.cleaner.threads',
+    isBroken: readNumber => readNumber('log.cleaner.dedupe.buffer.size') / readNumber('log.cleaner.threads') <= cleanerBytesMin,
+    requirement: 'must be more than 1 MiB for each of log.cleaner.threads',
   },
   {
     names: ['connections.max.idle.ms', 'connection.failed.authentication.delay.ms'],
-    isBroken: numbers =>
-      numbers('connections.max.idle.ms') >= 0 &&
-      numbers('connections.max.idle.ms') <= numbers('connection.failed.authentication.delay.ms'),
-    must: 'must be more than connection.failed.authentication.delay.ms',
+    isBroken: readNumber =>
+      readNumber('connections.max.idle.ms') >= 0 &&
+      readNumber('connections.max.idle.ms') <= readNumber('connection.failed.authentication.delay.ms'),
+    requirement: 'must be more than connection.failed.authentication.delay.ms',
   },
   {
     names: ['max.connections.per.ip'],
-    isBroken: (numbers, texts) => numbers('max.connections.per.ip') === 0 && !texts('max.connections.per.ip.overrides'),
-    must: 'can only be 0 with max.connections.per.ip.overrides',
+    isBroken: (readNumber, readText) =>
+      readNumber('max.connections.per.ip') === 0 && !readText('max.connections.per.ip.overrides'),
+    requirement: 'can only be 0 with max.connections.per.ip.overrides',
   },
   {
     names: ['max.connections.per.ip.overrides'],
-    isBroken: (_numbers, texts) =>
-      !listItemsOf(texts('max.connections.per.ip.overrides') ?? '').every(item => /^.+:\d+$/.test(item)),
-    must: 'must be a list of ADDRESS:COUNT',
+    isBroken: (_readNumber, readText) =>
+      !listItemsOf(readText('max.connections.per.ip.overrides') ?? '').every(item => /^.+:\d+$/.test(item)),
+    requirement: 'must be a list of ADDRESS:COUNT',
   },
 ]
 
-/** Combinations that Kafka refuses although each value is valid. Reported for a property that was `given`. */
-export function togetherProblems(given: ReadonlyMap<string, string>): { name: string; message: string }[] {
-  const texts: ReadText = name => given.get(name) ?? brokerConfigEntry(name)?.fallback ?? null
-  const numbers: ReadNumber = name => Number(texts(name) ?? Number.NaN)
-  return combinationRules.flatMap(({ isBroken, must, names }) => {
-    const blamed = names.find(name => given.has(name))
-    if (blamed === undefined || !isBroken(numbers, texts)) return []
+/**
+ * Returns the combinations that Kafka rejects although each value is valid. A rule is checked only if one of its properties is
+ * configured, and the problem is reported under that name. Example: `replica.fetch.wait.max.ms=60000` exceeds the default of
+ * `replica.lag.time.max.ms`.
+ */
+export function togetherProblems(configuredValues: ReadonlyMap<string, string>): { name: string; message: string }[] {
+  const readText: ReadText = name => configuredValues.get(name) ?? brokerConfigEntry(name)?.fallback ?? null
+  const readNumber: ReadNumber = name => Number(readText(name) ?? Number.NaN)
+  return combinationRules.flatMap(({ isBroken, requirement, names }) => {
+    const configuredName = names.find(name => configuredValues.has(name))
+    if (configuredName === undefined || !isBroken(readNumber, readText)) return []
     const subject = names[0] ?? ''
-    return [{ name: blamed, message: `${subject} ${must}, and is ${texts(subject)}` }]
+    return [{ name: configuredName, message: `${subject} ${requirement}, and is ${readText(subject)}` }]
   })
 }

@@ -9,7 +9,7 @@ export interface ValueRule {
   readonly isAnyCase?: boolean
 }
 
-const bits = { int: 32, short: 16, long: 64 } as const
+const bitsByType = { int: 32, short: 16, long: 64 } as const
 
 /** The reason why `value` is invalid, in Kafka's words; undefined when it is valid. */
 export function valueProblem(rule: ValueRule, value: string): string | undefined {
@@ -20,7 +20,7 @@ export function valueProblem(rule: ValueRule, value: string): string | undefined
     case 'int':
     case 'short':
     case 'long':
-      return isInteger(text, bits[rule.type])
+      return isInteger(text, bitsByType[rule.type])
         ? boundsProblem(rule, Number(text))
         : `Not a number of type ${rule.type.toUpperCase()}`
     case 'double':
@@ -34,8 +34,8 @@ export function valueProblem(rule: ValueRule, value: string): string | undefined
   }
 }
 
-const isInteger = (text: string, size: number): boolean =>
-  /^[+-]?\d{1,19}$/.test(text) && BigInt.asIntN(size, BigInt(text)) === BigInt(text)
+const isInteger = (text: string, bitCount: number): boolean =>
+  /^[+-]?\d{1,19}$/.test(text) && BigInt.asIntN(bitCount, BigInt(text)) === BigInt(text)
 
 function boundsProblem(rule: ValueRule, value: number): string | undefined {
   if (rule.min !== undefined && value < rule.min) return `Value must be at least ${rule.min}`
@@ -45,7 +45,7 @@ function boundsProblem(rule: ValueRule, value: number): string | undefined {
 
 export function choiceProblem({ oneOf, isAnyCase }: ValueRule, value: string): string | undefined {
   if (oneOf === undefined) return undefined
-  const isKnown = isAnyCase === true ? oneOf.some(one => one.toLowerCase() === value.toLowerCase()) : oneOf.includes(value)
+  const isKnown = isAnyCase === true ? oneOf.some(choice => choice.toLowerCase() === value.toLowerCase()) : oneOf.includes(value)
   return isKnown ? undefined : `String must be one of: ${oneOf.join(', ')}`
 }
 

@@ -288,10 +288,10 @@ const hiddenConfigs: readonly TopicConfigDefinition[] = [
   },
 ]
 
-/** The configurations of a topic that has set `own`. */
-export const listTopicConfigs = (own: ReadonlyMap<string, string>): readonly TopicConfigDefinition[] => [
+/** Returns the definitions to show for a topic: all public ones, and the hidden ones that it has set. */
+export const listTopicConfigs = (configuredValues: ReadonlyMap<string, string>): readonly TopicConfigDefinition[] => [
   ...topicConfigs,
-  ...hiddenConfigs.filter(({ name }) => own.has(name)),
+  ...hiddenConfigs.filter(({ name }) => configuredValues.has(name)),
 ]
 
 const byName = new Map([...topicConfigs, ...hiddenConfigs].map(definition => [definition.name, definition]))

@@ -23,8 +23,8 @@ export interface ConnectionOptions {
   /** Larger responses break the connection. Default 100 MiB. */
   readonly frameBytesMax?: number
   /**
-   * When true, records and bytes in a response are only lent until more data arrives on this connection. With one request in
-   * flight, this is until the next response. For callers that read much and keep nothing.
+   * When true, the records and bytes in a response point into a buffer that is reused when more data arrives on this connection.
+   * With one request in flight, they stay valid until the next response. This saves copying for callers that keep nothing.
    */
   readonly lendsBytes?: boolean
   /** The version of ApiVersions to begin with, for peers that close the connection on newer ones. */
@@ -103,20 +103,23 @@ export type Link = Pick<OutboundConnection, 'endpoint' | 'call' | 'send' | 'isOp
   giveUp(reason: Error): void
 }
 
+const inFlightMaxDefault = 5
+const waitingMaxDefault = 10_000
+
 function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptions, env: Pick<Env, 'timers'>): Link {
   const createSplitter = options.lendsBytes === true ? createBorrowingSplitter : createFrameSplitter
   const splitter = createSplitter(options.frameBytesMax ?? frameBytesMaxDefault)
-  const where = `${endpoint.host}:${endpoint.port}`
+  const address = `${endpoint.host}:${endpoint.port}`
   let failure: Error | undefined
   let resolveClosed: (reason: Error | undefined) => void = () => {}
   const closed = new Promise<Error | undefined>(resolve => (resolveClosed = resolve))
-  const limits = { inFlightMax: options.inFlightMax ?? 5, waitingMax: options.waitingMax ?? 10_000 }
+  const limits = { inFlightMax: options.inFlightMax ?? inFlightMaxDefault, waitingMax: options.waitingMax ?? waitingMaxDefault }
   const queue: RequestQueue = createRequestQueue(socket, limits, env.timers, giveUp)
 
   function giveUp(reason: Error): void {
     failure ??= reason
     socket.destroy()
-    queue.rejectAll(new ConnectionLost(`${where}: ${reason.message}`, { cause: reason }))
+    queue.rejectAll(new ConnectionLost(`${address}: ${reason.message}`, { cause: reason }))
   }
   socket.setHandlers({
     data(bytes) {
@@ -130,20 +133,20 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
     drained: () => queue.drained(),
     closed(error?: NetworkError) {
       const cause = failure ?? error
-      queue.rejectAll(new ConnectionLost(`${where}: ${cause?.message ?? 'closed'}`, { cause }))
+      queue.rejectAll(new ConnectionLost(`${address}: ${cause?.message ?? 'closed'}`, { cause }))
       resolveClosed(cause)
     },
   })
   return {
     endpoint,
-    call<A extends Api>(api: A, version: number, request: RequestOf<A>, call: CallOptions = {}) {
-      const clientId = call.clientId === undefined ? options.clientId : call.clientId
+    call<A extends Api>(api: A, version: number, request: RequestOf<A>, callOptions: CallOptions = {}) {
+      const clientId = callOptions.clientId === undefined ? options.clientId : callOptions.clientId
       return queue.ask<ResponseOf<A>>({
-        timeoutMs: call.timeoutMs ?? options.requestTimeoutMs,
-        label: () => `${where}: ${api.name} v${version}`,
-        isUrgent: call.isUrgent ?? false,
-        onBytes: call.onBytes,
-        waitsWhileReceiving: call.waitsWhileReceiving,
+        timeoutMs: callOptions.timeoutMs ?? options.requestTimeoutMs,
+        label: () => `${address}: ${api.name} v${version}`,
+        isUrgent: callOptions.isUrgent ?? false,
+        onBytes: callOptions.onBytes,
+        waitsWhileReceiving: callOptions.waitsWhileReceiving,
         encode: correlationId => encodeRequest(api, version, { correlationId, clientId }, request),
         decode: frame => decodeResponse<ResponseOf<A>>(api, version, frame).body,
       })
@@ -156,20 +159,20 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
     giveUp,
     close() {
       socket.destroy()
-      queue.rejectAll(new ConnectionLost(`${where}: closed here`))
+      queue.rejectAll(new ConnectionLost(`${address}: closed here`))
     },
     closed,
   }
 }
 
 /**
- * A session is renewed after this part of its lifetime, as in Kafka's clients: early enough for a slow network, and not all at
- * the same time.
+ * As in Kafka's clients, a SASL session is renewed after 85 to 95% of its lifetime. That is early enough for a slow network, and
+ * the jitter keeps connections from renewing all at once.
  */
-const renewAfter = 0.85
-const spread = 0.1
+const renewalFraction = 0.85
+const renewalJitter = 0.1
 /** Brokers refuse a second authentication within a second. */
-const pauseMsMin = 1_050
+const renewalDelayMsMin = 1_050
 
 /** Authenticates, and does so again whenever the session is about to end (KIP-368). Requests wait meanwhile, and none is lost. */
 export async function openSession(
@@ -177,22 +180,23 @@ export async function openSession(
   credentials: SaslCredentials,
   env: Pick<Env, 'random' | 'digest' | 'timers'>,
 ): Promise<void> {
-  let cancel: CancelTimer | undefined
-  const renewIn = (lifetimeMs: number): void => {
-    const delayMs = Math.max(lifetimeMs * (renewAfter + spread * env.random.fraction()), pauseMsMin)
-    if (lifetimeMs > 0) cancel = env.timers.after(delayMs, () => void renew())
+  let cancelRenewal: CancelTimer | undefined
+  const scheduleRenewal = (lifetimeMs: number): void => {
+    const delayMs = Math.max(lifetimeMs * (renewalFraction + renewalJitter * env.random.fraction()), renewalDelayMsMin)
+    // A lifetime of 0 means that the session never expires.
+    if (lifetimeMs > 0) cancelRenewal = env.timers.after(delayMs, () => void renew())
   }
   async function renew(): Promise<void> {
-    // Without a new token the session continues to its end. The next connection reports why there is none.
+    // If no new token can be obtained, the current session runs until it expires. The next connection then reports the error.
     const exchange = await exchangeOf(credentials, connection.endpoint, env).catch(() => undefined)
     if (exchange === undefined) return
     try {
-      renewIn(await authenticate(connection, credentials.mechanism, exchange))
+      scheduleRenewal(await authenticate(connection, credentials.mechanism, exchange))
     } catch (error) {
       connection.giveUp(error as Error)
     }
   }
-  void connection.closed.then(() => cancel?.())
+  void connection.closed.then(() => cancelRenewal?.())
   const firstExchange = await exchangeOf(credentials, connection.endpoint, env)
-  renewIn(await authenticate(connection, credentials.mechanism, firstExchange))
+  scheduleRenewal(await authenticate(connection, credentials.mechanism, firstExchange))
 }

@@ -22,6 +22,7 @@ interface PendingRequest<T> {
 
 /** The requests of one connection: sent and answered in order, with limits for those in flight and those waiting. */
 export interface RequestQueue {
+  /** Sends a request, now or when its turn comes, and resolves with its decoded response. */
   ask<T>(request: PendingRequest<T>): Promise<T>
   /** Sends a request without a response, after all waiting ones. */
   send(encode: PendingRequest<unknown>['encode']): void
@@ -29,6 +30,7 @@ export interface RequestQueue {
   answer(frame: Uint8Array): void
   /** Call this for all data from the peer, before it is split into frames. */
   noteReceived(bytes: number): void
+  /** Call this when the socket accepts data again, after its write buffer was full. */
   drained(): void
   /** From now on only urgent requests are sent; the returned function ends this. */
   hold(): () => void
@@ -46,7 +48,7 @@ interface Entry {
   readonly chunks: readonly Uint8Array[]
   readonly isUrgent: boolean
   /** Undefined when there will be no response. */
-  expected: ExpectedReply | undefined
+  expectedReply: ExpectedReply | undefined
 }
 
 interface ExpectedReply {
@@ -68,62 +70,65 @@ interface Received {
  */
 const progressBytesPerMs = 0.25
 
+/** Correlation ids wrap around to 0 after this. */
+const int32Max = 0x7fffffff
+
 /** Closes the connection: a response is overdue, or a frame is not a valid response. */
 type GiveUp = (reason: Error) => void
 
 export function createRequestQueue(socket: Socket, limits: Limits, timers: Timers, giveUp: GiveUp): RequestQueue {
   const inFlight: Entry[] = []
-  let waiting: Entry[] = []
+  let waitingEntries: Entry[] = []
   let lastCorrelationId = -1
   let isWritable = true
   let isHeld = false
-  let lost: ConnectionLost | undefined
-  const received = { bytes: 0, responses: 0 }
+  let closeReason: ConnectionLost | undefined
+  const receivedTotals = { bytes: 0, responses: 0 }
 
   function reserveCorrelationId(): number {
-    if (lost !== undefined) throw lost
-    if (waiting.length >= limits.waitingMax) throw new ConnectionBusy(`${waiting.length} calls are already waiting`)
-    lastCorrelationId = (lastCorrelationId + 1) & 0x7fffffff
+    if (closeReason !== undefined) throw closeReason
+    if (waitingEntries.length >= limits.waitingMax) throw new ConnectionBusy(`${waitingEntries.length} calls are already waiting`)
+    lastCorrelationId = (lastCorrelationId + 1) & int32Max
     return lastCorrelationId
   }
   function enqueue(entry: Entry): void {
-    if (waiting.length === 0 && maySend(entry)) return sendNow(entry)
-    if (entry.isUrgent) waiting.unshift(entry)
-    else waiting.push(entry)
+    if (waitingEntries.length === 0 && maySend(entry)) return sendNow(entry)
+    if (entry.isUrgent) waitingEntries.unshift(entry)
+    else waitingEntries.push(entry)
     sendWaiting()
   }
   const maySend = (entry: Entry): boolean =>
-    isWritable && lost === undefined && (entry.isUrgent || (!isHeld && inFlight.length < limits.inFlightMax))
+    isWritable && closeReason === undefined && (entry.isUrgent || (!isHeld && inFlight.length < limits.inFlightMax))
   function sendNow(entry: Entry): void {
-    if (entry.expected !== undefined) inFlight.push(entry)
+    if (entry.expectedReply !== undefined) inFlight.push(entry)
     isWritable = socket.write(entry.chunks)
   }
   function sendWaiting(): void {
     let count = 0
-    while (count < waiting.length && maySend(waiting[count] as Entry)) {
-      sendNow(waiting[count] as Entry)
+    while (count < waitingEntries.length && maySend(waitingEntries[count] as Entry)) {
+      sendNow(waitingEntries[count] as Entry)
       count += 1
     }
-    if (count > 0) waiting = waiting.slice(count)
+    if (count > 0) waitingEntries = waitingEntries.slice(count)
   }
 
   return {
     ask: request =>
       new Promise((resolve, reject) => {
         const entry = encodeEntry(reserveCorrelationId(), request)
-        const cancelTimer = startTimeout(timers, request, received, reject, giveUp)
-        entry.expected = { decode: frame => resolve(request.decode(frame)), reject, cancelTimer, onBytes: request.onBytes }
+        const cancelTimer = startTimeout(timers, request, receivedTotals, reject, giveUp)
+        entry.expectedReply = { decode: frame => resolve(request.decode(frame)), reject, cancelTimer, onBytes: request.onBytes }
         enqueue(entry)
       }),
     send: encode => enqueue(encodeEntry(reserveCorrelationId(), { encode })),
     answer(frame) {
       completeOldest(inFlight, frame)
-      received.responses += 1
+      receivedTotals.responses += 1
       sendWaiting()
     },
     noteReceived(bytes) {
-      received.bytes += bytes
-      inFlight[0]?.expected?.onBytes?.(bytes, 'received')
+      receivedTotals.bytes += bytes
+      inFlight[0]?.expectedReply?.onBytes?.(bytes, 'received')
     },
     drained() {
       isWritable = true
@@ -136,10 +141,10 @@ export function createRequestQueue(socket: Socket, limits: Limits, timers: Timer
         sendWaiting()
       }
     },
-    isOpen: () => lost === undefined,
+    isOpen: () => closeReason === undefined,
     rejectAll(reason) {
-      lost ??= reason
-      rejectEntries([...inFlight.splice(0), ...waiting.splice(0)], reason)
+      closeReason ??= reason
+      rejectEntries([...inFlight.splice(0), ...waitingEntries.splice(0)], reason)
     },
   }
 }
@@ -150,15 +155,15 @@ function encodeEntry(correlationId: number, request: Pick<PendingRequest<unknown
     chunks.reduce((bytes, chunk) => bytes + chunk.length, 0),
     'sent',
   )
-  return { correlationId, chunks, isUrgent: request.isUrgent ?? false, expected: undefined }
+  return { correlationId, chunks, isUrgent: request.isUrgent ?? false, expectedReply: undefined }
 }
 
-/** The entry stays in the list when the frame does not answer it. */
+/** Resolves the oldest request with this frame. If the frame is invalid, it throws, and leaves the entry for `rejectAll`. */
 function completeOldest(inFlight: Entry[], frame: Uint8Array): void {
   const entry = inFlight[0]
   checkCorrelation(entry, correlationIdOf(frame))
-  entry?.expected?.decode(frame)
-  entry?.expected?.cancelTimer()
+  entry?.expectedReply?.decode(frame)
+  entry?.expectedReply?.cancelTimer()
   inFlight.shift()
 }
 
@@ -166,18 +171,19 @@ function completeOldest(inFlight: Entry[], frame: Uint8Array): void {
 function startTimeout(
   timers: Timers,
   request: PendingRequest<unknown>,
-  received: Received,
+  receivedTotals: Received,
   reject: (reason: Error) => void,
   giveUp: GiveUp,
 ): CancelTimer {
-  let before = { ...received }
+  let receivedAtStart = { ...receivedTotals }
   let cancel = timers.after(request.timeoutMs, expire)
   function expire(): void {
-    // On a slow broker, a few small requests in front of this one take longer than its timeout.
-    const hasAdvanced = received.responses > before.responses
-    const isArriving = received.bytes - before.bytes >= progressBytesPerMs * request.timeoutMs
-    if (request.waitsWhileReceiving === true && (hasAdvanced || isArriving)) {
-      before = { ...received }
+    // Responses to earlier requests count as progress too, because on a slow broker they can take longer than this request's
+    // timeout.
+    const hasOtherResponses = receivedTotals.responses > receivedAtStart.responses
+    const isArriving = receivedTotals.bytes - receivedAtStart.bytes >= progressBytesPerMs * request.timeoutMs
+    if (request.waitsWhileReceiving === true && (hasOtherResponses || isArriving)) {
+      receivedAtStart = { ...receivedTotals }
       cancel = timers.after(request.timeoutMs, expire)
       return
     }
@@ -189,9 +195,9 @@ function startTimeout(
 }
 
 function rejectEntries(entries: readonly Entry[], reason: ConnectionLost): void {
-  for (const { expected } of entries) {
-    expected?.cancelTimer()
-    expected?.reject(reason)
+  for (const { expectedReply } of entries) {
+    expectedReply?.cancelTimer()
+    expectedReply?.reject(reason)
   }
 }
 

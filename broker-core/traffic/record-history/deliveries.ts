@@ -1,3 +1,8 @@
+// Records which offsets were sent to which consumer connection, so that the app can show who has fetched a record. A *run* is a
+// range of consecutive offsets that one connection received from one partition, and its `source` is a `Delivery`. Example:
+// responses with offsets 0 to 99 and 100 to 199 form one run. If the consumer then seeks to 50, a second run starts there. A
+// change of the leader epoch also starts a new run. `topicKey` is the topic id in a broker, and the topic name in a proxy.
+
 import { errorCode } from '../../kafka/model/kafka-errors.ts'
 import type { Records, ResponseOf } from '../../kafka/protocol/api.ts'
 import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
@@ -37,7 +42,7 @@ export interface Delivery {
   readonly leaderEpoch: number
   /** True if the client may have skipped these records, or never received them. */
   readonly isDoubtful: boolean
-  /** The number of the connection's request that the latest records were sent for. A later request proves that they arrived. */
+  /** The value of `connection.count` when the latest records were sent. A later request proves that they have arrived. */
   request: number
   /** Where the records of that response begin. */
   responseOffset: number
@@ -48,22 +53,28 @@ export interface Delivery {
 }
 
 const outOfRangeCode = errorCode('OFFSET_OUT_OF_RANGE')
+const runsMax = 20_000
+const unknownOffset = -1
+const readCommittedLevel = 1
+/** `findTopicKey` takes a name and an id, of which one may be missing. */
+const noTopicName = ''
+const noTopicId = ''
 
 type FetchExchange = Exchange<typeof fetch> | Exchange<typeof shareFetch>
 
 /** Tracks which offsets were sent on which connection, from the batch headers of Fetch responses. */
 export class DeliveryTracker {
-  readonly runs = new OffsetRuns<Delivery>(20_000)
+  readonly runs = new OffsetRuns<Delivery>(runsMax)
   readonly observers: readonly ApiObserver[] = [
     observe(fetch, {
       requested: exchange => this.#onRequest(exchange),
-      answered: (...seen) => this.#onResponse(...seen),
+      answered: (...args) => this.#onResponse(...args),
     }),
     observe(shareFetch, {
       requested: ({ connection }) => {
         connection.fetches.count += 1
       },
-      answered: (...seen) => this.#onShareResponse(...seen),
+      answered: (...args) => this.#onShareResponse(...args),
     }),
   ]
   readonly #topics: TopicLookup
@@ -74,11 +85,11 @@ export class DeliveryTracker {
 
   /** Call this if the response to a connection's last Fetch did not reach the client, or did so without the records of one topic. */
   retract(connection: ConnectionFetches, topic: string | undefined): void {
-    const topicKey = topic === undefined ? undefined : findTopicKey(this.#topics, topic, '')
+    const topicKey = topic === undefined ? undefined : findTopicKey(this.#topics, topic, noTopicId)
     for (const run of this.runs.all) {
       const { fetcher, request, responseOffset } = run.source
-      const isHit = fetcher.connection === connection && request === connection.count
-      if (isHit && (topic === undefined || run.topicKey === topicKey)) run.endOffset = responseOffset
+      const isFromLastResponse = fetcher.connection === connection && request === connection.count
+      if (isFromLastResponse && (topic === undefined || run.topicKey === topicKey)) run.endOffset = responseOffset
     }
   }
 
@@ -89,9 +100,10 @@ export class DeliveryTracker {
       const topicKey = findTopicKey(this.#topics, topic, topicId)
       if (topicKey === undefined) continue
       for (const { partition, fetchOffset } of partitions) {
-        const run = this.#newest(topicKey, partition, exchange) ?? this.#begin({ topicKey, partition }, exchange, fetchOffset)
+        const run =
+          this.#findNewestRun(topicKey, partition, exchange) ?? this.#startFetcher({ topicKey, partition }, exchange, fetchOffset)
         const { outOfRange } = run.source.fetcher
-        if (outOfRange?.to === -1) outOfRange.to = fetchOffset
+        if (outOfRange?.to === unknownOffset) outOfRange.to = fetchOffset
         run.source.fetcher.fetchOffset = fetchOffset
         run.source.fetcher.lastMs = startedMs
         run.lastMs = startedMs
@@ -105,10 +117,12 @@ export class DeliveryTracker {
       const topicKey = findTopicKey(this.#topics, topic, topicId)
       if (topicKey === undefined) continue
       for (const { partitionIndex: partition, errorCode: code, logStartOffset, records } of partitions) {
-        const run = this.#newest(topicKey, partition, exchange) ?? this.#begin({ topicKey, partition }, exchange, -1)
+        const run =
+          this.#findNewestRun(topicKey, partition, exchange) ??
+          this.#startFetcher({ topicKey, partition }, exchange, unknownOffset)
         const { fetcher } = run.source
         fetcher.errorCode = code
-        if (code === outOfRangeCode) fetcher.outOfRange = { from: fetcher.fetchOffset, to: -1 }
+        if (code === outOfRangeCode) fetcher.outOfRange = { from: fetcher.fetchOffset, to: unknownOffset }
         if (logStartOffset > fetcher.startOffset) {
           fetcher.startOffset = logStartOffset
           fetcher.startOffsetMs = nowMs
@@ -118,9 +132,9 @@ export class DeliveryTracker {
     }
   }
 
-  #addBatches(newest: Run<Delivery>, records: Records, nowMs: number): void {
-    const { fetchOffset } = newest.source.fetcher
-    let run = newest
+  #addBatches(newestRun: Run<Delivery>, records: Records, nowMs: number): void {
+    const { fetchOffset } = newestRun.source.fetcher
+    let run = newestRun
     // Without the fetch offset, it is unknown how many records of the first batch the client skips.
     const isDoubtful = fetchOffset < 0
     visitSentRanges(records, fetchOffset, range => {
@@ -131,16 +145,18 @@ export class DeliveryTracker {
   #onShareResponse(exchange: Exchange<typeof shareFetch>, response: ResponseOf<typeof shareFetch> | undefined, nowMs: number) {
     if (response === undefined || exchange.connection.closedMs !== null) return
     for (const { topicId, partitions } of response.responses) {
-      const topicKey = findTopicKey(this.#topics, '', topicId)
+      const topicKey = findTopicKey(this.#topics, noTopicName, topicId)
       if (topicKey === undefined) continue
       for (const { partitionIndex: partition, acquiredRecords } of partitions)
         for (const { firstOffset, lastOffset } of acquiredRecords) {
-          const run = this.#newest(topicKey, partition, exchange) ?? this.#begin({ topicKey, partition }, exchange, -1)
+          const run =
+            this.#findNewestRun(topicKey, partition, exchange) ??
+            this.#startFetcher({ topicKey, partition }, exchange, unknownOffset)
           const range = {
             firstOffset,
             endOffset: lastOffset + 1,
             leaderEpoch: -1,
-            // The batches are not read, so they may be transactional. Only the acquired offsets count.
+            // Every acquired offset has a record. The batches are not inspected, so they must be assumed to be transactional.
             isDense: true,
             isTransactional: true,
           }
@@ -151,18 +167,21 @@ export class DeliveryTracker {
 
   /** Returns the run that the range continues or starts. */
   #addRange(
-    newest: Run<Delivery>,
+    newestRun: Run<Delivery>,
     range: Omit<SentRange, 'recordsEndOffset'>,
     isDoubtful: boolean,
     nowMs: number,
   ): Run<Delivery> {
     const { firstOffset, endOffset, leaderEpoch } = range
-    if (endOffset <= firstOffset) return newest
-    const { fetcher } = newest.source
-    const continues =
-      firstOffset === newest.endOffset && leaderEpoch === newest.source.leaderEpoch && isDoubtful === newest.source.isDoubtful
-    const run = continues ? newest : this.#start(newest, fetcher, { firstOffset, leaderEpoch, isDoubtful }, nowMs)
-    if (run.source.request !== fetcher.connection.count) run.source.responseOffset = firstOffset
+    if (endOffset <= firstOffset) return newestRun
+    const { fetcher } = newestRun.source
+    const continuesRun =
+      firstOffset === newestRun.endOffset &&
+      leaderEpoch === newestRun.source.leaderEpoch &&
+      isDoubtful === newestRun.source.isDoubtful
+    const run = continuesRun ? newestRun : this.#startRun(newestRun, fetcher, { firstOffset, leaderEpoch, isDoubtful }, nowMs)
+    const isNewResponse = run.source.request !== fetcher.connection.count
+    if (isNewResponse) run.source.responseOffset = firstOffset
     run.source.request = fetcher.connection.count
     if (!range.isDense) run.source.denseOffset = endOffset
     if (!range.isDense || range.isTransactional) run.source.plainOffset = endOffset
@@ -172,22 +191,24 @@ export class DeliveryTracker {
   }
 
   /** Returns the connection's newest run in a partition, unless its client, share member or isolation level has changed since. */
-  #newest(topicKey: string, partition: number, { client, connection, request }: FetchExchange): Run<Delivery> | undefined {
+  #findNewestRun(topicKey: string, partition: number, { client, connection, request }: FetchExchange): Run<Delivery> | undefined {
     const run = this.runs.newest(topicKey, partition, connection.id)
     if (run?.source.fetcher.client !== client.identity) return undefined
     const { share, isReadCommitted } = run.source.fetcher
-    const isSame =
-      'memberId' in request ? share?.memberId === request.memberId : isReadCommitted === (request.isolationLevel === 1)
-    return isSame ? run : undefined
+    const isSameFetcher =
+      'memberId' in request
+        ? share?.memberId === request.memberId
+        : isReadCommitted === (request.isolationLevel === readCommittedLevel)
+    return isSameFetcher ? run : undefined
   }
 
-  /** Starts an empty run, because a consumer that has received nothing is evidence too. */
-  #begin(key: PartitionKey, { client, connection, request, startedMs }: FetchExchange, offset: number): Run<Delivery> {
+  /** Starts an empty run for a new fetcher, so that the history also shows consumers that have received nothing. */
+  #startFetcher(key: PartitionKey, { client, connection, request, startedMs }: FetchExchange, offset: number): Run<Delivery> {
     const isShare = 'memberId' in request
     const fetcher: PartitionFetcher = {
       client: client.identity,
       connection: connection.fetches,
-      isReadCommitted: !isShare && request.isolationLevel === 1,
+      isReadCommitted: !isShare && request.isolationLevel === readCommittedLevel,
       share: isShare ? { groupId: truncateText(request.groupId ?? ''), memberId: truncateText(request.memberId ?? '') } : null,
       firstOffset: offset,
       firstMs: startedMs,
@@ -198,10 +219,10 @@ export class DeliveryTracker {
       errorCode: 0,
       outOfRange: null,
     }
-    return this.#start(key, fetcher, { firstOffset: offset, leaderEpoch: -1, isDoubtful: false }, startedMs)
+    return this.#startRun(key, fetcher, { firstOffset: offset, leaderEpoch: -1, isDoubtful: false }, startedMs)
   }
 
-  #start(
+  #startRun(
     key: PartitionKey,
     fetcher: PartitionFetcher,
     range: Pick<SentRange, 'firstOffset' | 'leaderEpoch'> & Pick<Delivery, 'isDoubtful'>,

@@ -1,3 +1,9 @@
+// Collects what has happened to records, so that the app can show one record's history: who produced it, who fetched it, which
+// groups committed past it, and who deleted it. Events are stored as *runs*: ranges of consecutive offsets in one partition with
+// the same `source`. A run's *spans* give the approximate times within it. Example: one run says that a producer appended offsets
+// 0 to 999, and `selectHistory` for offset 500 keeps that run. `topicKey` is the topic id in a broker, and the topic name in a
+// proxy.
+
 import type { Compression } from '../../kafka/env/codec.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
@@ -41,18 +47,18 @@ export interface HistoryQuery {
 export function selectHistory(history: TrafficHistory, { topic, topicId, position }: HistoryQuery): TrafficHistory {
   const isOfTopic = ({ topicKey }: PartitionKey) => topicKey === topicId || topicKey === topic
   const isOfPartition = (run: PartitionKey) => run.partition === position?.partition && isOfTopic(run)
-  const contains = (run: Run<unknown>) =>
+  const containsRecord = (run: Run<unknown>) =>
     position !== null && run.firstOffset <= position.offset && position.offset < run.endOffset
   const appends = history.appends.filter(isOfPartition)
   return {
     ...history,
-    appends: appends.filter(contains),
+    appends: appends.filter(containsRecord),
     acks: [...new Set(appends.map(it => it.source.acks))],
-    deliveries: selectDeliveries(history.deliveries.filter(isOfPartition), contains),
+    deliveries: selectDeliveries(history.deliveries.filter(isOfPartition), containsRecord),
     offsetMoves: history.offsetMoves.filter(isOfPartition),
     offsetLookups: history.offsetLookups.filter(isOfPartition),
-    rejectedCommits: history.rejectedCommits.filter(it => contains(it) && isOfPartition(it)),
-    deletions: history.deletions.filter(it => contains(it) && isOfPartition(it)),
+    rejectedCommits: history.rejectedCommits.filter(it => containsRecord(it) && isOfPartition(it)),
+    deletions: history.deletions.filter(it => containsRecord(it) && isOfPartition(it)),
     rejections: history.rejections.filter(isOfTopic),
     members: history.members.map(member => ({
       ...member,
@@ -74,6 +80,11 @@ function selectDeliveries(runs: readonly Run<Delivery>[], containsRecord: (run: 
   return selected
 }
 
+const deletionRunsMax = 2_000
+/** Deletion runs are never continued, so they can all have the same owner. */
+const deletionOwner = 0
+const noTopicId = ''
+
 export class HistoryTracker {
   readonly authors: AuthorTracker
   readonly deliveries: DeliveryTracker
@@ -83,7 +94,7 @@ export class HistoryTracker {
   readonly #members: MemberTracker
   readonly #commits: CommitTracker
   readonly #moves: OffsetMoveTracker
-  readonly #deletions = new OffsetRuns<Author | null>(2_000)
+  readonly #deletions = new OffsetRuns<Author | null>(deletionRunsMax)
   readonly #pendingDeletions = new WeakMap<Exchange<typeof deleteRecords>, readonly Run<Author | null>[]>()
 
   constructor(options: TopicLookup & { readonly compression: Compression }, members: MemberTracker, commits: CommitTracker) {
@@ -96,15 +107,18 @@ export class HistoryTracker {
     this.#moves = new OffsetMoveTracker(options)
     this.observers = [
       ...[this.authors, this.deliveries, this.rejections, this.#moves].flatMap(it => it.observers),
-      observe(deleteRecords, { requested: exchange => this.#deleting(exchange), answered: (...seen) => this.#deleted(...seen) }),
+      observe(deleteRecords, {
+        requested: exchange => this.#onDeleteRequest(exchange),
+        answered: (...args) => this.#onDeleteResponse(...args),
+      }),
     ]
   }
 
   /** `startedMs` is when tracking began, or when it was last cleared. */
   read(startedMs: number): TrafficHistory {
-    const lists = [this.deliveries.runs, this.#moves.runs, this.#deletions]
+    const runLists = [this.deliveries.runs, this.#moves.runs, this.#deletions]
     return {
-      sinceMs: Math.max(startedMs, ...lists.map(it => it.evictedUntilMs)),
+      sinceMs: Math.max(startedMs, ...runLists.map(it => it.evictedUntilMs)),
       appends: this.authors.runs.all,
       deliveries: this.deliveries.runs.all,
       offsetMoves: this.#moves.runs.all,
@@ -125,14 +139,23 @@ export class HistoryTracker {
     this.rejections.all = []
   }
 
-  /** The leader deletes at once, but responds only when its followers have deleted too. The offset -1 stands for the high watermark. */
-  #deleting(exchange: Exchange<typeof deleteRecords>): void {
+  #startDeletion(key: PartitionKey, { author }: { readonly author: Author | null }, nowMs: number): Run<Author | null> {
+    // A deletion covers everything below its offset.
+    const firstOffset = 0
+    return this.#deletions.start(key, deletionOwner, author, firstOffset, nowMs)
+  }
+
+  /**
+   * Adds provisional runs, because the leader deletes at once, but responds only when its followers have deleted too. A negative
+   * offset means the high watermark, which is unknown here, so that run covers all offsets.
+   */
+  #onDeleteRequest(exchange: Exchange<typeof deleteRecords>): void {
     const { request, startedMs } = exchange
     const runs = request.topics.flatMap(({ name, partitions }) => {
-      const topicKey = findTopicKey(this.#topics, name, '')
+      const topicKey = findTopicKey(this.#topics, name, noTopicId)
       if (topicKey === undefined) return []
       return partitions.map(({ partitionIndex: partition, offset }) => {
-        const run = this.#deletions.start({ topicKey, partition }, 0, null, 0, startedMs)
+        const run = this.#startDeletion({ topicKey, partition }, { author: null }, startedMs)
         extendRun(run, offset < 0 ? Number.MAX_SAFE_INTEGER : offset, startedMs, startedMs)
         return run
       })
@@ -141,21 +164,26 @@ export class HistoryTracker {
   }
 
   /** Replaces the provisional runs of the request by its result. */
-  #deleted(exchange: Exchange<typeof deleteRecords>, response: ResponseOf<typeof deleteRecords> | undefined, nowMs: number) {
+  #onDeleteResponse(
+    exchange: Exchange<typeof deleteRecords>,
+    response: ResponseOf<typeof deleteRecords> | undefined,
+    nowMs: number,
+  ) {
     if (response === undefined) return
+    // A run cannot be removed from the list, so it is made empty.
     for (const run of this.#pendingDeletions.get(exchange) ?? []) run.endOffset = 0
     for (const { name, partitions } of response.topics) {
-      const topicKey = findTopicKey(this.#topics, name, '')
+      const topicKey = findTopicKey(this.#topics, name, noTopicId)
       if (topicKey === undefined) continue
-      const requested = exchange.request.topics.find(it => it.name === name)?.partitions ?? []
-      const offsets = new Map(requested.map(it => [it.partitionIndex, it.offset]))
+      const requestedPartitions = exchange.request.topics.find(it => it.name === name)?.partitions ?? []
+      const offsets = new Map(requestedPartitions.map(it => [it.partitionIndex, it.offset]))
       for (const { partitionIndex: partition, lowWatermark, errorCode } of partitions) {
         const offset = offsets.get(partition) ?? 0
         const effect = classifyDeletion(offset, errorCode)
         if (effect === 'none') continue
         const author = effect === 'known' ? exchange.client.identity : null
         const reportedEnd = effect === 'known' ? lowWatermark : Number.MAX_SAFE_INTEGER
-        const run = this.#deletions.start({ topicKey, partition }, 0, author, 0, nowMs)
+        const run = this.#startDeletion({ topicKey, partition }, { author }, nowMs)
         extendRun(run, offset >= 0 ? offset : reportedEnd, exchange.startedMs, nowMs)
       }
     }

@@ -1,3 +1,8 @@
+// Records how the committed offsets of groups have moved, so that the app can show who committed past a record. A *run* is a
+// range of offsets in one partition, and its `source` says who caused it. Example: the group's offset is 100. Member A commits
+// 150 and then 200, which forms one run from 100 to 200. When member B commits 260, a second run from 200 to 260 starts. An
+// *empty run* only marks an offset that was seen. `topicKey` is the topic id in a broker, and the topic name in a proxy.
+
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { offsetCommit } from '../../kafka/protocol/messages/08-offset-commit.ts'
@@ -26,7 +31,7 @@ export interface OffsetLookup {
   readonly groupId: string
   readonly client: Author
   readonly connectionId: number
-  /** See `Connection.assignments`. */
+  /** How many assignments the connection had received at the time. */
   readonly assignments: number
   readonly atMs: number
 }
@@ -38,15 +43,20 @@ export interface RejectedCommit {
   readonly error: string
 }
 
-/** Tracks how the committed offsets of each group have moved, and who moved them. */
+const moveRunsMax = 20_000
+const lookupRunsMax = 10_000
+const rejectedRunsMax = 2_000
+/** The group has no committed offset, or it is unknown. */
+const noOffset = -1
+
 export class OffsetMoveTracker {
-  readonly runs = new OffsetRuns<OffsetMove>(20_000)
-  readonly lookups = new OffsetRuns<OffsetLookup>(10_000)
-  readonly rejectedCommits = new OffsetRuns<RejectedCommit>(2_000)
+  readonly runs = new OffsetRuns<OffsetMove>(moveRunsMax)
+  readonly lookups = new OffsetRuns<OffsetLookup>(lookupRunsMax)
+  readonly rejectedCommits = new OffsetRuns<RejectedCommit>(rejectedRunsMax)
   readonly observers: readonly ApiObserver[] = [
-    observe(offsetFetch, { answered: (...seen) => this.#fetched(...seen) }),
-    observe(offsetCommit, { answered: (...seen) => this.#committed(...seen) }),
-    observe(txnOffsetCommit, { answered: exchange => this.#loseTrack(exchange) }),
+    observe(offsetFetch, { answered: (...args) => this.#onOffsetFetch(...args) }),
+    observe(offsetCommit, { answered: (...args) => this.#onOffsetCommit(...args) }),
+    observe(txnOffsetCommit, { answered: exchange => this.#endRuns(exchange) }),
   ]
   readonly #topics: TopicLookup
 
@@ -54,23 +64,31 @@ export class OffsetMoveTracker {
     this.#topics = topics
   }
 
-  #fetched(exchange: Exchange<typeof offsetFetch>, response: ResponseOf<typeof offsetFetch> | undefined, atMs: number): void {
-    const { groupId: sentId, topics } = findRequestedOffsets(exchange.request, response)
-    const groupId = truncateText(sentId)
+  #onOffsetFetch(
+    exchange: Exchange<typeof offsetFetch>,
+    response: ResponseOf<typeof offsetFetch> | undefined,
+    atMs: number,
+  ): void {
+    const { groupId: requestedGroupId, topics } = findRequestedOffsets(exchange.request, response)
+    const groupId = truncateText(requestedGroupId)
     const client = exchange.client.identity
     for (const { name, topicId = '', partitions } of topics) {
       const topicKey = findTopicKey(this.#topics, name, topicId)
       for (const { partitionIndex: partition, committedOffset, errorCode } of partitions) {
         if (topicKey === undefined || errorCode !== 0) continue
-        const offset = Math.max(-1, committedOffset)
+        const offset = Math.max(noOffset, committedOffset)
         this.#addLookup({ topicKey, partition }, groupId, offset, exchange, atMs)
-        if (this.runs.newest(topicKey, partition, groupId)?.endOffset === offset) continue
+        const isAlreadyKnown = this.runs.newest(topicKey, partition, groupId)?.endOffset === offset
+        if (isAlreadyKnown) continue
         this.runs.start({ topicKey, partition }, groupId, { groupId, client, memberId: null, previous: null, atMs }, offset, atMs)
       }
     }
   }
 
-  /** A consumer looks up its offsets after each assignment. Further lookups, such as those of a monitor, say nothing new. */
+  /**
+   * Records only the first lookup after each assignment, which is where a consumer starts. Repeated ones, as from a lag monitor,
+   * add nothing.
+   */
   #addLookup(key: PartitionKey, groupId: string, offset: number, { client, connection }: Exchange, atMs: number): void {
     const { id: connectionId, assignments } = connection
     const owner = `${connectionId} ${groupId}`
@@ -78,34 +96,34 @@ export class OffsetMoveTracker {
     this.lookups.start(key, owner, { groupId, client: client.identity, connectionId, assignments, atMs }, offset, atMs)
   }
 
-  #committed(
+  #onOffsetCommit(
     exchange: Exchange<typeof offsetCommit>,
     response: ResponseOf<typeof offsetCommit> | undefined,
     nowMs: number,
   ): void {
     const code = firstError(response)
     if (code !== 0) this.#addRejectedCommit(exchange, errorName(code), nowMs)
-    if (response === undefined || code !== 0) return this.#loseTrack(exchange)
+    if (response === undefined || code !== 0) return this.#endRuns(exchange)
     for (const { name, topicId, partitions } of exchange.request.topics) {
       const topicKey = findTopicKey(this.#topics, name, topicId)
       if (topicKey === undefined) continue
       for (const { partitionIndex: partition, committedOffset } of partitions) {
-        const offset = Math.max(-1, committedOffset)
-        extendRun(this.#runFor({ topicKey, partition }, offset, exchange), offset, exchange.startedMs, nowMs)
+        const offset = Math.max(noOffset, committedOffset)
+        extendRun(this.#continueOrStartRun({ topicKey, partition }, offset, exchange), offset, exchange.startedMs, nowMs)
       }
     }
   }
 
   /** Continues the group's newest run if the same member commits further ahead, and starts a new run otherwise. */
-  #runFor(key: PartitionKey, offset: number, { client, request, startedMs }: Exchange<typeof offsetCommit>) {
+  #continueOrStartRun(key: PartitionKey, offset: number, { client, request, startedMs }: Exchange<typeof offsetCommit>) {
     const groupId = truncateText(request.groupId)
     const memberId = truncateText(request.memberId)
-    const newest = this.runs.newest(key.topicKey, key.partition, groupId)
-    const isSameSource = newest?.source.memberId === memberId && newest.source.client === client.identity
-    if (isSameSource && newest.source.previous !== null && offset >= newest.endOffset) return newest
-    const previous = newest?.endOffset ?? null
-    const source = { groupId, client: client.identity, memberId, previous, atMs: startedMs }
-    return this.runs.start(key, groupId, source, Math.min(previous ?? -1, offset), startedMs)
+    const newestRun = this.runs.newest(key.topicKey, key.partition, groupId)
+    const isSameSource = newestRun?.source.memberId === memberId && newestRun.source.client === client.identity
+    if (isSameSource && newestRun.source.previous !== null && offset >= newestRun.endOffset) return newestRun
+    const previousOffset = newestRun?.endOffset ?? null
+    const source = { groupId, client: client.identity, memberId, previous: previousOffset, atMs: startedMs }
+    return this.runs.start(key, groupId, source, Math.min(previousOffset ?? noOffset, offset), startedMs)
   }
 
   #addRejectedCommit({ request, startedMs }: Exchange<typeof offsetCommit>, error: string, nowMs: number): void {
@@ -114,14 +132,16 @@ export class OffsetMoveTracker {
       const topicKey = findTopicKey(this.#topics, name, topicId)
       if (topicKey === undefined) continue
       for (const { partitionIndex: partition, committedOffset } of partitions) {
-        const run = this.rejectedCommits.start({ topicKey, partition }, source.groupId, source, 0, startedMs)
+        // The commit would have covered everything below its offset.
+        const firstOffset = 0
+        const run = this.rejectedCommits.start({ topicKey, partition }, source.groupId, source, firstOffset, startedMs)
         extendRun(run, committedOffset, startedMs, nowMs)
       }
     }
   }
 
   /** Ends the group's runs, because a transactional commit, or one that failed, may or may not take effect. */
-  #loseTrack({ request }: Exchange<typeof offsetCommit> | Exchange<typeof txnOffsetCommit>): void {
+  #endRuns({ request }: Exchange<typeof offsetCommit> | Exchange<typeof txnOffsetCommit>): void {
     for (const topic of request.topics) {
       const topicKey = findTopicKey(this.#topics, topic.name, 'topicId' in topic ? topic.topicId : '') ?? ''
       for (const { partitionIndex } of topic.partitions) this.runs.end(topicKey, partitionIndex, truncateText(request.groupId))

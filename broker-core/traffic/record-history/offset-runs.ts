@@ -1,3 +1,9 @@
+// A compact store for what has happened to offsets, without an entry for each record. A *run* is a range of consecutive offsets
+// that one source has produced, fetched or committed. Its *owner*, such as a connection or a group, is the key under which it is
+// found to be continued. A run is divided into *spans*, each with the period in which its offsets were handled.
+// Example: a run from 0 to 300 with the spans [0, 1000, 1050, 200, 5000, 5010] means that offsets 0 to 199 were handled between
+// the times 1000 and 1050, and offsets 200 to 299 between 5000 and 5010.
+
 import type { TopicNames } from '../exchange.ts'
 
 /** The current state of a topic. `partitions` is indexed by partition number. */
@@ -12,10 +18,14 @@ export interface TopicLookup {
   readonly topicNamed?: (name: string) => CurrentTopic | undefined
 }
 
-/** A broker keys a topic by its id, so that a recreated topic has no history. A proxy can only use the name. */
+/**
+ * Returns the key of a topic in the history. A broker uses the topic id, so that a recreated topic starts without history. A
+ * proxy can only use the name. `name` is empty if the request has only the id.
+ */
 export function findTopicKey({ topicNames, topicNamed }: TopicLookup, name: string, topicId: string): string | undefined {
-  if (name === '') return topicNamed === undefined ? topicNames(topicId) : topicId
-  return topicNamed === undefined ? name : topicNamed(name)?.topicId
+  const isProxy = topicNamed === undefined
+  if (name === '') return isProxy ? topicNames(topicId) : topicId
+  return isProxy ? name : topicNamed(name)?.topicId
 }
 
 export interface PartitionKey {
@@ -40,6 +50,7 @@ export interface Period {
   readonly toMs: number
 }
 
+/** A span is extended for at most this long. Later offsets start a new one. */
 const spanMs = 100
 const spansMax = 32
 
@@ -47,35 +58,35 @@ const spansMax = 32
 const firstOffsetAt = 0
 const fromMsAt = 1
 const toMsAt = 2
-const spanLength = 3
+const numbersPerSpan = 3
 
 /** Adds the offsets up to `endOffset`, which were handled between the two times. */
 export function extendRun(run: Run<unknown>, endOffset: number, fromMs: number, toMs: number): void {
   const { spans } = run
-  const last = spans.length - spanLength
+  const lastSpanIndex = spans.length - numbersPerSpan
   run.lastMs = toMs
   if (endOffset <= run.endOffset) return
-  const fitsLastSpan = last >= 0 && toMs - spans[last + fromMsAt]! < spanMs
-  if (fitsLastSpan) spans[last + toMsAt] = toMs
+  const fitsLastSpan = lastSpanIndex >= 0 && toMs - spans[lastSpanIndex + fromMsAt]! < spanMs
+  if (fitsLastSpan) spans[lastSpanIndex + toMsAt] = toMs
   else spans.push(run.endOffset, fromMs, toMs)
-  if (spans.length > spansMax * spanLength) mergeSpans(spans, toMs)
+  if (spans.length > spansMax * numbersPerSpan) mergeSpans(spans, toMs)
   run.endOffset = endOffset
 }
 
 /** Merges the two adjacent spans whose combined duration is smallest relative to their age, so that recent times stay precise. */
 function mergeSpans(spans: number[], nowMs: number): void {
-  let best = 0
-  let leastShare = Number.POSITIVE_INFINITY
-  for (let at = 0; at + spanLength < spans.length; at += spanLength) {
-    const startMs = spans[at + fromMsAt]!
-    const endMs = spans[at + spanLength + toMsAt]!
-    const share = (endMs - startMs) / (nowMs - endMs + spanMs)
-    if (share >= leastShare) continue
-    leastShare = share
-    best = at
+  let bestIndex = 0
+  let lowestRatio = Number.POSITIVE_INFINITY
+  for (let spanIndex = 0; spanIndex + numbersPerSpan < spans.length; spanIndex += numbersPerSpan) {
+    const startMs = spans[spanIndex + fromMsAt]!
+    const endMs = spans[spanIndex + numbersPerSpan + toMsAt]!
+    const durationToAgeRatio = (endMs - startMs) / (nowMs - endMs + spanMs)
+    if (durationToAgeRatio >= lowestRatio) continue
+    lowestRatio = durationToAgeRatio
+    bestIndex = spanIndex
   }
   // This leaves the first span's offset and start, and the second one's end.
-  spans.splice(best + toMsAt, spanLength)
+  spans.splice(bestIndex + toMsAt, numbersPerSpan)
 }
 
 /** Returns when an offset was handled, and where its span ends. Undefined if the run does not contain the offset. */
@@ -84,10 +95,10 @@ export function findSpan(
   offset: number,
 ): { time: Period; endOffset: number } | undefined {
   if (offset < firstOffset || offset >= endOffset) return undefined
-  let at = spans.length - spanLength
-  while (spans[at + firstOffsetAt]! > offset) at -= spanLength
-  const time: Period = { fromMs: spans[at + fromMsAt]!, toMs: spans[at + toMsAt]! }
-  return { time, endOffset: spans[at + spanLength + firstOffsetAt] ?? endOffset }
+  let spanIndex = spans.length - numbersPerSpan
+  while (spans[spanIndex + firstOffsetAt]! > offset) spanIndex -= numbersPerSpan
+  const time: Period = { fromMs: spans[spanIndex + fromMsAt]!, toMs: spans[spanIndex + toMsAt]! }
+  return { time, endOffset: spans[spanIndex + numbersPerSpan + firstOffsetAt] ?? endOffset }
 }
 
 /** A bounded list of runs. At the limit, the least recently used quarter is evicted. */
@@ -137,13 +148,13 @@ export class OffsetRuns<Source> {
   }
 
   #evict(): void {
-    const oldestFirst = this.all.toSorted((one, other) => one.lastMs - other.lastMs)
-    const evicted = new Set(oldestFirst.slice(0, this.#runsMax / 4))
-    for (const { lastMs } of evicted) this.evictedUntilMs = Math.max(this.evictedUntilMs, lastMs)
-    this.all = this.all.filter(run => !evicted.has(run))
+    const oldestFirst = this.all.toSorted((a, b) => a.lastMs - b.lastMs)
+    const evictedRuns = new Set(oldestFirst.slice(0, this.#runsMax / 4))
+    for (const { lastMs } of evictedRuns) this.evictedUntilMs = Math.max(this.evictedUntilMs, lastMs)
+    this.all = this.all.filter(run => !evictedRuns.has(run))
     for (const [topicKey, partitions] of this.#newest) {
       for (const [partition, owners] of partitions) {
-        for (const [owner, run] of owners) if (evicted.has(run)) owners.delete(owner)
+        for (const [owner, run] of owners) if (evictedRuns.has(run)) owners.delete(owner)
         if (owners.size === 0) partitions.delete(partition)
       }
       if (partitions.size === 0) this.#newest.delete(topicKey)

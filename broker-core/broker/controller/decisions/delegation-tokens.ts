@@ -10,32 +10,32 @@ import type { MetadataRecord } from '../metadata-records.ts'
 
 export type DelegationToken = MetadataImage['delegationTokens'] extends ReadonlyMap<string, infer Token> ? Token : never
 
-/** `delegation.token.*` of the controller, and how it makes keys. */
+/** The controller's `delegation.token.*` settings, and the functions that it needs for tokens. */
 export interface DelegationTokenRules {
   readonly maxLifetimeMs: number
   readonly renewalMs: number
-  /** The key of a token, which is its password (KIP-48). */
+  /** Returns the HMAC of a token, which is its password (KIP-48). */
   keyOf(tokenId: string): Uint8Array
   equals(left: Uint8Array, right: Uint8Array): boolean
   /** By the wall clock. */
   nowMs(): number
 }
 
-type Created = ResponseOf<typeof createDelegationToken>
-type Renewed = ResponseOf<typeof renewDelegationToken>
+type CreateResponse = ResponseOf<typeof createDelegationToken>
+type RenewResponse = ResponseOf<typeof renewDelegationToken>
 
-const reject = (error: KafkaErrorName): ControllerDecision<Renewed> => ({
+const reject = (error: KafkaErrorName): ControllerDecision<RenewResponse> => ({
   records: [],
   reply: { errorCode: errorCode(error), expiryTimestampMs: -1, throttleTimeMs: 0 },
 })
 
-/** CreateDelegationToken (38), TOKEN rules of KIP-48. Expired tokens are removed on this occasion. */
+/** CreateDelegationToken (API key 38, KIP-48). It also removes the tokens that have expired. */
 export function decideCreateToken(
   state: ControllerState,
   request: RequestOf<typeof createDelegationToken>,
   requester: string,
   rules: DelegationTokenRules,
-): ControllerDecision<Created> {
+): ControllerDecision<CreateResponse> {
   const owner = request.ownerPrincipalName ? `${request.ownerPrincipalType || 'User'}:${request.ownerPrincipalName}` : requester
   const emptyReply = { ...createDelegationToken.response.zero, ...parseTokenOwner(owner), ...parseTokenRequester(requester) }
   if (request.renewers.some(({ principalType }) => principalType !== 'User'))
@@ -53,8 +53,10 @@ export function decideCreateToken(
     expirationTimestamp: Math.min(maxTimestamp, nowMs + rules.renewalMs),
     tokenId: uuidFromRandom(state.random.bytes(16)),
   }
-  const expired = [...state.image.delegationTokens.values()].filter(({ expirationTimestamp }) => expirationTimestamp < nowMs)
-  const removals = expired.map(({ tokenId }): MetadataRecord => ({ type: 'RemoveDelegationTokenRecord', tokenId }))
+  const expiredTokens = [...state.image.delegationTokens.values()].filter(
+    ({ expirationTimestamp }) => expirationTimestamp < nowMs,
+  )
+  const removals = expiredTokens.map(({ tokenId }): MetadataRecord => ({ type: 'RemoveDelegationTokenRecord', tokenId }))
   const reply = {
     ...emptyReply,
     issueTimestampMs: nowMs,
@@ -72,7 +74,7 @@ export function decideRenewToken(
   { hmac, renewPeriodMs }: RequestOf<typeof renewDelegationToken>,
   user: string,
   rules: DelegationTokenRules,
-): ControllerDecision<Renewed> {
+): ControllerDecision<RenewResponse> {
   const token = findToken(state, hmac, rules)
   const nowMs = rules.nowMs()
   if (token === undefined) return reject('DELEGATION_TOKEN_NOT_FOUND')
@@ -102,7 +104,7 @@ export function decideExpireToken(
   return setExpiry(token, Math.min(token.maxTimestamp, nowMs + expiryTimePeriodMs))
 }
 
-const setExpiry = (token: DelegationToken, expirationTimestamp: number): ControllerDecision<Renewed> => ({
+const setExpiry = (token: DelegationToken, expirationTimestamp: number): ControllerDecision<RenewResponse> => ({
   records: [{ ...token, type: 'DelegationTokenRecord', expirationTimestamp }],
   reply: { errorCode: 0, expiryTimestampMs: expirationTimestamp, throttleTimeMs: 0 },
 })

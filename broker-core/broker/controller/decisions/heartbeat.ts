@@ -1,3 +1,7 @@
+// The controller's handling of BrokerHeartbeat (KIP-631). It returns the response and the metadata records to write, and changes
+// nothing itself. A broker normally goes from fenced to unfenced when it has caught up with the metadata, to controlled-shutdown
+// when it asks to stop, and to shutdown-now when it leads no partition any more. Ids such as REPL-19 refer to docs/rules.
+
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { brokerHeartbeat } from '../../../kafka/protocol/messages/63-broker-heartbeat.ts'
@@ -30,20 +34,24 @@ const getControlState = (broker: BrokerRegistration): BrokerControlState => {
   return broker.inControlledShutdown ? 'controlled-shutdown' : 'unfenced'
 }
 
+/** A broker has caught up when it has read its own registration record. The offset of that record is its broker epoch. */
+const isCaughtUp = (broker: BrokerRegistration, request: Request): boolean => request.currentMetadataOffset >= broker.brokerEpoch
+
 /** KIP-631: the next state of a broker after this heartbeat. */
 export function nextControlState(state: ControllerState, broker: BrokerRegistration, request: Request): BrokerControlState {
   const mayShutDown = (): boolean => {
     if (hasLeaderships(state, broker.brokerId)) return false
-    const decidedAt = state.sessions.shutdownOffset(broker.brokerId)
-    return decidedAt === undefined || decidedAt <= state.sessions.lowestActiveOffset()
+    // The active brokers must have read the records that moved this broker's leaderships.
+    const shutdownOffset = state.sessions.shutdownOffset(broker.brokerId)
+    return shutdownOffset === undefined || shutdownOffset <= state.sessions.lowestActiveOffset()
   }
   switch (getControlState(broker)) {
     case 'fenced':
       if (request.wantShutDown) return 'shutdown-now'
-      // REPL-19: the broker was silent since its controlled shutdown began. Whatever this late heartbeat says, it is about to
-      // stop and must not lead.
+      // REPL-19: the broker's session expired during its controlled shutdown. It is about to stop, so a late heartbeat must not
+      // unfence it.
       if (broker.inControlledShutdown) return 'fenced'
-      return request.wantFence || request.currentMetadataOffset < broker.brokerEpoch ? 'fenced' : 'unfenced'
+      return request.wantFence || !isCaughtUp(broker, request) ? 'fenced' : 'unfenced'
     case 'unfenced':
       if (request.wantFence) return request.wantShutDown ? 'shutdown-now' : 'fenced'
       return request.wantShutDown ? 'controlled-shutdown' : 'unfenced'
@@ -56,68 +64,69 @@ export function nextControlState(state: ControllerState, broker: BrokerRegistrat
 
 /** BrokerHeartbeat (63). REPL-19 and REPL-20. */
 export function decideBrokerHeartbeat(state: ControllerState, request: Request): ControllerDecision<Response> {
-  const problem = brokerEpochProblem(state.image, request.brokerId, request.brokerEpoch)
+  const epochError = brokerEpochProblem(state.image, request.brokerId, request.brokerEpoch)
   const broker = state.image.brokers.get(request.brokerId)
-  if (problem !== undefined || broker === undefined) {
-    const error = problem ?? 'BROKER_ID_NOT_REGISTERED'
+  if (epochError !== undefined || broker === undefined) {
+    const error = epochError ?? 'BROKER_ID_NOT_REGISTERED'
     return replyOnly({ throttleTimeMs: 0, errorCode: errorCode(error), isCaughtUp: false, isFenced: true, shouldShutDown: false })
   }
-  const before = getControlState(broker)
-  const next = nextControlState(state, broker, request)
+  const previousState = getControlState(broker)
+  const nextState = nextControlState(state, broker, request)
   const directoryChanges = directoryRecords(state, broker, request)
   // A broker that is unfenced by the same heartbeat must not lead replicas in a directory that just failed.
-  const withDirectories = applyRecords(state, directoryChanges)
-  const stateChanges = transitionRecords(withDirectories, broker, before, next)
-  const reports = readLogEnds(request)
-  // LEAD-07: a broker that never reports its log ends, such as Apache Kafka, is considered for unclean recovery when it is unfenced.
-  const isUnfencing = before === 'fenced' && next === 'unfenced'
-  const mayRecover = reports === undefined ? isUnfencing : reports.length > 0
+  const stateAfterDirectoryChanges = applyRecords(state, directoryChanges)
+  const transitionChanges = transitionRecords(stateAfterDirectoryChanges, broker, previousState, nextState)
+  const logEndReports = readLogEnds(request)
+  // LEAD-07: unclean recovery is attempted when a broker reports the log ends of leaderless partitions. For a broker that never
+  // sends such reports, such as Apache Kafka, it is attempted when the broker is unfenced.
+  const isUnfencing = previousState === 'fenced' && nextState === 'unfenced'
+  const mayRecover = logEndReports === undefined ? isUnfencing : logEndReports.length > 0
   const elections = mayRecover
-    ? uncleanRecoveryRecords(applyRecords(withDirectories, stateChanges), broker.brokerId, reports)
+    ? uncleanRecoveryRecords(applyRecords(stateAfterDirectoryChanges, transitionChanges), broker.brokerId, logEndReports)
     : []
   return {
-    records: [...directoryChanges, ...stateChanges, ...elections],
+    records: [...directoryChanges, ...transitionChanges, ...elections],
     reply: {
       throttleTimeMs: 0,
       errorCode: 0,
-      isCaughtUp: request.currentMetadataOffset >= broker.brokerEpoch,
-      isFenced: next === 'fenced' || (next === 'shutdown-now' && before === 'fenced'),
-      shouldShutDown: next === 'shutdown-now',
+      isCaughtUp: isCaughtUp(broker, request),
+      isFenced: nextState === 'fenced' || (nextState === 'shutdown-now' && previousState === 'fenced'),
+      shouldShutDown: nextState === 'shutdown-now',
     },
   }
 }
 
+/** Returns the state as it will be once `records` are applied. */
 const applyRecords = (state: ControllerState, records: readonly MetadataRecord[]): ControllerState =>
   records.length === 0 ? state : { ...state, image: evolveImage(state.image, records, state.image) }
 
 function transitionRecords(
   state: ControllerState,
   broker: BrokerRegistration,
-  before: BrokerControlState,
-  next: BrokerControlState,
+  previousState: BrokerControlState,
+  nextState: BrokerControlState,
 ): MetadataRecord[] {
-  if (next === 'controlled-shutdown') return controlledShutdownRecords(state, broker)
-  if (before === next) return []
-  if (next === 'unfenced') return unfenceRecords(state, broker)
+  if (nextState === 'controlled-shutdown') return controlledShutdownRecords(state, broker)
+  if (previousState === nextState) return []
+  if (nextState === 'unfenced') return unfenceRecords(state, broker)
   // A broker that may stop is fenced at once, so that no client is sent to it.
-  return before === 'fenced' ? [] : fenceRecords(state, broker)
+  return previousState === 'fenced' ? [] : fenceRecords(state, broker)
 }
 
 /** KIP-858 and KIP-1066: replicas in offline directories leave their ISRs; cordoned directories get no new replicas. */
 function directoryRecords(state: ControllerState, broker: BrokerRegistration, request: Request): MetadataRecord[] {
   const records: MetadataRecord[] = []
-  const online = broker.logDirectoryIds.filter(id => !request.offlineLogDirs.includes(id))
-  if (online.length < broker.logDirectoryIds.length && online.length > 0) {
-    records.push(registrationChange(broker, { logDirs: online }))
+  const onlineIds = broker.logDirectoryIds.filter(id => !request.offlineLogDirs.includes(id))
+  const hasNewFailure = onlineIds.length < broker.logDirectoryIds.length
+  if (hasNewFailure && onlineIds.length > 0) {
+    records.push(registrationChange(broker, { logDirs: onlineIds }))
     records.push(...offlineDirectoryRecords(state, broker.brokerId, new Set(request.offlineLogDirs)))
   }
-  const cordoned = request.cordonedLogDirs
-  if (
-    cordoned !== null &&
+  const cordonedIds = request.cordonedLogDirs
+  const hasCordonChange =
+    cordonedIds !== null &&
     metadataVersionOf(state.image) >= cordonMetadataVersion &&
-    cordoned.join() !== broker.cordonedLogDirectoryIds.join()
-  ) {
-    records.push(registrationChange(broker, { cordonedLogDirs: cordoned }))
-  }
+    cordonedIds.join() !== broker.cordonedLogDirectoryIds.join()
+  if (hasCordonChange) records.push(registrationChange(broker, { cordonedLogDirs: cordonedIds }))
   return records
 }

@@ -1,3 +1,8 @@
+// Unclean recovery (KIP-966, LEAD-07 in docs/rules) elects a leader for a partition of which no replica is known to have all
+// committed records. Each broker reports the end of its log in its heartbeats, and the replica with the most complete log is
+// elected. Example: after a power failure, broker 1 reports epoch 4 and offset 900, broker 2 epoch 5 and offset 850, and broker 3
+// epoch 5 and offset 870. Broker 3 is elected: the later epoch wins, and then the higher offset.
+
 import type { ControllerState } from '../controller.ts'
 import type { PartitionImage, TopicImage } from '../image.ts'
 import type { LogEndReport } from '../log-end-reports.ts'
@@ -5,13 +10,14 @@ import type { MetadataRecord } from '../metadata-records.ts'
 import { changeRecordFor, findLastLeader, needsUncleanRecovery } from '../partition-change.ts'
 import { changeContext, partitionsWhere } from './decision.ts'
 
+/** A replica that has reported its log end in the partition's current leader epoch. */
 interface Candidate extends LogEndReport {
   readonly brokerId: number
 }
 
 /**
- * LEAD-07, after KIP-966: when no replica is known to be complete, elects the one with the most complete log. `reports` are those of the
- * broker whose heartbeat has just arrived. A broker that sends no reports is elected for the partitions that it led last, as in Kafka.
+ * Returns the elections that the heartbeat of `brokerId` makes possible. `reports` is undefined for a broker that never sends
+ * any. As in Kafka, that broker is elected for the partitions that it led last.
  */
 export function uncleanRecoveryRecords(
   state: ControllerState,
@@ -19,11 +25,11 @@ export function uncleanRecoveryRecords(
   reports: readonly LogEndReport[] | undefined,
 ): MetadataRecord[] {
   if (reports === undefined) {
-    const ledLast = partitionsWhere(
+    const partitionsLedLast = partitionsWhere(
       state.image,
       partition => needsUncleanRecovery(partition) && findLastLeader(partition) === brokerId,
     )
-    return [...ledLast].flatMap(({ topic, partition }) => elect(state, topic, partition, brokerId))
+    return [...partitionsLedLast].flatMap(({ topic, partition }) => elect(state, topic, partition, brokerId))
   }
   return reports.flatMap(report => {
     const topic = state.image.topicsById.get(report.topicId)
@@ -44,7 +50,10 @@ function elect(
   return record === undefined ? [] : [record]
 }
 
-/** Undefined while a replica that has not reported may have records that the others lack. */
+/**
+ * Returns the broker to elect, or undefined to wait for more reports. It always waits for the last leader. It waits for the other
+ * replicas too, unless the last leader knows of no loss and has been back for a session timeout.
+ */
 function chooseLeader(state: ControllerState, { topicId }: TopicImage, partition: PartitionImage): number | undefined {
   const { defaults, image, sessions } = state
   const candidates = partition.replicas.flatMap((brokerId): Candidate[] => {
@@ -52,26 +61,30 @@ function chooseLeader(state: ControllerState, { topicId }: TopicImage, partition
     return report?.leaderEpoch === partition.leaderEpoch ? [{ ...report, brokerId }] : []
   })
   const lastLeaderId = findLastLeader(partition)
-  if (lastLeaderId === undefined) return candidates.length === partition.replicas.length ? findBest(candidates) : undefined
+  const hasEveryReplicaReported = candidates.length === partition.replicas.length
+  if (lastLeaderId === undefined) return hasEveryReplicaReported ? findMostComplete(candidates) : undefined
   const lastLeader = candidates.find(candidate => candidate.brokerId === lastLeaderId)
   if (lastLeader === undefined) return undefined
-  const hasAllReports = candidates.length >= partition.replicas.filter(brokerId => image.brokers.has(brokerId)).length
+  const registeredReplicas = partition.replicas.filter(brokerId => image.brokers.has(brokerId))
+  const hasAllReports = candidates.length >= registeredReplicas.length
   // A loss can go unnoticed, so brokers that start together get some time to report even if the last leader looks intact.
   const trustsLastLeader = !lastLeader.hasLostRecords && sessions.ageMs(lastLeaderId) >= defaults.sessionTimeoutMs
-  return hasAllReports || trustsLastLeader ? findBest([lastLeader, ...candidates]) : undefined
+  // The last leader is listed first, so that it wins a tie.
+  return hasAllReports || trustsLastLeader ? findMostComplete([lastLeader, ...candidates]) : undefined
 }
 
-/** Among equals, the first one wins. */
-const findBest = (candidates: readonly Candidate[]): number =>
+/** Returns the broker id of the candidate with the most complete log. Among equals, the first one wins. */
+const findMostComplete = (candidates: readonly Candidate[]): number =>
   candidates.reduce((best, other) => (isMoreComplete(other, best) ? other : best)).brokerId
 
-function isMoreComplete(one: LogEndReport, other: LogEndReport): boolean {
-  // Between damaged logs, the longer one wins, so that no offset is used twice.
-  if (one.hasLostRecords && other.hasLostRecords && one.logEndOffset !== other.logEndOffset)
-    return one.logEndOffset > other.logEndOffset
+function isMoreComplete(report: LogEndReport, other: LogEndReport): boolean {
+  // If both logs have lost records, the longer one wins, so that no offset is used twice. `logEndOffset` is the real end of a
+  // log, whereas `endOffset` covers only the committed part of a log with a gap.
+  if (report.hasLostRecords && other.hasLostRecords && report.logEndOffset !== other.logEndOffset)
+    return report.logEndOffset > other.logEndOffset
   // A log whose records have all expired has no epoch, but its end offset still counts.
-  const haveEpochs = one.lastEpoch >= 0 && other.lastEpoch >= 0
-  if (haveEpochs && one.lastEpoch !== other.lastEpoch) return one.lastEpoch > other.lastEpoch
-  if (one.endOffset !== other.endOffset) return one.endOffset > other.endOffset
-  return other.hasLostRecords && !one.hasLostRecords
+  const haveEpochs = report.lastEpoch >= 0 && other.lastEpoch >= 0
+  if (haveEpochs && report.lastEpoch !== other.lastEpoch) return report.lastEpoch > other.lastEpoch
+  if (report.endOffset !== other.endOffset) return report.endOffset > other.endOffset
+  return other.hasLostRecords && !report.hasLostRecords
 }

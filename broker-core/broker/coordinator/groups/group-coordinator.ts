@@ -1,3 +1,8 @@
+// The group coordinator's API for request handlers. Each partition of `__consumer_offsets` that this broker leads is a *shard*
+// with its own state machine. `shards.ask(groupId, buildCommand, onError)` runs a command in the group's shard, and resolves with
+// the response; the command carries a `ticket` that identifies the waiting request. `shards.query` only reads. In both, `onError`
+// turns an error such as NOT_COORDINATOR into a response. Ids such as INT-02 refer to docs/rules.
+
 import { uuidFromRandom } from '../../../kafka/base/bytes/uuid.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { CoordinatorPorts, PartitionLeadership } from '../ports.ts'
@@ -34,7 +39,7 @@ import { StateWork } from './share/state-work.ts'
 import { consumerGroupIn } from './state.ts'
 import { type StreamsRequests, streamsRequests } from './streams/requests.ts'
 
-/** The caller's part of a command; the coordinator adds the rest. */
+/** A command without the fields that the coordinator adds. `freshId` is a random id, in case the member needs a new member id. */
 type Requested<Command> = Omit<Command, 'kind' | 'ticket' | 'freshId'>
 
 interface TransactionEnd {
@@ -45,12 +50,12 @@ interface TransactionEnd {
 }
 
 /**
- * The groups whose partition of `__consumer_offsets` this broker leads. All others get NOT_COORDINATOR. Responses are sent when
- * their content is committed.
+ * Coordinates the groups whose partition of `__consumer_offsets` this broker leads. Requests for other groups get
+ * NOT_COORDINATOR. A response is sent only when the records that it depends on are committed.
  */
 export interface GroupCoordinator extends ShareRequests, StreamsRequests {
   readonly leadership: PartitionLeadership
-  /** INT-02; undefined while the offsets topic does not exist. */
+  /** The group's partition of `__consumer_offsets` (INT-02); undefined while that topic does not exist. */
   partitionOf(groupId: string): number | undefined
   /** The leader epoch in which this broker coordinates the group; undefined when it does not. */
   leaderEpochOf(groupId: string): number | undefined
@@ -87,6 +92,7 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
     machine: () => machine,
     ports,
     partitionOf,
+    // The only side effect of a command: initializing or deleting a share group's state in the share coordinators.
     perform: ({ groupId }) => share.work.catchUp(groupId),
     limits: { ...defaultShardLimits, commitTimeoutMs: settings.commitTimeoutMs },
   })
@@ -110,14 +116,15 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
     ...streamsRequests(shards, ports.metadata, settings),
     deleteGroup: groupId => deleteGroup(share, groupId),
     async listGroups(filters) {
-      const lists = await Promise.all(
+      const shardResults = await Promise.all(
         shards
           .all()
           .map(shard => shard.query<GroupInList[] | KafkaErrorName>(state => listGroupsIn(state, filters), errorAsReply)),
       )
-      const groups = lists.flatMap(list => (typeof list === 'string' ? [] : list))
-      const error = lists.find(list => list === 'COORDINATOR_LOAD_IN_PROGRESS')
-      return { error: typeof error === 'string' ? error : 'NONE', groups }
+      // A shard returns either its groups or an error name.
+      const groups = shardResults.flatMap(result => (typeof result === 'string' ? [] : result))
+      const isLoading = shardResults.includes('COORDINATOR_LOAD_IN_PROGRESS')
+      return { error: isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE', groups }
     },
     close() {
       unwatch()
@@ -133,29 +140,37 @@ function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
   const groupIdError = (groupId: string): KafkaErrorName | undefined => (groupId === '' ? 'INVALID_GROUP_ID' : undefined)
   return {
     joinGroup(request: Requested<JoinCommand>): Promise<JoinReply> {
-      const refuse = (error: KafkaErrorName) => joinRefusal(error, request.memberId)
-      const invalid = groupIdError(request.groupId)
-      if (invalid !== undefined) return Promise.resolve(refuse(invalid))
+      const toErrorReply = (error: KafkaErrorName) => joinRefusal(error, request.memberId)
+      const validationError = groupIdError(request.groupId)
+      if (validationError !== undefined) return Promise.resolve(toErrorReply(validationError))
       const freshId = dashedUuid(ports.random.bytes(16))
-      return shards.ask(request.groupId, (ticket: Ticket<JoinReply>) => ({ ...request, kind: 'join', ticket, freshId }), refuse)
+      return shards.ask(
+        request.groupId,
+        (ticket: Ticket<JoinReply>) => ({ ...request, kind: 'join', ticket, freshId }),
+        toErrorReply,
+      )
     },
     syncGroup(request: Requested<SyncCommand>): Promise<SyncReply> {
-      const invalid = groupIdError(request.groupId)
-      if (invalid !== undefined) return Promise.resolve(syncRefusal(invalid))
+      const validationError = groupIdError(request.groupId)
+      if (validationError !== undefined) return Promise.resolve(syncRefusal(validationError))
       return shards.ask(request.groupId, (ticket: Ticket<SyncReply>) => ({ ...request, kind: 'sync', ticket }), syncRefusal)
     },
     heartbeat(request: Requested<HeartbeatCommand>): Promise<KafkaErrorName> {
-      const invalid = groupIdError(request.groupId)
-      if (invalid !== undefined) return Promise.resolve(invalid)
+      const validationError = groupIdError(request.groupId)
+      if (validationError !== undefined) return Promise.resolve(validationError)
       // A group that is still loading accepts heartbeats, so that its members do not look for another coordinator.
-      const refuse = (error: KafkaErrorName): KafkaErrorName => (error === 'COORDINATOR_LOAD_IN_PROGRESS' ? 'NONE' : error)
-      return shards.ask(request.groupId, (ticket: Ticket<KafkaErrorName>) => ({ ...request, kind: 'heartbeat', ticket }), refuse)
+      const toErrorReply = (error: KafkaErrorName): KafkaErrorName => (error === 'COORDINATOR_LOAD_IN_PROGRESS' ? 'NONE' : error)
+      return shards.ask(
+        request.groupId,
+        (ticket: Ticket<KafkaErrorName>) => ({ ...request, kind: 'heartbeat', ticket }),
+        toErrorReply,
+      )
     },
     leaveGroup(request: Requested<LeaveCommand>): Promise<LeaveReply> {
-      const refuse = (error: KafkaErrorName): LeaveReply => ({ error, members: [] })
-      const invalid = groupIdError(request.groupId)
-      if (invalid !== undefined) return Promise.resolve(refuse(invalid))
-      return shards.ask(request.groupId, (ticket: Ticket<LeaveReply>) => ({ ...request, kind: 'leave', ticket }), refuse)
+      const toErrorReply = (error: KafkaErrorName): LeaveReply => ({ error, members: [] })
+      const validationError = groupIdError(request.groupId)
+      if (validationError !== undefined) return Promise.resolve(toErrorReply(validationError))
+      return shards.ask(request.groupId, (ticket: Ticket<LeaveReply>) => ({ ...request, kind: 'leave', ticket }), toErrorReply)
     },
     describeGroup: (groupId: string): Promise<GroupReport | KafkaErrorName | undefined> =>
       shards.query<GroupReport | KafkaErrorName | undefined>(
@@ -166,20 +181,20 @@ function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
   }
 }
 
-/** SH-11: a share group is deleted only after its state in the share coordinators. */
+/** SH-11: a share group that still has state in the share coordinators is deleted in a second attempt, after that state. */
 async function deleteGroup(share: ShareParts, groupId: string): Promise<KafkaErrorName> {
   if (groupId === '') return 'INVALID_GROUP_ID'
-  const remove = () =>
+  const tryDelete = () =>
     share.shards.ask<KafkaErrorName | 'has-share-state'>(
       groupId,
       ticket => ({ kind: 'delete-group', ticket, groupId }),
       errorAsReply,
     )
-  const first = await remove()
-  if (first !== 'has-share-state') return first
+  const firstResult = await tryDelete()
+  if (firstResult !== 'has-share-state') return firstResult
   await share.work.change(groupId, { kind: 'delete-group' })
-  const second = await remove()
-  return second === 'has-share-state' ? 'COORDINATOR_NOT_AVAILABLE' : second
+  const secondResult = await tryDelete()
+  return secondResult === 'has-share-state' ? 'COORDINATOR_NOT_AVAILABLE' : secondResult
 }
 
 /** The consumer protocol exists from this level of `group.version` on. */
@@ -197,9 +212,9 @@ function checkConsumerProtocolEnabled({ metadata }: CoordinatorPorts, settings: 
 function consumerRequests(shards: GroupShards, ports: CoordinatorPorts, context: GroupContext) {
   return {
     consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<GroupHeartbeatReply> {
-      const invalid =
+      const validationError =
         checkConsumerProtocolEnabled(ports, context.settings) ?? requestRefusal(request, context.settings.consumerAssignors)
-      if (invalid !== undefined) return Promise.resolve(invalid)
+      if (validationError !== undefined) return Promise.resolve(validationError)
       const freshId = uuidFromRandom(ports.random.bytes(16))
       return shards.ask(
         request.groupId,
@@ -250,6 +265,7 @@ function offsetRequests(shards: GroupShards) {
 /** 16 random bytes as a version 4 uuid in its usual form, the last part of member ids (GRP-02). */
 function dashedUuid(random: Uint8Array): string {
   const bytes = random.slice(0, 16)
+  // RFC 4122: the high bits of byte 6 are the version (4), and those of byte 8 are the variant (binary 10).
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80
   const hex = Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join('')

@@ -1,3 +1,9 @@
+// The state machine for one partition of `__consumer_offsets`. A *command* is a request or an expired timer. `decide` routes it
+// to the code for its type of group, and returns a *decision*: responses, timers and *facts* (state changes, most of which are
+// written to the log). `evolve` applies a fact to the state, also while the log is being loaded. Example: a `commit-offsets`
+// command yields one `offset` fact per partition, and a response for the request's `ticket`. Ids such as SH-08 refer to
+// docs/rules.
+
 import { unreachable } from '../../../kafka/base/assert.ts'
 import { answer, type Machine, nothing, replyTo } from '../runtime/machine.ts'
 import type { Shards } from '../runtime/shards.ts'
@@ -42,13 +48,14 @@ import { evolveStreamsGroup, isStreamsFact } from './streams/streams-group.ts'
 import { decideStreamsTimeout, resumeStreamsGroup } from './streams/timeouts.ts'
 
 /**
- * SH-08, GRP-17: refuses requests of consumers for the id of a share group or a streams group. Those that are not listed here find
- * no group of their type, and are answered accordingly.
+ * SH-08, GRP-17: rejects a consumer's request whose group id belongs to a share group or a streams group. Commands that are not
+ * listed here need no check, because they later find no group of their type.
  */
-function otherTypeRefusal(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
+function rejectWrongGroupType(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
   if (!('groupId' in command)) return undefined
   const type = state.groups.get(command.groupId)?.type
   if (type !== 'share' && type !== 'streams') return undefined
+  // A classic member may take over the id of an empty streams group.
   const isTakeover = command.kind === 'join' && streamsGroupIn(state, command.groupId)?.members.size === 0
   if (isTakeover) return undefined
   switch (command.kind) {
@@ -77,19 +84,22 @@ export function groupMachine(context: GroupContext): GroupMachine {
     evolve,
     encode: encodeGroupFact,
     decode: decodeGroupFact,
-    loaded: (state, nowMs) => loaded(state, nowMs, context),
-    // Sessions expire after a restore: departed members would hold their partitions, and running ones would commit stale offsets.
+    loaded: (state, nowMs) => resumeAfterLoad(state, nowMs, context),
+    // When a snapshot of the cluster is restored, all sessions expire at once. Otherwise members that have left since would keep
+    // their partitions, and members that are still running would commit stale offsets.
     isDueAfterRestore: ({ kind }) => ['session-expired', 'member-session-expired', 'share-session-expired'].includes(kind),
   }
 }
 
 function decide(state: GroupsState, command: GroupCommand, nowMs: number, context: GroupContext): GroupDecision {
   const { settings } = context
-  const refused = overflowRefusal(state, command) ?? otherTypeRefusal(state, command) ?? zombieRefusal(state, command)
-  if (refused !== undefined) return refused
+  const rejection =
+    rejectTooManyGroups(state, command) ?? rejectWrongGroupType(state, command) ?? rejectZombieProducer(state, command)
+  if (rejection !== undefined) return rejection
   if (isShareCommand(command)) return decideShare(state, command, nowMs, context)
-  const special = decideMixed(state, command, nowMs, context) ?? decideForStreamsMember(state, command, nowMs, context)
-  if (special !== undefined) return special
+  const typeSpecificDecision =
+    decideForConsumerGroup(state, command, nowMs, context) ?? decideForStreamsGroup(state, command, nowMs, context)
+  if (typeSpecificDecision !== undefined) return typeSpecificDecision
   switch (command.kind) {
     case 'join':
       return decideAnyJoin(state, command, nowMs, context)
@@ -108,16 +118,16 @@ function decide(state: GroupsState, command: GroupCommand, nowMs: number, contex
     case 'complete-transaction':
       return decideCompleteTransaction(state, command)
     case 'session-expired':
-      return withoutLeftover(
+      return removeUnusedGroup(
         state,
         decideSessionExpired(classicGroupIn(state, command.groupId), command.memberId, nowMs, settings),
       )
     case 'join-timeout':
-      return onGroup(state, command.groupId, nowMs, joinTimedOut)
+      return changeClassicGroup(state, command.groupId, nowMs, joinTimedOut)
     case 'initial-delay':
-      return onGroup(state, command.groupId, nowMs, draft => initialDelayOver(draft, command, settings))
+      return changeClassicGroup(state, command.groupId, nowMs, draft => initialDelayOver(draft, command, settings))
     case 'sync-timeout':
-      return onGroup(state, command.groupId, nowMs, draft => syncTimedOut(draft, command.generationId, settings))
+      return changeClassicGroup(state, command.groupId, nowMs, draft => syncTimedOut(draft, command.generationId, settings))
     case 'consumer-heartbeat':
       return decideConsumerHeartbeat(groupForConsumer(state, command, nowMs, context), command, nowMs, context)
     case 'member-session-expired':
@@ -137,7 +147,13 @@ function decide(state: GroupsState, command: GroupCommand, nowMs: number, contex
   }
 }
 
-function onGroup(state: GroupsState, groupId: string, nowMs: number, change: (draft: ClassicDraft) => void): GroupDecision {
+/** Runs `change` on a draft (a working copy) of a classic group, and returns the resulting decision. */
+function changeClassicGroup(
+  state: GroupsState,
+  groupId: string,
+  nowMs: number,
+  change: (draft: ClassicDraft) => void,
+): GroupDecision {
   const group = classicGroupIn(state, groupId)
   if (group === undefined) return nothing
   const draft = new ClassicDraft(group, nowMs)
@@ -146,7 +162,7 @@ function onGroup(state: GroupsState, groupId: string, nowMs: number, change: (dr
 }
 
 /** Refuses requests that would create more groups than the limit allows. */
-function overflowRefusal(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
+function rejectTooManyGroups(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
   if (state.groups.size < groupsPerPartitionMax || !('groupId' in command) || state.groups.has(command.groupId)) return undefined
   const error = 'COORDINATOR_NOT_AVAILABLE'
   if (isShareCommand(command)) return createsShareGroup(command) ? refusedShareCommand(command, { error }) : undefined
@@ -164,16 +180,19 @@ function overflowRefusal(state: GroupsState, command: GroupCommand): GroupDecisi
   }
 }
 
-/** TXN-05: a newer instance of the producer has an open transaction here. */
-function zombieRefusal({ offsets }: GroupsState, command: GroupCommand): GroupDecision | undefined {
+/** TXN-05: rejects a TxnOffsetCommit if a newer epoch of the same producer has an open transaction in this partition. */
+function rejectZombieProducer({ offsets }: GroupsState, command: GroupCommand): GroupDecision | undefined {
   if (command.kind !== 'commit-offsets' || command.producer === undefined) return undefined
   const openEpoch = offsets.pendingEpoch(command.producer.producerId)
   const isZombie = openEpoch !== undefined && command.producer.producerEpoch < openEpoch
   return isZombie ? answer(command.ticket, 'INVALID_PRODUCER_EPOCH') : undefined
 }
 
-/** Removes a group that exists only because it assigned a member id, once that id has expired unused. */
-function withoutLeftover({ offsets }: GroupsState, decision: GroupDecision): GroupDecision {
+/**
+ * A JoinGroup that gets MEMBER_ID_REQUIRED creates a group. If the member never returns and its id expires, this changes the
+ * decision so that it removes the group.
+ */
+function removeUnusedGroup({ offsets }: GroupsState, decision: GroupDecision): GroupDecision {
   const [fact] = decision.facts
   if (fact?.kind !== 'classic-group' || fact.group === undefined) return decision
   const { generationId, groupId, members, pendingMembers } = fact.group
@@ -182,8 +201,13 @@ function withoutLeftover({ offsets }: GroupsState, decision: GroupDecision): Gro
   return { ...decision, facts: [{ ...fact, group: undefined, stored: false }] }
 }
 
-/** Requests of the classic protocol for a consumer group (CG-11); undefined for all others. */
-function decideMixed(state: GroupsState, command: GroupCommand, nowMs: number, context: GroupContext): GroupDecision | undefined {
+/** Handles offset commits and classic-protocol requests for a consumer group (CG-11). Returns undefined for any other command. */
+function decideForConsumerGroup(
+  state: GroupsState,
+  command: GroupCommand,
+  nowMs: number,
+  context: GroupContext,
+): GroupDecision | undefined {
   const group = 'groupId' in command ? consumerGroupIn(state, command.groupId) : undefined
   if (group === undefined) return undefined
   switch (command.kind) {
@@ -200,8 +224,8 @@ function decideMixed(state: GroupsState, command: GroupCommand, nowMs: number, c
   }
 }
 
-/** Commands that streams groups share with consumer groups; undefined for all others. */
-function decideForStreamsMember(
+/** Handles offset commits and member timeouts for a streams group. Returns undefined for any other command. */
+function decideForStreamsGroup(
   state: GroupsState,
   command: GroupCommand,
   nowMs: number,
@@ -215,16 +239,17 @@ function decideForStreamsMember(
 }
 
 /**
- * TXN-12 for the offsets topic. The marker is written even without pending offsets, because the log may contain an open
- * transaction.
+ * TXN-12: handles a transaction marker for the offsets topic. The marker is written even without pending offsets, because the log
+ * may contain an open transaction.
  */
 function decideCompleteTransaction(state: GroupsState, command: CompleteTransactionCommand): GroupDecision {
   const { producer, coordinatorEpoch, committed, ticket } = command
   const openEpoch = state.offsets.pendingEpoch(producer.producerId)
-  // With an epoch per transaction, a marker with the epoch of the open transaction belongs to the previous one.
+  // From transaction version 2 on (KIP-890), a marker has the epoch of its transaction plus one. So a marker with the epoch of
+  // the open transaction belongs to the previous transaction.
   const epochBump = command.transactionVersion >= 2 ? 1 : 0
-  const isLate = openEpoch !== undefined && producer.producerEpoch < openEpoch + epochBump
-  if (isLate) return answer(ticket, 'INVALID_PRODUCER_EPOCH')
+  const isStaleMarker = openEpoch !== undefined && producer.producerEpoch < openEpoch + epochBump
+  if (isStaleMarker) return answer(ticket, 'INVALID_PRODUCER_EPOCH')
   return {
     ...nothing,
     facts: [{ kind: 'transaction-ended', producer, coordinatorEpoch, committed }],
@@ -246,21 +271,25 @@ function evolve(state: GroupsState, fact: GroupFact): void {
       state.offsets.endTransaction(fact.producer.producerId, fact.committed)
       return
     default:
-      if (isShareFact(fact)) replace(state, shareGroupIn(state, fact.groupId), group => evolveShareGroup(group, fact))
-      else if (isStreamsFact(fact)) replace(state, streamsGroupIn(state, fact.groupId), group => evolveStreamsGroup(group, fact))
-      else replace(state, consumerGroupIn(state, fact.groupId), group => evolveConsumerGroup(group, fact))
+      if (isShareFact(fact)) storeEvolvedGroup(state, shareGroupIn(state, fact.groupId), group => evolveShareGroup(group, fact))
+      else if (isStreamsFact(fact))
+        storeEvolvedGroup(state, streamsGroupIn(state, fact.groupId), group => evolveStreamsGroup(group, fact))
+      else storeEvolvedGroup(state, consumerGroupIn(state, fact.groupId), group => evolveConsumerGroup(group, fact))
   }
 }
 
-/** Stores the evolved group. `present` is undefined if the id now belongs to another type of group, which a tombstone must not delete. */
-function replace<G extends Group>(
+/**
+ * Stores the result of `evolveGroup`, or deletes the group if there is none. `existingGroup` is undefined if the id now belongs
+ * to another type of group, which a tombstone must not delete.
+ */
+function storeEvolvedGroup<G extends Group>(
   { groups }: GroupsState,
-  present: G | undefined,
-  evolved: (group: G | undefined) => G | undefined,
+  existingGroup: G | undefined,
+  evolveGroup: (group: G | undefined) => G | undefined,
 ): void {
-  const next = evolved(present)
-  if (next !== undefined) groups.set(next.groupId, next)
-  else if (present !== undefined) groups.delete(present.groupId)
+  const nextGroup = evolveGroup(existingGroup)
+  if (nextGroup !== undefined) groups.set(nextGroup.groupId, nextGroup)
+  else if (existingGroup !== undefined) groups.delete(existingGroup.groupId)
 }
 
 function evolveOffset({ offsets }: GroupsState, fact: GroupFact & { kind: 'offset' }): void {
@@ -270,8 +299,11 @@ function evolveOffset({ offsets }: GroupsState, fact: GroupFact & { kind: 'offse
   else offsets.addPending(producer, groupId, topic, partition, offset)
 }
 
-/** Sessions start again at a new coordinator (GRP-13). A group that only stores offsets exists too. */
-function loaded(state: GroupsState, nowMs: number, context: GroupContext): GroupDecision {
+/**
+ * Restarts the sessions after this broker has become the coordinator (GRP-13). It also creates an empty classic group for each
+ * group id that has only committed offsets.
+ */
+function resumeAfterLoad(state: GroupsState, nowMs: number, context: GroupContext): GroupDecision {
   const { settings } = context
   const facts: GroupFact[] = []
   const timers: GroupDecision['timers'][number][] = [expiryTimer(settings)]
@@ -281,7 +313,7 @@ function loaded(state: GroupsState, nowMs: number, context: GroupContext): Group
     facts.push({ kind: 'classic-group', groupId, group: emptyClassicGroup(groupId, nowMs), stored: false })
   }
   for (const group of state.groups.values()) {
-    const resumed = groupResumed(group, nowMs, context)
+    const resumed = resumeGroup(group, nowMs, context)
     facts.push(...resumed.facts)
     timers.push(...resumed.timers)
     effects.push(...resumed.effects)
@@ -289,23 +321,24 @@ function loaded(state: GroupsState, nowMs: number, context: GroupContext): Group
   return { facts, replies: [], timers, effects }
 }
 
-function groupResumed(group: Group, nowMs: number, context: GroupContext): GroupDecision {
-  if (group.type === 'classic') return classicResumed(group, nowMs, context.settings)
+function resumeGroup(group: Group, nowMs: number, context: GroupContext): GroupDecision {
+  if (group.type === 'classic') return resumeClassicGroup(group, nowMs, context.settings)
   if (group.type === 'streams') return resumeStreamsGroup(group, nowMs, context)
-  return group.type === 'consumer' ? consumerResumed(group, context) : shareGroupResumed(group, nowMs, context)
+  return group.type === 'consumer' ? resumeConsumerGroup(group, context) : shareGroupResumed(group, nowMs, context)
 }
 
-function classicResumed(group: ClassicGroup, nowMs: number, settings: GroupSettings): GroupDecision {
+function resumeClassicGroup(group: ClassicGroup, nowMs: number, settings: GroupSettings): GroupDecision {
   const draft = new ClassicDraft(group, nowMs)
   for (const member of group.members.values()) draft.sessionTimer(member.memberId, member.sessionTimeoutMs)
-  // CG-11: the partitions of the last member of the consumer protocol must still be assigned.
+  // CG-11: a group that was just converted from a consumer group has no leader yet. It must rebalance, so that the partitions of
+  // the member that left are assigned.
   const isJustDowngraded = group.members.size > 0 && group.leaderId === null
-  // GRP-05: the limit may be lower now, and the first members to return stay.
+  // GRP-05: `group.max.size` may be lower on this broker. In the rebalance, the first members to rejoin stay in the group.
   if (isJustDowngraded || group.members.size > settings.groupSizeMax) prepareRebalance(draft, settings)
   return draft.decision()
 }
 
-function consumerResumed(group: ConsumerGroup, context: GroupContext): GroupDecision {
+function resumeConsumerGroup(group: ConsumerGroup, context: GroupContext): GroupDecision {
   const draft = new ConsumerDraft(group, group.groupId)
   for (const member of group.members.values()) {
     draft.sessionTimer(member.memberId, member.classic?.sessionTimeoutMs ?? sessionTimeoutMs(context, group.groupId))

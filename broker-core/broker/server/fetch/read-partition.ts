@@ -1,3 +1,8 @@
+// Builds the Fetch response for one partition. The *reader* is the consumer or follower that sent the request. An *entry* is one
+// partition of the fetch: its `target` is what the reader requested, and its other fields are what the fetch session last
+// returned. `directory` looks up this broker's replicas and metadata; it is not a directory on disk. A fetch that waits for
+// `min_bytes` reads its partitions more than once. Ids such as FETCH-01 refer to docs/rules.
+
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { Records, ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -17,6 +22,7 @@ type AbortedTransactions = FetchPartitionResponse['abortedTransactions']
 
 /** The consumer or follower that sent a Fetch, and the rules that apply to it. */
 export interface FetchReader {
+  /** The request identifies topics by id instead of by name. */
   readonly byId: boolean
   readonly version: number
   /** -1: a consumer. */
@@ -25,7 +31,7 @@ export interface FetchReader {
   readonly replicaEpoch: number
   /** The isolation level is read_committed (TXN-31). */
   readonly readCommitted: boolean
-  /** REPL-01: a follower's position is recorded when its fetch arrives, not again when a waiting fetch is answered. */
+  /** False when a waiting fetch reads again. A follower's position is recorded only on the first read (REPL-01). */
   isFirstRead: boolean
   /** Monotonic time of the fetch's arrival. */
   readonly nowMs: number
@@ -33,7 +39,7 @@ export interface FetchReader {
   readonly rack: string
   /** FF-04: consumers read from this follower, so it must learn of a new high watermark at once (KAFKA-9731). */
   readonly wantsWatermark: boolean
-  /** LEAD-12: the limit for followers, while a throttle is set. */
+  /** LEAD-12: the replication throttle for followers, if one is set. */
   readonly limit: CatchUpLimit | undefined
   /** Undefined where everybody may read everything. */
   readonly access: Access | undefined
@@ -43,7 +49,7 @@ export interface FetchReader {
 interface ReadBudget {
   readonly maxBytes: number
   readonly atLeastOneBatch: boolean
-  /** LEAD-12: the part that is left for throttled replicas. */
+  /** LEAD-12: how many bytes the replication throttle still allows. */
   readonly limitedBytes: number
 }
 
@@ -63,12 +69,12 @@ const noDivergence = { epoch: -1, endOffset: -1 }
 const noSnapshot = { endOffset: -1, epoch: -1 }
 /** KIP-392: from this version on a consumer may read from a follower. */
 const followerReadSince = 11
-/** FETCH-08: the field existed before, but only the quorum used it (KIP-951). */
+/** FETCH-08: from this version on, an error response names the current leader (KIP-951). */
 const leaderSince = 16
-/** FETCH-11: clients with older versions cannot read it (KIP-110). */
+/** FETCH-11: clients that use an older Fetch version cannot decompress zstd (KIP-110). */
 const zstdSince = 10
 
-/** Checks FETCH-01, 02, 06, 07 and reads what `budget` allows. */
+/** Validates the fetch of one partition (FETCH-01, FETCH-02, FETCH-06, FETCH-07), and reads as much as `budget` allows. */
 export function readForFetch(
   directory: PartitionDirectory,
   reader: FetchReader,
@@ -76,27 +82,28 @@ export function readForFetch(
   budget: ReadBudget,
 ): PartitionRead {
   const { target } = entry
-  if (!mayFetch(directory, reader, target)) return failed(directory, reader, entry, 'TOPIC_AUTHORIZATION_FAILED')
+  if (!mayFetch(directory, reader, target)) return buildErrorRead(directory, reader, entry, 'TOPIC_AUTHORIZATION_FAILED')
   const replica = findReplica(directory, target)
-  if (typeof replica === 'string') return failed(directory, reader, entry, refineError(directory, entry, replica))
+  if (typeof replica === 'string') return buildErrorRead(directory, reader, entry, refineError(directory, entry, replica))
   const refusal = replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader))
-  if (refusal !== undefined) return failed(directory, reader, entry, refusal)
+  if (refusal !== undefined) return buildErrorRead(directory, reader, entry, refusal)
   const isFollower = reader.replicaId >= 0
-  if (isFollower && !replica.isReplica(reader.replicaId)) return failed(directory, reader, entry, 'UNKNOWN_TOPIC_OR_PARTITION')
-  const diverging = findDivergence(replica, target.fetchOffset, target.lastFetchedEpoch)
-  if (diverging !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), divergingEpoch: diverging })
+  if (isFollower && !replica.isReplica(reader.replicaId))
+    return buildErrorRead(directory, reader, entry, 'UNKNOWN_TOPIC_OR_PARTITION')
+  const divergingEpoch = findDivergence(replica, target.fetchOffset, target.lastFetchedEpoch)
+  if (divergingEpoch !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), divergingEpoch })
   const { logStartOffset, logEndOffset } = replica.log
   if (target.fetchOffset < logStartOffset || target.fetchOffset > logEndOffset) {
     // After the reset of a test cluster, a running consumer continues at the new log start instead of getting an error.
     const isConsumerBelowStart = !isFollower && target.fetchOffset >= 0 && target.fetchOffset < logStartOffset
     const skipsToStart = isConsumerBelowStart && directory.replicas.continued.explainsStart(replica, logStartOffset)
-    if (!skipsToStart) return failed(directory, reader, entry, 'OFFSET_OUT_OF_RANGE')
+    if (!skipsToStart) return buildErrorRead(directory, reader, entry, 'OFFSET_OUT_OF_RANGE')
     entry.target = { ...target, fetchOffset: logStartOffset }
     return readForFetch(directory, reader, entry, budget)
   }
-  if (isFollower && reader.isFirstRead) noteFollower(replica, reader, target)
-  const preferred = findPreferredReplica(directory, replica, reader, target)
-  if (preferred !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), preferredReadReplica: preferred })
+  if (isFollower && reader.isFirstRead) recordFollowerFetch(replica, reader, target)
+  const preferredReadReplica = findPreferredReplica(directory, replica, reader, target)
+  if (preferredReadReplica !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), preferredReadReplica })
   return readRecords(directory, replica, reader, entry, isLimited(replica, reader) ? applyThrottle(budget) : budget)
 }
 
@@ -114,7 +121,7 @@ function mayFetch(directory: PartitionDirectory, { access, replicaId }: FetchRea
   return topic === undefined || access.may(aclOperation.read, aclResource.topic, topic)
 }
 
-/** FF-01. A follower never redirects its readers. */
+/** FF-01: returns the follower in the consumer's rack that it should fetch from instead (KIP-392). Only the leader redirects. */
 function findPreferredReplica(
   directory: PartitionDirectory,
   replica: Partition,
@@ -123,16 +130,16 @@ function findPreferredReplica(
 ): number | undefined {
   if (reader.rack === '' || !replica.isLeader) return undefined
   const { brokers } = directory.image()
-  const rackOf = (brokerId: number) => brokers.get(brokerId)?.rack ?? null
+  const findRack = (brokerId: number) => brokers.get(brokerId)?.rack ?? null
   const followers = [...replica.followers()].map(({ brokerId, logStartOffset, logEndOffset }) => ({
     brokerId,
-    rack: rackOf(brokerId),
+    rack: findRack(brokerId),
     isInSync: replica.isr.includes(brokerId) && brokers.get(brokerId)?.fenced === false,
     logStartOffset,
     logEndOffset,
   }))
   const client = { rack: reader.rack, fetchOffset: target.fetchOffset }
-  return preferredReplica(client, { rack: rackOf(replica.assignment.leader) }, followers)
+  return preferredReplica(client, { rack: findRack(replica.assignment.leader) }, followers)
 }
 
 /** Whether there is nothing new in this partition for an incremental fetch. */
@@ -141,14 +148,15 @@ export function isQuiet(directory: PartitionDirectory, replica: Partition, reade
   if (entry.hadError || !mayFetch(directory, reader, target)) return false
   const { log } = replica
   const isFollower = reader.replicaId >= 0
-  const isSame =
+  const isUnchanged =
     target.fetchOffset === log.logEndOffset &&
     entry.highWatermark === log.highWatermark &&
     entry.logStartOffset === log.logStartOffset &&
     entry.lastStableOffset === log.lastStableOffset
-  if (!isSame || replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader)) !== undefined) return false
+  if (!isUnchanged || replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader)) !== undefined) return false
   // FF-01: a consumer that waits at the end of a quiet partition must also learn of a better replica.
   if (!isFollower) return findPreferredReplica(directory, replica, reader, target) === undefined
+  // `followerIsStillThere` records the time of the follower's fetch. It returns false if the follower needs a full read.
   return !reader.isFirstRead || replica.followerIsStillThere(reader.replicaId, target, reader)
 }
 
@@ -157,7 +165,9 @@ export function isLimited(replica: Partition, { limit, replicaId }: FetchReader)
   return limit?.covers(replica.topic, replica.partition) === true && !replica.isr.includes(replicaId)
 }
 
-/** One batch may be sent as long as there is any room; otherwise a rate below the size of a batch would stop everything. */
+/**
+ * Allows one whole batch as long as any budget is left. Otherwise a throttle rate below the batch size would stop replication.
+ */
 const applyThrottle = ({ maxBytes, limitedBytes }: ReadBudget): ReadBudget => ({
   maxBytes: Math.min(maxBytes, limitedBytes),
   atLeastOneBatch: maxBytes > 0 && limitedBytes > 0,
@@ -173,7 +183,7 @@ export function readableEnd(replica: Partition, reader: FetchReader): number {
 /** Any negative replica id counts as a consumer, including the -2 of Kafka's replica verification tool. */
 const mayReadAtFollower = (reader: FetchReader) => reader.replicaId < 0 && reader.version >= followerReadSince
 
-function noteFollower(replica: Partition, reader: FetchReader, target: FetchTarget): void {
+function recordFollowerFetch(replica: Partition, reader: FetchReader, target: FetchTarget): void {
   replica.followerFetched(reader.replicaId, {
     fetchOffset: target.fetchOffset,
     logStartOffset: target.logStartOffset,
@@ -202,16 +212,16 @@ function readRecords(
     atLeastOneBatch,
     allocate: replyMemory,
   })
-  if (read === undefined) return failed(directory, reader, entry, 'KAFKA_STORAGE_ERROR')
+  if (read === undefined) return buildErrorRead(directory, reader, entry, 'KAFKA_STORAGE_ERROR')
   if (reader.version < zstdSince && read.chunks.some(holdsZstd)) {
-    return failed(directory, reader, entry, 'UNSUPPORTED_COMPRESSION_TYPE')
+    return buildErrorRead(directory, reader, entry, 'UNSUPPORTED_COMPRESSION_TYPE')
   }
-  const aborted = reader.readCommitted ? replica.abortedTransactions(target.fetchOffset, read.nextOffset) : null
-  if (aborted === undefined) return failed(directory, reader, entry, 'KAFKA_STORAGE_ERROR')
+  const abortedTransactions = reader.readCommitted ? replica.abortedTransactions(target.fetchOffset, read.nextOffset) : null
+  if (abortedTransactions === undefined) return buildErrorRead(directory, reader, entry, 'KAFKA_STORAGE_ERROR')
   const records = { chunks: read.chunks, sizeBytes: read.sizeBytes }
   return {
     entry,
-    response: buildResponse(replica, entry, aborted, records),
+    response: buildResponse(replica, entry, abortedTransactions, records),
     sizeBytes: read.sizeBytes,
     availableBytes: read.nextOffset < belowOffset ? Math.max(limitBytes, read.sizeBytes) : read.sizeBytes,
     endsAtSegment: read.endsAtSegment === true,
@@ -219,7 +229,7 @@ function readRecords(
 }
 
 function holdsZstd(chunk: Uint8Array): boolean {
-  for (const at of batchStarts(chunk)) if (batchCompression(chunk, at) === 'zstd') return true
+  for (const position of batchStarts(chunk)) if (batchCompression(chunk, position) === 'zstd') return true
   return false
 }
 
@@ -253,7 +263,12 @@ function buildResponse(
   }
 }
 
-function failed(directory: PartitionDirectory, reader: FetchReader, entry: FetchEntry, error: KafkaErrorName): PartitionRead {
+function buildErrorRead(
+  directory: PartitionDirectory,
+  reader: FetchReader,
+  entry: FetchEntry,
+  error: KafkaErrorName,
+): PartitionRead {
   const namesLeader = error === 'NOT_LEADER_OR_FOLLOWER' || error === 'FENCED_LEADER_EPOCH'
   const response = {
     partitionIndex: entry.target.partition,
@@ -275,6 +290,7 @@ function failed(directory: PartitionDirectory, reader: FetchReader, entry: Fetch
 function findDivergence({ log }: Partition, fetchOffset: number, lastFetchedEpoch: number) {
   if (lastFetchedEpoch < 0) return undefined
   const end = log.endOffsetOfEpoch(lastFetchedEpoch)
-  const isSame = end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset
-  return isSame ? undefined : end
+  // The histories are the same if the leader knows the follower's last epoch, and that epoch reaches up to the fetch offset.
+  const hasSameHistory = end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset
+  return hasSameHistory ? undefined : end
 }

@@ -9,8 +9,8 @@ import { findTopic, hasPartition, type TopicFinder } from '../topic-address.ts'
 type TopicRequest = RequestOf<typeof offsetCommit>['topics'][number]
 type TopicResponse = ResponseOf<typeof offsetCommit>['topics'][number]
 
-/** By topic and partition, in the order of the request. Undefined for a partition that exists. */
-type AddressErrors = readonly (readonly (KafkaErrorName | undefined)[])[]
+/** The error for each unknown topic or partition, indexed like the request. Undefined for a partition that exists. */
+type LookupErrors = readonly (readonly (KafkaErrorName | undefined)[])[]
 
 /** From this version on topics have ids (OFF-07). */
 const topicIdsSince = 10
@@ -21,7 +21,8 @@ export function offsetCommitHandler(deps: {
   readonly topics: TopicFinder
 }): Handler<typeof offsetCommit> {
   return handler(offsetCommit, async (request, { apiVersion }) => {
-    const { offsets, errors } = offsetsToCommit(deps.topics, request.topics, apiVersion >= topicIdsSince)
+    const byId = apiVersion >= topicIdsSince
+    const { offsets, errors } = offsetsToCommit(deps.topics, request.topics, byId)
     const areAllUnknown = offsets.length === 0 && request.topics.length > 0
     const reply: CommitReply = areAllUnknown ? [] : await deps.groups.commitOffsets({ ...request, apiVersion, offsets })
     return { throttleTimeMs: 0, topics: commitResults(request.topics, errors, reply) }
@@ -31,13 +32,14 @@ export function offsetCommitHandler(deps: {
 /** Separates the offsets of existing partitions from the errors of unknown ones. Also used for TxnOffsetCommit. */
 export function offsetsToCommit(
   topics: TopicFinder,
-  wanted: readonly TopicRequest[],
+  requestedTopics: readonly TopicRequest[],
   byId: boolean,
-): { readonly offsets: readonly OffsetInCommit[]; readonly errors: AddressErrors } {
+): { readonly offsets: readonly OffsetInCommit[]; readonly errors: LookupErrors } {
   const offsets: OffsetInCommit[] = []
-  const errors = wanted.map(address => {
-    const topic = findTopic(topics, address, byId)
-    return address.partitions.map((partition): KafkaErrorName | undefined => {
+  const errors = requestedTopics.map(requestedTopic => {
+    const topic = findTopic(topics, requestedTopic, byId)
+    return requestedTopic.partitions.map((partition): KafkaErrorName | undefined => {
+      // A string is the name of the error for an unknown topic.
       if (typeof topic === 'string') return topic
       if (!hasPartition(topic, partition.partitionIndex)) return 'UNKNOWN_TOPIC_OR_PARTITION'
       offsets.push({
@@ -54,21 +56,24 @@ export function offsetsToCommit(
   return { offsets, errors }
 }
 
-/** Results in the form of the request. The reply covers the partitions that have no entry in `errors`. */
+/**
+ * Merges both kinds of results in the order of the request. `reply` is the coordinator's: one error for all offsets, or one for
+ * each partition that has no lookup error.
+ */
 export function commitResults(
-  wanted: readonly TopicRequest[],
-  errors: AddressErrors,
+  requestedTopics: readonly TopicRequest[],
+  errors: LookupErrors,
   reply: CommitReply,
 ): readonly TopicResponse[] {
-  let next = 0
-  return wanted.map(({ name, topicId, partitions }, at) => ({
+  let replyIndex = 0
+  return requestedTopics.map(({ name, topicId, partitions }, topicIndex) => ({
     name,
     topicId,
     partitions: partitions.map(({ partitionIndex }, index) => {
-      const addressError = errors[at]?.[index]
-      if (addressError !== undefined) return { partitionIndex, errorCode: errorCode(addressError) }
-      const error = typeof reply === 'string' ? reply : reply[next]
-      next += 1
+      const lookupError = errors[topicIndex]?.[index]
+      if (lookupError !== undefined) return { partitionIndex, errorCode: errorCode(lookupError) }
+      const error = typeof reply === 'string' ? reply : reply[replyIndex]
+      replyIndex += 1
       return { partitionIndex, errorCode: errorCode(error ?? 'UNKNOWN_SERVER_ERROR') }
     }),
   }))

@@ -1,3 +1,7 @@
+// Handles DescribeConfigs. A *layer* is one source of a value, such as the topic, the broker's dynamic configuration or the
+// built-in default. The first layer that has a value wins. *Synonyms* are the layers as the response lists them.
+// Example: a topic has `retention.ms=1000`, and the broker has `log.retention.ms=5000`. The value is 1000, and both are synonyms.
+
 import { configSource, resourceTypes } from '../../../kafka/model/config-values.ts'
 import { namedConfigs } from '../../controller/config-rules.ts'
 import { brokerConfigEntry, brokerConfigTable } from '../../../kafka/model/broker-config-table.ts'
@@ -17,6 +21,9 @@ type Resource = Request['resources'][number]
 type Result = ResponseOf<typeof describeConfigs>['results'][number]
 type Entry = Result['configs'][number]
 
+/** The resource name of the dynamic defaults for all brokers. */
+const allBrokers = ''
+
 const wireTypes: Readonly<Record<string, number>> = {
   boolean: 1,
   string: 2,
@@ -29,7 +36,7 @@ const wireTypes: Readonly<Record<string, number>> = {
   password: 9,
 }
 
-interface Described {
+interface DescribedConfig {
   readonly name: string
   readonly type: string
   readonly doc: string | null
@@ -44,8 +51,8 @@ export function describeConfigsHandler(deps: BrokerLayers): Handler<typeof descr
   return handler(describeConfigs, request => ({
     throttleTimeMs: 0,
     results: request.resources.map(resource => {
-      const found = describe(deps, resource)
-      return 'error' in found ? refused(resource, found) : toResult(request, resource, found)
+      const description = describe(deps, resource)
+      return 'error' in description ? toErrorResult(resource, description) : toResult(request, resource, description)
     }),
   }))
 }
@@ -54,49 +61,59 @@ interface Refusal {
   readonly error: KafkaErrorName
   readonly message?: string
 }
-const invalid = (message?: string): Refusal => ({ error: 'INVALID_REQUEST', ...(message === undefined ? {} : { message }) })
+const invalidRequest = (message?: string): Refusal => ({
+  error: 'INVALID_REQUEST',
+  ...(message === undefined ? {} : { message }),
+})
 
-function describe(deps: BrokerLayers, resource: Resource): readonly Described[] | Refusal {
+function describe(deps: BrokerLayers, resource: Resource): readonly DescribedConfig[] | Refusal {
   switch (resource.resourceType) {
     case resourceTypes.topic:
       return describeTopic(deps, resource.resourceName)
     case resourceTypes.broker:
       return describeBroker(deps, resource.resourceName)
     case resourceTypes.group:
-      if (resource.resourceName === '') return invalid('Group name must not be empty')
-      return describeNamed(deps, resourceTypes.group, resource.resourceName, configSource.group)
+      if (resource.resourceName === '') return invalidRequest('Group name must not be empty')
+      return describeGroupOrSubscription(deps, resourceTypes.group, resource.resourceName, configSource.group)
     case resourceTypes.clientMetrics:
-      if (resource.resourceName === '') return invalid('Client metrics subscription name must not be empty')
-      return describeNamed(deps, resourceTypes.clientMetrics, resource.resourceName, configSource.clientMetrics)
+      if (resource.resourceName === '') return invalidRequest('Client metrics subscription name must not be empty')
+      return describeGroupOrSubscription(deps, resourceTypes.clientMetrics, resource.resourceName, configSource.clientMetrics)
     default:
-      return invalid()
+      return invalidRequest()
   }
 }
 
-function describeTopic(deps: BrokerLayers, topic: string): readonly Described[] | Refusal {
+function describeTopic(deps: BrokerLayers, topic: string): readonly DescribedConfig[] | Refusal {
   if (!isTopicName(topic)) return { error: 'INVALID_TOPIC_EXCEPTION' }
   if (!deps.image().topicsByName.has(topic)) return { error: 'UNKNOWN_TOPIC_OR_PARTITION' }
   return listTopicConfigs(dynamicConfigs(deps.image(), resourceTypes.topic, topic)).map(definition => {
     const { name, type, doc, brokerProperty } = definition
     const layers = normalizeLayers(definition, topicLayers(deps, topic, definition))
-    const own = layers.filter(layer => layer.source === configSource.topic)
-    return { name, type, doc, readOnly: false, layers, synonyms: [...own, ...inherited(layers, brokerProperty)] }
+    const topicLevelLayers = layers.filter(layer => layer.source === configSource.topic)
+    return {
+      name,
+      type,
+      doc,
+      readOnly: false,
+      layers,
+      synonyms: [...topicLevelLayers, ...listInheritedSynonyms(layers, brokerProperty)],
+    }
   })
 }
 
 /**
- * Kafka reports the parsed form of the effective value. Broker properties remain as they were typed among the synonyms, and so do
- * internal settings everywhere.
+ * Replaces the effective value with its parsed form, as Kafka reports it. `asGiven` keeps the text for the synonyms, where Kafka
+ * shows a broker property as it was typed. Hidden (internal) settings are not normalized at all.
  */
 function normalizeLayers(
   rule: Parameters<typeof normalizeValue>[0] & { readonly isHidden?: boolean },
   layers: readonly ConfigLayer[],
 ): readonly ConfigLayer[] {
-  const [effective, ...others] = layers
+  const [effective, ...overriddenLayers] = layers
   if (effective === undefined || rule.isHidden === true) return layers
   const value = normalizeValue(rule, effective.value)
   const asGiven = brokerSources.has(effective.source) ? (effective.asGiven ?? effective.value) : value
-  return [{ ...effective, value, asGiven }, ...others]
+  return [{ ...effective, value, asGiven }, ...overriddenLayers]
 }
 
 const brokerSources: ReadonlySet<number> = new Set([
@@ -106,18 +123,21 @@ const brokerSources: ReadonlySet<number> = new Set([
   configSource.builtIn,
 ])
 
-/** Like Kafka, leaves out values that were set in hours or minutes, and so the value that a topic gets after a reset. */
-function inherited(layers: readonly ConfigLayer[], brokerProperty: string | null): readonly ConfigLayer[] {
+/**
+ * Returns the broker-level synonyms of a topic setting. If the inherited value is a built-in default, the list starts at
+ * `brokerProperty` itself, as in Kafka. So for `retention.ms`, the default of `log.retention.hours` alone is not listed.
+ */
+function listInheritedSynonyms(layers: readonly ConfigLayer[], brokerProperty: string | null): readonly ConfigLayer[] {
   if (brokerProperty === null) return []
-  const wider = layers.filter(layer => layer.source !== configSource.topic)
-  return wider[0]?.source === configSource.builtIn ? synonymsOf(wider, brokerProperty) : wider
+  const brokerLevelLayers = layers.filter(layer => layer.source !== configSource.topic)
+  return brokerLevelLayers[0]?.source === configSource.builtIn ? synonymsOf(brokerLevelLayers, brokerProperty) : brokerLevelLayers
 }
 
-/** An empty name means the defaults of all brokers; only those that were set are shown. */
-function describeBroker(deps: BrokerLayers, name: string): readonly Described[] | Refusal {
-  if (name === '') return brokerDefaults(deps)
+/** Describes this broker, or the dynamic defaults for all brokers. Of those defaults, only the ones that were set are listed. */
+function describeBroker(deps: BrokerLayers, name: string): readonly DescribedConfig[] | Refusal {
+  if (name === allBrokers) return brokerDefaults(deps)
   if (name !== String(deps.nodeId)) {
-    return invalid(
+    return invalidRequest(
       /^[+-]?\d+$/.test(name)
         ? `Unexpected broker id, expected ${deps.nodeId} or empty string, but received ${name}`
         : `Broker id must be an integer, but it is: ${name}`,
@@ -132,79 +152,90 @@ function describeBroker(deps: BrokerLayers, name: string): readonly Described[] 
 }
 
 /** Everything that Kafka shows of every broker, and all other properties that were set. */
-function brokerProperties({ given, image, nodeId }: BrokerLayers): ReadonlySet<string> {
-  const shown = Object.keys(brokerConfigTable).filter(name => brokerConfigTable[name]?.isHidden !== true)
-  const set = ['', String(nodeId)].flatMap(broker => [...dynamicConfigs(image(), resourceTypes.broker, broker).keys()])
-  const names = new Set([...shown, ...given.keys(), ...set])
+function brokerProperties({ given: staticProperties, image, nodeId }: BrokerLayers): ReadonlySet<string> {
+  const visibleNames = Object.keys(brokerConfigTable).filter(name => brokerConfigTable[name]?.isHidden !== true)
+  const dynamicNames = [allBrokers, String(nodeId)].flatMap(broker => [
+    ...dynamicConfigs(image(), resourceTypes.broker, broker).keys(),
+  ])
+  const names = new Set([...visibleNames, ...staticProperties.keys(), ...dynamicNames])
   names.delete('cluster.id')
   return names
 }
 
 /** An unknown property gets the type `unknown`, whose value is hidden because it may be a secret. */
-function describeProperty(property: string): Pick<Described, 'name' | 'type' | 'doc' | 'readOnly'> {
+function describeProperty(property: string): Pick<DescribedConfig, 'name' | 'type' | 'doc' | 'readOnly'> {
   const entry = brokerConfigEntry(property)
   const isUnprefixed = Object.hasOwn(brokerConfigTable, property)
   return { name: property, type: entry?.type ?? 'unknown', doc: null, readOnly: !isUnprefixed || entry?.readOnly === true }
 }
 
-function brokerDefaults(deps: BrokerLayers): readonly Described[] {
-  return [...dynamicConfigs(deps.image(), resourceTypes.broker, '')].map(([property, value]) => {
+function brokerDefaults(deps: BrokerLayers): readonly DescribedConfig[] {
+  return [...dynamicConfigs(deps.image(), resourceTypes.broker, allBrokers)].map(([property, value]) => {
     const layers = [{ name: property, value, source: configSource.dynamicBrokerDefault }]
     return { ...describeProperty(property), layers, synonyms: layers }
   })
 }
 
 /** Groups and client metrics: their settings, including those that were never set. */
-function describeNamed(deps: BrokerLayers, type: number, name: string, source: ConfigLayer['source']): readonly Described[] {
-  const own = dynamicConfigs(deps.image(), type, name)
-  const shown = Object.entries(namedConfigs(type) ?? {}).filter(([property, rule]) => rule.isHidden !== true || own.has(property))
-  return shown.map(([property, rule]) => {
+function describeGroupOrSubscription(
+  deps: BrokerLayers,
+  type: number,
+  name: string,
+  source: ConfigLayer['source'],
+): readonly DescribedConfig[] {
+  const configuredValues = dynamicConfigs(deps.image(), type, name)
+  const visibleRules = Object.entries(namedConfigs(type) ?? {}).filter(
+    ([property, rule]) => rule.isHidden !== true || configuredValues.has(property),
+  )
+  return visibleRules.map(([property, rule]) => {
     const { type: valueType, fallback, brokerProperty } = rule
-    const value = own.get(property)
+    const value = configuredValues.get(property)
     const layers: ConfigLayer[] = value === undefined ? [] : [{ name: property, value, source }]
     if (brokerProperty !== undefined) layers.push(...brokerLayers(deps, brokerProperty))
     if (layers.at(-1)?.source !== configSource.builtIn)
       layers.push({ name: brokerProperty ?? property, value: fallback, source: configSource.builtIn })
-    const normalized = normalizeLayers(rule, layers)
+    const normalizedLayers = normalizeLayers(rule, layers)
     // As in Kafka, a subscription has no synonyms but its own values.
-    const synonyms = type === resourceTypes.clientMetrics ? normalized.filter(layer => layer.source === source) : normalized
-    return { name: property, type: valueType, doc: null, readOnly: false, layers: normalized, synonyms }
+    const synonyms =
+      type === resourceTypes.clientMetrics ? normalizedLayers.filter(layer => layer.source === source) : normalizedLayers
+    return { name: property, type: valueType, doc: null, readOnly: false, layers: normalizedLayers, synonyms }
   })
 }
 
-function toResult(request: Request, resource: Resource, described: readonly Described[]): Result {
-  const wanted = resource.configurationKeys
-  const shown = wanted === null || wanted.length === 0 ? described : described.filter(config => wanted.includes(config.name))
+function toResult(request: Request, resource: Resource, configs: readonly DescribedConfig[]): Result {
+  const requestedKeys = resource.configurationKeys
+  const selectedConfigs =
+    requestedKeys === null || requestedKeys.length === 0 ? configs : configs.filter(config => requestedKeys.includes(config.name))
   return {
     errorCode: 0,
     errorMessage: null,
     resourceType: resource.resourceType,
     resourceName: resource.resourceName,
-    configs: shown.map(config => toEntry(request, config)),
+    configs: selectedConfigs.map(config => toEntry(request, config)),
   }
 }
 
-function toEntry(request: Request, config: Described): Entry {
+function toEntry(request: Request, config: DescribedConfig): Entry {
   const isSensitive = config.type === 'password' || config.type === 'unknown'
-  const [inForce] = config.layers
-  const valueOf = (layer: ConfigLayer | undefined) => (isSensitive ? null : (layer?.value ?? null))
+  const [effectiveLayer] = config.layers
+  const readValue = (layer: ConfigLayer | undefined) => (isSensitive ? null : (layer?.value ?? null))
   return {
     name: config.name,
-    value: valueOf(inForce),
+    value: readValue(effectiveLayer),
     readOnly: config.readOnly,
-    configSource: inForce?.source ?? configSource.builtIn,
+    configSource: effectiveLayer?.source ?? configSource.builtIn,
     isSensitive,
     synonyms: request.includeSynonyms
-      ? config.synonyms.map(layer => ({ name: layer.name, value: valueOf(asGiven(layer)), source: layer.source }))
+      ? config.synonyms.map(layer => ({ name: layer.name, value: readValue(withOriginalValue(layer)), source: layer.source }))
       : [],
     configType: wireTypes[config.type] ?? 0,
     documentation: request.includeDocumentation ? config.doc : null,
   }
 }
 
-const asGiven = (layer: ConfigLayer): ConfigLayer => ({ ...layer, value: layer.asGiven ?? layer.value })
+const withOriginalValue = (layer: ConfigLayer): ConfigLayer => ({ ...layer, value: layer.asGiven ?? layer.value })
 
-const refused = (resource: Resource, { error, message }: Refusal): Result => ({
+const toErrorResult = (resource: Resource, { error, message }: Refusal): Result => ({
   errorCode: errorCode(error),
   errorMessage: message ?? errorMessage(error),
   resourceType: resource.resourceType,

@@ -4,21 +4,22 @@ import { offsetDelete } from '../../../kafka/protocol/messages/47-offset-delete.
 import { handler, type Handler } from '../handler.ts'
 import { hasPartition, type TopicFinder } from '../topic-address.ts'
 
-/** OffsetDelete v0: GRP-15. */
+/** Handles OffsetDelete v0 (GRP-15 in docs/rules). */
 export function offsetDeleteHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'deleteOffsets'>
   readonly topics: Pick<TopicFinder, 'topic'>
 }): Handler<typeof offsetDelete> {
   return handler(offsetDelete, async ({ groupId, topics }) => {
-    const known = new Map(topics.map(({ name }) => [name, deps.topics.topic(name)]))
+    const topicsByName = new Map(topics.map(({ name }) => [name, deps.topics.topic(name)]))
     const exists = (name: string, partition: number): boolean => {
-      const topic = known.get(name)
+      const topic = topicsByName.get(name)
       return topic !== undefined && hasPartition(topic, partition)
     }
     const partitions = topics
       .flatMap(topic => topic.partitions.map(({ partitionIndex }) => ({ topic: topic.name, partition: partitionIndex })))
       .filter(({ topic, partition }) => exists(topic, partition))
     const reply = await deps.groups.deleteOffsets({ groupId, partitions })
+    // A single error applies to the whole group.
     if (typeof reply === 'string') return { ...offsetDelete.response.zero, errorCode: errorCode(reply) }
     // The reply has one error for each existing partition, in the order of the request.
     const errors = reply.values()

@@ -1,4 +1,5 @@
-// The format of the text checkpoints (docs/rules/files.md): a line `0`, the number of entries, and one line for each entry.
+// The format of Kafka's text checkpoints (docs/rules/files.md): the version `0`, the number of entries, and one line for each
+// entry. Example: "0\n1\norders 3 1500\n" has one entry, offset 1500 for partition 3 of `orders`.
 
 import type { EpochStart } from '../epoch-cache.ts'
 
@@ -12,7 +13,7 @@ export interface CheckpointEntry {
   readonly offset: number
 }
 
-/** Makes a piece of a damaged file, which can hold any bytes, fit for an error message. */
+/** Shortens text from a damaged file for an error message, and replaces everything that is not printable ASCII. */
 const toPrintable = (text = ''): string => text.slice(0, 200).replaceAll(/[^ -~]+/g, '?')
 
 export const encodeLines = (lines: readonly string[]): string => ['0', String(lines.length), ...lines].join('\n') + '\n'
@@ -39,8 +40,8 @@ export const encodePartitionOffsets = (entries: readonly CheckpointEntry[]): str
 /** Throws CorruptCheckpoint. */
 export const decodePartitionOffsets = (text: string): CheckpointEntry[] =>
   decodeLines(text).map(line => {
-    const [topic, partition, offset, ...rest] = line.trim().split(/\s+/)
-    if (topic === undefined || rest.length > 0) throw new CorruptCheckpoint(`malformed line: ${toPrintable(line)}`)
+    const [topic, partition, offset, ...extraFields] = line.trim().split(/\s+/)
+    if (topic === undefined || extraFields.length > 0) throw new CorruptCheckpoint(`malformed line: ${toPrintable(line)}`)
     return { topic, partition: parseInteger(partition), offset: parseInteger(offset) }
   })
 
@@ -50,7 +51,7 @@ export const encodeEpochs = (entries: readonly EpochStart[]): string =>
 /** Throws CorruptCheckpoint. */
 export const decodeEpochs = (text: string): EpochStart[] =>
   decodeLines(text).map(line => {
-    const [epoch, startOffset, ...rest] = line.trim().split(/\s+/)
-    if (rest.length > 0) throw new CorruptCheckpoint(`malformed line: ${toPrintable(line)}`)
+    const [epoch, startOffset, ...extraFields] = line.trim().split(/\s+/)
+    if (extraFields.length > 0) throw new CorruptCheckpoint(`malformed line: ${toPrintable(line)}`)
     return { epoch: parseInteger(epoch), startOffset: parseInteger(startOffset) }
   })

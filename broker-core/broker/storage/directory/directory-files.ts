@@ -1,21 +1,23 @@
 import { type Disk, type DiskFile, DiskError, isBusy, isDiskFull, type LockWait, withLockWait } from '../../../kafka/env/disk.ts'
 import { StorageFailure } from '../partition-log.ts'
 
-const utf8 = new TextEncoder()
-const text = new TextDecoder('utf-8')
+const utf8Encoder = new TextEncoder()
+const utf8Decoder = new TextDecoder('utf-8')
 
 /** Files kept open per log directory. Beyond it, the one that was unused for longest is closed. */
 const openFilesMax = 2000
 /** Each background sync holds a descriptor, and Node's thread pool runs no more than these at once anyway. */
 const backgroundSyncsMax = 4
 const noWait: LockWait = { timeoutMs: 0 }
-/** Compaction and periodic checkpoints write these files. Nothing depends on them until they are complete and renamed. */
-const scratchFile = /\.(cleaned|next\.tmp)$/
+/** Scratch files are written by compaction and by periodic checkpoints. Nothing depends on them until they are renamed. */
+const scratchFilePattern = /\.(cleaned|next\.tmp)$/
 
 /**
  * All disk access of one log directory. It keeps a limited number of files open, so callers name files by path and may rename or
- * remove them at any time. The first disk error takes the whole directory offline (DISK-38): from then on every call throws
- * StorageFailure. A write that can be repeated is the exception: on a full disk it throws DiskError `no-space` (DISK-38).
+ * remove them at any time. The first disk error takes the whole directory offline, and from then on every call throws
+ * StorageFailure (DISK-38 in docs/rules). There are two exceptions, which throw DiskError and leave the directory online:
+ * - A file that another program has locked (`busy`), inside `toleratingLocks`.
+ * - A full disk (`no-space`), inside `toleratingFullDisk` or while a scratch file is written.
  */
 export class DirectoryFiles {
   readonly root: string
@@ -23,13 +25,15 @@ export class DirectoryFiles {
   onLocked: ((path: string) => void) | undefined
   readonly #disk: Disk
   readonly #onFailure: (failure: StorageFailure) => void
-  readonly #open = new Map<string, DiskFile>()
-  readonly #openMax: number
+  readonly #openFiles = new Map<string, DiskFile>()
+  readonly #openFilesMax: number
+  /** The number of background syncs that are running or waiting. */
   #syncCount = 0
   /** The background syncs that are waiting for their turn: at most one for each log and checkpoint. */
   readonly #waitingSyncs: (() => void)[] = []
   #toleratesLocks = false
   #toleratesFullDisk = false
+  /** Set by `closeAll`. */
   #isReleased = false
   #failure: StorageFailure | undefined
 
@@ -37,7 +41,7 @@ export class DirectoryFiles {
     this.#disk = disk
     this.root = root
     this.#onFailure = onFailure
-    this.#openMax = openMax
+    this.#openFilesMax = openMax
   }
 
   get failure(): StorageFailure | undefined {
@@ -45,27 +49,30 @@ export class DirectoryFiles {
   }
 
   read(path: string, into: Uint8Array, position: number): number {
-    return this.#guard(() => this.#file(path).readAt(into, position))
+    return this.#guard(() => this.#getOpenFile(path).readAt(into, position))
   }
 
   write(path: string, chunks: readonly Uint8Array[], position: number): void {
-    this.#guard(() => this.#file(path).writeAt(chunks, position), path)
+    this.#guard(() => this.#getOpenFile(path).writeAt(chunks, position), path)
   }
 
   /** Creates the file unless it exists. */
   create(path: string): void {
-    this.#guard(() => this.#file(path), path)
+    this.#guard(() => this.#getOpenFile(path), path)
   }
 
   resize(path: string, sizeBytes: number): void {
-    this.#guard(() => this.#file(path).resize(sizeBytes), path)
+    this.#guard(() => this.#getOpenFile(path).resize(sizeBytes), path)
   }
 
   sync(path: string): void {
-    this.#guard(() => this.#file(path).sync())
+    this.#guard(() => this.#getOpenFile(path).sync())
   }
 
-  /** Uses a file handle of its own that is not closed early. Rejects with StorageFailure, or like `toleratingLocks`. */
+  /**
+   * Syncs a file without blocking the thread. Uses a separate file handle, which the limit on open files cannot close meanwhile.
+   * Rejects with StorageFailure, or with DiskError `busy` if `toleratesLocks` is set.
+   */
   async syncInBackground(path: string, { toleratesLocks } = { toleratesLocks: false }): Promise<void> {
     const mustWait = this.#syncCount >= backgroundSyncsMax
     this.#syncCount++
@@ -86,7 +93,7 @@ export class DirectoryFiles {
     try {
       await (toleratesLocks ? this.toleratingLocks(() => file.syncInBackground()) : file.syncInBackground())
     } catch (error) {
-      throw this.#classify(error, toleratesLocks, path)
+      throw this.#handleError(error, toleratesLocks, path)
     } finally {
       file.close()
     }
@@ -95,8 +102,8 @@ export class DirectoryFiles {
   /** 0 when the file does not exist. */
   sizeOf(path: string): number {
     return this.#guard(() => {
-      const open = this.#open.get(path)
-      if (open !== undefined) return open.size()
+      const openFile = this.#openFiles.get(path)
+      if (openFile !== undefined) return openFile.size()
       return this.#disk.exists(path) ? this.#disk.sizeOf(path) : 0
     })
   }
@@ -111,6 +118,7 @@ export class DirectoryFiles {
   exists(path: string): boolean {
     return this.#guard(() => this.#disk.exists(path))
   }
+  /** Whether the file has another hard link, for example in a snapshot of the local cluster. */
   isShared(path: string): boolean {
     return this.#guard(() => this.#disk.isShared(path))
   }
@@ -143,11 +151,11 @@ export class DirectoryFiles {
     this.#guard(() => this.#disk.remove(path))
   }
 
-  /** For files and directories that were renamed, which closed them. A failure takes the directory offline. */
+  /** Removes a file or directory that is not open, such as one that was just renamed. A failure takes the directory offline. */
   removeInBackground(path: string): void {
     this.#guard(() => this.#disk.removeInBackground(path)).catch((error: unknown) => {
       if (!(error instanceof DiskError)) throw error
-      if (!this.#isReleased) this.#failed(error)
+      if (!this.#isReleased) this.#goOffline(error)
     })
   }
 
@@ -167,7 +175,7 @@ export class DirectoryFiles {
 
   readText(path: string): string | undefined {
     const bytes = this.readAll(path)
-    return bytes === undefined ? undefined : text.decode(bytes)
+    return bytes === undefined ? undefined : utf8Decoder.decode(bytes)
   }
 
   /** After a crash the file has either the old or the new content: `.tmp`, fsync, rename, fsync of the directory. */
@@ -179,7 +187,8 @@ export class DirectoryFiles {
   /** Like `replaceText`, but durable only after the caller has synced the directory. */
   replaceTextIn(path: string, content: string): void {
     const temporary = `${path}.tmp`
-    this.writeWhole(temporary, utf8.encode(content), true)
+    const isDurable = true
+    this.writeWhole(temporary, utf8Encoder.encode(content), isDurable)
     this.rename(temporary, path)
   }
 
@@ -189,11 +198,13 @@ export class DirectoryFiles {
    */
   async replaceTextInBackground(path: string, content: string, isStillWanted: () => boolean): Promise<void> {
     const temporary = `${path}.next.tmp`
-    this.writeWhole(temporary, utf8.encode(content), false)
+    const isDurable = false
+    this.writeWhole(temporary, utf8Encoder.encode(content), isDurable)
     await this.syncInBackground(temporary)
     if (isStillWanted()) this.rename(temporary, path)
   }
 
+  /** Overwrites the file in place. With `durable`, it also syncs the file. */
   writeWhole(path: string, content: Uint8Array, durable: boolean): void {
     this.close(path)
     this.#guard(() => {
@@ -209,26 +220,28 @@ export class DirectoryFiles {
   }
 
   close(path: string): void {
-    const file = this.#open.get(path)
+    const file = this.#openFiles.get(path)
     if (file === undefined) return
-    this.#open.delete(path)
+    this.#openFiles.delete(path)
     file.close()
   }
 
-  /** Closes the files directly in `directory`. */
+  /** Closes all open files below `directory`. */
   closeUnder(directory: string): void {
-    for (const path of [...this.#open.keys()]) if (path.startsWith(`${directory}/`)) this.close(path)
+    for (const path of [...this.#openFiles.keys()]) if (path.startsWith(`${directory}/`)) this.close(path)
   }
 
-  /** Work that goes on in the background reports no failure afterwards. */
+  /**
+   * Closes all files for good. Background syncs that are still waiting are skipped, and failed background removals are ignored.
+   */
   closeAll(): void {
     this.#isReleased = true
-    for (const path of [...this.#open.keys()]) this.close(path)
+    for (const path of [...this.#openFiles.keys()]) this.close(path)
   }
 
   /** Takes the directory offline because of a corrupt checkpoint, or a postponed change that failed. */
   fail(reason: string | DiskError): StorageFailure {
-    return this.#failed(typeof reason === 'string' ? new Error(reason) : reason)
+    return this.#goOffline(typeof reason === 'string' ? new Error(reason) : reason)
   }
 
   /**
@@ -236,16 +249,19 @@ export class DirectoryFiles {
    * once, and the directory stays online.
    */
   toleratingLocks<T>(work: () => T): T {
-    const outer = this.#toleratesLocks
+    const previousSetting = this.#toleratesLocks
     this.#toleratesLocks = true
     try {
       return withLockWait(this.#disk, noWait, work)
     } finally {
-      this.#toleratesLocks = outer
+      this.#toleratesLocks = previousSetting
     }
   }
 
-  /** DISK-38: for work that writes the same bytes again in its next round. Renames and syncs of open files are never repeated. */
+  /**
+   * DISK-38: runs work that the caller will repeat later if the disk is full. Its writes then throw DiskError `no-space`, and the
+   * directory stays online. A failed rename, or a failed `sync`, still takes the directory offline.
+   */
   toleratingFullDisk(work: () => void): void {
     this.#toleratesFullDisk = true
     try {
@@ -261,52 +277,52 @@ export class DirectoryFiles {
    */
   openAll(paths: readonly string[]): void {
     this.toleratingLocks(() => {
-      for (const path of paths) if (this.exists(path)) this.#guard(() => this.#file(path).size())
+      for (const path of paths) if (this.exists(path)) this.#guard(() => this.#getOpenFile(path).size())
     })
   }
 
-  #file(path: string): DiskFile {
-    const open = this.#open.get(path)
-    if (open !== undefined) {
-      if (this.#open.size < this.#openMax) return open
+  #getOpenFile(path: string): DiskFile {
+    const openFile = this.#openFiles.get(path)
+    if (openFile !== undefined) {
+      if (this.#openFiles.size < this.#openFilesMax) return openFile
       // At the limit, the order of the map decides which file is closed next, so move this one to the end.
-      this.#open.delete(path)
-      this.#open.set(path, open)
-      return open
+      this.#openFiles.delete(path)
+      this.#openFiles.set(path, openFile)
+      return openFile
     }
-    if (this.#open.size >= this.#openMax) this.#closeLeastRecentlyUsed()
+    if (this.#openFiles.size >= this.#openFilesMax) this.#closeLeastRecentlyUsed()
     const file = this.#disk.open(path, 'create')
-    this.#open.set(path, file)
+    this.#openFiles.set(path, file)
     return file
   }
 
   #closeLeastRecentlyUsed(): void {
-    const [oldest] = this.#open.keys()
+    const [oldest] = this.#openFiles.keys()
     if (oldest !== undefined) this.close(oldest)
   }
 
-  /** `writtenPath` is given by the operations that may be repeated after a full disk. */
+  /** Runs a disk operation, and handles its error. Only writes pass `writtenPath`, because only they may tolerate a full disk. */
   #guard<T>(work: () => T, writtenPath?: string): T {
     if (this.#failure !== undefined) throw this.#failure
     try {
       return work()
     } catch (error) {
-      throw this.#classify(error, this.#toleratesLocks, writtenPath)
+      throw this.#handleError(error, this.#toleratesLocks, writtenPath)
     }
   }
 
-  /** Returns the error to throw. */
-  #classify(error: unknown, toleratesLocks: boolean, writtenPath: string | undefined): unknown {
+  /** Takes the directory offline unless the error is tolerated. Returns the error to throw. */
+  #handleError(error: unknown, toleratesLocks: boolean, writtenPath: string | undefined): unknown {
     if (!(error instanceof DiskError)) return error
-    const isRepeatable = writtenPath !== undefined && (this.#toleratesFullDisk || scratchFile.test(writtenPath))
+    const isRepeatable = writtenPath !== undefined && (this.#toleratesFullDisk || scratchFilePattern.test(writtenPath))
     if (isRepeatable && isDiskFull(error)) return error
     const { path } = error
-    if (!toleratesLocks || !isBusy(error)) return this.#failed(error)
+    if (!toleratesLocks || !isBusy(error)) return this.#goOffline(error)
     this.onLocked?.(path)
     return error
   }
 
-  #failed(cause: unknown): StorageFailure {
+  #goOffline(cause: unknown): StorageFailure {
     if (this.#failure !== undefined) return this.#failure
     const detail = cause instanceof Error ? cause.message : String(cause)
     this.#failure = new StorageFailure(this.root, detail, { cause })

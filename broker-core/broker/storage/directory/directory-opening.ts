@@ -1,3 +1,9 @@
+// The steps of opening one log directory at startup: lock it, check `meta.properties`, consume the clean-shutdown marker, and
+// load its logs. A *future log* (`…-future`) is the copy that is built while a replica moves here from another directory. The
+// *journal* (`log-end-journal`) records offsets that logs have reached since the checkpoints were last written.
+// Example of a *loss*: a checkpoint has offset 500 for `orders-0`, but that directory is gone. Offsets 0 to 499 are then recorded
+// as missing, so that the empty replica is not mistaken for a complete one. Ids such as DISK-42 refer to docs/rules.
+
 import { uuidFromRandom, zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { type Disk, DiskError, type DiskLock, type ReadableDisk } from '../../../kafka/env/disk.ts'
 import { readSettled } from '../../../kafka/env/postponed/settled-view.ts'
@@ -27,6 +33,7 @@ import { RecoveryReport, type PartitionToScan } from '../recovery/recovery-repor
 
 export const metadataDirectoryName = '__cluster_metadata-0'
 export const cleanShutdownName = '.kafka_cleanshutdown'
+const noDelayMs = 0
 
 /**
  * Creates a log directory if it is missing. Formatting and opening both begin here, before they write anything. Throws
@@ -35,10 +42,10 @@ export const cleanShutdownName = '.kafka_cleanshutdown'
 export function claimDirectory(path: string, disk: Disk): void {
   disk.makeDirectory(path, { isPrivate: true })
   if (isFormatted(path, readSettled(path, disk))) return
-  const foreign = disk.list(path).find(name => isReservedEntry(path, name, disk))
-  if (foreign !== undefined)
+  const reservedEntry = disk.list(path).find(name => isReservedEntry(path, name, disk))
+  if (reservedEntry !== undefined)
     throw new LogDirectoryRefused(
-      `${path} is not a formatted log directory, and a broker would take its ${foreign} for its own: choose an empty directory, or restore its meta.properties`,
+      `${path} is not a formatted log directory, and a broker would take its ${reservedEntry} for its own: choose an empty directory, or restore its meta.properties`,
     )
 }
 
@@ -49,6 +56,7 @@ function isFormatted(path: string, disk: ReadableDisk): boolean {
   return clusterId !== undefined || nodeId !== undefined
 }
 
+/** Whether a broker would treat this file or directory as its own. */
 function isReservedEntry(path: string, name: string, disk: Disk): boolean {
   const entry = `${path}/${name}`
   if (!disk.isDirectory(entry)) return name === 'meta.properties'
@@ -74,21 +82,21 @@ export function lockDirectory(path: string, env: StorageEnv): DiskLock {
 export function identifyDirectory(files: DirectoryFiles, options: LogDirectoryOptions, env: StorageEnv): string {
   const path = `${options.path}/meta.properties`
   const text = files.readText(path)
-  const found = text === undefined ? undefined : parseMetaProperties(text)
-  if (found?.clusterId !== undefined && found.clusterId !== options.clusterId) {
-    throw new LogDirectoryRefused(`${options.path} belongs to cluster ${found.clusterId}, not ${options.clusterId}`)
+  const properties = text === undefined ? undefined : parseMetaProperties(text)
+  if (properties?.clusterId !== undefined && properties.clusterId !== options.clusterId) {
+    throw new LogDirectoryRefused(`${options.path} belongs to cluster ${properties.clusterId}, not ${options.clusterId}`)
   }
-  if (found?.nodeId !== undefined && found.nodeId !== options.nodeId) {
-    throw new LogDirectoryRefused(`${options.path} belongs to node ${found.nodeId}, not ${options.nodeId}`)
+  if (properties?.nodeId !== undefined && properties.nodeId !== options.nodeId) {
+    throw new LogDirectoryRefused(`${options.path} belongs to node ${properties.nodeId}, not ${options.nodeId}`)
   }
-  if (found?.directoryId !== undefined && found.clusterId !== undefined) return found.directoryId
-  const directoryId = found?.directoryId ?? uuidFromRandom(env.random.bytes(16))
+  if (properties?.directoryId !== undefined && properties.clusterId !== undefined) return properties.directoryId
+  const directoryId = properties?.directoryId ?? uuidFromRandom(env.random.bytes(16))
   const { clusterId, nodeId } = options
   files.replaceText(path, formatMetaProperties({ clusterId, nodeId, directoryId }))
   return directoryId
 }
 
-/** Returns the broker epoch of the last run; undefined if that did not stop cleanly. */
+/** Reads and removes the marker. Returns the broker epoch that it names, or undefined if the last shutdown was unclean. */
 export function takeCleanShutdownMarker(files: DirectoryFiles): number | undefined {
   const path = `${files.root}/${cleanShutdownName}`
   const text = files.readText(path)
@@ -105,8 +113,7 @@ interface FoundPartition {
   readonly isFuture: boolean
 }
 
-/** A directory while it is opened. */
-interface Opening {
+interface DirectoryBeingOpened {
   readonly options: LogDirectoryOptions
   readonly context: LogContext
   readonly checkpoints: DirectoryCheckpoints
@@ -114,21 +121,29 @@ interface Opening {
   readonly ignoresCase: boolean
 }
 
-/** Passes on each log as soon as it is loaded, because loading the next one may write the checkpoints of all. */
-export function loadLogs(opening: Opening, onLoaded: (log: Log, found: FoundPartition) => void): void {
+/**
+ * Calls `onLoaded` for each log as soon as it is loaded. The caller must register it at once, because loading the next log may
+ * rewrite the checkpoints from the registered logs.
+ */
+export function loadLogs(opening: DirectoryBeingOpened, onLoaded: (log: Log, partitions: FoundPartition) => void): void {
   const { options, context } = opening
   noteMissingDirectories(opening)
-  const found = findPartitions(context)
-  const toScan = found.map(one => ({ partition: one.name, bytes: bytesToRecover(opening, one) }))
-  const report = new RecoveryReport(options.path, toScan, context.env.clock, options.onRecoveryProgress)
-  for (const [index, one] of found.entries()) {
-    onLoaded(loadFound(opening, one, toScan[index]!, report), one)
-    report.finished(toScan[index]!)
+  const partitions = findPartitions(context)
+  const scanSizes = partitions.map(foundPartition => ({
+    partition: foundPartition.name,
+    bytes: bytesToRecover(opening, foundPartition),
+  }))
+  const report = new RecoveryReport(options.path, scanSizes, context.env.clock, options.onRecoveryProgress)
+  for (const [index, foundPartition] of partitions.entries()) {
+    onLoaded(loadPartition(opening, foundPartition, scanSizes[index]!, report), foundPartition)
+    report.finished(scanSizes[index]!)
   }
 }
 
-/** DISK-42: an offset that the log is known to have reached. */
-function findExpectedEnd({ checkpoints, context }: Opening, name: string): number {
+/**
+ * DISK-42: returns the highest offset that the log is known to have reached. `found` gives the values that were read at startup.
+ */
+function findExpectedEnd({ checkpoints, context }: DirectoryBeingOpened, name: string): number {
   const { recoveryPoint = 0, highWatermark = 0 } = checkpoints.found(name)
   return Math.max(recoveryPoint, highWatermark, context.journal.found.get(name) ?? 0)
 }
@@ -137,57 +152,64 @@ function findExpectedEnd({ checkpoints, context }: Opening, name: string): numbe
  * DISK-42: records a loss for each partition that the checkpoints or the journal list, but whose directory is gone. The metadata
  * decides later whether the partition still belongs to this broker.
  */
-function noteMissingDirectories(opening: Opening): void {
+function noteMissingDirectories(opening: DirectoryBeingOpened): void {
   const { checkpoints, context, wasClean } = opening
   const { files, journal, missingRecords } = context
-  // After a crash, the checkpoints may still list a log that the broker has deleted.
+  // A `-stray` directory never explains a checkpoint entry. A `-delete` directory does after a crash, because the checkpoints may
+  // not have been rewritten since the deletion.
   const isAccountedFor = (suffix: DirectorySuffix | undefined) => suffix !== '-stray' && (suffix !== '-delete' || !wasClean)
-  const present = files.list(files.root).flatMap(name => parsePartitionDirectoryName(name) ?? [])
-  const accountedFor = new Set(
-    present
+  const existingDirectories = files.list(files.root).flatMap(name => parsePartitionDirectoryName(name) ?? [])
+  const accountedNames = new Set(
+    existingDirectories
       .filter(({ suffix }) => isAccountedFor(suffix))
       .map(({ topic, partition }) => partitionDirectoryName(topic, partition)),
   )
-  const twins = checkpoints.findCaseTwins()
+  // Case twins, such as `orders-0` and `Orders-0`, share a directory on a case-insensitive file system, which was renamed to
+  // `-stray`.
+  const caseTwins = checkpoints.findCaseTwins()
   for (const name of new Set([...checkpoints.foundNames(), ...journal.found.keys()])) {
+    // The journal records a removed log as offset 0.
     const wasRemoved = journal.found.get(name) === 0
-    const wasSetAsideAsTwin = opening.ignoresCase && twins.has(name.toLowerCase())
-    if (accountedFor.has(name) || wasRemoved || wasSetAsideAsTwin) continue
+    const wasSetAsideAsTwin = opening.ignoresCase && caseTwins.has(name.toLowerCase())
+    if (accountedNames.has(name) || wasRemoved || wasSetAsideAsTwin) continue
     const partition = parsePartitionDirectoryName(name)
-    const to = findExpectedEnd(opening, name)
-    if (partition === undefined || to === 0) continue
-    const from = Math.min(checkpoints.found(name).logStartOffset ?? 0, to - 1)
-    missingRecords.set(partition, [{ kind: wasClean ? 'end' : 'open-end', from, to }])
+    const expectedEnd = findExpectedEnd(opening, name)
+    if (partition === undefined || expectedEnd === 0) continue
+    const expectedStart = Math.min(checkpoints.found(name).logStartOffset ?? 0, expectedEnd - 1)
+    // After a crash, the log may have been longer than the checkpoints say.
+    missingRecords.set(partition, [{ kind: wasClean ? 'end' : 'open-end', from: expectedStart, to: expectedEnd }])
   }
 }
 
 /** Finds partition directories, and continues to remove deleted ones. */
 function findPartitions(context: LogContext): FoundPartition[] {
   const { files } = context
-  const found = files.list(files.root).flatMap(name => {
+  const partitions = files.list(files.root).flatMap(name => {
     const parsed = name === metadataDirectoryName ? undefined : parsePartitionDirectoryName(name)
     if (parsed === undefined || !files.isDirectory(`${files.root}/${name}`)) return []
-    if (parsed.suffix === '-delete') context.removeLater(`${files.root}/${name}`, 0)
+    if (parsed.suffix === '-delete') context.removeLater(`${files.root}/${name}`, noDelayMs)
     const { topic, partition, suffix } = parsed
     const isFuture = suffix === '-future'
     return suffix === undefined || isFuture ? [{ name, topic, partition, isFuture }] : []
   })
-  const redundant = found.filter(one => one.isFuture && isRedundantCopy(one, found))
-  for (const { name } of redundant) context.removeLater(`${files.root}/${name}`, 0)
-  return found.filter(one => !redundant.includes(one))
+  const redundantFutureLogs = partitions.filter(candidate => candidate.isFuture && isRedundantFutureLog(candidate, partitions))
+  for (const { name } of redundantFutureLogs) context.removeLater(`${files.root}/${name}`, noDelayMs)
+  return partitions.filter(candidate => !redundantFutureLogs.includes(candidate))
 }
 
 /**
- * A future log next to its own log, or next to another copy, was left by a repair or by hand. Of several copies, the first by
- * name stays.
+ * A future log is redundant if this directory also has the partition's current log, or another future log whose name sorts first.
+ * That only happens after a repair, or after files were copied by hand.
  */
-function isRedundantCopy(future: FoundPartition, found: readonly FoundPartition[]): boolean {
-  const others = found.filter(one => one !== future && one.topic === future.topic && one.partition === future.partition)
-  return others.some(other => !other.isFuture || other.name < future.name)
+function isRedundantFutureLog(future: FoundPartition, partitions: readonly FoundPartition[]): boolean {
+  const samePartitionLogs = partitions.filter(
+    candidate => candidate !== future && candidate.topic === future.topic && candidate.partition === future.partition,
+  )
+  return samePartitionLogs.some(other => !other.isFuture || other.name < future.name)
 }
 
 function bytesToRecover(
-  { options, context, checkpoints, wasClean }: Opening,
+  { options, context, checkpoints, wasClean }: DirectoryBeingOpened,
   { name, topic, partition }: FoundPartition,
 ): number {
   if (wasClean) return 0
@@ -195,18 +217,23 @@ function bytesToRecover(
   return bytesToScan(context.files, `${options.path}/${name}`, recoveryPoint)
 }
 
-function loadFound(opening: Opening, found: FoundPartition, toScan: PartitionToScan, report: RecoveryReport): Log {
+function loadPartition(
+  opening: DirectoryBeingOpened,
+  foundPartition: FoundPartition,
+  toScan: PartitionToScan,
+  report: RecoveryReport,
+): Log {
   const { options, context, checkpoints, wasClean } = opening
   const { files, env } = context
-  const { topic, partition } = found
-  const directory = `${options.path}/${found.name}`
-  // In the checkpoints, a copy has its offsets under the name of the partition, whose log is in another directory.
+  const { topic, partition } = foundPartition
+  const directory = `${options.path}/${foundPartition.name}`
+  // The checkpoints list a future log under the plain name of its partition.
   const name = partitionDirectoryName(topic, partition)
   const metadata = files.readText(`${directory}/${partitionMetadataName}`)
   const topicId = (metadata === undefined ? undefined : parsePartitionMetadata(metadata)) ?? zeroUuid
   const spec = { topic, partition, topicId, config: options.configOf(topic), directory, ...checkpoints.found(name) }
-  // A copy that lacks records fetches them from its log.
-  const expectedEndOffset = found.isFuture ? undefined : findExpectedEnd(opening, name)
+  // A future log is not checked for losses, because it can copy missing records from the current log.
+  const expectedEndOffset = foundPartition.isFuture ? undefined : findExpectedEnd(opening, name)
   const startedMs = env.clock.monotonicMs()
   const onProgress = (doneBytes: number, totalBytes: number) => {
     report.scanned(toScan, doneBytes)

@@ -1,3 +1,7 @@
+// The interface of one log directory. A *future log*, also called the copy, is built while a replica moves here from another
+// directory of the same broker. A *stray* is a log that is renamed and no longer used, but not deleted. *Postponed changes* are
+// renames, removals and writes that wait because another program has the file open. Ids such as DISK-38 refer to docs/rules.
+
 import type { Clock, Random, Timers } from '../../../kafka/env/clock.ts'
 import type { Compression, Crc32c } from '../../../kafka/env/codec.ts'
 import type { Disk } from '../../../kafka/env/disk.ts'
@@ -85,7 +89,9 @@ export interface LogDirectory {
   readonly ignoresCase: boolean
   /** Defined once the directory is offline: its logs throw StorageFailure. */
   readonly failure: StorageFailure | undefined
-  /** Includes partitions whose directory is gone, so that they have no log yet. */
+  /**
+   * The offsets that its logs have lost (DISK-42). Includes partitions whose whole directory is gone, and that have no log yet.
+   */
   readonly missingRecords: Pick<MissingRecords, 'all' | 'get' | 'set' | 'flush'>
   logs(): Iterable<PartitionLog>
   log(topic: string, partition: number): PartitionLog | undefined
@@ -119,7 +125,7 @@ export interface LogDirectory {
   deleteFuture(topic: string, partition: number): void
   /** The directory of the metadata log, which does not belong to any topic. Created when missing. */
   readonly metadataLogPath: string
-  /** For the metadata log, which must see the directory as its logs do. */
+  /** The disk for the metadata log. It is the one that the other logs use, on which postponed changes appear as done. */
   readonly disk: Disk
   /** Starts the periodic work in steps of a few ms: checkpoints, flush intervals, retention, compaction, delayed deletion. */
   startMaintenance(intervals?: Partial<MaintenanceIntervals>): void
@@ -132,11 +138,16 @@ export interface LogDirectory {
   runRetention(): void
   /** Compacts everything that is due at once, however long it takes. Does nothing while another pass is running. */
   runCompaction(): void
-  /** After this, and until the thread goes on, its files may be copied or linked. Throws StorageFailure, or DiskError `busy`. */
+  /**
+   * Prepares the files for being copied or hard-linked, which is safe only while this thread stays blocked. Throws
+   * StorageFailure, or DiskError `busy`.
+   */
   readyForCopy(brokerEpoch: number): StopFiles
   /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */
   close(brokerEpoch: number, onProgress?: () => void): void
-  /** The same, but first gives postponed changes a moment to finish, so that other programs find the files under their final names. */
+  /**
+   * Like `close`, but also waits briefly for postponed changes, so that other programs find the files under their final names.
+   */
   settleAndClose(brokerEpoch: number, onProgress?: () => void): Promise<void>
   /** Releases files and lock without the marker, like a crash. */
   abandon(): void

@@ -1,3 +1,11 @@
+// Implements one entry of `log.dirs`: it owns the lock, the checkpoints and the logs. log-directory-port.ts documents the
+// methods.
+// - A *future log* is the copy that is built while a replica moves here from another directory.
+// - To *set aside* a log is to rename its directory to `…-delete` (removed later) or `…-stray` (kept for the user).
+// - *Case twins* are partitions such as `orders-0` and `Orders-0`, which collide on a case-insensitive file system.
+// - The *journal* records offsets that logs have reached since the last checkpoints, so that lost records can be detected.
+// - A *postponed change* waits because another program has the file open. Ids such as DISK-41 refer to docs/rules.
+
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { groupedBy } from '../../../kafka/base/grouped-by.ts'
 import { type DiskLock, DiskError } from '../../../kafka/env/disk.ts'
@@ -53,12 +61,12 @@ import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
  * Prepares a directory for being copied with links while its broker is blocked. Completes the indexes, and returns the other files of a
  * clean stop instead of writing them, because that would take a sync for each file.
  */
-function readyForCopy(
+function prepareLogsForCopy(
   logs: readonly Log[],
   { files, env }: LogContext,
   { checkpoints, brokerEpoch }: { readonly checkpoints: StopFiles; readonly brokerEpoch: number },
 ): StopFiles {
-  const texts = new Map(checkpoints)
+  const stopFiles = new Map(checkpoints)
   for (const log of logs) {
     if (log.segments.active.isActive) {
       log.segments.active.open()
@@ -67,10 +75,10 @@ function readyForCopy(
     if (log.logEndOffset === 0) continue
     const folder = log.directory.slice(files.root.length + 1)
     const producers = encodeProducerSnapshot(log.producerStates.entries(), env.crc32c)
-    texts.set(`${folder}/${segmentFileName(log.logEndOffset, '.snapshot')}`, producers)
-    texts.set(`${folder}/leader-epoch-checkpoint`, encodeEpochs(log.epochs.entries))
+    stopFiles.set(`${folder}/${segmentFileName(log.logEndOffset, '.snapshot')}`, producers)
+    stopFiles.set(`${folder}/leader-epoch-checkpoint`, encodeEpochs(log.epochs.entries))
   }
-  return texts.set(cleanShutdownName, formatCleanShutdown(brokerEpoch))
+  return stopFiles.set(cleanShutdownName, formatCleanShutdown(brokerEpoch))
 }
 
 /** The cache of recent batches can be small, because followers and live consumers are only moments behind. */
@@ -78,7 +86,7 @@ const tailBytesMaxDefault = 2 * 1024 * 1024
 /** Room for about four million keys. Allocated only during a pass, and never more than the dirty part needs. */
 const cleanerMapBytesMaxDefault = 128 * 1024 * 1024
 const producerIdExpirationMsDefault = 86_400_000
-/** A clean stop must fit into 5 s. */
+/** How long a shutdown waits for postponed changes. The whole shutdown must take less than 5 s. */
 const settleAtStopMs = 1_000
 
 /** Opens one `log.dirs` entry and all logs in it. Throws LogDirectoryRefused or StorageFailure. */
@@ -116,7 +124,7 @@ class OpenLogDirectory implements LogDirectory {
   readonly #futures: FutureLogs
   #stopMaintenance: (() => void) | undefined
   /** Whether partition directories were created since the last sync of this directory. An earlier run may have left some. */
-  #hasNewNames = true
+  #hasUnsyncedDirectories = true
   #isClosed = false
 
   constructor(options: LogDirectoryOptions, env: StorageEnv, disk: PostponingDisk, lock: DiskLock) {
@@ -125,13 +133,13 @@ class OpenLogDirectory implements LogDirectory {
     this.#options = options
     this.#env = env
     this.#lock = lock
-    this.#files = new DirectoryFiles(disk, options.path, failure => this.#failed(failure))
+    this.#files = new DirectoryFiles(disk, options.path, failure => this.#reportFailure(failure))
     this.#files.onLocked = createLockWarnings(env)
     this.#removal = new DelayedRemoval(this.#files, env.clock, env.timers)
     this.directoryId = identifyDirectory(this.#files, options, env)
     this.ignoresCase = ignoresCase(options.path, this.#files)
-    const markedEpoch = takeCleanShutdownMarker(this.#files)
-    const wasClean = markedEpoch !== undefined
+    const cleanShutdownEpoch = takeCleanShutdownMarker(this.#files)
+    const wasClean = cleanShutdownEpoch !== undefined
     this.checkpoints = new DirectoryCheckpoints(this.#files, () => this.#logsAndFutures())
     this.missingRecords = new MissingRecords(this.#files, env.timers)
     this.#context = this.#createContext(new LogEndJournal(this.#files, wasClean, () => this.checkpoints.writeAll()))
@@ -147,9 +155,10 @@ class OpenLogDirectory implements LogDirectory {
     })
     this.metadataLogPath = `${this.path}/${metadataDirectoryName}`
     this.#files.makeDirectory(this.metadataLogPath)
-    if (this.ignoresCase) this.#setSharedDirectoriesAside()
+    if (this.ignoresCase) this.#setCaseTwinsAside()
     const isIntact = this.#loadLogs(wasClean)
-    this.previousBrokerEpoch = isIntact ? markedEpoch : undefined
+    // Without a previous epoch, the controller treats the start as unclean, which is right if records may be missing.
+    this.previousBrokerEpoch = isIntact ? cleanShutdownEpoch : undefined
   }
 
   #createContext(journal: LogEndJournal): LogContext {
@@ -188,6 +197,7 @@ class OpenLogDirectory implements LogDirectory {
     } finally {
       missingRecords.stop()
     }
+    // A `reported-gap` is an old loss that no replica could repair, so it does not count again.
     const hasLosses = missingRecords.all().some(({ ranges }) => ranges.some(range => range.kind !== 'reported-gap'))
     if (!wasClean || hasLosses) {
       // New records will be written where a log ends below its checkpoints, which must not claim that those are durable or committed.
@@ -211,23 +221,24 @@ class OpenLogDirectory implements LogDirectory {
   }
 
   createLog(spec: { topic: string; partition: number; topicId: string; config: LogConfigInput }): PartitionLog {
-    const present = this.log(spec.topic, spec.partition)
-    if (present?.topicId === spec.topicId) {
-      present.reconfigure(spec.config)
-      return present
+    const existingLog = this.log(spec.topic, spec.partition)
+    if (existingLog?.topicId === spec.topicId) {
+      existingLog.reconfigure(spec.config)
+      return existingLog
     }
-    if (present?.topicId === zeroUuid) {
-      this.#writePartitionMetadata(present.directory, spec.topicId)
-      present.adoptTopicId(spec.topicId)
-      present.reconfigure(spec.config)
-      return present
+    // A log that has lost its `partition.metadata` has no topic id, and is assumed to belong to this topic.
+    if (existingLog?.topicId === zeroUuid) {
+      this.#writePartitionMetadata(existingLog.directory, spec.topicId)
+      existingLog.adoptTopicId(spec.topicId)
+      existingLog.reconfigure(spec.config)
+      return existingLog
     }
-    if (present !== undefined) this.setStray(spec.topic, spec.partition)
+    if (existingLog !== undefined) this.setStray(spec.topic, spec.partition)
     this.#requireFreeName(spec)
     const name = partitionDirectoryName(spec.topic, spec.partition)
     const directory = `${this.path}/${name}`
     this.#makePartitionDirectory(directory, spec)
-    const fresh = {
+    const newLogState = {
       recoveryPoint: 0,
       logStartOffset: 0,
       highWatermark: 0,
@@ -235,7 +246,7 @@ class OpenLogDirectory implements LogDirectory {
       wasClean: false,
       isNew: true,
     }
-    const log = loadLog({ ...spec, directory, ...fresh }, this.#context)
+    const log = loadLog({ ...spec, directory, ...newLogState }, this.#context)
     this.#logs.set(name, log)
     return log
   }
@@ -299,7 +310,10 @@ class OpenLogDirectory implements LogDirectory {
   readyForCopy(brokerEpoch: number): StopFiles {
     try {
       this.missingRecords.flush()
-      return readyForCopy([...this.#logsAndFutures()], this.#context, { checkpoints: this.checkpoints.atStop(), brokerEpoch })
+      return prepareLogsForCopy([...this.#logsAndFutures()], this.#context, {
+        checkpoints: this.checkpoints.atStop(),
+        brokerEpoch,
+      })
     } finally {
       this.#files.closeUnder(this.path)
     }
@@ -331,17 +345,17 @@ class OpenLogDirectory implements LogDirectory {
 
   abandon(): void {
     if (this.#isClosed) return
-    this.#stop()
+    this.#stopBackgroundWork()
     this.#release()
   }
 
   #makeNamesDurable(): void {
-    if (!this.#hasNewNames) return
+    if (!this.#hasUnsyncedDirectories) return
     this.#files.syncDirectory(this.path)
-    this.#hasNewNames = false
+    this.#hasUnsyncedDirectories = false
   }
 
-  #stop(): void {
+  #stopBackgroundWork(): void {
     this.#isClosed = true
     this.#stopMaintenance?.()
     this.#removal.stop()
@@ -350,7 +364,7 @@ class OpenLogDirectory implements LogDirectory {
   }
 
   #stopCleanly(brokerEpoch: number, onProgress: (() => void) | undefined): void {
-    this.#stop()
+    this.#stopBackgroundWork()
     if (this.failure !== undefined) return
     for (const log of this.#logsAndFutures()) {
       log.close()
@@ -369,20 +383,21 @@ class OpenLogDirectory implements LogDirectory {
     this.#lock.release()
   }
 
-  #failed(failure: StorageFailure): void {
+  #reportFailure(failure: StorageFailure): void {
     const { nodeId, path } = this.#options
     const kind = failure.cause instanceof DiskError ? failure.cause.kind : 'io'
     this.#env.logger.write('error', 'log-directory.offline', { broker: nodeId, directory: path, kind, error: failure.message })
     this.#options.onFailure?.(failure)
   }
 
-  /** Renames the partition's directory, whose log is closed. Returns the new path. */
+  /** Removes a log from this directory's logs, and renames its directory. Returns the new path. */
   #setAside(log: Log, suffix: DirectorySuffix): string {
     this.#logs.delete(partitionDirectoryName(log.topic, log.partition))
     this.missingRecords.set(log, [])
     return this.#rename(log, suffix)
   }
 
+  /** Closes a log and renames its directory to a unique name with this suffix. Returns the new path. */
   #rename(log: Log, suffix: DirectorySuffix): string {
     const { topic, partition } = log
     log.abandon()
@@ -397,37 +412,48 @@ class OpenLogDirectory implements LogDirectory {
     return [...this.#env.random.bytes(16)].map(byte => byte.toString(16).padStart(2, '0')).join('')
   }
 
-  /** DISK-41: two logs have overwritten each other in these directories. Recovery would cut off what follows the first overlap. */
-  #setSharedDirectoriesAside(): void {
+  /**
+   * DISK-41: renames directories to `-stray` that two case twins have both written to. Their batches overlap, so recovery would
+   * otherwise truncate everything after the first overlap.
+   */
+  #setCaseTwinsAside(): void {
     const twins = this.checkpoints.findCaseTwins()
     if (twins.size === 0) return
-    const found = this.#files.list(this.path).flatMap(name => parsePartitionDirectoryName(name) ?? [])
-    const inUse = found.filter(({ suffix }) => suffix === undefined || suffix === '-future')
-    const byName = groupedBy(inUse, ({ topic, partition }) => partitionDirectoryName(topic, partition).toLowerCase())
-    const strays = [...twins].flatMap(name => {
-      const directories = byName.get(name) ?? []
-      const [shared] = directories
-      // Twins that are being moved here have a directory each.
-      if (shared === undefined || shared.suffix !== undefined || directories.length > 1) return []
-      const path = `${this.path}/${suffixedDirectoryName(shared.topic, shared.partition, this.#uniqueHex(), '-stray')}`
-      this.#files.renameDirectory(`${this.path}/${partitionDirectoryName(shared.topic, shared.partition)}`, path)
+    const partitionDirectories = this.#files.list(this.path).flatMap(name => parsePartitionDirectoryName(name) ?? [])
+    const activeDirectories = partitionDirectories.filter(({ suffix }) => suffix === undefined || suffix === '-future')
+    const byLowerCaseName = groupedBy(activeDirectories, ({ topic, partition }) =>
+      partitionDirectoryName(topic, partition).toLowerCase(),
+    )
+    const strayPaths = [...twins].flatMap(name => {
+      const directories = byLowerCaseName.get(name) ?? []
+      const [sharedDirectory] = directories
+      // The directory is not shared if a twin is a future log, because those have unique names.
+      if (sharedDirectory === undefined || sharedDirectory.suffix !== undefined || directories.length > 1) return []
+      const path = `${this.path}/${suffixedDirectoryName(sharedDirectory.topic, sharedDirectory.partition, this.#uniqueHex(), '-stray')}`
+      this.#files.renameDirectory(
+        `${this.path}/${partitionDirectoryName(sharedDirectory.topic, sharedDirectory.partition)}`,
+        path,
+      )
       return [path]
     })
-    if (strays.length === 0) return
+    if (strayPaths.length === 0) return
     this.#files.syncDirectory(this.path)
     this.#env.logger.write('warn', 'log.set-aside', {
       broker: this.#options.nodeId,
-      directory: strays[0],
-      count: strays.length,
+      directory: strayPaths[0],
+      count: strayPaths.length,
     })
   }
 
-  /** DISK-40. Only the file system knows which names it takes for the same. */
+  /**
+   * DISK-40: throws DirectoryTaken if the partition's directory exists, perhaps in another case. The file system is asked,
+   * because only it knows which names it treats as equal.
+   */
   #requireFreeName({ topic, partition }: Omit<PartitionIdentity, 'topicId'>): void {
     const name = partitionDirectoryName(topic, partition)
     if (!this.#files.exists(`${this.path}/${name}`)) return
-    const existing = this.#files.list(this.path).find(entry => entry.toLowerCase() === name.toLowerCase()) ?? name
-    const directory = `${this.path}/${existing}`
+    const existingName = this.#files.list(this.path).find(entry => entry.toLowerCase() === name.toLowerCase()) ?? name
+    const directory = `${this.path}/${existingName}`
     this.#env.logger.write('error', 'log.directory-taken', { broker: this.#options.nodeId, partition: name, directory })
     throw new DirectoryTaken(`${directory} does not belong to ${name}`)
   }
@@ -436,13 +462,14 @@ class OpenLogDirectory implements LogDirectory {
     // After a crash, entries of an earlier partition with this name would be taken for those of the new one.
     if (this.checkpoints.lists(topic, partition)) this.checkpoints.writeAll()
     this.#files.makeDirectory(directory)
-    this.#hasNewNames = true
+    this.#hasUnsyncedDirectories = true
     this.#writePartitionMetadata(directory, topicId)
   }
 
   #writePartitionMetadata(directory: string, topicId: string): void {
     const bytes = new TextEncoder().encode(formatPartitionMetadata(topicId))
-    this.#files.writeWhole(`${directory}/${partitionMetadataName}`, bytes, false)
+    const isDurable = false
+    this.#files.writeWhole(`${directory}/${partitionMetadataName}`, bytes, isDurable)
   }
 
   *#logsAndFutures(): Generator<Log> {

@@ -1,3 +1,9 @@
+// Everything that removes records from a log: truncation, retention, and the replacement of segments after compaction. To *keep
+// records aside* is to move them to a `-stray` directory instead of deleting them. Example: a follower with high watermark 120
+// must truncate to 100. Offsets 100 to 119 were committed, so the removed records are kept aside, and an error is logged.
+// `log.generation` counts removals, so that a long-running reader can tell that it must start again. Ids such as DISK-44 refer to
+// docs/rules.
+
 import { isDiskFull } from '../../../kafka/env/disk.ts'
 import { cleanedSuffix, deletedSuffix, swapSuffix } from '../../../kafka/model/file-names.ts'
 import { KeptRecords } from '../recovery/kept-records.ts'
@@ -10,34 +16,41 @@ import { deleteSegmentFiles, loadSegment, startSegment } from '../segments/segme
 import type { Segment } from '../segments/segment.ts'
 
 /**
- * DISK-44: records below the high watermark are kept aside and reported, unless the user has accepted their loss by enabling unclean
- * elections. Throws DiskError `busy`, and changes nothing, if a file that it needs is locked.
+ * Removes the records from `offset` on. DISK-44: committed records are kept aside and reported, unless the user has accepted
+ * their loss by enabling unclean elections. Throws DiskError `busy`, and changes nothing, if a file that it needs is locked.
  */
 export function truncateTo(log: LogState, offset: number): void {
-  const committed = { from: Math.max(offset, log.logStartOffset), to: log.highWatermark }
-  // A future log is a copy, and the log that it copies has kept the records.
-  const mustKeepAside = committed.from < committed.to && !log.config.allowsUncleanElection && !log.directory.endsWith('-future')
+  const committedRange = { from: Math.max(offset, log.logStartOffset), to: log.highWatermark }
+  // A future log (the copy in a move between directories) keeps nothing aside, because its source log has already done so.
+  const mustKeepAside =
+    committedRange.from < committedRange.to && !log.config.allowsUncleanElection && !log.directory.endsWith('-future')
   if (!mustKeepAside) return removeFrom(log, offset)
   const directory = truncateAndKeep(log, offset)
   if (directory === undefined) return
   const { topic, partition } = log
-  const offsets = describeRanges([{ kind: 'end', ...committed }])
+  const offsets = describeRanges([{ kind: 'end', ...committedRange }])
   log.context.env.logger.write('error', 'log.committed-records-removed', { topic, partition, offsets, directory })
 }
 
 /** Like `truncateTo`, but always keeps the removed records aside. Returns their directory, or undefined if there were none. */
 export function truncateAndKeep(log: LogState, offset: number): string | undefined {
   assertOpen(log)
-  log.snapshots.openForReload(log.segments, Math.min(offset, log.highWatermark))
-  const kept = new KeptRecords(log.context, log)
-  const { first } = log.segments
-  const holding = log.segments.from(offset)[0] ?? first
-  const isWholeLog = offset <= first.baseOffset
-  const cut = isWholeLog ? undefined : holding.locate(offset)
-  if (cut !== undefined) kept.copyTail(holding, cut.position, cut.baseOffset)
-  kept.moveSegments(log.segments.all.filter(segment => isWholeLog || segment.baseOffset > offset).reverse())
+  openFilesForReload(log, offset)
+  const keptRecords = new KeptRecords(log.context, log)
+  const { first: firstSegment } = log.segments
+  const containingSegment = log.segments.from(offset)[0] ?? firstSegment
+  const isWholeLog = offset <= firstSegment.baseOffset
+  const firstRemovedBatch = isWholeLog ? undefined : containingSegment.locate(offset)
+  if (firstRemovedBatch !== undefined)
+    keptRecords.copyTail(containingSegment, firstRemovedBatch.position, firstRemovedBatch.baseOffset)
+  keptRecords.moveSegments(log.segments.all.filter(segment => isWholeLog || segment.baseOffset > offset).reverse())
   removeFrom(log, offset)
-  return kept.directory
+  return keptRecords.directory
+}
+
+/** Opens the files from which the producer state is rebuilt after a truncation, so that a locked file fails before any change. */
+function openFilesForReload(log: LogState, offset: number): void {
+  log.snapshots.openForReload(log.segments, Math.min(offset, log.highWatermark))
 }
 
 function removeFrom(log: LogState, offset: number): void {
@@ -52,21 +65,22 @@ function removeFrom(log: LogState, offset: number): void {
     truncateFullyAndStartAt(log, offset)
     return
   }
-  log.snapshots.openForReload(log.segments, Math.min(offset, log.highWatermark))
+  openFilesForReload(log, offset)
   log.generation++
   // The newest first, so that a crash leaves no gap in the middle.
-  drop(log, log.segments.all.filter(segment => segment.baseOffset > offset).reverse())
+  deleteSegments(log, log.segments.all.filter(segment => segment.baseOffset > offset).reverse())
   log.segments.active.truncateTo(offset)
   syncTruncation(log)
   log.segments.active.activate(log.config.segmentIndexBytes)
   log.tail.truncateTo(offset)
-  // Not `offset`, which may be within a gap: a restart also derives the end from the last batch.
+  // The log ends after its last batch, as it would after a restart. That can be below `offset` if compaction has left a gap.
   log.logEndOffset = log.segments.active.nextOffset()
-  if (log.logEndOffset < log.logStartOffset && offset >= log.logStartOffset) {
+  const hasOnlyDeletedRecordsLeft = log.logEndOffset < log.logStartOffset && offset >= log.logStartOffset
+  if (hasOnlyDeletedRecordsLeft) {
     truncateFullyAndStartAt(log, log.logStartOffset)
     return
   }
-  lowerTo(log, log.logEndOffset)
+  lowerOffsetsTo(log, log.logEndOffset)
   const range = { logStartOffset: log.logStartOffset, logEndOffset: log.logEndOffset, highWatermark: log.highWatermark }
   log.snapshots.reload(log.producers, log.segments, range)
 }
@@ -74,25 +88,29 @@ function removeFrom(log: LogState, offset: number): void {
 export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   assertOpen(log)
   log.generation++
-  drop(log, [...log.segments.all].reverse())
+  deleteSegments(log, [...log.segments.all].reverse())
   log.tail.clear()
   log.segments.add(startSegment(log.context, log.directory, offset, log.config))
   syncTruncation(log)
   log.epochs.clear()
-  lowerTo(log, offset)
+  lowerOffsetsTo(log, offset)
   log.logStartOffset = offset
   log.logEndOffset = offset
   log.highWatermark = offset
+  // Tells a running move to another directory that nothing it has copied is valid any more.
   log.copying.truncated(0)
   log.snapshots.removeAll()
   log.producers.clear()
   storeLogStartInEpochs(log)
 }
 
-/** RET-01 to RET-06. A copy only removes records below its start (REPL-18). Returns the bytes deleted. */
-export function applyRetention(log: LogState, what: 'due' | 'below-start'): number {
+/**
+ * Deletes old segments (RET-01 to RET-06), and returns their size in bytes. With `below-start`, it ignores the retention settings
+ * and deletes only segments below the log start offset, which is all that a future log does (REPL-18).
+ */
+export function applyRetention(log: LogState, scope: 'due' | 'below-start'): number {
   const count = countToDelete(log.segments.summaries(log.logEndOffset), {
-    deletesByPolicy: what === 'due' && log.config.delete,
+    deletesByPolicy: scope === 'due' && log.config.delete,
     retentionMs: log.config.retentionMs,
     retentionBytes: log.config.retentionBytes,
     logStartOffset: log.logStartOffset,
@@ -101,10 +119,10 @@ export function applyRetention(log: LogState, what: 'due' | 'below-start'): numb
   })
   if (count === 0) return 0
   if (count === log.segments.count) roll(log)
-  const old = log.segments.all.slice(0, count)
-  const bytes = old.reduce((sum, segment) => sum + segment.sizeBytes, 0)
+  const oldSegments = log.segments.all.slice(0, count)
+  const bytes = oldSegments.reduce((sum, segment) => sum + segment.sizeBytes, 0)
   advanceLogStartOffset(log, Math.max(log.logStartOffset, log.segments.all[count]!.baseOffset))
-  drop(log, old)
+  deleteSegments(log, oldSegments)
   log.snapshots.removeStray(log.segments.baseOffsets)
   storeLogStartInEpochs(log)
   return bytes
@@ -122,29 +140,33 @@ function storeLogStartInEpochs({ context, durability, logEndOffset }: LogState):
   }
 }
 
-/** DISK-37. `fresh` is complete under its `.cleaned` names, and gets the time of the last source (CLEAN-07). */
-export function replaceSegments(log: LogState, old: readonly Segment[], fresh: Segment): void {
-  // Recovery takes a gap between segments for a loss, so it must not check where compaction makes gaps.
-  const endOffset = log.segments.endOf(old[old.length - 1]!, log.logEndOffset)
+/**
+ * DISK-37: replaces segments with their compacted version, whose files are complete and still have the suffix `.cleaned`. The new
+ * segment inherits the modification time of the last old one (CLEAN-07).
+ */
+export function replaceSegments(log: LogState, oldSegments: readonly Segment[], cleanedSegment: Segment): void {
+  // Recovery treats a gap above the recovery point as lost records. Compaction creates gaps, so move the recovery point past them
+  // first.
+  const endOffset = log.segments.endOf(oldSegments[oldSegments.length - 1]!, log.logEndOffset)
   if (log.durability.recoveryPoint < endOffset) log.durability.flush(log.logEndOffset)
   log.context.writeRecoveryPoints()
-  for (const segment of [...old, fresh]) segment.close()
-  log.context.files.setModifiedMs(fresh.logPath, old[old.length - 1]!.lastModifiedMs)
-  replaceSegmentFiles(log.context, log.directory, old, fresh, log.config.fileDeleteDelayMs)
-  const replacement = loadSegment(log.context, log.directory, fresh.baseOffset, log.config)
-  log.segments.replace(old, [replacement])
+  for (const segment of [...oldSegments, cleanedSegment]) segment.close()
+  log.context.files.setModifiedMs(cleanedSegment.logPath, oldSegments[oldSegments.length - 1]!.lastModifiedMs)
+  replaceSegmentFiles(log.context, log.directory, oldSegments, cleanedSegment, log.config.fileDeleteDelayMs)
+  const replacement = loadSegment(log.context, log.directory, cleanedSegment.baseOffset, log.config)
+  log.segments.replace(oldSegments, [replacement])
   log.tail.dropBelow(endOffset)
   log.snapshots.removeStray(log.segments.baseOffsets)
 }
 
-/** Otherwise removed records could come back after a loss of power, behind or between newer ones. */
+/** Makes a truncation durable. Otherwise removed records could reappear among newer ones after a power failure. */
 function syncTruncation(log: LogState): void {
   log.context.files.sync(log.segments.active.logPath)
   log.context.files.syncDirectory(log.directory)
 }
 
 /** Lowers every offset and checkpoint of the log that lies above `offset`. */
-function lowerTo(log: LogState, offset: number): void {
+function lowerOffsetsTo(log: LogState, offset: number): void {
   log.copying.truncated(offset)
   log.epochs.truncateFromEnd(offset)
   log.context.journal.noteTruncated(log.name, offset)
@@ -163,34 +185,35 @@ function lowerTo(log: LogState, offset: number): void {
   if (log.durability.lowerTo(offset)) log.context.writeRecoveryPoints()
 }
 
-function drop(log: LogState, segments: readonly Segment[]): void {
+function deleteSegments(log: LogState, segments: readonly Segment[]): void {
   log.generation++
   log.segments.remove(segments)
   for (const segment of segments) deleteSegmentFiles(log.context, segment, log.config.fileDeleteDelayMs)
 }
 
 /**
- * DISK-37: replaces the files of `old` by those of `fresh`, which are written and synced as `.cleaned`. After a crash, loading
- * the log finishes or undoes the renames, so that the old or the new state is complete (DISK-30).
+ * DISK-37: renames the new files from `.cleaned` to `.swap`, the old ones to `.deleted`, and then the new ones to their final
+ * names. After a crash, loading the log finishes or undoes these steps, so that either the old or the new state is complete
+ * (DISK-30).
  */
 function replaceSegmentFiles(
   context: LogContext,
   directory: string,
-  old: readonly Segment[],
-  fresh: Segment,
+  oldSegments: readonly Segment[],
+  cleanedSegment: Segment,
   deleteDelayMs: number,
 ): void {
   const { files } = context
-  const finalPath = (path: string, suffix: string) => path.slice(0, -suffix.length)
-  const written = fresh.filePaths.filter(path => files.exists(path))
-  const swaps = written.map(path => finalPath(path, cleanedSuffix) + swapSuffix)
-  for (const [index, path] of written.entries()) files.rename(path, swaps[index]!)
+  const removeSuffix = (path: string, suffix: string) => path.slice(0, -suffix.length)
+  const cleanedPaths = cleanedSegment.filePaths.filter(path => files.exists(path))
+  const swapPaths = cleanedPaths.map(path => removeSuffix(path, cleanedSuffix) + swapSuffix)
+  for (const [index, path] of cleanedPaths.entries()) files.rename(path, swapPaths[index]!)
   files.syncDirectory(directory)
-  for (const path of old.flatMap(segment => segment.filePaths)) {
+  for (const path of oldSegments.flatMap(segment => segment.filePaths)) {
     if (!files.exists(path)) continue
     files.rename(path, path + deletedSuffix)
     context.removeLater(path + deletedSuffix, deleteDelayMs)
   }
-  for (const path of swaps) files.rename(path, finalPath(path, swapSuffix))
+  for (const path of swapPaths) files.rename(path, removeSuffix(path, swapSuffix))
   files.syncDirectory(directory)
 }

@@ -12,15 +12,18 @@ type OffsetCheckpointName =
   | 'cleaner-offset-checkpoint'
 
 /**
- * Written by a restore of the local cluster, and only read here. It has topic ids instead of names, and leader epochs instead of
- * offsets.
+ * A file that the local cluster writes when it restores a snapshot. The broker only reads it. It has the format of an offset
+ * checkpoint, but with topic ids instead of names, and leader epochs instead of offsets.
  */
 export const restoredEpochsName = 'restored-epoch-checkpoint'
 
 /** `now`: durable when the call returns. `background`: the thread does not wait for the disk; used by periodic work. */
 export type CheckpointWrite = 'now' | 'background'
 
-/** The four checkpoints of a log directory. They store offsets of its logs, and of the copies that are being made there. */
+/**
+ * Kafka's four offset checkpoints of a log directory, for its current and future logs. Members with "found" in their name
+ * describe the files as they were when the directory was opened. The `write…` methods store the logs' current offsets.
+ */
 export class DirectoryCheckpoints {
   readonly #logs: () => Iterable<Log>
   readonly #recoveryPoints: OffsetCheckpoint
@@ -68,7 +71,9 @@ export class DirectoryCheckpoints {
     return this.#recoveryPoints.wasFound && this.#highWatermarks.wasFound
   }
 
-  /** The lower-case names of partitions that one file listed in several spellings when the directory was opened. */
+  /**
+   * Returns the lower-case names of partitions that one checkpoint lists in several spellings, such as `orders-0` and `Orders-0`.
+   */
   findCaseTwins(): Set<string> {
     const groups = this.#all.flatMap(({ offsets }) => [...groupedBy(offsets.keys(), name => name.toLowerCase())])
     return new Set(groups.filter(([, spellings]) => spellings.length > 1).map(([name]) => name))
@@ -86,16 +91,16 @@ export class DirectoryCheckpoints {
     this.writeHighWatermarks()
   }
 
-  /** Below these offsets, segments, epochs and producers of everything appended so far are durable. */
-  writeRecoveryPoints(how: CheckpointWrite = 'now'): void {
+  /** Below a log's recovery point, its segments, leader epochs and producer state are durable. */
+  writeRecoveryPoints(mode: CheckpointWrite = 'now'): void {
     this.#recoveryPoints.write(
-      this.#offsetsOf(log => log.recoveryPoint),
-      how,
+      this.#collectOffsets(log => log.recoveryPoint),
+      mode,
     )
   }
 
-  writeLogStartOffsets(how: CheckpointWrite = 'now'): void {
-    this.#logStartOffsets.write(this.#offsetsOf(startInsideSegment), how)
+  writeLogStartOffsets(mode: CheckpointWrite = 'now'): void {
+    this.#logStartOffsets.write(this.#collectOffsets(findStartInsideSegment), mode)
   }
 
   noteLogStartMoved(): void {
@@ -107,28 +112,28 @@ export class DirectoryCheckpoints {
     this.#hasLogStartMoved = false
   }
 
-  writeHighWatermarks(how: CheckpointWrite = 'now'): void {
+  writeHighWatermarks(mode: CheckpointWrite = 'now'): void {
     this.#highWatermarks.write(
-      this.#offsetsOf(log => log.highWatermark),
-      how,
+      this.#collectOffsets(log => log.highWatermark),
+      mode,
     )
   }
 
   writeCleanerOffsets(): void {
     this.#cleanerOffsets.write(
-      this.#offsetsOf(log => log.firstDirtyOffset),
+      this.#collectOffsets(log => log.firstDirtyOffset),
       'now',
     )
   }
 
   /** The files by name, as a clean stop would write them now. */
   atStop(): ReadonlyMap<OffsetCheckpointName, string> {
-    const textOf = (offsetOf: (log: Log) => number | undefined) => encodePartitionOffsets(this.#offsetsOf(offsetOf))
+    const encode = (readOffset: (log: Log) => number | undefined) => encodePartitionOffsets(this.#collectOffsets(readOffset))
     return new Map([
-      ['recovery-point-offset-checkpoint', textOf(log => log.logEndOffset)],
-      ['log-start-offset-checkpoint', textOf(startInsideSegment)],
-      ['replication-offset-checkpoint', textOf(log => log.highWatermark)],
-      ['cleaner-offset-checkpoint', textOf(log => log.firstDirtyOffset)],
+      ['recovery-point-offset-checkpoint', encode(log => log.logEndOffset)],
+      ['log-start-offset-checkpoint', encode(findStartInsideSegment)],
+      ['replication-offset-checkpoint', encode(log => log.highWatermark)],
+      ['cleaner-offset-checkpoint', encode(log => log.firstDirtyOffset)],
     ])
   }
 
@@ -141,26 +146,28 @@ export class DirectoryCheckpoints {
     for (const checkpoint of this.#all) checkpoint.stop()
   }
 
-  #offsetsOf(offsetOf: (log: Log) => number | undefined) {
+  #collectOffsets(readOffset: (log: Log) => number | undefined) {
     return [...this.#logs()].flatMap(log => {
-      const offset = offsetOf(log)
+      const offset = readOffset(log)
       return offset === undefined ? [] : [{ topic: log.topic, partition: log.partition, offset }]
     })
   }
 }
 
-const startInsideSegment = (log: Log): number | undefined =>
+/** A log start offset is stored only if it is above the first segment's base offset. Otherwise the file name already gives it. */
+const findStartInsideSegment = (log: Log): number | undefined =>
   log.logStartOffset > log.segments.first.baseOffset ? log.logStartOffset : undefined
 
 /** One of the four checkpoints of a log directory, by `<topic>-<partition>`. Written only after a change. */
 class OffsetCheckpoint {
   readonly #files: DirectoryFiles
   readonly #path: string
-  #written: string | undefined
+  #writtenText: string | undefined
   /** The text that is being written to the disk. */
-  #pending: string | undefined
-  /** A cache of the partitions in `#written`, with the text that it was built from. */
-  #listed: { readonly text: string | undefined; readonly names: ReadonlySet<string> } = { text: undefined, names: new Set() }
+  #pendingText: string | undefined
+  /** A cache of the partitions in `#writtenText`, with the text that it was built from. */
+  #listedCache: { readonly text: string | undefined; readonly names: ReadonlySet<string> } = { text: undefined, names: new Set() }
+  /** The entries that the file had when the directory was opened. Writes do not update them. */
   readonly offsets: ReadonlyMap<string, number>
   readonly wasFound: boolean
 
@@ -168,55 +175,56 @@ class OffsetCheckpoint {
   constructor(files: DirectoryFiles, name: OffsetCheckpointName | typeof restoredEpochsName) {
     this.#files = files
     this.#path = `${files.root}/${name}`
-    this.#written = files.readText(this.#path)
-    this.wasFound = this.#written !== undefined
-    this.offsets = this.#decode(this.#written ?? '', name)
+    this.#writtenText = files.readText(this.#path)
+    this.wasFound = this.#writtenText !== undefined
+    this.offsets = this.#decode(this.#writtenText ?? '', name)
   }
 
   /** Whether the file, or the text being written to it, contains a partition of this name. */
   lists(topic: string, partition: number): boolean {
-    if (this.#pending?.includes(`\n${topic} ${partition} `) === true) return true
+    if (this.#pendingText?.includes(`\n${topic} ${partition} `) === true) return true
     // Must be fast, because thousands of partitions may be created at once.
-    if (this.#listed.text !== this.#written) this.#listed = { text: this.#written, names: namesIn(this.#written ?? '') }
-    return this.#listed.names.has(`${topic} ${partition}`)
+    if (this.#listedCache.text !== this.#writtenText)
+      this.#listedCache = { text: this.#writtenText, names: listPartitionsIn(this.#writtenText ?? '') }
+    return this.#listedCache.names.has(`${topic} ${partition}`)
   }
 
-  write(entries: readonly CheckpointEntry[], how: CheckpointWrite): void {
+  write(entries: readonly CheckpointEntry[], mode: CheckpointWrite): void {
     const text = encodePartitionOffsets(entries)
-    if (how === 'now') this.#writeNow(text)
+    if (mode === 'now') this.#writeNow(text)
     else this.#writeInBackground(text)
   }
 
   #writeNow(text: string): void {
-    if (text === this.#written && this.#pending === undefined) return
-    this.#pending = undefined
+    if (text === this.#writtenText && this.#pendingText === undefined) return
+    this.#pendingText = undefined
     this.#files.replaceText(this.#path, text)
-    this.#written = text
+    this.#writtenText = text
   }
 
   /** One write at a time; later changes wait for the next round. */
   #writeInBackground(text: string): void {
-    if (text === this.#written || this.#pending !== undefined) return
-    this.#pending = text
+    if (text === this.#writtenText || this.#pendingText !== undefined) return
+    this.#pendingText = text
     // A synchronous write in the meantime has newer offsets, and supersedes this one.
-    const isStillWanted = () => this.#pending === text
+    const isStillWanted = () => this.#pendingText === text
     this.#files
       .replaceTextInBackground(this.#path, text, isStillWanted)
       .then(() => {
         if (!isStillWanted()) return
-        this.#written = text
-        this.#pending = undefined
+        this.#writtenText = text
+        this.#pendingText = undefined
       })
       .catch((error: unknown) => {
         // The next round tries again if the disk was full. Otherwise the directory is offline and has reported it.
         if (!isDiskFull(error) && !(error instanceof StorageFailure)) throw error
-        if (isStillWanted()) this.#pending = undefined
+        if (isStillWanted()) this.#pendingText = undefined
       })
   }
 
   /** A write in progress must not reach the disk: another process may own the directory from now on. */
   stop(): void {
-    this.#pending = undefined
+    this.#pendingText = undefined
   }
 
   #decode(text: string, name: string): Map<string, number> {
@@ -230,4 +238,6 @@ class OffsetCheckpoint {
   }
 }
 
-const namesIn = (text: string): Set<string> => new Set(text.split('\n').map(line => line.slice(0, line.lastIndexOf(' '))))
+/** Removes the offset from each line: "orders 3 1500" becomes "orders 3". */
+const listPartitionsIn = (text: string): Set<string> =>
+  new Set(text.split('\n').map(line => line.slice(0, line.lastIndexOf(' '))))

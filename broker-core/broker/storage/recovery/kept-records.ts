@@ -4,7 +4,7 @@ import type { LogContext } from '../log-context.ts'
 import { partitionMetadataName } from '../directory/meta-properties.ts'
 import type { Segment } from '../segments/segment.ts'
 
-const copyBytes = 1024 * 1024
+const copyBlockBytes = 1024 * 1024
 
 /**
  * DISK-44: saves committed records that are about to be truncated in a `-stray` directory, which no broker deletes. The records are
@@ -44,10 +44,10 @@ export class KeptRecords {
     if (sizeBytes <= 0) return
     const directory = this.#makeDirectory()
     const path = `${directory}/${segmentFileName(baseOffset, '.log')}`
-    const block = new Uint8Array(Math.min(copyBytes, sizeBytes))
-    for (let copied = 0; copied < sizeBytes; copied += block.length) {
-      const read = files.read(logPath, block, position + copied)
-      files.write(path, [block.subarray(0, read)], copied)
+    const block = new Uint8Array(Math.min(copyBlockBytes, sizeBytes))
+    for (let copiedBytes = 0; copiedBytes < sizeBytes; copiedBytes += block.length) {
+      const readBytes = files.read(logPath, block, position + copiedBytes)
+      files.write(path, [block.subarray(0, readBytes)], copiedBytes)
     }
     files.sync(path)
     files.close(path)
@@ -59,8 +59,9 @@ export class KeptRecords {
     const { files } = this.#context
     const directory = this.#context.newStrayPath(this.#log)
     files.makeDirectory(directory)
-    const identity = files.readAll(`${this.#log.directory}/${partitionMetadataName}`)
-    if (identity !== undefined) files.writeWhole(`${directory}/${partitionMetadataName}`, identity, false)
+    const partitionMetadata = files.readAll(`${this.#log.directory}/${partitionMetadataName}`)
+    const isDurable = false
+    if (partitionMetadata !== undefined) files.writeWhole(`${directory}/${partitionMetadataName}`, partitionMetadata, isDurable)
     files.syncDirectory(files.root)
     this.#directory = directory
     return directory

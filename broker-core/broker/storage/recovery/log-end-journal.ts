@@ -4,14 +4,16 @@ import type { DirectoryFiles } from '../directory/directory-files.ts'
 const logEndJournalName = 'log-end-journal'
 
 const header = '0\n'
-/** The file is written anew when it has this many lines more than twice its entries. */
+/** The file is rewritten when its line count exceeds twice the number of logs plus this margin. */
 const spareLines = 1_000
 const utf8 = new TextEncoder()
 
 /**
- * DISK-43: an offset that each log is known to have reached, by `<topic>-<partition>`. The checkpoints are seconds old when a broker is
- * killed, so they cannot show that a new segment or partition existed. This file gets a line when a segment gets its first record,
- * without a sync. The last line of a log counts, and 0 means that the broker removed the log.
+ * Records an offset that each log is known to have reached, so that lost segments can be detected (DISK-43 in docs/rules). The
+ * checkpoints are seconds old when a broker is killed, so they cannot show that a new segment or partition existed.
+ *
+ * When a segment gets its first record, a line such as "orders-3 1501" is appended, without a sync. If `orders-3` ends below 1501
+ * after a crash, it has lost records. The last line for a log counts, and offset 0 means that the broker has removed the log.
  */
 export class LogEndJournal {
   /** The entries that the previous run left. */
@@ -19,7 +21,7 @@ export class LogEndJournal {
   readonly #files: DirectoryFiles
   readonly #path: string
   readonly #writeCheckpoints: () => void
-  #ends = new Map<string, number>()
+  #endOffsets = new Map<string, number>()
   #lineCount = 0
   #sizeBytes = 0
 
@@ -31,11 +33,11 @@ export class LogEndJournal {
     this.found = wasClean ? new Map() : decodeJournal(files.readText(this.#path) ?? '')
   }
 
-  /** Replaces all entries. The checkpoints must no longer list removed logs. */
-  reset(ends: Iterable<readonly [name: string, offset: number]>): void {
-    this.#ends = new Map([...ends].filter(([, offset]) => offset > 0))
-    this.#lineCount = this.#ends.size
-    const lines = [...this.#ends].map(([name, offset]) => `${name} ${offset}\n`)
+  /** Replaces all entries, and removes the file if there are none. This forgets removals, so write the checkpoints first. */
+  reset(endOffsets: Iterable<readonly [name: string, offset: number]>): void {
+    this.#endOffsets = new Map([...endOffsets].filter(([, offset]) => offset > 0))
+    this.#lineCount = this.#endOffsets.size
+    const lines = [...this.#endOffsets].map(([name, offset]) => `${name} ${offset}\n`)
     const text = lines.length === 0 ? '' : header + lines.join('')
     this.#sizeBytes = utf8.encode(text).length
     if (text !== '') return this.#files.replaceText(this.#path, text)
@@ -45,24 +47,28 @@ export class LogEndJournal {
   }
 
   noteReached(name: string, offset: number): void {
-    this.#ends.set(name, offset)
+    this.#endOffsets.set(name, offset)
     this.#append(name, offset, { isDurable: false })
   }
 
+  /** Lowers a log's entry. The line is synced, because the higher offset would make the truncation look like a loss. */
   noteTruncated(name: string, offset: number): void {
-    if ((this.#ends.get(name) ?? 0) <= offset) return
-    this.#ends.set(name, offset)
+    if ((this.#endOffsets.get(name) ?? 0) <= offset) return
+    this.#endOffsets.set(name, offset)
     this.#append(name, offset, { isDurable: true })
   }
 
-  /** Records a removal, because the checkpoints still list the log until they are next written, which would look like a loss. */
+  /**
+   * Records that a log was removed. The checkpoints list it until they are next written, which would otherwise look like a loss.
+   */
   noteRemoved(name: string): void {
-    const isListed = this.#ends.delete(name)
-    this.#append(name, 0, { isDurable: isListed })
+    const hadEntry = this.#endOffsets.delete(name)
+    this.#append(name, 0, { isDurable: hadEntry })
   }
 
   #append(name: string, offset: number, { isDurable }: { readonly isDurable: boolean }): void {
-    if (this.#lineCount > 2 * this.#ends.size + spareLines) return this.#rewrite()
+    const isMostlyOutdated = this.#lineCount > 2 * this.#endOffsets.size + spareLines
+    if (isMostlyOutdated) return this.#rewrite()
     const bytes = utf8.encode(`${this.#sizeBytes === 0 ? header : ''}${name} ${offset}\n`)
     try {
       this.#files.toleratingLocks(() => {
@@ -80,7 +86,7 @@ export class LogEndJournal {
 
   #rewrite(): void {
     this.#writeCheckpoints()
-    this.reset(this.#ends)
+    this.reset(this.#endOffsets)
   }
 }
 

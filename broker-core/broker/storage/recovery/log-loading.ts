@@ -1,3 +1,12 @@
+// Loads one partition's log from disk, like Kafka's LogLoader. The steps are:
+// 1. Clean up after an interrupted compaction or deletion (`.cleaned`, `.swap` and `.deleted` files).
+// 2. Rebuild broken indexes of the *flushed* segments: those below the recovery point, or all after a clean shutdown.
+// 3. Check every batch of the *unflushed* segments, and truncate the log at the first damage.
+// 4. Record the offsets that the log once had and now lacks, and rebuild the producer state.
+// Example: the checkpoints prove that the log had reached offset 500, but batch 400 is corrupt. The log is truncated to 400, the
+// removed bytes are saved in a `-stray` directory, and the offsets from 400 on are recorded as missing. Ids such as DISK-31 refer
+// to docs/rules.
+
 import {
   cleanedSuffix,
   deletedSuffix,
@@ -48,25 +57,26 @@ interface LogToLoad {
 export function loadLog(spec: LogToLoad, context: LogContext): Log {
   const config = parseLogConfig(spec.config)
   const names = context.files.list(spec.directory)
-  const leftovers = isTidy(names) ? [] : names
-  if (leftovers.length > 0) completeReplacements(context, spec.directory)
+  const needsCleanup = !isTidy(names)
+  if (needsCleanup) completeReplacements(context, spec.directory)
+  const namesBeforeCleanup = needsCleanup ? names : []
   const segments = new SegmentList()
   for (const offset of logFileOffsets(context.files, spec.directory)) {
     segments.add(loadSegment(context, spec.directory, offset, config))
   }
-  const loading = new LoadingLog(spec, context, config, segments)
-  return loading.finish(leftovers)
+  const loader = new LogLoader(spec, context, config, segments)
+  return loader.load(namesBeforeCleanup)
 }
 
 /** The bytes that recovery of the log in `directory` will read. */
 export function bytesToScan(files: DirectoryFiles, directory: string, recoveryPoint: number): number {
   const offsets = logFileOffsets(files, directory)
-  const holding = offsets.findLastIndex(offset => offset <= recoveryPoint)
-  const paths = offsets.slice(Math.max(0, holding)).map(offset => `${directory}/${segmentFileName(offset, '.log')}`)
+  const recoveryPointIndex = offsets.findLastIndex(offset => offset <= recoveryPoint)
+  const paths = offsets.slice(Math.max(0, recoveryPointIndex)).map(offset => `${directory}/${segmentFileName(offset, '.log')}`)
   return paths.reduce((sum, path) => sum + files.sizeOf(path), 0)
 }
 
-class LoadingLog {
+class LogLoader {
   readonly #spec: LogToLoad
   readonly #context: LogContext
   readonly #config: LogConfig
@@ -74,7 +84,7 @@ class LoadingLog {
   readonly #epochs: EpochCache
   readonly #producers = new ProducerStates()
   readonly #snapshots: ProducerSnapshots
-  readonly #kept: KeptRecords
+  readonly #keptRecords: KeptRecords
 
   constructor(spec: LogToLoad, context: LogContext, config: LogConfig, segments: SegmentList) {
     this.#spec = spec
@@ -83,30 +93,37 @@ class LoadingLog {
     this.#segments = segments
     this.#epochs = loadEpochs(context, spec.directory)
     this.#snapshots = new ProducerSnapshots(context, spec.directory)
-    this.#kept = new KeptRecords(context, spec)
+    this.#keptRecords = new KeptRecords(context, spec)
   }
 
-  /** `leftovers`: the names of all files as they were found, if some of them belonged to no segment. */
-  finish(leftovers: readonly string[]): Log {
+  /** `namesBeforeCleanup` lists the directory as it was found, or is empty if there was nothing to clean up. */
+  load(namesBeforeCleanup: readonly string[]): Log {
     const spec = this.#spec
     const firstEpochOffset = this.#epochs.entries[0]?.startOffset
-    const unflushed = spec.wasClean ? [] : this.#segments.from(spec.recoveryPoint ?? 0)
-    const flushed = this.#segments.all.slice(0, this.#segments.count - unflushed.length)
-    this.#rebuildBrokenIndexes(flushed)
-    if (firstEpochOffset === undefined) this.#rebuildEpochs(flushed)
-    const recovered = this.#recover(unflushed)
+    const unflushedSegments = spec.wasClean ? [] : this.#segments.from(spec.recoveryPoint ?? 0)
+    const flushedSegments = this.#segments.all.slice(0, this.#segments.count - unflushedSegments.length)
+
+    this.#rebuildBrokenIndexes(flushedSegments)
+    if (firstEpochOffset === undefined) this.#rebuildEpochs(flushedSegments)
+    const recoveredEndOffset = this.#recover(unflushedSegments)
+
     const storedStartOffset = spec.logStartOffset ?? 0
     if (this.#segments.count === 0) this.#addSegment(storedStartOffset)
-    let logEndOffset = recovered ?? this.#findEndOfFlushedLog()
+    let logEndOffset = recoveredEndOffset ?? this.#findEndOfFlushedLog()
     this.#segments.active.findMaxTimestamp()
     if (logEndOffset < storedStartOffset) logEndOffset = this.#restartAt(storedStartOffset)
     const logStartOffset = Math.max(storedStartOffset, this.#segments.first.baseOffset)
-    this.#noteMissingRecords({ logStartOffset, logEndOffset }, firstEpochOffset, leftovers)
+    this.#noteMissingRecords({ logStartOffset, logEndOffset }, firstEpochOffset, namesBeforeCleanup)
+
     this.#epochs.truncateFromEnd(logEndOffset)
     this.#epochs.truncateFromStart(logStartOffset)
     const highWatermark = Math.max(Math.min(spec.highWatermark ?? 0, logEndOffset), logStartOffset)
-    const known = spec.highWatermark === undefined ? undefined : highWatermark
-    this.#snapshots.reload(this.#producers, this.#segments, { logStartOffset, logEndOffset, highWatermark: known })
+    const checkpointedWatermark = spec.highWatermark === undefined ? undefined : highWatermark
+    this.#snapshots.reload(this.#producers, this.#segments, {
+      logStartOffset,
+      logEndOffset,
+      highWatermark: checkpointedWatermark,
+    })
     this.#snapshots.removeStray(this.#segments.baseOffsets)
     const log = new Log(
       {
@@ -133,29 +150,35 @@ class LoadingLog {
     return log
   }
 
-  /** A file that was cut short after a clean shutdown may end within a batch, and new records must not follow that. */
+  /**
+   * Returns the log end when no segment needed recovery. If the log is shorter than expected, the last file may have been cut in
+   * the middle of a batch. It is then recovered after all, so that new records are not appended after a partial batch.
+   */
   #findEndOfFlushedLog(): number {
     const { active } = this.#segments
     const logEndOffset = active.nextOffset()
-    const isShort = logEndOffset < (this.#spec.expectedEndOffset ?? 0) && active.sizeBytes > 0
-    if (!isShort) return logEndOffset
+    const isShorterThanExpected = logEndOffset < (this.#spec.expectedEndOffset ?? 0) && active.sizeBytes > 0
+    if (!isShorterThanExpected) return logEndOffset
     return this.#recover([active]) ?? logEndOffset
   }
 
-  /** DISK-42. `firstEpochOffset` is the log start as `leader-epoch-checkpoint` had it. */
+  /**
+   * DISK-42: compares the log with its checkpoints, and records the offsets that it has lost. `firstEpochOffset` is the first offset
+   * in `leader-epoch-checkpoint`, which shows where the log used to start.
+   */
   #noteMissingRecords(
     offsets: Pick<LogInspection, 'logStartOffset' | 'logEndOffset'>,
     firstEpochOffset: number | undefined,
-    leftovers: readonly string[],
+    namesBeforeCleanup: readonly string[],
   ): void {
     const spec = this.#spec
     if (spec.expectedEndOffset === undefined) return
-    // The broker was in the middle of deleting segments, and may not have written the epochs yet.
-    const wasDeleting = !spec.wasClean && leftovers.some(name => name.endsWith(deletedSuffix))
+    // If the broker crashed while deleting segments, the epoch checkpoint may be outdated, and says nothing about the log start.
+    const wasDeleting = !spec.wasClean && namesBeforeCleanup.some(name => name.endsWith(deletedSuffix))
     const storedStart = firstEpochOffset === undefined || wasDeleting ? offsets.logStartOffset : firstEpochOffset
     const inspection: LogInspection = {
       ...offsets,
-      segmentGaps: findSegmentGaps(this.#segments, spec.wasClean ? leftovers : []),
+      segmentGaps: findSegmentGaps(this.#segments, spec.wasClean ? namesBeforeCleanup : []),
       firstDirtyOffset: spec.firstDirtyOffset ?? 0,
       expected: { from: Math.max(storedStart, spec.logStartOffset ?? 0), to: spec.expectedEndOffset },
       isEndExact: spec.wasClean,
@@ -165,63 +188,63 @@ class LoadingLog {
   }
 
   /** Without its epochs, a replica could not find where its log diverges from the leader's. Recovery adds those of later segments. */
-  #rebuildEpochs(flushed: readonly Segment[]): void {
-    for (const segment of flushed) {
-      segment.scanHeaders(0, (bytes, at) => {
-        const epoch = batchLeaderEpoch(bytes, at)
-        if (epoch >= 0) this.#epochs.assign(epoch, batchBaseOffset(bytes, at))
+  #rebuildEpochs(flushedSegments: readonly Segment[]): void {
+    for (const segment of flushedSegments) {
+      segment.scanHeaders(0, (bytes, batchStart) => {
+        const epoch = batchLeaderEpoch(bytes, batchStart)
+        if (epoch >= 0) this.#epochs.assign(epoch, batchBaseOffset(bytes, batchStart))
       })
     }
   }
 
   /** Rebuilds indexes that are missing or invalid (DISK-13, DISK-30 (g)). */
-  #rebuildBrokenIndexes(flushed: readonly Segment[]): void {
-    for (const segment of flushed) {
+  #rebuildBrokenIndexes(flushedSegments: readonly Segment[]): void {
+    for (const segment of flushedSegments) {
       if (hasSoundIndexes(segment, this.#context.files)) continue
-      const { isWhole, nextOffset } = this.#recoverOne(segment, segment.baseOffset, undefined)
-      if (!isWhole) this.#logTruncation(nextOffset, 0)
+      const { isWhole, nextOffset } = this.#recoverSegment(segment, segment.baseOffset, 'indexes-only')
+      if (!isWhole) this.#logTruncation(nextOffset, { segmentsDropped: 0 })
     }
   }
 
   /** DISK-31: checks these segments, and truncates the log at the first damage. Returns the log end, or undefined without segments. */
-  #recover(unflushed: readonly Segment[]): number | undefined {
-    const first = unflushed[0]
+  #recover(unflushedSegments: readonly Segment[]): number | undefined {
+    const first = unflushedSegments[0]
     if (first === undefined) return undefined
     this.#epochs.truncateFromEnd(first.baseOffset)
-    this.#snapshots.reload(this.#producers, this.#segments, this.#rangeBefore(first))
-    const totalBytes = unflushed.reduce((sum, segment) => sum + segment.sizeBytes, 0)
+    this.#snapshots.reload(this.#producers, this.#segments, this.#describeLogBefore(first))
+    const totalBytes = unflushedSegments.reduce((sum, segment) => sum + segment.sizeBytes, 0)
     let doneBytes = 0
     let nextOffset = first.baseOffset
-    for (const [index, segment] of unflushed.entries()) {
-      if (this.#isHole(nextOffset, segment)) {
-        this.#dropLost(unflushed.slice(index), nextOffset)
+    for (const [index, segment] of unflushedSegments.entries()) {
+      if (this.#followsLostRecords(nextOffset, segment)) {
+        this.#dropSegmentsAfterDamage(unflushedSegments.slice(index), nextOffset)
         break
       }
-      const result = this.#recoverOne(segment, nextOffset, bytes => {
+      const result = this.#recoverSegment(segment, nextOffset, 'full', bytes => {
         doneBytes += bytes
         this.#spec.onProgress?.(doneBytes, totalBytes)
       })
       nextOffset = result.nextOffset
       if (result.isWhole) continue
-      // After another loss of power, removed records must not come back behind new ones.
+      // Make the truncation durable, so that the removed records cannot reappear after another power failure.
       this.#context.files.sync(segment.logPath)
-      this.#dropLost(unflushed.slice(index + 1), nextOffset)
+      this.#dropSegmentsAfterDamage(unflushedSegments.slice(index + 1), nextOffset)
       break
     }
     return nextOffset
   }
 
   /**
-   * Segments follow each other without gaps. A gap before a segment that is not durable means that the previous one lost its end,
-   * unless compaction made the gap. Records after a lost part must not be served as part of the log.
+   * Whether there is a gap before this unflushed segment, which means that the previous segment has lost its end. Records after a
+   * lost part must not be served. Gaps below the first dirty offset do not count, because compaction creates those.
    */
-  #isHole(nextOffset: number, segment: Segment): boolean {
+  #followsLostRecords(nextOffset: number, segment: Segment): boolean {
     return segment.baseOffset > nextOffset && nextOffset >= (this.#spec.firstDirtyOffset ?? 0)
   }
 
-  /** Without `onProgress`, it only rebuilds the indexes of a flushed segment, and leaves the log's producers and epochs alone. */
-  #recoverOne(segment: Segment, nextOffset: number, onProgress: ((bytes: number) => void) | undefined) {
-    const isRebuild = onProgress === undefined
+  /** Checks one segment. With `indexes-only`, which is for flushed segments, the log's producers and epochs stay unchanged. */
+  #recoverSegment(segment: Segment, nextOffset: number, mode: 'full' | 'indexes-only', onProgress?: (bytes: number) => void) {
+    const isRebuild = mode === 'indexes-only'
     const result = recoverSegment(segment, nextOffset, {
       files: this.#context.files,
       crc32c: this.#context.env.crc32c,
@@ -230,7 +253,7 @@ class LoadingLog {
       epochs: isRebuild ? undefined : this.#epochs,
       indexIntervalBytes: this.#config.indexIntervalBytes,
       beforeCut: (position, cutOffset) => {
-        if (this.#wasStored(cutOffset)) this.#kept.copyTail(segment, position, cutOffset)
+        if (this.#wasStored(cutOffset)) this.#keptRecords.copyTail(segment, position, cutOffset)
       },
       ...(onProgress === undefined ? {} : { onProgress }),
     })
@@ -245,17 +268,17 @@ class LoadingLog {
 
   #producersBefore(segment: Segment): ProducerStates {
     const states = new ProducerStates()
-    this.#snapshots.reload(states, this.#segments, this.#rangeBefore(segment))
+    this.#snapshots.reload(states, this.#segments, this.#describeLogBefore(segment))
     return states
   }
 
-  #rangeBefore({ baseOffset }: Segment) {
+  #describeLogBefore({ baseOffset }: Segment) {
     return { logStartOffset: this.#spec.logStartOffset ?? 0, logEndOffset: baseOffset, highWatermark: undefined }
   }
 
   /** DISK-33: empties a log that ends below its start offset. Returns the new log end. */
   #restartAt(offset: number): number {
-    this.#drop([...this.#segments.all].reverse())
+    this.#deleteSegments([...this.#segments.all].reverse())
     this.#epochs.clear()
     this.#addSegment(offset)
     return offset
@@ -265,33 +288,37 @@ class LoadingLog {
     this.#segments.add(startSegment(this.#context, this.#spec.directory, baseOffset, this.#config))
   }
 
-  #logTruncation(offset: number, segmentsDropped: number): void {
+  #logTruncation(offset: number, { segmentsDropped }: { readonly segmentsDropped: number }): void {
     const partition = `${this.#spec.topic}-${this.#spec.partition}`
     this.#context.env.logger.write('warn', 'log.truncated', {
       partition,
       offset,
       segmentsDropped,
-      directory: this.#kept.directory,
+      directory: this.#keptRecords.directory,
     })
   }
 
-  #dropLost(segments: readonly Segment[], nextOffset: number): void {
+  #dropSegmentsAfterDamage(segments: readonly Segment[], nextOffset: number): void {
     const newestFirst = segments.toReversed()
-    if (this.#wasStored(nextOffset)) this.#kept.moveSegments(newestFirst)
-    this.#logTruncation(nextOffset, segments.length)
-    this.#drop(newestFirst)
+    if (this.#wasStored(nextOffset)) this.#keptRecords.moveSegments(newestFirst)
+    this.#logTruncation(nextOffset, { segmentsDropped: segments.length })
+    this.#deleteSegments(newestFirst)
     this.#context.files.syncDirectory(this.#spec.directory)
   }
 
-  #drop(segments: readonly Segment[]): void {
+  #deleteSegments(segments: readonly Segment[]): void {
     this.#segments.remove(segments)
-    for (const segment of segments) deleteSegmentFiles(this.#context, segment, 0)
+    const delayMs = 0
+    for (const segment of segments) deleteSegmentFiles(this.#context, segment, delayMs)
   }
 }
 
-/** Segments follow each other without gaps, except after compaction, and where a gap is too large for an index entry (DISK-36). */
-function findSegmentGaps({ all }: SegmentList, leftovers: readonly string[]): LogInspection['segmentGaps'] {
-  const files = leftovers.flatMap(name => parseSegmentFileName(name) ?? [])
+/**
+ * Returns the gaps between segments. One that exceeds the offset range of an index is ignored, because the broker starts a new
+ * segment after such a jump (DISK-36). `hasOrphans` means that an index file of a segment in the gap was still there.
+ */
+function findSegmentGaps({ all }: SegmentList, namesBeforeCleanup: readonly string[]): LogInspection['segmentGaps'] {
+  const files = namesBeforeCleanup.flatMap(name => parseSegmentFileName(name) ?? [])
   const indexOffsets = files.filter(({ kind, suffix }) => kind === '.index' && suffix === '').map(file => file.offset)
   return all.slice(0, -1).flatMap((segment, index) => {
     const gap = { from: segment.nextOffset(), to: all[index + 1]!.baseOffset }
@@ -319,56 +346,60 @@ export function logFileOffsets(files: DirectoryFiles, directory: string): number
 function isTidy(names: readonly string[]): boolean {
   if (names.some(name => [deletedSuffix, cleanedSuffix, swapSuffix, '.tmp'].some(suffix => name.endsWith(suffix)))) return false
   const files = names.flatMap(name => parseSegmentFileName(name) ?? [])
-  const logs = new Set(files.filter(file => file.kind === '.log').map(file => file.offset))
-  return files.every(file => file.kind === '.snapshot' || logs.has(file.offset))
+  const logOffsets = new Set(files.filter(file => file.kind === '.log').map(file => file.offset))
+  return files.every(file => file.kind === '.snapshot' || logOffsets.has(file.offset))
 }
 
 /** DISK-30 (a) to (f): finishes or undoes an interrupted replacement of segments, and removes files that belong to none. */
 function completeReplacements(context: LogContext, directory: string): void {
   const { files } = context
   const path = (name: string) => `${directory}/${name}`
-  const named = (suffix: string) => files.list(directory).filter(name => name.endsWith(suffix))
-  for (const name of named(deletedSuffix)) files.remove(path(name))
-  for (const name of named('.tmp')) files.remove(path(name))
-  const cleaned = named(cleanedSuffix).map(name => parseSegmentFileName(name)?.offset ?? Number.POSITIVE_INFINITY)
-  const smallestCleaned = Math.min(Number.POSITIVE_INFINITY, ...cleaned)
-  for (const name of named(swapSuffix)) {
-    if ((parseSegmentFileName(name)?.offset ?? 0) >= smallestCleaned) files.remove(path(name))
+  const listNamesEndingIn = (suffix: string) => files.list(directory).filter(name => name.endsWith(suffix))
+  for (const name of listNamesEndingIn(deletedSuffix)) files.remove(path(name))
+  for (const name of listNamesEndingIn('.tmp')) files.remove(path(name))
+  const cleanedOffsets = listNamesEndingIn(cleanedSuffix).map(
+    name => parseSegmentFileName(name)?.offset ?? Number.POSITIVE_INFINITY,
+  )
+  const smallestCleanedOffset = Math.min(Number.POSITIVE_INFINITY, ...cleanedOffsets)
+  // While a `.cleaned` file remains, the `.swap` files from its offset on belong to an incomplete replacement, which is undone.
+  for (const name of listNamesEndingIn(swapSuffix)) {
+    if ((parseSegmentFileName(name)?.offset ?? 0) >= smallestCleanedOffset) files.remove(path(name))
   }
-  for (const name of named(cleanedSuffix)) files.remove(path(name))
-  replaceBySwap(context, directory, named(swapSuffix))
+  for (const name of listNamesEndingIn(cleanedSuffix)) files.remove(path(name))
+  replaceBySwap(context, directory, listNamesEndingIn(swapSuffix))
   removeOrphans(context, directory)
 }
 
-function replaceBySwap(context: LogContext, directory: string, swaps: readonly string[]): void {
+/** Finishes a replacement: deletes the segments in the offset range of the `.swap` files, and gives those their final names. */
+function replaceBySwap(context: LogContext, directory: string, swapNames: readonly string[]): void {
   const { files } = context
-  const swapLogs = swaps.map(name => parseSegmentFileName(name)).filter(file => file?.kind === '.log')
+  const swapLogs = swapNames.map(name => parseSegmentFileName(name)).filter(file => file?.kind === '.log')
   const from = Math.min(Number.POSITIVE_INFINITY, ...swapLogs.map(file => file!.offset))
-  const to = Math.max(-1, ...swapLogs.map(file => endOfSwap(context, directory, file!.offset)))
+  const to = Math.max(-1, ...swapLogs.map(file => findSwapEndOffset(context, directory, file!.offset)))
   for (const name of files.list(directory)) {
     const file = parseSegmentFileName(name)
     if (file === undefined || file.suffix !== '' || file.kind === '.snapshot') continue
     if (file.offset >= from && file.offset < to) files.remove(`${directory}/${name}`)
   }
-  for (const name of swaps) files.rename(`${directory}/${name}`, `${directory}/${name.slice(0, -swapSuffix.length)}`)
+  for (const name of swapNames) files.rename(`${directory}/${name}`, `${directory}/${name.slice(0, -swapSuffix.length)}`)
 }
 
-/** The offset after the last batch of a `.swap` file. The file gets its final name while it is read. */
-function endOfSwap(context: LogContext, directory: string, offset: number): number {
+/** Returns the offset after the last batch of a `.swap` file. */
+function findSwapEndOffset(context: LogContext, directory: string, offset: number): number {
   const path = `${directory}/${segmentFileName(offset, '.log')}${swapSuffix}`
   let end = offset + 1
-  scanBatchHeaders(context.files, path, 0, context.files.sizeOf(path), (bytes, at) => {
-    end = batchLastOffset(bytes, at) + 1
+  scanBatchHeaders(context.files, path, 0, context.files.sizeOf(path), (bytes, batchStart) => {
+    end = batchLastOffset(bytes, batchStart) + 1
   })
   return end
 }
 
 /** DISK-30 (f): removes index files without a log. */
 function removeOrphans(context: LogContext, directory: string): void {
-  const logs = new Set(logFileOffsets(context.files, directory))
+  const logOffsets = new Set(logFileOffsets(context.files, directory))
   for (const name of context.files.list(directory)) {
     const file = parseSegmentFileName(name)
-    if (file === undefined || file.kind === '.log' || file.kind === '.snapshot' || logs.has(file.offset)) continue
+    if (file === undefined || file.kind === '.log' || file.kind === '.snapshot' || logOffsets.has(file.offset)) continue
     context.files.remove(`${directory}/${name}`)
   }
 }

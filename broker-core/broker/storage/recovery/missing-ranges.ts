@@ -1,3 +1,8 @@
+// Works out which offsets a log has lost, by comparing what is on disk with what its checkpoints say (DISK-42 in docs/rules).
+// Example: after a clean shutdown, the checkpoints say that the log had offsets 0 to 499, but its segments have only 100 to 399.
+// The result is a `gap` from 0 to 100, and an `end` from 400 to 500. Losses that earlier startups have found are carried over,
+// because the checkpoints that revealed them have been overwritten since.
+
 /** The offsets from `from` up to, but not including, `to`. */
 interface OffsetRange {
   readonly from: number
@@ -28,43 +33,52 @@ export interface LogInspection {
   readonly logEndOffset: number
   /** Between the end of a segment and the base offset of the next. `hasOrphans`: index files of the missing segment are left. */
   readonly segmentGaps: readonly (OffsetRange & { readonly hasOrphans: boolean })[]
-  /** Compaction has left gaps below it. */
+  /** The log has been compacted below this offset, so gaps there are normal. */
   readonly firstDirtyOffset: number
+  /** The offsets that the log should have, according to its checkpoints. */
   readonly expected: OffsetRange
   /** After a clean shutdown the checkpoints have the exact log end; otherwise they have a lower bound. */
   readonly isEndExact: boolean
 }
 
-/** DISK-42: the offsets that a log has lost, in ascending order. `earlier` are those that previous starts have found. */
-export function findMissingRanges(log: LogInspection, earlier: readonly MissingRange[]): MissingRange[] {
-  return [...findMissingStart(log, earlier), ...findGaps(log, earlier), ...findMissingEnd(log, earlier)]
+/** Returns the offsets that a log has lost, in ascending order. `earlierRanges` are those that previous startups have found. */
+export function findMissingRanges(inspection: LogInspection, earlierRanges: readonly MissingRange[]): MissingRange[] {
+  return [
+    ...findMissingStart(inspection, earlierRanges),
+    ...findGaps(inspection, earlierRanges),
+    ...findMissingEnd(inspection, earlierRanges),
+  ]
 }
 
-function findMissingStart({ expected, logStartOffset }: LogInspection, earlier: readonly MissingRange[]): MissingRange[] {
-  const pending = earlier.filter(range => range.kind === 'gap' && range.to <= logStartOffset)
-  const from = Math.min(expected.from, ...pending.map(range => range.from))
+function findMissingStart({ expected, logStartOffset }: LogInspection, earlierRanges: readonly MissingRange[]): MissingRange[] {
+  const earlierStartGaps = earlierRanges.filter(range => range.kind === 'gap' && range.to <= logStartOffset)
+  const from = Math.min(expected.from, ...earlierStartGaps.map(range => range.from))
   return from < logStartOffset ? [{ kind: 'gap', from, to: logStartOffset }] : []
 }
 
-function findGaps(log: LogInspection, earlier: readonly MissingRange[]): MissingRange[] {
-  return log.segmentGaps.flatMap(({ from, to, hasOrphans }): MissingRange[] => {
-    if (to <= log.logStartOffset) return []
-    const range = { from: Math.max(from, log.logStartOffset), to }
-    const known = earlier.find(one => isGap(one) && one.to === to && one.from <= range.from)
-    if (known !== undefined) return [{ ...range, kind: known.kind }]
+function findGaps(inspection: LogInspection, earlierRanges: readonly MissingRange[]): MissingRange[] {
+  return inspection.segmentGaps.flatMap(({ from, to, hasOrphans }): MissingRange[] => {
+    if (to <= inspection.logStartOffset) return []
+    const range = { from: Math.max(from, inspection.logStartOffset), to }
+    const earlierGap = earlierRanges.find(
+      earlierRange => isGap(earlierRange) && earlierRange.to === to && earlierRange.from <= range.from,
+    )
+    if (earlierGap !== undefined) return [{ ...range, kind: earlierGap.kind }]
     if (hasOrphans) return [{ ...range, kind: 'gap' }]
-    return from >= log.firstDirtyOffset ? [{ ...range, kind: 'possible-gap' }] : []
+    return from >= inspection.firstDirtyOffset ? [{ ...range, kind: 'possible-gap' }] : []
   })
 }
 
-function findMissingEnd(log: LogInspection, earlier: readonly MissingRange[]): MissingRange[] {
-  const from = log.logEndOffset
-  const found: MissingRange = { kind: log.isEndExact ? 'end' : 'open-end', from, to: log.expected.to }
-  const pending = earlier.filter(range => range.kind === 'open-end' || (range.kind === 'end' && range.to > from))
-  const ends = found.to > from ? [found, ...pending] : pending
-  if (ends.length === 0) return []
-  const to = Math.max(from, ...ends.map(range => range.to))
-  return [{ kind: ends.some(range => range.kind === 'open-end') ? 'open-end' : 'end', from, to }]
+function findMissingEnd(inspection: LogInspection, earlierRanges: readonly MissingRange[]): MissingRange[] {
+  const from = inspection.logEndOffset
+  const detectedRange: MissingRange = { kind: inspection.isEndExact ? 'end' : 'open-end', from, to: inspection.expected.to }
+  // An earlier `end` is resolved once the log has grown past it. An `open-end` has no known limit, so it stays.
+  const unresolvedRanges = earlierRanges.filter(range => range.kind === 'open-end' || (range.kind === 'end' && range.to > from))
+  const isShorterThanExpected = detectedRange.to > from
+  const endRanges = isShorterThanExpected ? [detectedRange, ...unresolvedRanges] : unresolvedRanges
+  if (endRanges.length === 0) return []
+  const to = Math.max(from, ...endRanges.map(range => range.to))
+  return [{ kind: endRanges.some(range => range.kind === 'open-end') ? 'open-end' : 'end', from, to }]
 }
 
 /** For example `offsets 0 to 99 and from 200 on`. */

@@ -29,7 +29,7 @@ export class MissingRecords {
     this.#timers = timers
     this.#path = `${files.root}/${missingRecordsName}`
     try {
-      for (const loss of decodeLosses(files.readText(this.#path) ?? '')) this.#losses.set(nameOf(loss), loss)
+      for (const loss of decodeLosses(files.readText(this.#path) ?? '')) this.#losses.set(toPartitionName(loss), loss)
     } catch (error) {
       if (error instanceof CorruptCheckpoint)
         throw files.fail(`${missingRecordsName} is damaged (${error.message}). Delete it to start without it`)
@@ -42,10 +42,13 @@ export class MissingRecords {
   }
 
   get(partition: TopicPartition): readonly MissingRange[] {
-    return this.#losses.size === 0 ? none : (this.#losses.get(nameOf(partition))?.ranges ?? none)
+    return this.#losses.size === 0 ? noRanges : (this.#losses.get(toPartitionName(partition))?.ranges ?? noRanges)
   }
 
-  /** The changes of one turn of the event loop share a write. `flush` makes them durable at once. */
+  /**
+   * Replaces the missing ranges of a partition; an empty list clears them. All changes in one turn of the event loop are written
+   * together in the next one. `flush` writes them at once.
+   */
   set({ topic, partition }: TopicPartition, ranges: readonly MissingRange[]): void {
     if (ranges.length === 0 && this.get({ topic, partition }).length === 0) return
     const name = partitionDirectoryName(topic, partition)
@@ -59,7 +62,7 @@ export class MissingRecords {
     this.stop()
     if (!this.#isChanged) return
     if (this.#losses.size > 0) this.#files.replaceText(this.#path, encodeLosses(this.all()))
-    else if (this.#files.exists(this.#path)) this.#remove()
+    else if (this.#files.exists(this.#path)) this.#removeFile()
     this.#isChanged = false
   }
 
@@ -69,7 +72,7 @@ export class MissingRecords {
     this.#cancelWrite = undefined
   }
 
-  #remove(): void {
+  #removeFile(): void {
     this.#files.remove(this.#path)
     this.#files.syncDirectory(this.#files.root)
   }
@@ -84,10 +87,10 @@ export class MissingRecords {
   }
 }
 
-const none: readonly MissingRange[] = []
-const nameOf = ({ topic, partition }: TopicPartition): string => partitionDirectoryName(topic, partition)
+const noRanges: readonly MissingRange[] = []
+const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionDirectoryName(topic, partition)
 
-/** A text checkpoint with the lines `topic partition kind from to`. */
+/** Encodes a text checkpoint with the lines `topic partition kind from to`, for example "orders 3 gap 100 200". */
 export const encodeLosses = (losses: readonly PartitionLoss[]): string =>
   encodeLines(
     losses.flatMap(({ topic, partition, ranges }) =>
@@ -99,13 +102,14 @@ export const encodeLosses = (losses: readonly PartitionLoss[]): string =>
 export function decodeLosses(text: string): PartitionLoss[] {
   const losses = new Map<string, TopicPartition & { ranges: MissingRange[] }>()
   for (const line of decodeLines(text)) {
-    const [topic, partitionText, kindText, from, to, ...rest] = line.trim().split(/\s+/)
-    const kind = missingRangeKinds.find(known => known === kindText)
-    if (topic === undefined || kind === undefined || rest.length > 0) throw new CorruptCheckpoint(`malformed line: ${line}`)
+    const [topic, partitionText, kindText, from, to, ...extraFields] = line.trim().split(/\s+/)
+    const kind = missingRangeKinds.find(candidate => candidate === kindText)
+    if (topic === undefined || kind === undefined || extraFields.length > 0)
+      throw new CorruptCheckpoint(`malformed line: ${line}`)
     const partition = parseInteger(partitionText)
-    const loss = losses.get(nameOf({ topic, partition })) ?? { topic, partition, ranges: [] }
+    const loss = losses.get(toPartitionName({ topic, partition })) ?? { topic, partition, ranges: [] }
     loss.ranges.push({ kind, from: parseInteger(from), to: parseInteger(to) })
-    losses.set(nameOf(loss), loss)
+    losses.set(toPartitionName(loss), loss)
   }
   return [...losses.values()]
 }

@@ -5,6 +5,7 @@ import {
   batchLastOffset,
   batchLeaderEpoch,
   batchMagic,
+  batchOverheadBytes,
   batchSizeBytes,
   currentMagic,
 } from '../../../kafka/records/batch-header.ts'
@@ -22,6 +23,7 @@ interface RecoveryTargets {
   readonly crc32c: Crc32c
   readonly compression: Compression
   readonly producers: ProducerStates
+  /** Undefined if the leader epochs need not be rebuilt. */
   readonly epochs: EpochCache | undefined
   readonly indexIntervalBytes: number
   onProgress?(bytes: number): void
@@ -30,8 +32,9 @@ interface RecoveryTargets {
 }
 
 /**
- * DISK-31: checks every batch of the segment, including its CRC, and rebuilds indexes, epochs and producers. At the first invalid
- * batch it truncates the segment, and `isWhole` is false.
+ * Checks every batch of the segment, including its CRC, and rebuilds indexes, epochs and producers (DISK-31 in docs/rules). At
+ * the first invalid batch it truncates the segment, and `isWhole` is false. `nextOffset` is the lowest offset that the segment
+ * may start with, and in the result the offset after its last valid batch.
  */
 export function recoverSegment(
   segment: Segment,
@@ -40,46 +43,52 @@ export function recoverSegment(
 ): { isWhole: boolean; nextOffset: number } {
   const fileBytes = targets.files.sizeOf(segment.logPath)
   segment.forgetContent()
-  let next = Math.max(nextOffset, segment.baseOffset)
+  let expectedOffset = Math.max(nextOffset, segment.baseOffset)
   let position = 0
   let block = new Uint8Array(Math.min(blockBytesMin, fileBytes))
   while (position < fileBytes) {
-    const read = targets.files.read(segment.logPath, block.subarray(0, Math.min(block.length, fileBytes - position)), position)
-    const walked = takeValidBatches(segment, block.subarray(0, read), next, targets)
-    next = walked.nextOffset
-    position += walked.bytes
-    targets.onProgress?.(walked.bytes)
-    if (walked.isBroken) break
-    if (walked.bytes > 0) continue
+    const readBytes = targets.files.read(
+      segment.logPath,
+      block.subarray(0, Math.min(block.length, fileBytes - position)),
+      position,
+    )
+    const blockResult = replayValidBatches(segment, block.subarray(0, readBytes), expectedOffset, targets)
+    expectedOffset = blockResult.nextOffset
+    position += blockResult.bytes
+    targets.onProgress?.(blockResult.bytes)
+    if (blockResult.isBroken) break
+    if (blockResult.bytes > 0) continue
     // The block held no complete batch. Read it again with a larger block if that is the only reason.
-    const batchBytes = readFirstBatchSize(block.subarray(0, read))
+    const batchBytes = readFirstBatchSize(block.subarray(0, readBytes))
     if (batchBytes <= block.length || batchBytes > fileBytes - position) break
     block = new Uint8Array(batchBytes)
   }
   const isWhole = position === fileBytes
   if (!isWhole) {
-    targets.beforeCut(position, next)
-    segment.cutTo(position, next)
+    targets.beforeCut(position, expectedOffset)
+    segment.cutTo(position, expectedOffset)
   }
-  return { isWhole, nextOffset: next }
+  return { isWhole, nextOffset: expectedOffset }
 }
 
 /** Returns 0 if the bytes end before the batch's length field does. */
-const readFirstBatchSize = (bytes: Uint8Array): number => (bytes.length < 12 ? 0 : batchSizeBytes(bytes, 0))
+const readFirstBatchSize = (bytes: Uint8Array): number => (bytes.length < batchOverheadBytes ? 0 : batchSizeBytes(bytes, 0))
 
-function takeValidBatches(segment: Segment, bytes: Uint8Array, nextOffset: number, targets: RecoveryTargets) {
-  let next = nextOffset
+/** Adds the complete batches in `bytes` to the segment's indexes, the epochs and the producers, up to the first invalid one. */
+function replayValidBatches(segment: Segment, bytes: Uint8Array, nextOffset: number, targets: RecoveryTargets) {
+  let expectedOffset = nextOffset
   let at = 0
   for (let end = batchEnd(bytes, 0); end !== -1; at = end, end = batchEnd(bytes, at)) {
-    if (!isValidBatch(segment, bytes, at, next, targets.crc32c)) return { bytes: at, nextOffset: next, isBroken: true }
+    if (!isValidBatch(segment, bytes, at, expectedOffset, targets.crc32c))
+      return { bytes: at, nextOffset: expectedOffset, isBroken: true }
     segment.noteBatch(bytes, at, targets.indexIntervalBytes)
     const epoch = batchLeaderEpoch(bytes, at)
     if (epoch >= 0) targets.epochs?.assign(epoch, batchBaseOffset(bytes, at))
-    const aborted = noteProducerOf(targets.producers, bytes, at, targets.compression)
-    if (aborted !== undefined) segment.transactionIndex.append(aborted)
-    next = batchLastOffset(bytes, at) + 1
+    const abortedTransaction = noteProducerOf(targets.producers, bytes, at, targets.compression)
+    if (abortedTransaction !== undefined) segment.transactionIndex.append(abortedTransaction)
+    expectedOffset = batchLastOffset(bytes, at) + 1
   }
-  return { bytes: at, nextOffset: next, isBroken: false }
+  return { bytes: at, nextOffset: expectedOffset, isBroken: false }
 }
 
 function isValidBatch(segment: Segment, bytes: Uint8Array, at: number, nextOffset: number, crc32c: Crc32c): boolean {

@@ -1,3 +1,6 @@
+// One segment of a partition's log. In this file, `position` is a byte position in the `.log` file, and `at` is the start of a
+// batch within a buffer. A visitor of `scanHeaders` returns false to stop the scan. Ids such as DISK-36 refer to docs/rules.
+
 import { segmentFileName, type SegmentFileKind } from '../../../kafka/model/file-names.ts'
 import { batchBaseOffset, batchLastOffset, batchMaxTimestamp, batchSizeBytes } from '../../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../../kafka/records/batch-iterator.ts'
@@ -10,7 +13,7 @@ import { TransactionIndex } from './transaction-index.ts'
 /** DISK-36: offsets in the indexes are int32 values relative to the base offset. */
 export const offsetRangeMax = 2147483647
 
-/** Enough for the followers and a few consumers. */
+/** How many ends of recent reads are remembered: enough for the followers and a few consumers. */
 const readEndsMax = 8
 
 interface SegmentLocation {
@@ -161,20 +164,20 @@ export class Segment {
 
   /** The first batch whose last offset is >= `offset`; undefined after the end. */
   locate(offset: number): BatchLocation | undefined {
-    let found: BatchLocation | undefined
+    let batchLocation: BatchLocation | undefined
     this.scanHeaders(this.offsetIndex.positionBefore(offset), (bytes, at, position) => {
       if (batchLastOffset(bytes, at) < offset) return true
-      found = { position, sizeBytes: batchSizeBytes(bytes, at), baseOffset: batchBaseOffset(bytes, at) }
+      batchLocation = { position, sizeBytes: batchSizeBytes(bytes, at), baseOffset: batchBaseOffset(bytes, at) }
       return false
     })
-    return found
+    return batchLocation
   }
 
   /** Position at which a read from `offset` begins. No look-up is needed where a recent read ended. Undefined after the end. */
   readStart(offset: number): number | undefined {
-    const known = this.#readEnds.findLast(end => end.offset === offset)
-    if (known === undefined) return this.locate(offset)?.position
-    return known.position < this.#sizeBytes ? known.position : undefined
+    const readEnd = this.#readEnds.findLast(end => end.offset === offset)
+    if (readEnd === undefined) return this.locate(offset)?.position
+    return readEnd.position < this.#sizeBytes ? readEnd.position : undefined
   }
 
   noteReadEnd(offset: number, position: number): void {
@@ -185,25 +188,25 @@ export class Segment {
   read(position: number, sizeBytes: number, allocate?: (sizeBytes: number) => Uint8Array): Uint8Array {
     const wantedBytes = Math.min(sizeBytes, this.#sizeBytes - position)
     const bytes = allocate?.(wantedBytes) ?? new Uint8Array(wantedBytes)
-    const read = this.#files.read(this.logPath, bytes, position)
-    return read === bytes.length ? bytes : bytes.subarray(0, read)
+    const readBytes = this.#files.read(this.logPath, bytes, position)
+    return readBytes === bytes.length ? bytes : bytes.subarray(0, readBytes)
   }
 
   /** The offset after the last batch. */
   nextOffset(): number {
-    let next = this.offsetIndex.file.count === 0 ? this.baseOffset : this.offsetIndex.lastOffset() + 1
+    let endOffset = this.offsetIndex.file.count === 0 ? this.baseOffset : this.offsetIndex.lastOffset() + 1
     this.scanHeaders(this.offsetIndex.lastPosition(), (bytes, at) => {
-      next = batchLastOffset(bytes, at) + 1
+      endOffset = batchLastOffset(bytes, at) + 1
     })
-    return next
+    return endOffset
   }
 
   /** Removes every batch that contains or follows `offset`. Returns the base offset of the first one removed, or undefined. */
   truncateTo(offset: number): number | undefined {
-    const start = this.locate(offset)
-    if (start === undefined) return undefined
-    this.cutTo(start.position, start.baseOffset)
-    return start.baseOffset
+    const firstRemovedBatch = this.locate(offset)
+    if (firstRemovedBatch === undefined) return undefined
+    this.cutTo(firstRemovedBatch.position, firstRemovedBatch.baseOffset)
+    return firstRemovedBatch.baseOffset
   }
 
   /** Removes everything from `position` on. `nextOffset` is the offset after the last batch that stays. */
@@ -247,16 +250,17 @@ export class Segment {
     this.#firstBatchTimestampMs = undefined
   }
 
+  /** Prepares the segment for appends, by preallocating its index files. */
   activate(indexBytesMax: number): void {
     this.#isActive = true
-    const floorTo = (entryBytes: number) => Math.floor(indexBytesMax / entryBytes) * entryBytes
-    this.offsetIndex.file.presize(floorTo(offsetIndexEntryBytes))
-    this.timeIndex.file.presize(floorTo(timeIndexEntryBytes))
+    const roundDownToEntries = (entryBytes: number) => Math.floor(indexBytesMax / entryBytes) * entryBytes
+    this.offsetIndex.file.presize(roundDownToEntries(offsetIndexEntryBytes))
+    this.timeIndex.file.presize(roundDownToEntries(timeIndexEntryBytes))
   }
 
   /**
-   * No appends will follow (a new segment, or closing). Writes the final maximum to the time index and cuts the indexes to their
-   * used size.
+   * Call it when no more appends will follow, at a roll or when the log closes. Writes the largest timestamp to the time index,
+   * and trims the index files to their used size.
    */
   seal(): void {
     this.#isActive = false
@@ -291,7 +295,7 @@ export class Segment {
       if (this.#files.exists(path)) await this.#files.syncInBackground(path, { toleratesLocks: true })
   }
 
-  /** Throws DiskError `busy` if one of its files is locked. */
+  /** Opens all its files in advance. Throws DiskError `busy` if another program has locked one of them. */
   open(): void {
     this.#files.openAll(this.filePaths)
   }

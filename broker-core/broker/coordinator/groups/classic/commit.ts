@@ -9,7 +9,10 @@ import { type ClassicGroup, emptyClassicGroup, memberRefusal } from './classic-g
 import { ClassicDraft } from './draft.ts'
 import { touchSession } from './membership.ts'
 
-/** OffsetCommit and TxnOffsetCommit of a classic group: OFF-01, OFF-02, TXN-08, TXN-09. */
+/**
+ * Handles OffsetCommit and TxnOffsetCommit for a classic group (OFF-01, OFF-02, TXN-08 and TXN-09 in docs/rules). Returns a
+ * decision: the state changes to store (`facts`), the response, and the renewed session timer. A missing group is created.
+ */
 export function decideCommit(
   group: ClassicGroup | undefined,
   command: CommitOffsetsCommand,
@@ -18,23 +21,25 @@ export function decideCommit(
 ): GroupDecision {
   const refusal = group === undefined ? absentGroupRefusal(command) : commitRefusal(group, command)
   if (refusal !== undefined) return answer(command.ticket, refusal)
-  const draft = new ClassicDraft(group ?? emptyClassicGroup(command.groupId, nowMs), nowMs, group === undefined)
+  const isNewGroup = group === undefined
+  const draft = new ClassicDraft(group ?? emptyClassicGroup(command.groupId, nowMs), nowMs, isNewGroup)
   touchSession(draft, command.memberId)
   const sessionUpdate = draft.decision()
-  const written = writeOffsets(command, nowMs, settings)
+  const offsetUpdate = writeOffsets(command, nowMs, settings)
   return {
     ...sessionUpdate,
-    facts: [...sessionUpdate.facts, ...written.facts],
-    replies: [replyTo(command.ticket, written.errors)],
+    facts: [...sessionUpdate.facts, ...offsetUpdate.facts],
+    replies: [replyTo(command.ticket, offsetUpdate.errors)],
   }
 }
 
 function commitRefusal(group: ClassicGroup, command: CommitOffsetsCommand): KafkaErrorName | undefined {
   const { generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = command
   const isTransactional = command.producer !== undefined
+  // Admin clients and consumers that use assign() send no generation. They may commit while the group has no members.
   if (generationId < 0 && group.state === 'Empty') return undefined
-  const namesMember = generationId >= 0 || memberId !== '' || groupInstanceId !== null
-  if (namesMember) {
+  const isFromMember = generationId >= 0 || memberId !== '' || groupInstanceId !== null
+  if (isFromMember) {
     const refusal = memberRefusal(group, command)
     if (refusal !== undefined) return refusal
     if (generationId !== group.generationId) return 'ILLEGAL_GENERATION'

@@ -5,7 +5,7 @@ import type { BoundedSetting, GroupSettings } from '../settings.ts'
 export interface GroupContext {
   readonly settings: GroupSettings
   readonly metadata: Pick<CoordinatorMetadata, 'topic' | 'topicById' | 'topicNames' | 'partitionRacks' | 'groupConfig'>
-  /** Increases with every change of topics. */
+  /** A counter that increases with every change of topics. It is unrelated to the feature `metadata.version`. */
   metadataVersion(): number
 }
 
@@ -17,7 +17,7 @@ export interface GroupCaller {
   readonly apiVersion: number
 }
 
-/** CG-13: the group's own setting, within the broker's limits. */
+/** CG-13: returns a consumer group's own setting, clamped to the broker's limits, or else the broker's default. */
 export function sessionTimeoutMs({ metadata, settings }: GroupContext, groupId: string): number {
   const configured = parseSetting(metadata.groupConfig(groupId).get('consumer.session.timeout.ms'))
   if (configured === undefined) return settings.consumerSessionTimeoutMs
@@ -44,9 +44,9 @@ export const shareTimeMs = (context: GroupContext, groupId: string, name: keyof 
 export const streamsSetting = (context: GroupContext, groupId: string, name: keyof GroupSettings['streams']): number =>
   readSetting(context.settings.streams[name], context.metadata.groupConfig(groupId).get(`streams.${name}`))
 
-function readSetting({ usual, min, max }: BoundedSetting, own: string | undefined): number {
-  const configured = parseSetting(own)
-  return configured === undefined ? usual() : Math.min(Math.max(configured, min), max)
+function readSetting({ usual: getBrokerDefault, min, max }: BoundedSetting, groupValue: string | undefined): number {
+  const configured = parseSetting(groupValue)
+  return configured === undefined ? getBrokerDefault() : Math.min(Math.max(configured, min), max)
 }
 
 const parseSetting = (text: string | undefined): number | undefined =>

@@ -24,7 +24,7 @@ interface Heartbeat {
 
 interface Membership {
   readonly members: ReadonlyMap<string, EpochMember>
-  /** The member that has the instance id of the heartbeat. */
+  /** The static member that currently holds the heartbeat's `group.instance.id`, if any. */
   readonly holder: EpochMember | undefined
   readonly sizeMax: number
 }
@@ -33,7 +33,7 @@ interface Membership {
 export function checkMember({ members, holder, sizeMax }: Membership, heartbeat: Heartbeat): Rejection | undefined {
   const { memberId, memberEpoch } = heartbeat
   const member = members.get(memberId)
-  // CG-09: a replacement does not make the group larger.
+  // CG-09: a static member that replaces the holder of its instance id does not make the group larger.
   const isNew = member === undefined && holder === undefined
   if (isNew && members.size >= Math.min(sizeMax, membersPerGroupMax))
     return { error: 'GROUP_MAX_SIZE_REACHED', message: `The group has ${members.size} members already.` }
@@ -52,12 +52,17 @@ function checkInstance(holder: EpochMember | undefined, { instanceId, memberEpoc
     if (holder === undefined) return { error: 'UNKNOWN_MEMBER_ID', message: `Instance ${instanceId} is unknown.` }
     return { error: 'FENCED_INSTANCE_ID', message: `Instance ${instanceId} is another member now.` }
   }
-  // Classic members do not report that they leave (GRP-11), so their instances are taken over as in a classic group.
-  if (holder === undefined || holder.epoch === staticLeaveEpoch || holder.classic) return undefined
+  // The instance id is available if its holder has left temporarily. Classic members do not report that they leave (GRP-11), so their
+  // instance ids can always be taken over, as in a classic group.
+  const isInstanceAvailable = holder === undefined || holder.epoch === staticLeaveEpoch || Boolean(holder.classic)
+  if (isInstanceAvailable) return undefined
   return { error: 'UNRELEASED_INSTANCE_ID', message: `Instance ${instanceId} is in use.` }
 }
 
-/** CG-07: the previous epoch is also accepted, in case the response with the new one was lost. */
+/**
+ * CG-07: the previous epoch is also accepted, in case the response with the new one was lost. The member must then own only
+ * partitions that are still assigned to it.
+ */
 function checkEpoch(member: EpochMember, { memberEpoch, ownedPartitions }: Heartbeat): Rejection | undefined {
   if (memberEpoch === member.epoch) return undefined
   const isLostResponse = memberEpoch === member.previousEpoch && isWithin(ownedPartitions, member.assigned)

@@ -5,18 +5,21 @@ export interface TopicIdPartitions {
   readonly partitions: readonly number[]
 }
 
-/** A state's index in this list is the number that Kafka stores for it. */
+/**
+ * The reconciliation states of KIP-848. An `unrevoked` member must still give up partitions. An `unreleased` member is waiting
+ * for partitions that other members have not given up yet. A state's index in this list is the number that Kafka stores for it.
+ */
 export const memberStates = ['stable', 'unrevoked', 'unreleased'] as const
 
 export type MemberState = (typeof memberStates)[number]
 
-/** For each partition the member epoch in which it was assigned; by topic id. */
+/** A member's partitions: topic id → partition → the member epoch in which the partition was assigned. */
 export type Owned = ReadonlyMap<string, ReadonlyMap<number, number>>
 
 /** Partitions by topic id. */
 export type TargetAssignment = ReadonlyMap<string, ReadonlySet<number>>
 
-/** A member's progress towards its target. */
+/** How far a member has come in reconciling its partitions with its target assignment. */
 export interface MemberProgress {
   readonly epoch: number
   /** Also accepted, in case the response with the new epoch was lost (CG-07). */

@@ -15,15 +15,22 @@ export function hashTopicMetadata(topics: ReadonlySet<string>, { metadata }: Gro
   return topics.size === 0 ? 0n : hashLines(lines)
 }
 
-/** A 53-bit hash from two FNV-like halves. It is stored with the group, and only has to detect changes. */
+const fnvPrime = 0x01000193
+/** A multiplier from MurmurHash3, so that the two halves of the hash differ. */
+const murmurMultiplier = 0x85ebca6b
+const highSeed = 0x9dc5811c
+/** 21 bits of the high half and 32 of the low half fit into a safe integer. */
+const highMask = 2 ** 21 - 1
+
+/** Returns a 53-bit hash made of two FNV-like halves. It is stored with the group, and only has to detect changes. */
 export function hashLines(lines: readonly string[]): bigint {
-  let high = 0x9dc5811c
-  let low = 0x01000193
+  let high = highSeed
+  let low = fnvPrime
   for (const line of lines) {
     for (let i = 0; i < line.length; i++) {
-      low = Math.imul(low ^ line.charCodeAt(i), 0x01000193)
-      high = Math.imul(high ^ line.charCodeAt(i), 0x85ebca6b) ^ (low >>> 13)
+      low = Math.imul(low ^ line.charCodeAt(i), fnvPrime)
+      high = Math.imul(high ^ line.charCodeAt(i), murmurMultiplier) ^ (low >>> 13)
     }
   }
-  return BigInt((high & 0x1fffff) * 0x1_0000_0000 + (low >>> 0))
+  return BigInt((high & highMask) * 2 ** 32 + (low >>> 0))
 }

@@ -9,6 +9,6 @@ export const decodeOwned = (stored: readonly StoredPartitions[], epoch: number):
   new Map(
     stored.map(({ topicId, partitions, assignmentEpochs }) => [
       topicId,
-      new Map(partitions.map((partition, at) => [partition, assignmentEpochs?.[at] ?? epoch])),
+      new Map(partitions.map((partition, index) => [partition, assignmentEpochs?.[index] ?? epoch])),
     ]),
   )

@@ -1,8 +1,13 @@
+// The state of a consumer group (KIP-848), and how it changes. A *fact* is one change, and usually corresponds to one record in
+// `__consumer_offsets`. *Soft state* is kept only in memory, and is lost when the coordinator moves. Example: the fact `{ kind:
+// 'consumer-member', memberId: 'a', member: undefined }` is the tombstone of member a, and `evolveConsumerGroup` returns the
+// group without that member. Ids such as CG-11 refer to docs/rules.
+
 import { freshProgress, type MemberProgress, type TargetAssignment } from '../common/members.ts'
 import { withEntry } from '../common/with-entry.ts'
 import type { ClassicProtocol } from '../classic/classic-group.ts'
 
-/** What a member asked for. */
+/** The subscription and client details that a member has sent. */
 export interface MemberMetadata {
   readonly instanceId: string | null
   readonly rackId: string | null
@@ -37,7 +42,10 @@ export interface ConsumerGroup {
   /** Soft state: the metadata version that the hash was last compared with; -1 for never. */
   readonly seenVersion: number
   readonly targetEpoch: number
-  /** When the target was computed, or the last member left: then the group has been empty since that time (OFF-05). */
+  /**
+   * When the target assignment was computed. For an empty group, when its last member left, which starts offset retention
+   * (OFF-05).
+   */
   readonly targetSinceMs: number
   /** Soft state: classic members that were asked to join again, or have not synced yet. */
   readonly awaited: ReadonlySet<string>
@@ -51,28 +59,28 @@ export interface ConsumerGroup {
   readonly regexes: ReadonlyMap<string, ResolvedRegex>
 }
 
-interface OfGroup {
+interface GroupKey {
   readonly groupId: string
 }
 
-interface OfMember extends OfGroup {
+interface MemberKey extends GroupKey {
   readonly memberId: string
 }
 
 /** Changes of a consumer group, one for each of Kafka's records; undefined stands for the tombstone. */
 export type ConsumerFact =
-  | (OfGroup & { readonly kind: 'consumer-epoch'; readonly epoch: number | undefined; readonly metadataHash: bigint })
-  | (OfMember & { readonly kind: 'consumer-member'; readonly member: MemberMetadata | undefined })
-  | (OfGroup & { readonly kind: 'consumer-target-epoch'; readonly epoch: number | undefined; readonly timestampMs: number })
-  | (OfMember & { readonly kind: 'consumer-target'; readonly target: TargetAssignment | undefined })
-  | (OfMember & { readonly kind: 'consumer-current'; readonly progress: MemberProgress | undefined })
-  | (OfGroup & { readonly kind: 'consumer-regex'; readonly regex: string; readonly resolved: ResolvedRegex | undefined })
+  | (GroupKey & { readonly kind: 'consumer-epoch'; readonly epoch: number | undefined; readonly metadataHash: bigint })
+  | (MemberKey & { readonly kind: 'consumer-member'; readonly member: MemberMetadata | undefined })
+  | (GroupKey & { readonly kind: 'consumer-target-epoch'; readonly epoch: number | undefined; readonly timestampMs: number })
+  | (MemberKey & { readonly kind: 'consumer-target'; readonly target: TargetAssignment | undefined })
+  | (MemberKey & { readonly kind: 'consumer-current'; readonly progress: MemberProgress | undefined })
+  | (GroupKey & { readonly kind: 'consumer-regex'; readonly regex: string; readonly resolved: ResolvedRegex | undefined })
   /** Soft state: a classic member was asked to join again, and has limited time. */
-  | (OfMember & { readonly kind: 'consumer-awaited'; readonly isAwaited: boolean })
+  | (MemberKey & { readonly kind: 'consumer-awaited'; readonly isAwaited: boolean })
   /** Soft state: a member was told of a change of its assignment, and has not reported it back yet. */
-  | (OfMember & { readonly kind: 'consumer-unconfirmed'; readonly isUnconfirmed: boolean })
+  | (MemberKey & { readonly kind: 'consumer-unconfirmed'; readonly isUnconfirmed: boolean })
   /** Soft state: the metadata that the group was last compared with. */
-  | (OfGroup & { readonly kind: 'consumer-seen'; readonly version: number })
+  | (GroupKey & { readonly kind: 'consumer-seen'; readonly version: number })
 
 export const emptyConsumerGroup = (groupId: string): ConsumerGroup => ({
   type: 'consumer',
@@ -107,6 +115,7 @@ export function topicsOfMember(
   return topics
 }
 
+/** The placeholder for a member whose assignment record is loaded before its metadata record. */
 const unknownMetadata: MemberMetadata = {
   instanceId: null,
   rackId: null,
@@ -120,48 +129,59 @@ const unknownMetadata: MemberMetadata = {
 }
 
 /**
- * The group after a fact; undefined when it no longer exists. It must never fail, because compaction may leave a member's records
- * in any order, and tombstones of missing ones.
+ * Returns the group after a fact, or undefined if the group does not exist afterwards. It must never fail: after compaction, a
+ * member's records may come in any order, and there may be tombstones for members or groups that do not exist.
  */
-export function evolveConsumerGroup(present: ConsumerGroup | undefined, fact: ConsumerFact): ConsumerGroup | undefined {
-  const group = present ?? emptyConsumerGroup(fact.groupId)
+export function evolveConsumerGroup(existingGroup: ConsumerGroup | undefined, fact: ConsumerFact): ConsumerGroup | undefined {
+  const group = existingGroup ?? emptyConsumerGroup(fact.groupId)
   switch (fact.kind) {
     case 'consumer-epoch':
       return fact.epoch === undefined ? undefined : { ...group, epoch: fact.epoch, metadataHash: fact.metadataHash }
     case 'consumer-seen':
       return { ...group, seenVersion: fact.version }
     case 'consumer-awaited':
-      if (present === undefined || present.awaited.has(fact.memberId) === fact.isAwaited) return present
-      return { ...present, awaited: withMark(present.awaited, fact.memberId, fact.isAwaited) }
+      if (existingGroup === undefined || existingGroup.awaited.has(fact.memberId) === fact.isAwaited) return existingGroup
+      return { ...existingGroup, awaited: withMemberId(existingGroup.awaited, fact.memberId, { isIncluded: fact.isAwaited }) }
     case 'consumer-unconfirmed':
-      return present && { ...present, unconfirmed: withMark(present.unconfirmed, fact.memberId, fact.isUnconfirmed) }
+      if (existingGroup === undefined) return undefined
+      return {
+        ...existingGroup,
+        unconfirmed: withMemberId(existingGroup.unconfirmed, fact.memberId, { isIncluded: fact.isUnconfirmed }),
+      }
     case 'consumer-target-epoch':
-      if (fact.epoch === undefined && present === undefined) return undefined
+      if (fact.epoch === undefined && existingGroup === undefined) return undefined
       return { ...group, targetEpoch: fact.epoch ?? 0, targetSinceMs: fact.timestampMs }
     case 'consumer-target':
-      if (fact.target === undefined && present === undefined) return undefined
+      if (fact.target === undefined && existingGroup === undefined) return undefined
       return { ...group, targets: withEntry(group.targets, fact.memberId, fact.target) }
     case 'consumer-regex':
-      if (fact.resolved === undefined && present === undefined) return undefined
+      if (fact.resolved === undefined && existingGroup === undefined) return undefined
       return { ...group, regexes: withEntry(group.regexes, fact.regex, fact.resolved) }
     case 'consumer-member':
-      return fact.member === undefined ? withoutMember(present, fact.memberId) : withMember(group, fact.memberId, fact.member)
+      return fact.member === undefined
+        ? withoutMember(existingGroup, fact.memberId)
+        : withMember(group, fact.memberId, fact.member)
     case 'consumer-current': {
-      const member = present?.members.get(fact.memberId)
-      if (fact.progress === undefined && member === undefined) return present
+      const member = existingGroup?.members.get(fact.memberId)
+      if (fact.progress === undefined && member === undefined) return existingGroup
       const progress = fact.progress ?? freshProgress
       return withMember(group, fact.memberId, { ...unknownMetadata, ...member, ...progress })
     }
   }
 }
 
-function withMember(group: ConsumerGroup, memberId: string, part: MemberMetadata & Partial<MemberProgress>): ConsumerGroup {
-  const before = group.members.get(memberId)
-  const member: ConsumerMember = { ...freshProgress, ...before, ...part, memberId }
+function withMember(
+  group: ConsumerGroup,
+  memberId: string,
+  memberFields: MemberMetadata & Partial<MemberProgress>,
+): ConsumerGroup {
+  const previousMember = group.members.get(memberId)
+  const member: ConsumerMember = { ...freshProgress, ...previousMember, ...memberFields, memberId }
   // CG-09: a member can rejoin with another instance id.
   const { instanceId } = member
   let { staticMembers } = group
-  if (before !== undefined && before.instanceId !== instanceId) staticMembers = withoutInstance(group, before)
+  if (previousMember !== undefined && previousMember.instanceId !== instanceId)
+    staticMembers = withoutInstance(group, previousMember)
   if (instanceId !== null && staticMembers.get(instanceId) !== memberId)
     staticMembers = withEntry(staticMembers, instanceId, memberId)
   return { ...group, members: new Map(group.members).set(memberId, member), staticMembers }
@@ -172,13 +192,14 @@ function withoutMember(group: ConsumerGroup | undefined, memberId: string): Cons
   if (group === undefined || member === undefined) return group
   return {
     ...group,
-    awaited: withMark(group.awaited, memberId, false),
-    unconfirmed: withMark(group.unconfirmed, memberId, false),
+    awaited: withMemberId(group.awaited, memberId, { isIncluded: false }),
+    unconfirmed: withMemberId(group.unconfirmed, memberId, { isIncluded: false }),
     members: withEntry(group.members, memberId, undefined),
     staticMembers: withoutInstance(group, member),
   }
 }
 
+/** Returns the static members without this member's instance id, unless another member has taken that id over. */
 function withoutInstance(
   { staticMembers }: ConsumerGroup,
   { instanceId, memberId }: ConsumerMember,
@@ -187,13 +208,19 @@ function withoutInstance(
   return isHolder ? withEntry(staticMembers, instanceId, undefined) : staticMembers
 }
 
-function withMark(memberIds: ReadonlySet<string>, memberId: string, isMarked: boolean): ReadonlySet<string> {
+/** Returns a copy of the set that includes or excludes `memberId`. */
+function withMemberId(
+  memberIds: ReadonlySet<string>,
+  memberId: string,
+  { isIncluded }: { readonly isIncluded: boolean },
+): ReadonlySet<string> {
   const next = new Set(memberIds)
-  if (isMarked) next.add(memberId)
+  if (isIncluded) next.add(memberId)
   else next.delete(memberId)
   return next
 }
 
+/** Topic id → partition → member id. A group's map of members is immutable, so it can be the cache key. */
 const ownersCache = new WeakMap<ConsumerGroup['members'], ReadonlyMap<string, ReadonlyMap<number, string>>>()
 
 /** CG-05: the member that has a partition or still has to give it up; undefined when the partition is free. */

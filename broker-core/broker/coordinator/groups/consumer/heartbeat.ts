@@ -1,3 +1,8 @@
+// Handles ConsumerGroupHeartbeat (KIP-848) without side effects. The steps record their changes in a *draft*, a working copy of
+// the group. The result is a *decision*: the records to write, the timers to set, and the response for the request's `ticket`.
+// Example: a new member sends epoch 0. It is added, the group epoch increases, a target assignment is computed, and the response
+// has those of its partitions that no other member still owns. Ids such as CG-01 refer to docs/rules.
+
 import { answer } from '../../runtime/machine.ts'
 import { type GroupContext, heartbeatIntervalMs, sessionTimeoutMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
@@ -13,9 +18,9 @@ import { decideConsumerLeave } from './leave.ts'
 import { refreshEpoch, seesAllTopics, updateTarget } from './target.ts'
 import { PatternError, topicPattern } from './topic-pattern.ts'
 
-/** The group for a consumer heartbeat. */
+/** The result of looking up the group id of a heartbeat. */
 export interface FoundGroup {
-  /** Undefined when there is none, or none that this request may turn into a consumer group. */
+  /** Undefined if the group does not exist, or if this request may not convert it to a consumer group. */
   readonly group: ConsumerGroup | undefined
   /** Starts a decision. For a classic group it includes the upgrade to a consumer group (CG-11). */
   draft(): ConsumerDraft
@@ -25,34 +30,35 @@ export interface FoundGroup {
 
 /** ConsumerGroupHeartbeat: CG-01 to CG-10. */
 export function decideConsumerHeartbeat(
-  found: FoundGroup,
+  lookup: FoundGroup,
   command: ConsumerHeartbeatCommand,
   nowMs: number,
   context: GroupContext,
 ): GroupDecision {
-  const { group } = found
+  const { group } = lookup
   const isLeaving = command.memberEpoch === leaveEpoch || command.memberEpoch === staticLeaveEpoch
   if (isLeaving) {
     if (group === undefined) return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND'))
     return decideConsumerLeave(group, command, nowMs, context)
   }
-  if (found.isRefused === true || (group === undefined && command.memberEpoch !== joinEpoch))
+  if (lookup.isRefused === true || (group === undefined && command.memberEpoch !== joinEpoch))
     return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND'))
   const memberId = command.memberId === '' ? command.freshId : command.memberId
   const refusal = memberRefusal(group, { ...command, memberId }, context)
   if (refusal !== undefined) return answer(command.ticket, refusal)
-  const draft = found.draft()
-  const before = group?.members.get(memberId)
+  const draft = lookup.draft()
+  const previousMember = group?.members.get(memberId)
   replaceInstance(draft, memberId, command)
-  if (command.memberEpoch === joinEpoch && before !== undefined) restart(draft, before)
+  if (command.memberEpoch === joinEpoch && previousMember !== undefined) resetAssignment(draft, previousMember)
   const hasNewSubscription = updateMetadata(draft, memberId, command)
-  refreshEpoch(draft, context, nowMs, hasNewSubscription, command.viewer ?? seesAllTopics)
+  refreshEpoch(draft, context, nowMs, { hasChangedMembers: hasNewSubscription, viewer: command.viewer ?? seesAllTopics })
   updateTarget(draft, context, nowMs)
+  // Reconciliation: moves the member's current assignment towards its target.
   advance(draft, memberId, command.ownedPartitions, hasNewSubscription)
   const timeoutMs = sessionTimeoutMs(context, command.groupId)
-  if (before === undefined) draft.sessionTimer(memberId, timeoutMs)
+  if (previousMember === undefined) draft.sessionTimer(memberId, timeoutMs)
   else draft.renewSession(memberId, timeoutMs)
-  noteUnconfirmed(draft, memberId, command, before)
+  trackConfirmation(draft, memberId, command, previousMember)
   draft.reply(command.ticket, buildReply(draft, memberId, command, context))
   return draft.decision()
 }
@@ -65,6 +71,7 @@ export function requestRefusal(
   const invalid = (message: string) => refusedHeartbeat('INVALID_REQUEST', message)
   const { groupId, memberId, memberEpoch, instanceId, rackId, caller } = request
   if (groupId.trim() === '') return invalid("GroupId can't be empty.")
+  // In version 0 the coordinator generates the member id. From version 1 on, the client does (KIP-1082).
   const mayComeWithoutId = caller.apiVersion < 1 && memberEpoch === joinEpoch
   if (memberId.trim() === '' && !mayComeWithoutId) return invalid("MemberId can't be empty.")
   if (instanceId?.trim() === '') return invalid("InstanceId can't be empty.")
@@ -110,7 +117,10 @@ function memberRefusal(
   return rejection && refusedHeartbeat(rejection.error, rejection.message)
 }
 
-/** CG-09: a replacement takes over the position and the target of the instance that left. */
+/**
+ * CG-09: if a static member joins with a new member id, it takes over the current and the target assignment of the member that
+ * held its instance id. Does nothing for any other heartbeat.
+ */
 function replaceInstance(draft: ConsumerDraft, memberId: string, { instanceId, memberEpoch }: ConsumerHeartbeatCommand): void {
   const holderId = instanceId === null ? undefined : draft.group.staticMembers.get(instanceId)
   if (memberEpoch !== joinEpoch || holderId === undefined || holderId === memberId) return
@@ -130,7 +140,7 @@ function replaceInstance(draft: ConsumerDraft, memberId: string, { instanceId, m
 }
 
 /** A member that joins again with its old id has given up all partitions. */
-function restart(draft: ConsumerDraft, { memberId }: ConsumerMember): void {
+function resetAssignment(draft: ConsumerDraft, { memberId }: ConsumerMember): void {
   draft.putProgress(memberId, {
     epoch: joinEpoch,
     previousEpoch: joinEpoch,
@@ -142,34 +152,34 @@ function restart(draft: ConsumerDraft, { memberId }: ConsumerMember): void {
 
 /** Stores what the heartbeat says about its member. Returns true when the group needs a new assignment. */
 function updateMetadata(draft: ConsumerDraft, memberId: string, command: ConsumerHeartbeatCommand): boolean {
-  const before = draft.group.members.get(memberId)
-  const next: MemberMetadata = {
-    instanceId: command.instanceId ?? before?.instanceId ?? null,
-    rackId: command.rackId ?? before?.rackId ?? null,
+  const previousMember = draft.group.members.get(memberId)
+  const nextMetadata: MemberMetadata = {
+    instanceId: command.instanceId ?? previousMember?.instanceId ?? null,
+    rackId: command.rackId ?? previousMember?.rackId ?? null,
     clientId: command.caller.clientId,
     clientHost: command.caller.clientHost,
-    rebalanceTimeoutMs: command.rebalanceTimeoutMs < 0 ? (before?.rebalanceTimeoutMs ?? -1) : command.rebalanceTimeoutMs,
-    subscribedTopics: [...new Set(command.subscribedTopicNames ?? before?.subscribedTopics ?? [])].toSorted(),
-    subscribedRegex: (command.subscribedTopicRegex ?? before?.subscribedRegex) || null,
-    serverAssignor: command.serverAssignor ?? before?.serverAssignor ?? null,
+    rebalanceTimeoutMs: command.rebalanceTimeoutMs < 0 ? (previousMember?.rebalanceTimeoutMs ?? -1) : command.rebalanceTimeoutMs,
+    subscribedTopics: [...new Set(command.subscribedTopicNames ?? previousMember?.subscribedTopics ?? [])].toSorted(),
+    subscribedRegex: (command.subscribedTopicRegex ?? previousMember?.subscribedRegex) || null,
+    serverAssignor: command.serverAssignor ?? previousMember?.serverAssignor ?? null,
     classic: null,
   }
-  if (before !== undefined && isSameMetadata(before, next)) return false
-  draft.putMember(memberId, next)
-  return before === undefined || !sameSubscription(before, next)
+  if (previousMember !== undefined && isSameMetadata(previousMember, nextMetadata)) return false
+  draft.putMember(memberId, nextMetadata)
+  return previousMember === undefined || !hasSameSubscription(previousMember, nextMetadata)
 }
 
-const sameTopics = (left: readonly string[], right: readonly string[]): boolean =>
-  left.length === right.length && left.every((topic, at) => topic === right[at])
+const hasSameTopics = (left: readonly string[], right: readonly string[]): boolean =>
+  left.length === right.length && left.every((topic, index) => topic === right[index])
 
-const sameSubscription = (left: MemberMetadata, right: MemberMetadata): boolean =>
-  sameTopics(left.subscribedTopics, right.subscribedTopics) &&
+const hasSameSubscription = (left: MemberMetadata, right: MemberMetadata): boolean =>
+  hasSameTopics(left.subscribedTopics, right.subscribedTopics) &&
   left.subscribedRegex === right.subscribedRegex &&
   left.serverAssignor === right.serverAssignor &&
   left.rackId === right.rackId
 
 const isSameMetadata = (left: MemberMetadata, right: MemberMetadata): boolean =>
-  sameSubscription(left, right) &&
+  hasSameSubscription(left, right) &&
   left.instanceId === right.instanceId &&
   left.clientId === right.clientId &&
   left.clientHost === right.clientHost &&
@@ -177,19 +187,20 @@ const isSameMetadata = (left: MemberMetadata, right: MemberMetadata): boolean =>
   left.classic === right.classic
 
 /**
- * CG-08: a change is repeated until the member reports it back. librdkafka sends no full request after a heartbeat that timed out, so
- * nobody would ever read a partition that was in its response.
+ * CG-08: marks a member as unconfirmed when its assignment changes, until it reports exactly those partitions as owned. Every
+ * response to an unconfirmed member repeats the assignment. librdkafka sends no full request after a heartbeat that timed out, so
+ * without this, the partitions in a lost response would never be consumed.
  */
-function noteUnconfirmed(
+function trackConfirmation(
   draft: ConsumerDraft,
   memberId: string,
   { memberEpoch, ownedPartitions }: ConsumerHeartbeatCommand,
-  before: ConsumerMember | undefined,
+  previousMember: ConsumerMember | undefined,
 ): void {
   const { groupId, unconfirmed } = draft.group
   const { assigned } = draft.member(memberId)
   const wasUnconfirmed = unconfirmed.has(memberId)
-  const hasChanged = before !== undefined && !sameOwned(before.assigned, assigned)
+  const hasChanged = previousMember !== undefined && !sameOwned(previousMember.assigned, assigned)
   const isStillUnconfirmed = wasUnconfirmed && !isAllOf(ownedPartitions, assigned)
   // A join needs no confirmation, because a member that misses its response joins again.
   const isUnconfirmed = memberEpoch !== joinEpoch && (hasChanged || isStillUnconfirmed)

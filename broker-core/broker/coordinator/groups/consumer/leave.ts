@@ -1,3 +1,6 @@
+// Removes members from a consumer group (KIP-848) when they leave or time out. Changes are recorded in a *draft*, a working copy
+// of the group, and returned as a *decision*: records to write, timers and the response. Ids such as CG-01 refer to docs/rules.
+
 import { answer, nothing } from '../../runtime/machine.ts'
 import { type GroupContext, sessionTimeoutMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
@@ -17,12 +20,13 @@ export function decideConsumerLeave(
   context: GroupContext,
 ): GroupDecision {
   const { instanceId, memberEpoch, memberId, ticket } = command
-  const holderId = instanceId === null ? memberId : group.staticMembers.get(instanceId)
-  const member = holderId === undefined ? undefined : group.members.get(holderId)
-  if (member === undefined) return answer(ticket, leaveReply('UNKNOWN_MEMBER_ID', memberId, 0))
-  if (member.memberId !== memberId) return answer(ticket, leaveReply('FENCED_INSTANCE_ID', memberId, 0))
+  const currentMemberId = instanceId === null ? memberId : group.staticMembers.get(instanceId)
+  const member = currentMemberId === undefined ? undefined : group.members.get(currentMemberId)
+  if (member === undefined) return answer(ticket, leaveReply('UNKNOWN_MEMBER_ID', memberId))
+  if (member.memberId !== memberId) return answer(ticket, leaveReply('FENCED_INSTANCE_ID', memberId))
   const draft = new ConsumerDraft(group, command.groupId)
   if (memberEpoch === staticLeaveEpoch) {
+    // The member keeps its partitions until its session expires, so that the same instance can return without a rebalance.
     draft.putProgress(memberId, {
       ...member,
       epoch: staticLeaveEpoch,
@@ -30,6 +34,7 @@ export function decideConsumerLeave(
       pendingRevocation: nothingOwned,
     })
     draft.sessionTimer(memberId, sessionTimeoutMs(context, command.groupId))
+    // Cancels the timer.
     draft.revocationTimer(memberId, undefined)
   } else {
     fence(draft, memberId, nowMs, context)
@@ -38,7 +43,7 @@ export function decideConsumerLeave(
   return draft.decision()
 }
 
-const leaveReply = (error: GroupHeartbeatReply['error'], memberId: string, memberEpoch: number): GroupHeartbeatReply => ({
+const leaveReply = (error: GroupHeartbeatReply['error'], memberId: string, memberEpoch = 0): GroupHeartbeatReply => ({
   error,
   message: null,
   memberId,
@@ -54,8 +59,9 @@ const leaveReply = (error: GroupHeartbeatReply['error'], memberId: string, membe
 export function fence(draft: ConsumerDraft, memberId: string, nowMs: number, context: GroupContext): void {
   draft.removeMember(memberId)
   if (mayDowngrade(draft.group, context)) downgrade(draft, nowMs, context)
-  else refreshEpoch(draft, context, nowMs, true)
+  else refreshEpoch(draft, context, nowMs, { hasChangedMembers: true })
   const { groupId, members, epoch } = draft.group
+  // The timestamp records when the group became empty, for offset retention.
   if (members.size === 0) draft.emit({ kind: 'consumer-target-epoch', groupId, epoch, timestampMs: nowMs })
 }
 

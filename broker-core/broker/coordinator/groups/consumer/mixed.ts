@@ -1,3 +1,8 @@
+// Serves members that use the classic protocol (JoinGroup, SyncGroup, Heartbeat, LeaveGroup) in a KIP-848 consumer group, as
+// happens during a rolling migration. JoinGroup acts like a full ConsumerGroupHeartbeat, the generation id is the member epoch,
+// and the coordinator assigns the partitions instead of a group leader. Changes are recorded in a *draft*, a working copy of the
+// group, and returned as a *decision*: records to write, timers and the response. See CG-11 in docs/rules.
+
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { answer } from '../../runtime/machine.ts'
@@ -16,10 +21,10 @@ import { embeddedAssignment, withTopicIds } from './embedded-assignment.ts'
 import { fence } from './leave.ts'
 import { refreshEpoch, updateTarget } from './target.ts'
 
-/**
- * CG-11: members of the classic protocol in a consumer group. Joining is a full heartbeat, the generation is the member's epoch,
- * and the coordinator assigns partitions instead of a leader.
- */
+/** From this version of JoinGroup on, a dynamic member first gets its id, and then joins again with it (KIP-394). */
+const memberIdRequiredSince = 4
+
+/** JoinGroup: adds or updates the member, reconciles its assignment, and responds at once. */
 export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowMs: number, context: GroupContext): GroupDecision {
   const { caller, groupInstanceId, ticket } = command
   const metadata = command.protocols[0]?.metadata
@@ -29,16 +34,17 @@ export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowM
   if (subscription === undefined) return answer(ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
   const needsMemberId = command.memberId === ''
   const memberId = needsMemberId ? `${groupInstanceId ?? caller.clientId}-${command.freshId}` : command.memberId
-  if (needsMemberId && groupInstanceId === null && caller.apiVersion >= 4) {
+  if (needsMemberId && groupInstanceId === null && caller.apiVersion >= memberIdRequiredSince) {
     return answer(ticket, joinRefusal('MEMBER_ID_REQUIRED', memberId))
   }
   const draft = new ConsumerDraft(group, command.groupId)
-  const replaced = replaceInstance(draft, memberId, groupInstanceId)
+  const replacedMember = replaceInstance(draft, memberId, groupInstanceId)
   const hasNewSubscription = updateSubscription(draft, memberId, command, subscription)
-  refreshEpoch(draft, context, nowMs, hasNewSubscription)
+  refreshEpoch(draft, context, nowMs, { hasChangedMembers: hasNewSubscription })
   updateTarget(draft, context, nowMs)
   advance(draft, memberId, withTopicIds(subscription.ownedPartitions, context.metadata), hasNewSubscription)
   draft.sessionTimer(memberId, command.sessionTimeoutMs)
+  // The member is removed unless it sends SyncGroup within its rebalance timeout.
   draft.rejoinTimer(memberId, command.rebalanceTimeoutMs)
   draft.reply(ticket, {
     ...joinRefusal('NONE', memberId),
@@ -47,29 +53,29 @@ export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowM
     protocolName: command.protocols[0]?.name ?? null,
   })
   // The group becomes classic if this member has replaced the last one that used the consumer protocol.
-  const isLastReplaced = replaced !== undefined && replaced.classic === null && mayDowngrade(draft.group, context)
-  if (isLastReplaced) downgrade(draft, nowMs, context)
+  const shouldDowngrade = replacedMember !== undefined && replacedMember.classic === null && mayDowngrade(draft.group, context)
+  if (shouldDowngrade) downgrade(draft, nowMs, context)
   return draft.decision()
 }
 
 function mixedJoinRefusal(group: ConsumerGroup, command: JoinCommand, { settings }: GroupContext): KafkaErrorName | undefined {
   const { sessionTimeoutMs, groupInstanceId, memberId } = command
-  const isInRange = sessionTimeoutMs >= settings.sessionTimeoutMsMin && sessionTimeoutMs <= settings.sessionTimeoutMsMax
-  if (!isInRange) return 'INVALID_SESSION_TIMEOUT'
+  const isTimeoutInRange = sessionTimeoutMs >= settings.sessionTimeoutMsMin && sessionTimeoutMs <= settings.sessionTimeoutMsMax
+  if (!isTimeoutInRange) return 'INVALID_SESSION_TIMEOUT'
   if (settings.consumerMigrationPolicy === 'disabled') return 'INCONSISTENT_GROUP_PROTOCOL'
-  const holder = groupInstanceId === null ? undefined : group.staticMembers.get(groupInstanceId)
-  const isNew = !group.members.has(memberId) && holder === undefined
+  const holderId = groupInstanceId === null ? undefined : group.staticMembers.get(groupInstanceId)
+  const isNew = !group.members.has(memberId) && holderId === undefined
   const sizeMax = Math.min(settings.consumerGroupSizeMax, membersPerGroupMax)
   if (isNew && group.members.size >= sizeMax) return 'GROUP_MAX_SIZE_REACHED'
-  // GRP-12: a static member with an id was here before; if it no longer exists, it starts again.
-  if (memberId !== '' && groupInstanceId !== null && holder !== memberId) {
-    return holder === undefined ? 'UNKNOWN_MEMBER_ID' : 'FENCED_INSTANCE_ID'
+  // GRP-12: a static member that sends a member id must be the current holder of its instance id.
+  if (memberId !== '' && groupInstanceId !== null && holderId !== memberId) {
+    return holderId === undefined ? 'UNKNOWN_MEMBER_ID' : 'FENCED_INSTANCE_ID'
   }
   if (command.protocolType !== consumerProtocolType) return 'INCONSISTENT_GROUP_PROTOCOL'
   return hasCommonProtocol(group, command) ? undefined : 'INCONSISTENT_GROUP_PROTOCOL'
 }
 
-/** The classic members must have a protocol in common in case the others leave. */
+/** The classic members must have an assignor in common, because the group becomes classic if all other members leave. */
 function hasCommonProtocol(group: ConsumerGroup, command: JoinCommand): boolean {
   return command.protocols.some(({ name }) =>
     [...group.members.values()].every(
@@ -79,20 +85,22 @@ function hasCommonProtocol(group: ConsumerGroup, command: JoinCommand): boolean 
   )
 }
 
-/** GRP-10: a returning instance replaces its former member; undefined when there is none. */
+/**
+ * GRP-10: a static member with a new member id takes over the assignment of the member that held its instance id. Returns that
+ * former member, or undefined if there is none.
+ */
 function replaceInstance(draft: ConsumerDraft, memberId: string, instanceId: string | null): ConsumerMember | undefined {
   const holderId = instanceId === null ? undefined : draft.group.staticMembers.get(instanceId)
   if (holderId === undefined || holderId === memberId) return undefined
   const { groupId } = draft.group
-  const former = draft.member(holderId)
-  const { epoch: _epoch, ...holder } = former
+  const formerMember = draft.member(holderId)
   const target = draft.group.targets.get(holderId) ?? noTarget
   draft.removeMember(holderId)
-  draft.putMember(memberId, { ...holder })
+  draft.putMember(memberId, formerMember)
   draft.emit({ kind: 'consumer-target', groupId, memberId, target })
   const progress = { epoch: joinEpoch, previousEpoch: joinEpoch, state: 'stable', pendingRevocation: nothingOwned } as const
-  draft.putProgress(memberId, { ...progress, assigned: holder.assigned })
-  return former
+  draft.putProgress(memberId, { ...progress, assigned: formerMember.assigned })
+  return formerMember
 }
 
 /** Stores what the join says about its member. Returns true when the group needs a new assignment. */
@@ -102,8 +110,8 @@ function updateSubscription(
   command: JoinCommand,
   subscription: NonNullable<ReturnType<typeof subscriptionIn>>,
 ): boolean {
-  const before = draft.group.members.get(memberId)
-  const next: MemberMetadata = {
+  const previousMember = draft.group.members.get(memberId)
+  const nextMetadata: MemberMetadata = {
     instanceId: command.groupInstanceId,
     rackId: subscription.rackId || null,
     clientId: command.caller.clientId,
@@ -114,16 +122,17 @@ function updateSubscription(
     serverAssignor: null,
     classic: { sessionTimeoutMs: command.sessionTimeoutMs, protocols: command.protocols },
   }
-  draft.putMember(memberId, next)
-  if (before === undefined || before.rackId !== next.rackId || before.subscribedRegex !== null) return true
-  return before.subscribedTopics.join('\0') !== next.subscribedTopics.join('\0')
+  draft.putMember(memberId, nextMetadata)
+  if (previousMember === undefined || previousMember.rackId !== nextMetadata.rackId || previousMember.subscribedRegex !== null)
+    return true
+  return previousMember.subscribedTopics.join('\0') !== nextMetadata.subscribedTopics.join('\0')
 }
 
 /** The classic member that sent the request, or the error when there is none. */
 function classicMemberIn(group: ConsumerGroup, identity: MemberIdentity): ConsumerMember | KafkaErrorName {
   const { groupInstanceId, memberId } = identity
-  const holder = groupInstanceId === null ? memberId : group.staticMembers.get(groupInstanceId)
-  const member = holder === undefined ? undefined : group.members.get(holder)
+  const currentMemberId = groupInstanceId === null ? memberId : group.staticMembers.get(groupInstanceId)
+  const member = currentMemberId === undefined ? undefined : group.members.get(currentMemberId)
   if (member === undefined) return 'UNKNOWN_MEMBER_ID'
   // GRP-12: fence a replaced member, whichever protocol its instance uses now. After UNKNOWN_MEMBER_ID it would rejoin, and take the
   // instance id back.
@@ -137,13 +146,15 @@ export function decideMixedSync(group: ConsumerGroup, command: SyncCommand, { me
   const member = classicMemberIn(group, command)
   if (typeof member === 'string') return answer(ticket, syncRefusal(member))
   if (command.generationId !== member.epoch) return answer(ticket, syncRefusal('ILLEGAL_GENERATION'))
-  const own = member.classic?.protocols[0]
+  const protocol = member.classic?.protocols[0]
   const isOtherType = protocolType !== null && protocolType !== consumerProtocolType
-  const isOtherName = protocolName !== null && protocolName !== own?.name
+  const isOtherName = protocolName !== null && protocolName !== protocol?.name
   if (isOtherType || isOtherName) return answer(ticket, syncRefusal('INCONSISTENT_GROUP_PROTOCOL'))
   const draft = new ConsumerDraft(group, command.groupId)
   draft.sessionTimer(member.memberId, member.classic?.sessionTimeoutMs ?? 0)
-  if (group.epoch > member.epoch && member.state !== 'unrevoked') {
+  // A member that must revoke partitions gets its assignment even in an older epoch, because that tells it what to give up.
+  const mustRejoin = group.epoch > member.epoch && member.state !== 'unrevoked'
+  if (mustRejoin) {
     draft.reply(ticket, syncRefusal('REBALANCE_IN_PROGRESS'))
     return draft.decision()
   }
@@ -151,13 +162,13 @@ export function decideMixedSync(group: ConsumerGroup, command: SyncCommand, { me
   draft.reply(ticket, {
     error: 'NONE',
     protocolType: consumerProtocolType,
-    protocolName: own?.name ?? null,
-    assignment: embeddedAssignment(member.assigned, own?.metadata, metadata),
+    protocolName: protocol?.name ?? null,
+    assignment: embeddedAssignment(member.assigned, protocol?.metadata, metadata),
   })
   return draft.decision()
 }
 
-/** Heartbeat: asks the member to join again when it has partitions to give up or to get, or is behind. */
+/** Heartbeat: tells the member to rejoin if its epoch is outdated, it must revoke partitions, or new ones are free for it. */
 export function decideMixedHeartbeat(
   group: ConsumerGroup,
   command: HeartbeatCommand,
@@ -168,7 +179,7 @@ export function decideMixedHeartbeat(
   if (typeof member === 'string') return answer(command.ticket, member)
   if (command.generationId !== member.epoch) return answer(command.ticket, 'ILLEGAL_GENERATION')
   const draft = new ConsumerDraft(group, command.groupId)
-  refreshEpoch(draft, context, nowMs, false)
+  refreshEpoch(draft, context, nowMs, { hasChangedMembers: false })
   draft.renewSession(member.memberId, member.classic?.sessionTimeoutMs ?? 0)
   const mustRejoin =
     draft.group.epoch > member.epoch ||
@@ -186,22 +197,22 @@ export function decideMixedLeave(
   nowMs: number,
   context: GroupContext,
 ): GroupDecision {
-  const leavers = new Set<string>()
-  const members = command.members.map((identity): LeaveReply['members'][number] => {
+  const leavingIds = new Set<string>()
+  const memberResults = command.members.map((identity): LeaveReply['members'][number] => {
     const { groupInstanceId, memberId } = identity
-    const holder = groupInstanceId === null ? memberId : group.staticMembers.get(groupInstanceId)
-    if (holder === undefined || !group.members.has(holder)) return { ...identity, error: 'UNKNOWN_MEMBER_ID' }
-    if (memberId !== '' && holder !== memberId) return { ...identity, error: 'FENCED_INSTANCE_ID' }
-    leavers.add(holder)
+    const currentMemberId = groupInstanceId === null ? memberId : group.staticMembers.get(groupInstanceId)
+    if (currentMemberId === undefined || !group.members.has(currentMemberId)) return { ...identity, error: 'UNKNOWN_MEMBER_ID' }
+    if (memberId !== '' && currentMemberId !== memberId) return { ...identity, error: 'FENCED_INSTANCE_ID' }
+    leavingIds.add(currentMemberId)
     return { ...identity, error: 'NONE' }
   })
   const draft = new ConsumerDraft(group, command.groupId)
   // Only the last member is fenced, so that the group epoch increases once.
-  const last = [...leavers].at(-1)
-  for (const memberId of leavers) {
-    if (memberId === last) fence(draft, memberId, nowMs, context)
+  const lastLeavingId = [...leavingIds].at(-1)
+  for (const memberId of leavingIds) {
+    if (memberId === lastLeavingId) fence(draft, memberId, nowMs, context)
     else draft.removeMember(memberId)
   }
-  draft.reply(command.ticket, { error: 'NONE', members })
+  draft.reply(command.ticket, { error: 'NONE', members: memberResults })
   return draft.decision()
 }

@@ -1,3 +1,8 @@
+// Maintains the group epoch and the target assignment of a consumer group (KIP-848). Both functions record their changes in a
+// *draft*, a working copy of the group. Example: a subscribed topic grows from 3 to 6 partitions. On the next heartbeat,
+// `refreshEpoch` finds a different metadata hash and increases the group epoch. `updateTarget` then sees that the target
+// assignment is from an older epoch, and runs the assignor. Ids such as CG-03 refer to docs/rules.
+
 import { assignmentIntervalMs, type GroupContext } from '../common/context.ts'
 import { noTarget } from '../common/members.ts'
 import { hashTopicMetadata } from '../common/metadata-hash.ts'
@@ -10,44 +15,51 @@ import { PatternError, topicPattern } from './topic-pattern.ts'
 
 export const seesAllTopics: TopicViewer = { maySee: () => true, version: 0 }
 
-/**
- * CG-03: compares the topics again after they or a member's subscription changed, and increases the group epoch if the result
- * differs. Patterns match only what the user may see, so they are resolved only for a heartbeat, which has a `viewer`.
- */
+interface RefreshOptions {
+  /** A member has joined, left or changed its subscription, so the epoch increases in any case. */
+  readonly hasChangedMembers: boolean
+  /** Tells which topics the sender of a heartbeat is authorized to see. Regex subscriptions are only resolved if it is given. */
+  readonly viewer?: TopicViewer
+}
+
+/** CG-03: increases the group epoch if the members or the metadata of the subscribed topics have changed. */
 export function refreshEpoch(
   draft: ConsumerDraft,
   context: GroupContext,
   nowMs: number,
-  hasChangedMembers: boolean,
-  viewer?: TopicViewer,
+  { hasChangedMembers, viewer }: RefreshOptions,
 ): void {
-  const isStale = draft.group.seenVersion !== versionFor(draft, context, viewer)
+  const isStale = draft.group.seenVersion !== computeTopicsVersion(draft, context, viewer)
   if (!isStale && !hasChangedMembers) return
-  const due = pruneRegexes(draft).filter(regex => isStale || !draft.group.regexes.has(regex))
-  if (viewer !== undefined) resolveRegexes(draft, due, { ...context, viewer }, nowMs)
+  const usedRegexes = pruneRegexes(draft)
+  const regexesToResolve = usedRegexes.filter(regex => isStale || !draft.group.regexes.has(regex))
+  if (viewer !== undefined) resolveRegexes(draft, regexesToResolve, { ...context, viewer }, nowMs)
   const hash = hashTopicMetadata(subscribedTopicsIn(draft.group), context)
   if (hasChangedMembers || hash !== draft.group.metadataHash) draft.bumpEpoch(hash)
-  // Without a viewer the patterns stay outdated, so that the next heartbeat resolves them.
+  // The regexes could not be resolved without a viewer. Leave `seenVersion` as it is, so that the next heartbeat resolves them.
   if (viewer === undefined && draft.group.regexes.size > 0) return
-  const version = versionFor(draft, context, viewer)
+  const version = computeTopicsVersion(draft, context, viewer)
   if (version !== draft.group.seenVersion) draft.emit({ kind: 'consumer-seen', groupId: draft.group.groupId, version })
 }
 
-/** A number that increases when topics change. For a group with patterns, it also increases when permissions do. */
-function versionFor({ group }: ConsumerDraft, context: GroupContext, viewer: TopicViewer | undefined): number {
+/**
+ * Returns a number that increases when topics change. For a group with regex subscriptions, it also increases when permissions
+ * change. The group stores it as `seenVersion`, so that most heartbeats can skip the metadata hash.
+ */
+function computeTopicsVersion({ group }: ConsumerDraft, context: GroupContext, viewer: TopicViewer | undefined): number {
   const permissionsVersion = group.regexes.size > 0 && viewer !== undefined ? viewer.version : 0
   return context.metadataVersion() + permissionsVersion
 }
 
-/** CG-10: returns the patterns of the members, and forgets all others. */
+/** CG-10: removes the resolved regexes that no member uses any more. Returns the regexes that are in use. */
 function pruneRegexes(draft: ConsumerDraft): readonly string[] {
   const { groupId } = draft.group
-  const used = new Set<string>()
-  for (const { subscribedRegex } of draft.group.members.values()) if (subscribedRegex) used.add(subscribedRegex)
+  const usedRegexes = new Set<string>()
+  for (const { subscribedRegex } of draft.group.members.values()) if (subscribedRegex) usedRegexes.add(subscribedRegex)
   for (const regex of draft.group.regexes.keys()) {
-    if (!used.has(regex)) draft.emit({ kind: 'consumer-regex', groupId, regex, resolved: undefined })
+    if (!usedRegexes.has(regex)) draft.emit({ kind: 'consumer-regex', groupId, regex, resolved: undefined })
   }
-  return [...used]
+  return [...usedRegexes]
 }
 
 /** CG-10: resolves patterns against the existing topics that the viewer may see. */
@@ -59,16 +71,18 @@ function resolveRegexes(
 ): void {
   const { groupId } = draft.group
   for (const regex of regexes) {
-    const present = draft.group.regexes.get(regex)
+    const previousResult = draft.group.regexes.get(regex)
     const topics = matchingTopics(regex, metadata).filter(name => viewer.maySee(name))
-    const isSame =
-      present !== undefined && present.topics.length === topics.length && topics.every((name, at) => name === present.topics[at])
-    if (isSame) continue
+    const isUnchanged =
+      previousResult !== undefined &&
+      previousResult.topics.length === topics.length &&
+      topics.every((name, index) => name === previousResult.topics[index])
+    if (isUnchanged) continue
     draft.emit({
       kind: 'consumer-regex',
       groupId,
       regex,
-      resolved: { topics, version: (present?.version ?? 0) + 1, timestampMs: nowMs },
+      resolved: { topics, version: (previousResult?.version ?? 0) + 1, timestampMs: nowMs },
     })
   }
 }
@@ -85,28 +99,33 @@ function matchingTopics(regex: string, metadata: GroupContext['metadata']): read
 }
 
 /**
- * CG-04: computes a target for all members in the group's epoch. A heartbeat that comes too soon after the last target leaves
- * this to a later one.
+ * CG-04: computes the target assignment if it is older than the group epoch. Within the assignment interval after the previous
+ * target, it does nothing, and a later heartbeat computes the target.
  */
 export function updateTarget(draft: ConsumerDraft, context: GroupContext, nowMs: number): void {
   const { group } = draft
   if (group.epoch <= group.targetEpoch) return
   // A negative value means that the clock was set back. The group must not wait until it has caught up.
   const elapsedMs = nowMs - group.targetSinceMs
-  const isSoon = elapsedMs >= 0 && elapsedMs < assignmentIntervalMs(context, group.groupId)
-  if (isSoon && group.targets.size > 0) return
+  const isWithinInterval = elapsedMs >= 0 && elapsedMs < assignmentIntervalMs(context, group.groupId)
+  if (isWithinInterval && group.targets.size > 0) return
   const topics = new Map<string, AssignableTopic>()
   const members: AssignableMember[] = []
   for (const member of group.members.values()) {
-    const own = new Set<string>()
+    const subscribedTopicIds = new Set<string>()
     for (const name of topicsOfMember(group, member)) {
       const topic = context.metadata.topic(name)
       if (topic === undefined) continue
-      own.add(topic.topicId)
+      subscribedTopicIds.add(topic.topicId)
       topics.set(topic.topicId, topic)
     }
-    const present = group.targets.get(member.memberId) ?? noTarget
-    members.push({ memberId: member.memberId, instanceId: member.instanceId, topics: own, present })
+    const previousTarget = group.targets.get(member.memberId) ?? noTarget
+    members.push({
+      memberId: member.memberId,
+      instanceId: member.instanceId,
+      topics: subscribedTopicIds,
+      present: previousTarget,
+    })
   }
   const { groupId } = group
   const targets = assign(preferredAssignor(draft, context), members, topics)
@@ -124,6 +143,6 @@ export function preferredAssignor({ group }: Pick<ConsumerDraft, 'group'>, { set
     if (serverAssignor !== null) votes.set(serverAssignor, (votes.get(serverAssignor) ?? 0) + 1)
   }
   const mostVotesFirst = [...votes].map(([name, count]) => ({ name, count })).toSorted((a, b) => b.count - a.count)
-  const wanted = mostVotesFirst[0]?.name ?? settings.consumerAssignors[0]
-  return assignorNames.find(name => name === wanted) ?? 'uniform'
+  const assignorName = mostVotesFirst[0]?.name ?? settings.consumerAssignors[0]
+  return assignorNames.find(name => name === assignorName) ?? 'uniform'
 }

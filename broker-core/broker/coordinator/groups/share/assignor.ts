@@ -1,3 +1,8 @@
+// The assignor for share groups (SH-01 in docs/rules). Unlike in a consumer group, several members can have the same partition.
+// Topics with the same subscribers form a *pool*, and each pool is balanced on its own.
+// Example: 5 members and 2 partitions. Each partition gets ceil(5 / 2) = 3 members, so that no member is idle. That makes 6
+// assignments: one member gets both partitions, and the other four get one each.
+
 import type { TargetAssignment } from '../common/members.ts'
 
 export const shareAssignorName = 'simple'
@@ -6,94 +11,101 @@ export interface SharingMember {
   readonly memberId: string
   /** Ids of the topics that it subscribes to. */
   readonly topics: ReadonlySet<string>
+  /** The member's previous target assignment. */
   readonly present: TargetAssignment
 }
 
-interface Holder extends SharingMember {
-  readonly next: Map<string, Set<number>>
+interface Assignee extends SharingMember {
+  /** The new target assignment, which is filled in at the end. */
+  readonly nextTarget: Map<string, Set<number>>
 }
 
-/** A partition, and who has got it so far. */
+/** A partition, and the members that it has been assigned to so far. */
 interface SharedPartition {
   readonly topicId: string
   readonly partition: number
-  readonly holders: Set<Holder>
+  readonly members: Set<Assignee>
 }
 
 /** Topics with the same subscribers are balanced together. */
 interface Pool {
-  readonly holders: readonly Holder[]
+  readonly members: readonly Assignee[]
   readonly partitions: SharedPartition[]
 }
 
 /**
- * SH-01. In each pool, all partitions have the same number of members: the smallest that leaves no member idle. The members'
- * numbers of partitions differ by at most one, and within these limits they keep what they have.
+ * Returns the new target assignments by member id. In each pool, all partitions get the same number of members, and the members'
+ * partition counts differ by at most one. Within these limits, members keep their previous partitions.
  */
 export function assignShares(members: readonly SharingMember[], topics: TargetAssignment): ReadonlyMap<string, TargetAssignment> {
-  const holders = members.map((member): Holder => ({ ...member, next: new Map() }))
-  for (const pool of createPools(holders, topics)) {
-    const counts = keep(pool)
-    fill(pool, counts)
-    for (const { topicId, partition, holders: chosen } of pool.partitions) {
-      for (const { next } of chosen) next.set(topicId, (next.get(topicId) ?? new Set<number>()).add(partition))
+  const assignees = members.map((member): Assignee => ({ ...member, nextTarget: new Map() }))
+  for (const pool of createPools(assignees, topics)) {
+    const partitionCounts = keepPreviousPartitions(pool)
+    assignRemainingPartitions(pool, partitionCounts)
+    for (const { topicId, partition, members: chosenMembers } of pool.partitions) {
+      for (const { nextTarget } of chosenMembers)
+        nextTarget.set(topicId, (nextTarget.get(topicId) ?? new Set<number>()).add(partition))
     }
   }
-  return new Map(holders.map(({ memberId, next }) => [memberId, next]))
+  return new Map(assignees.map(({ memberId, nextTarget }) => [memberId, nextTarget]))
 }
 
-function createPools(all: readonly Holder[], topics: TargetAssignment): Iterable<Pool> {
+function createPools(allMembers: readonly Assignee[], topics: TargetAssignment): Iterable<Pool> {
   const pools = new Map<string, Pool>()
   for (const [topicId, partitions] of topics) {
-    const holders = all.filter(holder => holder.topics.has(topicId))
-    if (holders.length === 0 || partitions.size === 0) continue
-    const key = all.map(holder => Number(holder.topics.has(topicId))).join('')
-    const pool = pools.get(key) ?? { holders, partitions: [] }
-    for (const partition of partitions) pool.partitions.push({ topicId, partition, holders: new Set() })
-    pools.set(key, pool)
+    const subscribers = allMembers.filter(member => member.topics.has(topicId))
+    if (subscribers.length === 0 || partitions.size === 0) continue
+    // One digit per member: "101" means that the first and the third member subscribe to the topic.
+    const subscribersKey = allMembers.map(member => Number(member.topics.has(topicId))).join('')
+    const pool = pools.get(subscribersKey) ?? { members: subscribers, partitions: [] }
+    for (const partition of partitions) pool.partitions.push({ topicId, partition, members: new Set() })
+    pools.set(subscribersKey, pool)
   }
   return pools.values()
 }
 
-const membersPerPartition = ({ holders, partitions }: Pool): number => Math.ceil(holders.length / partitions.length)
+const membersPerPartition = ({ members, partitions }: Pool): number => Math.ceil(members.length / partitions.length)
 
-/** Returns how many partitions each member keeps. */
-function keep(pool: Pool): Map<Holder, number> {
-  const sharing = membersPerPartition(pool)
-  const total = pool.partitions.length * sharing
-  const counts = new Map(pool.holders.map(holder => [holder, 0]))
+/** Adds members to the pool's partitions that they had before, up to their fair share. Returns each member's partition count. */
+function keepPreviousPartitions(pool: Pool): Map<Assignee, number> {
+  const membersNeeded = membersPerPartition(pool)
+  const assignmentCount = pool.partitions.length * membersNeeded
+  const partitionCounts = new Map(pool.members.map(member => [member, 0]))
   /** Lets the member keep more of its present partitions. Returns true if it has `countMax` afterwards. */
-  const keepUpTo = (holder: Holder, countMax: number): boolean => {
-    const count = counts.get(holder) ?? 0
-    const kept = pool.partitions
-      .filter(({ topicId, partition }) => holder.present.get(topicId)?.has(partition) === true)
-      .filter(({ holders }) => holders.size < sharing && !holders.has(holder))
+  const keepUpTo = (member: Assignee, countMax: number): boolean => {
+    const count = partitionCounts.get(member) ?? 0
+    const keptPartitions = pool.partitions
+      .filter(({ topicId, partition }) => member.present.get(topicId)?.has(partition) === true)
+      .filter(({ members }) => members.size < membersNeeded && !members.has(member))
       .slice(0, countMax - count)
-    for (const { holders } of kept) holders.add(holder)
-    counts.set(holder, count + kept.length)
-    return count + kept.length === countMax
+    for (const { members } of keptPartitions) members.add(member)
+    partitionCounts.set(member, count + keptPartitions.length)
+    return count + keptPartitions.length === countMax
   }
-  const fairShare = Math.floor(total / pool.holders.length)
-  let spare = total % pool.holders.length
-  const withFairShare: Holder[] = []
-  for (const holder of pool.holders) {
-    if (keepUpTo(holder, fairShare)) withFairShare.push(holder)
+  const fairShare = Math.floor(assignmentCount / pool.members.length)
+  let extraAssignments = assignmentCount % pool.members.length
+  const membersWithFairShare: Assignee[] = []
+  for (const member of pool.members) {
+    if (keepUpTo(member, fairShare)) membersWithFairShare.push(member)
   }
-  for (const holder of withFairShare) {
-    if (spare > 0 && keepUpTo(holder, fairShare + 1)) spare--
+  // If the assignments do not divide evenly, some members may keep one more partition.
+  for (const member of membersWithFairShare) {
+    if (extraAssignments > 0 && keepUpTo(member, fairShare + 1)) extraAssignments--
   }
-  return counts
+  return partitionCounts
 }
 
-/** Gives each partition that still lacks members to those that have the fewest partitions. */
-function fill(pool: Pool, counts: Map<Holder, number>): void {
-  const sharing = membersPerPartition(pool)
-  for (const { holders } of pool.partitions) {
-    while (holders.size < sharing) {
-      const candidates = [...counts].filter(([holder]) => !holders.has(holder))
-      const [holder, count] = candidates.reduce((best, next) => (next[1] < best[1] ? next : best))
-      holders.add(holder)
-      counts.set(holder, count + 1)
+/** Gives each partition that still lacks members to those with the fewest partitions, and updates `partitionCounts`. */
+function assignRemainingPartitions(pool: Pool, partitionCounts: Map<Assignee, number>): void {
+  const membersNeeded = membersPerPartition(pool)
+  for (const { members } of pool.partitions) {
+    while (members.size < membersNeeded) {
+      const candidates = [...partitionCounts]
+        .filter(([member]) => !members.has(member))
+        .map(([member, count]) => ({ member, count }))
+      const { member, count } = candidates.reduce((best, other) => (other.count < best.count ? other : best))
+      members.add(member)
+      partitionCounts.set(member, count + 1)
     }
   }
 }

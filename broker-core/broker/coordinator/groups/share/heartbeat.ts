@@ -1,3 +1,8 @@
+// Handles ShareGroupHeartbeat (KIP-932) without side effects. The steps record their changes in a *draft*, a working copy of the
+// group. The result is a *decision*: the records to write, the timers to set, and the response for the request's `ticket`. A
+// partition is assigned only after the share coordinator has initialized its state. Until then, members are told to send
+// heartbeats more often, so that they get it quickly. Ids such as SH-01 refer to docs/rules.
+
 import { answer, type Ticket } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
@@ -11,8 +16,13 @@ import { ShareDraft } from './draft.ts'
 import { assignablePartitions, uninitializedPartitions } from './ledger.ts'
 import { type ShareGroup, shareMemberTombstones, type ShareSubscription } from './share-group.ts'
 
-/** The shortest pause that a member is told to make while it waits for partitions. */
-const hurriedIntervalMsMin = 10
+/** The shortest heartbeat interval while partitions are being initialized. */
+const initializingIntervalMsMin = 10
+/** While partitions are being initialized, the heartbeat interval is this fraction of the time that has passed so far. */
+const initializingIntervalFraction = 0.25
+
+/** A successful response with default values. */
+const emptyReply = refusedHeartbeat('NONE')
 
 /** SH-01: checks the request itself; undefined when it is valid. */
 export function invalidShareHeartbeat(request: ShareHeartbeat): ShareHeartbeatReply | undefined {
@@ -38,21 +48,23 @@ export function decideShareHeartbeat(
   const draft = new ShareDraft(group)
   if (command.memberEpoch === leaveEpoch) {
     removeShareMember(draft, memberId)
-    draft.reply(ticket, { ...refusedHeartbeat('NONE'), memberId, memberEpoch: leaveEpoch })
+    draft.reply(ticket, { ...emptyReply, memberId, memberEpoch: leaveEpoch })
     return draft.decision()
   }
   const hasNewTopics = updateSubscription(draft, command)
   refreshAssignment(draft, hasNewTopics, nowMs, context)
-  advance(draft, memberId)
+  moveToTarget(draft, memberId)
   draft.sessionTimer(memberId, shareTimeMs(context, groupId, 'session.timeout.ms'))
-  const isIncomplete = uninitializedPartitions(draft.group, context.metadata).length > 0
-  if (isIncomplete && group.waitingSinceMs === undefined) draft.catchUp(nowMs)
-  const heartbeatIntervalMs = intervalMs(draft.group, isIncomplete, nowMs, context)
-  draft.reply(ticket, { ...buildReply(draft.group, command), heartbeatIntervalMs, isIncomplete })
+  const hasUninitializedPartitions = uninitializedPartitions(draft.group, context.metadata).length > 0
+  const isInitializationRunning = group.waitingSinceMs !== undefined
+  // `catchUp` asks the share coordinators to initialize the missing partitions.
+  if (hasUninitializedPartitions && !isInitializationRunning) draft.catchUp(nowMs)
+  const heartbeatIntervalMs = chooseHeartbeatIntervalMs(draft.group, hasUninitializedPartitions, nowMs, context)
+  draft.reply(ticket, { ...buildReply(draft.group, command), heartbeatIntervalMs, isIncomplete: hasUninitializedPartitions })
   return draft.decision()
 }
 
-/** The next heartbeat of any member computes the new assignment. */
+/** Removes a member and cancels its session timer. The next heartbeat of any member computes the new assignment. */
 export function removeShareMember(draft: ShareDraft, memberId: string): void {
   for (const fact of shareMemberTombstones(draft.group.groupId, memberId)) draft.emit(fact)
   draft.sessionTimer(memberId, undefined)
@@ -75,44 +87,48 @@ function memberRefusal(
   return refusedHeartbeat('FENCED_MEMBER_EPOCH', `The member epoch ${memberEpoch} is not ${member.epoch}.`)
 }
 
-/** Returns true when the group needs a new assignment. */
+/** Stores the member's subscription and client details. Returns true if the member is new or its topics have changed. */
 function updateSubscription(draft: ShareDraft, { caller, groupId, memberId, ...request }: ShareHeartbeat): boolean {
-  const before = draft.group.members.get(memberId)
+  const previousMember = draft.group.members.get(memberId)
   const subscription: ShareSubscription = {
-    rackId: request.rackId ?? before?.rackId ?? null,
+    rackId: request.rackId ?? previousMember?.rackId ?? null,
     clientId: caller.clientId,
     clientHost: caller.clientHost,
-    subscribedTopics: [...new Set(request.subscribedTopicNames ?? before?.subscribedTopics)].toSorted(),
+    subscribedTopics: [...new Set(request.subscribedTopicNames ?? previousMember?.subscribedTopics)].toSorted(),
   }
-  const hasNewTopics = JSON.stringify(before?.subscribedTopics) !== JSON.stringify(subscription.subscribedTopics)
-  const isNewClient = (['rackId', 'clientId', 'clientHost'] as const).some(name => before?.[name] !== subscription[name])
+  const hasNewTopics = JSON.stringify(previousMember?.subscribedTopics) !== JSON.stringify(subscription.subscribedTopics)
+  const isNewClient = (['rackId', 'clientId', 'clientHost'] as const).some(name => previousMember?.[name] !== subscription[name])
   if (hasNewTopics || isNewClient) draft.emit({ kind: 'share-member', groupId, memberId, subscription })
   return hasNewTopics
 }
 
-/** A new epoch begins when members or partitions have changed. Its targets wait if the last ones are too recent. */
+/**
+ * Increases the group epoch if a subscription or the assignable partitions have changed, and computes the target assignments for
+ * that epoch. Within the assignment interval after the previous targets, a later heartbeat computes them instead.
+ */
 function refreshAssignment(draft: ShareDraft, hasNewTopics: boolean, nowMs: number, context: GroupContext): void {
-  const assignable = assignablePartitions(draft.group, context.metadata)
-  const hash = hashLines([...assignable].map(([topicId, partitions]) => `${topicId} ${partitions.size}\n`))
+  const assignableByTopic = assignablePartitions(draft.group, context.metadata)
+  const hash = hashLines([...assignableByTopic].map(([topicId, partitions]) => `${topicId} ${partitions.size}\n`))
   if (hasNewTopics || hash !== draft.group.metadataHash) draft.bumpEpoch(hash)
   const { groupId, epoch, members, targetEpoch, targets, targetSinceMs } = draft.group
   if (epoch <= targetEpoch) return
   // A negative value means that the clock was set back. The group must not wait until it has caught up.
   const elapsedMs = nowMs - targetSinceMs
-  const isSoon = elapsedMs >= 0 && elapsedMs < shareTimeMs(context, groupId, 'assignment.interval.ms')
-  if (isSoon && [...targets.values()].some(target => target.size > 0)) return
+  const isWithinInterval = elapsedMs >= 0 && elapsedMs < shareTimeMs(context, groupId, 'assignment.interval.ms')
+  if (isWithinInterval && [...targets.values()].some(target => target.size > 0)) return
   const subscribers = [...members.values()].map(({ memberId, subscribedTopics }) => ({
     memberId,
     topics: new Set(subscribedTopics.flatMap(name => context.metadata.topic(name)?.topicId ?? [])),
     present: targets.get(memberId) ?? noTarget,
   }))
-  for (const [memberId, target] of assignShares(subscribers, assignable)) {
+  for (const [memberId, target] of assignShares(subscribers, assignableByTopic)) {
     if (!sameTarget(targets.get(memberId), target)) draft.emit({ kind: 'share-target', groupId, memberId, target })
   }
   draft.emit({ kind: 'share-target-epoch', groupId, epoch, timestampMs: nowMs })
 }
 
-function advance(draft: ShareDraft, memberId: string): void {
+/** Gives the member its target assignment at once. Partitions are shared, so no other member has to revoke them first. */
+function moveToTarget(draft: ShareDraft, memberId: string): void {
   const { groupId, members, targetEpoch, targets } = draft.group
   const previousEpoch = members.get(memberId)?.epoch ?? joinEpoch
   if (previousEpoch === targetEpoch) return
@@ -120,20 +136,25 @@ function advance(draft: ShareDraft, memberId: string): void {
   draft.emit({ kind: 'share-current', groupId, memberId, progress })
 }
 
-/** An assignment changes only with the epoch, so a member that names the present epoch knows it. */
+/** An assignment changes only with the epoch. It is omitted if the member sent its current epoch and no subscription. */
 function buildReply(group: ShareGroup, request: ShareHeartbeat): ShareHeartbeatReply {
   const { memberId } = request
   const member = group.members.get(memberId)
   const epoch = member?.epoch ?? joinEpoch
   const assigned = member?.assigned ?? noTarget
-  const isKnown = request.memberEpoch === epoch && request.subscribedTopicNames === null
-  return { ...refusedHeartbeat('NONE'), memberId, memberEpoch: epoch, assignment: isKnown ? null : listPartitions(assigned) }
+  const knowsAssignment = request.memberEpoch === epoch && request.subscribedTopicNames === null
+  return { ...emptyReply, memberId, memberEpoch: epoch, assignment: knowsAssignment ? null : listPartitions(assigned) }
 }
 
 /** While partitions are being initialized, the heartbeat interval is short, and grows with the time that this has taken. */
-function intervalMs(group: ShareGroup, isIncomplete: boolean, nowMs: number, context: GroupContext): number {
-  const usualMs = shareTimeMs(context, group.groupId, 'heartbeat.interval.ms')
-  if (!isIncomplete) return usualMs
+function chooseHeartbeatIntervalMs(
+  group: ShareGroup,
+  hasUninitializedPartitions: boolean,
+  nowMs: number,
+  context: GroupContext,
+): number {
+  const configuredMs = shareTimeMs(context, group.groupId, 'heartbeat.interval.ms')
+  if (!hasUninitializedPartitions) return configuredMs
   const waitedMs = nowMs - (group.waitingSinceMs ?? nowMs)
-  return Math.min(Math.max(Math.round(waitedMs / 4), hurriedIntervalMsMin), usualMs)
+  return Math.min(Math.max(Math.round(waitedMs * initializingIntervalFraction), initializingIntervalMsMin), configuredMs)
 }

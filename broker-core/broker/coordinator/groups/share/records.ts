@@ -1,3 +1,7 @@
+// Converts between a share group's *facts* (its state changes) and Kafka's records in `__consumer_offsets`. A fact without a
+// value is a tombstone. The *ledger* is Kafka's ShareGroupStatePartitionMetadata: the partitions whose state in the share
+// coordinator is being initialized, is initialized, or is being deleted.
+
 import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import type { GroupRecord } from '../../../../kafka/protocol/persisted/group/group-record.ts'
 import {
@@ -19,7 +23,7 @@ type StoredSubscription = RecordValueOf<typeof shareGroupMemberMetadataRecord>
 type StoredProgress = RecordValueOf<typeof shareGroupCurrentMemberAssignmentRecord>
 type StoredLedger = RecordValueOf<typeof shareGroupStatePartitionMetadataRecord>
 
-/** INT-03. Undefined for soft state. */
+/** Returns the record for a fact (INT-03 in docs/rules), or undefined for a fact that is kept only in memory. */
 export function encodeShareFact(fact: ShareFact): PersistedRecord | undefined {
   switch (fact.kind) {
     case 'share-epoch': {
@@ -99,7 +103,10 @@ const encodeLedger = (ledger: StateLedger): StoredLedger => ({
   deletingTopics: [...ledger.deleting].map(([topicId, topicName]) => ({ topicId, topicName })),
 })
 
-/** While Kafka alters an offset, it lists the partition as both initializing and initialized. It must keep its state. */
+/**
+ * While Kafka alters an offset, it lists the partition as both initializing and initialized. `withInitializing` treats such a
+ * partition as initialized only, so that its state is not reset.
+ */
 function decodeLedger(stored: StoredLedger): StateLedger {
   const initializing = stored.initializingTopics.flatMap(({ topicId, topicName: name, partitions }) =>
     partitions.map(partition => ({ topicId, name, partition })),

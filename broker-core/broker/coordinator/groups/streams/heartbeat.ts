@@ -1,3 +1,8 @@
+// Handles StreamsGroupHeartbeat (KIP-1071) without side effects. The steps record their changes in a *draft*, a working copy of
+// the group. The result is a *decision*: the records to write, the timers to set, and the response for the request's `ticket`.
+// `draft.emit` records a change, and `draft.remember` sets a field that is kept only in memory. Ids such as STR-01 refer to
+// docs/rules.
+
 import { encodeRecordValue } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import { streamsGroupTopologyRecord } from '../../../../kafka/protocol/persisted/group/streams-group.ts'
 import { bytes } from '../../../../kafka/protocol/schema/primitives.ts'
@@ -22,49 +27,55 @@ import { advanceStreamsMember, refreshStreamsEpoch, updateStreamsTarget } from '
 import { keyTasks, type TaskLists } from './tasks.ts'
 import { type ResolvedTopology, sortSubtopologies, type Topology } from './topology.ts'
 
+/** An error message quotes at most this many characters of an id that the client has sent. */
+const quotedIdLengthMax = 100
+
+/** The tasks that a member says it owns; null if the heartbeat omits them. */
 type ReportedTasks = ReturnType<typeof keyTasks> | null
 
 /** StreamsGroupHeartbeat: STR-01 to STR-09. A rejection drops the draft, so it changes nothing. */
 export function decideStreamsHeartbeat(
-  present: Group | undefined,
+  existingGroup: Group | undefined,
   command: StreamsHeartbeatCommand,
   nowMs: number,
   context: GroupContext,
 ): GroupDecision {
   const { groupId, memberEpoch, ticket } = command
   const reject = (rejection: Rejection): GroupDecision => answer(ticket, rejectHeartbeat(rejection))
-  const draft = startDraft(present, command)
-  if (draft === undefined) return reject(describeMissingGroup(groupId, present))
-  const reported = command.activeTasks === null ? null : keyTasks(command as TaskLists)
+  const draft = startDraft(existingGroup, command)
+  if (draft === undefined) return reject(describeMissingGroup(groupId, existingGroup))
+  const reportedTasks = command.activeTasks === null ? null : keyTasks(command as TaskLists)
   const holder = findInstance(draft.group, command.instanceId)
+  // The size limit only applies to members that are joining.
   const sizeMax = memberEpoch === joinEpoch ? context.settings.streamsGroupSizeMax : Number.POSITIVE_INFINITY
-  const rejection = checkMember({ members: draft.group.members, holder, sizeMax }, { ...command, ownedPartitions: reported })
+  const rejection = checkMember({ members: draft.group.members, holder, sizeMax }, { ...command, ownedPartitions: reportedTasks })
   if (rejection !== undefined) return reject(rejection)
   if (command.shutdownApplication && draft.group.shutdownMemberId === undefined)
     draft.remember({ shutdownMemberId: command.memberId })
-  if (memberEpoch < 0) leave(draft, command, nowMs, context)
+  const isLeaving = memberEpoch < 0
+  if (isLeaving) leave(draft, command, nowMs, context)
   else {
-    const invalid = joinOrRenew(draft, command, { reported, nowMs }, context)
-    if (invalid !== undefined) return reject(invalid)
+    const contentRejection = joinOrRenew(draft, command, { reportedTasks, nowMs }, context)
+    if (contentRejection !== undefined) return reject(contentRejection)
   }
   return draft.decision()
 }
 
 /** GRP-17: a joining member creates the group, or takes over an empty classic group with its offsets. */
-function startDraft(present: Group | undefined, { groupId, memberEpoch }: StreamsHeartbeat): StreamsDraft | undefined {
-  if (present?.type === 'streams') return new StreamsDraft(present)
-  const isFree = present === undefined || (present.type === 'classic' && isEmptyGroup(present))
-  if (!isFree || memberEpoch !== joinEpoch) return undefined
+function startDraft(existingGroup: Group | undefined, { groupId, memberEpoch }: StreamsHeartbeat): StreamsDraft | undefined {
+  if (existingGroup?.type === 'streams') return new StreamsDraft(existingGroup)
+  const isGroupIdAvailable = existingGroup === undefined || (existingGroup.type === 'classic' && isEmptyGroup(existingGroup))
+  if (!isGroupIdAvailable || memberEpoch !== joinEpoch) return undefined
   const draft = new StreamsDraft(emptyStreamsGroup(groupId))
-  if (present !== undefined) draft.include({ facts: groupTombstones(present), replies: [], timers: [] })
+  if (existingGroup !== undefined) draft.include({ facts: groupTombstones(existingGroup), replies: [], timers: [] })
   return draft
 }
 
-function describeMissingGroup(groupId: string, present: Group | undefined): Rejection {
+function describeMissingGroup(groupId: string, existingGroup: Group | undefined): Rejection {
   const error = 'GROUP_ID_NOT_FOUND'
-  if (present === undefined) return { error, message: `Group ${groupId} does not exist.` }
-  const advice = present.type === 'classic' ? ' It can become one when all its members have left.' : ''
-  return { error, message: `Group ${groupId} is not a streams group, but a ${present.type} group.${advice}` }
+  if (existingGroup === undefined) return { error, message: `Group ${groupId} does not exist.` }
+  const advice = existingGroup.type === 'classic' ? ' It can become one when all its members have left.' : ''
+  return { error, message: `Group ${groupId} is not a streams group, but a ${existingGroup.type} group.${advice}` }
 }
 
 function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: number, context: GroupContext): void {
@@ -83,7 +94,7 @@ function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: num
 function joinOrRenew(
   draft: StreamsDraft,
   command: StreamsHeartbeatCommand,
-  { reported, nowMs }: { readonly reported: ReportedTasks; readonly nowMs: number },
+  { reportedTasks, nowMs }: { readonly reportedTasks: ReportedTasks; readonly nowMs: number },
   context: GroupContext,
 ): Rejection | undefined {
   const { groupId, memberId } = command
@@ -91,28 +102,44 @@ function joinOrRenew(
   if (topology === null) return { error: 'UNKNOWN_MEMBER_ID', message: 'The group has no topology. Join it again.' }
   if (command.topology !== null && isTopologyChange(topology, command.topology)) return topologyChanged(groupId)
   if (draft.group.topology === undefined) draft.emit({ kind: 'streams-topology', groupId, topology })
+  // The first member starts the initial rebalance delay.
   if (draft.group.members.size === 0) draft.remember({ delayedSinceMs: nowMs })
-  const before = draft.group.members.get(memberId)
+  const previousMember = draft.group.members.get(memberId)
   const hasChangedMember = updateMember(draft, command)
   updateOffsets(draft, command, topology)
-  const resolved = refreshStreamsEpoch(draft, { topology, hasChangedMember }, nowMs, context)
-  const invalid = checkTasks(resolved, reported)
-  if (invalid !== undefined) return invalid
-  const delayedBy = updateStreamsTarget(draft, resolved, nowMs, context)
-  advanceStreamsMember(draft, memberId, reported)
+  const resolvedTopology = refreshStreamsEpoch(draft, { topology, hasChangedMember }, nowMs, context)
+  const taskRejection = checkTasks(resolvedTopology, reportedTasks)
+  if (taskRejection !== undefined) return taskRejection
+  const delayedBy = updateStreamsTarget(draft, resolvedTopology, nowMs, context)
+  advanceStreamsMember(draft, memberId, reportedTasks)
   const timeoutMs = streamsSetting(context, groupId, 'session.timeout.ms')
-  if (before === undefined) draft.sessionTimer(memberId, timeoutMs)
+  if (previousMember === undefined) draft.sessionTimer(memberId, timeoutMs)
   else draft.renewSession(memberId, timeoutMs)
-  const outcome = { group: draft.group, member: draft.member(memberId), before, reported, topology, resolved, delayedBy }
+  const outcome = {
+    group: draft.group,
+    member: draft.member(memberId),
+    before: previousMember,
+    reported: reportedTasks,
+    topology,
+    resolved: resolvedTopology,
+    delayedBy,
+  }
   draft.reply(command.ticket, acceptHeartbeat(command, outcome, context))
   return undefined
 }
 
-/** STR-02: a member with an older epoch may have any topology. It gets the status STALE_TOPOLOGY. */
-function isTopologyChange(present: Topology, sent: Topology): boolean {
+/**
+ * STR-02: whether a member sends a different topology than the group's. One with an older topology epoch does not count: that
+ * member is accepted, and gets the status STALE_TOPOLOGY.
+ */
+function isTopologyChange(groupTopology: Topology, sentTopology: Topology): boolean {
   const encode = (topology: Topology): Uint8Array =>
     encodeRecordValue(streamsGroupTopologyRecord, { epoch: topology.epoch, subtopologies: sortSubtopologies(topology) })
-  return sent !== present && sent.epoch >= present.epoch && !bytes.equals(encode(present), encode(sent))
+  return (
+    sentTopology !== groupTopology &&
+    sentTopology.epoch >= groupTopology.epoch &&
+    !bytes.equals(encode(groupTopology), encode(sentTopology))
+  )
 }
 
 const topologyChanged = (groupId: string): Rejection => ({
@@ -120,14 +147,19 @@ const topologyChanged = (groupId: string): Rejection => ({
   message: `The topology differs from that of group ${groupId}, and a streams group cannot change its topology. Use a new application.id, or delete the group.`,
 })
 
-function checkTasks({ problem, subtopologies }: ResolvedTopology, reported: ReportedTasks): Rejection | undefined {
+/** Rejects an invalid topology, and reported tasks that the topology does not have. */
+function checkTasks({ problem, subtopologies }: ResolvedTopology, reportedTasks: ReportedTasks): Rejection | undefined {
   if (problem?.status === 'INVALID') return { error: 'STREAMS_INVALID_TOPOLOGY', message: problem.detail }
+  // With any other problem, such as a missing source topic, the number of tasks is not known yet.
   if (problem !== undefined) return undefined
-  for (const { subtopologyId, partitions } of reported ?? []) {
+  for (const { subtopologyId, partitions } of reportedTasks ?? []) {
     const taskCount = subtopologies.get(subtopologyId)?.taskCount ?? 0
-    const unknown = partitions.find(partition => partition < 0 || partition >= taskCount)
-    if (unknown !== undefined)
-      return { error: 'INVALID_REQUEST', message: `The topology has no task ${subtopologyId.slice(0, 100)}_${unknown}.` }
+    const unknownPartition = partitions.find(partition => partition < 0 || partition >= taskCount)
+    if (unknownPartition !== undefined)
+      return {
+        error: 'INVALID_REQUEST',
+        message: `The topology has no task ${subtopologyId.slice(0, quotedIdLengthMax)}_${unknownPartition}.`,
+      }
   }
   return undefined
 }
@@ -135,38 +167,40 @@ function checkTasks({ problem, subtopologies }: ResolvedTopology, reported: Repo
 /** Stores what the heartbeat says about its member. Returns true when the group needs a new assignment. */
 function updateMember(draft: StreamsDraft, command: StreamsHeartbeat): boolean {
   const { groupId, memberId } = command
-  const own = draft.group.members.get(memberId)
-  const before = findInstance(draft.group, command.instanceId) ?? own
-  const member = mergeMetadata(before, command)
-  const differs = (name: keyof StreamsMemberMetadata): boolean => JSON.stringify(before?.[name]) !== JSON.stringify(member[name])
-  const changed = (Object.keys(member) as (keyof StreamsMemberMetadata)[]).filter(differs)
-  if (before !== undefined && before !== own) {
-    replaceInstance(draft, before, memberId, member)
-    // The member was already in the group, so the group has lost one member.
-    if (own !== undefined) return true
+  const memberWithSameId = draft.group.members.get(memberId)
+  const previousMember = findInstance(draft.group, command.instanceId) ?? memberWithSameId
+  const metadata = mergeMetadata(previousMember, command)
+  const differs = (name: keyof StreamsMemberMetadata): boolean =>
+    JSON.stringify(previousMember?.[name]) !== JSON.stringify(metadata[name])
+  const changedFields = (Object.keys(metadata) as (keyof StreamsMemberMetadata)[]).filter(differs)
+  const takesOverInstance = previousMember !== undefined && previousMember !== memberWithSameId
+  if (takesOverInstance) {
+    replaceInstance(draft, previousMember, memberId, metadata)
+    // The sender was already a member and has now replaced another one, so the group has one member fewer.
+    if (memberWithSameId !== undefined) return true
   } else {
-    if (changed.length > 0) draft.emit({ kind: 'streams-member', groupId, memberId, member })
+    if (changedFields.length > 0) draft.emit({ kind: 'streams-member', groupId, memberId, member: metadata })
     // A member that joins again has given up its tasks.
-    if (own !== undefined && command.memberEpoch === joinEpoch) draft.putProgress(memberId, freshProgress)
+    if (memberWithSameId !== undefined && command.memberEpoch === joinEpoch) draft.putProgress(memberId, freshProgress)
   }
-  return member.instanceId === null ? changed.length > 0 : changed.some(name => assignmentInputs.includes(name))
+  return metadata.instanceId === null ? changedFields.length > 0 : changedFields.some(name => assignmentInputs.includes(name))
 }
 
 /** The fields that the assignment depends on. A static member can change all others without causing a rebalance. */
 const assignmentInputs: readonly (keyof StreamsMemberMetadata)[] = ['topologyEpoch', 'rackId', 'clientTags', 'processId']
 
-function mergeMetadata(before: StreamsMember | undefined, command: StreamsHeartbeat): StreamsMemberMetadata {
+function mergeMetadata(previousMember: StreamsMember | undefined, command: StreamsHeartbeat): StreamsMemberMetadata {
   const isJoining = command.memberEpoch === joinEpoch
   return {
-    instanceId: command.instanceId ?? before?.instanceId ?? null,
-    rackId: command.rackId ?? before?.rackId ?? null,
+    instanceId: command.instanceId ?? previousMember?.instanceId ?? null,
+    rackId: command.rackId ?? previousMember?.rackId ?? null,
     clientId: command.caller.clientId,
     clientHost: command.caller.clientHost,
-    rebalanceTimeoutMs: command.rebalanceTimeoutMs < 0 ? (before?.rebalanceTimeoutMs ?? -1) : command.rebalanceTimeoutMs,
-    topologyEpoch: command.topology?.epoch ?? before?.topologyEpoch ?? -1,
-    processId: command.processId ?? before?.processId ?? '',
-    userEndpoint: command.userEndpoint ?? (isJoining ? null : (before?.userEndpoint ?? null)),
-    clientTags: command.clientTags?.toSorted((a, b) => (a.key < b.key ? -1 : 1)) ?? before?.clientTags ?? [],
+    rebalanceTimeoutMs: command.rebalanceTimeoutMs < 0 ? (previousMember?.rebalanceTimeoutMs ?? -1) : command.rebalanceTimeoutMs,
+    topologyEpoch: command.topology?.epoch ?? previousMember?.topologyEpoch ?? -1,
+    processId: command.processId ?? previousMember?.processId ?? '',
+    userEndpoint: command.userEndpoint ?? (isJoining ? null : (previousMember?.userEndpoint ?? null)),
+    clientTags: command.clientTags?.toSorted((a, b) => (a.key < b.key ? -1 : 1)) ?? previousMember?.clientTags ?? [],
   }
 }
 
@@ -181,11 +215,11 @@ function replaceInstance(draft: StreamsDraft, holder: StreamsMember, memberId: s
   draft.remember({ shutdownMemberId })
 }
 
-function updateOffsets(draft: StreamsDraft, { groupId, memberId, ...sent }: StreamsHeartbeat, topology: Topology): void {
-  if (sent.taskOffsets === null && sent.taskEndOffsets === null) return
-  const ids = new Set(topology.subtopologies.map(it => it.subtopologyId))
+function updateOffsets(draft: StreamsDraft, { groupId, memberId, ...request }: StreamsHeartbeat, topology: Topology): void {
+  if (request.taskOffsets === null && request.taskEndOffsets === null) return
+  const subtopologyIds = new Set(topology.subtopologies.map(it => it.subtopologyId))
   const merge = (name: 'taskOffsets' | 'taskEndOffsets'): TaskOffsets =>
-    sent[name]?.filter(it => ids.has(it.subtopologyId)) ?? draft.member(memberId)[name]
+    request[name]?.filter(it => subtopologyIds.has(it.subtopologyId)) ?? draft.member(memberId)[name]
   const offsets = { taskOffsets: merge('taskOffsets'), taskEndOffsets: merge('taskEndOffsets') }
   draft.emit({ kind: 'streams-offsets', groupId, memberId, offsets })
 }

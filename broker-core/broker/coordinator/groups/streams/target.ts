@@ -1,3 +1,8 @@
+// Maintains the group epoch and the task assignment of a streams group (KIP-1071). A heartbeat calls the three steps in order:
+// `refreshStreamsEpoch`, `updateStreamsTarget` and `advanceStreamsMember`. They record their changes in a *draft*, a working copy
+// of the group; `draft.remember` sets a field that is kept only in memory. Assignments map a *task key* to partitions. A key
+// combines a role (active, standby or warm-up) with a subtopology id. Ids such as STR-05 refer to docs/rules.
+
 import { listItemsOf } from '../../../../kafka/model/config-value.ts'
 import { listTopologyTopics } from '../../../../kafka/protocol/streams-group-parts.ts'
 import { type GroupContext, streamsSetting } from '../common/context.ts'
@@ -12,17 +17,20 @@ import { type ResolvedTopology, resolveTopology, type Topology } from './topolog
 
 /** STR-08: the client tags that every member should have. */
 export function listRequiredTags({ metadata, settings }: GroupContext, groupId: string): readonly string[] {
-  const own = metadata.groupConfig(groupId).get('streams.rack.aware.assignment.tags')
-  return own === undefined ? settings.streamsRackAwareTags : listItemsOf(own)
+  const groupValue = metadata.groupConfig(groupId).get('streams.rack.aware.assignment.tags')
+  return groupValue === undefined ? settings.streamsRackAwareTags : listItemsOf(groupValue)
 }
 
 function listAssignmentConfigs(context: GroupContext, groupId: string): { key: string; value: string }[] {
-  const standbys = { key: 'num.standby.replicas', value: String(streamsSetting(context, groupId, 'num.standby.replicas')) }
+  const standbyConfig = { key: 'num.standby.replicas', value: String(streamsSetting(context, groupId, 'num.standby.replicas')) }
   const tags = listRequiredTags(context, groupId).join()
-  return tags === '' ? [standbys] : [standbys, { key: 'rack.aware.assignment.tags', value: tags }]
+  return tags === '' ? [standbyConfig] : [standbyConfig, { key: 'rack.aware.assignment.tags', value: tags }]
 }
 
-/** STR-05: resolves the topology again if its topics have changed, and starts a new epoch if the assignment may have to change. */
+/**
+ * STR-05: increases the group epoch if the assignment may have to change. Returns the resolved topology, that is, the topology
+ * with the task counts that follow from the partition counts of its topics.
+ */
 export function refreshStreamsEpoch(
   draft: StreamsDraft,
   { topology, hasChangedMember }: { readonly topology: Topology; readonly hasChangedMember: boolean },
@@ -31,13 +39,13 @@ export function refreshStreamsEpoch(
 ): ResolvedTopology {
   const { group } = draft
   const seenVersion = context.metadataVersion()
-  const metadataHash =
-    seenVersion === group.seenVersion
-      ? group.metadataHash
-      : hashTopicMetadata(listTopologyTopics(topology.subtopologies), context)
-  const known = metadataHash === group.metadataHash ? group.resolved : undefined
-  const resolved = known ?? resolveTopology(topology, name => context.metadata.topic(name)?.partitionCount)
-  if (seenVersion !== group.seenVersion) draft.remember({ resolved, seenVersion })
+  const haveTopicsChanged = seenVersion !== group.seenVersion
+  const metadataHash = haveTopicsChanged
+    ? hashTopicMetadata(listTopologyTopics(topology.subtopologies), context)
+    : group.metadataHash
+  const cachedTopology = metadataHash === group.metadataHash ? group.resolved : undefined
+  const resolved = cachedTopology ?? resolveTopology(topology, name => context.metadata.topic(name)?.partitionCount)
+  if (haveTopicsChanged) draft.remember({ resolved, seenVersion })
   const validatedTopologyEpoch = resolved.problem === undefined ? topology.epoch : -1
   const lastAssignmentConfigs = listAssignmentConfigs(context, group.groupId)
   const isOutdated =
@@ -59,10 +67,10 @@ export function updateStreamsTarget(
   const { groupId, epoch, targetEpoch, targetSinceMs, delayedSinceMs, members, targets } = draft.group
   if (epoch <= targetEpoch) return undefined
   // A time in the future means that the clock was set back. The group must not wait until it has caught up.
-  const isWaiting = (name: 'initial.rebalance.delay.ms' | 'assignment.interval.ms', sinceMs = 0): boolean =>
+  const isDelayRunning = (name: 'initial.rebalance.delay.ms' | 'assignment.interval.ms', sinceMs = 0): boolean =>
     sinceMs > 0 && sinceMs <= nowMs && nowMs < sinceMs + streamsSetting(context, groupId, name)
-  if (isWaiting('initial.rebalance.delay.ms', delayedSinceMs)) return 'streams.initial.rebalance.delay.ms'
-  if (isWaiting('assignment.interval.ms', targetSinceMs)) return 'streams.assignment.interval.ms'
+  if (isDelayRunning('initial.rebalance.delay.ms', delayedSinceMs)) return 'streams.initial.rebalance.delay.ms'
+  if (isDelayRunning('assignment.interval.ms', targetSinceMs)) return 'streams.assignment.interval.ms'
   const threads = [...members.values()].map(member => ({ ...member, present: targets.get(member.memberId) ?? noTarget }))
   const subtopologies = [...resolved.subtopologies.values()].map(subtopology => ({
     ...subtopology,
@@ -76,30 +84,38 @@ export function updateStreamsTarget(
   return undefined
 }
 
-/** STR-07: the member's next step towards its target, after it reported its tasks (null: it did not). */
-export function advanceStreamsMember(draft: StreamsDraft, memberId: string, reported: readonly TopicIdPartitions[] | null): void {
+/** STR-07: moves a member one step towards its target assignment. `reportedTasks` is null if its heartbeat omits them. */
+export function advanceStreamsMember(
+  draft: StreamsDraft,
+  memberId: string,
+  reportedTasks: readonly TopicIdPartitions[] | null,
+): void {
   const { group } = draft
   const member = draft.member(memberId)
-  const next = reconcile({
+  const nextProgress = reconcile({
     progress: member,
     target: group.targets.get(memberId) ?? noTarget,
     targetEpoch: group.targetEpoch,
-    reported,
+    reported: reportedTasks,
     hasNewSubscription: false,
     isTaken: (key, partition) => isTaken(group, member, key, partition),
   })
-  if (next !== member) draft.putProgress(memberId, next)
+  if (nextProgress !== member) draft.putProgress(memberId, nextProgress)
 }
 
-/** A task is active in one member only. The threads of a process share a state directory, so only one of them can have it at all. */
+/**
+ * Whether another member's tasks prevent `member` from getting this task. A task can be active in only one member of the group.
+ * The threads of one process share a state directory, so only one of them can have the task in any role.
+ */
 function isTaken(group: StreamsGroup, member: StreamsMember, key: string, partition: number): boolean {
   const allKeys = taskRoles.map(role => taskKey(role, subtopologyInKey(key)))
   const exclusiveKeys = key.startsWith('activeTasks') ? [key] : []
   for (const other of group.members.values()) {
     if (other === member) continue
     const conflictingKeys = other.processId === member.processId ? allKeys : exclusiveKeys
-    for (const held of conflictingKeys)
-      if (other.assigned.get(held)?.has(partition) || other.pendingRevocation.get(held)?.has(partition)) return true
+    for (const conflictingKey of conflictingKeys)
+      if (other.assigned.get(conflictingKey)?.has(partition) || other.pendingRevocation.get(conflictingKey)?.has(partition))
+        return true
   }
   return false
 }

@@ -18,7 +18,7 @@ export function decideStreamsTimeout(group: StreamsGroup, timeout: MemberTimeout
   return draft.decision()
 }
 
-/** Leaves room for a billion changes in an int32. */
+/** The initial endpoint epoch stays below this limit, which leaves room for a billion increments in an int32. */
 const endpointEpochRange = 2 ** 30
 
 /** STR-10: restarts the timers at a new coordinator. */
@@ -28,7 +28,8 @@ export function resumeStreamsGroup(group: StreamsGroup, nowMs: number, context: 
     draft.sessionTimer(memberId, streamsSetting(context, group.groupId, 'session.timeout.ms'))
     if (state === 'unrevoked') draft.revocationTimer(memberId, rebalanceTimeoutMs)
   }
-  // The endpoint epoch is not stored. Starting from the clock avoids reusing one that a member knows with other endpoints.
+  // The endpoint epoch tells members that the endpoints for interactive queries have changed. It is not stored, so it restarts
+  // from the clock. That avoids reusing an epoch that a member has already seen with other endpoints.
   if (group.endpointEpoch > 0) draft.remember({ endpointEpoch: nowMs % endpointEpochRange })
   return draft.decision()
 }

@@ -12,22 +12,25 @@ import {
 import { type Codecs, fastestCodecs } from './native-codecs.ts'
 import { builtInZstd, packagedZstd, type Zstd } from './zstd.ts'
 
+const gzipDefaultLevel = -1
+const zstdDefaultLevel = 3
+
 /**
- * Kafka's four codecs (DISK-02). The decoders of lz4 and zstd accept no limit. Therefore the block headers are added up
- * first, and a stream that could exceed the limit is refused before memory is allocated. The last block counts as full, so one
- * more block is allowed and the result is measured. gzip and snappy are limited exactly.
+ * Kafka's four codecs, with a limit on the decompressed size. gzip and snappy are limited exactly. The decoders of lz4 and zstd
+ * accept no limit, so an upper bound is computed from the block headers before memory is allocated. That bound counts the last
+ * block as full. Therefore it may exceed the limit by one block, and the real size is checked after decompression.
  */
 export function createCompression({ lz4, snappy }: Codecs, zstd: Zstd): Compression {
   const decompressors: Record<CompressionName, (bytes: Uint8Array, maxBytes: number) => Uint8Array> = {
-    none: (bytes, maxBytes) => refuseBeyond(bytes, maxBytes),
+    none: (bytes, maxBytes) => requireWithinLimit(bytes, maxBytes),
     gzip: (bytes, maxBytes) => gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes) }),
     snappy: (bytes, maxBytes) =>
-      isXerial(bytes) ? xerialDecompress(snappy, bytes, maxBytes) : snappyBlock(snappy, bytes, maxBytes),
+      isXerial(bytes) ? xerialDecompress(snappy, bytes, maxBytes) : decompressRawSnappy(snappy, bytes, maxBytes),
     lz4(bytes, maxBytes) {
       if (lz4OutputBound(bytes) > maxBytes + lz4BlockBytesMax) throw new DecompressionLimitError(maxBytes)
-      return refuseBeyond(lz4().decompress(bytes), maxBytes)
+      return requireWithinLimit(lz4().decompress(bytes), maxBytes)
     },
-    zstd: (bytes, maxBytes) => refuseBeyond(zstd.decompress(bytes, maxBytes), maxBytes),
+    zstd: (bytes, maxBytes) => requireWithinLimit(zstd.decompress(bytes, maxBytes), maxBytes),
   }
   return {
     compress(codec, bytes, level) {
@@ -35,13 +38,13 @@ export function createCompression({ lz4, snappy }: Codecs, zstd: Zstd): Compress
         case 'none':
           return bytes
         case 'gzip':
-          return gzipSync(bytes, level === undefined || level === -1 ? {} : { level })
+          return gzipSync(bytes, level === undefined || level === gzipDefaultLevel ? {} : { level })
         case 'snappy':
           return xerialCompress(snappy, bytes)
         case 'lz4':
           return lz4().compress(bytes)
         case 'zstd':
-          return zstd.compress(bytes, level ?? 3)
+          return zstd.compress(bytes, level ?? zstdDefaultLevel)
       }
     },
     decompress(codec, bytes, maxBytes) {
@@ -59,31 +62,36 @@ export function createCompression({ lz4, snappy }: Codecs, zstd: Zstd): Compress
 
 export const nodeCompression: Compression = createCompression(fastestCodecs, builtInZstd() ?? packagedZstd())
 
-/** Each piece of gzip's output waits for the event loop, so most batches should need only one. */
-const gzipPieceBytes = 262_144
+/** Each chunk of output from a background gunzip costs a turn of the event loop, so most batches should fit into one. */
+const gzipChunkBytes = 262_144
 
-/** Not part of `nodeCompression`, because a simulation uses that too and must not wait for real threads. */
+/**
+ * Decompresses lz4 or gzip in Node's thread pool. Gives undefined if that is not possible or fails, and the caller then uses
+ * `decompress`. It is not part of `nodeCompression`, because simulations use that too, and must not wait for real threads.
+ */
 export const tryInBackground: NonNullable<Compression['tryInBackground']> = (codec, bytes, maxBytes) => {
   if (codec !== 'lz4' && codec !== 'gzip') return undefined
   const decompress = async () => {
-    if (codec === 'gzip') return await promisify(gunzip)(bytes, { maxOutputLength: maxBytes, chunkSize: gzipPieceBytes })
+    if (codec === 'gzip') return await promisify(gunzip)(bytes, { maxOutputLength: maxBytes, chunkSize: gzipChunkBytes })
     return lz4OutputBound(bytes) > maxBytes ? undefined : await fastestCodecs.lz4().decompressInBackground?.(bytes)
   }
   return decompress().catch(() => undefined)
 }
 
-function refuseBeyond(bytes: Uint8Array, maxBytes: number): Uint8Array {
+function requireWithinLimit(bytes: Uint8Array, maxBytes: number): Uint8Array {
   if (bytes.length > maxBytes) throw new DecompressionLimitError(maxBytes)
   return bytes
 }
 
-/** Block size of the Java client; readers accept any. */
+/**
+ * Kafka wraps snappy in the "xerial" framing: a header, then blocks with an int32 length. This is the Java client's block size.
+ */
 const xerialBlockBytes = 32 * 1024
 
 function xerialCompress(snappy: Codecs['snappy'], bytes: Uint8Array): Uint8Array {
   const parts: Uint8Array[] = [xerialMagic]
-  for (let at = 0; at < bytes.length; at += xerialBlockBytes) {
-    const block = snappy().compress(bytes.subarray(at, at + xerialBlockBytes))
+  for (let position = 0; position < bytes.length; position += xerialBlockBytes) {
+    const block = snappy().compress(bytes.subarray(position, position + xerialBlockBytes))
     const length = Buffer.alloc(4)
     length.writeInt32BE(block.length)
     parts.push(length, block)
@@ -93,20 +101,20 @@ function xerialCompress(snappy: Codecs['snappy'], bytes: Uint8Array): Uint8Array
 
 function xerialDecompress(snappy: Codecs['snappy'], bytes: Uint8Array, maxBytes: number): Uint8Array {
   const blocks = xerialBlocks(bytes)
-  let total = 0
-  for (const block of blocks) total += snappyBlockBytes(block)
-  if (total > maxBytes) throw new DecompressionLimitError(maxBytes)
-  const whole = new Uint8Array(total)
-  let at = 0
+  let totalBytes = 0
+  for (const block of blocks) totalBytes += snappyBlockBytes(block)
+  if (totalBytes > maxBytes) throw new DecompressionLimitError(maxBytes)
+  const output = new Uint8Array(totalBytes)
+  let position = 0
   for (const block of blocks) {
-    const plain = snappy().decompress(block)
-    whole.set(plain, at)
-    at += plain.length
+    const decompressedBlock = snappy().decompress(block)
+    output.set(decompressedBlock, position)
+    position += decompressedBlock.length
   }
-  return whole
+  return output
 }
 
-function snappyBlock(snappy: Codecs['snappy'], bytes: Uint8Array, maxBytes: number): Uint8Array {
+function decompressRawSnappy(snappy: Codecs['snappy'], bytes: Uint8Array, maxBytes: number): Uint8Array {
   if (snappyBlockBytes(bytes) > maxBytes) throw new DecompressionLimitError(maxBytes)
   return snappy().decompress(bytes)
 }

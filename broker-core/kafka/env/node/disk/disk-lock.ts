@@ -5,12 +5,15 @@ import type { DiskLock } from '../../disk.ts'
 import { systemCodeOf, diskError, withDiskErrors } from './disk-error.ts'
 
 /**
- * Node has no flock, and a file with a process id in it is a guess (ids are reused, and threads of one process share theirs), so the
- * lock is one that the kernel itself holds and drops with the process or worker thread, `kill -9` included:
- * - macOS and Windows: the file opened with O_EXLOCK, which the system honours between all openers;
- * - Linux: a socket in the abstract namespace, named by the file's device and inode, so that every path to the file means one lock.
- *   It excludes within one network namespace; two containers that share a directory but no network are not kept apart.
- * The file's content names the holder, for people to read. It is never removed: a waiting opener could otherwise lock a file that is gone.
+ * Takes an exclusive lock, or returns undefined if someone else holds it. The kernel releases the lock when the process or worker
+ * thread ends, even after `kill -9`. Node has no flock, and a process id in a file is unreliable, because ids are reused and
+ * threads share them. So the mechanism depends on the platform:
+ * - macOS and Windows: the file is opened with O_EXLOCK.
+ * - Linux: a socket is bound in the abstract namespace. Its name has the file's device and inode, so all paths to the file share
+ * one lock. This works only within one network namespace, not between two containers that share just the directory.
+ *
+ * The file's content names the holder, for people to read. The file is never removed, because another process could then lock a
+ * file that no longer exists.
  */
 export function lockFile(path: string, platform: NodeJS.Platform = process.platform): DiskLock | undefined {
   return platform === 'linux' ? lockBySocket(path) : lockByOpening(path, platform)
@@ -20,9 +23,9 @@ export function lockFile(path: string, platform: NodeJS.Platform = process.platf
 const exclusiveOpen = { darwin: 0x20, win32: 0x10000000 } as const
 
 function lockByOpening(path: string, platform: NodeJS.Platform): DiskLock | undefined {
-  const exclusive = platform === 'win32' ? exclusiveOpen.win32 : exclusiveOpen.darwin | constants.O_NONBLOCK
+  const exclusiveFlags = platform === 'win32' ? exclusiveOpen.win32 : exclusiveOpen.darwin | constants.O_NONBLOCK
   try {
-    const fd = openSync(path, constants.O_RDWR | constants.O_CREAT | exclusive)
+    const fd = openSync(path, constants.O_RDWR | constants.O_CREAT | exclusiveFlags)
     writeHolder(fd)
     return { release: once(() => closeSync(fd)) }
   } catch (error) {
@@ -58,12 +61,13 @@ function lockBySocket(path: string): DiskLock | undefined {
 const socketNameBytes = 108
 
 /**
- * Node 20 pads an abstract name with zeros, and later versions do not, so the same name is another socket for them. Every version
- * binds the padded name. Later ones also bind the short name, which is the only one that earlier releases hold there.
+ * Node 20 pads an abstract socket name with zeros, but Node 22 does not, so the same name means different sockets to them. To
+ * exclude each other, all versions bind the padded name. Node 22 and later also bind the short name, because earlier releases of
+ * this app hold only that one when they run on those versions.
  */
 function socketNames(name: string): string[] {
-  const padded = name.padEnd(socketNameBytes, '\0')
-  return Number.parseInt(process.versions.node, 10) < 22 ? [padded] : [padded, name]
+  const paddedName = name.padEnd(socketNameBytes, '\0')
+  return Number.parseInt(process.versions.node, 10) < 22 ? [paddedName] : [paddedName, name]
 }
 
 /** Returns undefined if the name is taken. `listen` binds synchronously and emits its error later, but `listening` is set at once. */
