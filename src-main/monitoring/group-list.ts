@@ -1,3 +1,6 @@
+// Builds the list of consumer groups, with one row per group. `listGroupSummaries` returns all rows once. `watchGroups` streams them
+// to a subscriber, and after the first time sends only the rows that have changed.
+// A small cluster is sampled completely in each poll. In a large one (`budget.isLimited`), the groups are sampled a few at a time.
 import { summarizeGroup } from '../admin/groups/group-views.ts'
 import { oncePer } from '../base/once.ts'
 import { createTimeSlicer } from '../base/scheduling/time-slicer.ts'
@@ -15,6 +18,7 @@ import { toListedTrend } from './diagnosis/groups/lag-trend.ts'
 const groupsPerPart = 500
 /** A banner names at most this many of the groups that could not be read. */
 const namedErrorsMax = 5
+/** How long `listGroupSummaries` waits for the sampler to read every group once. */
 const firstTurnWaitMs = 5_000
 
 interface Sources {
@@ -33,8 +37,8 @@ export async function listGroupSummaries(sources: Sources): Promise<GroupList> {
     groups.push(toListedGroup(sources, group, sources.findings.isChecked(group)))
     if (groups.length % groupsPerPart === 0) await pauseIfDue()
   }
-  const unread = groups.filter(it => it.asOfMs === null).length
-  const missing = [...listMissing(sample), ...(unread === 0 ? [] : [`${plural(unread, 'group')} (not read yet)`])]
+  const unreadCount = groups.filter(it => it.asOfMs === null).length
+  const missing = [...listMissing(sample), ...(unreadCount === 0 ? [] : [`${plural(unreadCount, 'group')} (not read yet)`])]
   return { asOfMs: sample.asOfMs, groups, lag: sample.lag, missing }
 }
 
@@ -45,19 +49,20 @@ export async function* watchGroups(sources: Sources, signal: AbortSignal): Async
   for await (const _ of readChanges([sampler.now, sources.findings.latest], AbortSignal.any([signal, sampler.stopped]))) {
     const sample = sampler.now.value
     const { asOfMs, lag, groups } = sample
-    if (asOfMs === 0 && sample.failure === null && groups.length === 0) continue
-    const common = { asOfMs, lag, missing: listMissing(sample, namedErrorsMax) }
+    const isBeforeFirstPoll = asOfMs === 0 && sample.failure === null && groups.length === 0
+    if (isBeforeFirstPoll) continue
+    const commonFields = { asOfMs, lag, missing: listMissing(sample, namedErrorsMax) }
     const pauseIfDue = createTimeSlicer(client.env)
-    const removed = changes.follow(groups)
+    const removed = changes.replaceGroups(groups)
     let changed: GroupChange[] = []
     for (const change of changes.takeChanged()) {
       changed.push(change)
       if (changed.length < groupsPerPart) continue
-      yield { ...common, changed, removed: [], isWhole: false }
+      yield { ...commonFields, changed, removed: [], isWhole: false }
       changed = []
       await pauseIfDue()
     }
-    yield { ...common, changed, removed, isWhole: true }
+    yield { ...commonFields, changed, removed, isWhole: true }
   }
 }
 
@@ -68,13 +73,14 @@ function toListedGroup({ monitor: { sampler }, findings }: Sources, group: Liste
   return Object.assign(summary, trend, { asOfMs: tracker?.now.asOfMs ?? null, isChecked })
 }
 
+/** Describes what the sample lacks: the failure of the poll, and the groups that could not be read. */
 function listMissing({ failure, groupsFailure, groups }: ClusterSample, namedMax = Number.POSITIVE_INFINITY): string[] {
   const message = (failure ?? groupsFailure)?.message
-  const failed = groups.filter(it => it.error !== null)
+  const failedGroups = groups.filter(it => it.error !== null)
   return [
     ...(message === undefined ? [] : [message]),
-    ...failed.slice(0, namedMax).map(it => `${it.group} (${it.error})`),
-    ...(failed.length > namedMax ? [plural(failed.length - namedMax, 'more group')] : []),
+    ...failedGroups.slice(0, namedMax).map(it => `${it.group} (${it.error})`),
+    ...(failedGroups.length > namedMax ? [plural(failedGroups.length - namedMax, 'more group')] : []),
   ]
 }
 
@@ -82,6 +88,7 @@ const getWorstByGroup = oncePer(findWorstByGroup)
 
 /** What a row was built from. Comparing it is much cheaper than building the row. */
 interface RowInputs {
+  /** Increases with every change of the group, its lag or its members. */
   readonly revision: number
   readonly diagnosis: GroupDiagnosis | undefined
   readonly finding: GroupFinding | null
@@ -93,15 +100,15 @@ interface SentRow {
   readonly group: ListedSampledGroup
   inputs: RowInputs | undefined
   topics: readonly string[] | undefined
-  /** Only for a small cluster, where each poll samples every group, mostly with the same result. */
-  content: string | undefined
+  /** The row as JSON, to detect that it is unchanged. Only set in a small cluster, where each poll samples every group again. */
+  json: string | undefined
 }
 
 /** Remembers what one subscriber has received. */
 class GroupChanges {
   readonly #sources: Sources
   #groups: readonly ListedSampledGroup[] = []
-  #sent: readonly SentRow[] = []
+  #sentRows: readonly SentRow[] = []
   #diagnosis: Sources['findings']['latest']['value']
 
   constructor(sources: Sources) {
@@ -109,21 +116,22 @@ class GroupChanges {
   }
 
   /** Adopts the current list of groups, and returns the names that are gone. */
-  follow(groups: readonly ListedSampledGroup[]): string[] {
+  replaceGroups(groups: readonly ListedSampledGroup[]): string[] {
     if (groups === this.#groups) return []
-    const before = new Map(this.#sent.map(it => [it.group.group, it]))
+    const previousRows = new Map(this.#sentRows.map(it => [it.group.group, it]))
     this.#groups = groups
-    this.#sent = groups.map(group => {
-      const sent = before.get(group.group)
-      before.delete(group.group)
-      return sent?.group === group ? sent : { group, inputs: undefined, topics: undefined, content: undefined }
+    this.#sentRows = groups.map(group => {
+      const sentRow = previousRows.get(group.group)
+      previousRows.delete(group.group)
+      return sentRow?.group === group ? sentRow : { group, inputs: undefined, topics: undefined, json: undefined }
     })
-    return [...before.keys()]
+    return [...previousRows.keys()]
   }
 
+  /** Yields the rows that have changed, and marks them as sent. */
   *takeChanged(): Generator<GroupChange, void> {
-    for (const sent of this.#listOutdated()) {
-      const change = this.#takeChange(sent)
+    for (const sentRow of this.#listOutdated()) {
+      const change = this.#takeChange(sentRow)
       if (change !== undefined) yield change
     }
   }
@@ -131,7 +139,7 @@ class GroupChanges {
   #listOutdated(): SentRow[] {
     const isDiagnosisNew = this.#sources.findings.latest.value !== this.#diagnosis
     this.#diagnosis = this.#sources.findings.latest.value
-    return this.#sent.filter(({ group, inputs }) => {
+    return this.#sentRows.filter(({ group, inputs }) => {
       if (inputs?.revision !== group.revision) return true
       return isDiagnosisNew && !isSameDiagnosis(inputs, this.#readInputs(group))
     })
@@ -140,7 +148,8 @@ class GroupChanges {
   #readInputs(group: ListedSampledGroup): RowInputs {
     const { monitor, findings } = this.#sources
     const diagnosis = findings.latest.value
-    // A small cluster examines a new suspect within a second. Saying that it is not checked would only flicker.
+    // In a small cluster, a group is diagnosed within a second of being read. It counts as checked right away, so that the UI
+    // does not flicker.
     const isCheckedPromptly = !monitor.sampler.budget.isLimited && diagnosis?.uncheckedGroups === undefined
     return {
       revision: group.revision,
@@ -150,17 +159,20 @@ class GroupChanges {
     }
   }
 
-  /** Returns undefined if the row is unchanged. Its list of topics, which may be long, is only included if that has changed. */
-  #takeChange(sent: SentRow): GroupChange | undefined {
-    const inputs = this.#readInputs(sent.group)
-    const row = Object.assign(toListedGroup(this.#sources, sent.group, inputs.isChecked), { finding: inputs.finding })
+  /**
+   * Rebuilds a row and stores it in `sentRow`. Returns undefined if the row is unchanged. The list of topics may be long, so it is only
+   * included if it has changed.
+   */
+  #takeChange(sentRow: SentRow): GroupChange | undefined {
+    const inputs = this.#readInputs(sentRow.group)
+    const row = Object.assign(toListedGroup(this.#sources, sentRow.group, inputs.isChecked), { finding: inputs.finding })
     const { isLimited } = this.#sources.monitor.sampler.budget
     // Each sample changes `asOfMs`, which alone is no reason to send the row again.
-    const content = isLimited ? undefined : JSON.stringify({ ...row, asOfMs: row.asOfMs === null, topics: undefined })
-    const hasSameTopics = row.topics === sent.topics
-    const isSame = hasSameTopics && content !== undefined && content === sent.content
-    Object.assign(sent, { inputs, topics: row.topics, content })
-    if (isSame) return undefined
+    const json = isLimited ? undefined : JSON.stringify({ ...row, asOfMs: row.asOfMs === null, topics: undefined })
+    const hasSameTopics = row.topics === sentRow.topics
+    const isUnchanged = hasSameTopics && json !== undefined && json === sentRow.json
+    Object.assign(sentRow, { inputs, topics: row.topics, json })
+    if (isUnchanged) return undefined
     if (!hasSameTopics) return row
     const { topics: _topics, ...change } = row
     return change

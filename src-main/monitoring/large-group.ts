@@ -19,43 +19,45 @@ export async function waitForFirstSample({ client, sampler }: ConnectionMonitor,
   while (isUnread({ sampler }, group) && clock.monotonicMs() < endMs) await sampler.nextRound(endMs - clock.monotonicMs())
 }
 
+/** Whether the group is still waiting for its first sample. That only happens in a large cluster, which is sampled piece by piece. */
 const isUnread = ({ sampler }: Pick<ConnectionMonitor, 'sampler'>, group: string): boolean =>
   sampler.budget.isLimited && sampler.now.value.failure === null && sampler.group(group)?.now.asOfMs === null
 
 const isLarge = ({ lags, uncommitted }: GroupLag): boolean => lags.partitions.length + uncommitted.length > wholePartitionsMax
 
-interface Cached {
+interface CachedDetail {
   readonly lag: GroupLag
   readonly description: DescribedGroup | undefined
   readonly detail: Promise<GroupDetail>
 }
 
-/** A large group is sampled rarely, and its page is refreshed often. */
-const getCache = oncePer((_tracker: GroupLagTracker): { last?: Cached } => ({}))
+/** Returns the cache of one group's last detail. A large group is sampled rarely, while its page is refreshed often. */
+const getCache = oncePer((_tracker: GroupLagTracker): { last?: CachedDetail } => ({}))
 
 /** Describes a group from its last sample, if it is too large to be requested at each refresh, or if its size is still unknown. */
 export async function describeLargeGroup(monitor: ConnectionMonitor, group: string): Promise<GroupDetail | undefined> {
   const { sampler } = monitor
-  const listed = sampler.listed(group)
+  const listedGroup = sampler.listed(group)
   const tracker = sampler.group(group)
-  if (listed === undefined || tracker === undefined) return undefined
+  if (listedGroup === undefined || tracker === undefined) return undefined
   if (!isLarge(tracker.now) && !isUnread(monitor, group)) return undefined
-  const description = listed.state === 'Empty' ? undefined : sampler.description(group)
+  const description = listedGroup.state === 'Empty' ? undefined : sampler.description(group)
   const cache = getCache(tracker)
+  // Rebuild the detail only if the sampler has new offsets or new members.
   if (cache.last?.lag !== tracker.now || cache.last.description !== description) {
     const pauseIfDue = createTimeSlicer(monitor.client.env)
-    const whole = buildSampledDetail(monitor, listed, tracker, description?.members ?? [])
-    cache.last = { lag: tracker.now, description, detail: pauseIfDue().then(() => abridgeDetail(whole)) }
+    const fullDetail = buildSampledDetail(monitor, listedGroup, tracker, description?.members ?? [])
+    cache.last = { lag: tracker.now, description, detail: pauseIfDue().then(() => abridgeDetail(fullDetail)) }
   }
-  const memberCount = listed.state === 'Empty' ? 0 : (description?.members.length ?? null)
-  const summary = summarizeGroup(listed, tracker, memberCount)
+  const memberCount = listedGroup.state === 'Empty' ? 0 : (description?.members.length ?? null)
+  const summary = summarizeGroup(listedGroup, tracker, memberCount)
   const detail = await cache.last.detail
   const staleReason = tracker.now.isStale ? 'the coordinator is not responding' : null
-  const problem = sampler.now.value.failure?.message ?? listed.error ?? staleReason
+  const problem = sampler.now.value.failure?.message ?? listedGroup.error ?? staleReason
   return {
     ...detail,
     summary: { ...summary, topics: detail.summary.topics },
-    // The sampled detail takes 0 for a start offset that was not needed for the lag.
+    // The sampled detail has 0 where a log start offset was never requested. Report null there instead.
     partitions: detail.partitions.map(it => ({ ...it, startOffset: sampler.topic(it.topic)?.start(it.partition) ?? null })),
     missing: problem === null ? [] : [`current offsets (${problem})`],
   }

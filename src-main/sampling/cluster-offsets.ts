@@ -1,3 +1,6 @@
+// Keeps the end offsets that the sampler polls from a cluster, and derives the produce rates from their growth.
+// Example: a partition's end offset rises from 100 to 160 in 2 s → 30 records/s for its topic, its leader and the cluster.
+// In a large cluster, a poll covers only some topics, so each topic has its own sample time.
 import type { ClusterMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import type { RateSample } from '../contract/views/cluster.ts'
@@ -14,7 +17,7 @@ export interface EndsResponse {
   readonly requestNumber: number
   /** The offsets of each topic by partition, with NaN for those without a response. */
   readonly ends: ReadonlyMap<string, readonly number[]>
-  /** Whether the sampler has been serving others since a sample at this time. */
+  /** Whether the sampler has been busy with other topics since this time. A long interval is then no interruption of the sampling. */
   readonly wasQueuedSince?: (asOfMs: number) => boolean
 }
 
@@ -25,6 +28,8 @@ export interface ProduceRates {
   readonly brokers: RateSample['brokers']
 }
 
+const pollWindowMs = 3_000
+
 /** The start and end offsets of all partitions, and the rates at which they grow. */
 export class ClusterOffsets {
   readonly topics = new Map<string, TopicOffsets>()
@@ -32,11 +37,12 @@ export class ClusterOffsets {
   #requestCount = 0
   /** The brokers that reported no partition in their last response. */
   readonly #silentBrokers = new Set<number>()
-  /** Counts nothing: it only tells whether the polls span enough time for a rate. */
-  readonly #polls = new RateWindow(3_000)
-  readonly #lines = new TopicRateLines()
+  /** Has one counter that stays at 0. Its rate is null until the recent polls span enough time for any rate to be known. */
+  readonly #polls = new RateWindow(pollWindowMs)
+  /** The rate of each topic over the last minutes, for charts. */
+  readonly #rateHistory = new TopicRateLines()
   /** The topics whose growth is ignored. Each entry lasts for the given number of further samples of its topic. */
-  readonly #ignored = new Map<string, { samplesLeft: number }>()
+  readonly #ignoredTopics = new Map<string, { samplesLeft: number }>()
 
   /** `previousMs` is the time of the previous metadata, if that listed all topics. */
   setMetadata(cluster: ClusterMetadata, previousMs?: number): void {
@@ -45,8 +51,8 @@ export class ClusterOffsets {
     if (!isChanged) return
     for (const name of this.topics.keys()) if (!cluster.topics.has(name)) this.topics.delete(name)
     for (const [name, metadata] of cluster.topics) {
-      const known = this.topics.get(name)
-      if (known?.metadata.topicId === metadata.topicId) known.metadata = metadata
+      const knownTopic = this.topics.get(name)
+      if (knownTopic?.metadata.topicId === metadata.topicId) knownTopic.metadata = metadata
       else this.topics.set(name, new TopicOffsets(metadata, previousMs))
     }
   }
@@ -57,29 +63,29 @@ export class ClusterOffsets {
   }
 
   addEnds({ atMs, monotonicMs, requestNumber, ends, wasQueuedSince }: EndsResponse): void {
-    const responding = new Set<number>()
-    const missing = new Set<number>()
+    const respondingBrokers = new Set<number>()
+    const brokersWithMissingOffsets = new Set<number>()
     for (const [name, offsets] of ends) {
       const topic = this.topics.get(name)
       if (topic === undefined || topic.requestNumber > requestNumber) continue
       topic.requestNumber = requestNumber
       topic.sampledAtMs = monotonicMs
       const wasQueued = topic.asOfMs !== null && wasQueuedSince?.(topic.asOfMs) === true
-      topic.add({ atMs, ends: offsets, wasQueued, isGrowthIgnored: this.#isGrowthIgnored(name) })
+      topic.add({ atMs, ends: offsets, wasQueued, isGrowthIgnored: this.#takeIgnoredSample(name) })
       for (const { partition, leaderId } of topic.metadata.partitions) {
-        if (topic.end(partition) === undefined) missing.add(leaderId)
-        else responding.add(leaderId)
+        if (topic.end(partition) === undefined) brokersWithMissingOffsets.add(leaderId)
+        else respondingBrokers.add(leaderId)
       }
     }
-    for (const brokerId of missing) this.#silentBrokers.add(brokerId)
-    for (const brokerId of responding) this.#silentBrokers.delete(brokerId)
+    for (const brokerId of brokersWithMissingOffsets) this.#silentBrokers.add(brokerId)
+    for (const brokerId of respondingBrokers) this.#silentBrokers.delete(brokerId)
   }
 
   /** Sums up the last known rate of each topic. Call it once per poll. */
   sumRates(atMs: number): ProduceRates {
-    this.#polls.add(atMs, [0])
-    this.#lines.add(atMs, this.topics)
-    if (this.#polls.perSecond(0) === null) return { total: null, brokers: [] }
+    const areRatesKnown = this.#countPoll(atMs)
+    this.#rateHistory.add(atMs, this.topics)
+    if (!areRatesKnown) return { total: null, brokers: [] }
     const byBroker = new Map([...(this.#cluster?.brokers.keys() ?? [])].map(brokerId => [brokerId, 0]))
     let total = 0
     for (const { metadata, partitionRates, rate } of this.topics.values()) {
@@ -93,22 +99,29 @@ export class ClusterOffsets {
         total += perSecond
       }
     }
-    const responding = [...byBroker].filter(([brokerId]) => !this.#silentBrokers.has(brokerId))
+    const respondingBrokers = [...byBroker].filter(([brokerId]) => !this.#silentBrokers.has(brokerId))
     return {
       total,
-      brokers: responding.map(([brokerId, recordsInPerSecond]) => ({ brokerId, recordsInPerSecond, bytesInPerSecond: null })),
+      brokers: respondingBrokers.map(([brokerId, recordsInPerSecond]) => ({
+        brokerId,
+        recordsInPerSecond,
+        bytesInPerSecond: null,
+      })),
     }
   }
 
   /** The rates of the last five minutes, for these topics or for all. */
   listRateLines(topics?: Iterable<string>): TopicRates {
-    return this.#lines.list(topics)
+    return this.#rateHistory.list(topics)
   }
 
-  /** Keeps these topics out of all rates until the returned function is called: an imported slice jumps to the offsets of its source. */
+  /**
+   * Keeps these topics out of all rates until the returned function is called. An import that preserves the original offsets makes the
+   * end offsets jump, which would look like a burst of records.
+   */
   ignoreGrowth(topics: readonly string[]): () => void {
     const entries = topics.map(topic => ({ topic, samplesLeft: Number.POSITIVE_INFINITY }))
-    for (const entry of entries) this.#ignored.set(entry.topic, entry)
+    for (const entry of entries) this.#ignoredTopics.set(entry.topic, entry)
     return () => {
       // A poll that is already running may not see the last offsets, so the one after it is skipped too.
       for (const entry of entries) entry.samplesLeft = 2
@@ -126,19 +139,27 @@ export class ClusterOffsets {
     return this.topics.get(topic)?.end(partition)
   }
 
-  /** Returns the one object that all groups and members use for this partition. */
+  /** Returns the one object that all groups and members use for this partition, which saves memory. */
   share({ topic, partition }: TopicPartition): TopicPartition {
-    const known = this.topics.get(topic)
-    return known !== undefined && partition >= 0 && partition < known.metadata.partitions.length
-      ? known.partition(partition)
+    const knownTopic = this.topics.get(topic)
+    return knownTopic !== undefined && partition >= 0 && partition < knownTopic.metadata.partitions.length
+      ? knownTopic.partition(partition)
       : { topic, partition }
   }
 
-  #isGrowthIgnored(topic: string): boolean {
-    const entry = this.#ignored.get(topic)
+  /** Notes the time of a poll, and returns whether the recent polls span enough time for a rate. */
+  #countPoll(atMs: number): boolean {
+    const counterIndex = 0
+    this.#polls.add(atMs, [0])
+    return this.#polls.perSecond(counterIndex) !== null
+  }
+
+  /** Returns whether the growth in this sample of the topic is ignored, and counts the sample. */
+  #takeIgnoredSample(topic: string): boolean {
+    const entry = this.#ignoredTopics.get(topic)
     if (entry === undefined) return false
     entry.samplesLeft -= 1
-    if (entry.samplesLeft <= 0) this.#ignored.delete(topic)
+    if (entry.samplesLeft <= 0) this.#ignoredTopics.delete(topic)
     return true
   }
 }

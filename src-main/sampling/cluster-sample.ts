@@ -47,8 +47,9 @@ export const emptySample: ClusterSample = {
   progress: null,
 }
 
-/** A group without committed offsets only counts while it has consumers. */
+/** Sums the lag of all groups. A group that is known to have no committed offsets counts only while it has consumers. */
 export function sumClusterLag(groups: readonly TrackedGroup[], areAllListed: boolean): Lag {
+  // Groups that could not be listed make the total a lower bound.
   const lags = areAllListed ? [] : [unknownLag]
   for (const { state, protocolType, lag } of groups) {
     const { now } = lag
@@ -59,7 +60,10 @@ export function sumClusterLag(groups: readonly TrackedGroup[], areAllListed: boo
   return sumLags(lags)
 }
 
-/** For `recordsReadPerSecond`, each topic counts once, with the mean of its groups. It then equals the produce rate while all keep up. */
+/**
+ * `recordsOutPerSecond` is the sum of all groups' commit rates. For `recordsReadPerSecond`, each topic counts once, with the mean of its
+ * groups, so that it equals the produce rate while all groups keep up. Two groups that each commit 100 records/s in one topic → 200 and 100.
+ */
 export function sumConsumeRates(
   groups: readonly Pick<GroupTotals, 'committedPerSecond' | 'topics' | 'topicRates'>[],
 ): ConsumeRates {

@@ -1,3 +1,7 @@
+// The sampler polls one cluster's metadata, end offsets and groups in the background. Every rate, lag and event in the app comes from it.
+// A small cluster is read completely in each poll. A large one has a traffic "budget" (`budget.isLimited`), so its groups and topics take
+// turns, and one pass over all of them is a "survey". Those that the UI is showing (`onScreen`) are sampled first.
+// A `Watched` is a current value that can be followed, and a `Feed` is a stream of items that keeps its newest ones.
 import { setMaxListeners } from 'node:events'
 import type { Timers } from '../../broker-core/kafka/env/clock.ts'
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
@@ -45,10 +49,11 @@ export interface ClusterSampler {
   readonly onScreen: OnScreen
   /** How often the totals of all groups and topics are renewed. 0 if each poll does that. */
   surveyIntervalMs(): number
-  /** Samples these before all others, for the next few seconds. */
+  /** Declares that these groups and topics are on screen, so that they are sampled first for the next few seconds. */
   show(request: ShowRequest): void
   /** Null until the group has been described. */
   memberCount(group: string): number | null
+  /** A group's last description with its members, the time of that description, and a way to request a new one. */
   readonly description: RebalanceTracker['description']
   readonly describedMs: RebalanceTracker['describedMs']
   readonly describeSoon: RebalanceTracker['describeSoon']
@@ -60,13 +65,14 @@ export interface ClusterSampler {
   end(topic: string, partition: number): number | undefined
   /** Undefined unless the topic's last sample has it. */
   currentEnd(topic: string, partition: number): number | undefined
-  /** Reads log start offsets for `topic`, at the expense of the budget for `details`. The sampler itself only reads those that a lag depends on. */
+  /** Reads log start offsets within the budget, and makes them available through `topic()`. Polls read only those that a lag depends on. */
   readStarts(partitions: readonly TopicPartition[]): Promise<void>
   topicRate(topic: string): number | null
   /** The rates of the last five minutes, for these topics or for all. */
   topicRates(topics?: Iterable<string>): TopicRates
   readonly ignoreGrowth: ClusterOffsets['ignoreGrowth']
   group(group: string): GroupLagTracker | undefined
+  /** The group's entry in the list of groups, with its state. */
   listed(group: string): ListedSampledGroup | undefined
   /** The groups with committed offsets in a topic, sorted by name. In a large cluster, a group is missing until it has been read. */
   groupsOf(topic: string): readonly ListedSampledGroup[]
@@ -86,9 +92,9 @@ export interface ClusterSampler {
 }
 
 /** The state of the loop that repeats the polls. */
-interface Pace {
+interface PollLoop {
   /** One-shot callbacks for the end of the next poll. */
-  readonly waiting: Set<() => void>
+  readonly pollWaiters: Set<() => void>
   /** Ends the pause between two polls early. */
   sampleNow: AbortController
 }
@@ -101,16 +107,14 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
   setMaxListeners(0, abort.signal)
   const poller = new ClusterPoller(options, abort.signal)
   const { now, budget, groups, offsets, onScreen, rebalances } = poller
-  const pace: Pace = { waiting: new Set(), sampleNow: new AbortController() }
-  const nextRound = (withinMs: number) => waitForPoll(pace, timers, withinMs)
-  const show = ({ groups = [], topics = [], isListed = false }: ShowRequest) => {
-    const isShown = (shown: ShownNames) => (name: string) => (isListed ? shown.has(name) : shown.isOpen(name))
-    const isNew = !groups.every(isShown(onScreen.groups)) || !topics.every(isShown(onScreen.topics))
-    onScreen.groups.add(groups, isListed)
-    onScreen.topics.add(topics, isListed)
-    if (isNew && budget.isLimited) pace.sampleNow.abort()
+  const loop: PollLoop = { pollWaiters: new Set(), sampleNow: new AbortController() }
+  const nextRound = (withinMs: number) => waitForPoll(loop, timers, withinMs)
+  const show = (request: ShowRequest) => {
+    const hasNewNames = addToScreen(onScreen, request)
+    // In a large cluster, the new names may not have been read for a long time, so poll right away.
+    if (hasNewNames && budget.isLimited) loop.sampleNow.abort()
   }
-  void repeatPolls(poller, pace, options, abort.signal)
+  void repeatPolls(poller, loop, options, abort.signal)
   return {
     now,
     rates: poller.rates,
@@ -143,17 +147,18 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     groupsOf: topic => groups.listConsumers(topic),
     lag(group, signal) {
       const keepShown = () => show({ groups: [group] })
-      return lagItems({ signal: AbortSignal.any([signal, abort.signal]), tracker: () => groups.get(group)?.lag, now, keepShown })
+      return streamLagItems({
+        signal: AbortSignal.any([signal, abort.signal]),
+        tracker: () => groups.get(group)?.lag,
+        now,
+        keepShown,
+      })
     },
     nextRound,
-    async untilRead(withinMs) {
-      const endMs = clock.monotonicMs() + withinMs
-      while (!isRead(now.value) && clock.monotonicMs() < endMs && !abort.signal.aborted)
-        await nextRound(endMs - clock.monotonicMs())
-    },
+    untilRead: withinMs => waitForFirstRead({ now, nextRound, stopped: abort.signal }, clock, withinMs),
     sampleNow() {
       budget.forgive('listing')
-      pace.sampleNow.abort()
+      loop.sampleNow.abort()
     },
     onSample(listener) {
       poller.listeners.add(listener)
@@ -162,50 +167,72 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     stop() {
       abort.abort()
       // Ends the pause between two polls.
-      pace.sampleNow.abort()
+      loop.sampleNow.abort()
     },
   }
 }
 
-const isRead = ({ asOfMs, failure, progress }: ClusterSample): boolean =>
+/**
+ * Marks the names as shown, and returns whether any was not shown in that way before. A name is either a row of a list (`isListed`), or
+ * the subject of an open page, which is sampled more often.
+ */
+function addToScreen(onScreen: OnScreen, { groups = [], topics = [], isListed = false }: ShowRequest): boolean {
+  const isShown = (shownNames: ShownNames) => (name: string) => (isListed ? shownNames.has(name) : shownNames.isOpen(name))
+  const hasNewNames = !groups.every(isShown(onScreen.groups)) || !topics.every(isShown(onScreen.topics))
+  onScreen.groups.add(groups, isListed)
+  onScreen.topics.add(topics, isListed)
+  return hasNewNames
+}
+
+const isFirstReadOver = ({ asOfMs, failure, progress }: ClusterSample): boolean =>
   failure !== null || (asOfMs > 0 && (progress?.unreadGroups ?? 0) === 0)
 
-function waitForPoll({ waiting }: Pace, timers: Timers, withinMs: number): Promise<void> {
+async function waitForFirstRead(
+  { now, nextRound, stopped }: Pick<ClusterSampler, 'now' | 'nextRound' | 'stopped'>,
+  clock: SamplerOptions['clock'],
+  withinMs: number,
+): Promise<void> {
+  const endMs = clock.monotonicMs() + withinMs
+  while (!isFirstReadOver(now.value) && clock.monotonicMs() < endMs && !stopped.aborted)
+    await nextRound(endMs - clock.monotonicMs())
+}
+
+function waitForPoll({ pollWaiters }: PollLoop, timers: Timers, withinMs: number): Promise<void> {
   return new Promise(resolve => {
     const cancelTimer = timers.after(withinMs, done)
-    waiting.add(done)
+    pollWaiters.add(done)
     function done() {
       cancelTimer()
-      waiting.delete(done)
+      pollWaiters.delete(done)
       resolve()
     }
   })
 }
 
 /**
- * The pause is short after the first poll, which also opens the connections and gives no rates yet. It is also short in a large cluster,
- * where the budget limits the load.
+ * Returns the pause after a poll that took `tookMs`. With `isShort`, a slow poll causes hardly any backoff. That applies to the first poll,
+ * which also opens the connections, and to a large cluster, where the budget already limits the load.
  */
 export function pauseAfter(tookMs: number, isShort: boolean, intervalMs = pollIntervalMs): number {
   const backoffMs = isShort ? tookMs : tookMs * pauseFactor
   return Math.min(pauseMaxMs, Math.max(intervalMs - tookMs, backoffMs))
 }
 
-async function repeatPolls(poller: ClusterPoller, pace: Pace, options: SamplerOptions, signal: AbortSignal): Promise<void> {
+async function repeatPolls(poller: ClusterPoller, loop: PollLoop, options: SamplerOptions, signal: AbortSignal): Promise<void> {
   const { clock, timers, pause = (ms, wake) => pauseUntilWoken(timers, ms, wake) } = options
   for (let isFirst = true; !signal.aborted; isFirst = false) {
-    pace.sampleNow = new AbortController()
+    loop.sampleNow = new AbortController()
     const startMs = clock.monotonicMs()
     const hadFaults = options.hasFaults?.() === true
     await poller.poll()
-    for (const wake of [...pace.waiting]) wake()
+    for (const wake of [...loop.pollWaiters]) wake()
     const tookMs = clock.monotonicMs() - startMs
-    const isDisturbed = hadFaults || options.hasFaults?.() === true
+    const hasInjectedFaults = hadFaults || options.hasFaults?.() === true
     // A large cluster's first poll has only read the names, so the user is still waiting for everything else.
     const isStarting = isFirst && poller.budget.isLimited
-    const pauseMs =
-      isDisturbed || isStarting ? pollIntervalMs : pauseAfter(tookMs, isFirst || poller.budget.isLimited, poller.intervalMs)
-    await pause(pauseMs, pace.sampleNow.signal)
+    const isShort = isFirst || poller.budget.isLimited
+    const pauseMs = hasInjectedFaults || isStarting ? pollIntervalMs : pauseAfter(tookMs, isShort, poller.intervalMs)
+    await pause(pauseMs, loop.sampleNow.signal)
   }
 }
 
@@ -217,18 +244,19 @@ interface LagSource {
 }
 
 /** Yields the whole history when the list of partitions has changed, otherwise each new sample. */
-async function* lagItems(source: LagSource): AsyncGenerator<LagItem, void> {
-  let partitions: unknown
-  let lastMs = -1
+async function* streamLagItems(source: LagSource): AsyncGenerator<LagItem, void> {
+  /** The tracker keeps the same array for as long as the partitions are unchanged. */
+  let lastPartitions: unknown
+  let lastSampleMs = -1
   for await (const { failure, asOfMs } of source.now.read(source.signal)) {
     source.keepShown()
     const tracker = source.tracker()
-    const newest = tracker?.latest
-    if (tracker !== undefined && newest !== undefined && newest.atMs !== lastMs) {
-      const isSameList = tracker.now.lags.partitions === partitions
-      lastMs = newest.atMs
-      partitions = tracker.now.lags.partitions
-      yield isSameList ? { kind: 'sample', sample: newest } : { kind: 'history', history: tracker.history }
+    const newestSample = tracker?.latest
+    if (tracker !== undefined && newestSample !== undefined && newestSample.atMs !== lastSampleMs) {
+      const isSameList = tracker.now.lags.partitions === lastPartitions
+      lastSampleMs = newestSample.atMs
+      lastPartitions = tracker.now.lags.partitions
+      yield isSameList ? { kind: 'sample', sample: newestSample } : { kind: 'history', history: tracker.history }
     }
     if (failure !== null) yield { kind: 'failure', failure, atMs: asOfMs }
   }

@@ -1,3 +1,6 @@
+// Starts and stops the background polling of each connection. A "monitor" bundles a connection's sampler, which polls its offsets and
+// groups, with its clients and caches. A connection of the kind `foreign` is a real remote cluster, as opposed to the built-in one or an
+// opened log directory, so its background traffic is limited.
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import type { Clusters } from '../connections/clusters.ts'
 import { startSampler, type ClusterSampler } from './cluster-sampler.ts'
@@ -19,10 +22,12 @@ export interface ConnectionMonitor {
   readonly polling: KafkaClient
   /** The client for histograms, which get a smaller part of the budget for Fetch requests. */
   readonly histogramClient: KafkaClient
+  /** The requests that ACLs have denied, so that they are not repeated at every poll. */
   readonly refusals: DenialCache
   readonly sampler: ClusterSampler
   /** The configs, sizes and start offsets of the topics. */
   readonly facts: TopicDetailsCache
+  /** The stored lag history. */
   readonly lagStore: LagStore
 }
 
@@ -43,6 +48,7 @@ interface MonitorOptions extends Time {
   readonly isStopped: (connection: string) => boolean
   readonly hasFaults: (connection: string) => boolean
   readonly connections: Pick<Connections, 'get' | 'list'>
+  /** A lease is held for as long as a connection is in use. */
   readonly leases: Pick<PollingLeases, 'isHeld'>
   /** Called when sampling starts for a connection. */
   readonly onBegin: (connection: string, monitor: ConnectionMonitor) => void
@@ -58,18 +64,18 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
     monitors.delete(connection)
   }
   clusters.onClosed(stopMonitor)
-  const all: ConnectionMonitors = {
+  const connectionMonitors: ConnectionMonitors = {
     of(connection) {
-      const known = monitors.get(connection)
-      if (known !== undefined) return known
+      const runningMonitor = monitors.get(connection)
+      if (runningMonitor !== undefined) return runningMonitor
       const { kind } = connections.get(connection)
       const client = clusters.client(connection)
-      const refusals = createDenialCache(() => clock.nowMs())
-      const background = kind === 'foreign' ? createBackgroundClients(client) : () => client
-      const polling = createPollingClient(background('monitoring'), refusals)
+      const denials = createDenialCache(() => clock.nowMs())
+      const getBackgroundClient = kind === 'foreign' ? createBackgroundClients(client) : () => client
+      const polling = createPollingClient(getBackgroundClient('monitoring'), denials)
       const budget = new PollingBudget(clock)
       const sampler = startSampler({
-        probe: createKafkaProbe(() => polling, refusals, budget),
+        probe: createKafkaProbe(() => polling, denials, budget),
         budget,
         clock,
         timers,
@@ -79,17 +85,25 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
       const lagStore = lagStoreOf(connection)
       sampler.onSample(lagStore.add)
       sampler.stopped.addEventListener('abort', lagStore.close)
-      const facts = createTopicDetailsCache({ client: polling, sampler, clock, timers, hasConfigs: kind !== 'directory' })
-      const monitor = { client, polling, histogramClient: background('histogram'), refusals, sampler, facts, lagStore }
+      const topicDetails = createTopicDetailsCache({ client: polling, sampler, clock, timers, hasConfigs: kind !== 'directory' })
+      const monitor = {
+        client,
+        polling,
+        histogramClient: getBackgroundClient('histogram'),
+        refusals: denials,
+        sampler,
+        facts: topicDetails,
+        lagStore,
+      }
       monitors.set(connection, monitor)
       onBegin(connection, monitor)
       return monitor
     },
     find: connection => monitors.get(connection),
     forgetRefusals() {
-      for (const { refusals, facts, sampler } of monitors.values()) {
-        refusals.forget()
-        facts.expire()
+      for (const { refusals: denials, facts: topicDetails, sampler } of monitors.values()) {
+        denials.forget()
+        topicDetails.expire()
         sampler.sampleNow()
       }
     },
@@ -98,13 +112,13 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
       for (const connection of [...monitors.keys()]) stopMonitor(connection)
     },
   }
-  const stopChecking = repeatEvery(timers, demandCheckMs, createDemandCheck(options, all, stopMonitor))
-  return all
+  const stopChecking = repeatEvery(timers, demandCheckMs, createDemandCheck(options, connectionMonitors, stopMonitor))
+  return connectionMonitors
 }
 
 /**
- * Another cluster is polled only while it is in use, or if it has background lag history. Its monitor is discarded in between, so that no
- * rate or line can span the pause.
+ * Returns a periodic check that starts and stops monitors. A remote cluster is polled only while it is in use, or if background lag
+ * history is turned on for it. Its monitor is discarded in between, so that no rate or chart can span the pause.
  */
 function createDemandCheck(
   { clusters, connections, leases }: MonitorOptions,
@@ -112,15 +126,15 @@ function createDemandCheck(
   stopMonitor: (connection: string) => void,
 ): () => void {
   // Retrying a wrong password unattended could lock the account.
-  const rejected = new Set<string>()
-  clusters.onClosed(connection => rejected.delete(connection))
+  const failedAuthentications = new Set<string>()
+  clusters.onClosed(connection => failedAuthentications.delete(connection))
   return () => {
     for (const { id, kind, backgroundLagHistory } of connections.list.value) {
       const sample = monitors.find(id)?.sampler.now.value
-      if (sample?.failure?.kafkaError === 'SASL_AUTHENTICATION_FAILED') rejected.add(id)
-      else if (sample !== undefined && sample.asOfMs > 0) rejected.delete(id)
+      if (sample?.failure?.kafkaError === 'SASL_AUTHENTICATION_FAILED') failedAuthentications.add(id)
+      else if (sample !== undefined && sample.asOfMs > 0) failedAuthentications.delete(id)
       if (kind !== 'foreign' || leases.isHeld(id)) continue
-      if (backgroundLagHistory === true && !rejected.has(id)) monitors.of(id)
+      if (backgroundLagHistory === true && !failedAuthentications.has(id)) monitors.of(id)
       else stopMonitor(id)
     }
   }

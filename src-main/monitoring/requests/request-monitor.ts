@@ -22,7 +22,9 @@ import { Ring } from '../../../broker-core/traffic/recording/ring.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 
 interface ClientSelection {
+  /** Null for all clients. */
   readonly clients: readonly string[] | null
+  /** Whether "all clients" includes Brokerbench's own. */
   readonly includesOwn: boolean
 }
 
@@ -45,26 +47,29 @@ export class RequestMonitor {
   }
 
   /**
-   * Each poll renews the lease, so the brokers stop recording if the caller stops reading. The first item confirms that recording has
-   * started.
+   * Yields the requests that the brokers record. The brokers record only while they are being polled, so they stop if the caller stops
+   * reading. The first item confirms that recording has started.
    */
   async *requests(
     { clients, includesOwn }: ClientSelection,
     buffer: RequestBuffer,
     signal: AbortSignal,
   ): AsyncIterable<RequestsUpdate> {
+    const showsOwnRequests = includesOwn || clients !== null
     const watcherId = ++this.#lastWatcherId
     try {
       for (let isFirst = true; !signal.aborted; isFirst = false) {
         const results = [...(await this.#traffic.query<'recorded'>({ name: 'recorded', args: [watcherId, clients] }))]
         const requests = results.flatMap(([brokerId, result]) =>
           result.requests
-            .filter(it => includesOwn || clients !== null || !isOurOwn(it))
+            .filter(it => showsOwnRequests || !isOurOwn(it))
             .map(it => buffer.add(this.#nextRequestId(), brokerId, it)),
         )
         const dropped = results.reduce((sum, [, result]) => sum + result.dropped, 0)
+        // A broker that starts recording after the first poll had stopped in between, for example because it restarted.
         const interrupted = isFirst ? [] : results.filter(([, result]) => result.isFirst).map(([brokerId]) => brokerId)
-        if (isFirst || requests.length + dropped + interrupted.length > 0) yield { requests, dropped, interrupted }
+        const hasUpdate = requests.length > 0 || dropped > 0 || interrupted.length > 0
+        if (isFirst || hasUpdate) yield { requests, dropped, interrupted }
         await pauseUnlessAborted(this.#timers, dropped > 0 ? heavyTrafficEveryMs : requestsEveryMs, signal)
       }
     } finally {
@@ -84,12 +89,12 @@ export class RequestMonitor {
 }
 
 function toClientViews(now: ClientActivity, before: ClientActivity | undefined): ObservedClientView[] {
-  const totals = new Map(before?.clients.map(it => [it.key, it.counts.requests.total]))
+  const previousTotals = new Map(before?.clients.map(it => [it.key, it.counts.requests.total]))
   const computeRate = ({ key, counts }: ObservedClient): number | null => {
     if (before === undefined || now.asOfMs <= before.asOfMs) return null
-    const added = counts.requests.total - (totals.get(key) ?? 0)
+    const newRequests = counts.requests.total - (previousTotals.get(key) ?? 0)
     // The count can decrease when a broker has crashed or has evicted the client.
-    return added < 0 ? null : (added * 1_000) / (now.asOfMs - before.asOfMs)
+    return newRequests < 0 ? null : (newRequests * 1_000) / (now.asOfMs - before.asOfMs)
   }
   return now.clients
     .map(client => ({
@@ -114,15 +119,18 @@ function compareClients(one: ObservedClientView, other: ObservedClientView): num
 
 const apiNames = new Map(knownApis.map(({ key, name }) => [key, name]))
 
+const routineLimits = { requests: 3_000, bytes: 8_000_000 }
+const nonRoutineLimits = { requests: 12_000, bytes: 40_000_000 }
+
 /** Buffers the requests that one UI session lists. They are kept here rather than in the brokers, so that they survive a broker restart. */
 export class RequestBuffer {
-  /** Routine requests have their own buffer, so that they never evict other requests. */
-  readonly #routine = new Ring<RecordedRequest>(3_000, 8_000_000)
-  readonly #others = new Ring<RecordedRequest>(12_000, 40_000_000)
+  /** Routine requests, such as heartbeats and empty fetches, have their own buffer, so that they never evict other requests. */
+  readonly #routine = new Ring<RecordedRequest>(routineLimits.requests, routineLimits.bytes)
+  readonly #nonRoutine = new Ring<RecordedRequest>(nonRoutineLimits.requests, nonRoutineLimits.bytes)
 
   add(id: number, brokerId: number, recorded: RecordedRequest): RecordedRequestView {
     const { address, atMs, closedFor, error, header, request, response, routine } = recorded
-    const ring = routine === null ? this.#others : this.#routine
+    const ring = routine === null ? this.#nonRoutine : this.#routine
     ring.add(id, recorded, estimateMemory(recorded))
     return {
       id,
@@ -135,8 +143,8 @@ export class RequestBuffer {
       about: stripBidiControls(recorded.about),
       requestBytes: request.sizeBytes,
       responseBytes: response === null ? 0 : response.sizeBytes,
-      tookMs: rounded(recorded.tookMs),
-      workMs: rounded(recorded.workMs),
+      tookMs: roundToMicroseconds(recorded.tookMs),
+      workMs: roundToMicroseconds(recorded.workMs),
       error,
       closedFor,
       routine,
@@ -144,7 +152,7 @@ export class RequestBuffer {
   }
 
   fields(id: number): RequestFields | null {
-    const recorded = this.#others.get(id) ?? this.#routine.get(id)
+    const recorded = this.#nonRoutine.get(id) ?? this.#routine.get(id)
     if (recorded === undefined) return null
     const { header, request, response } = recorded
     const api = header === null ? undefined : apisByKey.get(header.apiKey)
@@ -158,4 +166,4 @@ export class RequestBuffer {
   }
 }
 
-const rounded = (ms: number): number => Math.round(ms * 1_000) / 1_000
+const roundToMicroseconds = (ms: number): number => Math.round(ms * 1_000) / 1_000

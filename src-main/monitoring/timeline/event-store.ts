@@ -1,3 +1,7 @@
+// Stores the events of a timeline as JSON lines, in one file per day. Files are only appended to: an event that changes is written again.
+// - An ongoing event has begun but not ended, such as a broker that is down. Its "span" is a name, such as `gone 2`, by which it is
+//   found again when it ends.
+// - A combined event stands for several similar ones, such as "1,200 partitions reassigned". Its `count` grows as more arrive.
 import { z } from 'zod'
 import { tryParseJson } from '../../shared/json/try-parse-json.ts'
 import { dayMs } from '../../shared/time/time-units.ts'
@@ -11,7 +15,10 @@ interface StoredEvent {
   readonly span?: string | undefined
 }
 
-/** Fields with their default value are omitted, which halves the file size. A later line with the same id replaces the earlier one. */
+/**
+ * An event as it is stored. `formatEventLine` shows what the short names stand for. Fields with their default value are omitted, which
+ * halves the file size. A later line with the same id replaces the earlier one.
+ */
 const eventLine = z.object({
   i: z.number(),
   t: z.number(),
@@ -62,8 +69,8 @@ export function formatEventLine({ event, span }: StoredEvent): string {
     topics: event.topics.length === 0 ? undefined : event.topics,
     n: event.count === 1 ? undefined : event.count,
   }
-  const kept = Object.entries(fields).filter(([, value]) => !defaultValues.has(value))
-  return `${JSON.stringify(Object.fromEntries(kept))}\n`
+  const nonDefaultFields = Object.entries(fields).filter(([, value]) => !defaultValues.has(value))
+  return `${JSON.stringify(Object.fromEntries(nonDefaultFields))}\n`
 }
 
 const formatPositionLine = (position: ReadPosition): string => `${JSON.stringify(position)}\n`
@@ -71,8 +78,9 @@ const formatPositionLine = (position: ReadPosition): string => `${JSON.stringify
 /** Undefined for an invalid line: a crash may have cut off the last one, and a newer version may write others. */
 export function parseEventLine(line: string): StoredEvent | ReadPosition | undefined {
   const json = tryParseJson(line)
-  // Almost all lines are events, so this saves half of the time.
-  if (!line.includes('"i":')) return positionLine.safeParse(json).data
+  // Choosing the schema by the id field is twice as fast as trying both schemas.
+  const hasEventId = line.includes('"i":')
+  if (!hasEventId) return positionLine.safeParse(json).data
   const fields = eventLine.safeParse(json).data
   if (fields === undefined) return undefined
   const event: TimelineEvent = {
@@ -99,7 +107,7 @@ export function parseEventLine(line: string): StoredEvent | ReadPosition | undef
 }
 
 const daysKept = 14
-/** The size limit of a day's file. Near it, only combined events are added, and beyond it only problems. */
+/** The size limit of a day's file. Near it, only combined events are added, and beyond it only warnings and errors. */
 export const dayBytesMax = 2_097_152
 /** Bounds memory while events cannot be written. The day's oldest events are then dropped. */
 const eventsInMemoryMax = 20_000
@@ -111,9 +119,14 @@ const idleMs = 60_000
 const rewriteAfterMs = 60_000
 /** The backoff after a failed write. */
 const retryAfterMs = 30_000
+/** The number of combined or ongoing events whose last write is remembered. */
+const lastWritesMax = 1_000
+/** The share of `dayBytesMax` that a file may use: 20% at the start of its day, rising evenly to 90% at the end. */
+const allowedShare = { atStart: 0.2, growthPerDay: 0.7 }
 
 interface Day {
   readonly events: Map<number, StoredEvent>
+  /** The ids of the events that are newer in memory than in the file. */
   readonly unwritten: Set<number>
   /** False until the day's file has been loaded. */
   isLoaded: boolean
@@ -121,7 +134,7 @@ interface Day {
 }
 
 /** The state in which a combined or ongoing event was last written. */
-interface Written {
+interface LastWrite {
   readonly atMs: number
   readonly count: number
   readonly isOpen: boolean
@@ -137,7 +150,7 @@ export class EventStore {
   readonly #files: DayFiles
   readonly #nowMs: () => number
   readonly #days = new Map<string, Day>()
-  readonly #written = new Map<number, Written>()
+  readonly #lastWrites = new Map<number, LastWrite>()
   #today: string
   #lastId = 0
   #position: ReadPosition | undefined
@@ -149,9 +162,9 @@ export class EventStore {
     this.#files = files
     this.#nowMs = nowMs
     this.#today = dayOfFile(nowMs())
-    this.#removeOld()
-    const newest = files.days().at(-1)
-    if (newest !== undefined) this.#resume(newest)
+    this.#removeExpiredDays()
+    const newestDay = files.days().at(-1)
+    if (newestDay !== undefined) this.#resume(newestDay)
   }
 
   /** Where to resume reading the metadata log; undefined before the first read. */
@@ -170,11 +183,11 @@ export class EventStore {
   /** True if today's file has used more than its share of the size limit for this time of day. */
   get isTight(): boolean {
     const elapsedShare = (this.#nowMs() % dayMs) / dayMs
-    const allowed = dayBytesMax * (0.2 + 0.7 * elapsedShare)
-    return this.#files.sizeBytes(this.#today) > allowed
+    const allowedBytes = dayBytesMax * (allowedShare.atStart + allowedShare.growthPerDay * elapsedShare)
+    return this.#files.sizeBytes(this.#today) > allowedBytes
   }
 
-  /** True if only problems are still written to today's file. */
+  /** True if only warnings and errors are still written to today's file. */
   get isFull(): boolean {
     return this.#files.sizeBytes(this.#today) > dayBytesMax
   }
@@ -183,8 +196,8 @@ export class EventStore {
   put(event: TimelineEvent, span?: string): void {
     if (span !== undefined && event.isOpen) this.spans.set(span, event)
     else if (span !== undefined) this.spans.delete(span)
-    for (const name of this.#listTouchedDays(event)) {
-      const day = this.#day(name)
+    for (const dayName of this.#listTouchedDays(event)) {
+      const day = this.#getOrCreateDay(dayName)
       day.events.set(event.id, { event, span })
       day.unwritten.add(event.id)
       if (day.events.size > eventsInMemoryMax) evictOldest(day)
@@ -194,103 +207,107 @@ export class EventStore {
   /** Calls `visit` with the events of all days that the period touches, once each, in no order. */
   async visit(fromMs: number, toMs: number, visit: (event: TimelineEvent) => void): Promise<void> {
     /** Events that are in the files of several days. */
-    const seen = new Set<number>()
+    const visitedIds = new Set<number>()
     for (const event of this.spans.values()) {
-      seen.add(event.id)
+      visitedIds.add(event.id)
       visit(event)
     }
-    for (const name of this.#listDays().reverse()) {
-      if (name < dayOfFile(fromMs) || name > dayOfFile(toMs)) continue
-      const { events } = await this.#loadDay(name)
+    for (const dayName of this.#listDays().reverse()) {
+      if (dayName < dayOfFile(fromMs) || dayName > dayOfFile(toMs)) continue
+      const { events } = await this.#loadDay(dayName)
       for (const { event } of events.values()) {
-        if (seen.has(event.id)) continue
+        if (visitedIds.has(event.id)) continue
         const spansSeveralDays = event.isOpen || (event.untilMs !== null && dayOfFile(event.untilMs) !== dayOfFile(event.atMs))
-        if (spansSeveralDays) seen.add(event.id)
+        if (spansSeveralDays) visitedIds.add(event.id)
         visit(event)
       }
-      this.#makeRoom(name)
+      this.#evictIfOverLimit(dayName)
     }
   }
 
   async oldestMs(): Promise<number | null> {
-    for (const name of this.#listDays()) {
-      if (this.#oldest?.day === name) return this.#oldest.atMs
-      const { events } = await this.#loadDay(name)
+    for (const dayName of this.#listDays()) {
+      if (this.#oldest?.day === dayName) return this.#oldest.atMs
+      const { events } = await this.#loadDay(dayName)
       let atMs = Number.POSITIVE_INFINITY
       for (const { event } of events.values()) atMs = Math.min(atMs, event.atMs)
       if (atMs === Number.POSITIVE_INFINITY) continue
-      this.#oldest = { day: name, atMs }
+      this.#oldest = { day: dayName, atMs }
       return atMs
     }
     return null
   }
 
-  /** Writes what is new. Called often; does nothing if there is nothing to do. */
-  flush(how: 'due' | 'all' = 'due'): void {
+  /** Writes new and changed events. With the scope 'due', it respects the backoff, and delays rewriting events that have changed only a little. */
+  flush(scope: 'due' | 'all' = 'due'): void {
     const nowMs = this.#nowMs()
     if (dayOfFile(nowMs) !== this.#today) this.#beginDay(nowMs)
-    if (how === 'due' && nowMs < this.#retryAtMs) return
+    if (scope === 'due' && nowMs < this.#retryAtMs) return
     // Write the position before the events: a crash in between may then lose an event, but never shows one twice.
     if (!this.#isPositionWritten && this.#position !== undefined)
       this.#isPositionWritten = this.#append(this.#today, formatPositionLine(this.#position))
-    for (const [name, day] of this.#days) {
-      this.#write(name, day, nowMs, how)
+    for (const [dayName, day] of this.#days) {
+      this.#write(dayName, day, nowMs, scope)
       const isIdle = day.unwritten.size === 0 && nowMs - day.usedMs > idleMs
-      if (isIdle && name !== this.#today) this.#days.delete(name)
+      if (isIdle && dayName !== this.#today) this.#days.delete(dayName)
     }
   }
 
-  #write(name: string, day: Day, nowMs: number, how: 'due' | 'all'): void {
-    const due = [...day.unwritten].filter(id => how === 'all' || this.#isDue(day.events.get(id), nowMs))
-    if (due.length === 0) return
-    const isFull = this.#files.sizeBytes(name) > dayBytesMax
-    const stored = due.flatMap(id => day.events.get(id) ?? [])
+  #write(dayName: string, day: Day, nowMs: number, scope: 'due' | 'all'): void {
+    const dueIds = [...day.unwritten].filter(id => scope === 'all' || this.#isDue(day.events.get(id), nowMs))
+    if (dueIds.length === 0) return
+    const isFull = this.#files.sizeBytes(dayName) > dayBytesMax
+    const stored = dueIds.flatMap(id => day.events.get(id) ?? [])
     const text = stored
       .filter(it => !isFull || it.event.level !== 'info')
       .map(formatEventLine)
       .join('')
-    if (text !== '' && !this.#append(name, text)) return
-    for (const { event } of stored) this.#remember(event, nowMs)
-    for (const id of due) day.unwritten.delete(id)
+    if (text !== '' && !this.#append(dayName, text)) return
+    for (const { event } of stored) this.#rememberWrite(event, nowMs)
+    for (const id of dueIds) day.unwritten.delete(id)
   }
 
-  #append(name: string, text: string): boolean {
-    const isDone = this.#files.append(name, text)
-    this.#retryAtMs = isDone ? 0 : this.#nowMs() + retryAfterMs
-    return isDone
+  #append(dayName: string, text: string): boolean {
+    const isWritten = this.#files.append(dayName, text)
+    this.#retryAtMs = isWritten ? 0 : this.#nowMs() + retryAfterMs
+    return isWritten
   }
 
   #isDue(stored: StoredEvent | undefined, nowMs: number): boolean {
-    const before = stored && this.#written.get(stored.event.id)
-    if (stored === undefined || before === undefined) return true
+    const lastWrite = stored && this.#lastWrites.get(stored.event.id)
+    if (stored === undefined || lastWrite === undefined) return true
     const { isOpen, count } = stored.event
-    return before.isOpen !== isOpen || count >= before.count * 2 || nowMs - before.atMs >= rewriteAfterMs
+    return lastWrite.isOpen !== isOpen || count >= lastWrite.count * 2 || nowMs - lastWrite.atMs >= rewriteAfterMs
   }
 
-  #remember({ id, count, isOpen }: TimelineEvent, atMs: number): void {
+  /** Remembers how an event that may still change was written. The map stays ordered by the time of the last write. */
+  #rememberWrite({ id, count, isOpen }: TimelineEvent, atMs: number): void {
     if (count === 1 && !isOpen) return
-    this.#written.delete(id)
-    this.#written.set(id, { atMs, count, isOpen })
-    if (this.#written.size > 1_000) this.#written.delete(this.#written.keys().next().value ?? 0)
+    this.#lastWrites.delete(id)
+    this.#lastWrites.set(id, { atMs, count, isOpen })
+    if (this.#lastWrites.size <= lastWritesMax) return
+    const [oldestId] = this.#lastWrites.keys()
+    if (oldestId !== undefined) this.#lastWrites.delete(oldestId)
   }
 
   /** Ongoing events are also written to the new day's file. */
   #beginDay(nowMs: number): void {
     this.#today = dayOfFile(nowMs)
-    this.#removeOld()
+    this.#removeExpiredDays()
     this.#isPositionWritten = false
     for (const [span, event] of this.spans) this.put(event, span)
   }
 
-  #removeOld(): void {
+  #removeExpiredDays(): void {
     const oldest = dayOfFile(this.#nowMs() - (daysKept - 1) * dayMs)
-    for (const name of this.#files.days()) if (name < oldest) this.#files.remove(name)
-    for (const name of this.#days.keys()) if (name < oldest) this.#days.delete(name)
+    for (const dayName of this.#files.days()) if (dayName < oldest) this.#files.remove(dayName)
+    for (const dayName of this.#days.keys()) if (dayName < oldest) this.#days.delete(dayName)
   }
 
-  #resume(newest: string): void {
-    const day = this.#day(newest)
-    for (const line of parseLines(this.#files.readNow(newest))) {
+  /** Restores the read position, the last id and the ongoing events from the newest file. */
+  #resume(newestDay: string): void {
+    const day = this.#getOrCreateDay(newestDay)
+    for (const line of parseLines(this.#files.readNow(newestDay))) {
       if ('cluster' in line) this.#position = line
       else day.events.set(line.event.id, line)
     }
@@ -313,35 +330,35 @@ export class EventStore {
   }
 
   /** Evicts the past day that was just read if too many events are in memory. It is reloaded when needed. */
-  #makeRoom(justRead: string): void {
+  #evictIfOverLimit(dayJustRead: string): void {
     let count = 0
     for (const { events } of this.#days.values()) count += events.size
-    const day = this.#days.get(justRead)
-    if (count > pastEventsMax && day?.unwritten.size === 0 && justRead !== this.#today) this.#days.delete(justRead)
+    const day = this.#days.get(dayJustRead)
+    if (count > pastEventsMax && day?.unwritten.size === 0 && dayJustRead !== this.#today) this.#days.delete(dayJustRead)
   }
 
   #listDays(): string[] {
     return [...new Set([...this.#files.days(), ...this.#days.keys()])].sort()
   }
 
-  #day(name: string): Day {
-    const known = this.#days.get(name)
-    if (known !== undefined) return known
+  #getOrCreateDay(dayName: string): Day {
+    const cachedDay = this.#days.get(dayName)
+    if (cachedDay !== undefined) return cachedDay
     const day: Day = { events: new Map(), unwritten: new Set(), isLoaded: false, usedMs: this.#nowMs() }
-    this.#days.set(name, day)
+    this.#days.set(dayName, day)
     return day
   }
 
-  async #loadDay(name: string): Promise<Day> {
-    const day = this.#day(name)
+  async #loadDay(dayName: string): Promise<Day> {
+    const day = this.#getOrCreateDay(dayName)
     day.usedMs = this.#nowMs()
     if (day.isLoaded) return day
-    const text = await this.#files.read(name)
+    const text = await this.#files.read(dayName)
     // Events in memory are newer than those in the file.
-    const newer = [...day.events]
+    const eventsInMemory = [...day.events]
     day.events.clear()
     for (const it of parseLines(text)) if ('event' in it) day.events.set(it.event.id, it)
-    for (const [id, stored] of newer) day.events.set(id, stored)
+    for (const [id, stored] of eventsInMemory) day.events.set(id, stored)
     day.isLoaded = true
     return day
   }

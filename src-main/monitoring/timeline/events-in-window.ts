@@ -1,3 +1,6 @@
+// Selects the timeline events that match a filter and fall within a period (the "window"), and counts them for the timeline's chart.
+// When the filter names a topic, an event about many topics is reworded for that one. Example, for the topic `orders`:
+// "12 topics created" → "Topic orders was created".
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { TimelineEvent, TimelineKind, TimelineWindow } from '../../contract/views/timeline.ts'
 import { eventTopicsMax } from './reported-event.ts'
@@ -43,6 +46,7 @@ export function createEventPredicate(filter: EventFilter): (event: TimelineEvent
   const { topic, partition, group, brokerId, transactionalId } = filter
   const kinds = filter.kinds === null ? undefined : new Set(filter.kinds)
   const text = filter.text.trim().toLowerCase()
+  // An event of any kind can also be flagged as a change of access (`isAccess`). The kind `access` then selects it too.
   const matchesKind = ({ kind, isAccess }: TimelineEvent) => {
     if (isAccess === true && filter.withoutAccess === true) return false
     return kinds === undefined || kinds.has(kind) || (isAccess === true && kinds.has('access'))
@@ -60,22 +64,28 @@ export function createEventPredicate(filter: EventFilter): (event: TimelineEvent
   }
 }
 
-/** A merged event lists only its first topics, and has a group only if all its parts share one. So a filter may miss it. */
+/**
+ * Builds a predicate for the events that might match the filter although they don't name its topic or group. An event that combines
+ * many others lists only its first topics, and has a group only if all of them share one.
+ */
 function createUncertainPredicate(filter: EventFilter): (event: TimelineEvent) => boolean {
   if (filter.topic === null && filter.group === null) return () => false
-  const matchesRest = createEventPredicate({ ...filter, topic: null, group: null })
+  const matchesOtherCriteria = createEventPredicate({ ...filter, topic: null, group: null })
   const mayHaveTopic = ({ topics }: TimelineEvent) => filter.topic === null || topics.length >= eventTopicsMax
   const mayHaveGroup = ({ kind, group }: TimelineEvent) => filter.group === null || (kind === 'rebalance' && group === null)
-  return event => mayHaveTopic(event) && mayHaveGroup(event) && matchesRest(event)
+  return event => mayHaveTopic(event) && mayHaveGroup(event) && matchesOtherCriteria(event)
 }
 
 type WindowField = 'events' | 'total' | 'counts' | 'uncertain'
+
+/** Sorting is costly, so the collected events are trimmed only when there are this many more than twice the maximum. */
+const trimSlack = 1_000
 
 /** The end of an event on the time axis. */
 const findEndMs = (event: TimelineEvent): number =>
   event.isOpen ? Number.POSITIVE_INFINITY : Math.max(event.atMs, event.untilMs ?? event.atMs)
 
-/** Collects the events of a period, and counts how many of each kind began in each step of it. */
+/** Collects the newest `max` events of a period. Also divides it into `steps` equal intervals, and counts the events that began in each. */
 export function windowCollector(request: EventWindowRequest): {
   add(event: TimelineEvent): void
   result(): Pick<TimelineWindow, WindowField>
@@ -87,30 +97,31 @@ export function windowCollector(request: EventWindowRequest): {
   const mayMatch = createUncertainPredicate(request)
   let total = 0
   let uncertain = 0
-  let newest: TimelineEvent[] = []
+  let newestEvents: TimelineEvent[] = []
   const keepNewest = () => {
-    newest.sort((a, b) => a.atMs - b.atMs || a.id - b.id)
-    newest = max === 0 ? [] : newest.slice(-max)
+    newestEvents.sort((a, b) => a.atMs - b.atMs || a.id - b.id)
+    newestEvents = max === 0 ? [] : newestEvents.slice(-max)
   }
   return {
     add(event) {
-      if (fromMs > toMs || event.atMs > toMs || findEndMs(event) < fromMs) return
+      const isOutsidePeriod = fromMs > toMs || event.atMs > toMs || findEndMs(event) < fromMs
+      if (isOutsidePeriod) return
       if (!matches(event)) {
         if (mayMatch(event)) uncertain += 1
         return
       }
       total += 1
-      newest.push(event)
-      if (newest.length > max * 2 + 1_000) keepNewest()
+      newestEvents.push(event)
+      if (newestEvents.length > max * 2 + trimSlack) keepNewest()
       if (event.atMs < fromMs) return
-      const ofKind = counts[event.kind] ?? Array.from({ length: steps }, () => 0)
-      counts[event.kind] = ofKind
+      const countsOfKind = counts[event.kind] ?? Array.from({ length: steps }, () => 0)
+      counts[event.kind] = countsOfKind
       const step = Math.min(steps - 1, Math.floor((event.atMs - fromMs) / stepMs))
-      ofKind[step] = (ofKind[step] ?? 0) + 1
+      countsOfKind[step] = (countsOfKind[step] ?? 0) + 1
     },
     result() {
       keepNewest()
-      const events = newest.map(event => rewordForTopic(event, request.topic))
+      const events = newestEvents.map(event => rewordForTopic(event, request.topic))
       return { events, total, counts, ...(uncertain > 0 && { uncertain }) }
     },
   }

@@ -1,3 +1,6 @@
+// Converts between what the sampler detects about consumer groups (rebalances and offset resets) and timeline events.
+// The sampler polls the cluster, and keeps its newest rebalances in memory in full detail. The timeline keeps a summary of each on disk,
+// such as "Group billing rebalanced (2 → 3 members)".
 import { plural } from '../../shared/text/numbers.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
 import type { NoticedRebalance } from '../../sampling/groups/rebalance-tracker.ts'
@@ -8,7 +11,7 @@ import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import type { TimelineView } from './timeline.ts'
 
 const eventsMax = 2_000
-const everything = { topic: null, partition: null, brokerId: null, transactionalId: null, onlyProblems: false, text: '' }
+const noFilter = { topic: null, partition: null, brokerId: null, transactionalId: null, onlyProblems: false, text: '' }
 
 /** Yields a group's earlier rebalances, and then each new one. The timeline supplies those that the sampler no longer has, or never had. */
 export async function* watchRebalances(
@@ -17,13 +20,14 @@ export async function* watchRebalances(
   group: string,
   signal: AbortSignal,
 ): AsyncGenerator<readonly RebalanceEvent[], void> {
+  // `items` are the rebalances that the sampler still has, and `pushed` counts all that it has ever detected.
   const { items, pushed } = rebalances
   const hasDropped = pushed > items.length
-  // The sampler may have dropped some events of the same poll as its oldest one.
+  // The sampler may have dropped some rebalances with the same timestamp as its oldest one, so the timeline supplies that millisecond.
   const sampledFromMs = hasDropped ? (items[0]?.atMs ?? 0) + 1 : startedAtMs
-  const stored = await loadStoredRebalances(timeline, group, sampledFromMs)
-  const sampled = items.filter(it => it.group === group && (it.atMs >= sampledFromMs || pushed === items.length))
-  yield [...stored.filter(it => it.atMs < sampledFromMs), ...sampled]
+  const storedRebalances = await loadStoredRebalances(timeline, group, sampledFromMs)
+  const sampledRebalances = items.filter(it => it.group === group && (it.atMs >= sampledFromMs || !hasDropped))
+  yield [...storedRebalances.filter(it => it.atMs < sampledFromMs), ...sampledRebalances]
   for await (const event of rebalances.read(AbortSignal.any([signal, stopped]), pushed)) if (event.group === group) yield [event]
 }
 
@@ -34,8 +38,8 @@ async function loadStoredRebalances(
   beforeMs: number,
 ): Promise<readonly RebalanceEvent[]> {
   const period = { fromMs: 0, toMs: beforeMs, max: eventsMax, steps: 1 }
-  const found = await timeline?.window({ ...everything, ...period, kinds: ['rebalance'], group })
-  return found?.events.filter(event => event.atMs < beforeMs).map(it => toRebalanceEvent(it, group)) ?? []
+  const storedWindow = await timeline?.window({ ...noFilter, ...period, kinds: ['rebalance'], group })
+  return storedWindow?.events.filter(event => event.atMs < beforeMs).map(it => toRebalanceEvent(it, group)) ?? []
 }
 
 function toRebalanceEvent({ id, text, reason, atMs, untilMs, sinceMs, count }: TimelineEvent, group: string): RebalanceEvent {
@@ -95,11 +99,11 @@ interface EndedRebalance {
 
 export function rebalanceReport({ group, endMs, tookMs, reason, sinceMs, times = 1, ...members }: EndedRebalance): ReportedEvent {
   const { membersBefore: before, membersAfter: after } = members
-  const change = before === after ? plural(after, 'member') : `${before} → ${plural(after, 'member')}`
+  const membersText = before === after ? plural(after, 'member') : `${before} → ${plural(after, 'member')}`
   const hasDuration = tookMs !== null && tookMs !== 0
   const time = hasDuration ? { atMs: endMs - tookMs, untilMs: endMs } : { atMs: endMs, sinceMs: sinceMs ?? null }
   const howOften = times === 1 ? '' : ` ${timesText(times)}`
-  const event = newEvent('rebalance', `Group ${group} rebalanced${howOften} (${change})`, {
+  const event = newEvent('rebalance', `Group ${group} rebalanced${howOften} (${membersText})`, {
     ...time,
     group,
     reason,
@@ -119,8 +123,8 @@ function parseMemberCounts(text: string): { readonly before: number; readonly af
 }
 
 /** Reports a rebalance that the sampler detected by comparing a group's members. */
-export function fromRebalance(noticed: NoticedRebalance): ReportedEvent {
-  const { group, atMs, sinceMs, unsettledMs, reason, epoch, epochBefore, membersBefore, membersAfter } = noticed
+export function fromRebalance(rebalance: NoticedRebalance): ReportedEvent {
+  const { group, atMs, sinceMs, unsettledMs, reason, epoch, epochBefore, membersBefore, membersAfter } = rebalance
   // The sentence already has the numbers of members.
   const cause = reason.replace(/ \(\d+ → \d+ members\)$/, '')
   // Each rebalance increments the group epoch. Classic groups do not report theirs.

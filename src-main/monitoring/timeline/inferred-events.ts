@@ -1,4 +1,6 @@
 // Infers events that happened between two polls of a remote cluster, from the epochs and timestamps that they have changed.
+// Example: broker 1 leads a partition in both polls, but the leader epoch rose from 4 to 6, so it was not the leader in between.
+// An inferred event happened between its `sinceMs` and `atMs`. Its `similar` field says how a burst of such events is combined into one.
 import { plural } from '../../shared/text/numbers.ts'
 import type { ClusterMetadata, PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { newEvent, type ReportedEvent, type NewEvent } from './reported-event.ts'
@@ -11,30 +13,30 @@ type Leader = Pick<QuorumDescription, 'leaderId' | 'leaderEpoch'>
 
 /** Detects re-elections of the same controller, which only show in the leader epoch. */
 export function createQuorumPoll(client: KafkaClient): (atMs: number, signal: AbortSignal) => Promise<ReportedEvent[]> {
-  let before: (Leader & { readonly atMs: number }) | undefined
+  let lastPoll: (Leader & { readonly atMs: number }) | undefined
   return async (atMs, signal) => {
-    const now = await describeQuorum(client, { signal, timeoutMs: 5_000 }).catch((error: unknown) => {
+    const current = await describeQuorum(client, { signal, timeoutMs: 5_000 }).catch((error: unknown) => {
       // A cluster without a quorum has no such elections.
       if (!isUnsupported(error)) throw error
     })
-    if (now === undefined) return []
-    const was = before
-    before = { leaderId: now.leaderId, leaderEpoch: now.leaderEpoch, atMs }
-    return was === undefined ? [] : controllerElectedAgain(was, now, { sinceMs: was.atMs, atMs })
+    if (current === undefined) return []
+    const previous = lastPoll
+    lastPoll = { leaderId: current.leaderId, leaderEpoch: current.leaderEpoch, atMs }
+    return previous === undefined ? [] : controllerElectedAgain(previous, current, { sinceMs: previous.atMs, atMs })
   }
 }
 
 export function controllerElectedAgain(
-  was: Leader,
-  now: Leader,
+  previous: Leader,
+  current: Leader,
   times: { readonly sinceMs: number; readonly atMs: number },
 ): ReportedEvent[] {
-  const elections = now.leaderEpoch - was.leaderEpoch
-  if (elections < 1 || now.leaderId !== was.leaderId) return []
-  const reason = `the controller epoch increased from ${was.leaderEpoch} to ${now.leaderEpoch}`
-  const event = newEvent('cluster', `Broker ${now.leaderId} was re-elected as the controller`, {
+  const elections = current.leaderEpoch - previous.leaderEpoch
+  if (elections < 1 || current.leaderId !== previous.leaderId) return []
+  const reason = `the controller epoch increased from ${previous.leaderEpoch} to ${current.leaderEpoch}`
+  const event = newEvent('cluster', `Broker ${current.leaderId} was re-elected as the controller`, {
     ...times,
-    brokerId: now.leaderId,
+    brokerId: current.leaderId,
     reason,
   })
   return [{ event, similar: { key: 'controller again', text: n => `The controller was re-elected ${plural(n, 'time')}` } }]
@@ -51,35 +53,50 @@ const outcomeByState = new Map([
 ])
 
 /**
- * Infers what a transactional id did between two polls. Only its newest transaction can be seen, by its start time. A new
- * producer without a transaction can be seen by the epoch.
+ * Infers what a transactional id did between two polls. A later start time reveals its newest transaction, but no earlier ones. A new
+ * producer id or a higher epoch reveals a new producer that has not begun a transaction yet.
  */
 export function inferTransactionActivity(before: SeenTransaction, after: SeenTransaction): ReportedEvent[] {
   const { transactionalId, state, startTimestampMs, partitions } = after
-  const end = outcomeByState.get(state)
-  if (end !== undefined && startTimestampMs > before.startTimestampMs) {
+  const outcome = outcomeByState.get(state)
+  if (outcome !== undefined && startTimestampMs > before.startTimestampMs) {
     const topics = [...new Set(partitions.map(it => it.topic))]
-    const about = { atMs: startTimestampMs, transactionalId, topic: topics.length === 1 ? (topics[0] ?? null) : null }
-    const describeMany = (count: number) => `${transactionalId} ${end} at least ${plural(count, 'transaction')}`
-    return [activityReport(`Transaction of ${transactionalId} ${end}`, about, `${end} ${transactionalId}`, describeMany)]
+    const eventFields = { atMs: startTimestampMs, transactionalId, topic: topics.length === 1 ? (topics[0] ?? null) : null }
+    const describeMany = (count: number) => `${transactionalId} ${outcome} at least ${plural(count, 'transaction')}`
+    return [
+      createActivityReport(
+        `Transaction of ${transactionalId} ${outcome}`,
+        eventFields,
+        `${outcome} ${transactionalId}`,
+        describeMany,
+      ),
+    ]
   }
-  if (after.producerId === before.producerId && after.producerEpoch <= before.producerEpoch) return []
+  const isSameProducer = after.producerId === before.producerId && after.producerEpoch <= before.producerEpoch
+  if (isSameProducer) return []
   if (state !== 'Empty') return []
   const reason =
     after.producerId === before.producerId
       ? `the producer epoch increased from ${before.producerEpoch} to ${after.producerEpoch}`
       : `the producer id changed from ${before.producerId} to ${after.producerId}`
-  const about = { atMs: after.seenMs, sinceMs: before.seenMs, transactionalId, reason }
+  const eventFields = { atMs: after.seenMs, sinceMs: before.seenMs, transactionalId, reason }
   const describeMany = (count: number) => `New producers of ${transactionalId}, seen ${plural(count, 'time')}`
-  return [activityReport(`A new producer of ${transactionalId} started`, about, `producer ${transactionalId}`, describeMany)]
+  return [
+    createActivityReport(
+      `A new producer of ${transactionalId} started`,
+      eventFields,
+      `producer ${transactionalId}`,
+      describeMany,
+    ),
+  ]
 }
 
-const activityReport = (
+const createActivityReport = (
   text: string,
-  about: Pick<NewEvent, 'atMs'> & Partial<NewEvent>,
+  eventFields: Pick<NewEvent, 'atMs'> & Partial<NewEvent>,
   key: string,
   describeMany: (count: number) => string,
-): ReportedEvent => ({ event: newEvent('transaction', text, about), similar: { key: `passed ${key}`, text: describeMany } })
+): ReportedEvent => ({ event: newEvent('transaction', text, eventFields), similar: { key: `passed ${key}`, text: describeMany } })
 
 export interface ClusterSnapshot {
   readonly asOfMs: number
@@ -88,37 +105,39 @@ export interface ClusterSnapshot {
 
 /** Detects leaders that came and went between two samples. The samples don't show them, but each election increments the leader epoch. */
 export function detectMissedElections(before: ClusterSnapshot, after: ClusterSnapshot): ReportedEvent[] {
-  const found: ReportedEvent[] = []
+  const reports: ReportedEvent[] = []
   for (const topic of after.cluster.topics.values()) {
-    const known = before.cluster.topics.get(topic.name)
-    if (known === undefined || known.topicId !== topic.topicId || known.partitions === topic.partitions) continue
-    for (const now of topic.partitions) {
-      const was = known.partitions[now.partition]
-      if (was === undefined || !hadOtherLeader(was, now)) continue
-      found.push(reportOtherLeader(topic.name, was, now, { sinceMs: before.asOfMs, atMs: after.asOfMs }))
+    const previousTopic = before.cluster.topics.get(topic.name)
+    if (previousTopic === undefined || previousTopic.topicId !== topic.topicId || previousTopic.partitions === topic.partitions)
+      continue
+    for (const current of topic.partitions) {
+      const previous = previousTopic.partitions[current.partition]
+      if (previous === undefined || !hadOtherLeader(previous, current)) continue
+      reports.push(reportOtherLeader(topic.name, previous, current, { sinceMs: before.asOfMs, atMs: after.asOfMs }))
     }
   }
-  return found
+  return reports
 }
 
 /** Two elections mean a leader in between. Some versions of Kafka also raise the epoch for each replica that falls out of sync. */
-function hadOtherLeader(was: PartitionMetadata, now: PartitionMetadata): boolean {
-  if (was.leaderEpoch < 0 || was.leaderId < 0 || now.leaderId < 0) return false
-  const lost = was.isr.filter(id => id !== was.leaderId && !now.isr.includes(id)).length
-  return now.leaderEpoch - was.leaderEpoch - lost >= 2
+function hadOtherLeader(previous: PartitionMetadata, current: PartitionMetadata): boolean {
+  if (previous.leaderEpoch < 0 || previous.leaderId < 0 || current.leaderId < 0) return false
+  const replicasLeavingIsr = previous.isr.filter(id => id !== previous.leaderId && !current.isr.includes(id)).length
+  const elections = current.leaderEpoch - previous.leaderEpoch - replicasLeavingIsr
+  return elections >= 2
 }
 
 function reportOtherLeader(
   topic: string,
-  was: PartitionMetadata,
-  now: PartitionMetadata,
+  previous: PartitionMetadata,
+  current: PartitionMetadata,
   times: { readonly sinceMs: number; readonly atMs: number },
 ): ReportedEvent {
-  const reason = `its leader epoch increased from ${was.leaderEpoch} to ${now.leaderEpoch}`
-  const about = { ...times, topic, partition: now.partition, brokerId: now.leaderId, reason }
+  const reason = `its leader epoch increased from ${previous.leaderEpoch} to ${current.leaderEpoch}`
+  const eventFields = { ...times, topic, partition: current.partition, brokerId: current.leaderId, reason }
   const text = 'briefly had another leader, or none'
   return {
-    event: newEvent('election', `${topic}-${now.partition}: ${text}`, about),
+    event: newEvent('election', `${topic}-${current.partition}: ${text}`, eventFields),
     similar: { key: 'led in between', text: count => `${plural(count, 'partition')} ${text}` },
   }
 }

@@ -18,6 +18,7 @@ interface LogEnd {
 }
 
 export interface LoggedReports {
+  /** Timeline events, and the ends of ongoing ones. */
   readonly reports: readonly (ReportedEvent | EventEnd)[]
   /** Where the next read begins. */
   readonly offset: number
@@ -36,49 +37,58 @@ export interface MetadataTail {
  */
 export function tailMetadataLog(directories: readonly string[], fromOffset: number): MetadataTail {
   let offset = fromOffset
-  let reading: { readonly directory: string; readonly history: ReturnType<typeof openMetadataHistory> } | undefined
+  /** The copy that is being read. Its history has the newest `recordsMax` records, and in `start` the metadata before them. */
+  let openCopy: { readonly directory: string; readonly history: ReturnType<typeof openMetadataHistory> } | undefined
   let reader: MetadataReader | undefined
+  /** For how many consecutive reads the current copy has been behind the majority. */
   let readsBehind = 0
 
-  /** The copy to read now; undefined if it has more than the majority. */
+  /**
+   * Returns the directory of the copy to read now, or undefined if the current copy is ahead of the majority and may have uncommitted
+   * records. Updates `readsBehind`.
+   */
   function chooseCopy(): string | undefined {
     const ends = directories.flatMap(directory => readLogEnd(directory) ?? []).sort((a, b) => compareEnds(b, a))
-    // The longest copy that a majority has reached.
-    const agreed = ends[Math.floor(directories.length / 2)]
-    if (agreed === undefined) return undefined
-    const current = ends.find(it => it.directory === reading?.directory)
-    if (current === undefined) return agreed.directory
-    const order = compareEnds(current, agreed)
-    readsBehind = order < 0 ? readsBehind + 1 : 0
-    if (order > 0) return undefined
-    return readsBehind > switchAfterReads ? agreed.directory : current.directory
+    // The ends are sorted longest first, so a majority has reached the middle one: of three copies, the second longest.
+    const majorityEnd = ends[Math.floor(directories.length / 2)]
+    if (majorityEnd === undefined) return undefined
+    const currentEnd = ends.find(it => it.directory === openCopy?.directory)
+    if (currentEnd === undefined) return majorityEnd.directory
+    const order = compareEnds(currentEnd, majorityEnd)
+    const isBehind = order < 0
+    const isAhead = order > 0
+    readsBehind = isBehind ? readsBehind + 1 : 0
+    if (isAhead) return undefined
+    return readsBehind > switchAfterReads ? majorityEnd.directory : currentEnd.directory
   }
 
   return {
     read() {
       const directory = chooseCopy()
       if (directory === undefined) return undefined
-      if (directory !== reading?.directory) {
-        reading = { directory, history: openMetadataHistory(directory, recordsMax) }
+      if (directory !== openCopy?.directory) {
+        openCopy = { directory, history: openMetadataHistory(directory, recordsMax) }
         reader = undefined
       }
-      const history = reading.history.read()
+      const history = openCopy.history.read()
       // The log has been replaced by a shorter one, so start again.
       if (history.endOffset < offset) {
         offset = 0
         reader = undefined
       }
-      const hasSkipped = offset > 0 && history.start.offset > offset && history.records.length >= recordsMax
-      if (reader === undefined || history.start.offset > offset) {
+      const isOffsetBeforeHistory = history.start.offset > offset
+      const hasSkipped = offset > 0 && isOffsetBeforeHistory && history.records.length >= recordsMax
+      if (reader === undefined || isOffsetBeforeHistory) {
+        // Replay the records that were already reported, so that the reader knows the metadata at `offset`.
         reader = new MetadataReader(history.start)
         reader.read(history.records.slice(0, findRecordIndex(history.records, offset)))
       }
-      const added = history.records.slice(findRecordIndex(history.records, offset))
+      const newRecords = history.records.slice(findRecordIndex(history.records, offset))
       offset = history.endOffset
-      const [first] = added
-      if (first === undefined) return undefined
-      const skipped = hasSkipped ? [reportSkipped('Some earlier changes', first.atMs)] : []
-      return { reports: [...skipped, ...reader.read(added)], offset }
+      const [firstRecord] = newRecords
+      if (firstRecord === undefined) return undefined
+      const skipReports = hasSkipped ? [reportSkipped('Some earlier changes', firstRecord.atMs)] : []
+      return { reports: [...skipReports, ...reader.read(newRecords)], offset }
     },
     unhealthyPartitions: atMs => reader?.unhealthyPartitions(atMs),
   }
@@ -91,9 +101,9 @@ function compareEnds(a: LogEnd, b: LogEnd): number {
 
 function readLogEnd(directory: string): LogEnd | undefined {
   try {
-    const newest = baseOffsetsIn(readdirSync(directory), '.log').at(-1)
-    if (newest === undefined) return undefined
-    const segment = segmentFileName(newest, '.log')
+    const lastBaseOffset = baseOffsetsIn(readdirSync(directory), '.log').at(-1)
+    if (lastBaseOffset === undefined) return undefined
+    const segment = segmentFileName(lastBaseOffset, '.log')
     return { directory, segment, bytes: statSync(join(directory, segment)).size }
   } catch {
     // The broker has not created its log yet, or is replacing it.

@@ -1,3 +1,7 @@
+// Produces the timeline events of a remote cluster. The sampler, which polls metadata and offsets, supplies leader, ISR, broker and topic
+// changes and rebalances. Configs, transactions and the controller quorum are polled here.
+// Events reach the timeline as reports. A report's `similar` says how a burst of such events is combined into one. Its `span` names an
+// ongoing event: "broker 2 is gone" opens the span `gone 2`, and `{ finished: 'gone 2' }` ends it when the broker is back.
 import { toSentence } from '../../contract/coverage.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -15,7 +19,7 @@ import { TransactionPoll } from './transaction-poll.ts'
 
 const settingsEveryMs = 30_000
 const quorumEveryMs = 10_000
-/** Topics and transactional ids are polled a few at a time. If one turn through all of them takes longer, the page says so. */
+/** Topics and transactional ids are polled a few at a time. A turn is one pass over all of them. The UI mentions a longer turn. */
 const longTurnMs = 120_000
 
 /** A remote cluster and its sampler. */
@@ -34,18 +38,18 @@ export interface TimelineSources {
 /** Feeds a remote cluster's timeline with the sampler's events, and with changes to configs, transactions and the quorum. */
 export function startSamplerSources(timeline: Timeline, cluster: SampledCluster, nowMs: () => number): TimelineSources {
   const { polling: client, sampler } = cluster
-  const { stopped, now } = sampler
+  const { stopped, now: latestSample } = sampler
   void followFeed(timeline, sampler.events.read(stopped), 'cluster change', fromClusterChange)
   void followFeed(timeline, sampler.rebalances.read(stopped), 'rebalance', it => [fromRebalance(it)])
   void followElections(timeline, sampler)
-  const settings = createConfigPoll(client)
+  const pollConfigs = createConfigPoll(client)
   const transactions = new TransactionPoll(client)
-  const quorum = createQuorumPoll(client)
+  const pollQuorum = createQuorumPoll(client)
   const polls = [
     createPoll(
       'Config changes',
       () => settingsEveryMs,
-      atMs => settings(now.value.cluster, atMs, stopped),
+      atMs => pollConfigs(latestSample.value.cluster, atMs, stopped),
     ),
     createPoll(
       'Transactions',
@@ -55,16 +59,16 @@ export function startSamplerSources(timeline: Timeline, cluster: SampledCluster,
     createPoll(
       'Re-elections of the controller',
       () => quorumEveryMs,
-      atMs => quorum(atMs, stopped),
+      atMs => pollQuorum(atMs, stopped),
     ),
   ]
   return {
     read() {
-      // Don't poll while the cluster is unresponsive.
-      if (now.value.asOfMs > 0 && now.value.failure === null) for (const poll of polls) poll.runIfDue(nowMs(), timeline)
+      const isClusterResponding = latestSample.value.asOfMs > 0 && latestSample.value.failure === null
+      if (isClusterResponding) for (const poll of polls) poll.runIfDue(nowMs(), timeline)
     },
     listGaps: () => [
-      ...describeTurn('topic’s configs are', Math.ceil(now.value.cluster.topics.size / topicsAtOnce) * settingsEveryMs),
+      ...describeTurn('topic’s configs are', Math.ceil(latestSample.value.cluster.topics.size / topicsAtOnce) * settingsEveryMs),
       ...describeTurn('transactional id is', transactions.turnMs),
       ...polls.flatMap(poll => poll.listGaps()),
     ],
@@ -74,7 +78,7 @@ export function startSamplerSources(timeline: Timeline, cluster: SampledCluster,
 const describeTurn = (subject: string, turnMs: number): string[] =>
   turnMs > longTurnMs ? [`Each ${subject} checked about every ${formatDuration(turnMs)}.`] : []
 
-/** The sampler keeps only its newest events, so a burst can overtake this reader. Their consecutive ids reveal that. */
+/** Adds the sampler's events to the timeline. The sampler keeps only the newest, so a gap in their ids means that some were missed. */
 async function followFeed<Item extends { readonly id: number; readonly atMs: number }>(
   timeline: Timeline,
   items: AsyncIterable<Item>,
@@ -83,22 +87,23 @@ async function followFeed<Item extends { readonly id: number; readonly atMs: num
 ): Promise<void> {
   let lastId = 0
   for await (const item of items) {
-    if (item.id > lastId + 1) timeline.add(reportSkipped(plural(item.id - lastId - 1, noun), item.atMs))
+    const missedCount = item.id - lastId - 1
+    if (missedCount > 0) timeline.add(reportSkipped(plural(missedCount, noun), item.atMs))
     lastId = item.id
     timeline.add(...toReports(item))
   }
 }
 
-async function followElections(timeline: Timeline, { now, stopped }: ClusterSampler): Promise<void> {
+async function followElections(timeline: Timeline, { now: latestSample, stopped }: ClusterSampler): Promise<void> {
   let before: ClusterSnapshot | undefined
-  for await (const sample of now.read(stopped)) {
+  for await (const sample of latestSample.read(stopped)) {
     if (sample.asOfMs === 0 || sample.cluster.topics === before?.cluster.topics) continue
     if (before !== undefined) for (const election of detectMissedElections(before, sample)) timeline.add(election)
     before = sample
   }
 }
 
-/** Runs the work at most once per interval, and never concurrently. A failure is a gap until a later run succeeds. */
+/** Runs the work at most once per interval, and never concurrently. `listGaps` describes a failure until a later run succeeds. */
 function createPoll(
   subject: string,
   intervalMs: () => number,
@@ -127,7 +132,7 @@ function createPoll(
   }
 }
 
-const kinds: Readonly<Record<ClusterEventKind, readonly [TimelineKind, NewEvent['level']]>> = {
+const kindAndLevelByChange: Readonly<Record<ClusterEventKind, readonly [TimelineKind, NewEvent['level']]>> = {
   'leader-elected': ['election', 'info'],
   'leader-lost': ['election', 'error'],
   'isr-shrunk': ['in-sync', 'warning'],
@@ -150,7 +155,7 @@ const goneSpan = ({ brokerId }: ClusterEvent): string => `gone ${brokerId}`
 function fromClusterChange(change: ClusterEvent): (ReportedEvent | EventEnd)[] {
   const { atMs, sinceMs, reason, topic, partition, brokerId, count } = change
   if (change.kind === 'reachable') return [{ finished: unreachableSpan, atMs }]
-  const [kind, level] = kinds[change.kind]
+  const [kind, level] = kindAndLevelByChange[change.kind]
   // Use the past tense, because the event stays on the timeline after it has ended.
   const text = capitalize(change.text).replace('cannot be reached', 'could not be reached')
   const event = newEvent(kind, text, { atMs, sinceMs, level, reason, topic, partition, brokerId, count })
@@ -201,36 +206,40 @@ type Settings = ReadonlyMap<string, string | null>
 
 const dynamicSources: ReadonlySet<string> = new Set(['topic', 'broker', 'brokersDefault'])
 
+/** The key of the cluster-wide broker defaults among the keys of topics. */
+const brokerDefaultsKey = 'broker '
+/** In DescribeConfigs, an empty broker name stands for the cluster-wide defaults. */
+const brokerDefaults: ConfigResource = { type: 'broker', name: '' }
+
 /** Returns a function that polls topic and broker configs and reports what has changed. */
 export function createConfigPoll(
   client: KafkaClient,
 ): (cluster: ClusterMetadata, atMs: number, signal: AbortSignal) => Promise<ReportedEvent[]> {
-  const known = new Map<string, { readonly settings: Settings; readonly atMs: number }>()
-  /** The topics that have been requested in this turn. The order of the metadata changes, so a position would skip some. */
-  const done = new Set<string>()
+  const lastSettings = new Map<string, { readonly settings: Settings; readonly atMs: number }>()
+  /** The topics that have been requested in this turn. An index would skip some, because the order of topics in the metadata changes. */
+  const requestedKeys = new Set<string>()
 
   return async (cluster, atMs, signal) => {
     // The key includes the topic id, because a recreated topic is a different topic.
     const topics = [...cluster.topics.values()].map(({ name, topicId }) => ({ key: `${topicId} ${name}`, name }))
-    const keys = new Set(topics.map(it => it.key))
-    for (const key of known.keys()) if (!key.startsWith('broker ') && !keys.has(key)) known.delete(key)
-    if (topics.length <= topicsAtOnce || topics.every(it => done.has(it.key))) done.clear()
-    const inTurn = topics.filter(it => !done.has(it.key)).slice(0, topicsAtOnce)
-    for (const { key } of inTurn) done.add(key)
-    const resources: ConfigResource[] = [
-      { type: 'broker', name: '' },
-      ...inTurn.map(({ name }) => ({ type: 'topic' as const, name })),
-    ]
+    const existingKeys = new Set(topics.map(it => it.key))
+    for (const key of lastSettings.keys())
+      if (!key.startsWith(brokerDefaultsKey) && !existingKeys.has(key)) lastSettings.delete(key)
+    const startsNewTurn = topics.length <= topicsAtOnce || topics.every(it => requestedKeys.has(it.key))
+    if (startsNewTurn) requestedKeys.clear()
+    const topicsToRequest = topics.filter(it => !requestedKeys.has(it.key)).slice(0, topicsAtOnce)
+    for (const { key } of topicsToRequest) requestedKeys.add(key)
+    const resources: ConfigResource[] = [brokerDefaults, ...topicsToRequest.map(({ name }) => ({ type: 'topic' as const, name }))]
     const described = await describeConfigs(client, resources, { signal, timeoutMs: 5_000, synonyms: false })
     // Brokers list denied resources last, so results are matched by name.
-    const keyByTopic = new Map(inTurn.map(({ name, key }) => [name, key]))
+    const keyByTopic = new Map(topicsToRequest.map(({ name, key }) => [name, key]))
     return described.flatMap(result => {
       const { resource, error } = result
       if (error !== 'NONE') return []
-      const key = resource.type === 'broker' ? 'broker ' : (keyByTopic.get(resource.name) ?? '')
-      const before = known.get(key)
+      const key = resource.type === 'broker' ? brokerDefaultsKey : (keyByTopic.get(resource.name) ?? '')
+      const before = lastSettings.get(key)
       const after = toSettings(result)
-      known.set(key, { settings: after, atMs })
+      lastSettings.set(key, { settings: after, atMs })
       return before === undefined ? [] : reportChanges(resource, before.settings, after, { sinceMs: before.atMs, atMs })
     })
   }
@@ -250,6 +259,7 @@ function reportChanges({ type, name }: ConfigResource, before: Settings, after: 
   return [...names]
     .filter(it => before.get(it) !== after.get(it) || before.has(it) !== after.has(it))
     .map(config => {
+      // `settingChange` takes null for a removed config. A sensitive config has no visible value, and is passed as ''.
       const value = after.has(config) ? (after.get(config) ?? '') : null
       const text = `${subject}: ${settingChange(config, before.get(config) ?? undefined, value)}`
       const event = newEvent('configuration', text, { ...times, topic: type === 'topic' ? name : null })

@@ -1,3 +1,6 @@
+// The timeline of one connection: buffers the events that its sources report, stores them, and passes them on to its followers.
+// - An instant event, such as an election, has only a time. A burst of similar ones is combined: "1,200 partitions reassigned".
+// - An ongoing event, such as a broker that is down, is a "span". It has a name, and a later `EventEnd` with that name ends it.
 import type { TimelineEvent, TimelineWindow } from '../../contract/views/timeline.ts'
 import { feed } from '../../base/scheduling/watch.ts'
 import {
@@ -14,7 +17,7 @@ import { createEventCombiner } from './similar-events.ts'
 /** Reported events are buffered for this long, so that simultaneous ones can be combined. */
 const gatherMs = 300
 /** The buffer is processed immediately when it exceeds this size. */
-const waitingMax = 5_000
+const bufferedReportsMax = 5_000
 /** A reader that falls further behind misses events. */
 const followedMax = 5_000
 /** Beyond this many ongoing events, the oldest is ended. */
@@ -51,84 +54,87 @@ export interface TimelineOptions {
   readonly after: (delayMs: number, work: () => void) => void
 }
 
-export function openTimeline({ store, nowMs, after }: TimelineOptions): Timeline {
+export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions): Timeline {
   const changes = feed<readonly TimelineEvent[]>(followedMax)
-  const similar = createEventCombiner(event => ({ id: store.nextId(), ...event }))
-  let waiting: (ReportedEvent | EventEnd)[] = []
+  const combiner = createEventCombiner(event => ({ id: store.nextId(), ...event }))
+  let bufferedReports: (ReportedEvent | EventEnd)[] = []
 
   /** Combines and stores the buffered reports, and passes the resulting events to the followers. */
-  function processWaiting(): void {
-    const taken = waiting
-    waiting = []
-    if (taken.length === 0) return
-    const moments = taken.flatMap(it => findInstantEvent(it, store.spans) ?? [])
-    const spans = taken.filter(it => 'finished' in it || it.span !== undefined)
-    const combined = similar.take(moments, store.isTight)
-    for (const event of combined) store.put(event)
-    const changed = [
-      ...combined,
-      ...spans.flatMap(it => ('finished' in it ? finishSpan(store, it) : beginSpan(store, it, nowMs))),
+  function processBuffer(): void {
+    const reports = bufferedReports
+    bufferedReports = []
+    if (reports.length === 0) return
+    const instantEvents = reports.flatMap(it => findInstantEvent(it, store.spans) ?? [])
+    const spanReports = reports.filter(it => isEventEnd(it) || it.span !== undefined)
+    const combinedEvents = combiner.take(instantEvents, store.isTight)
+    for (const event of combinedEvents) store.put(event)
+    const changedEvents = [
+      ...combinedEvents,
+      ...spanReports.flatMap(it => (isEventEnd(it) ? finishSpan(store, it) : beginSpan(store, it, nowMs))),
     ]
     store.flush()
-    if (changed.length > 0) changes.push(changed)
+    if (changedEvents.length > 0) changes.push(changedEvents)
   }
   function add(...reported: readonly (ReportedEvent | EventEnd)[]): void {
-    if (waiting.length === 0 && reported.length > 0) after(gatherMs, processWaiting)
-    waiting.push(...reported)
-    if (waiting.length > waitingMax) processWaiting()
+    if (bufferedReports.length === 0 && reported.length > 0) runAfter(gatherMs, processBuffer)
+    bufferedReports.push(...reported)
+    if (bufferedReports.length > bufferedReportsMax) processBuffer()
   }
 
   return {
     add,
     addLogged(reported, position) {
-      processWaiting()
-      waiting = [...reported]
+      processBuffer()
+      // The earlier reports are out of the way, so these reports and their position are written by the same flush.
+      bufferedReports = [...reported]
       store.position = position
-      processWaiting()
+      processBuffer()
     },
     get position() {
       return store.position
     },
     isOngoing: span => store.spans.has(span),
-    spans: () => [...store.spans.keys(), ...waiting.flatMap(it => ('span' in it ? (it.span ?? []) : []))],
+    spans: () => [...store.spans.keys(), ...bufferedReports.flatMap(it => ('span' in it ? (it.span ?? []) : []))],
     async window(request) {
-      processWaiting()
+      processBuffer()
       const collector = windowCollector(request)
       await store.visit(request.fromMs, request.toMs, collector.add)
       return { asOfMs: nowMs(), ...collector.result(), oldestMs: await store.oldestMs() }
     },
     async *follow(filter, signal) {
       const matches = createEventPredicate(filter)
-      for await (const changed of changes.read(signal, changes.pushed)) {
-        const matching = changed.filter(matches).map(event => rewordForTopic(event, filter.topic))
+      for await (const changedEvents of changes.read(signal, changes.pushed)) {
+        const matching = changedEvents.filter(matches).map(event => rewordForTopic(event, filter.topic))
         if (matching.length > 0) yield matching
       }
     },
     flush: () => store.flush(),
     close() {
-      processWaiting()
+      processBuffer()
       store.flush('all')
     },
   }
 }
 
+const isEventEnd = (report: ReportedEvent | EventEnd): report is EventEnd => 'finished' in report
+
 /** Stores an ongoing event, and returns the events that have changed. */
 function beginSpan(store: EventStore, { event, span }: ReportedEvent, nowMs: () => number): TimelineEvent[] {
   // After a restart, a source may report an ongoing event again.
   if (span === undefined || store.spans.has(span)) return []
-  const dropped = store.spans.size >= spansMax ? finishOldestSpan(store, nowMs()) : []
-  const begun = { id: store.nextId(), ...event, isOpen: true }
-  store.put(begun, span)
-  return [...dropped, begun]
+  const evictedEvents = store.spans.size >= spansMax ? finishOldestSpan(store, nowMs()) : []
+  const openEvent = { id: store.nextId(), ...event, isOpen: true }
+  store.put(openEvent, span)
+  return [...evictedEvents, openEvent]
 }
 
-function finishSpan(store: EventStore, { finished, atMs, ending = '', level }: EventEnd): TimelineEvent[] {
-  const event = store.spans.get(finished)
+function finishSpan(store: EventStore, { finished: spanName, atMs, ending = '', level }: EventEnd): TimelineEvent[] {
+  const event = store.spans.get(spanName)
   if (event === undefined) return []
   const text = `${event.text}${ending}`
-  const ended = { ...event, text, level: level ?? event.level, isOpen: false, untilMs: Math.max(atMs, event.atMs) }
-  store.put(ended, finished)
-  return [ended]
+  const endedEvent = { ...event, text, level: level ?? event.level, isOpen: false, untilMs: Math.max(atMs, event.atMs) }
+  store.put(endedEvent, spanName)
+  return [endedEvent]
 }
 
 function finishOldestSpan(store: EventStore, atMs: number): TimelineEvent[] {
@@ -136,7 +142,10 @@ function finishOldestSpan(store: EventStore, atMs: number): TimelineEvent[] {
   return oldest === undefined ? [] : finishSpan(store, { finished: oldest, atMs, ending: ' (its end is unknown)' })
 }
 
-/** Returns the instantaneous event in a report, or undefined if the report starts or ends a span. */
+/**
+ * Returns the instant event in a report, or undefined if the report starts or ends a span. The end of a span that is not ongoing
+ * becomes its fallback event (`otherwise`), if it has one.
+ */
 function findInstantEvent(reported: ReportedEvent | EventEnd, spans: ReadonlyMap<string, unknown>): ReportedEvent | undefined {
   if ('event' in reported) return reported.span === undefined ? reported : undefined
   return spans.has(reported.finished) ? undefined : reported.otherwise

@@ -1,3 +1,8 @@
+// Keeps a timeline of events for each connection in use. The events come from:
+// - a remote cluster: polling (see `startSamplerSources`);
+// - the local cluster: its metadata log and the events that its brokers log;
+// - an opened log directory: its metadata log alone.
+// A "span" is the name of an ongoing event, such as "The cluster was off". An `EventEnd` with that name ends the event.
 import { join } from 'node:path'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { openDayFiles } from './day-files.ts'
@@ -17,7 +22,7 @@ import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { inBackground, repeatEvery } from '../../base/scheduling/time.ts'
 
 /** The interval for polling sources and flushing events. */
-const everyMs = 1_000
+const pollIntervalMs = 1_000
 const storageIsFull = 'Today’s events have reached their size limit, so only warnings and errors are being stored.'
 
 export interface TimelinesOptions {
@@ -50,8 +55,8 @@ export function createTimelines(options: TimelinesOptions): Timelines {
       const metadataLog = metadataLogOf(connection)
       const { timeline, view } =
         metadataLog === undefined
-          ? collect(connection, cluster, options)
-          : { timeline: undefined, view: directoryTimeline(metadataLog, nowMs) }
+          ? startCollecting(connection, cluster, options)
+          : { timeline: undefined, view: createDirectoryTimeline(metadataLog, nowMs) }
       views.set(connection, view)
       if (timeline !== undefined) timelines.set(connection, timeline)
       cluster.sampler.stopped.addEventListener('abort', () => {
@@ -65,13 +70,13 @@ export function createTimelines(options: TimelinesOptions): Timelines {
     of: connection => views.get(connection),
     close() {
       for (const [connection, timeline] of timelines)
-        if (hostOf(connection) !== undefined) timeline.add(...endAllFaults(timeline, nowMs()), clusterOff(nowMs()))
+        if (hostOf(connection) !== undefined) timeline.add(...endAllFaults(timeline, nowMs()), reportClusterOff(nowMs()))
     },
   }
 }
 
 /** Stores what the sources of a cluster report, until its sampler stops. */
-function collect(connection: string, cluster: SampledCluster, options: TimelinesOptions) {
+function startCollecting(connection: string, cluster: SampledCluster, options: TimelinesOptions) {
   const { folderOf, hostOf, nowMs, timers, reportProblem } = options
   const host = hostOf(connection)
   const store = new EventStore(openDayFiles(folderOf(connection), reportProblem), nowMs)
@@ -82,7 +87,7 @@ function collect(connection: string, cluster: SampledCluster, options: Timelines
       ? startSamplerSources(timeline, cluster, nowMs)
       : { read: startLocalSources(timeline, host, stopped, nowMs), listGaps: () => [] }
   void followResets(timeline, cluster)
-  const stopReading = repeatEvery(timers, everyMs, () => {
+  const stopReading = repeatEvery(timers, pollIntervalMs, () => {
     sources.read()
     timeline.flush()
   })
@@ -100,20 +105,22 @@ async function followResets(timeline: Timeline, { sampler }: SampledCluster): Pr
 }
 
 /** The timeline of an opened directory: its whole metadata log, read on demand. */
-function directoryTimeline(metadataLog: string, nowMs: () => number): TimelineView {
+function createDirectoryTimeline(metadataLog: string, nowMs: () => number): TimelineView {
   const tail = tailMetadataLog([metadataLog], 0)
   const events = new Map<number, TimelineEvent>()
+  // These events are never written to disk, so no size limit applies.
+  const isStorageTight = false
   let id = 0
-  const similar = createEventCombiner(event => ({ id: ++id, ...event }))
+  const combiner = createEventCombiner(event => ({ id: ++id, ...event }))
   return {
     window(request) {
       // A directory has no live brokers that could end an event, so each event is shown as a single moment.
       const reports = (tail.read()?.reports ?? []).flatMap(it => ('event' in it ? it : []))
-      const moments = reports.map(it => ({ ...it, event: { ...it.event, isOpen: false } }))
-      for (const event of similar.take(moments, false)) events.set(event.id, event)
+      const instantReports = reports.map(it => ({ ...it, event: { ...it.event, isOpen: false } }))
+      for (const event of combiner.take(instantReports, isStorageTight)) events.set(event.id, event)
       const oldestMs = [...events.values()].reduce((oldest, it) => Math.min(oldest, it.atMs), Infinity)
-      const found = eventsInWindow(events.values(), request)
-      return Promise.resolve({ asOfMs: nowMs(), ...found, oldestMs: events.size === 0 ? null : oldestMs })
+      const eventWindow = eventsInWindow(events.values(), request)
+      return Promise.resolve({ asOfMs: nowMs(), ...eventWindow, oldestMs: events.size === 0 ? null : oldestMs })
     },
     listGaps: () => [],
     async *follow() {
@@ -122,11 +129,11 @@ function directoryTimeline(metadataLog: string, nowMs: () => number): TimelineVi
   }
 }
 
-/** How long the replicas may take to catch up after the start of the cluster. */
-const settleMs = { least: 2_000, most: 30_000 }
+/** How long after its start the cluster counts as settled. Unhealthy partitions get more time to catch up. */
+const settleMs = { whenHealthy: 2_000, whenUnhealthy: 30_000 }
 
 /** How many broker events have been consumed, including by earlier timelines in this process. */
-const eventsRead = new WeakMap<ClusterHost['log']['events'], number>()
+const consumedEventCounts = new WeakMap<ClusterHost['log']['events'], number>()
 
 /**
  * Feeds the local cluster's timeline. Elections, ISR changes, topics and configs come from the metadata log, and the rest from the
@@ -134,28 +141,29 @@ const eventsRead = new WeakMap<ClusterHost['log']['events'], number>()
  */
 function startLocalSources(timeline: Timeline, host: ClusterHost, stopped: AbortSignal, nowMs: () => number): () => void {
   const { events } = host.log
-  const isFirst = !eventsRead.has(events)
+  const isFirstSinceAppStart = !consumedEventCounts.has(events)
   // A clean exit leaves an ongoing event that says that the cluster is off.
-  const hasCrashed = isFirst && timeline.position !== undefined && !timeline.isOngoing(clusterOffSpan)
-  if (hasCrashed) timeline.add(startAfterCrash(events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0))
-  if (isFirst) timeline.add(...endAllFaults(timeline, nowMs()))
+  const hasCrashed = isFirstSinceAppStart && timeline.position !== undefined && !timeline.isOngoing(clusterOffSpan)
+  if (hasCrashed) timeline.add(reportStartAfterCrash(events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0))
+  if (isFirstSinceAppStart) timeline.add(...endAllFaults(timeline, nowMs()))
   void followBrokers(timeline, events, stopped)
-  const settling = settlingCluster(host)
+  const settleTracker = createSettleTracker(host)
   let tail: MetadataTail | undefined
   return () => {
     const cluster = host.shape.clusterId
-    const known = timeline.position
-    tail ??= tailMetadataLog(voterLogs(host), known?.cluster === cluster ? known.offset : 0)
+    const storedPosition = timeline.position
+    tail ??= tailMetadataLog(listVoterLogs(host), storedPosition?.cluster === cluster ? storedPosition.offset : 0)
     try {
-      const hasSettled = settling.hasSettled()
+      const hasSettled = settleTracker.hasSettled()
       const logged = tail.read()
       if (logged !== undefined) {
+        // `isUndone` marks the events that every partition goes through when the whole cluster restarts.
         const isPartOfRestart = (it: ReportedEvent | EventEnd) => !hasSettled && 'event' in it && it.isUndone === true
-        const reports = logged.reports.filter(it => !isExplained(it, host) && !isPartOfRestart(it))
+        const reports = logged.reports.filter(it => !isFencingOfStoppedBroker(it, host) && !isPartOfRestart(it))
         timeline.addLogged(reports, { cluster, offset: logged.offset })
       }
       const { unhealthyPartitions } = tail
-      for (const report of settling.check(nowMs(), () => unhealthyPartitions(nowMs()))) timeline.add(report)
+      for (const report of settleTracker.check(nowMs(), () => unhealthyPartitions(nowMs()))) timeline.add(report)
     } catch {
       // The log is being created, replaced or deleted. The next read tries again from the stored position.
       tail = undefined
@@ -164,13 +172,14 @@ function startLocalSources(timeline: Timeline, host: ClusterHost, stopped: Abort
 }
 
 /**
- * When all brokers restart, every partition loses its leader and replicas and gets them back. One event covers that. Partitions that are
- * still unhealthy a while after the start are reported then.
+ * Tracks whether the cluster has settled since its start. When all brokers restart, every partition loses its leader and in-sync replicas
+ * and gets them back. Those changes are not reported. Only partitions that are still unhealthy after a grace period are.
  */
-function settlingCluster(host: ClusterHost) {
+function createSettleTracker(host: ClusterHost) {
   let runningSinceMs: number | undefined
   let hasSettled = false
   return {
+    /** Also resets the tracker if no broker is running. */
     hasSettled(): boolean {
       const isRunning = host.view.value.brokers.some(broker => broker.state === 'running')
       if (!isRunning) {
@@ -185,7 +194,7 @@ function settlingCluster(host: ClusterHost) {
       runningSinceMs ??= nowMs
       const unhealthy = unhealthyPartitions()
       if (unhealthy === undefined) return []
-      const graceMs = unhealthy.length === 0 ? settleMs.least : settleMs.most
+      const graceMs = unhealthy.length === 0 ? settleMs.whenHealthy : settleMs.whenUnhealthy
       if (nowMs - runningSinceMs < graceMs) return []
       hasSettled = true
       return unhealthy
@@ -194,12 +203,12 @@ function settlingCluster(host: ClusterHost) {
 }
 
 async function followBrokers(timeline: Timeline, events: ClusterHost['log']['events'], stopped: AbortSignal): Promise<void> {
-  const read = createBrokerEventReader()
-  let count = eventsRead.get(events) ?? Math.max(0, events.pushed - events.items.length)
+  const toReports = createBrokerEventReader()
+  let count = consumedEventCounts.get(events) ?? Math.max(0, events.pushed - events.items.length)
   for await (const event of events.read(stopped, count)) {
     count += 1
-    eventsRead.set(events, count)
-    timeline.add(...read(event))
+    consumedEventCounts.set(events, count)
+    timeline.add(...toReports(event))
   }
 }
 
@@ -211,23 +220,27 @@ const endAllFaults = (timeline: Timeline, atMs: number): EventEnd[] =>
     .map(finished => ({ finished, atMs }))
 
 /** Reports that the app was closed, and all brokers with it. */
-function clusterOff(atMs: number): ReportedEvent {
-  const about = { atMs, isOpen: true, reason: 'Brokerbench was closed' }
-  return { event: newEvent('cluster', 'The cluster was off', about), similar: noSimilar, span: clusterOffSpan }
+function reportClusterOff(atMs: number): ReportedEvent {
+  const eventFields = { atMs, isOpen: true, reason: 'Brokerbench was closed' }
+  return { event: newEvent('cluster', 'The cluster was off', eventFields), similar: similarRestarts, span: clusterOffSpan }
 }
 
-function startAfterCrash(atMs: number): ReportedEvent {
-  const about = { atMs, level: 'warning', reason: 'Brokerbench had exited without stopping its brokers' } as const
-  return { event: newEvent('cluster', 'The cluster started again', about), similar: { ...noSimilar, key: 'started again' } }
+function reportStartAfterCrash(atMs: number): ReportedEvent {
+  const eventFields = { atMs, level: 'warning', reason: 'Brokerbench had exited without stopping its brokers' } as const
+  return {
+    event: newEvent('cluster', 'The cluster started again', eventFields),
+    similar: { ...similarRestarts, key: 'started again' },
+  }
 }
 
-const noSimilar = { key: '', text: (count: number) => `The cluster started again ${count} times` }
+/** How repeated restarts are combined into one event. An ongoing event is never combined, so it needs no key. */
+const similarRestarts = { key: '', text: (count: number) => `The cluster started again ${count} times` }
 
-const voterLogs = ({ shape }: ClusterHost): string[] =>
+const listVoterLogs = ({ shape }: ClusterHost): string[] =>
   shape.ports.map((_, index) => join(brokerDirectory(shape.dataDirectory, index + 1), '__cluster_metadata-0'))
 
 /** A broker that is not running gets fenced too. That needs no event, because its stop was reported with the reason. */
-function isExplained(report: ReportedEvent | EventEnd, host: ClusterHost): boolean {
+function isFencingOfStoppedBroker(report: ReportedEvent | EventEnd, host: ClusterHost): boolean {
   if (!('event' in report) || report.span === undefined) return false
   const { brokerId, atMs } = report.event
   if (brokerId === null || report.span !== fencedSpan(brokerId)) return false

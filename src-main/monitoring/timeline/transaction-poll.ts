@@ -1,3 +1,7 @@
+// Polls the transactions of a remote cluster for the timeline, and keeps the load low however many transactional ids there are.
+// A "turn" is one pass over all ids. Its first poll lists them all, and each poll describes the next 50, which shows what they have
+// done since the last turn. Example: 120 ids take 3 polls, or 45 s, per turn.
+// Every poll also lists the ongoing transactions. One that stays open for 30 s becomes an ongoing event, which ends with the transaction.
 import {
   describeListedTransactions,
   type ListedTransaction,
@@ -10,7 +14,7 @@ import { inferTransactionActivity, type SeenTransaction } from './inferred-event
 import { type EventEnd, eventTopicsMax, newEvent, type ReportedEvent } from './reported-event.ts'
 
 /** Transactions that are open for longer are reported. */
-const longMs = 30_000
+const longTransactionMs = 30_000
 const usualIntervalMs = 15_000
 /** Each poll describes this many ids in turn, besides the transactions that may be long. */
 const idsPerPoll = 50
@@ -21,19 +25,19 @@ const entryBytes = { listed: 25, described: 45, partition: 10 }
 
 const toSpanId = (transactionalId: string): string => `transaction ${transactionalId}`
 
-/**
- * Polls for long-running transactions. Of the transactions that start and end between two descriptions of their id, it reports the newest.
- * All ids are listed once per turn, and only the long-running ones in between.
- */
+/** Of the transactions that start and end between two descriptions of their id, only the newest can be reported. */
 export class TransactionPoll {
+  /** The pause before the next poll. */
   intervalMs = usualIntervalMs
   readonly #client: KafkaClient
   /** The ids that were open in the last poll. */
-  #open = new Map<string, ListedTransaction>()
-  readonly #reported = new Map<string, ListedTransaction>()
-  readonly #seen = new Map<string, SeenTransaction>()
+  #openTransactions = new Map<string, ListedTransaction>()
+  /** The long transactions that have been reported and have not ended yet, by id. */
+  readonly #reportedAsLong = new Map<string, ListedTransaction>()
+  /** The last description of each id. */
+  readonly #lastDescriptions = new Map<string, SeenTransaction>()
   /** The ids that have not been described in this turn. */
-  #waiting: readonly ListedTransaction[] = []
+  #remainingInTurn: readonly ListedTransaction[] = []
   #idCount = 0
   /** The extra pause that the listing of all ids causes once per turn. */
   #listingMs = 0
@@ -51,27 +55,27 @@ export class TransactionPoll {
 
   async run(atMs: number, signal: AbortSignal): Promise<(ReportedEvent | EventEnd)[]> {
     const options = { signal, timeoutMs: 5_000 }
-    const startsTurn = this.#waiting.length === 0
-    const onlyLong = { states: ['Ongoing'], openMs: longMs }
+    const startsTurn = this.#remainingInTurn.length === 0
+    const onlyLong = { states: ['Ongoing'], openMs: longTransactionMs }
     const listed = await listTransactions(this.#client, startsTurn ? options : { ...options, ...onlyLong })
     if (startsTurn) this.#startTurn(listed)
-    const before = this.#open
-    this.#open = new Map(listed.filter(it => it.state === 'Ongoing').map(it => [it.transactionalId, it]))
-    const stillOpen = [...this.#open.values()].filter(
-      ({ transactionalId: id, producerId }) => before.get(id)?.producerId === producerId && !this.#reported.has(id),
+    const previouslyOpen = this.#openTransactions
+    this.#openTransactions = new Map(listed.filter(it => it.state === 'Ongoing').map(it => [it.transactionalId, it]))
+    const stillOpen = [...this.#openTransactions.values()].filter(
+      ({ transactionalId: id, producerId }) => previouslyOpen.get(id)?.producerId === producerId && !this.#reportedAsLong.has(id),
     )
-    const ended = [...this.#reported.values()].filter(it => !this.#open.has(it.transactionalId))
-    const inTurn = this.#waiting.slice(0, idsPerPoll)
-    const wanted = new Map([...ended, ...inTurn, ...stillOpen].map(it => [it.transactionalId, it]))
-    const described = await describeListedTransactions(this.#client, [...wanted.values()], options)
-    this.#waiting = this.#waiting.slice(idsPerPoll)
+    const endedLongTransactions = [...this.#reportedAsLong.values()].filter(it => !this.#openTransactions.has(it.transactionalId))
+    const nextInTurn = this.#remainingInTurn.slice(0, idsPerPoll)
+    const toDescribe = new Map([...endedLongTransactions, ...nextInTurn, ...stillOpen].map(it => [it.transactionalId, it]))
+    const described = await describeListedTransactions(this.#client, [...toDescribe.values()], options)
+    this.#remainingInTurn = this.#remainingInTurn.slice(idsPerPoll)
     this.#adjustInterval(listed, [...described.values()], startsTurn)
-    const endedIds = new Set(ended.map(it => it.transactionalId))
-    for (const id of endedIds) this.#reported.delete(id)
+    const endedIds = new Set(endedLongTransactions.map(it => it.transactionalId))
+    for (const id of endedIds) this.#reportedAsLong.delete(id)
     return [
       ...stillOpen.flatMap(it => this.#reportIfLong(it, described.get(it.transactionalId), atMs)),
       ...[...endedIds].map(id => toEnd(id, described.get(id), atMs)),
-      ...inTurn.flatMap(({ transactionalId: id }) => {
+      ...nextInTurn.flatMap(({ transactionalId: id }) => {
         const activity = this.#reportActivity(described.get(id), atMs)
         // The end of a long transaction is reported above.
         return endedIds.has(id) ? [] : activity
@@ -81,11 +85,12 @@ export class TransactionPoll {
 
   #startTurn(listed: readonly ListedTransaction[]): void {
     const ids = new Set(listed.map(it => it.transactionalId))
-    for (const id of this.#seen.keys()) if (!ids.has(id)) this.#seen.delete(id)
-    this.#waiting = listed
+    for (const id of this.#lastDescriptions.keys()) if (!ids.has(id)) this.#lastDescriptions.delete(id)
+    this.#remainingInTurn = listed
     this.#idCount = listed.length
   }
 
+  /** Estimates the size of this poll's responses, and lengthens the pause so that the load stays within `bytesPerSecond`. */
   #adjustInterval(listed: readonly ListedTransaction[], described: readonly TransactionDescription[], startsTurn: boolean): void {
     const listedBytes = listed.reduce((sum, it) => sum + entryBytes.listed + it.transactionalId.length, 0)
     const describedBytes = described.reduce(
@@ -98,36 +103,43 @@ export class TransactionPoll {
     if (startsTurn) this.#listingMs = this.intervalMs - this.#pollMs
   }
 
-  #reportIfLong(listed: ListedTransaction, found: TransactionDescription | undefined, atMs: number): ReportedEvent[] {
-    if (found === undefined || found.startTimestampMs < 0 || atMs - found.startTimestampMs < longMs) return []
-    this.#reported.set(listed.transactionalId, listed)
-    return [toLongTransaction(found)]
+  #reportIfLong(listed: ListedTransaction, description: TransactionDescription | undefined, atMs: number): ReportedEvent[] {
+    if (description === undefined || description.startTimestampMs < 0 || atMs - description.startTimestampMs < longTransactionMs)
+      return []
+    this.#reportedAsLong.set(listed.transactionalId, listed)
+    return [toLongTransaction(description)]
   }
 
-  #reportActivity(found: TransactionDescription | undefined, atMs: number): ReportedEvent[] {
-    if (found === undefined) return []
-    const before = this.#seen.get(found.transactionalId)
-    const after = { ...found, seenMs: atMs }
-    this.#seen.set(found.transactionalId, after)
+  #reportActivity(description: TransactionDescription | undefined, atMs: number): ReportedEvent[] {
+    if (description === undefined) return []
+    const before = this.#lastDescriptions.get(description.transactionalId)
+    const after = { ...description, seenMs: atMs }
+    this.#lastDescriptions.set(description.transactionalId, after)
     return before === undefined ? [] : inferTransactionActivity(before, after)
   }
 }
 
 const endings: Readonly<Record<string, string>> = { CompleteCommit: ', then committed', CompleteAbort: ', then aborted' }
 
-function toEnd(transactionalId: string, found: TransactionDescription | undefined, atMs: number): EventEnd {
-  const ending = endings[found?.state ?? ''] ?? ''
-  return { finished: toSpanId(transactionalId), atMs, ending, level: found?.state === 'CompleteAbort' ? 'warning' : 'info' }
+function toEnd(transactionalId: string, description: TransactionDescription | undefined, atMs: number): EventEnd {
+  // The ending continues the event's sentence: "Transaction of app-1 open for more than 30 s, then committed".
+  const ending = endings[description?.state ?? ''] ?? ''
+  return { finished: toSpanId(transactionalId), atMs, ending, level: description?.state === 'CompleteAbort' ? 'warning' : 'info' }
 }
 
 function toLongTransaction({ transactionalId, startTimestampMs, partitions }: TransactionDescription): ReportedEvent {
   const topics = [...new Set(partitions.map(it => it.topic))].slice(0, eventTopicsMax)
-  const event = newEvent('transaction', `Transaction of ${transactionalId} open for more than ${durationText(longMs)}`, {
-    atMs: startTimestampMs,
-    isOpen: true,
-    transactionalId,
-    topic: topics.length === 1 ? (topics[0] ?? null) : null,
-    topics: topics.length > 1 ? topics : [],
-  })
+  const event = newEvent(
+    'transaction',
+    `Transaction of ${transactionalId} open for more than ${durationText(longTransactionMs)}`,
+    {
+      atMs: startTimestampMs,
+      isOpen: true,
+      transactionalId,
+      topic: topics.length === 1 ? (topics[0] ?? null) : null,
+      topics: topics.length > 1 ? topics : [],
+    },
+  )
+  // An ongoing event is never combined with similar ones, so `similar` is empty.
   return { event, similar: { key: '', text: () => '' }, span: toSpanId(transactionalId) }
 }

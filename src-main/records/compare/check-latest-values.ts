@@ -1,3 +1,7 @@
+// Part of comparing two topics, where the second should contain the records of the first. If the second topic is compacted, an absent
+// record proves nothing, so this file checks the latest value of each key instead.
+// Example: a key has the values v1, v2 in the first topic. It is "current" if its latest value in the second is v2, "stale" if it is v1,
+// "different" if it is anything else, and "absent" if the second topic lacks the key.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { ComparisonHint } from '../../contract/views/comparison.ts'
@@ -10,6 +14,7 @@ import type { LinkedTopics } from './linked-topic.ts'
 import { takeOffsets, tryDecoding, rereadRecords } from './sample-records.ts'
 
 export interface LatestValuesOptions {
+  /** Whether a record of the first topic is in the range that the user compares. */
   readonly isSelected: (partition: number, offset: number) => boolean
   /** False if records may still be on their way to the second topic. */
   readonly isSettled: boolean
@@ -36,8 +41,8 @@ const offsetsMax = 100_000
  */
 export async function checkLatestValues(topics: LinkedTopics, options: LatestValuesOptions): Promise<ComparisonHint[]> {
   const { first, second } = topics
-  const all = first.resolved.ranges
-  const ranges = countOffsets(all) <= offsetsMax ? all : takeOffsets(all, 'newest', offsetsMax)
+  const allRanges = first.resolved.ranges
+  const ranges = countOffsets(allRanges) <= offsetsMax ? allRanges : takeOffsets(allRanges, 'newest', offsetsMax)
   const hashPart = createPartHasher(topics)
   const keys = new Map<string | null, KeyState>()
   const isFirstIntact = await rereadRecords(first, ranges, (partition, record) => {
@@ -57,23 +62,27 @@ export async function checkLatestValues(topics: LinkedTopics, options: LatestVal
     state.target = { partition, value: hashPart('second', 'value', record) }
   })
   const states = [...keys.values()]
-  const checked = states.filter(({ isSpread, partition, offset }) => !isSpread && options.isSelected(partition, offset))
+  const checkedStates = states.filter(({ isSpread, partition, offset }) => !isSpread && options.isSelected(partition, offset))
   const hasCommonKey = states.some(({ target }) => target !== undefined)
-  if (!isSecondIntact || checked.length === 0 || !hasCommonKey) return []
-  const scope = ranges === all ? '' : ` from the newest ${plural(countOffsets(ranges), 'offset')}`
+  if (!isSecondIntact || checkedStates.length === 0 || !hasCommonKey) return []
+  const scope = ranges === allRanges ? '' : ` from the newest ${plural(countOffsets(ranges), 'offset')}`
   const isTruncated = second.resolved.ranges.some(({ fromOffset }) => fromOffset > 0)
-  return [describeKeys(checked, { scope, isTruncated, isSettled: options.isSettled })]
+  return [describeKeys(checkedStates, { scope, isTruncated, isSettled: options.isSettled })]
 }
 
-/** Returns a function that hashes a key or value. One with a schema id is decoded, unless the comparison goes by its bytes. */
+/**
+ * Returns a function that hashes a key or value. One with a schema id is decoded first, because the id may differ between the topics.
+ * It is not decoded if the comparison matches records by these very bytes (`linksBy`).
+ */
 function createPartHasher(topics: LinkedTopics) {
   const hash = new LinkHash()
   return (side: keyof LinkedTopics, part: PayloadPart, record: LogRecord): string | null => {
     const { decoding, linksBy } = topics[side]
     const bytes = record[part]
     if (bytes === null) return null
-    const isDecoded = linksBy !== 'content' && linksBy !== part && hasPlausibleId(bytes)
-    const text = isDecoded ? tryDecoding(() => decoding.compact(part, bytes, record)) : undefined
+    const isComparedByBytes = linksBy === 'content' || linksBy === part
+    const shouldDecode = !isComparedByBytes && hasPlausibleId(bytes)
+    const text = shouldDecode ? tryDecoding(() => decoding.compact(part, bytes, record)) : undefined
     const { low, high } = text === undefined ? hash.reset().addBytes(bytes) : hash.reset().addText(text)
     return `${low} ${high}`
   }
@@ -98,10 +107,11 @@ function describeKeys(states: readonly KeyState[], { scope, isTruncated, isSettl
   const absent = byOutcome.get('absent') ?? []
   const stale = byOutcome.get('stale') ?? []
   const different = byOutcome.get('different') ?? []
-  const describe = ([example, ...others]: readonly KeyState[], label: string) =>
-    example === undefined
-      ? []
-      : `${formatCount(others.length + 1)} ${label} (see partition ${example.partition}, offset ${example.offset})`
+  const describe = (keyStates: readonly KeyState[], label: string) => {
+    const [example] = keyStates
+    if (example === undefined) return []
+    return `${formatCount(keyStates.length)} ${label} (see partition ${example.partition}, offset ${example.offset})`
+  }
   const clauses = [
     `${formatCount(current.length)} up to date`,
     describe(absent, 'absent'),

@@ -1,3 +1,10 @@
+// Compares two topics, to find the records of the first that are missing, duplicated or out of order in the second.
+// - A "link" identifies a record in both topics: its key, a field such as `value.orderId`, or its whole content.
+// - A record of the first topic is a "source". Its counterpart in the second topic, which has the same link, is its "target".
+// - A "position" is a partition and an offset, packed into one number.
+// - A topic has "holes" if some offsets have no record, as after compaction, and "gaps" if some offsets could not be read.
+// The links of the first topic are hashed into a table, those of the second are looked up in it, and then each link is judged.
+// Example: the keys a, b, c in the first topic and a, a, c in the second → a is duplicated, and b is missing.
 import { badInput, refused } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
@@ -35,21 +42,24 @@ interface CompareContext {
 }
 
 type Topics = Awaited<ReturnType<typeof resolveTopics>>
-type Read = (topic: LinkedTopic, onLink: LinkListener['onLink']) => Promise<LinkReading>
+type ReadLinks = (topic: LinkedTopic, onLink: LinkListener['onLink']) => Promise<LinkReading>
 
-/** What is noted about one topic while it is being read. A position is a partition and an offset, packed into one number. */
+/** What is noted about one topic while it is being read. */
 interface Side {
   readonly positions: PositionEncoder
   /** Records up to this time may have been deleted from the topic. */
   readonly horizonMs: number
-  /** By partition: the last position whose counterpart may be older than the other topic's log. Timestamps need not ascend. */
+  /**
+   * By partition: the last position with a timestamp up to the other topic's `horizonMs`. The counterparts of all records up to that
+   * position may have been deleted, whatever their own timestamps are.
+   */
   readonly lastOldPositions: number[]
 }
 
 /** The records of the first topic that the user has selected. */
 interface SelectedRecords extends LinkReading {
   readonly has: (position: number) => boolean
-  /** Whether the link that is now in the hash belongs in the table. */
+  /** Whether the link of the record that is being read (see `ComparisonRun.hash`) must be added to the table. */
   readonly isLinkNeeded: () => boolean
 }
 
@@ -59,7 +69,7 @@ interface ComparisonRun {
   readonly second: Side
   /** Holds the link of the record that is being read. */
   readonly hash: LinkHash
-  readonly read: Read
+  readonly read: ReadLinks
   /** Undefined if the whole first topic is compared. */
   readonly selected: SelectedRecords | undefined
   readonly table: LinkTable
@@ -68,7 +78,7 @@ interface ComparisonRun {
 const defaultRecordsMax = 20_000_000
 /** Positions have 32 bits. */
 const offsetsMax = 4_000_000_000
-/** Below this share of distinct links, the link is taken for a key with many records, rather than for an id. */
+/** If at least this share of the records have distinct links, the link is a unique id. Otherwise it repeats, like a customer's key. */
 const distinctShareOfIds = 0.99
 /** A cautious estimate of how fast `judgeLinks` is. */
 const judgedEntriesPerMs = 200
@@ -84,8 +94,8 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
   const hash = new LinkHash()
   const read = createReader(context, topics, hash)
   const selected = topics.selected && (await markSelected(topics.selected, topics.first, read, hash))
-  const offsets = countOffsets(topics.first.resolved.ranges)
-  const table = new LinkTable(Math.min(offsets, recordsMax), selected?.summary.records ?? offsets)
+  const offsetCount = countOffsets(topics.first.resolved.ranges)
+  const table = new LinkTable(Math.min(offsetCount, recordsMax), selected?.summary.records ?? offsetCount)
   const run = { topics, first, second, hash, read, selected, table }
   const tally = new ComparisonTally(request.listMax)
 
@@ -151,9 +161,9 @@ async function matchSecondTopic(
   const reading = await read(topics.second, (partition, { offset, timestampMs }, lacksSchema) => {
     const position = second.positions.toPosition(partition, offset)
     if (timestampMs <= first.horizonMs) second.lastOldPositions[partition] = position
-    const isKnown = table.assign(hash, position, timestampMs)
-    isLinked ||= isKnown
-    const isExtra = !isKnown && !lacksSchema && timestampMs > first.horizonMs
+    const hasSource = table.assign(hash, position, timestampMs)
+    isLinked ||= hasSource
+    const isExtra = !hasSource && !lacksSchema && timestampMs > first.horizonMs
     if (isExtra) extras?.add('extra', second.positions, position)
   })
   return { reading, isLinked }
@@ -167,16 +177,17 @@ function findDoubts(
 ): Pick<LinkEvidence, 'mayLackSource' | 'mayLackTarget'> {
   const areLinksRepeated = table.linkCount < distinctShareOfIds * table.count
   const isFirstCompacted = firstReading.hasHoles && !hasGaps(firstReading)
-  const isFirstIncomplete = hasGaps(firstReading) || first.horizonMs > -Infinity
+  const isFirstTruncated = first.horizonMs > -Infinity
+  const isFirstIncomplete = hasGaps(firstReading) || isFirstTruncated
   const mayLackAnySource = isFirstCompacted || (areLinksRepeated && isFirstIncomplete)
   const mayLackAnyTarget = secondReading.hasHoles || hasGaps(secondReading)
   return {
-    mayLackSource: target => mayLackAnySource || isOld(second, target),
-    mayLackTarget: source => mayLackAnyTarget || isOld(first, source),
+    mayLackSource: target => mayLackAnySource || mayHaveDeletedCounterpart(second, target),
+    mayLackTarget: source => mayLackAnyTarget || mayHaveDeletedCounterpart(first, source),
   }
 }
 
-const isOld = ({ positions, lastOldPositions }: Side, position: number): boolean =>
+const mayHaveDeletedCounterpart = ({ positions, lastOldPositions }: Side, position: number): boolean =>
   position <= (lastOldPositions[positions.findPartition(position)] ?? 0)
 
 const tooManyRecords = (recordsMax: number) =>
@@ -185,12 +196,14 @@ const tooManyRecords = (recordsMax: number) =>
 /** Two addresses can lead to one cluster. Its id alone proves too little, because container setups often use a fixed one. */
 function isSameTopic({ first, second }: LinkedTopics): boolean {
   const { topic } = first.selection
-  const one = first.client.cluster()
-  const other = second.client.cluster()
-  if (topic !== second.selection.topic || one.clusterId === null || one.clusterId !== other.clusterId) return false
-  return one.topics.get(topic)?.topicId === other.topics.get(topic)?.topicId
+  const firstCluster = first.client.cluster()
+  const secondCluster = second.client.cluster()
+  if (topic !== second.selection.topic || firstCluster.clusterId === null || firstCluster.clusterId !== secondCluster.clusterId)
+    return false
+  return firstCluster.topics.get(topic)?.topicId === secondCluster.topics.get(topic)?.topicId
 }
 
+/** Validates the request, and resolves the offset ranges of both whole topics and, if the request narrows the first, of its selection. */
 async function resolveTopics({ request, first, second, signal }: CompareContext, recordsMax: number) {
   const { link, to, partitions, start, untilMs, untilOffset, newest, filter } = request
   if (request.connection === to.connection && request.topic === to.topic)
@@ -200,51 +213,58 @@ async function resolveTopics({ request, first, second, signal }: CompareContext,
   const linkKind = areKeys ? 'key' : 'field'
   const linksBy = request.comparesContent ? 'content' : linkKind
   async function resolve(source: TopicSource, field: string, selection: RecordSelection): Promise<LinkedTopic> {
-    // Reading continues past the end of a time range, to find late records. The search still leaves out those after it.
+    // Timestamps need not ascend, so the end time does not limit the offsets that are read. The search still filters by it.
     const bounds = typeof selection.newest === 'number' ? selection : { ...selection, untilMs: null }
     const resolved = await resolveSelection(bounds, { ...source, signal })
     if (countOffsets(resolved.ranges) > offsetsMax)
       throw badInput(`cannot compare ${selection.topic}: it has more than ${formatCount(offsetsMax)} offsets`)
     return { ...source, signal, selection, resolved, field, linksBy }
   }
-  const all = { partitions: null, isolation: 'read-committed', start: { kind: 'oldest' }, untilMs: null } as const
-  const hasLimit = (partitions ?? untilMs ?? untilOffset ?? newest ?? filter) !== null
+  const wholeTopic = { partitions: null, isolation: 'read-committed', start: { kind: 'oldest' }, untilMs: null } as const
+  const hasLimit = [partitions, untilMs, untilOffset, newest, filter].some(limit => limit !== null && limit !== undefined)
   const isNarrowed = start.kind !== 'oldest' || hasLimit
   // The second topic's end is fixed first, so that the source of each of its records is within the first topic's range.
   const topics = {
-    second: await resolve(second, toLink, { ...all, topic: to.topic }),
-    selected: isNarrowed ? await resolve(first, link, { ...request, isolation: all.isolation }) : undefined,
-    first: await resolve(first, link, { ...all, topic: request.topic }),
+    second: await resolve(second, toLink, { ...wholeTopic, topic: to.topic }),
+    selected: isNarrowed ? await resolve(first, link, { ...request, isolation: wholeTopic.isolation }) : undefined,
+    first: await resolve(first, link, { ...wholeTopic, topic: request.topic }),
   }
   if (isSameTopic(topics))
     throw badInput(
       `cannot compare ${to.topic} with itself: both sides have the same cluster id and topic id; check the addresses`,
     )
   // With a filter or an end time, the offsets don't tell how many records are selected.
-  const isCountKnown = (filter ?? untilMs) === null
+  const isCountKnown = filter === null && untilMs === null
   if (isCountKnown && (topics.selected ?? topics.first).resolved.recordsAbout > recordsMax) throw tooManyRecords(recordsMax)
   return topics
 }
 
-/** Reports the progress of all reads as one share. */
-function createReader({ onProgress }: CompareContext, topics: Topics, hash: LinkHash): Read {
+/** Returns the function that reads a topic's links. It reports the progress of all reads together, from 0 to 1. */
+function createReader({ onProgress }: CompareContext, topics: Topics, hash: LinkHash): ReadLinks {
   const total = countOffsets(Object.values(topics).flatMap(topic => topic?.resolved.ranges ?? []))
-  let done = 0
+  let offsetsDone = 0
   return async (topic, onLink) => {
-    const offsets = countOffsets(topic.resolved.ranges)
+    const offsetCount = countOffsets(topic.resolved.ranges)
     const result = await readLinks(topic, {
       hash,
       onLink,
-      onProgress: share => onProgress?.((done + share * offsets) / total),
+      onProgress: share => onProgress?.((offsetsDone + share * offsetCount) / total),
       suggestLink: async () => (await suggestLink(topics)).flatMap(hint => (hint.kind === 'note' ? [] : hint.message)),
     })
-    done += offsets
+    offsetsDone += offsetCount
     return result
   }
 }
 
-/** About this many unselected links are kept too, because they show which selected records have been overtaken. */
+/**
+ * About this many unselected links are added to the table too. If a later record has reached the second topic, an absent selected record
+ * is missing rather than still in flight.
+ */
 const sampledLinkCount = 100_000
+/** The bitmap of links is indexed by the top bits of a 32-bit half of the link's hash. */
+const linkIndexBits = 27
+const linkIndexShift = 32 - linkIndexBits
+const allBitsSet = 0xff
 
 function setBit(bits: Uint8Array, index: number): void {
   bits[index >>> 3]! |= 1 << (index & 7)
@@ -253,29 +273,33 @@ function setBit(bits: Uint8Array, index: number): void {
 const hasBit = (bits: Uint8Array, index: number): boolean => (bits[index >>> 3]! & (1 << (index & 7))) !== 0
 
 /**
- * Notes the selected records in two bitmaps: one of their positions, and one indexed by 27 bits of their link's hash. Another link with
- * the same bits does no harm, except that it takes up entries of the table.
+ * Reads the selected records and marks them in two bitmaps: one of their positions, and one of their links. An unselected link that
+ * maps to a marked bit does no harm, except that it takes up entries of the table.
  */
 async function markSelected(
   selected: LinkedTopic,
   { resolved }: LinkedTopic,
-  read: Read,
+  read: ReadLinks,
   hash: LinkHash,
 ): Promise<SelectedRecords> {
-  const readable = new Set(resolved.ranges.map(({ partition }) => partition))
-  if (selected.resolved.ranges.some(({ partition }) => !readable.has(partition)))
+  const readablePartitions = new Set(resolved.ranges.map(({ partition }) => partition))
+  if (selected.resolved.ranges.some(({ partition }) => !readablePartitions.has(partition)))
     throw refused(`${selected.selection.topic} ${resolved.unreadable}`)
   const encoder = new PositionEncoder(resolved.ranges)
-  const offsets = countOffsets(resolved.ranges)
-  const positionBits = new Uint8Array(Math.floor(offsets / 8) + 1)
-  const linkBits = new Uint8Array(2 ** 27 / 8)
+  const offsetCount = countOffsets(resolved.ranges)
+  const positionBits = new Uint8Array(Math.floor(offsetCount / 8) + 1)
+  const linkBits = new Uint8Array(2 ** linkIndexBits / 8)
   // Hashes are evenly spread, so setting a share of the bits lets the same share of all links pass.
-  linkBits.fill(0xff, 0, (linkBits.length * sampledLinkCount) / Math.max(1, offsets))
+  linkBits.fill(allBitsSet, 0, (linkBits.length * sampledLinkCount) / Math.max(1, offsetCount))
   const reading = await read(selected, (partition, { offset }) => {
     setBit(positionBits, encoder.toPosition(partition, offset))
-    setBit(linkBits, hash.high >>> 5)
+    setBit(linkBits, hash.high >>> linkIndexShift)
   })
-  return { ...reading, has: position => hasBit(positionBits, position), isLinkNeeded: () => hasBit(linkBits, hash.high >>> 5) }
+  return {
+    ...reading,
+    has: position => hasBit(positionBits, position),
+    isLinkNeeded: () => hasBit(linkBits, hash.high >>> linkIndexShift),
+  }
 }
 
 /** The table has only hashes, so the listed records are fetched again. */

@@ -1,3 +1,6 @@
+// Builds the hints that explain a surprising result of comparing two topics. A "link" is what identifies a record in both topics: its
+// key, a field or its whole content. If no record of the second topic has a link of the first, the user has probably chosen the wrong
+// one, and a hint names a better one: "No records are linked. In a sample of …, linking by value.orderId matches 950 of them."
 import { reasonOf } from '../../base/failures.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { Comparison, ComparisonHint } from '../../contract/views/comparison.ts'
@@ -33,14 +36,15 @@ export function suggestLink(topics: LinkedTopics): Promise<ComparisonHint[]> {
   return catchFailure(topics, 'Other links', async () => {
     const first = readSampleLinks(await sampleRecords(topics.first), topics.first.decoding)
     const second = readSampleLinks(await sampleRecords(topics.second), topics.second.decoding)
-    const registries = sides.flatMap((side): ComparisonHint[] => {
+    const registryHints = sides.flatMap((side): ComparisonHint[] => {
       const { records, undecoded } = side === 'first' ? first : second
       const message = `In the ${side} topic, ${formatCount(undecoded)} of ${plural(records, 'sampled record')} could not be decoded, because a schema is missing or does not fit.`
       return undecoded === 0 ? [] : [{ kind: 'registry', side, message }]
     })
-    const best = describeBestLink(topics, first, second)
-    // Without the schemas, finding no link says nothing.
-    return best.kind === 'note' && registries.length > 0 ? registries : [best, ...registries]
+    const linkHint = describeBestLink(topics, first, second)
+    // If schemas are missing, the fields could not be read, so it means nothing that no link was found.
+    const foundNoLink = linkHint.kind === 'note'
+    return foundNoLink && registryHints.length > 0 ? registryHints : [linkHint, ...registryHints]
   })
 }
 
@@ -49,15 +53,15 @@ function describeBestLink(topics: LinkedTopics, first: SampleLinks, second: Samp
   const cause = isReencoded ? ': the keys are equal when decoded, but their bytes differ, as with new schema ids' : ''
   const sample = `In a sample of ${formatCount(first.records)} and ${plural(second.records, 'record')}`
   const intro = `No records are linked${cause}. ${sample}`
-  const found = findLink(first, second)
-  if (found === undefined)
+  const foundLink = findLink(first, second)
+  if (foundLink === undefined)
     return { kind: 'note', message: `${intro}, no key, value, field or header matches most of them one to one.` }
-  const { link, toLink, matched } = found
+  const { link, toLink, matched } = foundLink
   const fields = link === toLink ? link : `${link} in the first topic and ${toLink} in the second`
   return { kind: 'link', link, toLink, message: `${intro}, linking by ${fields} matches ${formatCount(matched)} of them.` }
 }
 
-/** A failed check must not cost the user the comparison itself. */
+/** Turns the failure of a check into a hint, so that the result of the comparison is still returned. */
 async function catchFailure(
   { first }: LinkedTopics,
   subject: string,

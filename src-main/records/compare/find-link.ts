@@ -1,3 +1,6 @@
+// Guesses how the records of two topics can be matched, from a sample of each. A "link" is a field whose value identifies a record in
+// both topics. Every key, value, header and JSON field of the first sample is tried against every one of the second.
+// Example: the values of `value.id` in the first topic appear as `value.orderId` in the second → { link: 'value.id', toLink: 'value.orderId' }.
 import { formatField } from '../../shared/fields/record-field.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { hasPlausibleId } from '../../formats/decoders/schemas/find-decoders.ts'
@@ -8,15 +11,16 @@ import { RecordFields } from '../search/record-fields.ts'
 import { toLinkText } from './link-hash.ts'
 import { tryDecoding } from './sample-records.ts'
 
-/** The values that occur in exactly one sampled record. Only these identify a record: a status also occurs in both topics. */
+/** The values that occur in exactly one sampled record. A repeated value, such as a status, does not identify a record. */
 type UniqueLinks = ReadonlySet<string>
 
 export interface SampleLinks {
   readonly records: number
   /** The records whose key or value names a schema, but could not be decoded with it. */
   readonly undecoded: number
-  /** In order of preference. Here, `key` is the decoded key. */
+  /** The unique values of each field, with the preferred fields first. The field `key` is the decoded key. */
   readonly byField: ReadonlyMap<string, UniqueLinks>
+  /** The unique keys as raw bytes, which is how a comparison by key matches them. */
   readonly keyBytes: UniqueLinks
 }
 
@@ -32,24 +36,26 @@ const fieldCharsMax = 100
 const depthMax = 4
 /** Fewer matches could be chance. */
 const matchesMin = 3
+/** The field reader needs a partition, but none of the fields that are tried depends on it. */
+const anyPartition = 0
 
 /** Reads every possible link of the records, in the way that a comparison would. */
 export function readSampleLinks(records: readonly LogRecord[], decoding: Decoding): SampleLinks {
   let undecoded = 0
-  const decoded = records.map(record => {
+  const readableRecords = records.map(record => {
     const isKeyUndecoded = lacksSchema(decoding, 'key', record)
     const isValueUndecoded = lacksSchema(decoding, 'value', record)
     if (isKeyUndecoded || isValueUndecoded) undecoded += 1
     return { ...record, key: isKeyUndecoded ? null : record.key, value: isValueUndecoded ? null : record.value }
   })
   const fields = new RecordFields(decoding)
-  const columns = listFields(decoded, decoding).map(field => ({
+  const columns = listFields(readableRecords, decoding).map(field => ({
     field,
     read: createFieldReader(field, fields),
     links: [] as (string | null)[],
   }))
-  for (const record of decoded)
-    for (const { read, links } of columns) links.push(tryDecoding(() => toLinkText(read(0, record))) ?? null)
+  for (const record of readableRecords)
+    for (const { read, links } of columns) links.push(tryDecoding(() => toLinkText(read(anyPartition, record))) ?? null)
   return {
     records: records.length,
     undecoded,
@@ -66,8 +72,9 @@ export function findLink(first: SampleLinks, second: SampleLinks): FoundLink | u
       return { link, toLink, matched: areKeys ? countShared(first.keyBytes, second.keyBytes) : countShared(links, toLinks) }
     }),
   )
-  const isRenamed = ({ link, toLink }: FoundLink) => Number(link !== toLink)
-  const [best] = pairs.sort((a, b) => b.matched - a.matched || isRenamed(a) - isRenamed(b))
+  // Among pairs with equally many matches, a field with the same name in both topics comes first.
+  const rankByName = ({ link, toLink }: FoundLink) => (link === toLink ? 0 : 1)
+  const [best] = pairs.sort((a, b) => b.matched - a.matched || rankByName(a) - rankByName(b))
   return best !== undefined && isConvincing(best.matched, first, second) ? best : undefined
 }
 
@@ -89,6 +96,7 @@ function lacksSchema(decoding: Decoding, part: PayloadPart, record: LogRecord): 
   return decoding.isUnreadable(part, bytes, record) || tryDecoding(() => decoding.compact(part, bytes, record)) === undefined
 }
 
+/** Lists the fields to try: the value, the key, the headers, and the scalar members of JSON objects. */
 function listFields(records: readonly LogRecord[], decoding: Decoding): string[] {
   const fields = new Set(['value', 'key'])
   function add(field: string): void {
@@ -123,8 +131,8 @@ function keepUnique(links: readonly (string | null)[]): UniqueLinks {
   return unique
 }
 
-function countShared(some: UniqueLinks, others: UniqueLinks): number {
+function countShared(links: UniqueLinks, otherLinks: UniqueLinks): number {
   let count = 0
-  for (const link of some) if (others.has(link)) count += 1
+  for (const link of links) if (otherLinks.has(link)) count += 1
   return count
 }

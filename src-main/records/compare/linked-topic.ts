@@ -32,9 +32,9 @@ export interface LinkedTopic extends SelectionSource {
 export type LinkedTopics = Readonly<Record<'first' | 'second', LinkedTopic>>
 
 export interface LinkListener {
-  /** The hash holds the record's link during this call. */
+  /** During each call of `onLink`, this holds the hash of that record's link. */
   readonly hash: LinkHash
-  /** Without its schema, the link is only the record's bytes in hex. */
+  /** Called for each record that has a link. With `lacksSchema`, the record could not be decoded, and the link is its bytes in hex. */
   onLink(partition: number, record: LogRecord, lacksSchema: boolean): void
   onProgress(share: number): void
   /** Returns sentences that name a better link. Called only if no record has this one. */
@@ -56,7 +56,7 @@ export async function readLinks(topic: LinkedTopic, listener: LinkListener): Pro
   const hashBytes = linksBy === 'key' ? hashKeyLink : hashContentLink
   const hashLink = linksBy === 'field' ? createFieldHasher(field, search.filter.reader) : hashBytes
   const counts = { records: 0, withoutLink: 0, undecodable: 0 }
-  let detail: string | undefined
+  let firstDecodeProblem: string | undefined
   let offsetsFound = 0
   function onMatch(partition: number, record: LogRecord): void {
     counts.records += 1
@@ -67,36 +67,46 @@ export async function readLinks(topic: LinkedTopic, listener: LinkListener): Pro
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
       counts.undecodable += 1
-      detail ??= `partition ${partition}, offset ${record.offset}: ${error.message.slice(0, 300)}`
+      firstDecodeProblem ??= `partition ${partition}, offset ${record.offset}: ${error.message.slice(0, 300)}`
     }
   }
-  const read: ResolvedSelection['read'] = (ranges, onChunk) =>
+  const readAndCountOffsets: ResolvedSelection['read'] = (ranges, onChunk) =>
     resolved.read(ranges, chunk => {
       offsetsFound += countStoredOffsets(chunk)
       return onChunk(chunk)
     })
-  await readMatches({ ranges: resolved.ranges, read }, search, { onMatch, onProgress: listener.onProgress })
+  await readMatches({ ranges: resolved.ranges, read: readAndCountOffsets }, search, { onMatch, onProgress: listener.onProgress })
   const failure = search.failure()
   if (failure !== null) throw badInput(failure)
   const hints = listHintMessages(search.explain().explanation)
-  if (counts.withoutLink > 0 && counts.withoutLink + counts.undecodable === counts.records) {
+  const hasNoLinks = counts.withoutLink > 0 && counts.withoutLink + counts.undecodable === counts.records
+  if (hasNoLinks) {
     const problem = hints[0] ?? `No record has the field ${field}. Choose another link field.`
     throw badInput([`${selection.topic}: ${problem}`, ...(await listener.suggestLink())].join(' '))
   }
-  const undecodable = detail === undefined ? [] : [createGap('undecodable', { records: counts.undecodable, detail })]
-  const summary: ComparedTopic = { topic: selection.topic, ...counts, coverage: resolved.coverage(search.gaps(), undecodable) }
-  // Unlike the cleanup policy, unused offsets need no permission, and show whether anything was in fact removed.
+  const undecodableGaps =
+    firstDecodeProblem === undefined
+      ? []
+      : [createGap('undecodable', { records: counts.undecodable, detail: firstDecodeProblem })]
+  const summary: ComparedTopic = {
+    topic: selection.topic,
+    ...counts,
+    coverage: resolved.coverage(search.gaps(), undecodableGaps),
+  }
+  // Compaction is detected by counting offsets. Reading `cleanup.policy` would need a permission, and would not show whether any
+  // record has in fact been removed.
   return { summary, hints, hasHoles: offsetsFound < countOffsets(resolved.ranges) }
 }
 
-/** Includes transaction markers and aborted records. */
+/** Counts the offsets of a chunk that still have a record, including transaction markers and aborted records. */
 function countStoredOffsets({ batches, from, to }: FetchedChunk): number {
   let count = 0
   for (const batch of batches) {
     if (isDamaged(batch)) continue
     const { baseOffset, recordCount } = batch.header
-    const removed = batch.lastOffset + 1 - baseOffset - recordCount
-    count += Math.max(0, Math.min(batch.lastOffset + 1, to) - Math.max(baseOffset, from) - removed)
+    const compactedCount = batch.lastOffset + 1 - baseOffset - recordCount
+    const offsetsInChunk = Math.min(batch.lastOffset + 1, to) - Math.max(baseOffset, from)
+    count += Math.max(0, offsetsInChunk - compactedCount)
   }
   return count
 }
@@ -106,9 +116,11 @@ export const horizonMarginMs = 60_000
 
 /** Returns the time up to which retention or DeleteRecords may have removed records, or -Infinity if every log starts at offset 0. */
 export async function findHorizonMs({ client, signal, selection: { topic }, resolved }: LinkedTopic): Promise<number> {
-  const cut = resolved.ranges.filter(({ fromOffset }) => fromOffset > 0)
-  const queries = cut.map(({ partition }) => ({ topic, partition, at: { timestampMs: 0 } }))
-  const oldest = queries.length === 0 ? [] : await listOffsets(client, queries, { signal })
-  const times = oldest.map(({ error, timestampMs }) => (error === 'NONE' && timestampMs > 0 ? timestampMs : Infinity))
+  const truncatedRanges = resolved.ranges.filter(({ fromOffset }) => fromOffset > 0)
+  // Timestamp 0 finds the oldest remaining record. Without a timestamp for it, records of any age may have been removed.
+  const queries = truncatedRanges.map(({ partition }) => ({ topic, partition, at: { timestampMs: 0 } }))
+  const oldestRecords = queries.length === 0 ? [] : await listOffsets(client, queries, { signal })
+  const times = oldestRecords.map(({ error, timestampMs }) => (error === 'NONE' && timestampMs > 0 ? timestampMs : Infinity))
+  // The maximum of no times is -Infinity.
   return Math.max(...times) + horizonMarginMs
 }

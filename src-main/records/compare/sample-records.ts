@@ -20,36 +20,40 @@ export async function rereadRecords(
 
 /** Takes an equal share of `offsetsMax` from one end of each range. */
 export function takeOffsets(ranges: readonly OffsetRange[], end: 'oldest' | 'newest', offsetsMax: number): OffsetRange[] {
-  const filled = ranges.filter(range => range.fromOffset < range.toOffset).slice(0, offsetsMax)
-  const share = Math.floor(offsetsMax / filled.length)
-  return filled.map(range =>
+  const nonEmptyRanges = ranges.filter(range => range.fromOffset < range.toOffset).slice(0, offsetsMax)
+  const offsetsPerRange = Math.floor(offsetsMax / nonEmptyRanges.length)
+  return nonEmptyRanges.map(range =>
     end === 'oldest'
-      ? { ...range, toOffset: Math.min(range.toOffset, range.fromOffset + share) }
-      : { ...range, fromOffset: Math.max(range.fromOffset, range.toOffset - share) },
+      ? { ...range, toOffset: Math.min(range.toOffset, range.fromOffset + offsetsPerRange) }
+      : { ...range, fromOffset: Math.max(range.fromOffset, range.toOffset - offsetsPerRange) },
   )
 }
 
 const offsetsPerEnd = 1_000
 const sampleBytesMax = 8_000_000
 
-/** Takes both ends of the topic: retention may have removed the oldest counterparts, and the newest may be in flight. */
+/**
+ * Samples both ends of a topic, to find records that the other compared topic has too. One end is not enough: retention may have removed
+ * the oldest records from the other topic, and the newest may not have arrived there yet.
+ */
 export async function sampleRecords(topic: LinkedTopic): Promise<LogRecord[]> {
-  const oldest = takeOffsets(topic.resolved.ranges, 'oldest', offsetsPerEnd)
-  const newest = takeOffsets(topic.resolved.ranges, 'newest', offsetsPerEnd).map((range, index) => ({
+  const oldestRanges = takeOffsets(topic.resolved.ranges, 'oldest', offsetsPerEnd)
+  // In a short partition, both ends would overlap.
+  const newestRanges = takeOffsets(topic.resolved.ranges, 'newest', offsetsPerEnd).map((range, index) => ({
     ...range,
-    fromOffset: Math.max(range.fromOffset, oldest[index]!.toOffset),
+    fromOffset: Math.max(range.fromOffset, oldestRanges[index]!.toOffset),
   }))
   const records: LogRecord[] = []
   let bytesLeft = sampleBytesMax
-  function copy(bytes: Uint8Array | null): Uint8Array | null {
+  function copyAndCount(bytes: Uint8Array | null): Uint8Array | null {
     bytesLeft -= bytes?.length ?? 0
     return bytes && new Uint8Array(bytes)
   }
-  await rereadRecords(topic, [...oldest, ...newest], (_, record) => {
+  await rereadRecords(topic, [...oldestRanges, ...newestRanges], (_, record) => {
     if (bytesLeft <= 0) return
     const { offset, timestampMs, timestampType, transaction, control } = record
-    const headers = record.headers.map(({ name, value }) => ({ name, value: copy(value) }))
-    const payload = { key: copy(record.key), value: copy(record.value), headers }
+    const headers = record.headers.map(({ name, value }) => ({ name, value: copyAndCount(value) }))
+    const payload = { key: copyAndCount(record.key), value: copyAndCount(record.value), headers }
     records.push({ offset, timestampMs, timestampType, transaction, control, ...payload })
   })
   return records

@@ -1,3 +1,5 @@
+// Filters and sorts the keys of a topic for the key list. A key is represented by its id, which is its index in the columns of the
+// key table: `table.offsets[id]` is the offset of that key's newest record.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyState } from '../../contract/views/keys.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
@@ -18,22 +20,23 @@ export interface FilteredKeys {
 /** The number of keys from which their format is learned. */
 const keysSampled = 1_000
 
-/** Prepares the decoding for keys that were read without it. */
+/** The scan stores keys as raw bytes. This shows a sample of them to the decoding, which detects their format and loads their schemas. */
 export async function prepareKeys({ table }: TopicKeys, decoding: Decoding): Promise<void> {
   const toRecord = (id: number) => ({ ...toKeyRecord(table.key(id)), timestampMs: table.times[id]! })
   await decoding.prepare(Array.from({ length: Math.min(table.count, keysSampled) }, (_, id) => toRecord(id)))
 }
 
 /** Filters keys by search text and state, preserving their order. */
-export function filterKeys(keys: TopicKeys, all: Uint32Array, choice: KeysFilter, decoding: Decoding): FilteredKeys {
+export function filterKeys(keys: TopicKeys, allIds: Uint32Array, filter: KeysFilter, decoding: Decoding): FilteredKeys {
   const { table, changes } = keys
-  const isWanted = createTextTest(keys, choice, decoding)
-  const states = new Set(choice.states)
+  const containsText = createTextTest(keys, filter, decoding)
+  const states = new Set(filter.states)
   const counts = { present: 0, deleted: 0, added: 0, changed: 0, removed: 0 }
-  const ids = new Uint32Array(all.length)
+  const ids = new Uint32Array(allIds.length)
   let count = 0
-  for (const id of all) {
-    if (table.isMatch[id] === 0 || !isWanted(id)) continue
+  for (const id of allIds) {
+    const matchesRecordFilter = table.isMatch[id] !== 0
+    if (!matchesRecordFilter || !containsText(id)) continue
     const state = getKeyState(table, changes, id)
     counts[state] += 1
     if (states.has(state)) ids[count++] = id

@@ -1,3 +1,6 @@
+// Builds the rows of a topic's key list. The key table has only the position of each key's newest record, so the records are fetched here.
+// A key is represented by its id, which is its index in the table's columns. When two points in time are compared, a row also has the
+// key's earlier record (`before`) and the fields that differ from its newest one (`now`), such as `status: "open" → "paid"`.
 import { minifyJson } from '../../shared/json/json-scanner.ts'
 import { formatPath } from '../../shared/fields/field-path.ts'
 import { findExactValues, buildPathTree } from '../../formats/json/json-path.ts'
@@ -35,30 +38,33 @@ export interface RowsSource {
 }
 
 export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSource): KeyRows {
-  const { table, changes, found } = keys
+  const { table, changes, found: scannedRanges } = keys
   const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
-  const known = new Map<string, LogRecord>()
+  const cachedRecords = new Map<string, LogRecord>()
+  /** Returns the records at these positions, keyed by `positionName`. Fetches those that are not cached. */
   const read = async (positions: readonly PartitionOffset[]): Promise<ReadonlyMap<string, LogRecord>> => {
-    const missing = positions.filter(it => !known.has(positionName(it)))
+    const missing = positions.filter(it => !cachedRecords.has(positionName(it)))
     const fetched = await fetchRecords(reader, missing, signal)
-    const all = new Map([...known, ...fetched])
+    const records = new Map([...cachedRecords, ...fetched])
     // Copy the bytes, so that the cache doesn't retain the whole fetch response.
     for (const [name, record] of fetched)
       if ((record.key?.length ?? 0) + (record.value?.length ?? 0) <= cachedRecordBytesMax)
-        setNewest(known, name, copyRecord(record), cachedRecordsMax)
-    return all
+        setNewest(cachedRecords, name, copyRecord(record), cachedRecordsMax)
+    return records
   }
   const toKeyRow = (id: number, { now, before }: KeyRecords, toRow: (record: LogRecord) => RecordRow): KeyRow => {
     const partition = table.partitions[id]!
-    const fields = now === undefined || before === undefined ? undefined : listChangedFields(before, now, decoding)
+    const existsIn = (otherPartition: number) => table.findIn(otherPartition, id) >= 0
+    const changedFields = now === undefined || before === undefined ? undefined : listChangedFields(before, now, decoding)
+    // If the record has been deleted since the scan, the row shows what the table knows about it.
     const placeholder = { ...toKeyRecord(table.key(id)), offset: table.offsets[id]!, timestampMs: table.times[id]! }
     return {
       record: toRow(now ?? placeholder),
       state: getKeyState(table, changes, id),
       versions: table.versions[id]!,
       before: before === undefined ? null : toRow(before),
-      ...(fields === undefined ? {} : { changes: fields }),
-      otherPartitions: found.partitions.filter(other => other !== partition && table.findIn(other, id) >= 0),
+      ...(changedFields === undefined ? {} : { changes: changedFields }),
+      otherPartitions: scannedRanges.partitions.filter(other => other !== partition && existsIn(other)),
       isGone: now === undefined,
     }
   }
@@ -144,10 +150,10 @@ function parseJsonObject(record: LogRecord, decoding: Decoding): Json | undefine
 /** Yields the path of every field. Arrays and empty objects are compared as a whole. */
 function* listLeafPaths(value: object, path: readonly string[] = []): Generator<readonly string[]> {
   for (const [name, child] of Object.entries(value)) {
-    const here = [...path, name]
+    const childPath = [...path, name]
     const hasMembers = isObject(child) && Object.keys(child).length > 0
-    if (hasMembers && here.length < depthMax) yield* listLeafPaths(child as object, here)
-    else yield here
+    if (hasMembers && childPath.length < depthMax) yield* listLeafPaths(child as object, childPath)
+    else yield childPath
   }
 }
 
@@ -170,15 +176,15 @@ async function fetchRecords(
   positions: readonly PartitionOffset[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, LogRecord>> {
-  const found = new Map<string, LogRecord>()
-  async function readPart(part: readonly PartitionOffset[]): Promise<void> {
-    for await (const [position, record] of reader.recordsAt(part, { bytesMax: readBytes, signal }))
-      if (record !== undefined) found.set(positionName(position), record)
+  const recordsByPosition = new Map<string, LogRecord>()
+  async function readSlice(slice: readonly PartitionOffset[]): Promise<void> {
+    for await (const [position, record] of reader.recordsAt(slice, { bytesMax: readBytes, signal }))
+      if (record !== undefined) recordsByPosition.set(positionName(position), record)
   }
-  // Sorted first, so that records of the same batch end up in the same part and share a fetch.
+  // Sorted first, so that records of the same batch end up in the same slice and share a fetch.
   const sorted = positions.toSorted(comparePartitionOffsets)
-  const partSize = Math.ceil(sorted.length / readsAtOnce)
-  const parts = Array.from({ length: readsAtOnce }, (_, index) => sorted.slice(index * partSize, (index + 1) * partSize))
-  await Promise.all(parts.map(readPart))
-  return found
+  const sliceSize = Math.ceil(sorted.length / readsAtOnce)
+  const slices = Array.from({ length: readsAtOnce }, (_, index) => sorted.slice(index * sliceSize, (index + 1) * sliceSize))
+  await Promise.all(slices.map(readSlice))
+  return recordsByPosition
 }

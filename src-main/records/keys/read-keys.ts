@@ -1,3 +1,6 @@
+// Scans a topic into a table with the newest record of every key, as compaction would leave it.
+// The scan ends at the point in time `request.at`. With an earlier point in time, `request.since`, it also tracks which keys were added,
+// changed or removed between the two.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
@@ -39,6 +42,7 @@ export interface TopicKeys {
   readonly table: KeyTable
   /** Undefined unless two points in time are compared. */
   readonly changes: KeyChanges | undefined
+  /** The offset ranges that are scanned. */
   readonly found: KeyRanges
   readonly counts: KeyCounts
   /** Scans the topic once, calling `onChunk` after each fetched chunk. */
@@ -49,37 +53,38 @@ export interface TopicKeys {
 interface KeyCounts {
   records: number
   withoutKey: number
+  /** The records whose key did not fit into the table. */
   leftOut: number
   bytes: number
   readonly damaged: DamageCount
 }
 
-export async function openKeys(reading: KeyScanOptions): Promise<TopicKeys> {
-  const { client, request, signal, seed, filter } = reading
+export async function openKeys(options: KeyScanOptions): Promise<TopicKeys> {
+  const { client, request, signal, seed, filter } = options
   const reader = new TopicReader(client, request)
-  const found = await resolveKeyRanges(reader, { client, request, signal })
-  const limit = Math.max(1, Math.min(reading.keysMax ?? keysMax, found.offsetsTotal))
-  const table = new KeyTable({ keysMax: limit, keyBytesMax }, seed)
-  const changes = found.sinceOffsets && new KeyChanges(limit, seed)
+  const keyRanges = await resolveKeyRanges(reader, { client, request, signal })
+  const tableCapacity = Math.max(1, Math.min(options.keysMax ?? keysMax, keyRanges.offsetsTotal))
+  const table = new KeyTable({ keysMax: tableCapacity, keyBytesMax }, seed)
+  const changes = keyRanges.sinceOffsets && new KeyChanges(tableCapacity, seed)
   const counts: KeyCounts = { records: 0, withoutKey: 0, leftOut: 0, bytes: 0, damaged: createDamageCount() }
-  const scan: KeyScan = { reading, table, changes, counts, filter, sinceOffsets: found.sinceOffsets }
+  const scan: KeyScan = { reading: options, table, changes, counts, filter, sinceOffsets: keyRanges.sinceOffsets }
   return {
     table,
     changes,
-    found,
+    found: keyRanges,
     counts,
     async read(onChunk) {
-      const take = async (chunk: FetchedChunk) => {
+      const handleChunk = async (chunk: FetchedChunk) => {
         await scanChunk(chunk, scan)
         await onChunk()
         return true
       }
-      await reader.readRanges({ ranges: found.ranges, signal, onChunk: take })
+      await reader.readRanges({ ranges: keyRanges.ranges, signal, onChunk: handleChunk })
     },
     coverage() {
       const detail = `the table is limited to ${plural(table.count, 'key')}, so the keys of ${plural(counts.leftOut, 'record')} are missing`
-      const limits = counts.leftOut === 0 ? [] : [createGap('limit', { records: counts.leftOut, detail })]
-      return reader.coverage(filter?.counting.gaps() ?? [], counts.damaged.gaps(), limits)
+      const limitGaps = counts.leftOut === 0 ? [] : [createGap('limit', { records: counts.leftOut, detail })]
+      return reader.coverage(filter?.counting.gaps() ?? [], counts.damaged.gaps(), limitGaps)
     },
   }
 }
@@ -99,13 +104,13 @@ interface FilteredChunk extends FetchedChunk {
 }
 
 async function scanChunk(fetched: FetchedChunk, scan: KeyScan): Promise<void> {
-  const { filter, counts, reading } = scan
+  const { filter, counts, reading: options } = scan
   counts.bytes += fetched.bytes
   const chunk = { ...fetched, matches: await filter?.findMatches(fetched) }
   for (const batch of chunk.batches) {
     if (isDamaged(batch)) noteDamage(batch, chunk, scan)
     else if (batch.header.baseOffset >= chunk.to) break
-    else if (isVisible(batch, reading.request.isolation)) await scanBatch(batch, chunk, scan)
+    else if (isVisible(batch, options.request.isolation)) await scanBatch(batch, chunk, scan)
   }
   await yieldToEventLoop()
 }
@@ -118,22 +123,22 @@ const yieldToEventLoop = () => new Promise<void>(resolve => void setImmediate(re
 async function scanBatch(batch: FetchedBatch, chunk: FilteredChunk, scan: KeyScan): Promise<void> {
   try {
     const cursor = openRecords(batch.bytes, 0, scan.reading.client.env.compression)
-    const take = createRecordHandler(batch, cursor, chunk, scan)
-    while (scanSome(cursor, take)) await yieldToEventLoop()
+    const handleRecord = createRecordHandler(batch, cursor, chunk, scan)
+    while (scanNextRecords(cursor, handleRecord)) await yieldToEventLoop()
   } catch (error) {
     if (!(error instanceof CorruptRecords || error instanceof CompressionError)) throw error
     noteDamage(batch, chunk, scan)
   }
 }
 
-/** Returns true if there may be more records. */
-function scanSome(cursor: RecordCursor, take: () => void): boolean {
-  let left = recordsAtOnce
-  while (left > 0 && cursor.next()) {
-    take()
-    left -= 1
+/** Handles up to `recordsAtOnce` records. Returns true if there may be more. */
+function scanNextRecords(cursor: RecordCursor, handleRecord: () => void): boolean {
+  let remaining = recordsAtOnce
+  while (remaining > 0 && cursor.next()) {
+    handleRecord()
+    remaining -= 1
   }
-  return left === 0
+  return remaining === 0
 }
 
 /** Returns a function that adds the cursor's current record to the table. It runs for every record, so it allocates nothing. */
@@ -142,7 +147,7 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
   const { baseOffset, baseTimestampMs, maxTimestampMs } = batch.header
   const isAppendTime = batchIsLogAppendTime(batch.bytes, 0)
   const { partition, from, to, matches } = chunk
-  const since = sinceOffsets?.get(partition) ?? 0
+  const sinceOffset = sinceOffsets?.get(partition) ?? 0
   const { bytes } = cursor
   return () => {
     const offset = baseOffset + cursor.offsetDelta
@@ -152,10 +157,12 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
     const timestampMs = isAppendTime ? maxTimestampMs : baseTimestampMs + cursor.timestampDelta
     const isMatch = matches?.has(offset) ?? true
     const canSkip = !isMatch && filter?.dependsOnlyOnKey === true
-    // A stored key is updated anyway: a condition also matches its own text in a value, so the key may have stopped matching.
+    // A key that is already stored is updated anyway. A query such as `key = a` also matches a value that contains the text "key = a",
+    // so an earlier record with this key may have matched although this one does not.
     if (canSkip && !table.has(partition, bytes, cursor.keyAt, cursor.keyLength)) return
     const id = table.take(partition, bytes, cursor.keyAt, cursor.keyLength)
-    if (id < 0) {
+    const isTableFull = id < 0
+    if (isTableFull) {
       counts.leftOut += 1
       return
     }
@@ -164,13 +171,14 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
     table.versions[id]! += 1
     table.isDeleted[id] = cursor.valueLength < 0 ? 1 : 0
     table.isMatch[id] = isMatch ? 1 : 0
-    changes?.note(id, offset, offset < since, bytes, cursor.valueAt, cursor.valueLength)
+    const isBeforeSince = offset < sinceOffset
+    changes?.note(id, offset, isBeforeSince, bytes, cursor.valueAt, cursor.valueLength)
   }
 }
 
 /** Counts the part of a batch that cannot be read. */
-function noteDamage(batch: AnswerBatch, { partition, from }: FetchedChunk, { reading, counts }: KeyScan): void {
-  for (const records of recordsOfBatch(batch, { compression: reading.client.env.compression, from }))
+function noteDamage(batch: AnswerBatch, { partition, from }: FetchedChunk, { reading: options, counts }: KeyScan): void {
+  for (const records of recordsOfBatch(batch, { compression: options.client.env.compression, from }))
     for (const record of records) if (record.damage !== undefined) counts.damaged.add(partition, record)
 }
 
@@ -186,6 +194,7 @@ interface KeyRanges {
   readonly offsetsTotal: number
   /** The number of offsets before the log start offsets. */
   readonly offsetsDeleted: number
+  /** Identifies the topic that was scanned. */
   readonly known: KnownTopic
   /** A note that names the partitions that are currently unreadable. */
   readonly unreadable: string | null
@@ -205,6 +214,7 @@ async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetLookup, 
   const ends = clampToLogs(requestedEnds, bounds)
   const since = requestedSince && clampToLogs(requestedSince, bounds)
   const ranges = bounds.map(({ partition, startOffset: from }, index): ReadRange => {
+    // The reader advances `next` and `done` as it fetches the range.
     return { partition, from, to: ends[index] ?? from, next: from, done: from }
   })
   return {
@@ -228,7 +238,10 @@ interface OffsetLookup {
 const clampToLogs = (offsets: readonly (number | undefined)[], bounds: readonly SessionPartition[]): number[] =>
   bounds.map(({ startOffset, endOffset }, index) => Math.min(endOffset, Math.max(startOffset, offsets[index] ?? endOffset)))
 
-/** An entry is missing or infinite if nothing was produced to that partition later. */
+/**
+ * Returns the first offset after a point in time, for each partition in `lookup.bounds`. An entry is missing or infinite if nothing was
+ * produced to that partition later.
+ */
 async function firstOffsetsAfter(moment: Moment, lookup: OffsetLookup): Promise<readonly (number | undefined)[]> {
   const { bounds } = lookup
   switch (moment.kind) {

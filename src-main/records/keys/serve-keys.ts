@@ -1,3 +1,5 @@
+// Serves the key list of a topic. `read` scans the topic into an in-memory table with one entry per key, and reports its progress along
+// with the table's id. While that call stays open, `page` returns filtered and sorted rows of the table.
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { randomUUID } from 'node:crypto'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -27,7 +29,7 @@ interface KeyTableRequest {
 
 export interface KeyTables {
   /** Scans the keys of a topic into a table, which stays open until the signal aborts. */
-  read(reading: KeyTableRequest): AsyncGenerator<KeysProgress, void>
+  read(tableRequest: KeyTableRequest): AsyncGenerator<KeysProgress, void>
   /** Returns a page of a table, even while it is still loading. Throws NOT_FOUND if the table is closed. */
   page(request: ParsedOf<'keys.page'>): Promise<KeyPage>
 }
@@ -39,41 +41,42 @@ interface KeyTablesEnv {
 }
 
 export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
-  const open = new Map<string, KeyTables['page']>()
-  const read = async (reading: KeyTableRequest, emit: (progress: KeysProgress) => void) => {
-    const { client, request, decoding, signal, seed } = reading
+  const pageServers = new Map<string, KeyTables['page']>()
+  const read = async (tableRequest: KeyTableRequest, emit: (readProgress: KeysProgress) => void) => {
+    const { client, request, decoding, signal, seed } = tableRequest
     const filter = request.filter === null ? undefined : createKeyFilter(request.filter, decoding, client, request)
     const keys = await openKeys({ client, request, filter, signal, seed })
-    const table = randomUUID()
-    const progress = createProgressReader(keys, filter, nowMs())
-    const pages = createPageServer(reading, keys, busy)
+    const tableId = randomUUID()
+    const readProgress = createProgressReader(keys, filter, nowMs())
+    const servePage = createPageServer(tableRequest, keys, busy)
     let pendingPage: Promise<unknown> = Promise.resolve()
-    open.set(table, async pageRequest => {
-      const page = pages(pageRequest)
+    pageServers.set(tableId, async pageRequest => {
+      const page = servePage(pageRequest)
       pendingPage = page.catch(() => undefined)
       return await page
     })
-    const report = (isDone: boolean) => emit({ ...progress(isDone), table })
+    const report = ({ isDone }: { readonly isDone: boolean }) => emit({ ...readProgress(isDone), table: tableId })
     try {
-      report(false)
+      report({ isDone: false })
       let reportedAtMs = performance.now()
       await keys.read(async () => {
         // Pause the scan while a page is being served, so that the user doesn't wait for it.
         await pendingPage
         if (performance.now() - reportedAtMs < progressIntervalMs) return
         reportedAtMs = performance.now()
-        report(false)
+        report({ isDone: false })
       })
-      report(true)
+      report({ isDone: true })
       await waitForAbort(signal)
     } finally {
-      open.delete(table)
+      pageServers.delete(tableId)
     }
   }
   return {
-    read: reading => emitted(reading.signal, (emit, signal) => read({ ...reading, signal }, emit), newest),
+    // `emitted` turns the callback into a stream. With `newest`, a slow consumer receives only the latest progress.
+    read: tableRequest => emitted(tableRequest.signal, (emit, signal) => read({ ...tableRequest, signal }, emit), newest),
     async page(request) {
-      const page = open.get(request.table)
+      const page = pageServers.get(request.table)
       if (page === undefined) throw notFound('this table has expired: refresh the keys')
       return await page(request)
     },
@@ -87,7 +90,7 @@ const waitForAbort = (signal: AbortSignal): Promise<void> =>
   })
 
 function createProgressReader(keys: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
-  const { table, found, counts } = keys
+  const { table, found: keyRanges, counts } = keys
   const startMs = performance.now()
   return (isDone: boolean): Omit<KeysProgress, 'table'> => {
     const { records, withoutKey, leftOut, bytes } = counts
@@ -103,11 +106,11 @@ function createProgressReader(keys: TopicKeys, filter: KeyFilter | undefined, as
       undecodable: filter?.counting.undecodable ?? 0,
       firstProblem: filter?.counting.firstProblem ?? null,
       ...(filter?.counting.explain({ isDone, hasTimeRange: false }) ?? { explanation: noExplanation }),
-      offsetsDone: found.ranges.reduce((sum, { from, done }) => sum + done - from, 0),
-      offsetsTotal: found.offsetsTotal,
-      offsetsDeleted: found.offsetsDeleted,
+      offsetsDone: keyRanges.ranges.reduce((sum, { from, done }) => sum + done - from, 0),
+      offsetsTotal: keyRanges.offsetsTotal,
+      offsetsDeleted: keyRanges.offsetsDeleted,
       tookMs: performance.now() - startMs,
-      unreadable: found.unreadable,
+      unreadable: keyRanges.unreadable,
       coverage: keys.coverage(),
       ...(damaged === undefined ? {} : { damaged }),
     }
@@ -120,23 +123,23 @@ function createPageServer(
   keys: TopicKeys,
   busy: KeyTablesEnv['busy'],
 ): KeyTables['page'] {
-  const rows = createKeyRows({ client, topic, keys, decoding, signal })
-  const inOrder = createKeyOrder(keys.table, decoding)
-  let last: { readonly name: string; readonly chosen: FilteredKeys } | undefined
+  const keyRows = createKeyRows({ client, topic, keys, decoding, signal })
+  const listIdsInOrder = createKeyOrder(keys.table, decoding)
+  let lastResult: { readonly cacheKey: string; readonly filteredKeys: FilteredKeys } | undefined
   const filterAndSort = ({ find, caseSensitive, states, sort, descending }: ParsedOf<'keys.page'>): FilteredKeys => {
-    const name = JSON.stringify([find, caseSensitive, states, sort, descending, keys.counts.records])
-    if (last?.name === name) return last.chosen
+    const cacheKey = JSON.stringify([find, caseSensitive, states, sort, descending, keys.counts.records])
+    if (lastResult?.cacheKey === cacheKey) return lastResult.filteredKeys
     busy(sortTimeoutMs)
-    const chosen = filterKeys(keys, inOrder(), { find, caseSensitive, states }, decoding)
-    sortKeys(chosen.ids, keys, { sort, descending })
-    last = { name, chosen }
-    return chosen
+    const filteredKeys = filterKeys(keys, listIdsInOrder(), { find, caseSensitive, states }, decoding)
+    sortKeys(filteredKeys.ids, keys, { sort, descending })
+    lastResult = { cacheKey, filteredKeys }
+    return filteredKeys
   }
   return async (pageRequest: ParsedOf<'keys.page'>): Promise<KeyPage> => {
     await prepareKeys(keys, decoding)
     const { ids, counts } = filterAndSort(pageRequest)
-    const shown = [...ids.subarray(pageRequest.from, pageRequest.from + pageRequest.count)]
-    return { rows: await rows.rows(shown, pageRequest.fields), total: ids.length, counts }
+    const pageIds = [...ids.subarray(pageRequest.from, pageRequest.from + pageRequest.count)]
+    return { rows: await keyRows.rows(pageIds, pageRequest.fields), total: ids.length, counts }
   }
 }
 
@@ -148,19 +151,20 @@ const keysTested = 100
  * partition. Keys added since the previous call are merged in.
  */
 function createKeyOrder(table: KeyTable, decoding: Decoding): () => Uint32Array {
-  let sorted: Uint32Array = new Uint32Array(0)
+  let sortedIds: Uint32Array = new Uint32Array(0)
   let isText: boolean | undefined
   return () => {
-    if (sorted.length === table.count) return sorted
+    if (sortedIds.length === table.count) return sortedIds
     // Digits in binary keys are not numbers.
     isText ??= !hasBinaryKeys(table, decoding)
     const compare = isText ? compareText : compareBytes
-    const inOrder = (a: number, b: number) => table.compareKeys(a, b, compare) || table.partitions[a]! - table.partitions[b]!
-    const added = Uint32Array.from({ length: table.count - sorted.length }, (_, index) => sorted.length + index)
-    const byStart = prefixOrder(table, added, isText)
-    added.sort((a, b) => byStart(a, b) || inOrder(a, b))
-    sorted = sorted.length === 0 ? added : mergeSorted(sorted, added, inOrder)
-    return sorted
+    const compareIds = (a: number, b: number) => table.compareKeys(a, b, compare) || table.partitions[a]! - table.partitions[b]!
+    const newIds = Uint32Array.from({ length: table.count - sortedIds.length }, (_, index) => sortedIds.length + index)
+    // Comparing the first bytes is fast, and decides most pairs.
+    const comparePrefixes = prefixOrder(table, newIds, isText)
+    newIds.sort((a, b) => comparePrefixes(a, b) || compareIds(a, b))
+    sortedIds = sortedIds.length === 0 ? newIds : mergeSorted(sortedIds, newIds, compareIds)
+    return sortedIds
   }
 }
 
@@ -172,13 +176,13 @@ function hasBinaryKeys(table: KeyTable, decoding: Decoding): boolean {
   return false
 }
 
-function mergeSorted(one: Uint32Array, other: Uint32Array, inOrder: (a: number, b: number) => number): Uint32Array {
-  const both = new Uint32Array(one.length + other.length)
-  let oneAt = 0
-  let otherAt = 0
-  for (let at = 0; at < both.length; at++) {
-    const isOne = otherAt === other.length || (oneAt < one.length && inOrder(one[oneAt]!, other[otherAt]!) < 0)
-    both[at] = isOne ? one[oneAt++]! : other[otherAt++]!
+function mergeSorted(left: Uint32Array, right: Uint32Array, compareIds: (a: number, b: number) => number): Uint32Array {
+  const merged = new Uint32Array(left.length + right.length)
+  let leftAt = 0
+  let rightAt = 0
+  for (let at = 0; at < merged.length; at++) {
+    const takesLeft = rightAt === right.length || (leftAt < left.length && compareIds(left[leftAt]!, right[rightAt]!) < 0)
+    merged[at] = takesLeft ? left[leftAt++]! : right[rightAt++]!
   }
-  return both
+  return merged
 }

@@ -1,3 +1,5 @@
+// Marks "poison" records: those whose key or value does not have the format that the topic usually has, and may therefore break its
+// consumers. Example: a plain text value in a topic of Avro records.
 import { formatPoison } from '../../shared/wording/poison-text.ts'
 import type { Poison } from '../../contract/views/records.ts'
 import { type PoisonCheck, toPoison } from '../../formats/decoders/topic-format/poison-check.ts'

@@ -23,28 +23,29 @@ export interface RecordDetails {
 }
 
 export function createRecordDetails(): RecordDetails {
-  const cached = new Map<string, OneRecord>()
-  const texts = new Map<string, string>()
-  /** The field positions of the most recently requested key, value or header. */
-  let located: { readonly key: string; readonly spans: PartSpans | string } | undefined
-  const read = async (client: KafkaClient, connection: string, position: RecordAddress, signal: AbortSignal) => {
+  const cachedRecords = new Map<string, OneRecord>()
+  /** The decoded text of the most recently requested key, value or header. Has at most one entry. */
+  const cachedTexts = new Map<string, string>()
+  /** The byte positions of the fields in the most recently requested key, value or header, or the reason why there are none. */
+  let cachedSpans: { readonly key: string; readonly spans: PartSpans | string } | undefined
+  const readRecord = async (client: KafkaClient, connection: string, position: RecordAddress, signal: AbortSignal) => {
     const key = toCacheKey(connection, position)
-    const known = cached.get(key)
-    if (known !== undefined) return known
-    const found = await readOneRecord(client, position, signal)
-    addToCache(cached, key, found)
-    return found
+    const cachedRecord = cachedRecords.get(key)
+    if (cachedRecord !== undefined) return cachedRecord
+    const fetchedRecord = await readOneRecord(client, position, signal)
+    addToCache(cachedRecords, key, fetchedRecord)
+    return fetchedRecord
   }
   return {
     async detail(client, request, decoding, signal) {
       // The topic may have been deleted and recreated, so opening a record always reads it again.
-      cached.delete(toCacheKey(request.connection, request))
-      located = undefined
-      for (const key of texts.keys()) if (key.startsWith(toCacheKey(request.connection, request))) texts.delete(key)
-      const { record, batch } = await read(client, request.connection, request, signal)
+      cachedRecords.delete(toCacheKey(request.connection, request))
+      cachedSpans = undefined
+      for (const key of cachedTexts.keys()) if (key.startsWith(toCacheKey(request.connection, request))) cachedTexts.delete(key)
+      const { record, batch } = await readRecord(client, request.connection, request, signal)
       if (record.damage !== undefined) return damagedDetail(request, { record, batch }, record.damage)
       await Promise.all([decoding.prepare([record]), decoding.loadUsualFormats()])
-      const part = (name: Part, bytes: Uint8Array | null) => (bytes === null ? null : decoding.whole(name, bytes, record))
+      const decodePart = (name: Part, bytes: Uint8Array | null) => (bytes === null ? null : decoding.whole(name, bytes, record))
       const { offset, timestampMs, timestampType, transaction, control } = record
       return {
         topic: request.topic,
@@ -52,9 +53,9 @@ export function createRecordDetails(): RecordDetails {
         offset,
         timestampMs,
         timestampType,
-        key: markPoison(part('key', record.key), record, 'key', decoding),
-        value: markPoison(part('value', record.value), record, 'value', decoding),
-        headers: record.headers.map(({ name, value }) => ({ name, value: part('header', value) })),
+        key: markPoison(decodePart('key', record.key), record, 'key', decoding),
+        value: markPoison(decodePart('value', record.value), record, 'value', decoding),
+        headers: record.headers.map(({ name, value }) => ({ name, value: decodePart('header', value) })),
         transaction,
         control,
         batch,
@@ -62,31 +63,31 @@ export function createRecordDetails(): RecordDetails {
       }
     },
     async bytes(client, request, signal) {
-      const { record } = await read(client, request.connection, request, signal)
+      const { record } = await readRecord(client, request.connection, request, signal)
       const bytes = getPartBytes(record, request.part)
       return { bytes: bytes.slice(request.from, request.from + request.length), from: request.from, totalBytes: bytes.length }
     },
     async field(client, request, decoding, signal) {
-      const key = `${toCacheKey(request.connection, request)} ${JSON.stringify(request.part)} ${request.decoder}`
-      if (located?.key !== key) {
-        const { record } = await read(client, request.connection, request, signal)
+      const key = toPartCacheKey(request)
+      if (cachedSpans?.key !== key) {
+        const { record } = await readRecord(client, request.connection, request, signal)
         await decoding.prepare([record])
-        located = { key, spans: locateFields(record, request.part, decoding) }
+        cachedSpans = { key, spans: locateFields(record, request.part, decoding) }
       }
-      const { spans } = located
+      const { spans } = cachedSpans
       return typeof spans === 'string'
         ? { field: null, reason: spans }
         : { field: fieldAt(spans, request.at) ?? null, reason: null }
     },
     async text(client, request, decoding, signal) {
-      const key = `${toCacheKey(request.connection, request)} ${JSON.stringify(request.part)} ${request.decoder}`
-      let text = texts.get(key)
+      const key = toPartCacheKey(request)
+      let text = cachedTexts.get(key)
       if (text === undefined) {
-        const { record } = await read(client, request.connection, request, signal)
+        const { record } = await readRecord(client, request.connection, request, signal)
         await decoding.prepare([record])
         text = decodeText(record, request.part, decoding)
-        texts.clear()
-        texts.set(key, text)
+        cachedTexts.clear()
+        cachedTexts.set(key, text)
       }
       return { text: sliceText(text, request.from, request.length), from: request.from, totalChars: text.length }
     },
@@ -106,15 +107,15 @@ function damagedDetail({ topic, partition }: RecordAddress, { record, batch }: O
     failure: damage.reason,
     alternatives: [],
   }
-  const about = { topic, partition, offset, timestampMs, timestampType, transaction: null, control: null }
-  return { ...about, key: null, value: bytes, headers: [], batch, damage: { ...damage, file: null } }
+  const metadata = { topic, partition, offset, timestampMs, timestampType, transaction: null, control: null }
+  return { ...metadata, key: null, value: bytes, headers: [], batch, damage: { ...damage, file: null } }
 }
 
 /** Never splits a surrogate pair, because a lone surrogate would be lost in transit to the UI. */
 function sliceText(text: string, from: number, length: number): string {
   const piece = text.slice(from, from + length)
-  const isHalf = from + length < text.length && isHighSurrogate(piece.charCodeAt(piece.length - 1))
-  if (!isHalf) return piece
+  const endsInsidePair = from + length < text.length && isHighSurrogate(piece.charCodeAt(piece.length - 1))
+  if (!endsInsidePair) return piece
   return piece.length > 1 ? piece.slice(0, -1) : text.slice(from, from + 2)
 }
 
@@ -123,14 +124,19 @@ const isHighSurrogate = (code: number): boolean => code >= 0xd800 && code <= 0xd
 const toCacheKey = (connection: string, { topic, partition, offset }: RecordAddress): string =>
   `${connection} ${topic} ${partition} ${offset}`
 
-function addToCache(cached: Map<string, OneRecord>, key: string, found: OneRecord): void {
-  cached.set(key, found)
+/** A part is the key, the value or one header of a record. */
+const toPartCacheKey = (request: ParsedOf<'records.field'> | ParsedOf<'records.text'>): string =>
+  `${toCacheKey(request.connection, request)} ${JSON.stringify(request.part)} ${request.decoder}`
+
+/** Adds a record, and evicts the oldest ones beyond the limits. The newest record always stays. */
+function addToCache(cachedRecords: Map<string, OneRecord>, key: string, fetchedRecord: OneRecord): void {
+  cachedRecords.set(key, fetchedRecord)
   const countBytes = ({ record }: OneRecord) => (record.value?.length ?? 0) + (record.key?.length ?? 0)
-  const total = () => [...cached.values()].reduce((sum, one) => sum + countBytes(one), 0)
-  for (const oldest of [...cached.keys()]) {
-    const isWithinLimits = cached.size <= cachedRecordsMax && total() <= cachedBytesMax
-    if (isWithinLimits || cached.size === 1) return
-    cached.delete(oldest)
+  const countTotalBytes = () => [...cachedRecords.values()].reduce((sum, entry) => sum + countBytes(entry), 0)
+  for (const oldest of [...cachedRecords.keys()]) {
+    const isWithinLimits = cachedRecords.size <= cachedRecordsMax && countTotalBytes() <= cachedBytesMax
+    if (isWithinLimits || cachedRecords.size === 1) return
+    cachedRecords.delete(oldest)
   }
 }
 

@@ -1,3 +1,6 @@
+// Extracts the optional columns of the record list. The user names each column by a field:
+// `customer.id` is a JSON path in the value, `key:id` is a path in the key, and `header:trace-id` is a header.
+// A "token" is the JSON text that a path selects, such as `"Ada"` with its quotes, `12.50` or `{"a":1}`.
 import { minifyJson, parseString } from '../../shared/json/json-scanner.ts'
 import { parsePath } from '../../shared/fields/field-path.ts'
 import { fieldCharsMax } from '../../contract/limits.ts'
@@ -28,24 +31,24 @@ interface FieldFormat {
 const laidOutCharsMax = 2_000
 
 const formatCellToken = (token: string): string =>
-  token.startsWith('"') ? oneLine(unquoted(token)) : minifyJson(token.slice(0, laidOutCharsMax))
+  token.startsWith('"') ? oneLine(unquote(token)) : minifyJson(token.slice(0, laidOutCharsMax))
 
-const forCell: FieldFormat = {
+const cellFormat: FieldFormat = {
   // Extracting fields from larger values would take too long for a whole page.
   valueBytesMax: 1_048_576,
   header: (bytes, record, decoding) => truncate(decoding.preview('header', bytes, record).text),
   text: tokens => truncate(tokens.map(formatCellToken).join(', ')),
 }
 
-const forCopy: FieldFormat = {
+const copyFormat: FieldFormat = {
   valueBytesMax: Number.POSITIVE_INFINITY,
   header: (bytes, record, decoding) => decoding.compact('header', bytes, record),
-  text: tokens => tokens.map(token => (token.startsWith('"') ? unquoted(token) : minifyJson(token))).join(', '),
+  text: tokens => tokens.map(token => (token.startsWith('"') ? unquote(token) : minifyJson(token))).join(', '),
 }
 
 /** Reads the fields of records in full, without truncating them to fit a cell. */
 export const createWholeFieldReader = (fields: readonly string[], decoding: Decoding): RowColumns['fields'] =>
-  createColumnReader(fields, decoding, forCopy)
+  createColumnReader(fields, decoding, copyFormat)
 
 export const wholeFields = (fields: readonly string[], decoding: Decoding, record: LogRecord): readonly (string | null)[] =>
   createWholeFieldReader(fields, decoding)(record)
@@ -57,60 +60,64 @@ export function rowColumns(
   request: { readonly fields: readonly string[]; readonly batchFacts: boolean },
   decoding: Decoding,
 ): RowColumns {
-  const fields = request.fields.length === 0 ? noColumns.fields : createColumnReader(request.fields, decoding, forCell)
-  return { fields, batch: request.batchFacts ? rowBatch : noColumns.batch }
+  const fields = request.fields.length === 0 ? noColumns.fields : createColumnReader(request.fields, decoding, cellFormat)
+  return { fields, batch: request.batchFacts ? toRowBatch : noColumns.batch }
 }
 
 interface FieldColumn {
   /** The index among the requested fields. */
-  readonly at: number
+  readonly columnIndex: number
   /** The name of a header, or a path. */
   readonly name: string
 }
 
-function createColumnReader(fields: readonly string[], decoding: Decoding, form: FieldFormat): RowColumns['fields'] {
-  const headers: FieldColumn[] = []
-  const inKey: FieldColumn[] = []
-  const inValue: FieldColumn[] = []
-  for (const [at, field] of fields.entries()) {
-    if (field.startsWith('header:')) headers.push({ at, name: field.slice('header:'.length) })
-    else if (field.startsWith('key:')) inKey.push({ at, name: field.slice('key:'.length) })
-    else inValue.push({ at, name: field })
+function createColumnReader(fields: readonly string[], decoding: Decoding, format: FieldFormat): RowColumns['fields'] {
+  const headerColumns: FieldColumn[] = []
+  const keyColumns: FieldColumn[] = []
+  const valueColumns: FieldColumn[] = []
+  for (const [columnIndex, field] of fields.entries()) {
+    if (field.startsWith('header:')) headerColumns.push({ columnIndex, name: field.slice('header:'.length) })
+    else if (field.startsWith('key:')) keyColumns.push({ columnIndex, name: field.slice('key:'.length) })
+    else valueColumns.push({ columnIndex, name: field })
   }
   const reader = new RecordFields(decoding)
-  const keyReader = createPartReader('key', inKey, reader, form)
-  const valueReader = createPartReader('value', inValue, reader, form)
+  const writeKeyFields = createPartReader('key', keyColumns, reader, format)
+  const writeValueFields = createPartReader('value', valueColumns, reader, format)
   return record => {
     const texts: (string | null)[] = fields.map(() => null)
-    for (const { at, name } of headers) {
+    for (const { columnIndex, name } of headerColumns) {
       const bytes = record.headers.find(header => header.name === name)?.value ?? null
-      if (bytes !== null) texts[at] = form.header(bytes, record, decoding)
+      if (bytes !== null) texts[columnIndex] = format.header(bytes, record, decoding)
     }
-    keyReader(record, texts)
-    valueReader(record, texts)
+    writeKeyFields(record, texts)
+    writeValueFields(record, texts)
     return texts
   }
 }
 
 /** Returns a function that writes the fields of a key or value into the texts of a row. */
-function createPartReader(part: 'key' | 'value', paths: readonly FieldColumn[], reader: RecordFields, form: FieldFormat) {
+function createPartReader(part: 'key' | 'value', paths: readonly FieldColumn[], reader: RecordFields, format: FieldFormat) {
   if (paths.length === 0) return () => undefined
   const steps = paths.map(({ name }) => parsePath(name))
   const tree = buildPathTree(steps)
   const fields = reader[part]
+  // The fast reader returns the values of a path by the slot that it has assigned to it.
   const slots = steps.map(path => fields.addPath(path))
-  // Unlike a query, a column also shows the fields of invalid JSON.
+  // Returns the tokens of each path. If the fast reader finds no valid JSON object, a lenient scan of the text is tried: unlike a
+  // query, a column also shows the fields of invalid JSON.
   function findTokens(record: LogRecord): readonly (readonly string[])[] {
     if (fields.read(record) && fields.isObject) return slots.map(slot => fields.getValues(slot).map(String))
     const json = decodeJsonContainer(part, record, reader.decoding)
     return json === undefined ? [] : findExactValues(json, tree, paths.length)
   }
   return (record: LogRecord, texts: (string | null)[]): void => {
-    if ((record[part]?.length ?? 0) > form.valueBytesMax) return
-    for (const [number, tokens] of findTokens(record).entries())
-      texts[(paths[number] as FieldColumn).at] = tokens.length === 0 ? null : form.text(tokens)
+    if ((record[part]?.length ?? 0) > format.valueBytesMax) return
+    for (const [pathIndex, tokens] of findTokens(record).entries())
+      texts[(paths[pathIndex] as FieldColumn).columnIndex] = tokens.length === 0 ? null : format.text(tokens)
   }
 }
+
+const byteOrderMark = '\uFEFF'
 
 /** Returns undefined unless the key or value is a JSON object or array. */
 function decodeJsonContainer(part: 'key' | 'value', record: LogRecord, decoding: Pick<Decoding, 'compact'>): string | undefined {
@@ -118,7 +125,7 @@ function decodeJsonContainer(part: 'key' | 'value', record: LogRecord, decoding:
   if (bytes === null) return undefined
   try {
     const text = decoding.compact(part, bytes, record)
-    const json = text.charCodeAt(0) === 0xfeff ? text.slice(1) : text
+    const json = text.startsWith(byteOrderMark) ? text.slice(1) : text
     return /^\s*[{[]/.test(json) ? json : undefined
   } catch (error) {
     if (error instanceof DecodeError) return undefined
@@ -126,19 +133,22 @@ function decodeJsonContainer(part: 'key' | 'value', record: LogRecord, decoding:
   }
 }
 
-const unquoted = (token: string): string => parseString(token) ?? token
+const unquote = (token: string): string => parseString(token) ?? token
 
-/** Never splits a surrogate pair. */
+const isHighSurrogate = (code: number): boolean => code >= 0xd800 && code <= 0xdbff
+
+/** Shortens a text to `fieldCharsMax` characters, including the ellipsis. Never splits a surrogate pair. */
 function truncate(text: string): string {
   if (text.length <= fieldCharsMax) return text
-  const last = text.charCodeAt(fieldCharsMax - 2)
-  const isHalf = last >= 0xd800 && last <= 0xdbff
-  return `${text.slice(0, isHalf ? fieldCharsMax - 2 : fieldCharsMax - 1)}…`
+  const end = fieldCharsMax - 1
+  const splitsPair = isHighSurrogate(text.charCodeAt(end - 1))
+  return `${text.slice(0, splitsPair ? end - 1 : end)}…`
 }
 
-function rowBatch({ batch, offset }: LogRecord): RowBatch | null {
+function toRowBatch({ batch, offset }: LogRecord): RowBatch | null {
   if (batch === undefined) return null
   const { leaderEpoch, producerId, producerEpoch, baseSequence, baseOffset, compression } = batch
+  // Only idempotent producers number their records. For the others, the sequence is -1.
   const sequence = baseSequence < 0 ? -1 : sequenceAfter(baseSequence, offset - baseOffset)
   return { baseOffset, leaderEpoch, producerId, producerEpoch, sequence, compression }
 }

@@ -1,3 +1,6 @@
+// Encodes a record that the user has typed into bytes. A "part" is its key, its value or the value of a header. A "typed" part is a text
+// with an encoding: { text: '42', encoding: 'int32' } → 00 00 00 2a.
+// An "envelope" is what a serializer adds to name the schema: a prefix such as Confluent's magic byte and schema id, or headers.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { OtherEncoding } from '../../shared/text/decode-text.ts'
 import { writeEncodedText } from '../../formats/decoders/encoded-text.ts'
@@ -21,8 +24,8 @@ export interface EncodedRecord {
 
 /** The encoders for the parts of one request that use a schema or a custom decoder. */
 export interface PartEncoders {
-  /** `where` is `key`, `value` or `headers.N.value`. */
-  get(where: string): PartEncoder | undefined
+  /** `fieldName` is `key`, `value` or `headers.N.value`. */
+  get(fieldName: string): PartEncoder | undefined
   /** The schema that encodes a part with the encoding `registry`. Generated values must match it. */
   registeredSchema(part: TypedPart): RegisteredSchema | undefined
 }
@@ -47,27 +50,32 @@ export function withEnvelopeHeaders(
 ): EncodedRecord['headers'] {
   let result = headers
   for (const part of ['key', 'value'] as const) {
-    const own = encoders?.get(part)?.headers
-    if (own === undefined) continue
+    const envelopeHeaders = encoders?.get(part)?.headers
+    if (envelopeHeaders === undefined) continue
     const isReplaced = ({ key, value }: EncodedRecord['headers'][number]) =>
       findEnvelopePart(key) === part ||
-      own.some(({ name }) => name === key) ||
+      envelopeHeaders.some(({ name }) => name === key) ||
       (part === 'value' && isSpringSchemaHeader({ name: key, value }))
-    const at = result.findIndex(isReplaced)
-    if (at < 0 && own.length === 0) continue
-    const others = result.filter(header => !isReplaced(header))
-    result = others.toSpliced(at < 0 ? others.length : at, 0, ...own.map(({ name, value }) => ({ key: name, value })))
-    if (own.some(isSpringSchemaHeader)) result = withSpringTypes(result)
+    const firstReplacedIndex = result.findIndex(isReplaced)
+    const hasReplaced = firstReplacedIndex >= 0
+    if (!hasReplaced && envelopeHeaders.length === 0) continue
+    const keptHeaders = result.filter(header => !isReplaced(header))
+    // The new headers take the position of the old ones, or else go to the end.
+    const insertIndex = hasReplaced ? firstReplacedIndex : keptHeaders.length
+    result = keptHeaders.toSpliced(insertIndex, 0, ...envelopeHeaders.map(({ name, value }) => ({ key: name, value })))
+    if (envelopeHeaders.some(isSpringSchemaHeader)) result = withSpringTypes(result)
   }
   return result
 }
 
+/** Adds the content type to the header in which Spring declares the types of the other headers, and creates it if necessary. */
 function withSpringTypes(headers: EncodedRecord['headers']): EncodedRecord['headers'] {
-  const at = headers.findLastIndex(({ key }) => key === springTypesHeader)
-  const types = { key: springTypesHeader, value: declareContentType(headers[at]?.value) }
-  return at < 0 ? [...headers, types] : headers.with(at, types)
+  const index = headers.findLastIndex(({ key }) => key === springTypesHeader)
+  const typesHeader = { key: springTypesHeader, value: declareContentType(headers[index]?.value) }
+  return index < 0 ? [...headers, typesHeader] : headers.with(index, typesHeader)
 }
 
+/** Lists the key, the value, and then the values of the headers. */
 export const typedParts = ({ key, value, headers }: ProduceRequest): readonly (TypedPart | null)[] => [
   key,
   value,
@@ -88,125 +96,131 @@ export const isEncodedByFormat = (request: ProduceRequest): boolean =>
 
 export type TypedPart = NonNullable<ParsedOf<'records.produce'>['key']>
 
-/** Encodes what the user typed. Null stays null (no key, or a tombstone). `where` is the name of the field for error messages. */
-export function encodePart(typed: TypedPart | null, where: string, encoders?: PartEncoders): Uint8Array | null {
+/** Encodes what the user typed. Null stays null (no key, or a tombstone). `fieldName` is the name of the field for error messages. */
+export function encodePart(typed: TypedPart | null, fieldName: string, encoders?: PartEncoders): Uint8Array | null {
   if (typed === null) return null
   const { text } = typed
   switch (typed.encoding) {
     case 'hex':
-      return hexBytes(text, where)
+      return decodeHex(text, fieldName)
     case 'base64':
-      return base64Bytes(text, where)
+      return decodeBase64(text, fieldName)
     case 'json':
-      checkJson(text, where)
+      checkJson(text, fieldName)
       return new TextEncoder().encode(text)
     case 'text':
       return new TextEncoder().encode(text)
     case 'int32':
-      return numberBytes(4, parseInteger(text, 32n, where), (view, value) => view.setInt32(0, Number(value)))
+      return encodeInteger(text, 32, fieldName)
     case 'int64':
-      return numberBytes(8, parseInteger(text, 64n, where), (view, value) => view.setBigInt64(0, value))
+      return encodeInteger(text, 64, fieldName)
     case 'float32':
     case 'float64':
-      return floatBytes(text, typed.encoding === 'float32' ? 4 : 8, where)
+      return encodeFloat(text, typed.encoding, fieldName)
     case 'uuid':
-      return uuidBytes(text, where)
+      return encodeUuid(text, fieldName)
     case 'msgpack':
-      return encodeStructured(text, where, writeMessagePack)
+      return encodeStructured(text, fieldName, writeMessagePack)
     case 'cbor':
-      return encodeStructured(text, where, writeCbor)
+      return encodeStructured(text, fieldName, writeCbor)
     case 'schema':
-      return encodeWithSchema(text, where, encoders?.get(where)?.encode, `the schema folder has no schema ${toSchemaName(typed)}`)
+      return encodeWithSchema(
+        text,
+        fieldName,
+        encoders?.get(fieldName)?.encode,
+        `the schema folder has no schema ${toSchemaName(typed)}`,
+      )
     case 'registry':
-      return encodeWithSchema(text, where, encoders?.get(where)?.encode, 'choose a subject of the schema registry')
+      return encodeWithSchema(text, fieldName, encoders?.get(fieldName)?.encode, 'choose a subject of the schema registry')
     case 'custom':
-      return encodeWithSchema(text, where, encoders?.get(where)?.encode, 'choose a custom decoder')
+      return encodeWithSchema(text, fieldName, encoders?.get(fieldName)?.encode, 'choose a custom decoder')
     default:
-      return encodeInCharset(text, typed.encoding, where)
+      return encodeInCharset(text, typed.encoding, fieldName)
   }
 }
 
-function encodeInCharset(text: string, encoding: OtherEncoding, where: string): Uint8Array {
+function encodeInCharset(text: string, encoding: OtherEncoding, fieldName: string): Uint8Array {
   try {
     return writeEncodedText(encoding, text)
   } catch (error) {
-    throw badInput(`${where} ${(error as Error).message}`)
+    throw badInput(`${fieldName} ${(error as Error).message}`)
   }
 }
 
 const toSchemaName = ({ schema }: TypedPart): string => (schema ?? '').replace(/^schema:/, '')
 
-function encodeWithSchema(text: string, where: string, encode: Encode | undefined, missing: string): Uint8Array {
-  if (encode === undefined) throw badInput(`${where}: ${missing}`)
-  checkJson(text, where)
+function encodeWithSchema(text: string, fieldName: string, encode: Encode | undefined, messageIfNoEncoder: string): Uint8Array {
+  if (encode === undefined) throw badInput(`${fieldName}: ${messageIfNoEncoder}`)
+  checkJson(text, fieldName)
   try {
     return encode(text)
   } catch (error) {
-    const { message } = error as Error
-    throw badInput(`${where}${error instanceof SchemaMismatch ? ' ' : ': '}${message}`)
+    // The message of a mismatch continues the sentence that the field's name begins.
+    const separator = error instanceof SchemaMismatch ? ' ' : ': '
+    throw badInput(`${fieldName}${separator}${(error as Error).message}`)
   }
 }
 
-function parseInteger(text: string, bits: bigint, where: string): bigint {
-  if (!/^\s*-?\d{1,20}\s*$/.test(text)) throw badInput(`${where} is not a whole number`)
+function encodeInteger(text: string, bits: 32 | 64, fieldName: string): Uint8Array {
+  if (!/^\s*-?\d{1,20}\s*$/.test(text)) throw badInput(`${fieldName} is not a whole number`)
   const value = BigInt(text.trim())
-  if (BigInt.asIntN(Number(bits), value) !== value) throw badInput(`${where} does not fit into ${bits} bits`)
-  return value
-}
-
-function numberBytes(size: 4 | 8, value: bigint, write: (view: DataView, value: bigint) => void): Uint8Array {
-  const bytes = new Uint8Array(size)
-  write(new DataView(bytes.buffer), value)
+  if (BigInt.asIntN(bits, value) !== value) throw badInput(`${fieldName} does not fit into ${bits} bits`)
+  const bytes = new Uint8Array(bits / 8)
+  const view = new DataView(bytes.buffer)
+  if (bits === 32) view.setInt32(0, Number(value))
+  else view.setBigInt64(0, value)
   return bytes
 }
 
-function floatBytes(text: string, size: 4 | 8, where: string): Uint8Array {
+function encodeFloat(text: string, type: 'float32' | 'float64', fieldName: string): Uint8Array {
+  const isFloat32 = type === 'float32'
   const value = Number(text)
-  if (text.trim() === '' || (Number.isNaN(value) && text.trim() !== 'NaN')) throw badInput(`${where} is not a number`)
-  if (size === 4 && Number.isFinite(value) && !Number.isFinite(Math.fround(value)))
-    throw badInput(`${where} does not fit into a 32-bit float`)
-  const bytes = new Uint8Array(size)
+  if (text.trim() === '' || (Number.isNaN(value) && text.trim() !== 'NaN')) throw badInput(`${fieldName} is not a number`)
+  if (isFloat32 && Number.isFinite(value) && !Number.isFinite(Math.fround(value)))
+    throw badInput(`${fieldName} does not fit into a 32-bit float`)
+  const bytes = new Uint8Array(isFloat32 ? 4 : 8)
   const view = new DataView(bytes.buffer)
-  if (size === 4) view.setFloat32(0, value)
+  if (isFloat32) view.setFloat32(0, value)
   else view.setFloat64(0, value)
   return bytes
 }
 
-function uuidBytes(text: string, where: string): Uint8Array {
+function encodeUuid(text: string, fieldName: string): Uint8Array {
   const digits = text.trim().replaceAll('-', '')
-  if (!/^[0-9a-f]{32}$/i.test(digits)) throw badInput(`${where} is not a UUID: it must have 32 hex digits`)
+  if (!/^[0-9a-f]{32}$/i.test(digits)) throw badInput(`${fieldName} is not a UUID: it must have 32 hex digits`)
   return Uint8Array.from(Buffer.from(digits, 'hex'))
 }
 
 /** Encodes JSON in a binary format. Integers keep all their digits if the format allows it. */
-function encodeStructured(text: string, where: string, encode: Encode): Uint8Array {
-  checkJson(text, where)
+function encodeStructured(text: string, fieldName: string, encode: Encode): Uint8Array {
+  checkJson(text, fieldName)
   try {
     return encode(text)
   } catch (error) {
-    throw badInput(`${where} cannot be encoded: ${(error as Error).message}`)
+    throw badInput(`${fieldName} cannot be encoded: ${(error as Error).message}`)
   }
 }
 
 /** Only validates the JSON, which is then sent exactly as typed, with its whitespace and numbers. */
-function checkJson(text: string, where: string): void {
+function checkJson(text: string, fieldName: string): void {
   try {
     JSON.parse(text)
   } catch (error) {
-    throw badInput(`${where} is not JSON: ${(error as Error).message}`, 'Correct it, or send it as text.')
+    throw badInput(`${fieldName} is not JSON: ${(error as Error).message}`, 'Correct it, or send it as text.')
   }
 }
 
-function hexBytes(text: string, where: string): Uint8Array {
+function decodeHex(text: string, fieldName: string): Uint8Array {
   const digits = text.replace(/0x|[\s:,-]/gi, '')
   if (digits.length % 2 !== 0 || /[^0-9a-f]/i.test(digits))
-    throw badInput(`${where} is not hex: use pairs of the digits 0-9 and a-f`)
+    throw badInput(`${fieldName} is not hex: use pairs of the digits 0-9 and a-f`)
   return Uint8Array.from(Buffer.from(digits, 'hex'))
 }
 
-function base64Bytes(text: string, where: string): Uint8Array {
+function decodeBase64(text: string, fieldName: string): Uint8Array {
   const compact = text.replace(/\s/g, '')
-  if (!/^[A-Za-z0-9+/_-]*={0,2}$/.test(compact) || compact.replace(/=+$/, '').length % 4 === 1)
-    throw badInput(`${where} is not Base64`)
+  // Base64 comes in groups of four characters, and a single one left over cannot hold a byte.
+  const hasImpossibleLength = compact.replace(/=+$/, '').length % 4 === 1
+  if (!/^[A-Za-z0-9+/_-]*={0,2}$/.test(compact) || hasImpossibleLength) throw badInput(`${fieldName} is not Base64`)
   return Uint8Array.from(Buffer.from(compact, 'base64'))
 }

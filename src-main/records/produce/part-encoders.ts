@@ -1,3 +1,6 @@
+// Loads the encoders for the parts of a record (key, value, headers) that need a schema or a custom decoder.
+// An "envelope" is what a serializer adds to name the schema, such as Confluent's magic byte and schema id. Unless the request names an
+// envelope, a part gets one that the topic's recent records have, so that the topic's consumers can read it.
 import { badInput } from '../../base/failures.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import type { Envelope } from '../../contract/envelope.ts'
@@ -31,38 +34,44 @@ export async function loadRequestEncoders(
     if (typed === null) continue
     // `typedParts` lists the key, the value, and then the headers.
     const part = keyAndValue[index] ?? 'header'
-    const where = part === 'header' ? `headers.${index - keyAndValue.length}.value` : part
+    const fieldName = part === 'header' ? `headers.${index - keyAndValue.length}.value` : part
     const encoder = await loadEncoder(typed, { topic: request.topic, part }, sources)
-    if (encoder !== undefined) encoders.set(where, encoder)
+    if (encoder !== undefined) encoders.set(fieldName, encoder)
     schemas.set(typed, encoder?.schema)
   }
-  return { get: where => encoders.get(where), registeredSchema: typed => schemas.get(typed) }
+  return { get: fieldName => encoders.get(fieldName), registeredSchema: typed => schemas.get(typed) }
 }
 
 /** Returns undefined if the encoding needs no schema or custom decoder, or if none is available. */
 async function loadEncoder(
   typed: TypedPart,
-  at: { readonly topic: string; readonly part: 'key' | 'value' | 'header' },
+  target: { readonly topic: string; readonly part: 'key' | 'value' | 'header' },
   sources: EncoderSources,
 ): Promise<(PartEncoder & Partial<RegistryEncoder>) | undefined> {
-  const { local, custom } = sources
-  const part = at.part === 'header' ? 'value' : at.part
-  const listUsual = async (decoder: ChosenDecoder) =>
-    at.part === 'header' || typed.envelope !== undefined ? [] : ((await sources.listEnvelopes?.(part, decoder)) ?? [])
-  const inEnvelope = async (decoder: ChosenDecoder, encode: PartEncoder['encode']): Promise<PartEncoder> => {
-    const envelope = typed.envelope ?? (await listUsual(decoder)).find(it => it.localSchema !== undefined)
+  const { local: localSchemas, custom: findCustomDecoder } = sources
+  // A header is encoded like a value.
+  const part = target.part === 'header' ? 'value' : target.part
+  const needsTopicEnvelope = target.part !== 'header' && typed.envelope === undefined
+  const listUsualEnvelopes = async (decoder: ChosenDecoder) =>
+    needsTopicEnvelope ? ((await sources.listEnvelopes?.(part, decoder)) ?? []) : []
+  // Adds the envelope, if there is one, to an encoder that does not use the registry.
+  const addEnvelope = async (decoder: ChosenDecoder, encode: PartEncoder['encode']): Promise<PartEncoder> => {
+    const envelope = typed.envelope ?? (await listUsualEnvelopes(decoder)).find(it => it.localSchema !== undefined)
     if (envelope === undefined) return { encode }
     const { wrap, headers } = createEnvelopeWriter(envelope, part)
     return { encode: text => wrap(encode(text)), headers, envelope }
   }
   const { encoding, schema, decoder } = typed
-  if (encoding === 'registry') return await loadRegistryEncoder(typed, { ...at, part, usual: await listUsual('auto') }, sources)
+  if (encoding === 'registry')
+    return await loadRegistryEncoder(typed, { ...target, part, usual: await listUsualEnvelopes('auto') }, sources)
   if (encoding === 'schema' && schema !== undefined) {
-    const encode = local?.encoder(schema.slice('schema:'.length))
-    return encode && (await inEnvelope(schema, encode))
+    const encode = localSchemas?.encoder(schema.slice('schema:'.length))
+    return encode && (await addEnvelope(schema, encode))
   }
-  if (encoding !== 'custom' || !decoder || custom === undefined) return undefined
-  if (typed.envelope !== undefined && typed.envelope.localSchema === undefined)
-    throw badInput(`${at.part}: a custom decoder cannot write this envelope`)
-  return await inEnvelope(`custom:${decoder}`, text => custom(decoder).encode(text, at, typed.envelope?.localSchema))
+  if (encoding !== 'custom' || !decoder || findCustomDecoder === undefined) return undefined
+  const hasRegistryEnvelope = typed.envelope !== undefined && typed.envelope.localSchema === undefined
+  if (hasRegistryEnvelope) throw badInput(`${target.part}: a custom decoder cannot write this envelope`)
+  return await addEnvelope(`custom:${decoder}`, text =>
+    findCustomDecoder(decoder).encode(text, target, typed.envelope?.localSchema),
+  )
 }

@@ -1,3 +1,5 @@
+// A "run" produces many records from a template, from the lines of a file, or generated from a schema, and streams its progress.
+// A transactional run with the outcome `ask` keeps its transaction open after the last record, until the user commits or aborts it with `end`.
 import { randomBytes, randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -40,42 +42,45 @@ type Outcome = 'commit' | 'abort'
 
 /** Manages runs that each produce many records. */
 export function createProduceRuns({ nowMs, pathOf }: ProduceRunsOptions): ProduceRuns {
-  const waiting = new Map<string, (outcome: Outcome) => void>()
-  const waitForOutcome = (run: string, signal: AbortSignal): Promise<Outcome> =>
+  /** The runs that are waiting for the user to end their transaction, by run id. */
+  const waitingRuns = new Map<string, (outcome: Outcome) => void>()
+  const waitForOutcome = (runId: string, signal: AbortSignal): Promise<Outcome> =>
     new Promise((resolve, reject) => {
-      const cancelled = () => {
-        waiting.delete(run)
+      const onAbort = () => {
+        waitingRuns.delete(runId)
         reject(signal.reason as Error)
       }
-      signal.addEventListener('abort', cancelled, { once: true })
-      waiting.set(run, outcome => {
-        signal.removeEventListener('abort', cancelled)
-        waiting.delete(run)
+      signal.addEventListener('abort', onAbort, { once: true })
+      waitingRuns.set(runId, outcome => {
+        signal.removeEventListener('abort', onAbort)
+        waitingRuns.delete(runId)
         resolve(outcome)
       })
     })
   return {
     async *start(client, request, signal, check) {
-      const run = randomBytes(9).toString('base64url')
+      const runId = randomBytes(9).toString('base64url')
       const stop = new AbortController()
-      const both = AbortSignal.any([signal, stop.signal])
+      const runSignal = AbortSignal.any([signal, stop.signal])
       const produceRun = await prepareRun(client, request, {
-        run,
+        run: runId,
         path: resolveFile(request, pathOf),
         nowMs,
-        signal: both,
+        signal: runSignal,
         check,
       })
       try {
-        yield* executeRun(produceRun, outcome => (outcome === 'ask' ? waitForOutcome(run, both) : Promise.resolve(outcome)))
+        yield* executeRun(produceRun, outcome =>
+          outcome === 'ask' ? waitForOutcome(runId, runSignal) : Promise.resolve(outcome),
+        )
       } finally {
         stop.abort()
         // This also aborts an open transaction.
         await produceRun.producer.close().catch(() => undefined)
       }
     },
-    end({ run, outcome }) {
-      const decide = waiting.get(run)
+    end({ run: runId, outcome }) {
+      const decide = waitingRuns.get(runId)
       if (decide === undefined) throw notFound('this run has no open transaction')
       decide(outcome)
     },
@@ -105,14 +110,15 @@ interface RunOptions {
   readonly path: string | null
   readonly nowMs: () => number
   readonly signal: AbortSignal
+  /** Checks records against the topic's usual format and its schema rules. */
   readonly check: WriteCheck
 }
 
 /** Checks the whole request before the first record is sent. */
 async function prepareRun(client: KafkaClient, request: ProduceManyRequest, options: RunOptions): Promise<ProduceRun> {
-  const { run, path, nowMs, signal, check } = options
+  const { run: runId, path, nowMs, signal, check } = options
   const encoders = await check.loadEncoders(request)
-  const make = createRecordFactory(request, encoders)
+  const createRecord = createRecordFactory(request, encoders)
   const random = seededRandom(request.seed ?? randomInt(2 ** 32))
   const line = path === null ? '' : await readFirstLine(path)
   const isEmptyFile = path !== null && line === ''
@@ -123,29 +129,30 @@ async function prepareRun(client: KafkaClient, request: ProduceManyRequest, opti
   const { partitions } = await client.topic(request.topic, { signal })
   if (request.partition !== null && request.partition >= partitions.length)
     throw badInput(`there is no partition ${request.partition}`, `The topic has ${partitions.length} partitions.`)
-  const producer = producerFor(client, request, run)
+  const producer = producerFor(client, request, runId)
   const counts = createRunCounts(() => performance.now())
-  const sending = { request, producer, make, check, random, nowMs, counts, signal, path }
-  return { run, request, producer, counts, warnings, send: () => sendAll(sending) }
+  const job = { request, producer, make: createRecord, check, random, nowMs, counts, signal, path }
+  return { run: runId, request, producer, counts, warnings, send: () => sendAll(job) }
 }
 
 /** Sends the records and ends their transaction, yielding the progress. */
 async function* executeRun(
-  { run, request, producer, counts, warnings, send }: ProduceRun,
+  { run: runId, request, producer, counts, warnings, send }: ProduceRun,
   decide: (requested: Outcome | 'ask') => Promise<Outcome>,
 ): AsyncGenerator<ProduceProgress, void> {
   // A file may have fewer lines than requested.
   const total = request.file === null ? (request.count ?? 1) : null
   const toProgress = (state: ProduceProgress['state'], outcome: ProduceProgress['outcome'] = null) => ({
-    ...counts.progress({ run, state, total, outcome }),
+    ...counts.progress({ run: runId, state, total, outcome }),
     ...(warnings.length > 0 && { warnings }),
   })
   if (request.transaction !== null) producer.beginTransaction()
-  const sent = send()
-  sent.catch(() => undefined)
+  const sendingAll = send()
+  // A failure is thrown by the `await` below. Until then, it must not count as an unhandled rejection.
+  sendingAll.catch(() => undefined)
   yield toProgress('sending')
-  while (await isPending(sent, progressEveryMs)) yield toProgress('sending')
-  await sent
+  while (await isPending(sendingAll, progressEveryMs)) yield toProgress('sending')
+  await sendingAll
   if (request.transaction === null) return yield toProgress('done')
   const deciding = decide(request.transaction.outcome)
   // The user decides after seeing this progress. Until then, a rejection caused by cancellation must not count as unhandled.
@@ -159,7 +166,7 @@ async function* executeRun(
 /** Whether the promise is still pending after `withinMs`. A rejection counts as settled. */
 async function isPending(promise: Promise<unknown>, withinMs: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined
-  const late = new Promise<boolean>(resolve => {
+  const timedOut = new Promise<boolean>(resolve => {
     timer = setTimeout(() => resolve(true), withinMs)
   })
   const settled = promise.then(
@@ -167,7 +174,7 @@ async function isPending(promise: Promise<unknown>, withinMs: number): Promise<b
     () => false,
   )
   try {
-    return await Promise.race([settled, late])
+    return await Promise.race([settled, timedOut])
   } finally {
     clearTimeout(timer)
   }

@@ -16,7 +16,8 @@ export async function findKeyPartition(
   { topic, key }: Pick<ParsedOf<'records.partitionOfKey'>, 'topic' | 'key'>,
   signal: AbortSignal,
 ): Promise<number | null> {
-  const bytes = isEncodedByFormat({ key, value: null, headers: [] }) ? null : encodePart(key, 'key')
+  const needsWorker = isEncodedByFormat({ key, value: null, headers: [] })
+  const bytes = needsWorker ? null : encodePart(key, 'key')
   if (bytes === null) return null
   const { partitions } = await client.topic(topic, { signal })
   return partitionOfKey(bytes, partitions.length)
@@ -31,11 +32,14 @@ export async function produceOne(
   options: { readonly nowMs: () => number; readonly signal: AbortSignal; readonly check: WriteCheck },
 ): Promise<Produced> {
   const { topic } = request
+  // The check rejects a record that would skip a schema rule (`admit`), and warns if it does not fit the topic's usual format.
   const { check } = options
   const encoders = await check.loadEncoders(request)
   const nowMs = options.nowMs()
+  // A single record fills its placeholders like the first record of a run without an input file.
+  const templateContext = { index: 0, line: '', nowMs, random: Math.random }
   const content = request.fillPlaceholders
-    ? createRecordFactory(request, encoders)({ index: 0, line: '', nowMs, random: Math.random })
+    ? createRecordFactory(request, encoders)(templateContext)
     : encodeTypedRecord(request, encoders)
   const record = { ...content, topic, timestamp: request.timestampMs ?? nowMs }
   const { partitions } = await client.topic(topic, { signal: options.signal })
@@ -44,7 +48,7 @@ export async function produceOne(
   await check.admit(content)
   const warnings = (await check.findWarnings([content])).map(it => it.text)
   const warningsField = warnings.length > 0 && { warnings }
-  const addressed = request.partition === null ? record : { ...record, partition: request.partition }
+  const recordToSend = request.partition === null ? record : { ...record, partition: request.partition }
   const properties = {
     acks: request.acks,
     'compression.type': request.compression,
@@ -54,10 +58,10 @@ export async function produceOne(
   }
   try {
     // Idempotent if possible, so that a retry after a lost response does not duplicate the record.
-    return { ...(await sendWith(client, properties, addressed)), ...warningsField }
+    return { ...(await sendWith(client, properties, recordToSend)), ...warningsField }
   } catch (error) {
     if (!(error instanceof KafkaClientError) || !idempotenceErrors.has(error.code)) throw error
-    return { ...(await sendWith(client, { ...properties, 'enable.idempotence': false }, addressed)), ...warningsField }
+    return { ...(await sendWith(client, { ...properties, 'enable.idempotence': false }, recordToSend)), ...warningsField }
   }
 }
 

@@ -1,3 +1,7 @@
+// Builds the encoder for a key or value whose schema is in a registry. An "envelope" is what a serializer adds to name the schema: its
+// framing (such as Confluent's prefix or Apicurio's headers), the schema id and, for Protobuf, the message type.
+// The "template" is the envelope that the new one is modelled on: the one in the request (`typed`), or else that of a recent record.
+// Example: the user chooses version 3 of `orders-value`, and recent records have a GUID in a header → so has the new one, for version 3.
 import { badInput } from '../../base/failures.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import { findGlobalId } from '../../connections/registry/apicurio.ts'
@@ -40,29 +44,33 @@ interface ChosenSchema {
 }
 
 /** Only reads from the registry. Throws BAD_INPUT, and REFUSED for a schema with rules. */
-export async function loadRegistryEncoder(typed: TypedPart, at: EncodedPart, registries: Registries): Promise<RegistryEncoder> {
-  const template = typed.envelope ?? chooseTemplate(typed, at.usual)
-  const subject = typed.subject ?? template.subject ?? `${at.topic}-${at.part}`
+export async function loadRegistryEncoder(
+  typed: TypedPart,
+  target: EncodedPart,
+  registries: Registries,
+): Promise<RegistryEncoder> {
+  const template = typed.envelope ?? chooseTemplate(typed, target.usual)
+  const subject = typed.subject ?? template.subject ?? `${target.topic}-${target.part}`
   if (typed.envelope === undefined && typed.subject === undefined)
-    throw badInput(`${at.part}: choose a subject of the schema registry`)
+    throw badInput(`${target.part}: choose a subject of the schema registry`)
   const isSameSubject = typed.subject === undefined || typed.subject === template.subject
   const isSameVersion = typed.version === undefined || typed.version === template.version
   const isSameSchema = isSameSubject && isSameVersion
-  // Glue is only ever searched by the id of a version.
+  // An envelope in the request names an exact schema by its id. AWS Glue schemas can be looked up only by id.
   const prefersId = typed.envelope !== undefined || template.framing === 'glue'
   const isLookedUpById = isSameSchema && template.id !== undefined && prefersId
   const envelopeVersion = isSameSchema ? typed.envelope?.version : undefined
   const version = typed.version ?? envelopeVersion ?? 'latest'
   try {
     const { envelope, schema } = isLookedUpById
-      ? await readById(template, at, registries)
+      ? await readById(template, target, registries)
       : await readVersion(template, { subject, version }, requireRegistry(registries))
     const message = chooseMessage(typed, schema)
-    return { ...createSchemaEncoder(withMessage(envelope, template, message, at.part), schema, at.part), schema }
+    return { ...createSchemaEncoder(withMessage(envelope, template, message, target.part), schema, target.part), schema }
   } catch (error) {
     if (error instanceof FailureError) throw error
-    const which = typed.version === undefined ? 'the schema' : `version ${typed.version}`
-    throw badInput(`cannot get ${which} of subject ${JSON.stringify(subject)}: ${(error as Error).message}`)
+    const schemaLabel = typed.version === undefined ? 'the schema' : `version ${typed.version}`
+    throw badInput(`cannot get ${schemaLabel} of subject ${JSON.stringify(subject)}: ${(error as Error).message}`)
   }
 }
 
@@ -71,33 +79,41 @@ function requireRegistry({ registry }: Registries): HttpAddress {
   return registry
 }
 
-/** Prefers a record of the same subject, version and message, whose headers and indexes then apply too. */
-function chooseTemplate({ subject, version, message }: TypedPart, usual: readonly Envelope[]): Envelope {
-  const ofSubject = usual.filter(it => it.subject === subject)
-  const ofVersion = ofSubject.filter(it => version === undefined || it.version === version)
-  const found = ofVersion.find(it => it.message?.name === message?.name) ?? ofVersion[0] ?? ofSubject[0]
-  return found ?? usual.find(it => it.framing !== 'single-object' && it.framing !== 'bare') ?? { framing: 'confluent' }
+/**
+ * Prefers the envelope of a record with the same subject, version and message, whose headers and message indexes then apply too.
+ * Otherwise takes any envelope with a registry's framing, and Confluent's as the last resort.
+ */
+function chooseTemplate({ subject, version, message }: TypedPart, recentEnvelopes: readonly Envelope[]): Envelope {
+  const withSameSubject = recentEnvelopes.filter(it => it.subject === subject)
+  const withSameVersion = withSameSubject.filter(it => version === undefined || it.version === version)
+  const closestEnvelope =
+    withSameVersion.find(it => it.message?.name === message?.name) ?? withSameVersion[0] ?? withSameSubject[0]
+  return (
+    closestEnvelope ??
+    recentEnvelopes.find(it => it.framing !== 'single-object' && it.framing !== 'bare') ?? { framing: 'confluent' }
+  )
 }
 
-/** An id still resolves after its version has been deleted. */
+/** Reads the schema with the envelope's id. Unlike a version number, an id still resolves after its version has been deleted. */
 async function readById(envelope: Envelope, { topic, part }: EncodedPart, registries: Registries): Promise<ChosenSchema> {
   const { kind, value } = envelope.id as EnvelopeId
   const subject = envelope.subject ?? `${topic}-${part}`
   const store = kind === 'glue-version' ? registries.glue : registrySchemas(requireRegistry(registries))
   if (store === undefined) throw badInput('the connection has no AWS Glue region', 'Add one in the connection settings.')
-  const keys: Partial<Record<EnvelopeId['kind'], string>> = {
+  const keysByIdKind: Partial<Record<EnvelopeId['kind'], string>> = {
     'glue-version': glueKey(value, topic),
     guid: guidKey(value, subject),
     version: versionKey(subject, Number(value)),
     'global-id': globalIdKey(Number(value), subject),
   }
-  const key = keys[kind] ?? idKey(Number(value), subject)
+  const key = keysByIdKind[kind] ?? idKey(Number(value), subject)
   await store.load([key])
-  const found = store.get(key)
-  if (isSchema(found)) return { envelope, schema: found }
-  throw new Error(typeof found === 'object' ? found.problem : `the registry has no schema ${value}`)
+  const schemaOrProblem = store.get(key)
+  if (isSchema(schemaOrProblem)) return { envelope, schema: schemaOrProblem }
+  throw new Error(typeof schemaOrProblem === 'object' ? schemaOrProblem.problem : `the registry has no schema ${value}`)
 }
 
+/** Reads a version of a subject, and builds an envelope for it with the template's framing. */
 async function readVersion(
   template: Envelope,
   { subject, version }: { readonly subject: string; readonly version: number | 'latest' },
@@ -116,22 +132,22 @@ async function readVersion(
   return { envelope, schema }
 }
 
-/** Returns the schema's id of the same kind as `like`. A header can hold an id if the registry has no GUIDs. */
+/** Returns the schema's id of the same kind as the template's id. Falls back to the plain schema id, as when the registry has no GUIDs. */
 async function findEnvelopeId(
   schema: VersionedSchema,
-  like: EnvelopeId | undefined,
+  templateId: EnvelopeId | undefined,
   subject: string,
   registry: HttpAddress,
 ): Promise<EnvelopeId> {
-  if (like?.kind === 'guid' && schema.guid !== undefined) return { kind: 'guid', value: schema.guid }
-  if (like?.kind === 'version') return { kind: 'version', value: String(schema.registeredAs?.version) }
-  if (like?.kind === 'content-id') return { ...like, value: String(schema.id) }
-  if (like?.kind !== 'global-id') return { kind: 'id', value: String(schema.id) }
+  if (templateId?.kind === 'guid' && schema.guid !== undefined) return { kind: 'guid', value: schema.guid }
+  if (templateId?.kind === 'version') return { kind: 'version', value: String(schema.registeredAs?.version) }
+  if (templateId?.kind === 'content-id') return { ...templateId, value: String(schema.id) }
+  if (templateId?.kind !== 'global-id') return { kind: 'id', value: String(schema.id) }
   const version = schema.registeredAs ?? { subject, version: 0 }
-  return { ...like, value: String(await findGlobalId(registryClient(registry), version, schema.id)) }
+  return { ...templateId, value: String(await findGlobalId(registryClient(registry), version, schema.id)) }
 }
 
-/** Without an envelope, the default is the schema's first message, as for samples. The topic's records decide only the framing. */
+/** Returns the Protobuf message type to write. If the request has neither a message nor an envelope, it is the schema's first message. */
 function chooseMessage({ message, envelope }: TypedPart, schema: RegisteredSchema): Envelope['message'] {
   if (message !== undefined || envelope !== undefined || schema.type !== 'PROTOBUF') return message
   return { name: registeredMessage(schema).type.fullName }
@@ -140,18 +156,28 @@ function chooseMessage({ message, envelope }: TypedPart, schema: RegisteredSchem
 /** `outer` is the package and any enclosing classes, as in `com.shop.Orders$`. */
 const javaClassName = /^(?<outer>.*[.$])?(?<simple>.*)$/
 
-/** Apicurio's header with the Java class must follow the message, and does not apply to another subject. */
-function withMessage(envelope: Envelope, template: Envelope, chosen: Envelope['message'], part: 'key' | 'value'): Envelope {
+/**
+ * Sets the envelope's message type, and adjusts Apicurio's header with the Java class: `com.shop.Orders$Placed` becomes
+ * `com.shop.Orders$Paid` for the message `Paid`. The header is dropped if the template is of another subject.
+ */
+function withMessage(
+  envelope: Envelope,
+  template: Envelope,
+  chosenMessage: Envelope['message'],
+  part: 'key' | 'value',
+): Envelope {
   const isSameSubject = (template.subject ?? envelope.subject) === envelope.subject
-  const before = isSameSubject ? template.message : undefined
-  const message = chosen === undefined || chosen.name === before?.name ? before : chosen
+  const templateMessage = isSameSubject ? template.message : undefined
+  // If both name the same message, the template's is used, because it also has the message indexes.
+  const message = chosenMessage === undefined || chosenMessage.name === templateMessage?.name ? templateMessage : chosenMessage
   const headers = envelope.headers?.flatMap(header => {
     if (header.name !== envelopeHeaders[part].javaClass) return [header]
     if (!isSameSubject) return []
     const className = javaClassName.exec(header.text)?.groups
     const outer = className?.outer ?? ''
-    const isOfMessage = before !== undefined && message !== undefined && className?.simple === toSimpleName(before.name)
-    return [isOfMessage ? { ...header, text: outer + toSimpleName(message.name) } : header]
+    const namesTemplateMessage =
+      templateMessage !== undefined && message !== undefined && className?.simple === toSimpleName(templateMessage.name)
+    return [namesTemplateMessage ? { ...header, text: outer + toSimpleName(message.name) } : header]
   })
   return { ...envelope, message, headers }
 }

@@ -1,4 +1,5 @@
-// The parts of a run that produces many records: creating them, pacing them, limiting those in flight, and counting them.
+// A "run" produces many records from one request. This file creates the records, paces them, limits those in flight, and counts them.
+// The key, value and headers are templates whose placeholders, such as `{{uuid}}` or `{{line}}`, are filled in for each record.
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
@@ -12,6 +13,7 @@ import { startGenerating } from './samples/generated-parts.ts'
 import type { ProduceProgress } from '../../contract/views/records.ts'
 import type { WriteCheck } from './write-check/write-check.ts'
 
+/** The percentiles are computed from at most this many of the latest records. */
 const latenciesMax = 2_000
 
 /** Counts the records of a run and measures the latency of the most recent ones. */
@@ -23,44 +25,46 @@ export interface RunCounts {
 
 export function createRunCounts(monotonicMs: () => number): RunCounts {
   const startMs = monotonicMs()
+  /** A ring buffer, indexed by the number of acknowledged records. */
   const latencies: number[] = []
   let sent = 0
   let acked = 0
   let bytes = 0
   let last: ProduceProgress['last'] = null
   let lastAckMs = startMs
-  let reported = 0
+  /** The value of `acked` at the last call of `progress`. */
+  let ackedAtLastProgress = 0
   return {
     async sent(delivery, size) {
       const sentMs = monotonicMs()
       sent += 1
       bytes += size
-      const done = await delivery
+      const metadata = await delivery
       lastAckMs = monotonicMs()
       latencies[acked % latenciesMax] = lastAckMs - sentMs
       acked += 1
-      last = { partition: done.partition, offset: done.offset }
-      return done
+      last = { partition: metadata.partition, offset: metadata.offset }
+      return metadata
     },
     progress(options) {
       const seconds = Math.max(lastAckMs - startMs, 1) / 1_000
       const tookMs = monotonicMs() - startMs
-      const recent = Array.from(
-        { length: Math.min(latenciesMax, acked - reported) },
-        (_, back) => latencies[(acked - 1 - back) % latenciesMax] ?? 0,
+      const recentLatencies = Array.from(
+        { length: Math.min(latenciesMax, acked - ackedAtLastProgress) },
+        (_, stepsBack) => latencies[(acked - 1 - stepsBack) % latenciesMax] ?? 0,
       )
-      reported = acked
-      const latency = { latencyMs: percentiles(latencies), recentLatencyMs: percentiles(recent) }
+      ackedAtLastProgress = acked
+      const latency = { latencyMs: computePercentiles(latencies), recentLatencyMs: computePercentiles(recentLatencies) }
       return { ...options, sent, acked, bytes, ratePerSecond: acked / seconds, ...latency, last, tookMs }
     },
   }
 }
 
-function percentiles(latencies: readonly number[]): ProduceProgress['latencyMs'] {
+function computePercentiles(latencies: readonly number[]): ProduceProgress['latencyMs'] {
   if (latencies.length === 0) return null
   const sorted = [...latencies].sort((a, b) => a - b)
-  const at = (share: number) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] as number
-  return { median: at(0.5), p99: at(0.99) }
+  const findPercentile = (share: number) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] as number
+  return { median: findPercentile(0.5), p99: findPercentile(0.99) }
 }
 
 /**
@@ -83,7 +87,7 @@ export function createInFlightLimiter(): InFlightLimiter {
   let bytes = 0
   const failures: unknown[] = []
   let wake = () => {}
-  const settled = async (isDone: () => boolean) => {
+  const waitUntil = async (isDone: () => boolean) => {
     while (failures.length === 0 && !isDone())
       await new Promise<void>(resolve => {
         wake = resolve
@@ -95,8 +99,8 @@ export function createInFlightLimiter(): InFlightLimiter {
     wake()
   }
   return {
-    waitForRoom: () => settled(() => count < inFlightMax && bytes < inFlightBytesMax),
-    drain: () => settled(() => count === 0),
+    waitForRoom: () => waitUntil(() => count < inFlightMax && bytes < inFlightBytesMax),
+    drain: () => waitUntil(() => count === 0),
     add(sending, size) {
       count += 1
       bytes += size
@@ -110,6 +114,9 @@ export function createInFlightLimiter(): InFlightLimiter {
   }
 }
 
+/** Timers are not more precise than this, so records that are due almost together are sent together. */
+const timerPrecisionMs = 2
+
 /** Waits until the record with this index is due, in a rate-limited run that started at `startMs`. */
 export async function waitUntilDue(
   ratePerSecond: number | null,
@@ -119,8 +126,7 @@ export async function waitUntilDue(
 ): Promise<void> {
   if (ratePerSecond === null) return
   const waitMs = startMs + (index / ratePerSecond) * 1_000 - performance.now()
-  // Timers are not more precise than this, so records that are due almost together are sent together.
-  if (waitMs <= 2) return
+  if (waitMs <= timerPrecisionMs) return
   try {
     await setTimeout(waitMs, undefined, { signal })
   } catch (error) {
@@ -151,62 +157,67 @@ export function createRecordFactory(
 ): (context: TemplateContext) => BytesToSend {
   const compilePart = (name: 'key' | 'value') => {
     const typed = request[name]
-    if (request.generate?.includes(name) !== true) return typedTemplate(typed, name, encoders)
+    const isGeneratedFromSchema = request.generate?.includes(name) === true
+    if (!isGeneratedFromSchema) return compileTypedPart(typed, name, encoders)
     const generate = startGenerating({ name, typed, seed: request.seed ?? null }, encoders)
     return ({ nowMs }: TemplateContext) => encodePart(typed && { ...typed, text: generate(nowMs) }, name, encoders)
   }
-  const key = compilePart('key')
-  const value = compilePart('value')
+  const createKey = compilePart('key')
+  const createValue = compilePart('value')
   const headers = request.headers.map(({ name, value: typed }, index) => ({
     name,
-    value: typedTemplate(typed, `headers.${index}.value`, encoders),
+    value: compileTypedPart(typed, `headers.${index}.value`, encoders),
   }))
-  const target = request.partition === null ? {} : { partition: request.partition }
+  const partitionField = request.partition === null ? {} : { partition: request.partition }
   return context => ({
     topic: request.topic,
-    key: key(context),
-    value: value(context),
+    key: createKey(context),
+    value: createValue(context),
     headers: withEnvelopeHeaders(
       headers.map(header => ({ key: header.name, value: header.value(context) })),
       encoders,
     ),
     timestamp: context.nowMs,
-    ...target,
+    ...partitionField,
   })
 }
 
-function typedTemplate(
+function compileTypedPart(
   typed: TypedPart | null,
-  where: string,
+  fieldName: string,
   encoders: PartEncoders | undefined,
 ): (context: TemplateContext) => Uint8Array | null {
   if (typed === null) return () => null
-  const template: Template = compileTemplate(typed.text, where)
-  return context => encodePart({ ...typed, text: template(context) }, where, encoders)
+  const template: Template = compileTemplate(typed.text, fieldName)
+  return context => encodePart({ ...typed, text: template(context) }, fieldName, encoders)
 }
 
 export function producerFor(client: KafkaClient, request: ProduceManyRequest, run: string): KafkaProducer {
   const { acks, compression, transaction } = request
-  const properties = { acks, 'compression.type': compression, 'linger.ms': lingerMs(request), 'batch.size': batchBytes }
+  const properties = { acks, 'compression.type': compression, 'linger.ms': chooseLingerMs(request), 'batch.size': batchBytes }
   if (transaction === null) return new KafkaProducer(properties, client)
   if (acks !== 'all') throw badInput('a transaction needs acks=all')
-  const ofTransaction = { 'transactional.id': `brokerbench-${run}`, 'transaction.timeout.ms': transactionTimeoutMs }
-  return new KafkaProducer({ ...properties, ...ofTransaction }, client)
+  const transactionProperties = { 'transactional.id': `brokerbench-${run}`, 'transaction.timeout.ms': transactionTimeoutMs }
+  return new KafkaProducer({ ...properties, ...transactionProperties }, client)
 }
 
 /** At a low rate, each record is sent immediately. At a high rate, records wait for a full batch. */
-const lingerMs = ({ ratePerSecond }: ProduceManyRequest): number => (ratePerSecond !== null && ratePerSecond < 100 ? 0 : 10)
+function chooseLingerMs({ ratePerSecond }: ProduceManyRequest): number {
+  const isLowRate = ratePerSecond !== null && ratePerSecond < 100
+  return isLowRate ? 0 : 10
+}
 
 export interface SendJob {
   readonly request: ProduceManyRequest
   readonly producer: { send(record: BytesToSend): Promise<RecordMetadata> }
   readonly make: (context: TemplateContext) => BytesToSend
+  /** Rejects records that would skip a schema rule. */
   readonly check: WriteCheck
   readonly random: () => number
   readonly nowMs: () => number
   readonly counts: RunCounts
   readonly signal: AbortSignal
-  /** The absolute path. */
+  /** The absolute path of the input file, which supplies one line per record. Null if the run has none. */
   readonly path: string | null
 }
 
@@ -217,7 +228,7 @@ export async function sendAll(job: SendJob): Promise<void> {
   const stop = () => limiter.fail(signal.reason)
   signal.addEventListener('abort', stop, { once: true })
   try {
-    const lines = path === null ? undefined : await fileLines(path)
+    const lines = path === null ? undefined : await openNonEmptyLines(path)
     const count = request.count ?? (lines === undefined ? 1 : Number.POSITIVE_INFINITY)
     const startMs = performance.now()
     let sliceStartMs = startMs
@@ -248,7 +259,7 @@ export async function readFirstLine(path: string): Promise<string> {
 }
 
 /** Returns the lines that are not empty, one by one. */
-async function fileLines(path: string): Promise<{ next(): Promise<string | undefined> }> {
+async function openNonEmptyLines(path: string): Promise<{ next(): Promise<string | undefined> }> {
   const lines = textLines(await openTextFile(path))
   return {
     async next() {

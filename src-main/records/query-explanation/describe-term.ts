@@ -1,3 +1,5 @@
+// Puts the terms of a search query into plain words, so that the user sees how it was understood.
+// Examples: `status:NEW,PAID` → "status is NEW or PAID"; `name:Ad*` → "name starts with Ad".
 import type { ValueTest } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
 import { formatField } from '../../shared/fields/record-field.ts'
@@ -21,7 +23,7 @@ export function describeTerm(term: Term, settings: QuerySettings): string {
 }
 
 export const formatLocalTime = (timeMs: number, timeZone: string): string =>
-  new Date(timeMs + zoneOffsetMs(timeMs, timeZone)).toISOString().slice(0, 19).replace('T', ' ')
+  new Date(timeMs + zoneOffsetMs(timeMs, timeZone)).toISOString().slice(0, 'YYYY-MM-DDThh:mm:ss'.length).replace('T', ' ')
 
 function describeTest(test: ValueTest, settings: QuerySettings): string {
   switch (test.kind) {
@@ -38,14 +40,15 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
     case 'compare':
       return describeComparison(test, settings)
     case 'all': {
+      // A range is a list of bounds. "Has a value" goes without saying if there is any other test.
       const bounds = test.tests.length > 1 ? test.tests.filter(it => it.kind !== 'exists') : test.tests
       return bounds.map(it => describeTest(it, settings)).join(' and ')
     }
     case 'any':
       return describeList(test.tests.map(it => describeTest(it, settings)))
     case 'none': {
-      const described = describeTest(test.test, settings)
-      return test.test.kind === 'all' ? `is not (${described})` : negateDescription(described)
+      const description = describeTest(test.test, settings)
+      return test.test.kind === 'all' ? `is not (${description})` : negateDescription(description)
     }
   }
 }
@@ -54,13 +57,13 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
 const formatLikePiece = (characters: readonly (string | null)[]): string => characters.map(it => it ?? '_').join('')
 
 const equalityVerb = /^(?:is|=) /
-/** A verb such as `contains` or `matches`. */
+/** A verb such as `contains` or `matches`. Its stem is `contain` or `match`. */
 const thirdPersonVerb = /^(?<stem>\w+?)(?:(?<=ch)e)?s /
 
 /** Turns `is A` into `is not A`, and `matches A` into `does not match A`. */
-function negateDescription(described: string): string {
-  if (equalityVerb.test(described)) return described.replace(equalityVerb, 'is not ')
-  return described.replace(thirdPersonVerb, 'does not $<stem> ')
+function negateDescription(description: string): string {
+  if (equalityVerb.test(description)) return description.replace(equalityVerb, 'is not ')
+  return description.replace(thirdPersonVerb, 'does not $<stem> ')
 }
 
 /** The pieces are the texts between the wildcards, so `a*` has the pieces `a` and an empty one. */
@@ -81,11 +84,14 @@ function describeComparison({ operator, operand }: Extract<ValueTest, { kind: 'c
   return `${operator} ${timeMs === undefined ? `“${operand}” as text` : formatLocalTime(timeMs, settings.timeZone)}`
 }
 
-/** Turns `is A`, `is B` into `is A or B`. The whole list as one value, which the parser adds at the end, is left out. */
-function describeList(described: readonly string[]): string {
-  const verb = equalityVerb.exec(described[0] ?? '')?.[0]
-  if (verb === undefined || !described.every(it => it.startsWith(verb))) return described.join(' or ')
-  const items = described.map(it => it.slice(verb.length))
-  const endsWithWhole = items.at(-1) === formatOperand(items.slice(0, -1).join(','))
-  return verb + (endsWithWhole && items.length > 2 ? items.slice(0, -1) : items).join(' or ')
+/**
+ * Turns `is A`, `is B` into `is A or B`. For `status:A,B`, the parser adds a last test for the single value "A,B", which is left out here.
+ */
+function describeList(descriptions: readonly string[]): string {
+  const verb = equalityVerb.exec(descriptions[0] ?? '')?.[0]
+  if (verb === undefined || !descriptions.every(it => it.startsWith(verb))) return descriptions.join(' or ')
+  const items = descriptions.map(it => it.slice(verb.length))
+  const leadingItems = items.slice(0, -1)
+  const endsWithWholeList = leadingItems.length > 1 && items.at(-1) === formatOperand(leadingItems.join(','))
+  return verb + (endsWithWholeList ? leadingItems : items).join(' or ')
 }

@@ -1,3 +1,6 @@
+// Explains an empty search result whose terms were probably meant as alternatives. Neighbouring terms must all match here, while Lucene
+// joins them with OR. Example: `status:NEW status:PAID` → suggests `(status:NEW OR status:PAID)`.
+// A condition's `source` locates it in the query text. In `status:NEW`, its `subject` is `status:`, and its operand `NEW` starts at `operandFrom`.
 import type { Condition } from '../../shared/query/query-node.ts'
 import { formatField } from '../../shared/fields/record-field.ts'
 import { flattenQuery } from './query-terms.ts'
@@ -13,12 +16,14 @@ export function diagnoseCombination(query: WatchedQuery): TermDiagnosis | undefi
   for (const [index, { term, isNegated }] of terms.entries()) {
     if (term.kind !== 'condition' || isNegated) continue
     const next = terms[index + 1]?.term
-    const diagnosis = next?.kind === 'condition' ? joinConditions(query, term, next) : joinValues(query, term, index)
+    const diagnosis =
+      next?.kind === 'condition' ? suggestOrForConditions(query, term, next) : suggestOrForValues(query, term, index)
     if (diagnosis !== undefined) return diagnosis
   }
-  return joinWords(query)
+  return suggestOrForWords(query)
 }
 
+/** Whether a condition tests for particular values, and not for a range or an absence. */
 const namesValues = ({ test }: Condition): boolean =>
   test.kind === 'match' || test.kind === 'any' || (test.kind === 'compare' && test.operator === '=')
 
@@ -26,10 +31,11 @@ const spaceOrAnd = /^\s*(?:AND\s*)?$/i
 const quotedOrBareOperand = /"(?:\\.|[^"\\])*"|'[^']*'|[^\s,]+/g
 
 /** Suggests OR for two values of the same field, as in `status:NEW status:PAID` and `status:(NEW, PAID)`. */
-function joinConditions({ text: query }: WatchedQuery, first: Condition, second: Condition): TermDiagnosis | undefined {
+function suggestOrForConditions({ text: query }: WatchedQuery, first: Condition, second: Condition): TermDiagnosis | undefined {
   const field = formatField(first.field)
   if (field !== formatField(second.field) || !namesValues(first) || !namesValues(second)) return undefined
   if (!spaceOrAnd.test(query.slice(first.source.to, second.source.from))) return undefined
+  // Within a group such as `status:(NEW, PAID)`, a condition's text is only its operand.
   const isInGroup = first.source.from === first.source.operandFrom
   const summary = `No record has both values in ${field}. ${implicitAndNote}`
   const { from } = first.source
@@ -49,23 +55,26 @@ const followingWords = /^(?:,?(?: or)? [\p{L}\p{N}_.-]+(?=$|[\s,)]))+/u
 const operatorLikeWord = /^[A-Z]{2,3}$/
 
 /** Suggests OR for words after a condition that are further values of its field, as in `status:400 401 404`. */
-function joinValues(query: WatchedQuery, condition: Condition, index: number): TermDiagnosis | undefined {
+function suggestOrForValues(query: WatchedQuery, condition: Condition, index: number): TermDiagnosis | undefined {
   const { source, field, test } = condition
-  if (!source.subject.trim().endsWith(':') || test.kind === 'all') return undefined
+  const isRange = test.kind === 'all'
+  if (!source.subject.trim().endsWith(':') || isRange) return undefined
   const values = new SampledValues(query.terms[index]?.values ?? new Map(), field, query.settings)
-  const words = followingWords.exec(query.text.slice(source.to))?.[0] ?? ''
-  const items = words.split(/[\s,]+/).filter(word => word !== '' && word !== 'or')
-  const isValue = (item: string) => values.someMatch({ kind: 'match', pieces: [item] })
-  if (!isValue(items[0] ?? ',')) return undefined
-  if (items.some(item => operatorLikeWord.test(item) && !isValue(item))) return undefined
+  const followingText = followingWords.exec(query.text.slice(source.to))?.[0] ?? ''
+  const items = followingText.split(/[\s,]+/).filter(word => word !== '' && word !== 'or')
+  const isSampledValue = (item: string) => values.someMatch({ kind: 'match', pieces: [item] })
+  // Without any following word, the text that is tested is a lone comma, which a field hardly ever has as its value.
+  const firstItem = items[0] ?? ','
+  if (!isSampledValue(firstItem)) return undefined
+  if (items.some(item => operatorLikeWord.test(item) && !isSampledValue(item))) return undefined
   const operand = query.text.slice(source.operandFrom, source.to).replace(/,$/, '')
   const text = `(${[operand, ...items].join(' OR ')})`
-  const correction = { from: source.operandFrom, to: source.to + words.length, text, label: source.subject + text }
+  const correction = { from: source.operandFrom, to: source.to + followingText.length, text, label: source.subject + text }
   return { summary: `“${items[0]}” was searched in the whole record. ${implicitAndNote}`, correction, isSuspicious: true }
 }
 
 /** Suggests OR for a query of plain words that all occur, but never in the same record. */
-function joinWords({ root, text: query, terms }: WatchedQuery): TermDiagnosis | undefined {
+function suggestOrForWords({ root, text: query, terms }: WatchedQuery): TermDiagnosis | undefined {
   if (root.kind !== 'words' || terms.length < 2) return undefined
   const hasExplicitSyntax = /\bAND\b|[()\\]/.test(query)
   if (hasExplicitSyntax || !terms.every(it => it.hasMatched)) return undefined

@@ -1,3 +1,9 @@
+// Explains why one condition of a search query probably did not do what the user intended, and suggests a correction.
+// Example: `status:PIAD` matches nothing, but sampled records have PAID → "No sampled record has PIAD in status." with `status:PAID`.
+// In `total>=100`, the "subject" is `total>=` and the "operand" is `100`, which is a "bound" because it limits a range. The condition's
+// `source` has their positions in the query text, and its `test` is the parsed form: the kind `none` is an exclusion such as `!=`.
+// `watched` is what the scan has observed: whether any record matched (`hasMatched`) or did not (`hasFailed`), and the field's values.
+// Each rule below recognizes one mistake. They are tried in order, and the first diagnosis is returned.
 import { parseQuery } from '../../shared/query/parse-query.ts'
 import { type BasicTest, type Condition, listBasicTests } from '../../shared/query/query-node.ts'
 import { formatOperand, normalizeField } from '../../shared/query/query-text.ts'
@@ -16,7 +22,7 @@ export interface ConditionCase {
   readonly isNegated: boolean
   /** Whether another term is about the same field, or about a part of it. */
   readonly isFieldRepeated: boolean
-  /** The fields of the records. */
+  /** The fields of the records, each with the JSON of one value. */
   readonly fields: ReadonlyMap<string, string>
   /** `sampled record` or `scanned record`, depending on what is known. */
   readonly recordNoun: string
@@ -24,20 +30,21 @@ export interface ConditionCase {
 
 interface Context extends ConditionCase {
   readonly field: string
-  /** The term and its operand, as typed. */
+  /** The whole condition as the user typed it, such as `total>=100`. */
   readonly typed: string
   readonly operand: string
+  /** The values that the field has in the sampled records. */
   readonly values: SampledValues
 }
 
 type Rule = (context: Context) => TermDiagnosis | undefined
 
 /** Returns why a condition matches none or all of the records, or why it probably skips some by mistake. */
-export function diagnoseCondition(given: ConditionCase): TermDiagnosis | undefined {
-  const { condition, watched, query } = given
+export function diagnoseCondition(conditionCase: ConditionCase): TermDiagnosis | undefined {
+  const { condition, watched, query } = conditionCase
   const operand = query.text.slice(condition.source.operandFrom, condition.source.to)
   const context: Context = {
-    ...given,
+    ...conditionCase,
     field: formatField(condition.field),
     typed: condition.source.subject + operand,
     operand,
@@ -66,28 +73,37 @@ export function diagnoseCondition(given: ConditionCase): TermDiagnosis | undefin
 /** Whether the condition is one operand of a group, as in `status:(NEW OR PAID)`. */
 const isInGroup = ({ source }: Condition): boolean => source.from === source.operandFrom
 
+/** Whether the condition excludes values, as `status!=NEW` does. */
+const excludesValues = ({ test }: Condition): boolean => test.kind === 'none'
+
 /** Replaces the condition with `field:operand`, or with its negation if it excludes values. */
-function rewrite({ condition, field }: Context, operand: string, to = condition.source.to): Correction | undefined {
-  const { source, test } = condition
-  const label = `${test.kind === 'none' ? '-' : ''}${field}:${operand}`
+function rewriteCondition({ condition, field }: Context, operand: string, to = condition.source.to): Correction | undefined {
+  const { source } = condition
+  const label = `${excludesValues(condition) ? '-' : ''}${field}:${operand}`
   if (!isInGroup(condition)) return { from: source.from, to, text: label, label }
   return source.subject.trim().endsWith(':') ? { from: source.from, to, text: operand, label } : undefined
 }
 
-const replaceWhole = ({ condition }: Context, text: string): Correction | undefined =>
+/** Replaces the whole condition with this text. That is not possible within a group. */
+const replaceCondition = ({ condition }: Context, text: string): Correction | undefined =>
   isInGroup(condition) ? undefined : { from: condition.source.from, to: condition.source.to, text, label: text }
 
+/** Replaces one value within the operand: `PIAD` in `status:NEW,PIAD`. Undefined if the replacement cannot be written there. */
 function replaceValue({ condition: { source }, operand }: Context, value: string, replacement: string): Correction | undefined {
-  const at = operand.lastIndexOf(value)
-  const isQuoted = /["']/.test(operand.charAt(at - 1))
-  if (at === -1 || (isQuoted && /["'\\]/.test(replacement))) return undefined
-  const text = operand.slice(0, at) + (isQuoted ? replacement : formatOperand(replacement)) + operand.slice(at + value.length)
+  const valueIndex = operand.lastIndexOf(value)
+  const isQuoted = /["']/.test(operand.charAt(valueIndex - 1))
+  if (valueIndex === -1 || (isQuoted && /["'\\]/.test(replacement))) return undefined
+  const text =
+    operand.slice(0, valueIndex) +
+    (isQuoted ? replacement : formatOperand(replacement)) +
+    operand.slice(valueIndex + value.length)
   return { from: source.operandFrom, to: source.to, text, label: source.subject + text }
 }
 
 /** Whether `field:operand` would match a sampled value. */
 function wouldMatch({ values }: Context, operand: string): boolean {
   const { root } = parseQuery(`field:${operand}`)
+  // A regular expression could backtrack for a long time, so it is never tried.
   const isSafe = root?.kind === 'condition' && listBasicTests(root.test).every(test => test.kind !== 'regex')
   return isSafe && values.someMatch(root.test)
 }
@@ -106,7 +122,7 @@ const listBounds = ({ test }: Condition) =>
 const checkFieldOperand: Rule = ({ condition, watched, fields, operand, values }) => {
   const [test] = listBasicTests(condition.test)
   const isField = /^[\p{L}_.]/u.test(operand) && fields.has(normalizeField(operand))
-  const hasMatchedAsValue = watched.hasMatched && listBounds(condition).length === 0 && condition.test.kind !== 'none'
+  const hasMatchedAsValue = watched.hasMatched && listBounds(condition).length === 0 && !excludesValues(condition)
   const isValue = values.texts.includes(operand) || hasMatchedAsValue
   if (test?.kind !== 'compare' || !isField || isValue) return undefined
   return { summary: `${operand} was read as text, not as a field. To compare two fields, use js:.`, isSuspicious: true }
@@ -116,10 +132,12 @@ const yearAndMonth = /^\d{4}-\d\d$/
 /** A number with a currency sign before it or punctuation after it, such as `$100` or `100;`. */
 const decoratedNumber = /^\D?(?<number>-?\d+(?:\.\d+)?)[;,)]?$/
 
+const startsWithNumber = (text: string): boolean => /^-?\d/.test(text)
+
 /** A bound never matches if it is of another kind than the field's values: number, time or text. */
 const checkOrderedKinds: Rule = context => {
   const { condition, watched, query, field, values } = context
-  if (watched.hasMatched && condition.test.kind !== 'none') return undefined
+  if (watched.hasMatched && !excludesValues(condition)) return undefined
   for (const { operator, operand } of listBounds(condition)) {
     const isTime = parseBound(operator, operand, query.settings) !== undefined
     const isNumber = decimalOf(operand) !== undefined
@@ -132,7 +150,7 @@ const checkOrderedKinds: Rule = context => {
       const correction = number === undefined ? undefined : replaceValue(context, operand, number)
       return { summary: `${field} holds numbers, but “${operand}” is not a number.`, correction, isSuspicious: true }
     }
-    if (values.kind === 'text' && (isNumber || isTime) && !values.texts.some(text => /^-?\d/.test(text)))
+    if (values.kind === 'text' && (isNumber || isTime) && !values.texts.some(startsWithNumber))
       return { summary: `${field} holds neither numbers nor times.`, detail: values.describe(), isSuspicious: true }
   }
   return undefined
@@ -141,21 +159,21 @@ const checkOrderedKinds: Rule = context => {
 const severities = ['trace', 'debug', 'info', 'notice', 'warn', 'warning', 'error', 'severe', 'critical', 'fatal']
 const naturalOrder = new Intl.Collator('en', { numeric: true })
 
-/** Text is compared alphabetically, which is the wrong order for log levels, versions and addresses. */
+/** Text is compared alphabetically, which is the wrong order for versions, addresses and log levels: `level>=WARN` misses ERROR. */
 const checkAlphabeticalOrder: Rule = context => {
-  const { condition, query, typed, values } = context
-  const bounds = listBounds(condition).filter(
+  const { condition, query, typed: typedCondition, values } = context
+  const textBounds = listBounds(condition).filter(
     ({ operator, operand }) => decimalOf(operand) === undefined && parseBound(operator, operand, query.settings) === undefined,
   )
-  if (values.kind !== 'text' || bounds.length === 0) return undefined
+  if (values.kind !== 'text' || textBounds.length === 0) return undefined
   const isEnumValue = (operand: string) =>
     values.isEnum && values.texts.some(text => text.toLowerCase() === operand.toLowerCase())
   const isMisleading = (operand: string) =>
     isEnumValue(operand) || values.texts.some(text => differsFromNaturalOrder(text, operand))
-  if (!bounds.some(({ operand }) => isMisleading(operand))) return undefined
-  const levels = listLevelsInBounds(values.texts, bounds)
-  const correction = levels.length === 0 ? undefined : rewrite(context, levels.join(','))
-  return { summary: `${typed} compares text alphabetically.`, correction, isSuspicious: true }
+  if (!textBounds.some(({ operand }) => isMisleading(operand))) return undefined
+  const levels = listLevelsInBounds(values.texts, textBounds)
+  const correction = levels.length === 0 ? undefined : rewriteCondition(context, levels.join(','))
+  return { summary: `${typedCondition} compares text alphabetically.`, correction, isSuspicious: true }
 }
 
 /** For example, `v10` comes before `v9` alphabetically. */
@@ -181,16 +199,17 @@ function satisfies(operator: string, difference: number): boolean {
   return operator.startsWith('<') ? difference < 0 : difference > 0
 }
 
+/** Replaces the operand, and the text after it up to `to`. */
 function replaceOperand({ condition: { source } }: Context, text: string, to = source.to): Correction {
   return { from: source.operandFrom, to, text, label: source.subject + text }
 }
 
-/** After `!=`, a value that contains a comma is taken for a list. */
+/** After `!=`, a value that contains a comma is read as a list: `name!=Doe,John` should be `name!="Doe,John"`. */
 const checkValueWithComma: Rule = context => {
-  const { condition, typed, operand, values } = context
-  if (condition.test.kind !== 'none' || !operand.includes(',') || !values.texts.includes(operand)) return undefined
+  const { condition, typed: typedCondition, operand, values } = context
+  if (!excludesValues(condition) || !operand.includes(',') || !values.texts.includes(operand)) return undefined
   const correction = replaceOperand(context, JSON.stringify(operand))
-  return { summary: `${typed} was read as a list.`, correction, isSuspicious: true }
+  return { summary: `${typedCondition} was read as a list.`, correction, isSuspicious: true }
 }
 
 /** A space, followed by words with commas between them. */
@@ -200,31 +219,32 @@ const listOperator = /(?::|!==?|<>)\s*$/
 
 /** A space ends a list, as in `level!=INFO, DEBUG`. */
 const checkSplitList: Rule = context => {
-  const { condition, query, typed, operand } = context
+  const { condition, query, typed: typedCondition, operand } = context
   const { source } = condition
   if (!operand.endsWith(',') || isInGroup(condition) || !listOperator.test(source.subject)) return undefined
-  const rest = restOfList.exec(query.text.slice(source.to))?.[0]
-  if (rest === undefined) return undefined
-  const correction = replaceOperand(context, operand + rest.replaceAll(' ', ''), source.to + rest.length)
-  return { summary: `The space after ${typed} ends the list.`, correction, isSuspicious: true }
+  const restOfListText = restOfList.exec(query.text.slice(source.to))?.[0]
+  if (restOfListText === undefined) return undefined
+  const correction = replaceOperand(context, operand + restOfListText.replaceAll(' ', ''), source.to + restOfListText.length)
+  return { summary: `The space after ${typedCondition} ends the list.`, correction, isSuspicious: true }
 }
 
 /** A test for the absence of a field that no record has was probably meant as text. */
 const checkUnknownAbsentField: Rule = context => {
-  const { condition, watched, field, typed } = context
+  const { condition, watched, field, typed: typedCondition } = context
   const isPath = 'steps' in condition.field && condition.field.steps.length > 0
   if (condition.test.kind !== 'absent' || !isPath) return undefined
-  if (watched.values.size > 0 || !watched.hasMatched) return undefined
-  const correction = replaceWhole(context, JSON.stringify(typed))
-  return { summary: `No record has ${field}, so ${typed} matches all of them.`, correction, isSuspicious: true }
+  const doesFieldOccur = watched.values.size > 0
+  if (doesFieldOccur || !watched.hasMatched) return undefined
+  const correction = replaceCondition(context, JSON.stringify(typedCondition))
+  return { summary: `No record has ${field}, so ${typedCondition} matches all of them.`, correction, isSuspicious: true }
 }
 
 /** `field=NULL` compares with the text NULL. */
 const checkNullAsText: Rule = context => {
-  const { condition, watched, field, typed, operand } = context
+  const { condition, watched, field, typed: typedCondition, operand } = context
   if (operand !== 'NULL' || condition.test.kind !== 'compare' || watched.hasMatched) return undefined
-  const correction = replaceWhole(context, `${field} IS NULL`)
-  return { summary: `${typed} looks for the text NULL.`, correction, isSuspicious: true }
+  const correction = replaceCondition(context, `${field} IS NULL`)
+  return { summary: `${typedCondition} looks for the text NULL.`, correction, isSuspicious: true }
 }
 
 /** `.field !=` as in jq, or `!==` as in JavaScript. */
@@ -232,54 +252,58 @@ const scriptInequality = /^\..*!=|!==/
 
 /** In jq and JavaScript, a missing field is null, and differs from every other value. Here, a condition skips such records. */
 const checkSkippedRecords: Rule = context => {
-  const { condition, watched, field, typed, operand, isFieldRepeated } = context
+  const { condition, watched, field, typed: typedCondition, operand, isFieldRepeated } = context
   const { test, source } = condition
   if (test.kind === 'absent' || test.kind === 'exists') return undefined
   const isFieldOptional = watched.lacksField && watched.values.size > 0
   if (!isFieldOptional || isFieldRepeated) return undefined
-  const summary = `${typed} skips the records that lack ${field}.`
-  const isExclusion = test.kind === 'none'
+  const summary = `${typedCondition} skips the records that lack ${field}.`
+  const isExclusion = excludesValues(condition)
   if (/^(?:null|undefined)$/i.test(operand)) {
+    // `field == null` finds only an explicit null here, but was probably meant to find a missing field too.
     const meansAbsence = !isExclusion && (source.subject.includes('==') || !watched.hasMatched)
-    return meansAbsence ? { summary, correction: replaceWhole(context, `${field} IS NULL`), isSuspicious: true } : undefined
+    return meansAbsence ? { summary, correction: replaceCondition(context, `${field} IS NULL`), isSuspicious: true } : undefined
   }
   if (!isExclusion || !scriptInequality.test(source.subject)) return undefined
-  return { summary, correction: replaceWhole(context, `-${field}:${operand}`), isSuspicious: true }
+  return { summary, correction: replaceCondition(context, `-${field}:${operand}`), isSuspicious: true }
 }
 
 /** One misspelt value of a list or an exclusion goes unnoticed, because the term still matches. */
 const checkMisspeltValues: Rule = context => {
   const { condition, watched, field, values, recordNoun } = context
   const tests = listBasicTests(condition.test)
-  const isExclusion = condition.test.kind === 'none'
-  if (tests.length === 1 && watched.hasMatched && !isExclusion) return undefined
+  const isExclusion = excludesValues(condition)
+  const isSingleValue = tests.length === 1
+  if (isSingleValue && watched.hasMatched && !isExclusion) return undefined
   for (const test of tests) {
     const value = findWholeValue(test)
     if (value === undefined || value.includes(',') || values.someMatch(test)) continue
     const summary = `No ${recordNoun} has ${formatOperand(value)} in ${field}.`
-    const joined = tests.length === 1 ? joinNextWords(context, value) : undefined
-    const correction = joined ?? fixSpelling(context, value)
+    const quotingCorrection = isSingleValue ? joinNextWords(context, value) : undefined
+    const correction = quotingCorrection ?? fixSpelling(context, value)
     if (correction !== undefined) return { summary, correction, isSuspicious: true }
-    if (isExclusion && tests.length === 1) return checkPartialValue(context, value)
+    if (isExclusion && isSingleValue) return checkPartialValue(context, value)
   }
   return undefined
 }
 
 /** Replaces a value with a similar one from the sample, unless the query already has that one. */
 function fixSpelling(context: Context, value: string): Correction | undefined {
-  const similar = context.values.findSimilar(value)
-  if (similar === undefined) return undefined
+  const similarValue = context.values.findSimilar(value)
+  if (similarValue === undefined) return undefined
   const queryWords = context.query.text.split(/[\s:=,()[\]"']+/)
-  return queryWords.includes(similar) ? undefined : replaceValue(context, value, similar)
+  return queryWords.includes(similarValue) ? undefined : replaceValue(context, value, similarValue)
 }
 
 /** Quotes a value that contains spaces, as in `city:New York`. */
 function joinNextWords(context: Context, value: string): Correction | undefined {
   const { condition, query, values, operand } = context
   const { operandFrom } = condition.source
-  const rest = query.text.slice(operandFrom).toLowerCase()
-  const whole = values.texts.find(text => text.startsWith(' ', value.length) && rest.startsWith(text.toLowerCase()))
-  return whole === undefined || operand !== value ? undefined : rewrite(context, formatOperand(whole), operandFrom + whole.length)
+  const remainingQuery = query.text.slice(operandFrom).toLowerCase()
+  // Look for a sampled value that has a space where the typed value ends, and with which the query continues.
+  const fullValue = values.texts.find(text => text.startsWith(' ', value.length) && remainingQuery.startsWith(text.toLowerCase()))
+  if (fullValue === undefined || operand !== value) return undefined
+  return rewriteCondition(context, formatOperand(fullValue), operandFrom + fullValue.length)
 }
 
 /** Tries the other things that an operand may stand for: a pattern, a list, a day, or a part of the value. */
@@ -289,13 +313,18 @@ function checkPartialValue(context: Context, value: string): TermDiagnosis | und
   // `=>` and `=<` were meant as `>=` and `<=`.
   const isOperatorReversed = /^[<>]/.test(operand) && /[^=!]=$/.test(condition.source.subject)
   if (isOperatorReversed)
-    return { summary, correction: replaceWhole(context, `${field}${operand.charAt(0)}=${operand.slice(1)}`), isSuspicious: true }
-  const matching = listOtherOperands(context, value).find(other => wouldMatch(context, other))
-  if (matching !== undefined) return { summary, correction: rewrite(context, matching), isSuspicious: true }
+    return {
+      summary,
+      correction: replaceCondition(context, `${field}${operand.charAt(0)}=${operand.slice(1)}`),
+      isSuspicious: true,
+    }
+  const matchingOperand = listOtherOperands(context, value).find(other => wouldMatch(context, other))
+  if (matchingOperand !== undefined)
+    return { summary, correction: rewriteCondition(context, matchingOperand), isSuspicious: true }
   // In sentences, a word is almost certainly meant as a part, even if the sample lacks it.
   const isWord = value !== 'null' && /[\p{L}\p{N}]/u.test(value)
-  if (!isWord || !isProse(values) || condition.test.kind === 'none') return undefined
-  return { summary, correction: rewrite(context, `*${formatOperand(value)}*`), isSuspicious: true }
+  if (!isWord || !isProse(values) || excludesValues(condition)) return undefined
+  return { summary, correction: rewriteCondition(context, `*${formatOperand(value)}*`), isSuspicious: true }
 }
 
 /** The wildcards of SQL and Lucene. */
@@ -303,7 +332,7 @@ const foreignWildcards = /[*%?]+/
 /** Brackets and punctuation around a value, and Lucene's modifiers such as `~2` and `^1.5`. */
 const valueDecoration = /^[+([]|[;,~)\]]$|[~^][\d.]+$/g
 
-/** Returns the operands that the user may have meant, the most likely first. */
+/** Returns the operands that the user may have meant, the most likely first: `Ad%` → `Ad*`, `NEW|PAID` → `NEW,PAID`, `time` → `*time*`. */
 function listOtherOperands(context: Context, value: string): string[] {
   const pieces = value.split(foreignWildcards).map(piece => (piece === '' ? '' : formatOperand(piece)))
   const listItems = value.replaceAll(valueDecoration, '').split(/\|+/).map(formatOperand)
@@ -316,10 +345,10 @@ function listOtherOperands(context: Context, value: string): string[] {
 /** A match must not end within a number: ORD-1 is not a part of ORD-12. */
 function isPartOfSampledValue({ values, query }: Context, value: string): boolean {
   if (values.kind !== 'text' || value === '' || value === 'null') return false
-  const fold = (text: string) => (query.settings.caseSensitive ? text : text.toLowerCase())
+  const normalizeCase = (text: string) => (query.settings.caseSensitive ? text : text.toLowerCase())
   const endsWithDigit = /\d$/.test(value)
   return values.texts.some(text => {
-    const textsAfterMatches = fold(text).split(fold(value)).slice(1)
+    const textsAfterMatches = normalizeCase(text).split(normalizeCase(value)).slice(1)
     return textsAfterMatches.some(after => !endsWithDigit || !/^\d/.test(after))
   })
 }
@@ -332,16 +361,17 @@ function isProse({ isEnum, texts }: SampledValues): boolean {
 
 const recentRanges = ['-1h', '-1d', '-7d', '-30d', '-365d']
 
+/** The condition has matched nothing. Tries a looser form of it, and otherwise describes the values that the field does have. */
 const checkNoMatch: Rule = context => {
-  const { condition, watched, typed, values, recordNoun, query } = context
+  const { condition, watched, typed: typedCondition, values, recordNoun, query } = context
   if (watched.hasMatched) return undefined
   const [test, ...otherTests] = listBasicTests(condition.test)
-  const isSingleTest = test !== undefined && otherTests.length === 0 && condition.test.kind !== 'none'
+  const isSingleTest = test !== undefined && otherTests.length === 0 && !excludesValues(condition)
   const value = isSingleTest ? findWholeValue(test) : undefined
-  const partial = value === undefined ? widenPattern(context) : checkPartialValue(context, value)
-  if (partial !== undefined) return partial
+  const looserDiagnosis = value === undefined ? widenPattern(context) : checkPartialValue(context, value)
+  if (looserDiagnosis !== undefined) return looserDiagnosis
   const caseNote = query.settings.caseSensitive ? ' Match case is on.' : ''
-  const summary = `${typed} matches no ${recordNoun}.${caseNote}`
+  const summary = `${typedCondition} matches no ${recordNoun}.${caseNote}`
   return { summary, detail: values.describe(), correction: widenTime(context), isSuspicious: false }
 }
 
@@ -350,13 +380,13 @@ function widenPattern(context: Context): TermDiagnosis | undefined {
   const { test } = context.condition
   const pieces = test.kind === 'match' ? test.pieces.filter(piece => piece !== '') : []
   if (pieces.length === 0 || context.values.kind !== 'text') return undefined
-  const unescaped = context.operand.replaceAll('\\/', '/')
-  const anywhere = `*${pieces.map(formatOperand).join('*')}*`
-  const widened = [unescaped, anywhere].find(operand => wouldMatch(context, operand))
-  if (widened === undefined) return undefined
+  const unescapedOperand = context.operand.replaceAll('\\/', '/')
+  const containsPattern = `*${pieces.map(formatOperand).join('*')}*`
+  const widenedOperand = [unescapedOperand, containsPattern].find(operand => wouldMatch(context, operand))
+  if (widenedOperand === undefined) return undefined
   return {
     summary: `${context.typed} matches the whole value of no ${context.recordNoun}.`,
-    correction: rewrite(context, widened),
+    correction: rewriteCondition(context, widenedOperand),
     isSuspicious: true,
   }
 }
@@ -368,10 +398,11 @@ function widenTime(context: Context): Correction | undefined {
   if (isNegated || test.kind !== 'compare' || !test.operator.startsWith('>')) return undefined
   if (parseBound(test.operator, test.operand, query.settings) === undefined) return undefined
   const operand = recentRanges.find(range => values.someMatch({ ...test, operand: range }))
-  return operand === undefined ? undefined : replaceWhole(context, `${field}${test.operator}${operand}`)
+  return operand === undefined ? undefined : replaceCondition(context, `${field}${test.operator}${operand}`)
 }
 
-const checkAllMatch: Rule = ({ watched, typed, values, recordNoun }) =>
+/** No record has failed the condition, so it filters nothing. */
+const checkAllMatch: Rule = ({ watched, typed: typedCondition, values, recordNoun }) =>
   watched.hasFailed
     ? undefined
-    : { summary: `${typed} matches every ${recordNoun}.`, detail: values.describe(), isSuspicious: false }
+    : { summary: `${typedCondition} matches every ${recordNoun}.`, detail: values.describe(), isSuspicious: false }

@@ -1,3 +1,6 @@
+// Explains why a plain word of a search query matches no record or every record, and suggests a correction.
+// Example: `!debug` matches nothing, because the `!` is searched as text → suggests `-debug`.
+// `watched` is what the scan has observed: whether any record matched the word (`hasMatched`), and whether any did not (`hasFailed`).
 import { parseQuery } from '../../shared/query/parse-query.ts'
 import { normalizeField } from '../../shared/query/query-text.ts'
 import type { WatchedQuery } from './query-watch.ts'
@@ -16,13 +19,13 @@ export interface WordCase {
   readonly recordNoun: string
 }
 
-/** Quotes, wildcards and Lucene's modifiers, which are part of a word here. */
+/** Quotes, wildcards and Lucene's modifiers around a word, as in `+paid`, `'paid'` or `paid~2`. Here they are searched as text. */
 const decoration = /^[+'"*%]+|(?:['"*%]|~\d*|\^[\d.]+)+$/g
 
 /** Returns why a word matches none or all of the records. */
-export function diagnoseWord(given: WordCase): TermDiagnosis | undefined {
-  if (!given.watched.hasMatched) return diagnoseNoMatch(given)
-  return given.watched.hasFailed ? undefined : diagnoseAllMatch(given)
+export function diagnoseWord(wordCase: WordCase): TermDiagnosis | undefined {
+  if (!wordCase.watched.hasMatched) return diagnoseNoMatch(wordCase)
+  return wordCase.watched.hasFailed ? undefined : diagnoseAllMatch(wordCase)
 }
 
 function replaceWord({ word, query: { text: query } }: WordCase, text: string): Correction | undefined {
@@ -30,7 +33,7 @@ function replaceWord({ word, query: { text: query } }: WordCase, text: string): 
   return token && { from: token.from, to: token.to, text, label: text }
 }
 
-/** Returns the condition that a field's name alone stands for in jq and JavaScript. */
+/** In jq and JavaScript, a field's name alone tests its value. Returns that test: `isPaid` → `isPaid:true`, `!email` → `-email:*`. */
 function toTruthTest({ word, fields }: WordCase): string | undefined {
   const field = normalizeField(word.replace(/^!/, ''))
   const example = fields.get(field)
@@ -46,32 +49,34 @@ const negatedWord = /^!=?"?(?<text>[\p{L}\p{N}][^"]*)"?$/u
 const wordWithInnerWildcard = /^[^*/]+\*[^*/]+$/
 
 /** Returns the word itself if there is no better guess. */
-function guessIntendedTerm(given: WordCase): string {
-  const { word } = given
+function guessIntendedTerm(wordCase: WordCase): string {
+  const { word } = wordCase
   if (word === 'poison') return 'is:poison'
-  const truthTest = toTruthTest(given)
+  const truthTest = toTruthTest(wordCase)
   if (truthTest !== undefined) return truthTest
-  const excluded = negatedWord.exec(word)?.groups?.text
-  if (excluded !== undefined) return `-${excluded}`
-  const stripped = word.replaceAll(decoration, '')
-  const bare = /["']/.test(stripped) ? word : stripped
-  return wordWithInnerWildcard.test(bare) ? `value:*${bare}*` : bare
+  const excludedText = negatedWord.exec(word)?.groups?.text
+  if (excludedText !== undefined) return `-${excludedText}`
+  const strippedWord = word.replaceAll(decoration, '')
+  // If quotes remain inside, the outer ones were probably part of the word too.
+  const bareWord = /["']/.test(strippedWord) ? word : strippedWord
+  return wordWithInnerWildcard.test(bareWord) ? `value:*${bareWord}*` : bareWord
 }
 
-function diagnoseNoMatch(given: WordCase): TermDiagnosis {
-  const { word, recordNoun, query } = given
+function diagnoseNoMatch(wordCase: WordCase): TermDiagnosis {
+  const { word, recordNoun, query } = wordCase
   const summary = `No ${recordNoun} contains the text “${word}”.${query.settings.caseSensitive ? ' Match case is on.' : ''}`
-  const replacement = guessIntendedTerm(given)
-  const correction = replacement === word || replacement === '' ? undefined : replaceWord(given, replacement)
+  const replacement = guessIntendedTerm(wordCase)
+  const correction = replacement === word || replacement === '' ? undefined : replaceWord(wordCase, replacement)
   return { summary, correction, isSuspicious: correction !== undefined }
 }
 
-function diagnoseAllMatch(given: WordCase): TermDiagnosis {
-  const { word, recordNoun, fields } = given
+function diagnoseAllMatch(wordCase: WordCase): TermDiagnosis {
+  const { word, recordNoun, fields } = wordCase
   const summary = `Every ${recordNoun} contains the text “${word}”`
+  // Words are searched in field names too, so a word that is part of one matches every record.
   const field = fields.has(word) ? word : [...fields.keys()].find(name => name.toLowerCase().includes(word.toLowerCase()))
-  if (field === undefined || given.isInText) return { summary: `${summary}.`, isSuspicious: false }
-  const condition = toTruthTest(given)
-  const correction = condition === undefined ? undefined : replaceWord(given, condition)
+  if (field === undefined || wordCase.isInText) return { summary: `${summary}.`, isSuspicious: false }
+  const condition = toTruthTest(wordCase)
+  const correction = condition === undefined ? undefined : replaceWord(wordCase, condition)
   return { summary: `${summary}, which is in the name of the field ${field}.`, correction, isSuspicious: true }
 }

@@ -1,3 +1,9 @@
+// Explains a search to the user, from what was observed during its scan (`watch`). The explanation has:
+// - the "terms" (words, patterns and conditions) in plain words, each with the share of records that it matches;
+// - hints about what was probably not intended, if possible with a corrected query.
+// Example: `status:PIAD total>100` → "status is PIAD" 0%, "total > 100" 40%, and the hint "… Did you mean status:PAID?".
+// A scan stops testing a record at the first term that rules it out, so the shares come from a sample to which every term is applied.
+// A sampled record's "weight" is the number of scanned records that it stands for.
 import { replaceField } from '../../shared/query/query-text.ts'
 import { formatField } from '../../shared/fields/record-field.ts'
 import type { FieldHint, QueryExplanation, QueryFix, QueryHint, TermShare } from '../../contract/views/search.ts'
@@ -22,6 +28,7 @@ export interface ExplanationSources extends ScanStage {
   readonly watch: QueryWatch
   /** Whether the filter is nothing but one query. */
   readonly isOnlyQuery: boolean
+  /** Problems with the fields that the filter names, such as a field that no record has. */
   readonly fieldHints: readonly FieldHint[]
   /** The fields of the first records, each with the JSON of one value. */
   readonly fields: ReadonlyMap<string, string>
@@ -36,56 +43,66 @@ interface DiagnosedTerm extends ListedTerm {
 const termHintsMax = 3
 
 /** Says how the queries of a filter were understood, and what was probably not intended. */
-export function explainQueries(given: ExplanationSources): QueryExplanation {
-  const { watch } = given
-  const fieldHints = given.fieldHints.filter(hint => !isPlainList(hint, watch.queries))
-  const sources = { ...given, fieldHints }
+export function explainQueries(allSources: ExplanationSources): QueryExplanation {
+  const { watch } = allSources
+  const fieldHints = allSources.fieldHints.filter(hint => !isPlainList(hint, watch.queries))
+  const sources = { ...allSources, fieldHints }
   const terms: TermShare[] = []
   const hints: QueryHint[] = []
   for (const query of watch.queries) {
-    const diagnosed = diagnoseTerms(query, sources)
-    const shares = diagnosed.map(term => toShare(term, query, sources))
+    const diagnosedTerms = diagnoseTerms(query, sources)
+    const shares = diagnosedTerms.map(term => toShare(term, query, sources))
     // All queries of a filter must match, so "and" joins them.
-    const [first] = shares
-    if (first !== undefined && terms.length > 0) shares[0] = { ...first, before: `and ${first.before}`.trim() }
+    const [firstShare] = shares
+    if (firstShare !== undefined && terms.length > 0) shares[0] = { ...firstShare, before: `and ${firstShare.before}`.trim() }
     terms.push(...shares)
     const syntaxHint = findSyntaxHint(query, sources.fields)
     if (syntaxHint !== undefined) hints.push(syntaxHint)
-    else hints.push(...listTermHints(query, diagnosed, sources).slice(0, termHintsMax))
+    else hints.push(...listTermHints(query, diagnosedTerms, sources).slice(0, termHintsMax))
   }
+  // In a query that was written in another language, the unknown fields are only a symptom.
   const isTranslated = hints.some(hint => hint.kind === 'syntax' && hint.fix !== null)
-  const aboutFields = fieldHints.filter(hint => !isTranslated || hint.kind !== 'missing')
-  return { terms, hints: [...aboutFields.map(hint => toQueryHint(hint, watch.queries)), ...hints] }
+  const relevantFieldHints = fieldHints.filter(hint => !isTranslated || hint.kind !== 'missing')
+  return { terms, hints: [...relevantFieldHints.map(hint => toQueryHint(hint, watch.queries)), ...hints] }
 }
 
 /** The counts of a filter's only term are exact, because no other term keeps records from it. */
 const isOnlyTerm = (query: WatchedQuery, { isOnlyQuery }: ExplanationSources): boolean => isOnlyQuery && query.terms.length === 1
 
+const isSampleEmpty = (watch: QueryWatch): boolean => watch.weight === 0
+
 function diagnoseTerms(query: WatchedQuery, sources: ExplanationSources): DiagnosedTerm[] {
   const { watch, fields, fieldHints } = sources
-  const listed = flattenQuery(query.root)
-  const names = listed.map(({ term }) => (term.kind === 'condition' ? formatField(term.field) : undefined))
+  const listedTerms = flattenQuery(query.root)
+  const fieldNames = listedTerms.map(({ term }) => (term.kind === 'condition' ? formatField(term.field) : undefined))
   const diagnose = ({ term, isNegated }: ListedTerm, watched: WatchedTerm, index: number) => {
-    const isKnown = watch.isComplete || (isOnlyTerm(query, sources) && !watched.hasMatched)
-    const recordNoun = isKnown ? 'scanned record' : 'sampled record'
-    const name = names[index] ?? ''
-    if (watch.weight === 0 || fieldHints.some(hint => hint.field === name)) return undefined
+    const holdsForAllRecords = watch.isComplete || (isOnlyTerm(query, sources) && !watched.hasMatched)
+    const recordNoun = holdsForAllRecords ? 'scanned record' : 'sampled record'
+    const fieldName = fieldNames[index] ?? ''
+    const hasFieldHint = fieldHints.some(hint => hint.field === fieldName)
+    if (isSampleEmpty(watch) || hasFieldHint) return undefined
     if (term.kind === 'word') return diagnoseWord({ ...term, watched, query, fields, recordNoun })
     if (term.kind !== 'condition')
       return watched.hasMatched ? undefined : { summary: `${formatTerm(term)} matches no ${recordNoun}.`, isSuspicious: false }
-    const otherNames = names.toSpliced(index, 1).filter(other => other !== undefined)
-    const isFieldRepeated = otherNames.some(other => name === other || name.startsWith(`${other}.`))
+    const otherFieldNames = fieldNames.toSpliced(index, 1).filter(other => other !== undefined)
+    const isFieldRepeated = otherFieldNames.some(other => fieldName === other || fieldName.startsWith(`${other}.`))
     return diagnoseCondition({ condition: term, watched, query, isNegated, isFieldRepeated, fields, recordNoun })
   }
-  return listed.map((one, index) => {
+  return listedTerms.map((listedTerm, index) => {
     const watched = query.terms[index] as WatchedTerm
-    return { ...one, watched, text: describeTerm(one.term, query.settings), diagnosis: diagnose(one, watched, index) }
+    return {
+      ...listedTerm,
+      watched,
+      text: describeTerm(listedTerm.term, query.settings),
+      diagnosis: diagnose(listedTerm, watched, index),
+    }
   })
 }
 
 const formatTerm = (term: Extract<Term, { kind: 'regex' | 'poison' }>): string =>
   term.kind === 'regex' ? `/${term.pattern}/` : 'is:poison'
 
+/** Computes the share of the scanned records that match a term, from 0 to 1. */
 function toShare(
   { before, after, text, watched, diagnosis }: DiagnosedTerm,
   query: WatchedQuery,
@@ -93,26 +110,27 @@ function toShare(
 ): TermShare {
   const { watch } = sources
   const note = diagnosis === undefined ? null : [diagnosis.summary, diagnosis.detail].filter(Boolean).join(' ')
-  if (watch.weight === 0) return { before, text, after, share: null, isEstimate: false, note }
+  if (isSampleEmpty(watch)) return { before, text, after, share: null, isEstimate: false, note }
   if (isOnlyTerm(query, sources))
     return { before, text, after, share: watched.scanMatches / watch.recordCount, isEstimate: false, note }
-  // The scan may have met a match or a mismatch that the sample lacks.
-  const oneRecord = 1 / watch.recordCount
-  const lowest = watched.hasMatched ? Math.max(1, watched.scanMatches) * oneRecord : 0
-  const highest = watched.hasFailed ? 1 - oneRecord : 1
+  // The scan may have seen a match or a mismatch that the sample lacks. The share is then not allowed to be exactly 0 or 1.
+  const shareOfOneRecord = 1 / watch.recordCount
+  const minShare = watched.hasMatched ? Math.max(1, watched.scanMatches) * shareOfOneRecord : 0
+  const maxShare = watched.hasFailed ? 1 - shareOfOneRecord : 1
   const sampledShare = watched.matchedWeight / watch.weight
-  const share = Math.min(Math.max(sampledShare, lowest), highest)
+  const share = Math.min(Math.max(sampledShare, minShare), maxShare)
   return { before, text, after, share, isEstimate: !watch.isComplete, note }
 }
 
+/** Returns the hints about suspicious terms. If there are none and the result is empty, explains why it is empty. */
 function listTermHints(query: WatchedQuery, terms: readonly DiagnosedTerm[], sources: ExplanationSources): QueryHint[] {
   const { watch, isDone, fieldHints } = sources
-  const suspicious = terms.flatMap(({ text, diagnosis }) => {
+  const suspiciousHints = terms.flatMap(({ text, diagnosis }) => {
     const isShown = diagnosis?.isSuspicious === true && (isDone || diagnosis.correction !== undefined)
     return isShown ? toTermHint(query, text, diagnosis) : []
   })
-  const isEmpty = isDone && watch.matchCount === 0
-  if (suspicious.length > 0 || !isEmpty) return suspicious
+  const isResultEmpty = isDone && watch.matchCount === 0
+  if (suspiciousHints.length > 0 || !isResultEmpty) return suspiciousHints
   const combination = diagnoseCombination(query)
   if (combination !== undefined) return [toTermHint(query, query.text, combination)]
   return fieldHints.some(hint => hint.kind === 'missing') ? [] : explainEmptyResult(query, terms, sources)
@@ -131,7 +149,10 @@ function explainEmptyResult(query: WatchedQuery, terms: readonly DiagnosedTerm[]
     })
 }
 
-/** `status:200,404` is a list beyond doubt if the field has few values, and 200 is one of them. */
+/**
+ * Whether a hint about an ambiguous operand can be dropped. `status:200,404` could be a list or the number 200404. It is certainly a list
+ * if the field has few distinct values, and 200 is one of them while 200404 is not.
+ */
 function isPlainList({ kind, field }: FieldHint, queries: readonly WatchedQuery[]): boolean {
   const isListOfValues = (query: WatchedQuery, { term }: ListedTerm, index: number) => {
     if (term.kind !== 'condition' || term.ambiguity === undefined || formatField(term.field) !== field) return false

@@ -1,7 +1,8 @@
+// Finds text in a search query that was probably written in another language (SQL, ksqlDB, jq, Lucene or JavaScript), and that our parser
+// has read as plain words or as a value. Such a piece of the query is an "excerpt". `translateQuery` rewrites the query if it can.
+// Example: `SELECT * FROM orders WHERE total > 100;` has excerpts such as `SELECT *`, and is translated to `total > 100`.
 import { parseQuery } from '../../shared/query/parse-query.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
-
-/** Finds text that was probably written in another query language, and that the parser has read as words or as a value. */
 
 export interface ForeignSyntax {
   readonly excerpt: string
@@ -20,12 +21,14 @@ const codeWords = [
   /[\p{L}\p{N}'")\]];$/u, // the end of a statement
   /\w->\w|^`.+`$/, // ksqlDB
 ]
-/** A word that is code between two others. */
+/** An operator such as `==`, `&&`, `|` or `=>`. It is code only if the query has other tokens too. */
 const operatorWord = /^(?:[!=]==?|=|<>|[<>]=?|[=!]?~=?|\|\|?|&&?|\/\/|=>|[%?*+/-]|\?\?)$/
 const sqlWord = /^(?:SELECT|WHERE|IS|IN|[IR]?LIKE|REGEXP|BETWEEN|CONTAINS|MATCHES|EXISTS|LIMIT|INTERVAL|EMIT)$/
+/** A keyword that starts a statement. */
 const leadingWord = /^(?:select|where|return|typeof)$/
+/** A keyword between a field and a value, as in `name contains Ada`. */
 const infixWord = /^(?:is|in|i?like|between|contains|matches|exists|startswith|endswith|eq|ne|[gl]te?)$/i
-/** Such as `email~amy`. Lucene's `word~1` has no operand. */
+/** Such as `email~amy`. Does not match Lucene's fuzzy search `word~1`. */
 const fieldWithOperator = /^(?<field>[\p{L}_][\p{L}\p{N}_.]*)[!~^$%*?|&+]+=?["'\p{L}]/u
 const logicWord = /^(?:and|or|not)$/
 /** An unquoted value with a call in it, or any value that ends a statement. */
@@ -46,8 +49,8 @@ export function findForeignSyntax(text: string): ForeignSyntax[] {
   const field = fieldAndValue.exec(text)?.groups?.field
   if (field !== undefined && tokens.every(token => token.kind === 'word') && !logicWord.test(field))
     return [{ excerpt: text, kind: 'pair', field }]
-  const found = tokens.flatMap((_token, index) => checkToken({ text, tokens }, index) ?? [])
-  return found.slice(0, excerptsMax)
+  const excerpts = tokens.flatMap((_token, index) => checkToken({ text, tokens }, index) ?? [])
+  return excerpts.slice(0, excerptsMax)
 }
 
 /** Returns the text from one token to another, inclusive. The indexes may be out of range. */
@@ -57,16 +60,17 @@ const sliceTokens = ({ text, tokens }: TokenizedQuery, first: number, last = fir
 const asCode = (excerpt: string): ForeignSyntax => ({ excerpt, kind: 'code' })
 
 function checkToken(query: TokenizedQuery, index: number): ForeignSyntax | undefined {
-  const written = sliceTokens(query, index)
+  const tokenText = sliceTokens(query, index)
   switch (query.tokens[index]?.kind) {
     case 'field':
-      // Lucene's `_exists_:name`.
-      return written === '_exists_' ? asCode(sliceTokens(query, index, index + 2)) : undefined
+      // Lucene's `_exists_:name` is three tokens: the field, the colon and the name.
+      return tokenText === '_exists_' ? asCode(sliceTokens(query, index, index + 2)) : undefined
     case 'value':
-      if (written === '~' || written === '{') return asCode(sliceTokens(query, index - 2, index + 1))
-      return codeValue.test(written) ? asCode(written) : undefined
+      // The start of a foreign operand, as in `name =~ x` or `total:{1 TO 5}`. The excerpt includes the field, its operator and the next token.
+      if (tokenText === '~' || tokenText === '{') return asCode(sliceTokens(query, index - 2, index + 1))
+      return codeValue.test(tokenText) ? asCode(tokenText) : undefined
     case 'word':
-      return literalWord.test(written) ? undefined : (checkWordAlone(written) ?? checkWordInContext(query, index))
+      return literalWord.test(tokenText) ? undefined : (checkWordAlone(tokenText) ?? checkWordInContext(query, index))
     default:
       return undefined
   }
@@ -95,12 +99,13 @@ function checkWordInContext(query: TokenizedQuery, index: number): ForeignSyntax
   return undefined
 }
 
-const path = String.raw`(?<path>[\p{L}\p{N}_.@[\]]+)`
-const text = String.raw`(?<quote>["'])(?<text>[^"'\\]+)\k<quote>`
-const method = '(?<method>contains|includes|startswith|endswith)'
+// These patterns match calls such as `name.includes("a")`, `.name | contains("a")` and `name contains "a"`.
+const pathPattern = String.raw`(?<path>[\p{L}\p{N}_.@[\]]+)`
+const quotedTextPattern = String.raw`(?<quote>["'])(?<text>[^"'\\]+)\k<quote>`
+const methodPattern = '(?<method>contains|includes|startswith|endswith)'
 const textMethods = [
-  new RegExp(String.raw`${path}(?:\.|\s*\|\s*)${method}\(${text}\)`, 'giu'),
-  new RegExp(String.raw`${path}\s+${method}\s+${text}`, 'giu'),
+  new RegExp(String.raw`${pathPattern}(?:\.|\s*\|\s*)${methodPattern}\(${quotedTextPattern}\)`, 'giu'),
+  new RegExp(String.raw`${pathPattern}\s+${methodPattern}\s+${quotedTextPattern}`, 'giu'),
 ]
 
 /** A replacer for `textMethods`. Its last argument holds the named groups. */
@@ -137,6 +142,7 @@ const rewrites: readonly ((query: string) => string)[] = [
     ),
   // `a.startsWith("b")` → `a:b*`
   query => textMethods.reduce((result, pattern) => result.replaceAll(pattern, toWildcardCondition), query),
+  // `a and b` → `a AND b`
   query => uppercaseWords(query, /^(?:is|and|or|not)$/),
 ]
 
@@ -158,6 +164,7 @@ const isJavaScript = (query: string): boolean =>
 /** Returns the query in our language, or undefined if some of it would still be misread. */
 export function translateQuery(query: string): string | undefined {
   const translated = rewrites.reduce((result, rewrite) => rewrite(result), query)
+  // Two plain words always look like a `pair`, so that kind does not count as foreign here.
   const isUnderstood = parseQuery(translated).error === null && findForeignSyntax(translated).every(it => it.kind === 'pair')
   if (isUnderstood && translated !== query) return translated
   const expression = query.replace(/^return\s+/, '').replace(/;$/, '')

@@ -2,6 +2,7 @@ import type { Condition, QueryNode } from '../../shared/query/query-node.ts'
 
 /** The smallest part of a query for which the share of matching records is shown. */
 export type Term =
+  /** `isInText` is true if the word is next to another word. */
   | { readonly kind: 'word'; readonly word: string; readonly isInText: boolean }
   | Extract<QueryNode, { kind: 'regex' | 'poison' }>
   | Condition
@@ -14,12 +15,15 @@ export interface ListedTerm {
   readonly after: string
 }
 
-/** Lists the terms from left to right, with explicit operators and parentheses between them. */
+/**
+ * Lists the terms from left to right, with explicit operators and parentheses between them. For `a -(b OR c)`, these are `a`, then `b`
+ * with `and not (` before it, then `c` with `or` before it and `)` after it.
+ */
 export function flattenQuery(node: QueryNode, isNegated = false): ListedTerm[] {
   switch (node.kind) {
     case 'not': {
       const terms = flattenQuery(node.child, !isNegated)
-      return enclose(terms.length > 1 ? enclose(terms, '(', ')') : terms, 'not', '')
+      return prependOperator('not', terms.length > 1 ? parenthesize(terms) : terms)
     }
     case 'words':
       return node.words.map((word, index) => ({
@@ -34,16 +38,18 @@ export function flattenQuery(node: QueryNode, isNegated = false): ListedTerm[] {
         const terms = flattenQuery(child, isNegated)
         const childOperator = child.kind === 'words' ? 'and' : child.kind
         const needsParentheses = terms.length > 1 && childOperator !== 'not' && childOperator !== node.kind
-        return enclose(needsParentheses ? enclose(terms, '(', ')') : terms, index === 0 ? '' : node.kind, '')
+        const childTerms = needsParentheses ? parenthesize(terms) : terms
+        return index === 0 ? childTerms : prependOperator(node.kind, childTerms)
       })
     default:
       return [{ term: node, isNegated, before: '', after: '' }]
   }
 }
 
-const enclose = (terms: readonly ListedTerm[], before: string, after: string): ListedTerm[] =>
-  terms.map((listed, index) => ({
-    ...listed,
-    before: index === 0 ? `${before} ${listed.before}`.trim() : listed.before,
-    after: index === terms.length - 1 ? listed.after + after : listed.after,
-  }))
+const prependOperator = (operator: string, terms: readonly ListedTerm[]): ListedTerm[] =>
+  terms.map((listed, index) => (index === 0 ? { ...listed, before: `${operator} ${listed.before}`.trim() } : listed))
+
+const parenthesize = (terms: readonly ListedTerm[]): ListedTerm[] =>
+  prependOperator('(', terms).map((listed, index) =>
+    index === terms.length - 1 ? { ...listed, after: `${listed.after})` } : listed,
+  )

@@ -1,3 +1,5 @@
+// Summarizes the values that one field had in a sample of the searched records, for hints such as "Its sampled values are NEW and PAID."
+// A "token" is a value as JSON, so a string still has its quotes. `texts` has the same values as plain text.
 import { editDistance } from '../../../broker-core/kafka/base/closest-name.ts'
 import type { ValueTest } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
@@ -12,6 +14,8 @@ import { formatLocalTime } from './describe-term.ts'
 const enumValuesMax = 60
 const listedMax = 6
 const exampleCharsMax = 60
+/** A typing mistake changes at most this share of a value's characters. */
+const typoShareMax = 0.35
 
 /** The values that a field had in the sample. */
 export class SampledValues {
@@ -30,24 +34,29 @@ export class SampledValues {
     this.#settings = settings
     this.texts = this.#tokens.filter(token => token !== 'null').map(toText)
     this.kind = findKind(this.texts, field)
-    this.isEnum = counts.size <= enumValuesMax && (2 * counts.size <= total || total <= listedMax)
+    const areValuesRepeated = 2 * counts.size <= total
+    const isTinySample = total <= listedMax
+    this.isEnum = counts.size <= enumValuesMax && (areValuesRepeated || isTinySample)
   }
 
   someMatch(test: ValueTest): boolean {
     return this.#tokens.some(compileValueTest(test, this.#field, this.#settings))
   }
 
-  /** Finds the value that differs only in case, or by a typing mistake. Other digits are another id, not a mistake. */
+  /** Finds the value that differs only in case, or by a typing mistake. Digits must be equal: ORD-2 is not a misspelt ORD-1. */
   findSimilar(typed: string): string | undefined {
     const lowercase = typed.toLowerCase()
     const isPlain = typed.length <= exampleCharsMax && /^[\p{L}\p{N} _.-]+$/u.test(typed)
-    const sameLetters = this.texts.find(text => text.toLowerCase() === lowercase)
-    if (sameLetters !== undefined || !this.isEnum || !isPlain) return sameLetters
-    const distanceMax = Math.round(0.35 * typed.length)
+    const equalIgnoringCase = this.texts.find(text => text.toLowerCase() === lowercase)
+    if (equalIgnoringCase !== undefined) return equalIgnoringCase
+    if (!this.isEnum || !isPlain) return undefined
+    // A longer form of a value counts too, such as WARNING for WARN.
+    const isShortFormOfTyped = (text: string) => text.length > 2 && lowercase.startsWith(text.toLowerCase())
+    const distanceMax = Math.round(typoShareMax * typed.length)
     const candidates = this.texts
       .filter(text => text.length <= exampleCharsMax && keepDigits(text) === keepDigits(typed))
       .map(text => ({ text, distance: editDistance(lowercase, text.toLowerCase()) }))
-      .filter(({ text, distance }) => distance <= distanceMax || (text.length > 2 && lowercase.startsWith(text.toLowerCase())))
+      .filter(({ text, distance }) => distance <= distanceMax || isShortFormOfTyped(text))
     return candidates.sort((a, b) => a.distance - b.distance)[0]?.text
   }
 

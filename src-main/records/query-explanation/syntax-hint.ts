@@ -1,3 +1,5 @@
+// Builds the hint for a search query that looks like SQL, jq or JavaScript. An "excerpt" is a piece of the query that looks that way.
+// Example: `status PAID` → "“status” was searched as a word, not as a field. Did you mean status:PAID?"
 import { normalizeField } from '../../shared/query/query-text.ts'
 import type { QueryHint } from '../../contract/views/search.ts'
 import { type ForeignSyntax, translateQuery } from './foreign-syntax.ts'
@@ -9,15 +11,18 @@ const generalAdvice = 'Write conditions such as status:PAID total>100, or JavaSc
 /** Returns a hint about text that looks like another language, unless the records show that it was meant as text. */
 export function findSyntaxHint(query: WatchedQuery, fields: ReadonlyMap<string, string>): QueryHint | undefined {
   const { excerpts, text, terms, root } = query
-  const foundWords = flattenQuery(root).flatMap(({ term }, index) =>
+  const matchedWords = flattenQuery(root).flatMap(({ term }, index) =>
     term.kind === 'word' && terms[index]?.hasMatched === true ? term.word : [],
   )
+  // A `pair` is a field and a value without a colon. Its first word is only pointless if every record contains it.
+  const isFirstTermInAllRecords = terms[0]?.hasFailed === false
   const suspects = excerpts
-    .filter(({ syntax, asText }) => !asText.hasMatched && !foundWords.includes(syntax.excerpt))
+    // An excerpt that occurs in a record was meant as text.
+    .filter(({ syntax, asText }) => !asText.hasMatched && !matchedWords.includes(syntax.excerpt))
     .map(({ syntax }) => syntax)
+    // An excerpt that seems to name a field is only suspicious if the records have that field.
     .filter(({ field }) => field === undefined || fields.has(normalizeField(field)))
-    // As a word, a field's name is useless only if every record contains it.
-    .filter(({ kind }) => kind !== 'pair' || terms[0]?.hasFailed === false)
+    .filter(({ kind }) => kind !== 'pair' || isFirstTermInAllRecords)
   const syntax = suspects.find(it => it.kind === 'code') ?? suspects[0]
   if (syntax === undefined) return undefined
   const summary = describeSyntax(syntax)
@@ -35,8 +40,8 @@ function describeSyntax({ kind, excerpt }: ForeignSyntax): string {
     case 'operator':
       return `“${firstWord}” was searched as a word. Between words, operators are uppercase.`
     case 'code': {
-      const isCut = /\([^)]*$/.test(excerpt)
-      return `“${excerpt}${isCut ? ' …' : ''}” looks like SQL, jq or JavaScript, but has no special meaning here.`
+      const hasUnclosedParenthesis = /\([^)]*$/.test(excerpt)
+      return `“${excerpt}${hasUnclosedParenthesis ? ' …' : ''}” looks like SQL, jq or JavaScript, but has no special meaning here.`
     }
   }
 }

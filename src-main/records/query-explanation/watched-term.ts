@@ -1,3 +1,6 @@
+// Records how one term of a search query, such as `status:PAID`, has fared, so that the result can be explained.
+// The scan applies a term only to records that no other term has ruled out. So `sample` also applies it to a sample of all records,
+// where each record has a "weight": the number of scanned records that it stands for.
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { JsonToken } from '../../formats/json/json-path.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -13,7 +16,7 @@ const elementsMax = 20
 export class WatchedTerm {
   /** The term's filter, which also notes its results. */
   readonly filter: RecordFilter
-  /** In the scan, a term is not applied to the records that another one has ruled out. */
+  /** The matches in the scan itself. A lower bound, unless this is the only term. */
   scanMatches = 0
   hasMatched = false
   /** Whether a record did not match. */
@@ -26,17 +29,18 @@ export class WatchedTerm {
   lacksField = false
   #sampleCount = 0
   readonly #matches: RecordFilter['matches']
-  readonly #read: JsonReader | undefined
+  /** Reads the values of a condition's field. Undefined for other terms. */
+  readonly #readField: JsonReader | undefined
 
   constructor(filter: RecordFilter, read?: JsonReader) {
     const { matches } = filter
     this.#matches = matches
-    this.#read = read
+    this.#readField = read
     this.filter = {
       ...filter,
       matches: (partition, record) => {
         const isMatch = matches(partition, record)
-        this.#note(isMatch)
+        this.#noteResult(isMatch)
         if (isMatch) this.scanMatches += 1
         return isMatch
       },
@@ -46,25 +50,26 @@ export class WatchedTerm {
   sample(partition: number, record: LogRecord, weight: number): void {
     try {
       const isMatch = this.#matches(partition, record)
-      this.#note(isMatch)
+      this.#noteResult(isMatch)
       if (isMatch) this.matchedWeight += weight
       this.#sampleCount += 1
-      const isExplained = this.hasMatched && this.hasFailed && this.#sampleCount > valuesMax
-      if (this.#read !== undefined && !isExplained) this.#addValues(this.#read(partition, record))
+      // The values are mostly needed to explain a term that matches nothing or everything, so collecting them stops early for others.
+      const hasEnoughValues = this.hasMatched && this.hasFailed && this.#sampleCount > valuesMax
+      if (this.#readField !== undefined && !hasEnoughValues) this.#addValues(this.#readField(partition, record))
     } catch (error) {
       // The scan itself reports records that cannot be decoded.
       if (!(error instanceof DecodeError)) throw error
     }
   }
 
-  #note(isMatch: boolean): void {
+  #noteResult(isMatch: boolean): void {
     if (isMatch) this.hasMatched = true
     else this.hasFailed = true
   }
 
-  #addValues(found: readonly JsonToken[]): void {
-    if (found.length === 0) this.lacksField = true
-    for (const token of found.slice(0, elementsMax)) {
+  #addValues(tokens: readonly JsonToken[]): void {
+    if (tokens.length === 0) this.lacksField = true
+    for (const token of tokens.slice(0, elementsMax)) {
       const isArray = typeof token === 'string' && token.startsWith('[')
       const values = isArray ? listElements(token).slice(0, elementsMax) : [token]
       for (const value of values) this.#addValue(shorten(value))

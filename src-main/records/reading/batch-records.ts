@@ -28,17 +28,18 @@ export interface BatchReadOptions {
  * Yields the records of a batch in groups. If the batch is damaged or can't be decompressed, a single record with `damage` represents all
  * missing records.
  */
-export function* recordsOfBatch(batch: AnswerBatch, reading: BatchReadOptions): Generator<LogRecord[]> {
-  if (isDamaged(batch)) return yield [damagedRecord(batch)]
-  let next = Math.max(reading.from, batch.header.baseOffset)
+export function* recordsOfBatch(batch: AnswerBatch, options: BatchReadOptions): Generator<LogRecord[]> {
+  if (isDamaged(batch)) return yield [createDamagePlaceholder(batch)]
+  let next = Math.max(options.from, batch.header.baseOffset)
   try {
-    const open = openBatch(batch, reading)
-    for (let records = open(next); records.length > 0; records = open(next)) {
+    // `next` is the first offset that has not been yielded. If reading fails, the damage starts there.
+    const readGroup = openBatch(batch, options)
+    for (let records = readGroup(next); records.length > 0; records = readGroup(next)) {
       next = (records.at(-1) as LogRecord).offset + 1
       yield records
     }
   } catch (error) {
-    yield [damagedRecord(toDamagedBatch(batch, next, error))]
+    yield [createDamagePlaceholder(toDamagedBatch(batch, next, error))]
   }
 }
 
@@ -50,7 +51,7 @@ function toDamagedBatch({ lastOffset, bytes }: FetchedBatch, firstOffset: number
   throw error
 }
 
-const damagedRecord = ({ firstOffset, lastOffset, damage, bytes }: DamagedBatch): LogRecord => ({
+const createDamagePlaceholder = ({ firstOffset, lastOffset, damage, bytes }: DamagedBatch): LogRecord => ({
   offset: firstOffset,
   timestampMs: -1,
   timestampType: 'none',
@@ -62,7 +63,7 @@ const damagedRecord = ({ firstOffset, lastOffset, damage, bytes }: DamagedBatch)
   damage: { lastOffset, reason: damage },
 })
 
-const batchOrigin = ({ header, bytes }: FetchedBatch): BatchOrigin => ({
+const readBatchOrigin = ({ header, bytes }: FetchedBatch): BatchOrigin => ({
   baseOffset: header.baseOffset,
   leaderEpoch: header.leaderEpoch,
   producerId: header.producerId,
@@ -71,6 +72,7 @@ const batchOrigin = ({ header, bytes }: FetchedBatch): BatchOrigin => ({
   compression: batchCompression(bytes, 0) ?? 'unknown',
 })
 
+/** What all records of a batch have in common. */
 export interface BatchFacts {
   readonly timestampType: 'append' | 'create'
   readonly transaction: LogRecord['transaction']
@@ -87,21 +89,22 @@ function openBatch(
   const isControl = batchIsControl(bytes, 0)
   const isAppendTime = batchIsLogAppendTime(bytes, 0)
   const transaction = !isControl && (outcome === 'aborted' || outcome === 'open') ? outcome : null
-  const info: BatchFacts = {
+  const batchInfo: BatchFacts = {
     timestampType: isAppendTime ? 'append' : 'create',
     transaction,
     isControl,
-    origin: batchOrigin(batch),
+    origin: readBatchOrigin(batch),
   }
   const cursor = openRecords(bytes, 0, compression)
-  const isSelected = select?.(cursor, info)
+  const isSelected = select?.(cursor, batchInfo)
   return from => {
     const records: LogRecord[] = []
     while (records.length < atOnce && cursor.next()) {
       const offset = header.baseOffset + cursor.offsetDelta
       if (offset < from) continue
       const timestampMs = isAppendTime ? header.maxTimestampMs : header.baseTimestampMs + cursor.timestampDelta
-      if (isSelected === undefined || isSelected(offset, timestampMs)) records.push(logRecord(cursor, offset, timestampMs, info))
+      if (isSelected === undefined || isSelected(offset, timestampMs))
+        records.push(readLogRecord(cursor, offset, timestampMs, batchInfo))
     }
     return records
   }
@@ -109,22 +112,22 @@ function openBatch(
 
 const noHeaders: LogRecord['headers'] = []
 
-function logRecord(cursor: RecordCursor, offset: number, timestampMs: number, info: BatchFacts): LogRecord {
+function readLogRecord(cursor: RecordCursor, offset: number, timestampMs: number, batchInfo: BatchFacts): LogRecord {
   const key = cursor.key()
   return {
     offset,
     timestampMs,
-    timestampType: timestampMs < 0 ? 'none' : info.timestampType,
+    timestampType: timestampMs < 0 ? 'none' : batchInfo.timestampType,
     key,
     value: cursor.value(),
     headers: cursor.headerCount === 0 ? noHeaders : cursor.headers().map(header => ({ name: header.key, value: header.value })),
-    transaction: info.transaction,
-    control: info.isControl ? controlName(key) : null,
-    batch: info.origin,
+    transaction: batchInfo.transaction,
+    control: batchInfo.isControl ? readControlType(key) : null,
+    batch: batchInfo.origin,
   }
 }
 
-function controlName(key: Uint8Array | null): LogRecord['control'] {
+function readControlType(key: Uint8Array | null): LogRecord['control'] {
   const type = controlTypeOf(key)
   if (type === controlTypes.commit) return 'commit'
   return type === controlTypes.abort ? 'abort' : 'other'
@@ -146,8 +149,8 @@ export function createDamageCount(): DamageCount {
     add(partition, record) {
       partitions.add(partition)
       const offsets = endOf(record) - record.offset
-      const first = summary?.first ?? `partition ${partition}, ${formatOffsets(record)}: ${record.damage?.reason}`
-      summary = { batches: (summary?.batches ?? 0) + 1, offsets: (summary?.offsets ?? 0) + offsets, first }
+      const firstProblem = summary?.first ?? `partition ${partition}, ${formatOffsets(record)}: ${record.damage?.reason}`
+      summary = { batches: (summary?.batches ?? 0) + 1, offsets: (summary?.offsets ?? 0) + offsets, first: firstProblem }
     },
     summary: () => summary,
     gaps: () =>

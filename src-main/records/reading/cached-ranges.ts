@@ -1,3 +1,7 @@
+// Lets a scan read offset ranges through the scan cache, so that a second search of a topic does not fetch the same batches again.
+// The scan runs in a worker, and the cache is in the main process. A "span" is a run of consecutive cached batches of one partition.
+// Example: offsets 0 to 999 are requested, and 0 to 599 are cached → those are passed on first, and only 600 to 999 are fetched and stored.
+// A range tracks its own progress: `next` is the next offset to request, and `done` the offset up to which the batches have been handled.
 import { orCancelled } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -26,13 +30,16 @@ export function findCachedRanges(client: KafkaClient, topic: string): CachedRang
 interface CachedReading {
   readonly reading: RangeReading
   /** The id of the cached log of each partition that uses the cache. */
-  readonly ids: ReadonlyMap<number, number>
+  readonly logIds: ReadonlyMap<number, number>
   readonly fetchRanges: FetchRanges
 }
 
 const isUnfinished = ({ next, to }: ReadRange): boolean => next < to
 
-/** Reads ranges from the cache of a page, and fetches and stores the parts that it lacks. */
+/** The cache has no log with this id, so it reports the whole range as missing. */
+const uncachedLogId = -1
+
+/** Reads ranges from the cache, and fetches and stores the parts that it lacks. */
 class CachedRanges {
   readonly topic: string
   readonly #cache: RemoteCache
@@ -45,79 +52,81 @@ class CachedRanges {
   }
 
   /**
-   * Has the same effect as `fetchRanges`. The cache may hold batches after the last stable offset, so it is used only for partitions that
-   * are `bounded`: their ranges end where the isolation level allows.
+   * Has the same effect as `fetchRanges`. The cache may hold batches after the last stable offset, so it is used only for partitions whose
+   * ranges already end where the isolation level allows (`isBounded`).
    */
-  async read(reading: RangeReading, bounded: (partition: number) => boolean, fetchRanges: FetchRanges): Promise<void> {
+  async read(reading: RangeReading, isBounded: (partition: number) => boolean, fetchRanges: FetchRanges): Promise<void> {
     const partitions = reading.ranges.filter(isUnfinished).map(it => it.partition)
-    const ids = await this.#logs.verify(partitions.filter(bounded), reading)
-    if (ids.size === 0) return await fetchRanges(reading)
-    const context = { reading, ids, fetchRanges }
+    const logIds = await this.#logs.verify(partitions.filter(isBounded), reading)
+    if (logIds.size === 0) return await fetchRanges(reading)
+    const context = { reading, logIds, fetchRanges }
     while (reading.ranges.some(isUnfinished)) {
-      const missing = await this.#readCached(context)
-      if (missing === undefined) return
-      const continues = await this.#fetchMissing(context, missing)
+      const missingRanges = await this.#readCached(context)
+      if (missingRanges === undefined) return
+      const continues = await this.#fetchMissing(context, missingRanges)
       if (!continues) return
     }
   }
 
   /** Continues until no range has its next offset in the cache. Returns the parts to fetch, or undefined if `onChunk` ended the reading. */
-  async #readCached({ reading, ids }: CachedReading): Promise<ReadRange[] | undefined> {
-    const missing: ReadRange[] = []
+  async #readCached({ reading, logIds }: CachedReading): Promise<ReadRange[] | undefined> {
+    const missingRanges: ReadRange[] = []
     const lookUp = (ranges: readonly ReadRange[]): Promise<CacheResult[]> => {
-      const requests = ranges.map(({ partition, next, to }) => ({ id: ids.get(partition) ?? -1, from: next, to }))
+      const requests = ranges.map(({ partition, next, to }) => ({ id: logIds.get(partition) ?? uncachedLogId, from: next, to }))
       return requests.length === 0 ? Promise.resolve([]) : this.#cache.call('read', requests)
     }
-    let unfinished = reading.ranges.filter(isUnfinished)
-    let pending = lookUp(unfinished)
-    while (unfinished.length > 0) {
-      const results = await orCancelled(pending, reading.signal)
-      const steps = []
-      const remaining: ReadRange[] = []
-      for (const [index, range] of unfinished.entries()) {
+    let unfinishedRanges = reading.ranges.filter(isUnfinished)
+    let pendingLookup = lookUp(unfinishedRanges)
+    while (unfinishedRanges.length > 0) {
+      const results = await orCancelled(pendingLookup, reading.signal)
+      // The ranges advance now, so that the next lookup can start. They count as done only after `onChunk` has handled their batches.
+      const cachedChunks = []
+      const stillCachedRanges: ReadRange[] = []
+      for (const [index, range] of unfinishedRanges.entries()) {
+        // `missingTo` is set if the cache lacks the offsets that follow the spans, up to that offset.
         const { spans, missingTo } = results[index] as CacheResult
-        if (missingTo !== undefined) missing.push(limitRange(range, missingTo))
+        if (missingTo !== undefined) missingRanges.push(limitRange(range, missingTo))
         if (spans.length > 0) {
           const chunk = advance(range, spans)
-          steps.push({ range, chunk, done: range.next })
+          cachedChunks.push({ range, chunk, done: range.next })
         }
-        if (missingTo === undefined && isUnfinished(range)) remaining.push(range)
+        if (missingTo === undefined && isUnfinished(range)) stillCachedRanges.push(range)
       }
-      unfinished = remaining
+      unfinishedRanges = stillCachedRanges
       // The main process prepares the next batches while these are searched.
-      pending = lookUp(unfinished)
-      pending.catch(() => undefined)
-      for (const { range, chunk, done } of steps) {
+      pendingLookup = lookUp(unfinishedRanges)
+      pendingLookup.catch(() => undefined)
+      for (const { range, chunk, done } of cachedChunks) {
         if (!(await reading.onChunk(chunk))) return undefined
         range.done = done
       }
     }
-    return missing
+    return missingRanges
   }
 
   /** Returns false if `onChunk` ended the reading. */
-  async #fetchMissing({ reading, ids, fetchRanges }: CachedReading, missing: readonly ReadRange[]): Promise<boolean> {
-    const state = { continues: true, written: Promise.resolve() }
+  async #fetchMissing({ reading, logIds, fetchRanges }: CachedReading, missingRanges: readonly ReadRange[]): Promise<boolean> {
+    const state = { continues: true, lastWrite: Promise.resolve() }
     const onChunk = async (chunk: FetchedChunk): Promise<boolean> => {
-      const id = ids.get(chunk.partition)
-      const span = id === undefined ? undefined : toSpan(chunk)
-      if (id !== undefined && span !== undefined) {
+      const logId = logIds.get(chunk.partition)
+      const span = logId === undefined ? undefined : toSpan(chunk)
+      if (logId !== undefined && span !== undefined) {
         // At most one write is in flight, so that messages to a busy main process don't pile up.
-        await orCancelled(state.written, reading.signal)
-        state.written = this.#cache.call('write', id, span)
-        state.written.catch(() => undefined)
+        await orCancelled(state.lastWrite, reading.signal)
+        state.lastWrite = this.#cache.call('write', logId, span)
+        state.lastWrite.catch(() => undefined)
       }
       const continues = await reading.onChunk(chunk)
       state.continues &&= continues
       return continues
     }
     try {
-      await fetchRanges({ ...reading, ranges: missing, onChunk })
+      await fetchRanges({ ...reading, ranges: missingRanges, onChunk })
     } catch (error) {
       if (!(error instanceof KafkaClientError) || reading.signal.aborted) throw error
-      // Without the cache, the healthy partitions would have been read to their ends by now.
-      const failed = new Set(missing.filter(it => it.done < it.to).map(it => it.partition))
-      await fetchRanges({ ...reading, ranges: reading.ranges.filter(it => !failed.has(it.partition)) })
+      // A scan without the cache reads all healthy partitions to their ends before it reports a failed one. Do the same here.
+      const failedPartitions = new Set(missingRanges.filter(it => it.done < it.to).map(it => it.partition))
+      await fetchRanges({ ...reading, ranges: reading.ranges.filter(it => !failedPartitions.has(it.partition)) })
       throw error
     }
     return state.continues
@@ -142,7 +151,7 @@ const limitRange = (range: ReadRange, to: number): ReadRange => ({
   },
 })
 
-/** Moves the range forward by the spans, and returns their batches. */
+/** Sets `range.next` to the end of the spans, and returns their batches as a chunk for which no bytes were fetched. */
 function advance(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedChunk {
   const { partition, next: from, to } = range
   const batches: FetchedBatch[] = []
@@ -157,14 +166,20 @@ function advance(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedCh
   return { partition, from, to, batches, bytes: 0 }
 }
 
+/** Whether a batch is intact, and not part of a transaction whose outcome is still open or unknown. */
 const isFinal = (batch: AnswerBatch): batch is FetchedBatch =>
   !isDamaged(batch) && batch.outcome !== 'open' && batch.outcome !== 'unknown'
 
 /** Returns the batches before the first one that may look different when it is fetched again. */
 function toSpan({ from, batches }: FetchedChunk): CachedBatchSpan | undefined {
-  const end = batches.findIndex(batch => !isFinal(batch))
-  const final = batches.slice(0, end === -1 ? undefined : end).filter(isFinal)
-  const last = final.at(-1)
-  if (last === undefined) return undefined
-  return { from, to: last.lastOffset + 1, bytes: Buffer.concat(final.map(it => it.bytes)), outcomes: final.map(it => it.outcome) }
+  const firstNonFinalIndex = batches.findIndex(batch => !isFinal(batch))
+  const finalBatches = batches.slice(0, firstNonFinalIndex === -1 ? undefined : firstNonFinalIndex).filter(isFinal)
+  const lastBatch = finalBatches.at(-1)
+  if (lastBatch === undefined) return undefined
+  return {
+    from,
+    to: lastBatch.lastOffset + 1,
+    bytes: Buffer.concat(finalBatches.map(it => it.bytes)),
+    outcomes: finalBatches.map(it => it.outcome),
+  }
 }

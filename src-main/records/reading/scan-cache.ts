@@ -1,3 +1,8 @@
+// Caches the record batches that searches have fetched, so that the next search of the same topic need not fetch them again.
+// - A "page" is a topic's page in the UI. It "holds" the topic's cache for as long as it is open.
+// - A "scan" is one search or statistics run. It takes a "lease" on the cache, through which it reads and writes.
+// - A "log" is the cache of one partition. Its entries are "spans": runs of adjacent batches.
+// Example: the spans 0–500 and 800–900 are cached → a read from 0 returns the first, and a read from 500 returns `missingTo: 800`.
 import type { TransactionOutcome } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { batchBaseOffset, batchHeaderBytes, batchLastOffset } from '../../../broker-core/kafka/records/batch-header.ts'
 import { batchStarts } from '../../../broker-core/kafka/records/batch-iterator.ts'
@@ -79,20 +84,26 @@ interface CachedTopic {
   readonly connection: string
   readonly byPartition: Map<number, CachedLog>
   readonly byId: Map<number, CachedLog>
+  /** The number of open pages that hold the topic. */
   holders: number
   isEnabled: boolean
 }
 
 const cacheBytesMax = 268_435_456
-/** A small range is served without copying much more than it needs. */
+/** Spans are kept small, so that a small range is served without copying much more than it needs. */
 const spanBytesMax = 262_144
+/** The limits of one call of `read`: for each partition, and in total. */
 const partitionReadBytesMax = 1_048_576
 const readBytesMax = 4_194_304
-/** A search and its statistics may both overflow the cache before either of them returns to a batch. */
+/** How many rounds an unused batch is kept. A search and its statistics may both overflow the cache before either needs a batch again. */
 const protectedRounds = 3
 
+const bytesPerOutcome = 8
+const spanOverheadBytes = 1_024
+
 /** Estimates the memory of a span. The fixed overhead also limits the number of entries. */
-const estimateBytes = ({ bytes, outcomes }: CachedBatchSpan): number => bytes.length + outcomes.length * 8 + 1_024
+const estimateBytes = ({ bytes, outcomes }: CachedBatchSpan): number =>
+  bytes.length + outcomes.length * bytesPerOutcome + spanOverheadBytes
 
 /**
  * Keeps the batches that the scans of open pages have fetched. It lives in the main process, so that workers can share it and can be
@@ -137,6 +148,7 @@ export class ScanCache {
   clear(connection: string): void {
     for (const topic of this.#topics.values()) {
       if (topic.connection !== connection) continue
+      // Disabling frees the batches. The topic may then be cached again.
       this.#disable(topic)
       topic.isEnabled = true
     }
@@ -147,11 +159,12 @@ export class ScanCache {
     const topic = this.#topics.get(toKey(owner))
     if (topic?.isEnabled !== true) return undefined
     let hasOverflowed = false
-    let unused: Entry[] | undefined
+    let unusedEntries: Entry[] | undefined
+    // Returns whether a new span fits, after evicting unused entries if necessary.
     const admit = (bytes: number): boolean => {
       if (this.#bytes + bytes > this.#bytesMax) {
-        unused ??= this.#listUnused()
-        this.#evict(unused, bytes)
+        unusedEntries ??= this.#listUnused()
+        this.#evict(unusedEntries, bytes)
       }
       const fits = this.#bytes + bytes <= this.#bytesMax
       hasOverflowed ||= !fits
@@ -173,10 +186,10 @@ export class ScanCache {
   }
 
   #open(topic: CachedTopic, version: LogVersion): OpenedLog {
-    const known = topic.byPartition.get(version.partition)
-    if (known?.topicId === version.topicId && known.leaderEpoch === version.leaderEpoch)
-      return { id: known.id, newest: known.entries.at(-1)?.newest }
-    this.#discard(topic, known)
+    const cachedLog = topic.byPartition.get(version.partition)
+    if (cachedLog?.topicId === version.topicId && cachedLog.leaderEpoch === version.leaderEpoch)
+      return { id: cachedLog.id, newest: cachedLog.entries.at(-1)?.newest }
+    this.#discard(topic, cachedLog)
     this.#lastId += 1
     const log = { ...version, id: this.#lastId, entries: [] }
     if (topic.isEnabled) {
@@ -194,22 +207,22 @@ export class ScanCache {
       const cachedFrom = entries[index]?.span.from ?? to
       if (cachedFrom > from) return { spans: [], missingTo: Math.min(cachedFrom, to) }
       const spans: CachedBatchSpan[] = []
-      const bytesEnd = Math.min(readBytesMax, totalBytes + partitionReadBytesMax)
-      for (let next = from; next < to && totalBytes < bytesEnd; index += 1) {
+      const totalBytesLimit = Math.min(readBytesMax, totalBytes + partitionReadBytesMax)
+      for (let nextOffset = from; nextOffset < to && totalBytes < totalBytesLimit; index += 1) {
         const entry = entries[index]
-        if (entry === undefined || entry.span.from > next) break
-        this.#use(entry)
+        if (entry === undefined || entry.span.from > nextOffset) break
+        this.#markUsed(entry)
         spans.push(entry.span)
         totalBytes += entry.span.bytes.length
-        next = entry.span.to
+        nextOffset = entry.span.to
       }
       return { spans }
     })
   }
 
-  #write(log: CachedLog | undefined, fetched: CachedBatchSpan, admit: (bytes: number) => boolean): void {
+  #write(log: CachedLog | undefined, fetchedSpan: CachedBatchSpan, admit: (bytes: number) => boolean): void {
     if (log === undefined) return
-    for (const { span, newestAt } of splitUncached(fetched, log.entries)) {
+    for (const { span, newestAt } of splitUncached(fetchedSpan, log.entries)) {
       if (!admit(estimateBytes(span))) return
       // Copied, because a view would keep the whole message in memory.
       const bytes = new Uint8Array(span.bytes)
@@ -217,11 +230,11 @@ export class ScanCache {
       const entry = { span: { ...span, bytes }, log, newest, usedInRound: this.#round }
       log.entries.splice(findEntry(log.entries, span.from), 0, entry)
       this.#bytes += estimateBytes(span)
-      this.#use(entry)
+      this.#markUsed(entry)
     }
   }
 
-  #use(entry: Entry): void {
+  #markUsed(entry: Entry): void {
     entry.usedInRound = this.#round
     this.#entries.delete(entry)
     this.#entries.add(entry)
@@ -231,27 +244,34 @@ export class ScanCache {
     return this.#entries.has(entry) && this.#round - entry.usedInRound >= protectedRounds
   }
 
-  /** The entry to evict first comes last: of the oldest round, the one that a repeated scan would need last. */
+  /**
+   * Lists the entries that may be evicted, as a stack. The top entry is from the oldest round and was used last in that round, so a
+   * repeated scan would need it last.
+   */
   #listUnused(): Entry[] {
     return [...this.#entries].filter(entry => this.#isUnused(entry)).sort((a, b) => b.usedInRound - a.usedInRound)
   }
 
-  #evict(unused: Entry[], neededBytes: number): void {
+  /** Pops entries off the stack and removes them, until the needed bytes fit. */
+  #evict(unusedEntries: Entry[], neededBytes: number): void {
     while (this.#bytes + neededBytes > this.#bytesMax) {
-      const entry = unused.pop()
+      const entry = unusedEntries.pop()
       if (entry === undefined) return
-      if (this.#isUnused(entry)) this.#remove(entry.log, findEntry(entry.log.entries, entry.span.from), 1)
+      // The entry may have been used or removed since the list was made.
+      if (!this.#isUnused(entry)) continue
+      this.#remove(entry.log, { index: findEntry(entry.log.entries, entry.span.from), count: 1 })
     }
   }
 
   #trim(log: CachedLog | undefined, startOffset: number): void {
     if (log === undefined) return
-    this.#remove(log, 0, findEntry(log.entries, startOffset))
-    const [first] = log.entries
-    if (first !== undefined && first.span.from < startOffset) first.span = { ...first.span, from: startOffset }
+    this.#remove(log, { index: 0, count: findEntry(log.entries, startOffset) })
+    const [firstEntry] = log.entries
+    if (firstEntry !== undefined && firstEntry.span.from < startOffset)
+      firstEntry.span = { ...firstEntry.span, from: startOffset }
   }
 
-  #remove(log: CachedLog, index: number, count: number): void {
+  #remove(log: CachedLog, { index, count }: { readonly index: number; readonly count: number }): void {
     for (const entry of log.entries.splice(index, count)) {
       this.#entries.delete(entry)
       this.#bytes -= estimateBytes(entry.span)
@@ -260,7 +280,7 @@ export class ScanCache {
 
   #discard(topic: CachedTopic, log: CachedLog | undefined): void {
     if (log === undefined) return
-    this.#remove(log, 0, log.entries.length)
+    this.#remove(log, { index: 0, count: log.entries.length })
     topic.byPartition.delete(log.partition)
     topic.byId.delete(log.id)
   }
@@ -286,7 +306,7 @@ function findEntry(entries: readonly Entry[], offset: number): number {
 }
 
 /** A span that is being built. `from` and `to` are offsets, and the fields that end in `At` are byte positions. */
-interface Piece {
+interface SpanInProgress {
   readonly from: number
   readonly startAt: number
   readonly outcomes: TransactionOutcome[]
@@ -297,22 +317,24 @@ interface Piece {
 
 /** Cuts the batches that are not cached yet into spans of a limited size. `newestAt` is the position of a span's last batch. */
 function splitUncached({ from, bytes, outcomes }: CachedBatchSpan, entries: readonly Entry[]) {
-  const starts = [...batchStarts(bytes)]
-  const pieces: Piece[] = []
-  let next = Math.min(from, batchBaseOffset(bytes, 0))
-  for (const [index, at] of starts.entries()) {
-    const batchFrom = next
-    next = batchLastOffset(bytes, at) + 1
+  const batchPositions = [...batchStarts(bytes)]
+  const pieces: SpanInProgress[] = []
+  let nextOffset = Math.min(from, batchBaseOffset(bytes, 0))
+  for (const [index, at] of batchPositions.entries()) {
+    // A batch covers the offsets from the end of the previous one, including any that have no record.
+    const batchFrom = nextOffset
+    nextOffset = batchLastOffset(bytes, at) + 1
     const entry = entries[findEntry(entries, batchFrom)]
-    const isCached = entry !== undefined && entry.span.from < next
+    const isCached = entry !== undefined && entry.span.from < nextOffset
     if (isCached) continue
-    const endAt = starts[index + 1] ?? bytes.length
+    const endAt = batchPositions[index + 1] ?? bytes.length
     let piece = pieces.at(-1)
+    // Start a new span after a batch that was skipped, or if the current span would become too large.
     if (piece?.endAt !== at || endAt - piece.startAt > spanBytesMax) {
-      piece = { from: batchFrom, to: next, startAt: at, newestAt: at, endAt, outcomes: [] }
+      piece = { from: batchFrom, to: nextOffset, startAt: at, newestAt: at, endAt, outcomes: [] }
       pieces.push(piece)
     }
-    piece.to = next
+    piece.to = nextOffset
     piece.newestAt = at
     piece.endAt = endAt
     piece.outcomes.push(outcomes[index] as TransactionOutcome)

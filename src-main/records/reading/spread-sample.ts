@@ -1,3 +1,6 @@
+// Reads a small sample that shows which format a topic's records usually have. It consists of four "windows": runs of consecutive
+// records at the start, at the end and at two points in between. Example: a partition with the offsets 0 to 999 contributes the windows
+// 0–31, 323–354, 645–676 and 968–999. The sample is "provisional" if the topic has so few records that the next ones may change the result.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { SessionPartition } from '../../contract/views/records.ts'
 import type { SpreadSample } from '../../formats/decoders/topic-format/usual-format-cache.ts'
@@ -9,7 +12,7 @@ const windowRecordsMax = 32
 const windowBytesMax = 16_384
 const lookedUpPartitionsMax = 64
 const partitionsMax = 8
-/** Brokers send whole batches, so the first partition shows how many more can be afforded. */
+/** The budget for the whole sample. Brokers send whole batches, so the cost of a partition is only known once the first has been read. */
 const bytesMax = 262_144
 const timeoutMs = 3_000
 
@@ -19,8 +22,8 @@ const countOffsets = ({ startOffset, endOffset }: SessionPartition): number => e
 export async function readSpreadSample(client: KafkaClient, topic: string): Promise<SpreadSample> {
   const signal = AbortSignal.timeout(timeoutMs)
   const metadata = await client.topic(topic, { signal })
-  const withLeader = metadata.partitions.flatMap((it, index) => (it.leaderId < 0 ? [] : [index]))
-  const partitions = withLeader.slice(0, lookedUpPartitionsMax)
+  const partitionsWithLeader = metadata.partitions.flatMap((it, index) => (it.leaderId < 0 ? [] : [index]))
+  const partitions = partitionsWithLeader.slice(0, lookedUpPartitionsMax)
   if (partitions.length === 0) throw new Error('no partition has a leader')
   const start = await resolveStart(client, {
     topic,
@@ -30,8 +33,8 @@ export async function readSpreadSample(client: KafkaClient, topic: string): Prom
     signal,
   })
   const logs = start.partitions.filter(it => countOffsets(it) > 0 && !start.unreadable.has(it.partition))
-  const [largest, ...others] = logs.toSorted((a, b) => countOffsets(b) - countOffsets(a))
-  if (largest === undefined) return { windows: [], isProvisional: true }
+  const [largestLog, ...smallerLogs] = logs.toSorted((a, b) => countOffsets(b) - countOffsets(a))
+  if (largestLog === undefined) return { windows: [], isProvisional: true }
   const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const readWindows = (log: SessionPartition) =>
     Promise.all(
@@ -45,25 +48,27 @@ export async function readSpreadSample(client: KafkaClient, topic: string): Prom
         return { records: records.filter(it => it.offset < to), bytes }
       }),
     )
-  const first = await readWindows(largest)
-  const firstBytes = first.reduce((sum, { bytes }) => sum + bytes, 1)
-  const affordableCount = Math.min(partitionsMax, Math.floor(bytesMax / firstBytes))
-  const further = others.slice(0, Math.max(0, affordableCount - 1))
-  const furtherWindows = await Promise.all(further.map(log => readWindows(log).catch(() => [])))
-  const all = [first, ...furtherWindows]
-  const offsets = logs.reduce((sum, log) => sum + countOffsets(log), 0)
+  const largestLogWindows = await readWindows(largestLog)
+  // The sum starts at 1, so that it can be divided by.
+  const bytesPerPartition = largestLogWindows.reduce((sum, { bytes }) => sum + bytes, 1)
+  const affordableCount = Math.min(partitionsMax, Math.floor(bytesMax / bytesPerPartition))
+  const furtherLogs = smallerLogs.slice(0, Math.max(0, affordableCount - 1))
+  const furtherWindows = await Promise.all(furtherLogs.map(log => readWindows(log).catch(() => [])))
+  const windowsByPartition = [largestLogWindows, ...furtherWindows]
+  const offsetCount = logs.reduce((sum, log) => sum + countOffsets(log), 0)
   return {
-    windows: first.map((_, index) => all.flatMap(windows => windows[index]?.records ?? [])),
-    isProvisional: offsets < windowCount * windowRecordsMax && firstBytes < bytesMax,
+    // The nth window of the sample combines the nth windows of all partitions.
+    windows: largestLogWindows.map((_, index) => windowsByPartition.flatMap(windows => windows[index]?.records ?? [])),
+    isProvisional: offsetCount < windowCount * windowRecordsMax && bytesPerPartition < bytesMax,
   }
 }
 
 /** The windows don't overlap, and cover a small partition completely. */
 function planWindows(log: SessionPartition): { readonly from: number; readonly to: number }[] {
-  const offsets = countOffsets(log)
-  const width = Math.min(windowRecordsMax, offsets / windowCount)
+  const offsetCount = countOffsets(log)
+  const width = Math.min(windowRecordsMax, offsetCount / windowCount)
   return Array.from({ length: windowCount }, (_, index) => {
-    const from = (index * (offsets - width)) / (windowCount - 1)
+    const from = (index * (offsetCount - width)) / (windowCount - 1)
     return { from: log.startOffset + Math.round(from), to: log.startOffset + Math.round(from + width) }
   })
 }

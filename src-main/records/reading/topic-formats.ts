@@ -1,3 +1,5 @@
+// A `TopicFormat` is what has been detected about the format of a topic's keys and values, such as "4-byte integers" or "JSON". It is
+// decided from a sample of the topic instead of from the records on screen, so that a record looks the same in every view.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { createTopicFormat, type TopicFormat } from '../../formats/decoders/topic-format/topic-format.ts'
@@ -10,6 +12,9 @@ const partitionsMax = 8
 const recordsMax = 64
 /** Brokers send the first batch whole, so no further partition is read once this much has arrived. */
 const bytesMax = 16_384
+const partitionBytesMax = bytesMax / 4
+/** Reading from offset 0 starts at the oldest record that still exists. */
+const oldestOffset = 0
 const timeoutMs = 2_000
 
 export interface TopicFormats {
@@ -20,18 +25,19 @@ export interface TopicFormats {
 
 /** Remembers the formats of a client's topics, so that one record is shown like the page that it is on. */
 export function createTopicFormats(client: KafkaClient): TopicFormats {
-  const known = new Map<string, { readonly id: string | undefined; readonly format: TopicFormat }>()
+  const formatsByTopic = new Map<string, { readonly id: string | undefined; readonly format: TopicFormat }>()
   return {
     get(topic) {
-      const id = client.cluster().topics.get(topic)?.topicId
-      const last = known.get(topic)
-      const isSameTopic = last !== undefined && (last.id === undefined || last.id === id)
-      const format = isSameTopic ? last.format : openTopicFormat(() => client, topic)
-      setNewest(known, topic, { id, format }, topicsMax)
+      const topicId = client.cluster().topics.get(topic)?.topicId
+      const cached = formatsByTopic.get(topic)
+      // A recreated topic has another id, and is sampled again.
+      const isSameTopic = cached !== undefined && (cached.id === undefined || cached.id === topicId)
+      const format = isSameTopic ? cached.format : openTopicFormat(() => client, topic)
+      setNewest(formatsByTopic, topic, { id: topicId, format }, topicsMax)
       return format
     },
     forget(topic) {
-      known.delete(topic)
+      formatsByTopic.delete(topic)
     },
   }
 }
@@ -51,7 +57,9 @@ async function readFormatSample(client: KafkaClient, topic: string): Promise<rea
   const records: LogRecord[] = []
   let bytes = 0
   for (let partition = 0; partition < Math.min(partitions.length, partitionsMax); partition += 1) {
-    const sample = await reader.sample(partition, 0, { bytesMax: bytesMax / 4, recordsMax, signal }).catch(() => undefined)
+    const sample = await reader
+      .sample(partition, oldestOffset, { bytesMax: partitionBytesMax, recordsMax, signal })
+      .catch(() => undefined)
     records.push(...(sample?.records ?? []).slice(0, recordsMax))
     bytes += sample?.bytes ?? 0
     if (records.length >= recordsMax || bytes >= bytesMax || signal.aborted) break

@@ -1,3 +1,6 @@
+// Reads records from one topic, and keeps track of everything that it could not read, so that a partial result never looks complete.
+// Each such omission is a "gap": an unreachable partition, offsets that retention deleted during the read, or records that an open
+// transaction holds back. A result's "coverage" is the list of its gaps, and is shown to the user along with the result.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { type KnownTopic, type PartitionAnswer, readPartition } from '../../../broker-core/client/reading/read-partition.ts'
@@ -25,9 +28,11 @@ export interface ReaderOptions {
   readonly topicId?: string | undefined
 }
 
-type Start = Omit<StartOffsetsRequest, 'topic' | 'isolation' | 'partitions'> & { readonly partitions: readonly number[] | null }
+type StartRequest = Omit<StartOffsetsRequest, 'topic' | 'isolation' | 'partitions'> & {
+  readonly partitions: readonly number[] | null
+}
 
-type Following = Pick<TailOptions, 'connectionName' | 'signal' | 'newPartitions'> & {
+type FollowOptions = Pick<TailOptions, 'connectionName' | 'signal' | 'newPartitions'> & {
   readonly positions: readonly { readonly partition: number; readonly offset: number; readonly startsAtEnd: boolean }[]
 }
 
@@ -48,10 +53,7 @@ interface LookupOptions extends FetchLimits {
 export const comparePartitionOffsets = (a: PartitionOffset, b: PartitionOffset): number =>
   a.partition - b.partition || a.offset - b.offset
 
-/**
- * Reads one topic for one result, and keeps track of what it could not read. Pages, scans, live views, samples and lookups all use this
- * class; `test/tidy` checks that for scans and live views.
- */
+/** One instance serves one result. Pages, scans, live views, samples and lookups all use it; `test/tidy` checks that for scans and live views. */
 export class TopicReader implements PartitionSource {
   /** The id of the topic, so that reads notice if it is recreated. */
   readonly known: KnownTopic
@@ -60,10 +62,11 @@ export class TopicReader implements PartitionSource {
   readonly #isolation: Isolation
   readonly #gaps: PartitionGaps
   readonly #source: PartitionSource
-  /** Later fetches don't close these gaps, because the offsets to fetch are unknown. */
+  /** The partitions whose start and end offsets could not be listed. A successful fetch does not close these gaps. */
   readonly #failedLookups = new Map<number, Gap>()
+  /** Notes that reading stops before the end of a partition, so that late records of a time range may be missed. */
   readonly #timeLimits: Gap[] = []
-  /** Where each log started when this reader first saw it. Nobody misses the records before that. */
+  /** Where each log started when this reader first saw it. Records that were deleted earlier are no gap. */
   readonly #logStarts = new Map<number, number>()
 
   constructor(client: KafkaClient, { topic, isolation, topicId }: ReaderOptions) {
@@ -76,12 +79,12 @@ export class TopicReader implements PartitionSource {
   }
 
   /** Combines what could not be read so far with the caller's own gaps, such as records that it could not decode. */
-  coverage(...more: (readonly Gap[])[]): Coverage {
-    return toCoverage([...this.#failedLookups.values()], this.#gaps.list(), this.#timeLimits, ...more)
+  coverage(...callerGaps: (readonly Gap[])[]): Coverage {
+    return toCoverage([...this.#failedLookups.values()], this.#gaps.list(), this.#timeLimits, ...callerGaps)
   }
 
   /** Finds the offsets at which reading starts and ends. Throws if that fails for every partition. */
-  async resolveStart(request: Start): Promise<StartOffsets> {
+  async resolveStart(request: StartRequest): Promise<StartOffsets> {
     const { signal } = request
     const topic = this.#topic
     const metadata = await this.#client.topic(topic, { signal })
@@ -92,7 +95,7 @@ export class TopicReader implements PartitionSource {
       this.#failedLookups.set(partition, toReadGap(new KafkaClientError(code), [partition]))
     for (const { partition, startOffset } of start.partitions)
       if (!start.unreadable.has(partition)) this.#logStarts.set(partition, startOffset)
-    for (const held of start.held) this.#gaps.noteHeld(held.partition, held)
+    for (const heldOffsets of start.held) this.#gaps.noteHeld(heldOffsets.partition, heldOffsets)
     for (const [partition, offset] of start.timeEnds) this.endAt(partition, offset)
     if (start.cutNote !== null) this.#timeLimits.push(createGap('limit', { detail: start.cutNote }))
     return start
@@ -123,10 +126,12 @@ export class TopicReader implements PartitionSource {
       known: this.known,
       onDeleted: (partition, from, to) => this.#gaps.noteDeleted(partition, from, to),
     }
-    const cached = findCachedRanges(this.#client, this.#topic)
+    // The cache is only used for partitions whose offsets this reader has seen.
+    const hasKnownOffsets = (partition: number) => this.#logStarts.has(partition)
+    const cachedRanges = findCachedRanges(this.#client, this.#topic)
     try {
-      if (cached === undefined) await readRanges(request)
-      else await cached.read(request, partition => this.#logStarts.has(partition), readRanges)
+      if (cachedRanges === undefined) await readRanges(request)
+      else await cachedRanges.read(request, hasKnownOffsets, readRanges)
     } catch (error) {
       if (error instanceof KafkaClientError && !reading.signal.aborted)
         for (const { partition, done, to } of reading.ranges) if (done < to) this.#gaps.noteFailure(partition, error)
@@ -178,36 +183,40 @@ export class TopicReader implements PartitionSource {
   ): AsyncGenerator<readonly [Position, LogRecord | undefined]> {
     const { compression } = this.#client.env
     // A stack, with the next position on top.
-    const pending = positions.toSorted(comparePartitionOffsets).reverse()
+    const pendingPositions = positions.toSorted(comparePartitionOffsets).reverse()
+    // Whether the next position to yield is in this partition, and before this offset.
     const isNextBefore = (partition: number, endOffset: number): boolean => {
-      const next = pending.at(-1)
+      const next = pendingPositions.at(-1)
       return next?.partition === partition && next.offset < endOffset
     }
-    while (pending.length > 0) {
-      const { partition, offset } = pending.at(-1) as Position
+    while (pendingPositions.length > 0) {
+      const { partition, offset } = pendingPositions.at(-1) as Position
       const { batches, nextOffset } = await this.readBatches(partition, offset, limits)
       for (const batch of batches)
+        // Each record settles the positions up to its offset. Those before it have no record.
         for (const records of recordsOfBatch(batch, { compression, from: offset, atOnce }))
           for (const record of records)
             while (isNextBefore(partition, record.offset + 1)) {
-              const position = pending.pop() as Position
+              const position = pendingPositions.pop() as Position
               yield [position, position.offset === record.offset ? record : undefined]
             }
+      // The remaining positions within the fetched range have no record either.
       const isPastLogEnd = nextOffset <= offset
-      const searchedTo = isPastLogEnd && stopsAtLogEnd ? Number.POSITIVE_INFINITY : Math.max(nextOffset, offset + 1)
-      while (isNextBefore(partition, searchedTo)) yield [pending.pop() as Position, undefined]
+      const searchedUntilOffset = isPastLogEnd && stopsAtLogEnd ? Number.POSITIVE_INFINITY : Math.max(nextOffset, offset + 1)
+      while (isNextBefore(partition, searchedUntilOffset)) yield [pendingPositions.pop() as Position, undefined]
     }
   }
 
+  /** Updates the gaps after a successful fetch. If the log start has moved past the requested offset, those records were deleted. */
   #noteFetch(partition: number, offset: number, result: Pick<SourceRead, 'startOffset' | 'endOffset' | 'highWatermark'>): void {
     this.#gaps.noteResponse(partition, result.endOffset, result.highWatermark ?? result.endOffset)
-    const firstStart = this.#logStarts.get(partition) ?? result.startOffset
-    this.#logStarts.set(partition, firstStart)
-    this.#gaps.noteDeleted(partition, Math.max(offset, firstStart), result.startOffset)
+    const firstLogStart = this.#logStarts.get(partition) ?? result.startOffset
+    this.#logStarts.set(partition, firstLogStart)
+    this.#gaps.noteDeleted(partition, Math.max(offset, firstLogStart), result.startOffset)
   }
 
   /** Passes new records to `receive` until the signal aborts. A partition is a gap while its leader does not respond. */
-  async follow({ positions, ...options }: Following, receive: Receive, onError: OnTailError): Promise<void> {
+  async follow({ positions, ...options }: FollowOptions, receive: Receive, onError: OnTailError): Promise<void> {
     const topic = this.#topic
     const gaps = this.#gaps
     const isCommitted = this.#isolation === 'read-committed'

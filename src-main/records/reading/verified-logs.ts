@@ -1,3 +1,5 @@
+// Checks the scan cache against the broker before a scan uses it. The cache keeps one "log" of batches per partition, identified by an id.
+// `newest` is the header and size of the log's last cached batch.
 import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { type CancelSignal, orCancelled, throwIfCancelled } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -19,11 +21,12 @@ interface LogCheck extends LogVersion {
   readonly newest: NonNullable<OpenedLog['newest']>
 }
 
+/** Whether the topic's `cleanup.policy` allows caching. Only plain `delete` does. */
 type Policy = 'delete' | 'uncacheable' | 'unknown'
 
 const policyTimeoutMs = 3_000
 const checkBytesMax = 8_388_608
-/** A throttled response lacks its partitions, and the next request waits for the quota. */
+/** A throttled response has no partitions, so the request is repeated. After this many empty responses, the check gives up. */
 const emptyResponsesMax = 8
 
 /**
@@ -36,8 +39,8 @@ export class VerifiedLogs {
   readonly #topic: string
   readonly #cache: RemoteCache
   readonly #policy: Promise<Policy>
-  /** By partition. Without an id, this scan does not use the cache for it. */
-  readonly #checked = new Map<number, { readonly leaderEpoch: number; id?: number }>()
+  /** The partitions that have been checked. An entry gets the id of its cached log only once that log may be used. */
+  readonly #checkedPartitions = new Map<number, { readonly leaderEpoch: number; id?: number }>()
 
   constructor(client: KafkaClient, topic: string, cache: RemoteCache) {
     this.#client = client
@@ -49,51 +52,52 @@ export class VerifiedLogs {
 
   /** Returns the ids of the cached logs that may be read and written, by partition. */
   async verify(partitions: readonly number[], reading: Pick<RangeReading, 'known' | 'signal'>): Promise<Map<number, number>> {
-    const { known, signal } = reading
+    const { known: knownTopic, signal } = reading
     const policy = await orCancelled(this.#policy, signal)
     if (policy === 'uncacheable') this.#cache.notify('disable')
     if (policy !== 'delete') return new Map()
     const { topicId, partitions: leaders } = await this.#client.topic(this.#topic, { signal })
-    if (topicId === zeroUuid || isOtherTopic(known, topicId)) return new Map()
+    if (topicId === zeroUuid || isOtherTopic(knownTopic, topicId)) return new Map()
     const versions = partitions.flatMap(partition => {
-      const leaderId = leaders[partition]?.leaderId ?? -1
-      const leaderEpoch = leaders[partition]?.leaderEpoch ?? -1
-      return leaderId < 0 || leaderEpoch < 0 ? [] : [{ partition, topicId, leaderEpoch, leaderId }]
+      const leader = leaders[partition]
+      const hasKnownLeader = leader !== undefined && leader.leaderId >= 0 && leader.leaderEpoch >= 0
+      return hasKnownLeader ? [{ partition, topicId, leaderEpoch: leader.leaderEpoch, leaderId: leader.leaderId }] : []
     })
-    const unchecked = versions.filter(it => this.#checked.get(it.partition)?.leaderEpoch !== it.leaderEpoch)
-    if (unchecked.length > 0) await this.#check(unchecked, signal)
+    const uncheckedVersions = versions.filter(it => this.#checkedPartitions.get(it.partition)?.leaderEpoch !== it.leaderEpoch)
+    if (uncheckedVersions.length > 0) await this.#checkLogs(uncheckedVersions, signal)
     return new Map(
       versions.flatMap(({ partition }) => {
-        const id = this.#checked.get(partition)?.id
+        const id = this.#checkedPartitions.get(partition)?.id
         return id === undefined ? [] : [[partition, id] as const]
       }),
     )
   }
 
-  async #check(versions: readonly Omit<LogCheck, 'id' | 'newest'>[], signal: CancelSignal): Promise<void> {
-    const opened = await orCancelled(this.#cache.call('open', versions), signal)
+  async #checkLogs(versions: readonly Omit<LogCheck, 'id' | 'newest'>[], signal: CancelSignal): Promise<void> {
+    const openedLogs = await orCancelled(this.#cache.call('open', versions), signal)
     const checks: LogCheck[] = []
     for (const [index, version] of versions.entries()) {
-      const { id, newest } = opened[index] as OpenedLog
+      const { id, newest } = openedLogs[index] as OpenedLog
       const { partition, leaderEpoch } = version
-      this.#checked.set(partition, newest === undefined ? { leaderEpoch, id } : { leaderEpoch })
+      // An empty log has nothing to verify, and can be used right away.
+      this.#checkedPartitions.set(partition, newest === undefined ? { leaderEpoch, id } : { leaderEpoch })
       if (newest !== undefined) checks.push({ ...version, id, newest })
     }
     const byLeader = groupedBy(checks, it => it.leaderId)
-    await Promise.all([...byLeader].map(([leaderId, some]) => this.#checkLeader(leaderId, some, signal)))
+    await Promise.all([...byLeader].map(([leaderId, leaderChecks]) => this.#checkLeader(leaderId, leaderChecks, signal)))
   }
 
   async #checkLeader(leaderId: number, checks: readonly LogCheck[], signal: CancelSignal): Promise<void> {
-    const waiting = new Map(checks.map(it => [it.partition, it]))
+    const pendingChecks = new Map(checks.map(it => [it.partition, it]))
     try {
-      for (let emptyResponses = 0; waiting.size > 0 && emptyResponses < emptyResponsesMax; ) {
-        const countBefore = waiting.size
-        for (const fetched of await this.#fetchNewest(leaderId, [...waiting.values()], signal)) {
-          const check = waiting.get(fetched.partition)
-          waiting.delete(fetched.partition)
-          if (check !== undefined) this.#compare(check, fetched)
+      for (let emptyResponses = 0; pendingChecks.size > 0 && emptyResponses < emptyResponsesMax; ) {
+        const countBefore = pendingChecks.size
+        for (const fetched of await this.#fetchNewest(leaderId, [...pendingChecks.values()], signal)) {
+          const check = pendingChecks.get(fetched.partition)
+          pendingChecks.delete(fetched.partition)
+          if (check !== undefined) this.#acceptOrDiscard(check, fetched)
         }
-        if (waiting.size === countBefore) emptyResponses += 1
+        if (pendingChecks.size === countBefore) emptyResponses += 1
       }
     } catch (error) {
       throwIfCancelled(signal)
@@ -116,15 +120,19 @@ export class VerifiedLogs {
     return fetchPartitions(this.#client, leaderId, positions, options)
   }
 
-  /** Comparing the batch headers is enough, because they contain the offset, the leader epoch and the checksum. */
-  #compare({ id, partition, leaderEpoch, newest }: LogCheck, { error, records, logStartOffset }: FetchedPartition): void {
-    if (error === 'NONE' && Buffer.compare(newest.header, records.subarray(0, batchHeaderBytes)) === 0) {
+  /**
+   * Accepts a cached log if the broker still has its newest batch, and discards it otherwise. Comparing the batch headers is enough,
+   * because they contain the offset, the leader epoch and the checksum.
+   */
+  #acceptOrDiscard({ id, partition, leaderEpoch, newest }: LogCheck, { error, records, logStartOffset }: FetchedPartition): void {
+    const isSameBatch = error === 'NONE' && Buffer.compare(newest.header, records.subarray(0, batchHeaderBytes)) === 0
+    if (isSameBatch) {
       this.#cache.notify('trim', id, logStartOffset)
-      this.#checked.set(partition, { leaderEpoch, id })
+      this.#checkedPartitions.set(partition, { leaderEpoch, id })
     } else {
       this.#cache.notify('discard', id)
       // The next reading starts an empty log.
-      this.#checked.delete(partition)
+      this.#checkedPartitions.delete(partition)
     }
   }
 }
@@ -132,8 +140,8 @@ export class VerifiedLogs {
 /** Compaction rewrites batches without any sign that a client could check, so a topic that may be compacted is not cached. */
 async function readPolicy(client: KafkaClient, topic: string): Promise<Policy> {
   const options = { names: ['cleanup.policy'], timeoutMs: policyTimeoutMs }
-  const [described] = await describeConfigs(client, [{ type: 'topic', name: topic }], options).catch(() => [])
-  if (described?.error === 'TOPIC_AUTHORIZATION_FAILED') return 'uncacheable'
-  if (described?.error !== 'NONE') return 'unknown'
-  return described.configs.find(it => it.name === 'cleanup.policy')?.value === 'delete' ? 'delete' : 'uncacheable'
+  const [topicConfigs] = await describeConfigs(client, [{ type: 'topic', name: topic }], options).catch(() => [])
+  if (topicConfigs?.error === 'TOPIC_AUTHORIZATION_FAILED') return 'uncacheable'
+  if (topicConfigs?.error !== 'NONE') return 'unknown'
+  return topicConfigs.configs.find(it => it.name === 'cleanup.policy')?.value === 'delete' ? 'delete' : 'uncacheable'
 }

@@ -1,3 +1,6 @@
+// Wraps a compiled search filter with the bookkeeping of a scan. It loads the schemas that records need, counts the records on which the
+// filter fails, and collects what is needed to explain the result, such as "No scanned record has the field stauts."
+// A "part" is a record's key or value. A "gap" is a note in the result that some records could not be searched.
 import { createGap, type Gap } from '../../contract/coverage.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
@@ -21,19 +24,23 @@ export class CountingFilter {
   /** The number of records on which the decoder or the user's expression failed. They don't match. */
   undecodable = 0
   firstProblem: string | null = null
+  /** A quick check of a record's raw bytes, which rules out most records that cannot match. */
   readonly screen: Screen | undefined
+  /** Notices fields of the filter that no record has. */
   readonly fields: FieldWatch
-  /** Undefined without a query. */
+  /** Measures how many records each term of a query matches. Undefined without a query. */
   readonly queries: QueryWatch | undefined
-  /** Add the fields that are read in each match to it, so that they need no pass of their own. */
+  /** Reads the fields of a record. A caller that needs further fields adds them here, so that each record is parsed only once. */
   readonly reader: RecordFields
   readonly matchParts: readonly PayloadPart[]
   /** Whether a query contains a regular expression. */
   readonly hasRegex: boolean
+  /** Whether a query contains `is:poison`, which compares records with the topic's usual formats. */
   readonly hasPoisonTerm: boolean
   readonly #isOnlyQuery: boolean
   readonly #decoding: Decoding
-  #usualFormats: Promise<unknown> | undefined
+  /** Resolves when the topic's usual formats have been loaded. */
+  #loadingUsualFormats: Promise<unknown> | undefined
   readonly #filter: RecordFilter | undefined
   readonly #filterParts: readonly PayloadPart[]
   readonly #schemas: MissingSchemas
@@ -49,17 +56,17 @@ export class CountingFilter {
     filter: Filter | null,
     decoding: Decoding,
     matchParts: readonly PayloadPart[],
-    watched: readonly RecordField[] = [],
+    watchedFields: readonly RecordField[] = [],
   ) {
     this.reader = new RecordFields(decoding)
     this.fields = new FieldWatch(this.reader)
-    for (const field of watched) this.fields.add(field)
+    for (const field of watchedFields) this.fields.add(field)
     const queries = new QueryWatch()
     this.#filter = filter === null ? undefined : compileFilter(filter, this.reader, { fields: this.fields, queries })
     this.queries = queries.queries.length === 0 ? undefined : queries
-    const parts = filter?.kind === 'all' ? filter.filters : [filter]
-    this.#isOnlyQuery = parts.length === 1
-    this.hasRegex = parts.some(part => part?.kind === 'query' && hasRegex(parseQuery(part.text).root))
+    const subfilters = filter?.kind === 'all' ? filter.filters : [filter]
+    this.#isOnlyQuery = subfilters.length === 1
+    this.hasRegex = subfilters.some(subfilter => subfilter?.kind === 'query' && hasRegex(parseQuery(subfilter.text).root))
     this.hasPoisonTerm = filter !== null && hasPoisonTerm(filter)
     this.#decoding = decoding
     this.screen = this.#filter?.screen
@@ -76,19 +83,21 @@ export class CountingFilter {
   /** Must be called for all records before `matches`. */
   loadSchemas(records: readonly LogRecord[]): Promise<void> {
     if (!this.hasPoisonTerm) return this.#schemas.load(records)
-    this.#usualFormats ??= this.#decoding.loadUsualFormats()
-    return this.#usualFormats.then(() => this.#schemas.load(records))
+    this.#loadingUsualFormats ??= this.#decoding.loadUsualFormats()
+    return this.#loadingUsualFormats.then(() => this.#schemas.load(records))
   }
 
-  /** A scan judges all its records by one sample. A tail calls this, because it may have started on an empty topic. */
+  /** Makes `loadSchemas` load the usual formats again. A tail needs this, because it may have started on an empty topic. */
   refreshFormats(): void {
-    this.#usualFormats = undefined
+    this.#loadingUsualFormats = undefined
   }
 
   matches(partition: number, record: LogRecord): boolean {
     try {
       this.fields.observe(partition, record)
-      if (this.queries?.observe(partition, record) === false) return false
+      // A record that its raw bytes have ruled out may still arrive here, as a sample for the explanation.
+      const mayMatch = this.queries?.observe(partition, record) ?? true
+      if (!mayMatch) return false
       const isMatch = this.#filter?.matches(partition, record) ?? true
       if (isMatch) this.queries?.noteMatch(partition, record)
       this.#schemas.check(record, isMatch ? this.matchParts : this.#filterParts)
@@ -116,21 +125,21 @@ export class CountingFilter {
     const sources = { watch: this.queries ?? new QueryWatch(), isOnlyQuery: this.#isOnlyQuery, fields: this.fields.known }
     const { terms, hints } = explainQueries({ ...sources, ...stage, fieldHints })
     const hasOnlyHeaderFields = [...this.fields.known.keys()].every(name => name.startsWith('header.'))
-    const isUndecoded = this.gaps().length > 0 && hasOnlyHeaderFields
+    const wereNoPayloadsDecoded = this.gaps().length > 0 && hasOnlyHeaderFields
     // Undecoded records lack every field and value, and `gaps` has the real reason.
-    const relevantHints = isUndecoded ? hints.filter(({ kind }) => kind !== 'missing' && kind !== 'term') : hints
+    const relevantHints = wereNoPayloadsDecoded ? hints.filter(({ kind }) => kind !== 'missing' && kind !== 'term') : hints
     const explanation = { terms, hints: relevantHints }
     return { explanation, ...(fieldHints.length > 0 && { fieldHints }) }
   }
 
   gaps(): Gap[] {
-    const failed =
+    const failureGaps =
       this.#failures === 0 ? [] : [createGap('filter-failed', { records: this.#failures, detail: this.#firstFailure })]
-    return [...this.#schemas.gaps(), ...failed]
+    return [...this.#schemas.gaps(), ...failureGaps]
   }
 }
 
-/** Errors from the filter's context are not instances of this context's Error, so only their text is used. */
+/** A JavaScript filter runs in a VM context of its own and can throw anything, so `instanceof Error` does not apply. */
 function describeProblem(error: unknown): string {
   try {
     return String((error as { message?: unknown } | null)?.message ?? error).slice(0, problemCharsMax)

@@ -12,9 +12,9 @@ const batchBytesMin = 8_192
 export class DecompressAhead {
   readonly #batches: readonly AnswerBatch[]
   readonly #compression: Compression
-  /** One entry for each batch from `#next` on. Undefined for a batch that is not decompressed in the background. */
+  /** One entry for each batch from `#nextIndex` on. Undefined for a batch that is not decompressed in the background. */
   readonly #pending: (Promise<Uint8Array | undefined> | undefined)[] = []
-  #next = 0
+  #nextIndex = 0
 
   constructor(batches: readonly AnswerBatch[], compression: Compression) {
     this.#batches = batches
@@ -22,20 +22,22 @@ export class DecompressAhead {
   }
 
   /**
-   * Call this once for each batch, in order. Returns the codecs that open it. If decompressing it has failed, they are the usual ones,
-   * which then report the error.
+   * Call this once for each batch, in order. Returns the codecs with which to open it. If the batch was decompressed in the background,
+   * they just return that result. Otherwise they are the normal codecs, which also report any error.
    */
   takeNext(): Promise<Compression> | Compression {
     // The first batch is needed at once, and a short search may need no other.
-    if (this.#next === 0) this.#pending.push(undefined)
-    this.#next += 1
-    const end = Math.min(this.#batches.length, this.#next + batchesAhead)
-    for (let index = this.#next - 1 + this.#pending.length; index < end; index += 1)
-      this.#pending.push(this.#start(this.#batches[index] as AnswerBatch))
-    const usual = this.#compression
+    if (this.#nextIndex === 0) this.#pending.push(undefined)
+    const firstUnstarted = this.#nextIndex + this.#pending.length
+    this.#nextIndex += 1
+    const end = Math.min(this.#batches.length, this.#nextIndex + batchesAhead)
+    for (let index = firstUnstarted; index < end; index += 1) this.#pending.push(this.#start(this.#batches[index] as AnswerBatch))
+    const normalCodecs = this.#compression
     const decompressing = this.#pending.shift()
-    if (decompressing === undefined) return usual
-    return decompressing.then(block => (block === undefined ? usual : { ...usual, decompress: () => block }))
+    if (decompressing === undefined) return normalCodecs
+    return decompressing.then(decompressedBytes =>
+      decompressedBytes === undefined ? normalCodecs : { ...normalCodecs, decompress: () => decompressedBytes },
+    )
   }
 
   #start(batch: AnswerBatch): Promise<Uint8Array | undefined> | undefined {

@@ -1,3 +1,7 @@
+// Watches the records of a scan for the fields that a query names, so that a typo doesn't look like an empty result.
+// Example: no record has `stauts`, but the first records have `status` → "No scanned record has the field stauts. Did you mean status?"
+// A "screen" is a quick check of a record's raw bytes that rules out records before they are decoded. This class only sees the records
+// that pass it, so it widens the screen to let through those that it needs.
 import { closestName } from '../../../broker-core/kafka/base/closest-name.ts'
 import { listFieldPaths } from '../../shared/fields/field-sample.ts'
 import { formatField, metadataFields, type RecordField } from '../../shared/fields/record-field.ts'
@@ -9,46 +13,51 @@ import { anyScreen, everyScreen, fieldScreen, type Screen } from './raw-screen.t
 import type { RecordFields } from './record-fields.ts'
 import { createConditionReader, createJsonReader, decodeJson } from './record-field.ts'
 
-/** The first records always supply the names for suggestions. Later ones do while a field is missing, since they may have its name. */
+/** Field names for suggestions are collected from this many records, and from up to `sampledRecordsMax` while a field is still missing. */
 const firstRecords = 50
 export const sampledRecordsMax = 500
 export const sampledBytesMax = 262_144
 const knownFieldsMax = 2_000
 const exampleCharsMax = 12
 
-interface Watched {
+interface WatchedField {
   readonly field: RecordField
+  /** Whether a record has the field. */
   readonly isIn: RecordFilter['matches']
   readonly screen: Screen | undefined
 }
 
-/** Notices when no record has a field of a query, so that a typo doesn't look like an empty result. */
 export class FieldWatch {
   readonly #fields: RecordFields
-  readonly #missing = new Set<Watched>()
-  /** Names such as `size`, which the user may have meant as a field of the value. */
-  readonly #reserved = new Set<string>()
-  /** The fields of the first records, each with the JSON of one value. */
+  /** The fields that no record has had so far. */
+  readonly #missingFields = new Set<WatchedField>()
+  /** The built-in fields in the query, such as `size`. The user may have meant a field of the value with the same name. */
+  readonly #builtInNames = new Set<string>()
+  /** The fields of the first records, each with the JSON of one value. That is empty for headers and long values. */
   readonly known = new Map<string, string>()
   /** One for each field. */
   readonly #ambiguities = new Map<string, FieldHint>()
-  #sampled = 0
+  #sampledCount = 0
   #needsNames = false
 
   constructor(fields: RecordFields) {
     this.#fields = fields
   }
 
-  /** If a record contains the condition as `literal` text, as with `urn:order:7`, it probably was not meant as a condition. */
+  /**
+   * Starts watching a field. `literal` matches the records that contain the whole condition as text. Such a record counts as having the
+   * field, because a query such as `urn:order:7` was then probably not meant as a condition.
+   */
   add(field: RecordField, literal?: RecordFilter): void {
     const isPath = 'steps' in field && field.steps.length > 0
     if (field.root !== 'header' && !isPath) {
-      this.#reserved.add(formatField(field))
+      this.#builtInNames.add(formatField(field))
       return
     }
     const read = literal === undefined ? createJsonReader(field, this.#fields) : createConditionReader(field, this.#fields)
-    const screen = fieldScreen(field, () => true, false)
-    this.#missing.add({
+    const acceptsAnyValue = () => true
+    const screen = fieldScreen(field, acceptsAnyValue, { needsDigits: false })
+    this.#missingFields.add({
       field,
       isIn: (partition, record) => read(partition, record).length > 0 || literal?.matches(partition, record) === true,
       screen: literal === undefined ? screen : anyScreen([screen, literal.screen]),
@@ -68,35 +77,36 @@ export class FieldWatch {
 
   /** Whether further records cannot change the hints. */
   get isSettled(): boolean {
-    if (this.#missing.size > 0) return false
-    const needsSample = this.#reserved.size > 0 || this.#needsNames
-    return !needsSample || this.#sampled >= firstRecords
+    if (this.#missingFields.size > 0) return false
+    const needsSample = this.#builtInNames.size > 0 || this.#needsNames
+    return !needsSample || this.#sampledCount >= firstRecords
   }
 
   /** Extends a filter's screen, so that it also passes the first records, and those that may have a field that is still missing. */
   widen(screen: Screen | undefined): Screen | undefined {
-    const isEarly: Screen = { kind: 'position', test: () => this.#sampled < firstRecords && !this.isSettled }
-    const candidates = [...this.#missing].map(watched =>
-      everyScreen([{ kind: 'position', test: () => this.#missing.has(watched) }, watched.screen]),
+    // A `position` screen is a test that does not look at the bytes. Here it makes the screen depend on the state of this watch.
+    const firstRecordsScreen: Screen = { kind: 'position', test: () => this.#sampledCount < firstRecords && !this.isSettled }
+    const candidateScreens = [...this.#missingFields].map(watched =>
+      everyScreen([{ kind: 'position', test: () => this.#missingFields.has(watched) }, watched.screen]),
     )
-    return anyScreen([isEarly, screen, ...candidates])
+    return anyScreen([firstRecordsScreen, screen, ...candidateScreens])
   }
 
   observe(partition: number, record: LogRecord): void {
     if (this.isSettled) return
-    for (const watched of this.#missing)
-      if (unlessUndecodable(() => watched.isIn(partition, record))) this.#missing.delete(watched)
-    if (this.#sampled < sampledRecordsMax) this.#sample(record)
+    for (const watched of this.#missingFields)
+      if (unlessUndecodable(() => watched.isIn(partition, record))) this.#missingFields.delete(watched)
+    if (this.#sampledCount < sampledRecordsMax) this.#sample(record)
   }
 
   hints(): FieldHint[] {
-    if (this.#sampled === 0) return []
-    const known = [...this.known.keys()]
-    const missing = new Set([...this.#missing].map(({ field }) => formatField(field)))
-    const shadowed = [...this.#reserved].filter(name => this.known.has(`value.${name}`))
+    if (this.#sampledCount === 0) return []
+    const knownFields = [...this.known.keys()]
+    const missingNames = new Set([...this.#missingFields].map(({ field }) => formatField(field)))
+    const shadowedNames = [...this.#builtInNames].filter(name => this.known.has(`value.${name}`))
     return [
-      ...[...missing].map(field => describeMissingField(field, findNearestField(field, known))),
-      ...shadowed.map(field => ({
+      ...[...missingNames].map(field => describeMissingField(field, findNearestField(field, knownFields))),
+      ...shadowedNames.map(field => ({
         kind: 'shadowed' as const,
         field,
         suggestion: `value.${field}`,
@@ -107,7 +117,7 @@ export class FieldWatch {
   }
 
   #sample(record: LogRecord): void {
-    this.#sampled += 1
+    this.#sampledCount += 1
     const add = (field: RecordField, json: string) => {
       if (this.known.size < knownFieldsMax) this.known.set(formatField(field), json.length > exampleCharsMax ? '' : json)
     }
@@ -144,24 +154,25 @@ const withoutSyntax = (field: string): string => field.toLowerCase().replaceAll(
 
 /** Translates the names that ksqlDB, Lenses and kafbat UI have for the record's own fields, such as `ROWKEY` and `_offset`. */
 function findRecordField(name: string): string | undefined {
-  const plain = name
+  // `ROWTIME` → `timestamp`, `ROWKEY` → `key`, `_offset` → `offset`, `valueAsText` → `value`, `timestampMs` → `timestamp`
+  const plainName = name
     .toLowerCase()
     .replace(/^(?:row)?time$/, 'timestamp')
     .replaceAll(/^row|^[_@]|(?:astext|ms)$/g, '')
-  return ['key', 'value', ...metadataFields].find(it => it === plain)
+  return ['key', 'value', ...metadataFields].find(it => it === plainName)
 }
 
 /** Prefers the same letters in another notation, then the same name elsewhere in the record, then a similar spelling. */
-function findNearestField(field: string, known: readonly string[]): string | undefined {
+function findNearestField(field: string, knownFields: readonly string[]): string | undefined {
   const name = lastName(field)
-  const byName = (wanted: string | undefined) =>
-    known.filter(it => wanted !== undefined && withoutSyntax(lastName(it)) === withoutSyntax(wanted))
-  const nearest = (candidates: readonly string[]) => closestName(field, candidates) ?? candidates[0]
+  const listWithLastName = (wantedName: string | undefined) =>
+    knownFields.filter(it => wantedName !== undefined && withoutSyntax(lastName(it)) === withoutSyntax(wantedName))
+  const pickNearest = (candidates: readonly string[]) => closestName(field, candidates) ?? candidates[0]
   return (
-    known.find(it => withoutSyntax(it) === withoutSyntax(field)) ??
-    nearest(byName(name)) ??
+    knownFields.find(it => withoutSyntax(it) === withoutSyntax(field)) ??
+    pickNearest(listWithLastName(name)) ??
     findRecordField(name) ??
-    closestName(field, known) ??
-    nearest(byName(closestName(name, known.map(lastName))))
+    closestName(field, knownFields) ??
+    pickNearest(listWithLastName(closestName(name, knownFields.map(lastName))))
   )
 }

@@ -1,10 +1,13 @@
+// Compiles a user's JavaScript filter, such as `value.total > 100`, into a predicate that runs in a separate VM context.
+// Parsing every value in full would be slow, so the expression is analyzed first. For this example, only the field `total` is read from
+// the record's bytes and passed in as a "token" (its JSON text, or a number), and the key and headers are not decoded at all.
 import { randomBytes } from 'node:crypto'
 import { Script, createContext } from 'node:vm'
-import { parse, type Node } from 'acorn'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { badInput } from '../../base/failures.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { JsonToken } from '../../formats/json/json-path.ts'
+import { exactHelpers, makeExact } from './exact-expression.ts'
 import type { RecordFields } from './record-fields.ts'
 
 type Matches = (partition: number, record: LogRecord) => boolean
@@ -31,14 +34,16 @@ export function compileExpression(expression: string, reader: RecordFields): Mat
   const { usesKey, usesHeaders, valueFields } = analyzeExpression(expression)
   const source = wrapExpression(expression, valueFields ?? [])
   const evaluate = new Script(source, { filename: 'filter' }).runInContext(context) as Evaluate
+  // The field reader returns the values of each path by its slot.
   const slots = (valueFields ?? []).map(name => reader.value.addPath([name]))
-  const pick = (slot: number) => toExactToken(reader.value.getValues(slot)[0])
+  const readToken = (slot: number) => toExactToken(reader.value.getValues(slot)[0])
+  const usesValue = valueFields === null || valueFields.length > 0
   return (partition, record) => {
     const { key, value, headers } = record
     const canPickFields = slots.length > 0 && reader.value.read(record) && reader.value.isObject
-    const fields = canPickFields ? slots.map(pick) : undefined
+    const fields = canPickFields ? slots.map(readToken) : undefined
     // Parts that the expression does not use are not decoded.
-    const needsWholeValue = fields === undefined && valueFields?.length !== 0
+    const needsWholeValue = fields === undefined && usesValue
     return evaluate(
       usesKey ? decodePart(decoding, 'key', key, record) : undefined,
       needsWholeValue ? decodePart(decoding, 'value', value, record) : undefined,
@@ -51,15 +56,19 @@ export function compileExpression(expression: string, reader: RecordFields): Mat
   }
 }
 
-/** The expression must see the digits of a large number, which may become a BigInt. */
+/** The smallest number with 16 digits. */
+const longNumberMin = 1e15
+
+/** Passes a long number as text, so that the wrapper can turn it into a BigInt if necessary. */
 const toExactToken = (token: JsonToken | undefined) =>
-  typeof token === 'number' && Math.abs(token) >= 1e15 ? String(token) : token
+  typeof token === 'number' && Math.abs(token) >= longNumberMin ? String(token) : token
 
 type Evaluate = (
   key: string | undefined,
   value: string | undefined,
   /** The fields that the expression uses, instead of the whole value. */
   fields: readonly (JsonToken | undefined)[] | undefined,
+  /** A JSON array of name and value pairs, or an empty string if there are none or they are not needed. */
   headers: string,
   offset: number,
   partition: number,
@@ -98,6 +107,7 @@ const wrapExpression = (expression: string, fields: readonly string[]): string =
     return parse(marked, (_name, value) =>
       typeof value === 'string' && value.startsWith(mark) ? BigInt(value.slice(mark.length)) : value)
   }
+  // Only a number with 16 digits or more can exceed 2^53.
   const isLong = /\d{16}/
   // Parses a key or value that starts with { (123) or [ (91).
   const read = raw => {
@@ -119,6 +129,7 @@ const wrapExpression = (expression: string, fields: readonly string[]): string =
     if (isLong.test(text)) return exactly(text)
     return first === 45 || (first >= 48 && first <= 57) ? +text : parse(text)
   }
+  // Builds an object with only the fields that the expression uses.
   const some = fields => ({ ${fields.map((name, index) => `${JSON.stringify(name)}: one(fields[${index}])`).join(', ')} })
   ${exactHelpers}
   const filter = (key, value, headers, offset, partition, timestamp) => ${makeExact(expression)}
@@ -132,138 +143,6 @@ const wrapExpression = (expression: string, fields: readonly string[]): string =
       timestamp,
     )
 })()`
-
-/** The variable that holds the arithmetic helpers in a filter's context. */
-const helpers = '__exact'
-
-type AstNode = Node & {
-  readonly operator?: string
-  readonly left?: AstNode
-  readonly right?: AstNode
-  readonly argument?: AstNode
-  readonly value?: unknown
-  readonly raw?: string
-}
-
-const arithmetic: ReadonlySet<string> = new Set(['+', '-', '*', '/', '%', '**', '&', '|', '^', '<<', '>>'])
-
-/**
- * Rewrites an expression so that numbers beyond 2^53 are exact: their literals become BigInts, and `===` and arithmetic call helpers that
- * accept a mix of BigInts and numbers, which JavaScript itself rejects. `==`, `<` and `>` already compare such a mix exactly. An expression
- * that cannot be parsed stays as it is.
- */
-function makeExact(expression: string): string {
-  const source = `(${expression}\n)`
-  let program: AstNode
-  try {
-    program = parse(source, { ecmaVersion: 'latest', preserveParens: true })
-  } catch {
-    return source
-  }
-  return rewriteNode(program, source)
-}
-
-function rewriteNode(node: AstNode, source: string): string {
-  const { type, operator = '', left, right, argument } = node
-  const text = (part: AstNode) => rewriteNode(part, source)
-  if (type === 'Literal') return rewriteLiteral(node)
-  if (type === 'BinaryExpression' && left !== undefined && right !== undefined) {
-    if ((operator === '===' || operator === '!==') && !isNonNumericLiteral(left) && !isNonNumericLiteral(right))
-      return `${operator === '!==' ? '!' : ''}${helpers}.same(${text(left)}, ${text(right)})`
-    if (arithmetic.has(operator)) return rewriteArithmetic(operator, left, right, text)
-  }
-  if (type === 'AssignmentExpression' && left?.type === 'Identifier' && right !== undefined) {
-    // `a += b` becomes `a = a + b`.
-    const binaryOperator = operator.slice(0, -1)
-    if (arithmetic.has(binaryOperator)) return `${text(left)} = ${rewriteArithmetic(binaryOperator, left, right, text)}`
-  }
-  if (type === 'UnaryExpression' && operator === '+' && argument !== undefined) return `Number(${text(argument)})`
-  return rewriteChildren(node, source)
-}
-
-/** Inlines a fast path for variables that hold plain numbers, which makes loops in a filter a hundred times faster. */
-function rewriteArithmetic(operator: string, left: AstNode, right: AstNode, text: (part: AstNode) => string): string {
-  const exact = `${helpers}.of(${JSON.stringify(operator)}, ${text(left)}, ${text(right)})`
-  const parts = [left, right]
-  const names = parts.filter(part => part.type === 'Identifier')
-  const isSimple = parts.every(part => part.type === 'Identifier' || Number.isSafeInteger(part.value))
-  if (!isSimple || names.length === 0) return exact
-  const areNumbers = names.map(name => `typeof ${text(name)} === 'number'`).join(' && ')
-  return `(${areNumbers} ? ${text(left)} ${operator} ${text(right)} : ${exact})`
-}
-
-/** Rewrites the children of a node, and keeps the source text between them. */
-function rewriteChildren(node: AstNode, source: string): string {
-  let at = node.start
-  let text = ''
-  for (const part of listChildren(node)) {
-    // In the shorthand `{ id }`, the key and the value cover the same source text.
-    if (part.start < at) continue
-    text += source.slice(at, part.start) + rewriteNode(part, source)
-    at = part.end
-  }
-  return text + source.slice(at, node.end)
-}
-
-const isNode = (value: unknown): value is AstNode =>
-  typeof value === 'object' && value !== null && 'type' in value && 'start' in value
-
-const listChildren = (node: AstNode): AstNode[] =>
-  Object.values(node)
-    .flat()
-    .filter(isNode)
-    .sort((one, other) => one.start - other.start)
-
-function rewriteLiteral({ value, raw = '' }: AstNode): string {
-  const isLong = typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value)
-  return isLong && /^(\d[\d_]*|0[xob][\da-f_]+)$/i.test(raw) ? `${raw}n` : raw
-}
-
-/** True for a literal that never equals a number: text without digits, true, false or null. */
-const isNonNumericLiteral = ({ type, value }: AstNode): boolean =>
-  type === 'Literal' && typeof value !== 'number' && typeof value !== 'bigint' && !(typeof value === 'string' && /\d/.test(value))
-
-/** Source code that defines the helpers, and patches the `Math` functions to accept BigInts. */
-const exactHelpers = String.raw`
-  const isNumeric = value => typeof value !== 'string' || /^\s*-?\d+\s*$/.test(value)
-  const isBig = value => typeof value === 'bigint'
-  const canMix = value => ['bigint', 'number', 'string'].includes(typeof value) && isNumeric(value)
-  const settled = value => (Number.isSafeInteger(Number(value)) ? Number(value) : value)
-  const operations = {
-    '+': (a, b) => a + b, '-': (a, b) => a - b, '*': (a, b) => a * b, '/': (a, b) => a / b, '%': (a, b) => a % b,
-    '**': (a, b) => a ** b, '&': (a, b) => a & b, '|': (a, b) => a | b, '^': (a, b) => a ^ b,
-    '<<': (a, b) => a << b, '>>': (a, b) => a >> b,
-  }
-  const mixed = (operator, a, b) => {
-    const run = operations[operator]
-    const [left, right] = [a, b].map(value => (isBig(value) ? value : Number(value)))
-    if (![left, right].every(value => isBig(value) || Number.isInteger(value))) return run(Number(left), Number(right))
-    const x = BigInt(left)
-    const y = BigInt(right)
-    const isWhole = operator === '/' ? y !== 0n && x % y === 0n : (operator !== '%' || y !== 0n) && (operator !== '**' || y >= 0n)
-    return isWhole ? settled(run(x, y)) : run(Number(left), Number(right))
-  }
-  const ${helpers} = {
-    same: (a, b) => a === b || ((isBig(a) || isBig(b)) && canMix(a) && canMix(b) && a == b),
-    of: (operator, a, b) =>
-      isBig(a) === isBig(b) || (operator === '+' && (typeof a === 'string' || typeof b === 'string'))
-        ? operations[operator](a, b)
-        : mixed(operator, a, b),
-  }
-  BigInt.prototype.toJSON = function () { return String(this) }
-  for (const name of Object.getOwnPropertyNames(Math)) {
-    const own = Math[name]
-    if (typeof own !== 'function') continue
-    const isKept = ['floor', 'ceil', 'round', 'trunc'].includes(name)
-    Math[name] = (...values) => {
-      if (!values.some(isBig)) return own(...values)
-      if (isKept) return values[0]
-      if (name === 'abs') return values[0] < 0n ? -values[0] : values[0]
-      if (name === 'max' || name === 'min') return values.reduce((a, b) => ((name === 'max') === b > a ? b : a))
-      return own(...values.map(Number))
-    }
-  }
-`
 
 /** The parts of a record that an expression may use, based on its source text. When in doubt, a part counts as used. */
 interface ExpressionUsage {

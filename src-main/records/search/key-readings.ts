@@ -1,13 +1,13 @@
+// Lets a search find a key in any "reading": any way to decode its bytes. `key:42` finds the text "42", and also 42 as a 4-byte or 8-byte
+// integer, whichever format the key happens to be shown in.
+// A "screen" is a quick check of a record's raw bytes that rules out records before they are decoded. A `needle` screen looks for
+// certain bytes. An "envelope" is a prefix or header that names the key's schema.
 import type { ValueTest } from '../../shared/query/query-node.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { listKeyEncodings } from '../../formats/decoders/key-encodings.ts'
 import { hasInnerKey } from '../../formats/decoders/streams/streams-key.ts'
 import { anyScreen, type Screen } from './raw-screen.ts'
 
-/**
- * Finds keys by their bytes, so that the format in which they happen to be shown cannot hide them. A reading is one way to decode a key:
- * `42` may be text, a 4-byte integer or an 8-byte integer.
- */
 export interface KeyReadings {
   readonly matches: (key: Uint8Array | null) => boolean
   /** Extends the screen for the key's text, so that it lets the other readings pass. */
@@ -26,13 +26,14 @@ export function compileKeyReadings(texts: readonly string[], decoding: Decoding,
     ...texts.filter(text => text !== '').map(text => ({ bytes: Buffer.from(text), ignoresCase: !caseSensitive })),
     ...encodings.map(bytes => ({ bytes, ignoresCase: false })),
   ].map(({ bytes, ignoresCase }) => ({ length: bytes.length, isAt: createBytesTest(bytes, ignoresCase) }))
-  // A key with a zero byte is not plain text, and passes every text screen anyway, unless it is in an envelope.
+  // An encoding with a zero byte needs no needle: a key that is not plain text passes every text screen, unless it is in an envelope.
   const needles = encodings
     .filter(bytes => !bytes.includes(0))
     .map((bytes): Screen => ({ kind: 'needle', bytes, caseSensitive: true, decodedParts: [] }))
   const matches: KeyReadings['matches'] = key => {
     if (key === null) return false
     for (const { length, isAt } of candidates) {
+      // Kafka Streams wraps a key in further bytes, such as the start of a window.
       const isMatch = key.length === length ? isAt(key, 0) : hasInnerKey(key, length, isAt)
       if (isMatch) return true
     }
@@ -42,20 +43,28 @@ export function compileKeyReadings(texts: readonly string[], decoding: Decoding,
   return { matches, widen: screen => anyScreen([widenForEnvelopes(screen), ...needles]), widenForEnvelopes }
 }
 
-const toLowerCase = (byte: number): number => (byte >= 0x41 && byte <= 0x5a ? byte + 0x20 : byte)
+const upperA = 0x41
+const upperZ = 0x5a
+const lowerA = 0x61
 
+const toLowerCase = (byte: number): number => (byte >= upperA && byte <= upperZ ? byte - upperA + lowerA : byte)
+
+/** Returns a function that tests whether a key has these bytes at a position. */
 const createBytesTest =
   (bytes: Uint8Array, ignoresCase: boolean) =>
   (key: Uint8Array, from: number): boolean => {
     for (let at = 0; at < bytes.length; at += 1) {
-      const found = key[from + at] as number
-      const wanted = bytes[at] as number
-      if (found !== wanted && !(ignoresCase && toLowerCase(found) === toLowerCase(wanted))) return false
+      const keyByte = key[from + at] as number
+      const wantedByte = bytes[at] as number
+      if (keyByte !== wantedByte && !(ignoresCase && toLowerCase(keyByte) === toLowerCase(wantedByte))) return false
     }
     return true
   }
 
-/** Returns the whole values that a test names. Ranges and patterns name none: nearly every key has some reading that passes them. */
+/**
+ * Returns the exact values that a test names: `1` and `2` for `key:(1 OR 2)`. Ranges and patterns are left out, because nearly every
+ * key has some reading that would pass them.
+ */
 export function listNamedValues(test: ValueTest): readonly string[] {
   if (test.kind === 'any') return test.tests.flatMap(listNamedValues)
   if (test.kind === 'none') return listNamedValues(test.test)

@@ -1,4 +1,7 @@
-// Finds a search text (the needle) in the raw bytes of a batch's records (the block).
+// Finds a search text (the "needle") in the raw bytes of a batch's records (the "block"), so that most records need not be decoded.
+// A search may report a position that is no match, but must never skip one. The real filter decides afterwards.
+// An exact search uses `indexOf`. To ignore case, the block is converted to Latin-1 text in "pieces" and searched with a pattern:
+// the needle `Paid` becomes /[pP][aA][iI][dD]/.
 import type { Part } from '../../formats/decoders/decoding.ts'
 import { escapeRegExp } from '../../shared/query/query-text.ts'
 
@@ -10,8 +13,9 @@ export interface Needle {
   readonly decodedParts: readonly Part[]
   /** The bytes are a name in JSON, so they cannot be part of a hex dump or a number. */
   readonly isName?: boolean
+  /** Only the record's headers need to be searched. */
   readonly isInHeaders?: boolean
-  /** Finds keys that match in another reading than their decoded text. */
+  /** Finds keys that match when they are decoded in another way, such as the integer 42 for the text `42`. */
   readonly isKey?: (key: Uint8Array | null) => boolean
 }
 
@@ -20,6 +24,7 @@ const pieceBytes = 16_384
 
 /** Pieces overlap by this much, so that all short needles can use the same ones. */
 const overlapBytes = 128
+/** Pieces beyond this number are converted again by each search, which bounds the memory. */
 const sharedPiecesMax = 256
 
 /** The pieces of one block as text. Its searches share them, because converting costs as much as searching. */
@@ -28,27 +33,30 @@ export type Pieces = (string | undefined)[]
 /** Returns the first position at or after `from` that may contain the needle, or Infinity. */
 type ByteSearch = (from: number) => number
 
-const none = Number.POSITIVE_INFINITY
+const notFound = Number.POSITIVE_INFINITY
 
 /** Returns a function that prepares the search in a block. Unless the needle is case sensitive, the case of ASCII letters is ignored. */
 export function needleSearch({
   bytes,
   caseSensitive,
 }: Pick<Needle, 'bytes' | 'caseSensitive'>): (block: Uint8Array, pieces?: Pieces) => ByteSearch {
-  const requested = Buffer.from(bytes)
-  const text = requested.toString('latin1')
+  const needleBytes = Buffer.from(bytes)
+  const text = needleBytes.toString('latin1')
   const caselessLetters = caseSensitive ? '' : text.replaceAll(/[^a-z]/gi, '').toLowerCase()
-  const pattern = caselessLetters === '' ? undefined : toCaselessPattern(requested)
-  const lookalikes = likeAscii.filter(({ letter }) => caselessLetters.includes(letter))
-  // A condition such as `total>850` is searched as text too. Its operator is rare, so most blocks can be ruled out at once.
-  const rare = /[<>=!][^a-z]{2,}/i.exec(text)?.[0]
+  const pattern = caselessLetters === '' ? undefined : toCaselessPattern(needleBytes)
+  const lookalikes = asciiLookalikes.filter(({ letter }) => caselessLetters.includes(letter))
+  // A condition such as `total>850` is searched as text too. Its part `>850` is rare and has no letters, so one exact search for that
+  // part rules out most blocks.
+  const rareFragment = /[<>=!][^a-z]{2,}/i.exec(text)?.[0]
   return (block, pieces = []) => {
     const buffer = Buffer.from(block.buffer, block.byteOffset, block.length)
-    if (rare !== undefined && !buffer.includes(rare, 0, 'latin1')) return () => none
-    const own = pattern === undefined ? exactSearch(buffer, requested) : patternSearch(buffer, pattern, requested.length, pieces)
-    const searches = [own, ...lookalikes.map(it => exactSearch(buffer, it.bytes))].map(memoize)
-    if (searches.length === 1) return own
-    return from => searches.reduce((first, search) => Math.min(first, search(from)), none)
+    if (rareFragment !== undefined && !buffer.includes(rareFragment, 0, 'latin1')) return () => notFound
+    const needleSearcher =
+      pattern === undefined ? exactSearch(buffer, needleBytes) : patternSearch(buffer, pattern, needleBytes.length, pieces)
+    // A lookalike may stand for a letter of the needle, so its position counts as a possible match.
+    const searches = [needleSearcher, ...lookalikes.map(it => exactSearch(buffer, it.bytes))].map(memoize)
+    if (searches.length === 1) return needleSearcher
+    return from => searches.reduce((earliest, search) => Math.min(earliest, search(from)), notFound)
   }
 }
 
@@ -60,7 +68,7 @@ export function frequentSearch(bytes: Buffer): (block: Uint8Array, pieces?: Piec
 }
 
 /** Non-ASCII characters that equal an ASCII letter when case is ignored: K (Kelvin), İ and ſ. */
-const likeAscii = [
+const asciiLookalikes = [
   { letter: 'k', bytes: Buffer.of(0xe2, 0x84, 0xaa) },
   { letter: 'i', bytes: Buffer.of(0xc4, 0xb0) },
   { letter: 's', bytes: Buffer.of(0xc5, 0xbf) },
@@ -68,25 +76,25 @@ const likeAscii = [
 
 /** Reuses the last result, so that each part of the block is searched once. `from` must never decrease. */
 function memoize(search: ByteSearch): ByteSearch {
-  let found = -1
+  let foundAt = -1
   return from => {
-    if (found < from) found = search(from)
-    return found
+    if (foundAt < from) foundAt = search(from)
+    return foundAt
   }
 }
 
-function exactSearch(buffer: Buffer, requested: Buffer): ByteSearch {
+function exactSearch(buffer: Buffer, needleBytes: Buffer): ByteSearch {
   return from => {
-    const at = buffer.indexOf(requested, from)
-    return at === -1 ? none : at
+    const at = buffer.indexOf(needleBytes, from)
+    return at === -1 ? notFound : at
   }
 }
 
-function toCaselessPattern(requested: Buffer): RegExp {
-  const plain = escapeRegExp(requested.toString('latin1'))
+function toCaselessPattern(needleBytes: Buffer): RegExp {
+  const escapedText = escapeRegExp(needleBytes.toString('latin1'))
   // The flag `i` cannot be used: it would also treat bytes from 0xC0 on as letters with two cases.
   return new RegExp(
-    plain.replace(/[a-z]/gi, letter => `[${letter.toLowerCase()}${letter.toUpperCase()}]`),
+    escapedText.replace(/[a-z]/gi, letter => `[${letter.toLowerCase()}${letter.toUpperCase()}]`),
     'g',
   )
 }
@@ -95,22 +103,23 @@ function toCaselessPattern(requested: Buffer): RegExp {
  * Searches Latin-1 text, which has one character for each byte, with a regular expression: twice as fast as a loop over the bytes. The pieces
  * overlap, so that a needle across the end of one is found.
  */
-function patternSearch(buffer: Buffer, pattern: RegExp, length: number, shared: Pieces): ByteSearch {
-  const step = Math.max(pieceBytes, length * 2)
-  const read = (at: number) => buffer.toString('latin1', at, at + step + Math.max(overlapBytes, length))
+function patternSearch(buffer: Buffer, pattern: RegExp, needleLength: number, sharedPieces: Pieces): ByteSearch {
+  const step = Math.max(pieceBytes, needleLength * 2)
+  const convertPiece = (at: number) => buffer.toString('latin1', at, at + step + Math.max(overlapBytes, needleLength))
   function getPiece(at: number): string {
     const index = at / step
-    if (length > overlapBytes || index >= sharedPiecesMax) return read(at)
-    shared[index] ??= read(at)
-    return shared[index]
+    if (needleLength > overlapBytes || index >= sharedPiecesMax) return convertPiece(at)
+    sharedPieces[index] ??= convertPiece(at)
+    return sharedPieces[index]
   }
+  // The piece that was searched last, and its position in the block.
   let piece = { at: -1, text: '' }
   return from => {
     for (let at = from - (from % step); at < buffer.length; at += step) {
       if (piece.at !== at) piece = { at, text: getPiece(at) }
       pattern.lastIndex = Math.max(0, from - at)
-      if (pattern.test(piece.text)) return at + pattern.lastIndex - length
+      if (pattern.test(piece.text)) return at + pattern.lastIndex - needleLength
     }
-    return none
+    return notFound
   }
 }

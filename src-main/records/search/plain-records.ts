@@ -1,4 +1,8 @@
-// A record is plain if decoding it cannot reveal a search text that its raw bytes lack. Only plain records can be ruled out by their bytes.
+// A search first looks for its text (the "needle") in the raw bytes of a record. If the bytes lack it, the record can be skipped, but
+// only if the record is "plain": decoding it cannot reveal the needle. This file decides that, for every record of a scan.
+// Examples, for the needle `42`: the text `{"id":7}` is plain. The bytes 00 00 00 2a are not, because they may be shown as the integer 42.
+// A part (key or value) in an "envelope" has a known Avro or Protobuf schema. It is scanned field by field instead, and `mayShow`
+// then says whether a decoded field could contain the needle.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { CorruptRecords, VarintReader } from '../../../broker-core/kafka/records/record-varint.ts'
 import { withoutEscapes } from '../../shared/text/text-search.ts'
@@ -10,63 +14,67 @@ import { hasBytes } from '../../formats/json/json-bytes.ts'
 import type { Needle } from './needle-search.ts'
 import type { RecordFields } from './record-fields.ts'
 
+/** Whether the bytes of the batch in this range are plain. */
 type IsPlain = (from: number, to: number) => boolean
 
 /** Matches search texts that could be found in decoded binary data although the raw bytes do not contain them, such as hex digits. */
 const mayBeBinary = /^[\da-f+-]*$|[^!-~]|\./i
 
 /** For testing whether the chosen decoder shows text as text. Five bytes are never taken for a number. */
-const someText = new TextEncoder().encode('plain')
+const sampleText = new TextEncoder().encode('plain')
 
-/** Creates a check that the decoded parts of the record at the cursor can show the needle only if their bytes contain it. */
+/** Prepares the check in three stages: for a needle, then for the cursor of a batch, and finally for the record at that cursor. */
 export function plainRecords(needle: Needle, fields: RecordFields): (cursor: RecordCursor) => () => boolean {
   const { bytes, decodedParts, isName = false } = needle
+  // The needle is only ever compared with raw bytes, so every record is plain.
   if (decodedParts.length === 0) return () => () => true
   const { decoding } = fields
   const checksKey = decodedParts.includes('key')
   const checksValue = decodedParts.includes('value')
-  // A header that names the schema of a key or value is never text.
+  // A header may name the schema of the key or value. Such a header is binary, so checking the headers detects those records too.
   const checksHeaders = decoding.needsSchemas || decodedParts.includes('header')
   const text = Buffer.from(bytes).toString('latin1')
-  const isWord = isName || !mayBeBinary.test(text)
+  const occursOnlyInText = isName || !mayBeBinary.test(text)
   const mayBeNumber = !isName && /^[\de.+-]*$/i.test(text)
-  const mayKeyBeText = !decoding.isBinary('key', someText)
-  const mayValueBeText = !decoding.isBinary('value', someText)
+  const mayKeyBeText = !decoding.isBinary('key', sampleText)
+  const mayValueBeText = !decoding.isBinary('value', sampleText)
+  // Each needle has a bit by which `mayShow` identifies it. 0 means that it is not registered, and `mayShow` is then always true.
   const keyBit = checksKey && !isName ? fields.key.addNeedle(Buffer.from(bytes).toString()) : 0
   const valueBit = checksValue && !isName ? fields.value.addNeedle(Buffer.from(bytes).toString()) : 0
-  const listSilentHeaders = createSilentHeaders(needle, decoding)
+  const listHarmlessHeaders = createHarmlessHeaderLookup(needle, decoding)
   return cursor => {
     const isPlain = createPlainTextTest(cursor.bytes)
-    const isPlainInValue = isWord ? plainJson(cursor.bytes, isPlain, text.includes('/')) : isPlain
-    const numbers = new VarintReader(cursor.bytes, 0, cursor.bytes.length)
+    const isPlainInValue = occursOnlyInText ? createPlainJsonTest(cursor.bytes, isPlain, text) : isPlain
+    const varints = new VarintReader(cursor.bytes, 0, cursor.bytes.length)
     // The bytes of a number may be printable by chance.
-    const keySizes = checksKey && mayBeNumber ? decoding.numberSizes('key') : 0
-    const valueSizes = checksValue && mayBeNumber ? decoding.numberSizes('value') : 0
+    const keyNumberSizes = checksKey && mayBeNumber ? decoding.numberSizes('key') : 0
+    const valueNumberSizes = checksValue && mayBeNumber ? decoding.numberSizes('value') : 0
     function isKeyPlain({ keyAt, keyLength }: RecordCursor): boolean {
       if (fields.key.findEnvelope(cursor) !== undefined)
         return fields.key.readEnveloped(cursor) && !fields.key.mayShow(keyBit) && needle.isKey?.(cursor.key()) !== true
-      if (!mayKeyBeText || hasSize(keySizes, keyLength)) return false
+      if (!mayKeyBeText || isNumberSize(keyNumberSizes, keyLength)) return false
       return keyLength === 0 || isPlain(keyAt, keyAt + keyLength)
     }
     function isValuePlain({ valueAt, valueLength }: RecordCursor): boolean {
       if (fields.value.findEnvelope(cursor) !== undefined)
         return fields.value.readEnveloped(cursor) && !fields.value.mayShow(valueBit)
-      if (!mayValueBeText || hasSize(valueSizes, valueLength)) return false
+      if (!mayValueBeText || isNumberSize(valueNumberSizes, valueLength)) return false
       return valueLength === 0 || isPlainInValue(valueAt, valueAt + valueLength)
     }
-    const isSilent: IsSilent = (nameAt, nameEnd, from, to) =>
-      hasHeader(listSilentHeaders(fields.value.findEnvelope(cursor)), cursor.bytes, nameAt, nameEnd, from, to) ||
-      hasHeader(listSilentHeaders(fields.key.findEnvelope(cursor)), cursor.bytes, nameAt, nameEnd, from, to)
+    // The headers of an envelope are binary, but their decoded form is known.
+    const isHarmlessHeader: IsHarmlessHeader = (nameAt, nameEnd, from, to) =>
+      hasHeader(listHarmlessHeaders(fields.value.findEnvelope(cursor)), cursor.bytes, nameAt, nameEnd, from, to) ||
+      hasHeader(listHarmlessHeaders(fields.key.findEnvelope(cursor)), cursor.bytes, nameAt, nameEnd, from, to)
     return () => {
       if (checksKey && cursor.keyLength >= 0 && !isKeyPlain(cursor)) return false
       if (checksValue && cursor.valueLength >= 0 && !isValuePlain(cursor)) return false
-      return !checksHeaders || cursor.headerCount === 0 || areHeadersPlain(cursor, numbers, isPlain, isSilent)
+      return !checksHeaders || cursor.headerCount === 0 || areHeadersPlain(cursor, varints, isPlain, isHarmlessHeader)
     }
   }
 }
 
-/** Whether the header with this name and value is known not to show the needle once it is decoded. */
-type IsSilent = (nameAt: number, nameEnd: number, from: number, to: number) => boolean
+/** Whether a header is known not to show the needle once it is decoded. The arguments are the byte ranges of its name and its value. */
+type IsHarmlessHeader = (nameAt: number, nameEnd: number, from: number, to: number) => boolean
 
 interface RawHeader {
   readonly name: Uint8Array
@@ -76,27 +84,28 @@ interface RawHeader {
 const noHeaders: readonly RawHeader[] = []
 
 /** Lists the headers of an envelope that don't show the needle. They are the same in all its records, so they are decoded once. */
-function createSilentHeaders(
+function createHarmlessHeaderLookup(
   { bytes }: Needle,
   decoding: Decoding,
 ): (envelope: KnownEnvelope | undefined) => readonly RawHeader[] {
   const needles = new Needles()
   const bit = needles.add(Buffer.from(bytes).toString())
-  const known = new Map<KnownEnvelope, readonly RawHeader[]>()
-  const isSilent = (value: Uint8Array) => {
+  const headersByEnvelope = new Map<KnownEnvelope, readonly RawHeader[]>()
+  const lacksNeedle = (value: Uint8Array) => {
     const { text, failure } = decoding.whole('header', value)
-    const shown = `${decoding.preview('header', value).text} ${text}`
-    return failure === null && bit !== 0 && needles.findIn(`${shown} ${withoutEscapes(shown)}`) === 0
+    const shownText = `${decoding.preview('header', value).text} ${text}`
+    const canSearchNeedle = bit !== 0
+    return failure === null && canSearchNeedle && needles.findIn(`${shownText} ${withoutEscapes(shownText)}`) === 0
   }
   return envelope => {
     if (envelope === undefined) return noHeaders
-    let silent = known.get(envelope)
-    if (silent !== undefined) return silent
-    silent = envelope.headers.flatMap(({ name, value }) =>
-      value !== null && isSilent(value) ? [{ name: Buffer.from(name), value }] : [],
+    let harmlessHeaders = headersByEnvelope.get(envelope)
+    if (harmlessHeaders !== undefined) return harmlessHeaders
+    harmlessHeaders = envelope.headers.flatMap(({ name, value }) =>
+      value !== null && lacksNeedle(value) ? [{ name: Buffer.from(name), value }] : [],
     )
-    known.set(envelope, silent)
-    return silent
+    headersByEnvelope.set(envelope, harmlessHeaders)
+    return harmlessHeaders
   }
 }
 
@@ -106,27 +115,34 @@ function hasHeader(headers: readonly RawHeader[], bytes: Uint8Array, nameAt: num
   return false
 }
 
-/** `sizes` has one bit for each length, in bytes, at which a part may be decoded as a number. */
-const hasSize = (sizes: number, length: number): boolean => length <= 8 && ((sizes >> length) & 1) === 1
+const numberBytesMax = 8
 
-function areHeadersPlain(cursor: RecordCursor, numbers: VarintReader, isPlain: IsPlain, isSilent: IsSilent): boolean {
-  numbers.at = cursor.headersAt
+/** Bit n of `sizes` is set if a part of n bytes may be decoded as a number. */
+const isNumberSize = (sizes: number, length: number): boolean => length <= numberBytesMax && ((sizes >> length) & 1) === 1
+
+function areHeadersPlain(
+  cursor: RecordCursor,
+  varints: VarintReader,
+  isPlain: IsPlain,
+  isHarmlessHeader: IsHarmlessHeader,
+): boolean {
+  varints.at = cursor.headersAt
   for (let index = 0; index < cursor.headerCount; index += 1) {
-    const nameAt = skipHeaderPart(numbers, cursor.end)
-    const nameEnd = numbers.at
+    const nameAt = skipHeaderPart(varints, cursor.end)
+    const nameEnd = varints.at
     if (!isPlain(nameAt, nameEnd)) return false
-    const from = skipHeaderPart(numbers, cursor.end)
-    if (!isPlain(from, numbers.at) && !isSilent(nameAt, nameEnd, from, numbers.at)) return false
+    const from = skipHeaderPart(varints, cursor.end)
+    if (!isPlain(from, varints.at) && !isHarmlessHeader(nameAt, nameEnd, from, varints.at)) return false
   }
   return true
 }
 
-/** Returns where the name or value begins. */
-function skipHeaderPart(numbers: VarintReader, end: number): number {
-  const length = Math.max(0, numbers.next())
-  if (numbers.at + length > end) throw new CorruptRecords('header exceeds its record')
-  numbers.at += length
-  return numbers.at - length
+/** Moves the reader past a header's length-prefixed name or value, and returns the position at which its bytes begin. */
+function skipHeaderPart(varints: VarintReader, end: number): number {
+  const length = Math.max(0, varints.next())
+  if (varints.at + length > end) throw new CorruptRecords('header exceeds its record')
+  varints.at += length
+  return varints.at - length
 }
 
 const openBrace = 0x7b
@@ -141,23 +157,25 @@ const startBytes = 16
  * A faster test for values that start like JSON. They are shown as text or in hex, so only their start and their escapes need
  * checking.
  */
-function plainJson(bytes: Uint8Array, isPlain: IsPlain, hasSlash: boolean): IsPlain {
+function createPlainJsonTest(bytes: Uint8Array, isPlain: IsPlain, needleText: string): IsPlain {
+  const needleHasSlash = needleText.includes('/')
   // Much faster than the same method of the Uint8Array.
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const escapeFrom = (from: number) => {
+  const findEscape = (from: number) => {
     const next = buffer.indexOf(backslash, from)
     return next === -1 ? bytes.length : next
   }
   let escapeAt = -1
   return (from, to) => {
-    const first = bytes[from]
-    if ((first !== openBrace && first !== openBracket) || to - from < startBytes) return isPlain(from, to)
-    if (escapeAt < from) escapeAt = escapeFrom(from)
-    for (; escapeAt < to; escapeAt = escapeFrom(escapeAt + 1)) {
+    const firstByte = bytes[from]
+    const startsLikeJson = firstByte === openBrace || firstByte === openBracket
+    if (!startsLikeJson || to - from < startBytes) return isPlain(from, to)
+    if (escapeAt < from) escapeAt = findEscape(from)
+    for (; escapeAt < to; escapeAt = findEscape(escapeAt + 1)) {
       // The escapes `\/` and `\uXXXX` may hide a character of the needle.
-      const kind = bytes[escapeAt + 1]
-      if (kind === slash && hasSlash) return false
-      if (kind === letterU && mayBeAscii.test(buffer.toString('latin1', escapeAt + 2, escapeAt + 6))) return false
+      const escapeLetter = bytes[escapeAt + 1]
+      if (escapeLetter === slash && needleHasSlash) return false
+      if (escapeLetter === letterU && mayBeAscii.test(buffer.toString('latin1', escapeAt + 2, escapeAt + 6))) return false
     }
     return isPlain(from, from + startBytes)
   }

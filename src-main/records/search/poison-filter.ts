@@ -4,7 +4,10 @@ import { checkPart } from '../messages/find-poison.ts'
 import { keyAndValue } from '../reading/missing-schemas.ts'
 import type { RecordFilter } from './combine-filters.ts'
 
-/** Compiles `is:poison`. Like any condition, it also matches a field called `is` and its own text, which `asCondition` tests. */
+/**
+ * Compiles `is:poison`, which finds the records whose key or value does not have the topic's usual format. The term is also an ordinary
+ * condition, which `asCondition` tests: it matches a field `is` with the value `poison`, and the text "is:poison".
+ */
 export function poisonFilter(decoding: Decoding, asCondition: RecordFilter): RecordFilter {
   const matchesCondition: RecordFilter['matches'] = (partition, record) => {
     try {
@@ -15,17 +18,18 @@ export function poisonFilter(decoding: Decoding, asCondition: RecordFilter): Rec
     }
   }
   return {
+    // The raw bytes cannot rule out any record.
     screen: undefined,
     parts: keyAndValue,
     matches(partition, record) {
-      let unknown: string | undefined
+      let uncheckedReason: string | undefined
       for (const part of keyAndValue) {
         const verdict = checkPart(record, part, decoding)
         if (verdict !== undefined && 'poison' in verdict) return true
-        unknown ??= verdict?.unknown
+        uncheckedReason ??= verdict?.unknown
       }
       if (matchesCondition(partition, record)) return true
-      if (unknown !== undefined) throw new DecodeError(`the format could not be checked: ${unknown}`)
+      if (uncheckedReason !== undefined) throw new DecodeError(`the format could not be checked: ${uncheckedReason}`)
       return false
     },
   }

@@ -1,3 +1,10 @@
+// "Screens" make a search fast by ruling out records from their raw bytes, before they are decoded. There are three basic kinds:
+// - `needle`: the record must contain certain bytes;
+// - `member`: its JSON must have a member with a certain name, whose value passes a test;
+// - `position`: its partition, offset and timestamp must pass a test.
+// Example: for `total>100`, the screen finds each `"total":` in the bytes and tests the number after it.
+// The bytes prove something only for a "plain" record, which looks the same when decoded. Any other record passes, unless it has a known
+// Avro or Protobuf schema (an "envelope"), by which the field is then read.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import type { PathStep } from '../../shared/fields/field-path.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
@@ -17,36 +24,38 @@ export type Screen =
   | { readonly kind: 'position'; readonly test: MayMatch }
   | { readonly kind: 'every' | 'any'; readonly screens: readonly Screen[] }
 
-/** Somewhere in the part, a JSON member with this name has an object, an array or a value that passes. In a known envelope, the path itself is read. */
+/** Requires a JSON member with this name, at any depth, whose value passes the test or is an object or array. */
 interface MemberScreen {
   readonly kind: 'member'
   readonly part: 'key' | 'value'
+  /** The field's whole path, which is used for a record in an envelope. */
   readonly steps: readonly PathStep[]
   readonly name: string
   /** False if the path continues after the name. */
   readonly isLast: boolean
   readonly passes: (value: string | number) => boolean
+  /** Whether `passes` needs a number as it is written, such as `1.50`, instead of its value. */
   readonly needsDigits: boolean
 }
 
 /** Reports whether the record at the cursor may match. */
 type MayMatch = (partition: number, offset: number, timestampMs: number) => boolean
 
-/** Called once per batch. Returns the test for its records. */
+/** Called once per batch. Returns the test for its records. `pieces` caches the batch as text, for all screens to share. */
 export type ScreenCheck = (cursor: RecordCursor, pieces: Pieces) => MayMatch
 
 const needleLength = (screen: Screen): number => (screen.kind === 'needle' ? screen.bytes.length : 0)
 
-/** Needles come first, because they are cheapest, and the longest is the most selective. */
-export function everyScreen(given: readonly (Screen | undefined)[]): Screen | undefined {
-  const screens = given.filter(it => it !== undefined).sort((a, b) => needleLength(b) - needleLength(a))
+/** Combines screens with AND. Needles are checked first, because they are cheapest, and the longest is the most selective. */
+export function everyScreen(optionalScreens: readonly (Screen | undefined)[]): Screen | undefined {
+  const screens = optionalScreens.filter(it => it !== undefined).sort((a, b) => needleLength(b) - needleLength(a))
   return screens.length > 1 ? { kind: 'every', screens } : screens[0]
 }
 
-/** An undefined screen passes every record, so the result is then undefined too. */
-export function anyScreen(given: readonly (Screen | undefined)[]): Screen | undefined {
-  const screens = given.filter(it => it !== undefined)
-  if (screens.length < given.length) return undefined
+/** Combines screens with OR. An undefined screen passes every record, so the result is then undefined too. */
+export function anyScreen(optionalScreens: readonly (Screen | undefined)[]): Screen | undefined {
+  const screens = optionalScreens.filter(it => it !== undefined)
+  if (screens.length < optionalScreens.length) return undefined
   return screens.length === 1 ? screens[0] : { kind: 'any', screens }
 }
 
@@ -54,24 +63,30 @@ export function anyScreen(given: readonly (Screen | undefined)[]): Screen | unde
 const verbatimName = /^(?!\d+$|length$)[ !#-.0-[\]-~]+$/
 
 /** Returns the screen for records in which some value of the field passes. */
-export function fieldScreen(field: RecordField, passes: MemberScreen['passes'], needsDigits: boolean): Screen | undefined {
+export function fieldScreen(
+  field: RecordField,
+  passes: MemberScreen['passes'],
+  { needsDigits }: Pick<MemberScreen, 'needsDigits'>,
+): Screen | undefined {
   switch (field.root) {
     case 'key':
     case 'value': {
-      const at = field.steps.findLastIndex(step => typeof step === 'string' && verbatimName.test(step))
-      const name = field.steps[at]
+      // Search for the last name in the path that is certain to appear in the bytes.
+      const nameIndex = field.steps.findLastIndex(step => typeof step === 'string' && verbatimName.test(step))
+      const name = field.steps[nameIndex]
       if (typeof name !== 'string') return undefined
       return {
         kind: 'member',
         part: field.root,
         steps: field.steps,
         name,
-        isLast: at === field.steps.length - 1,
+        isLast: nameIndex === field.steps.length - 1,
         needsDigits,
         passes,
       }
     }
     case 'header':
+      // U+FFFD stands for invalid UTF-8 in a decoded name, and is not in the bytes.
       if (typeof field.name !== 'string' || field.name === '' || field.name.includes('\uFFFD')) return undefined
       return { kind: 'needle', bytes: Buffer.from(field.name), caseSensitive: true, decodedParts: [], isInHeaders: true }
     case 'partition':
@@ -91,9 +106,9 @@ export function compileScreen(screen: Screen | undefined, fields: RecordFields):
     case undefined:
       return undefined
     case 'needle':
-      return checkNeedle(screen, fields)
+      return compileNeedleCheck(screen, fields)
     case 'member':
-      return checkMember(screen, fields)
+      return compileMemberCheck(screen, fields)
     case 'position':
       return () => screen.test
     case 'every':
@@ -118,49 +133,51 @@ const combineChecks =
     )
   }
 
-function checkNeedle(needle: Needle, fields: RecordFields): ScreenCheck {
-  const searchIn = needleSearch(needle)
-  const plainIn = plainRecords(needle, fields)
+function compileNeedleCheck(needle: Needle, fields: RecordFields): ScreenCheck {
+  const createSearch = needleSearch(needle)
+  const createPlainTest = plainRecords(needle, fields)
   const { isInHeaders = false } = needle
   return (cursor, pieces) => {
-    const search = searchIn(cursor.bytes, pieces)
-    const isPlain = plainIn(cursor)
+    const search = createSearch(cursor.bytes, pieces)
+    const isPlain = createPlainTest(cursor)
     let foundAt = -1
     return () => {
       if (isInHeaders && cursor.headerCount === 0) return false
       const from = isInHeaders ? cursor.headersAt : cursor.start
+      // One search covers the whole batch, so its result stays valid for all records before that position.
       if (foundAt < from) foundAt = search(from)
       return foundAt < cursor.end || !isPlain()
     }
   }
 }
 
-const dot = 0x2e
+const dot = '.'.charCodeAt(0)
 
 /** Jumps from one occurrence of the name to the next, so that nesting, order and duplicate names don't matter. */
-function checkMember(screen: MemberScreen, fields: RecordFields): ScreenCheck {
+function compileMemberCheck(screen: MemberScreen, fields: RecordFields): ScreenCheck {
   const name = Buffer.from(screen.name)
-  const plainIn = plainRecords({ bytes: name, caseSensitive: true, decodedParts: [screen.part], isName: true }, fields)
-  const searchIn = frequentSearch(name)
+  const createPlainTest = plainRecords({ bytes: name, caseSensitive: true, decodedParts: [screen.part], isName: true }, fields)
+  const createSearch = frequentSearch(name)
   const isKey = screen.part === 'key'
-  const part = fields[screen.part]
-  const slots = [screen.steps, ...listFlattenedPaths(screen.steps)].map(steps => part.addPath(steps))
+  const partFields = fields[screen.part]
+  // For records in an envelope: the field reader returns the values of each path by its slot.
+  const slots = [screen.steps, ...listFlattenedPaths(screen.steps)].map(steps => partFields.addPath(steps))
   const hasPassingValue = () => {
-    for (const slot of slots) for (const value of part.getValues(slot)) if (screen.passes(value)) return true
+    for (const slot of slots) for (const value of partFields.getValues(slot)) if (screen.passes(value)) return true
     return false
   }
   return (cursor, pieces) => {
     const { bytes } = cursor
-    const find = searchIn(bytes, pieces)
-    const isPlain = plainIn(cursor)
+    const search = createSearch(bytes, pieces)
+    const isPlain = createPlainTest(cursor)
     let foundAt = -1
     return () => {
       const from = isKey ? cursor.keyAt : cursor.valueAt
       const length = isKey ? cursor.keyLength : cursor.valueLength
       if (length < 0) return false
-      if (part.findEnvelope(cursor) !== undefined) return !part.readEnveloped(cursor) || hasPassingValue()
-      if (foundAt < from) foundAt = find(from)
-      for (; foundAt < from + length; foundAt = find(foundAt + 1)) {
+      if (partFields.findEnvelope(cursor) !== undefined) return !partFields.readEnveloped(cursor) || hasPassingValue()
+      if (foundAt < from) foundAt = search(from)
+      for (; foundAt < from + length; foundAt = search(foundAt + 1)) {
         // After a dot, it may be the last part of a flattened name such as "http.status".
         const startsName = bytes[foundAt - 1] === quote || bytes[foundAt - 1] === dot
         if (startsName && mayPass(bytes, foundAt + name.length, screen)) return true
@@ -172,12 +189,14 @@ function checkMember(screen: MemberScreen, fields: RecordFields): ScreenCheck {
 
 /** Whether the name that ends here may be that of a member whose value passes. */
 function mayPass(bytes: Uint8Array, nameEnd: number, { passes, needsDigits, isLast }: MemberScreen): boolean {
-  // In JSON inside a string, the closing quote is escaped.
+  // A backslash may be the escaped closing quote of a name in JSON that is embedded in a string. Such a record must pass.
   if (bytes[nameEnd] !== quote) return bytes[nameEnd] === backslash
   const colonAt = afterSpace(bytes, nameEnd + 1)
   if (bytes[colonAt] !== colon) return false
   if (!isLast) return true
   const from = afterSpace(bytes, colonAt + 1)
   const to = afterScalar(bytes, from)
-  return to < 0 || passes(readField(bytes, from, to, !needsDigits))
+  const isScalar = to >= 0
+  const parsesNumbers = !needsDigits
+  return !isScalar || passes(readField(bytes, from, to, parsesNumbers))
 }

@@ -1,3 +1,7 @@
+// Reads the values of one field from a record, for conditions and statistics. A field is a path in the key or value (`customer.id`), a
+// header, or metadata such as the offset. It can have several values: `lines[*].qty` has one for each line.
+// Values come in two forms. A "token" is the JSON text as written, such as `1.50` or `"Ada"`. A "canonical" value is normalized so that
+// equal values compare equal: the token `1.50` → the number 1.5.
 import { createHash } from 'node:crypto'
 import { everyMember, type PathStep } from '../../shared/fields/field-path.ts'
 import { type MetadataField, parseField, type RecordField } from '../../shared/fields/record-field.ts'
@@ -23,34 +27,35 @@ export type FieldReader = (partition: number, record: LogRecord) => readonly Can
 /** Returns the JSON text of each value of a field, exactly as written. The next call may reuse the array. Throws DecodeError. */
 export type JsonReader = (partition: number, record: LogRecord) => readonly JsonToken[]
 
-const none: readonly never[] = []
+const noValues: readonly never[] = []
 /** What a path finds in a key or value that is not JSON. Compare by identity. */
 export const notJson: readonly string[] = []
 
 /** Kafka writes -1 for a missing number. */
-const ifKnown = (number = -1) => (number < 0 ? none : [String(number)])
+const toTokensIfKnown = (number = -1) => (number < 0 ? noValues : [String(number)])
 
 const metadataReaders: Readonly<Record<MetadataField, JsonReader>> = {
-  partition: partition => ifKnown(partition),
-  offset: (_, { offset }) => ifKnown(offset),
-  timestamp: (_, { timestampMs }) => ifKnown(timestampMs),
-  size: (_, record) => ifKnown(sizeOf(record)),
-  leaderEpoch: (_, { batch }) => ifKnown(batch?.leaderEpoch),
-  producerId: (_, { batch }) => ifKnown(batch?.producerId),
-  compression: (_, { batch }) => (batch === undefined ? none : [JSON.stringify(batch.compression)]),
+  partition: partition => toTokensIfKnown(partition),
+  offset: (_, { offset }) => toTokensIfKnown(offset),
+  timestamp: (_, { timestampMs }) => toTokensIfKnown(timestampMs),
+  size: (_, record) => toTokensIfKnown(sizeOf(record)),
+  leaderEpoch: (_, { batch }) => toTokensIfKnown(batch?.leaderEpoch),
+  producerId: (_, { batch }) => toTokensIfKnown(batch?.producerId),
+  compression: (_, { batch }) => (batch === undefined ? noValues : [JSON.stringify(batch.compression)]),
 }
 
 /** Throws BAD_INPUT if the text is not a path. */
 export function createFieldReader(text: string, fields: RecordFields): FieldReader {
   const field = parseField(text)
   const read = createJsonReader(field, fields)
-  const one: CanonicalValue[] = ['']
+  // Most fields have one value. Its array is reused, so that nothing is allocated per record.
+  const singleValue: CanonicalValue[] = ['']
   return (partition, record) => {
     const values = read(partition, record)
     if (values === notJson) throw new DecodeError(`the ${field.root} is not JSON`)
-    if (values.length !== 1) return values.length === 0 ? none : values.map(fromJson)
-    one[0] = fromJson(values[0] as JsonToken)
-    return one
+    if (values.length !== 1) return values.length === 0 ? noValues : values.map(fromJson)
+    singleValue[0] = fromJson(values[0] as JsonToken)
+    return singleValue
   }
 }
 
@@ -72,19 +77,25 @@ export function createJsonReader(field: RecordField, fields: RecordFields): Json
   }
 }
 
-/** For a condition, `http.status` also finds a member with that whole name, as in flattened logs. */
+/**
+ * Returns the other paths that a dotted name may mean, because flattened logs have members such as "http.status".
+ * The steps a, b, c → the paths ["a.b.c"] and ["a", "b.c"].
+ */
 export function listFlattenedPaths(steps: readonly PathStep[]): PathStep[][] {
-  const firstName = steps.findLastIndex(step => typeof step !== 'string') + 1
-  return steps.slice(firstName, -1).map((_, at) => [...steps.slice(0, firstName + at), steps.slice(firstName + at).join('.')])
+  const firstJoinableIndex = steps.findLastIndex(step => typeof step !== 'string') + 1
+  return steps
+    .slice(firstJoinableIndex, -1)
+    .map((_, at) => [...steps.slice(0, firstJoinableIndex + at), steps.slice(firstJoinableIndex + at).join('.')])
 }
 
+/** Like `createJsonReader`, but tries the flattened paths if a record lacks the field. */
 export function createConditionReader(field: RecordField, fields: RecordFields): JsonReader {
   const read = createJsonReader(field, fields)
   if (!('steps' in field)) return read
-  const flattened = listFlattenedPaths(field.steps).map(steps => createPathReader(field.root, steps, fields))
+  const flattenedReaders = listFlattenedPaths(field.steps).map(steps => createPathReader(field.root, steps, fields))
   return (partition, record) => {
     let values = read(partition, record)
-    for (const readFlat of flattened) if (values.length === 0 && values !== notJson) values = readFlat(partition, record)
+    for (const readFlat of flattenedReaders) if (values.length === 0 && values !== notJson) values = readFlat(partition, record)
     return values
   }
 }
@@ -95,46 +106,54 @@ export const listFieldParts = (field: RecordField): readonly PayloadPart[] => ke
 const createPartReader =
   (part: 'key' | 'value', decoding: Decoding): JsonReader =>
   (_, record) =>
-    record[part] === null ? none : [JSON.stringify(decoding.compact(part, record[part], record))]
+    record[part] === null ? noValues : [JSON.stringify(decoding.compact(part, record[part], record))]
 
 function createPathReader(part: 'key' | 'value', steps: readonly PathStep[], fields: RecordFields): JsonReader {
   const partFields = fields[part]
   const slot = partFields.addPath(steps)
   const tree = buildPathTree([steps])
   return (_, record) => {
+    // The fast reader works on the raw bytes. If it cannot handle the record, the part is decoded to JSON text and searched.
     if (partFields.read(record)) return partFields.getValues(slot)
     const bytes = record[part]
-    if (bytes === null) return none
+    if (bytes === null) return noValues
     const text = decodeJson(part, bytes, record, fields.decoding)
-    return text === undefined ? notJson : (findExactValues(text, tree, 1)[0] ?? none)
+    return text === undefined ? notJson : (findExactValues(text, tree, 1)[0] ?? noValues)
   }
 }
+
+/** The start of an object, array, string, number, `true`, `false` or `null`. */
+const jsonStart = /^\s*[{["\dtfn-]/
 
 /** The conditions of a query read the same record in turn, and should decode it only once. */
 const lastDecoded = new WeakMap<Decoding, { readonly bytes: Uint8Array; readonly text: string | undefined }>()
 
 /** Returns undefined if the decoded key or value is not JSON. Throws DecodeError. */
 export function decodeJson(part: 'key' | 'value', bytes: Uint8Array, record: LogRecord, decoding: Decoding): string | undefined {
-  const last = part === 'value' ? lastDecoded.get(decoding) : undefined
-  if (last?.bytes === bytes) return last.text
+  const cached = part === 'value' ? lastDecoded.get(decoding) : undefined
+  if (cached?.bytes === bytes) return cached.text
   const decoded = decoding.compact(part, bytes, record).replace(/^\uFEFF/, '')
-  // A failed parse is slow, and most plain text can be told by its first character.
-  const text = /^\s*[{["\dtfn-]/.test(decoded) && isJson(decoded) ? decoded : undefined
+  // A failed parse is slow, and the first character already rules out most plain text.
+  const text = jsonStart.test(decoded) && isJson(decoded) ? decoded : undefined
   if (part === 'value') lastDecoded.set(decoding, { bytes, text })
   return text
 }
 
 const charsMax = 200
+const hashChars = 16
+/** The first half of a surrogate pair, at the end of a text that has been cut. */
+const danglingSurrogate = /[\uD800-\uDBFF]$/
 
 /** Bounds the memory for a value. The hash keeps long values apart that differ only at the end. */
 function shorten(text: string): string {
   if (text.length <= charsMax) return text
-  const start = text.slice(0, charsMax).replace(/[\uD800-\uDBFF]$/, '')
-  return `${start}… #${createHash('sha256').update(text).digest('hex').slice(0, 16)}`
+  const start = text.slice(0, charsMax).replace(danglingSurrogate, '')
+  return `${start}… #${createHash('sha256').update(text).digest('hex').slice(0, hashChars)}`
 }
 
 const fromString = (text: string): string => JSON.stringify(shorten(text))
 
+/** Converts a token to its canonical value. */
 export function fromJson(token: JsonToken): CanonicalValue {
   if (typeof token === 'number') return token
   switch (getValueType(token)) {
@@ -147,13 +166,14 @@ export function fromJson(token: JsonToken): CanonicalValue {
   }
 }
 
-/** Takes a number in JSON's notation. */
+/** Converts a JSON number to its canonical value: a double if that loses no digit, and otherwise its exact digits as text. */
 export function parseNumber(token: string): CanonicalValue {
   const number = Number(token)
   if (String(number) === token) return number
   const decimal = token.length <= charsMax ? decimalOf(token) : undefined
   if (decimal === undefined) return shorten(token)
-  if (decimalOrder(String(number), token) === 0) return number
+  const isExactAsDouble = decimalOrder(String(number), token) === 0
+  if (isExactAsDouble) return number
   const digits = formatExactDecimal(decimal)
   return digits.length <= charsMax ? digits : token
 }

@@ -1,3 +1,8 @@
+// Extracts fields from a record's key or value (a "part") straight from its bytes, without decoding the whole part.
+// Callers first register what they need: paths such as `customer.id`, each of which gets a "slot", and search texts ("needles"), each of
+// which gets a bit. A "walk" is a function, compiled for JSON or for one schema, that collects all of them in one pass over the bytes.
+// An "envelope" is a recognized prefix or header that names the part's Avro or Protobuf schema.
+// Example: `slot = value.addPath(['total'])`, and then for each record: `if (value.read(record)) value.getValues(slot)` → [12.5].
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { formatPath, type PathStep } from '../../shared/fields/field-path.ts'
 import type { SharedLayout } from '../../formats/decoders/decoder.ts'
@@ -29,11 +34,17 @@ export class RecordFields {
 
 /** Beyond this size, the plain decoders may reject a value for the length of its text. */
 const walkedBytesMax = 4_194_304
-/** A row shows a larger value in hex. If headers name the schema, it may take the start of a much smaller one for text. */
+/** The record list shows a larger value in hex instead of decoding it. */
 const decodedRowBytesMax = 65_536
+/** The record list detects a format from this many bytes. A larger value whose schema is named in a header may be shown as text. */
 const detectedRowBytesMax = 2_048
 
-const giveUp: FieldWalk = () => false
+/** A needle that could be one byte of a hex dump. */
+const hexByte = /^[\da-f]{1,2}$/
+/** `addNeedle` returns this for a text that a walk cannot look for. */
+const unusableNeedle = 0
+
+const failingWalk: FieldWalk = () => false
 
 /** Reads keys or values straight from their bytes. Where it is not sure, the caller must use the plain decoder. */
 export class PartFields {
@@ -49,8 +60,8 @@ export class PartFields {
   #jsonWalk: FieldWalk | undefined
   /** The bits of the needles that could occur in a row that shows its value in hex. */
   #hexNeedles = 0
-  /** The last record: a LogRecord, or a cursor and its position. */
-  #record: LogRecord | RecordCursor | undefined
+  /** The record that was read last, so that it is walked only once. For a cursor, `#start` identifies the record within its batch. */
+  #lastRecord: LogRecord | RecordCursor | undefined
   #start = -1
   /** Whether the walk of the last record succeeded. Undefined if it has not been tried. */
   #isWalked: boolean | undefined
@@ -73,10 +84,10 @@ export class PartFields {
     return this.#slots.get(name) as number
   }
 
-  /** Adds a search text (a needle), and returns its bit for `mayShow`. The text must be that of a needle screen. */
+  /** Adds a search text (a needle), and returns its bit for `mayShow`. The text must not depend on JSON formatting. */
   addNeedle(text: string): number {
     const bit = this.#scan.needles.add(text)
-    this.#hexNeedles = this.#scan.needles.select(/^[\da-f]{1,2}$/)
+    this.#hexNeedles = this.#scan.needles.select(hexByte)
     this.#discardCompiledWalks()
     return bit
   }
@@ -84,11 +95,11 @@ export class PartFields {
   /** Returns true if the record's part is valid, and `getValues` and `mayShow` describe it. */
   read(record: LogRecord): boolean {
     if (record instanceof CursorRecord) return this.#readAt(record.cursor)
-    if (record !== this.#record) {
+    if (record !== this.#lastRecord) {
       const bytes = record[this.#part]
-      this.#record = record
+      this.#lastRecord = record
       this.envelope = bytes === null ? undefined : this.#shortcuts.findEnvelope(bytes, record.headers)
-      const isReadable = bytes !== null && (this.envelope !== undefined || this.#isText(bytes, record))
+      const isReadable = bytes !== null && (this.envelope !== undefined || this.#isTextWithPaths(bytes, record))
       this.#isWalked = isReadable && this.#walk(bytes, 0, bytes.length)
     }
     return this.#isWalked === true
@@ -99,11 +110,12 @@ export class PartFields {
     return this.findEnvelope(cursor) !== undefined && this.#readAt(cursor)
   }
 
+  /** Makes the record at the cursor the current one, and returns the envelope of its part. */
   findEnvelope(cursor: RecordCursor): KnownEnvelope | undefined {
-    if (cursor === this.#record && cursor.start === this.#start) return this.envelope
+    if (cursor === this.#lastRecord && cursor.start === this.#start) return this.envelope
     const isKey = this.#part === 'key'
     const from = isKey ? cursor.keyAt : cursor.valueAt
-    this.#record = cursor
+    this.#lastRecord = cursor
     this.#start = cursor.start
     this.#isWalked = undefined
     const length = isKey ? cursor.keyLength : cursor.valueLength
@@ -111,7 +123,7 @@ export class PartFields {
     return this.envelope
   }
 
-  /** Whether the part of the record at the cursor can be decoded without `prepare`. If so, it may be read as a CursorRecord. */
+  /** Whether the part of the record at the cursor can be decoded without loading a schema first. If so, it may be read as a CursorRecord. */
   isPrepared(cursor: RecordCursor): boolean {
     const isKey = this.#part === 'key'
     const from = isKey ? cursor.keyAt : cursor.valueAt
@@ -132,17 +144,23 @@ export class PartFields {
   }
 
   /** False if no decoded form of the part contains the needle, unless its bytes do. */
-  mayShow(needle: number): boolean {
+  mayShow(needleBit: number): boolean {
     const { foundNeedles, from, to } = this.#scan
-    if (needle === 0 || this.envelope === undefined || (foundNeedles & needle) !== 0) return true
-    if (to - from <= detectedRowBytesMax) return false
-    return this.envelope.isInHeaders || (to - from > decodedRowBytesMax && (this.#hexNeedles & needle) !== 0)
+    if (needleBit === unusableNeedle || this.envelope === undefined) return true
+    const isInField = (foundNeedles & needleBit) !== 0
+    if (isInField) return true
+    // No field has the needle, but the record list may show a large part in another form.
+    const sizeBytes = to - from
+    if (sizeBytes <= detectedRowBytesMax) return false
+    const mayBeInHexDump = sizeBytes > decodedRowBytesMax && (this.#hexNeedles & needleBit) !== 0
+    return this.envelope.isInHeaders || mayBeInHexDump
   }
 
-  #isText(bytes: Uint8Array, record: LogRecord): boolean {
+  #isTextWithPaths(bytes: Uint8Array, record: LogRecord): boolean {
     return this.#paths.length > 0 && !this.#decoding.isBinary(this.#part, bytes, record)
   }
 
+  /** Walks the record at the cursor, unless that has been tried already. */
   #readAt(cursor: RecordCursor): boolean {
     this.findEnvelope(cursor)
     if (this.#isWalked !== undefined) return this.#isWalked
@@ -171,7 +189,7 @@ export class PartFields {
       return walk(scan, from + envelope.layout.start)
     } catch {
       // A schema can be too deep to compile. The plain decoder reports what is wrong with it.
-      this.#walks.set(envelope, giveUp)
+      this.#walks.set(envelope, failingWalk)
       return false
     }
   }
@@ -187,6 +205,6 @@ export class PartFields {
   #discardCompiledWalks(): void {
     this.#walks.clear()
     this.#jsonWalk = undefined
-    this.#record = undefined
+    this.#lastRecord = undefined
   }
 }

@@ -1,3 +1,8 @@
+// Compiles a search filter into a predicate over records. Besides queries, there are older kinds of filter, each a single term with options.
+// A compiled filter has `matches`, the `parts` (key, value) that it decodes, and a `screen`: a quick check of a record's raw bytes that
+// rules out most other records before they are decoded. A screen must pass every record that can match.
+// A condition also matches its own text: `status:PAID` finds records whose status is PAID, and those that contain "status:PAID". The
+// spellings of that text are its `literals`. The "readings" of a key are the ways to decode it: `key:42` finds text and integer keys.
 import { badInput } from '../../base/failures.ts'
 import { hexOf } from '../../base/hex.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -25,8 +30,6 @@ import { createConditionReader, createJsonReader, fromFieldValue, fromJson, list
 import { RecordFields } from './record-fields.ts'
 import { headerFilter, listWordFilters, regexFilter, textScreen } from './text-filter.ts'
 import { compileValueTest, needsDigits, type QuerySettings } from './value-test.ts'
-
-/** The one compiler for queries. The contract's older kinds of filter are single terms with their own options. */
 
 export type Filter = ParsedOf<'records.scan'>['filter']
 
@@ -79,9 +82,9 @@ export function compileFilter(filter: Filter, fields: RecordFields, watches: Wat
       )
     }
     case 'field': {
-      const wanted = filter.equals === null ? undefined : fromFieldValue(filter.equals)
+      const wantedValue = filter.equals === null ? undefined : fromFieldValue(filter.equals)
       return strictFieldFilter(parseField(filter.field), fields, values =>
-        wanted === undefined ? values.length === 0 : values.some(value => fromJson(value) === wanted),
+        wantedValue === undefined ? values.length === 0 : values.some(value => fromJson(value) === wantedValue),
       )
     }
     case 'javascript': {
@@ -117,7 +120,9 @@ function compileQuery(filter: Extract<Filter, { kind: 'query' }>, fields: Record
   const { caseSensitive = false, timeZone = 'UTC', nowMs = Date.now() } = filter
   const settings = { caseSensitive, timeZone, nowMs }
   const root = parseFilterText(filter.text)
-  const query = new WatchedQuery(filter.text, root, settings, phrase => allOf(compileWords([phrase], { ...settings, fields })))
+  const compilePhrase = (phrase: string) => allOf(compileWords([phrase], { ...settings, fields }))
+  const query = new WatchedQuery(filter.text, root, settings, compilePhrase)
+  // Register the query, and collect the records' field names for its explanation.
   watches.queries.queries.push(query)
   watches.fields.collectNames()
   return compileNode(root, { ...settings, decoding: fields.decoding, fields, watch: watches.fields, query })
@@ -152,11 +157,12 @@ function compileNode(node: QueryNode, context: QueryContext): RecordFilter {
 function compileTerm(condition: Condition, context: QueryContext): Record<'filter' | 'literal', RecordFilter> {
   const { field, test, literals } = condition
   const literal = anyOf(literals.map(words => allOf(compileWords(words, context))))
-  const keys = isWholeKey(field) ? listNamedValues(test) : []
+  const namedKeys = isWholeKey(field) ? listNamedValues(test) : []
+  // A comparison with `=` is always case sensitive.
   const isExact = listBasicTests(test).every(it => it.kind === 'compare')
-  const readings = compileKeyReadings(keys, context.decoding, context.caseSensitive || isExact)
+  const readings = compileKeyReadings(namedKeys, context.decoding, context.caseSensitive || isExact)
   const filter = anyOf([compileCondition(condition, context, readings), literal])
-  const screen = everyScreen([readings.widen(operandScreen(condition, context)), filter.screen])
+  const screen = everyScreen([readings.widen(createOperandScreen(condition, context)), filter.screen])
   return { filter: { ...filter, screen }, literal }
 }
 
@@ -165,12 +171,15 @@ const verbatimPiece = /^[\w-]{2,}$/
 /** A whole operand that is spelled the same in the bytes of a record: a word, but no number or date. */
 const verbatimWord = /^(?!today|yesterday)[a-z][\w-]+$/i
 
-/** A word such as `Lyon` is in the bytes of every match, whether in the field or as text. Numbers and dates have other spellings. */
-function operandScreen({ field, test, literals }: Condition, { caseSensitive }: QueryContext): Screen | undefined {
+/**
+ * Returns a screen for a word that every match must contain. For `city:Lyon`, that is `Lyon`, whether a record matches by its field or by
+ * the literal text. Numbers and dates get no screen, because they have other spellings.
+ */
+function createOperandScreen({ field, test, literals }: Condition, { caseSensitive }: QueryContext): Screen | undefined {
   const pieces = listRequiredTexts(test)
-  const verbatim = pieces.length > 1 ? verbatimPiece : verbatimWord
+  const verbatimPattern = pieces.length > 1 ? verbatimPiece : verbatimWord
   const isInLiterals = (piece: string) => literals.every(words => words.length === 1 && words[0]?.includes(piece))
-  const word = pieces.find(piece => verbatim.test(piece) && isInLiterals(piece))
+  const word = pieces.find(piece => verbatimPattern.test(piece) && isInLiterals(piece))
   if (word === undefined) return undefined
   const isInBytes = field.root === 'key' || field.root === 'value' || field.root === 'header'
   // The length of an array, and the value of a header that has none, are not spelled out.
@@ -195,35 +204,41 @@ const isWholeKey = (field: RecordField): boolean => field.root === 'key' && fiel
 
 function compileCondition({ field, test }: Condition, context: QueryContext, readings: KeyReadings): RecordFilter {
   const read = createConditionReader(field, context.fields)
-  const name = 'steps' in field ? field.steps.findLast(step => typeof step === 'string') : undefined
+  const memberName = 'steps' in field ? field.steps.findLast(step => typeof step === 'string') : undefined
   const passes = compileValueTest(test, field, context)
   const isExclusion = test.kind === 'none'
   const isWholePart = (field.root === 'key' || field.root === 'value') && field.steps.length === 0
   const isKey = isWholeKey(field)
-  const isOrder = test.kind === 'compare' && /[<>]/.test(test.operator)
+  const isOrderComparison = test.kind === 'compare' && /[<>]/.test(test.operator)
   const isAbsence = test.kind === 'absent'
-  function decide(values: readonly JsonToken[]): boolean {
+  // One passing value is enough, except that an absence or an exclusion must hold for all values.
+  function decideByValues(values: readonly JsonToken[]): boolean {
     if (isAbsence) return values.every(passes)
     return isExclusion ? values.length > 0 && values.every(passes) : values.some(passes)
   }
+  // A key of Kafka Streams, such as a windowed one, matches by its inner key and by its row's text. It is ordered by the inner key alone.
+  function listStreamsKeyTexts(forms: readonly [inner: string, row: string], shownTexts: readonly string[]): readonly string[] {
+    const [innerKey] = forms
+    return isOrderComparison ? [JSON.stringify(innerKey)] : [...forms.map(it => JSON.stringify(it)), ...shownTexts]
+  }
+  // A screen runs without a timeout, so it must not run a regular expression. It then only checks that the field exists.
+  const passesScreen = test.kind === 'regex' ? () => true : passes
   return {
-    // A screen runs without a timeout.
-    screen: isAbsence ? undefined : fieldScreen(field, test.kind === 'regex' ? () => true : passes, needsDigits(test)),
+    screen: isAbsence ? undefined : fieldScreen(field, passesScreen, { needsDigits: needsDigits(test) }),
     parts: listFieldParts(field),
     matches(partition, record) {
-      // A key that has the named reading passes every test except an exclusion.
+      // One reading of the key equals a value that the condition names. That is a match, unless the condition excludes the value.
       if (readings.matches(record.key)) return !isExclusion
-      const found = read(partition, record)
+      const values = read(partition, record)
       // Plain text has no fields, but broken JSON may hide a match.
-      if (found === notJson && isJsonWithName(field.root === 'key' ? record.key : record.value, name))
+      if (values === notJson && isJsonWithName(field.root === 'key' ? record.key : record.value, memberName))
         throw new DecodeError(`the ${field.root} is not valid JSON`)
-      if (!isWholePart && field.root !== 'header') return decide(found)
-      const shown = found.map(value => removeByteOrderMark(String(value)))
-      const forms = isKey && record.key !== null ? context.decoding.listKeyForms(record.key, record) : undefined
-      let texts = shown
-      // A key of Kafka Streams is ordered by its inner key alone.
-      if (forms !== undefined) texts = isOrder ? [JSON.stringify(forms[0])] : [...forms.map(it => JSON.stringify(it)), ...shown]
-      return decide(isWholePart ? texts.flatMap(withOtherForms) : texts)
+      if (!isWholePart && field.root !== 'header') return decideByValues(values)
+      // A whole key, value or header is compared in the forms in which it is shown.
+      const shownTexts = values.map(value => removeByteOrderMark(String(value)))
+      const streamsForms = isKey && record.key !== null ? context.decoding.listKeyForms(record.key, record) : undefined
+      const texts = streamsForms === undefined ? shownTexts : listStreamsKeyTexts(streamsForms, shownTexts)
+      return decideByValues(isWholePart ? texts.flatMap(withOtherForms) : texts)
     },
   }
 }
@@ -237,7 +252,10 @@ function isJsonWithName(bytes: Uint8Array | null, name = ''): boolean {
 /** Rows and the inspector don't show a byte order mark, so nobody would type it. */
 const removeByteOrderMark = (value: string): string => (value.startsWith('"\uFEFF') ? `"${value.slice(2)}` : value)
 
-/** Kafka Connect and Avro keys are shown in quotes, which nobody expects to type, and rows show JSON without its spaces. */
+/**
+ * Takes a key or value as a JSON string, and adds the forms that a user would type instead. Kafka Connect and Avro keys are shown in
+ * quotes, so `"A-1"` also matches as `A-1`. Rows show JSON without its spaces, so `{ "a": 1 }` also matches as `{"a":1}`.
+ */
 function withOtherForms(value: string): readonly string[] {
   const text = /^"(?:\\"|[{[])/.test(value) ? parseString(value) : undefined
   if (text === undefined) return [value]
@@ -263,14 +281,16 @@ function strictFieldFilter(
   }
 }
 
+/** Matches a key that equals the text as bytes, in one of its readings, or as it is displayed. */
 function keyFilter(text: string, decoding: Decoding): RecordFilter {
   const bytes = Buffer.from(text)
-  const readings = compileKeyReadings([text], decoding, true)
+  const caseSensitive = true
+  const readings = compileKeyReadings([text], decoding, caseSensitive)
   const isDisplayed = (key: Uint8Array, record: LogRecord) =>
     decoding.isBinary('key', key, record) &&
     (formatPart(record, 'key', decoding) === text || decoding.listKeyForms(key, record)?.includes(text) === true)
   return {
-    screen: readings.widen(textScreen(text, { in: 'key', caseSensitive: true })),
+    screen: readings.widen(textScreen(text, { in: 'key', caseSensitive })),
     parts: ['key'],
     matches: (_partition, record) =>
       record.key !== null && (bytes.equals(record.key) || readings.matches(record.key) || isDisplayed(record.key, record)),

@@ -1,3 +1,8 @@
+// Runs a filter over fetched batches. For speed, each record takes the cheapest of three paths:
+// - It is ruled out by the filter's "screen", a quick check of its raw bytes.
+// - It is "visited": if every record matches, the listener reads it in place, through the batch's cursor.
+// - It is "materialized" as a `LogRecord` object, and passed to the real filter. Such records are processed in groups.
+// Some records are materialized although they cannot match, as a sample for the hints about formats, fields and query terms.
 import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
@@ -23,7 +28,10 @@ export interface SearchOptions {
   readonly range: TimeRange & { readonly isolation: Isolation }
   readonly compression: Compression
   readonly regexTimeoutMs?: number | undefined
-  /** How many records in envelopes reach the filter before any is ruled out. With 0, none that is ruled out is sampled either. */
+  /**
+   * Until this many records have been materialized, those with a known schema bypass the screen, as a sample. With 0, no record that the
+   * screen rules out is sampled at all.
+   */
   readonly sampledRecords?: number
 }
 
@@ -49,12 +57,13 @@ export class RecordSearch {
   readonly filter: CountingFilter
   readonly damaged = createDamageCount()
   readonly #options: SearchOptions
-  readonly #check: ScreenCheck | undefined
-  /** Also lets through the records that may have a field that is still missing. */
-  readonly #wideCheck: ScreenCheck | undefined
+  /** The filter's compiled screen. */
+  readonly #screenCheck: ScreenCheck | undefined
+  /** A wider screen, used while a field of the query has not been seen yet. It also passes the records that may have that field. */
+  readonly #wideScreenCheck: ScreenCheck | undefined
   readonly #runWithTimeout: RunWithTimeout
   readonly #pause: EventLoopPause
-  #materialized = 0
+  #materializedCount = 0
 
   constructor(options: SearchOptions) {
     this.#options = options
@@ -62,21 +71,22 @@ export class RecordSearch {
     this.filter = options.filter
     const { screen, fields, hasRegex, reader } = options.filter
     this.#runWithTimeout = hasRegex ? createRegexTimeout(options.regexTimeoutMs) : work => work()
-    this.#check = compileScreen(screen, reader)
-    this.#wideCheck = compileScreen(fields.widen(screen), reader)
+    this.#screenCheck = compileScreen(screen, reader)
+    this.#wideScreenCheck = compileScreen(fields.widen(screen), reader)
   }
 
   /** Returns false if `flush` has ended the search. */
   async read(chunk: FetchedChunk, listener: SearchListener): Promise<boolean> {
     // Yield between chunks, so that this process can respond to liveness pings.
     await this.#pause.take()
+    // Shared with the selector, which clears `isEmpty` when it materializes a record.
     const group = { isEmpty: true }
     const select = this.#createSelector(chunk, listener, group)
     const batches = chunk.batches.filter(batch => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset) < chunk.to)
-    const ahead = new DecompressAhead(batches, this.#options.compression)
+    const decompressor = new DecompressAhead(batches, this.#options.compression)
     for (const batch of batches) {
-      const next = ahead.takeNext()
-      const compression = next instanceof Promise ? await next : next
+      const codecs = decompressor.takeNext()
+      const compression = codecs instanceof Promise ? await codecs : codecs
       if (!isDamaged(batch) && batchIsControl(batch.bytes, 0)) listener.marker?.(batch)
       if (this.#isHidden(batch)) continue
       if (!isDamaged(batch)) listener.passed?.(batch)
@@ -113,8 +123,8 @@ export class RecordSearch {
   }
 
   /**
-   * Decides for each record whether it is materialized for the filter, visited at the cursor, or ruled out by its raw bytes. While `group`
-   * holds materialized records, none is visited, so that the listener gets all in order.
+   * Creates the predicate that chooses each record's path, and returns true if the record is to be materialized. While `group` holds
+   * materialized records, no record is visited, so that the listener gets all of them in order.
    */
   #createSelector(
     { partition, to }: FetchedChunk,
@@ -130,18 +140,20 @@ export class RecordSearch {
       return true
     }
     return (cursor, batch) => {
-      const mayMatch = (filter.fields.isSettled ? this.#check : this.#wideCheck)?.(cursor, [])
+      const screenCheck = filter.fields.isSettled ? this.#screenCheck : this.#wideScreenCheck
+      // Each batch starts with an empty cache of its bytes as text.
+      const mayMatch = screenCheck?.(cursor, [])
       const canVisit = visit !== undefined && filter.acceptsAll && !this.#isSampling && isWellFormed(cursor)
-      const current = canVisit ? new CursorRecord(cursor, batch) : undefined
+      const cursorRecord = canVisit ? new CursorRecord(cursor, batch) : undefined
       return (offset, timestampMs) => {
         if (offset >= to || timestampMs < fromMs || timestampMs >= untilMs) return false
-        if (current !== undefined && group.isEmpty && isPrepared(cursor)) {
-          current.offset = offset
-          current.timestampMs = timestampMs
-          visit?.(current)
-        } else if (mayMatch === undefined || this.#isSampled(cursor) || mayMatch(partition, offset, timestampMs)) {
+        if (cursorRecord !== undefined && group.isEmpty && isPrepared(cursor)) {
+          cursorRecord.offset = offset
+          cursorRecord.timestampMs = timestampMs
+          visit?.(cursorRecord)
+        } else if (mayMatch === undefined || this.#belongsToSample(cursor) || mayMatch(partition, offset, timestampMs)) {
           group.isEmpty = false
-          this.#materialized += 1
+          this.#materializedCount += 1
           return true
         } else if (queries?.isClaimDue() === true && cursor.valueLength <= sampledBytesMax) {
           // The record cannot match, but the explanation of the query samples it.
@@ -149,6 +161,7 @@ export class RecordSearch {
           group.isEmpty = false
           return true
         }
+        // The record was visited or ruled out. Materialized records are counted when they reach the filter.
         this.scanned += 1
         return false
       }
@@ -157,10 +170,11 @@ export class RecordSearch {
 
   /** The hints about formats and fields come from the first records. */
   get #isSampling(): boolean {
-    return this.#materialized < (this.#options.sampledRecords ?? sampledRecordsMax)
+    return this.#materializedCount < (this.#options.sampledRecords ?? sampledRecordsMax)
   }
 
-  #isSampled(cursor: RecordCursor): boolean {
+  /** Whether a record with a known schema bypasses the screen, as part of the first sample. */
+  #belongsToSample(cursor: RecordCursor): boolean {
     const { key, value } = this.filter.reader
     if (!this.#isSampling || cursor.valueLength > sampledBytesMax) return false
     return (value.findEnvelope(cursor) ?? key.findEnvelope(cursor)) !== undefined
@@ -169,20 +183,21 @@ export class RecordSearch {
   async #matchAll(partition: number, records: readonly LogRecord[], listener: SearchListener): Promise<void> {
     // Also without a registry, because the topic's format is learned from the records.
     await this.filter.loadSchemas(records)
-    let next = 0
+    let nextIndex = 0
+    // Advances `nextIndex`. If a pause is due, it returns with `nextIndex` at the last record that it has handled.
     const matchUntilPause = () => {
-      for (let record = records[next]; record !== undefined; record = records[next]) {
+      for (let record = records[nextIndex]; record !== undefined; record = records[nextIndex]) {
         if (record.damage !== undefined) this.damaged.add(partition, record)
         if (record.damage !== undefined || this.#matches(partition, record)) listener.found(record)
         if (this.#pause.isDue()) return
-        next += 1
+        nextIndex += 1
       }
     }
-    for (; next < records.length; next += 1) {
+    for (; nextIndex < records.length; nextIndex += 1) {
       this.#runWithTimeout(matchUntilPause)
-      const last = records[next]
-      if (last === undefined) return
-      listener.pausing?.(last)
+      const lastHandled = records[nextIndex]
+      if (lastHandled === undefined) return
+      listener.pausing?.(lastHandled)
       await this.#pause.take()
     }
   }

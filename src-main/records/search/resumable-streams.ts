@@ -1,3 +1,7 @@
+// A scan (a search of a range) and a tail (a live view) run in a worker process, which may crash or be killed. A new worker then resumes
+// the work. This file merges the items of such successive workers, so that the UI sees one uninterrupted stream.
+// Example: the first worker reports 600 of 1,000 offsets and dies. The second is given the other 400, and its 100 are reported as 700.
+// A "gap" is a note that something could not be searched, and "coverage" is the list of a result's gaps.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { RecordRow, Cut } from '../../contract/views/records.ts'
 import type { DamageSummary, ScanEnd, ScanItem, ScanProgress, TailItem } from '../../contract/views/search.ts'
@@ -36,37 +40,40 @@ const noProgress: Progress = {
 /** Creates the last item of a scan, whose coverage also names the offsets that were not searched. */
 export function endScan(progress: Progress, reason: ScanEnd, message: string | null): ScanItem {
   const { remaining, coverage } = progress
-  const failed = new Set(coverage.gaps.filter(isFailedRead).flatMap(gap => gap.partitions))
-  const unread = remaining.filter(({ partition }) => !failed.has(partition))
-  const records = unread.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
-  const left = `up to ${plural(records, 'record has', 'records have')} not been searched`
-  const detail = reason === 'hits-reached' ? `the search has reached its limit of matches, so ${left}` : left
-  const limits = records === 0 ? [] : [createGap('limit', { partitions: unread.map(it => it.partition), records, detail })]
-  return { ...progress, coverage: toCoverage(coverage.gaps, limits), kind: 'done', reason, message }
+  const failedPartitions = new Set(coverage.gaps.filter(isFailedRead).flatMap(gap => gap.partitions))
+  const unreadRanges = remaining.filter(({ partition }) => !failedPartitions.has(partition))
+  const records = unreadRanges.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
+  const notSearchedText = `up to ${plural(records, 'record has', 'records have')} not been searched`
+  const detail =
+    reason === 'hits-reached' ? `the search has reached its limit of matches, so ${notSearchedText}` : notSearchedText
+  const limitGaps =
+    records === 0 ? [] : [createGap('limit', { partitions: unreadRanges.map(it => it.partition), records, detail })]
+  return { ...progress, coverage: toCoverage(coverage.gaps, limitGaps), kind: 'done', reason, message }
 }
 
 export function createResumableScan(request: ParsedScan): ResumableScan {
   /** The progress of all earlier workers. */
-  let before: Progress | undefined
-  let last: Progress | undefined
+  let earlier: Progress | undefined
+  /** The latest progress of the whole scan. */
+  let latest: Progress | undefined
   /** Positions of the hits sent so far, limited by `hitsMax` of the request. */
-  const sent = new Set<string>()
+  const sentPositions = new Set<string>()
   /** Excludes damaged rows, which are sent too but aren't matches. */
   let matched = 0
   function takeNewRows(rows: readonly RecordRow[]): RecordRow[] {
     const newRows: RecordRow[] = []
     for (const row of rows) {
       const position = `${row.partition} ${row.offset}`
-      if (!sent.has(position)) newRows.push(row)
-      sent.add(position)
+      if (!sentPositions.has(position)) newRows.push(row)
+      sentPositions.add(position)
     }
     return newRows
   }
   return {
     nextRequest() {
-      before = last
-      if (before === undefined) return request
-      return { ...request, ranges: [...before.remaining], hitsMax: Math.max(1, request.hitsMax - before.matched) }
+      earlier = latest
+      if (earlier === undefined) return request
+      return { ...request, ranges: [...earlier.remaining], hitsMax: Math.max(1, request.hitsMax - earlier.matched) }
     },
     take(item) {
       if (item.kind === 'hits') {
@@ -74,54 +81,55 @@ export function createResumableScan(request: ParsedScan): ResumableScan {
         matched += rows.filter(({ damage }) => damage === undefined).length
         return rows.length === 0 ? undefined : { kind: 'hits', rows }
       }
-      last = before === undefined ? item : combineProgress(before, item, matched)
-      return { ...item, ...last }
+      latest = earlier === undefined ? item : combineProgress(earlier, item, matched)
+      return { ...item, ...latest }
     },
-    progress: () => last ?? noProgress,
+    progress: () => latest ?? noProgress,
   }
 }
 
 /** A new worker rereads what the previous one read after its last progress report, which must not be counted twice. */
-function combineProgress(before: Progress, now: Progress, matched: number): Progress {
-  const left = now.remaining.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
-  const offsetsDone = before.offsetsTotal - left
-  const damaged = combineDamage(before.damaged, now.damaged)
+function combineProgress(earlier: Progress, current: Progress, matched: number): Progress {
+  const offsetsLeft = current.remaining.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
+  const offsetsDone = earlier.offsetsTotal - offsetsLeft
+  const damaged = combineDamage(earlier.damaged, current.damaged)
   return {
-    partitions: before.partitions.map(range => ({
+    partitions: earlier.partitions.map(range => ({
       ...range,
-      nextOffset: now.partitions.find(({ partition }) => partition === range.partition)?.nextOffset ?? range.nextOffset,
+      nextOffset: current.partitions.find(({ partition }) => partition === range.partition)?.nextOffset ?? range.nextOffset,
     })),
-    remaining: now.remaining,
-    offsetsTotal: before.offsetsTotal,
+    remaining: current.remaining,
+    offsetsTotal: earlier.offsetsTotal,
     offsetsDone,
-    scanned: Math.min(before.scanned + now.scanned, offsetsDone),
+    scanned: Math.min(earlier.scanned + current.scanned, offsetsDone),
     matched,
-    undecodable: before.undecodable + now.undecodable,
-    firstProblem: before.firstProblem ?? now.firstProblem,
+    undecodable: earlier.undecodable + current.undecodable,
+    firstProblem: earlier.firstProblem ?? current.firstProblem,
     ...(damaged === undefined ? {} : { damaged }),
-    ...mergeExplanations(before, now),
-    bytes: before.bytes + now.bytes,
-    tookMs: before.tookMs + now.tookMs,
-    coverage: toCoverage(findLastingGaps(before.coverage, before.remaining), now.coverage.gaps),
+    ...mergeExplanations(earlier, current),
+    bytes: earlier.bytes + current.bytes,
+    tookMs: earlier.tookMs + current.tookMs,
+    coverage: toCoverage(findLastingGaps(earlier.coverage, earlier.remaining), current.coverage.gaps),
   }
 }
 
-function combineDamage(before: DamageSummary | undefined, now: DamageSummary | undefined): DamageSummary | undefined {
-  if (before === undefined || now === undefined) return before ?? now
-  return { batches: before.batches + now.batches, offsets: before.offsets + now.offsets, first: before.first }
+function combineDamage(earlier: DamageSummary | undefined, current: DamageSummary | undefined): DamageSummary | undefined {
+  if (earlier === undefined || current === undefined) return earlier ?? current
+  return { batches: earlier.batches + current.batches, offsets: earlier.offsets + current.offsets, first: earlier.first }
 }
 
 /** Combines the tails of successive workers, each resuming after a crashed one. */
 interface ResumableTail {
-  /** Call it when a worker starts. Returns the offsets at which it does, or null to start with new records. */
+  /** Call it when a worker starts. Returns the offset of each partition at which it starts, or null to start with new records. */
   from(): Cut | null
   /** Converts an item from the current worker into an item of the whole tail. Returns undefined for a duplicate. */
   take(item: TailItem): TailItem | undefined
 }
 
 export function createResumableTail(start: Cut | null = null): ResumableTail {
-  let from = start
-  let partitionsKnown = 0
+  let resumeOffsets = start
+  let knownPartitionCount = 0
+  /** The records that earlier workers have seen. */
   let seenBefore = 0
   let seenTotal = 0
   let coverage = fullCoverage
@@ -134,25 +142,25 @@ export function createResumableTail(start: Cut | null = null): ResumableTail {
       earlierHints = hints
       // The new worker finds out by itself which partitions are unreadable or held back now.
       earlierGaps = coverage.gaps.filter(gap => !isFailedRead(gap) && gap.reason !== 'open-transaction')
-      return from
+      return resumeOffsets
     },
     take(item) {
       if (item.kind === 'failure') return item
       if (item.kind === 'ready') {
         // The UI needs to know about new partitions, but not about a restarted worker.
-        if (item.partitions.length <= partitionsKnown) return undefined
-        partitionsKnown = item.partitions.length
-        from = item.from
+        if (item.partitions.length <= knownPartitionCount) return undefined
+        knownPartitionCount = item.partitions.length
+        resumeOffsets = item.from
         return item
       }
-      from = item.next
+      resumeOffsets = item.next
       seenTotal = seenBefore + item.seenTotal
       coverage = toCoverage(earlierGaps, item.coverage.gaps)
-      // A tail counts only its matches, but a hint also shows that it has read a record.
+      // Merging explanations needs to know whether a worker has read any record. A tail counts only its matches, but a hint proves that too.
       const scanned = item.seenTotal + item.explanation.hints.length
-      const merged = mergeExplanations(earlierHints, { ...item, scanned })
-      hints = { scanned: earlierHints.scanned + scanned, ...merged }
-      return { ...item, seenTotal, coverage, ...merged }
+      const mergedExplanation = mergeExplanations(earlierHints, { ...item, scanned })
+      hints = { scanned: earlierHints.scanned + scanned, ...mergedExplanation }
+      return { ...item, seenTotal, coverage, ...mergedExplanation }
     },
   }
 }

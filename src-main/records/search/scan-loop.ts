@@ -1,3 +1,7 @@
+// Runs one search (a "scan") over a range of a topic, and emits its matches ("hits") and its progress.
+// The user wants the oldest or newest N matches across all partitions, so the ranges are read in "rounds": a window of every partition,
+// then larger windows. After each round, the matches that no unread record can precede are "settled", and are sent in order.
+// A resumed scan can have several ranges of one partition. The ranges are then split into groups, which are searched one after another.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -26,7 +30,7 @@ export interface ScanContext {
   readonly decoding: Decoding
   readonly signal: AbortSignal
   readonly emit: (item: ScanItem) => void
-  /** Saves sampling the topic, for a caller that doesn't show which rows are poison. */
+  /** Skips sampling the topic's usual formats, for a caller that doesn't mark the rows that deviate from them. */
   readonly skipsSample?: boolean
 }
 
@@ -39,12 +43,12 @@ interface ScanState {
   readonly nowMs: () => number
   readonly startMs: number
   rounds: SearchRounds<Hit>
-  /** The ranges to read after those of the current rounds. */
-  later: readonly OffsetRange[]
+  /** The ranges of the groups after the current one. */
+  laterRanges: readonly OffsetRange[]
   /** The ranges of the current round. */
-  reading: readonly ReadRange[]
+  currentRanges: readonly ReadRange[]
   /** All ranges of the scan. */
-  whole: readonly OffsetRange[]
+  allRanges: readonly OffsetRange[]
   offsetsTotal: number
   readonly search: RecordSearch
   /** Undefined until the offsets have been looked up. */
@@ -62,26 +66,26 @@ export async function scan(context: ScanContext): Promise<void> {
   const search = createSearch(request, context, keyAndValue)
   const columns = rowColumns(request, decoding)
   const nowMs = () => context.client.env.clock.monotonicMs()
-  const state = newState(search, nowMs)
-  // Rows need the sample, so it is read at the same time as the first records.
-  const sampling = context.skipsSample === true ? undefined : decoding.loadUsualFormats()
+  const state = createScanState(search, nowMs)
+  // Rows are marked if they deviate from the topic's usual formats. Those are sampled at the same time as the first records are fetched.
+  const loadingFormats = context.skipsSample === true ? undefined : decoding.loadUsualFormats()
   try {
-    const { ranges: selected, unreadable, read, coverage } = await resolveSelection(request, context)
+    const { ranges: selectedRanges, unreadable, read, coverage } = await resolveSelection(request, context)
     state.coverage = coverage
-    const groups = rangeGroups(selected)
-    state.whole = groups.flat()
-    state.offsetsTotal = countOffsets(state.whole)
-    state.later = state.whole
+    const groups = rangeGroups(selectedRanges)
+    state.allRanges = groups.flat()
+    state.offsetsTotal = countOffsets(state.allRanges)
+    state.laterRanges = state.allRanges
     // Let the UI show the range before the first record is read.
     context.emit(toProgress(state))
     const onChunk = async (chunk: FetchedChunk) => {
-      await sampling
+      await loadingFormats
       return await scanChunk(chunk, columns, context, state)
     }
     for (const [index, ranges] of groups.entries()) {
       const direction = request.start.kind === 'newest' ? 'newest' : 'oldest'
       state.rounds = new SearchRounds({ ranges, direction, count: request.hitsMax - state.matched, nowMs })
-      state.later = groups.slice(index + 1).flat()
+      state.laterRanges = groups.slice(index + 1).flat()
       await readRounds(round => read(round, onChunk), context, state)
       if (state.matched >= request.hitsMax) return finish(context, state, 'hits-reached', null)
     }
@@ -98,13 +102,14 @@ export async function scan(context: ScanContext): Promise<void> {
   }
 }
 
-const newState = (search: RecordSearch, nowMs: () => number): ScanState => ({
+const createScanState = (search: RecordSearch, nowMs: () => number): ScanState => ({
   nowMs,
   startMs: nowMs(),
+  // Nothing to read, until the offsets have been looked up.
   rounds: new SearchRounds({ ranges: [], direction: 'oldest', count: 0, nowMs }),
-  later: [],
-  reading: [],
-  whole: [],
+  laterRanges: [],
+  currentRanges: [],
+  allRanges: [],
   offsetsTotal: 0,
   search,
   coverage: undefined,
@@ -119,16 +124,17 @@ async function readRounds(
   context: ScanContext,
   state: ScanState,
 ): Promise<void> {
-  for (state.reading = state.rounds.next(); state.reading.length > 0; state.reading = state.rounds.next()) {
-    await read(state.reading)
-    const settled = state.rounds.settled()
-    state.matched += settled.length
-    state.rows.push(...settled.map(({ row }) => row))
+  for (state.currentRanges = state.rounds.next(); state.currentRanges.length > 0; state.currentRanges = state.rounds.next()) {
+    await read(state.currentRanges)
+    const settledHits = state.rounds.settled()
+    state.matched += settledHits.length
+    state.rows.push(...settledHits.map(({ row }) => row))
     sendRows(context, state)
     reportIfDue(context, state)
   }
 }
 
+/** Searches one fetched chunk. Always returns true, which tells the reader to continue. */
 async function scanChunk(chunk: FetchedChunk, columns: RowColumns, context: ScanContext, state: ScanState): Promise<boolean> {
   const { partition } = chunk
   const { search, rounds } = state
@@ -137,13 +143,14 @@ async function scanChunk(chunk: FetchedChunk, columns: RowColumns, context: Scan
     passed: ({ header }) => rounds.passed(partition, header),
     found(record) {
       const { offset, timestampMs, damage } = record
-      const row = () => recordRow(partition, record, context.decoding, columns)
-      if (damage === undefined) rounds.found({ partition, offset, timestampMs, row: row() })
-      else if ((search.damaged.summary()?.batches ?? 0) <= damagedRowsMax) state.rows.push(row())
+      const createRow = () => recordRow(partition, record, context.decoding, columns)
+      if (damage === undefined) return rounds.found({ partition, offset, timestampMs, row: createRow() })
+      const damagedCount = search.damaged.summary()?.batches ?? 0
+      if (damagedCount <= damagedRowsMax) state.rows.push(createRow())
     },
     pausing({ offset }) {
       // If this worker crashes, the next one resumes here.
-      const range = state.reading.find(it => it.partition === partition)
+      const range = state.currentRanges.find(it => it.partition === partition)
       if (range !== undefined) range.done = Math.min(offset + 1, range.to)
       reportIfDue(context, state)
     },
@@ -165,17 +172,17 @@ function sendRows({ emit }: ScanContext, state: ScanState): void {
   for (let at = 0; at < rows.length; at += hitsAtOnce) emit({ kind: 'hits', rows: rows.slice(at, at + hitsAtOnce) })
 }
 
-function toProgress(state: ScanState, isDone = false): ScanProgress {
-  const { offsetsTotal, matched, bytes, later, search } = state
+function toProgress(state: ScanState, { isDone } = { isDone: false }): ScanProgress {
+  const { offsetsTotal, matched, bytes, laterRanges, search } = state
   const { scanned } = search
   const { undecodable, firstProblem } = search.filter
   const damaged = search.damaged.summary()
-  const remaining = [...state.rounds.remaining(), ...later]
+  const remaining = [...state.rounds.remaining(), ...laterRanges]
   const offsetsDone = offsetsTotal - countOffsets(remaining)
-  const next = new Map(state.reading.map(({ partition, done }) => [partition, done]))
+  const nextOffsets = new Map(state.currentRanges.map(({ partition, done }) => [partition, done]))
   return {
     kind: 'progress',
-    partitions: state.whole.map(range => ({ ...range, nextOffset: next.get(range.partition) ?? range.fromOffset })),
+    partitions: state.allRanges.map(range => ({ ...range, nextOffset: nextOffsets.get(range.partition) ?? range.fromOffset })),
     remaining,
     offsetsTotal,
     offsetsDone,
@@ -194,5 +201,5 @@ function toProgress(state: ScanState, isDone = false): ScanProgress {
 
 function finish(context: ScanContext, state: ScanState, reason: ScanEnd, message: string | null): void {
   sendRows(context, state)
-  context.emit(endScan(toProgress(state, reason !== 'cluster-failed'), reason, message))
+  context.emit(endScan(toProgress(state, { isDone: reason !== 'cluster-failed' }), reason, message))
 }

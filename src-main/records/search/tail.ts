@@ -1,3 +1,7 @@
+// A "tail" is the live view of a topic: it follows the end of every partition, and streams the new records that match a filter.
+// `followTopic` fetches in the background and adds the matches to a shared state. Every 100 ms, `tail` takes them out and yields one item.
+// A `Cut` is a list with one offset per partition. A "gap" is a note that some records are not shown, and "coverage" is the list of gaps.
+// Example: 5,000 records arrive within one interval, and the limit is 100 → an item with 100 rows, `seen: 5000` and a gap for the others.
 import { setMaxListeners } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -44,27 +48,37 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
   const reader = new TopicReader(client, request)
   const start = await reader.resolveStart({ partitions: request.partitions, start: { kind: 'newest' }, signal })
   const partitions = start.partitions.map(it => it.partition)
+  // A partition whose end offset could not be listed is still followed, so that failure is no lasting gap.
   for (const partition of partitions) reader.ignoreFailedLookup(partition)
   // Partitions that were added after an earlier worker was lost are read from their beginning.
-  const anchor = from === null ? start.anchor : partitions.map((_, index) => from[index] ?? 0)
+  const startOffsets = from === null ? start.anchor : partitions.map((_, index) => from[index] ?? 0)
   // These partitions have no known end offset yet, so they start wherever their log ends when the leader responds.
-  const late = from === null ? [...start.unreadable.keys()] : []
-  const unstarted = new Set(late)
-  yield { kind: 'ready', partitions, from: anchor }
-  let known: Pick<TailSnapshot, 'partitions' | 'next'> = { partitions, next: anchor }
+  const latePartitions = from === null ? [...start.unreadable.keys()] : []
+  // `followTopic` removes a partition from this set when its leader first responds.
+  const unstartedPartitions = new Set(latePartitions)
+  yield { kind: 'ready', partitions, from: startOffsets }
+  let previous: Pick<TailSnapshot, 'partitions' | 'next'> = { partitions, next: startOffsets }
   const rowsPerItemMax = Math.max(1, Math.ceil((request.rowsPerSecondMax * sendIntervalMs) / 1_000))
-  const state = newTailState(partitions, anchor, rowsPerItemMax)
+  const state = newTailState(partitions, startOffsets, rowsPerItemMax)
   const stop = new AbortController()
-  const both = AbortSignal.any([signal, stop.signal])
-  setMaxListeners(0, both)
+  const tailSignal = AbortSignal.any([signal, stop.signal])
+  // Every request adds a listener. This disables Node's warning about a leak.
+  setMaxListeners(0, tailSignal)
   const fatalErrors: unknown[] = []
-  followTopic({ reader, search, state, unstarted, newPartitions: request.partitions === null, signal: both }).catch(
-    (error: unknown) => {
-      fatalErrors.push(error)
-      state.failed(error)
-    },
-  )
-  let notShown = 0
+  followTopic({
+    reader,
+    search,
+    state,
+    unstarted: unstartedPartitions,
+    newPartitions: request.partitions === null,
+    signal: tailSignal,
+  }).catch((error: unknown) => {
+    fatalErrors.push(error)
+    state.failed(error)
+  })
+  // More records can always arrive.
+  const isDone = false
+  let notShownCount = 0
   let sentNotices = ''
   try {
     while (!signal.aborted) {
@@ -72,15 +86,20 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
       if (fatalErrors.length > 0) throw fatalErrors[0]
       const failure = state.takeFailure()
       if (failure !== undefined) yield failure
-      const taken = state.take()
-      if (taken.partitions.length > known.partitions.length)
-        yield { kind: 'ready', partitions: taken.partitions, from: taken.partitions.map((_, index) => known.next[index] ?? 0) }
-      known = taken
-      const { shown, settled, seen, seenTotal, next, heldBytes } = taken
-      notShown += seen - shown.length
-      const started = late.filter(partition => !unstarted.has(partition))
-      const coverage = reader.coverage(search.gaps(), describeLimits(notShown, started))
-      const hints = search.explain(false)
+      const snapshot = state.take()
+      if (snapshot.partitions.length > previous.partitions.length)
+        yield {
+          kind: 'ready',
+          partitions: snapshot.partitions,
+          from: snapshot.partitions.map((_, index) => previous.next[index] ?? 0),
+        }
+      previous = snapshot
+      // `settled` are earlier records whose transaction has ended since.
+      const { shown: shownRecords, settled, seen, seenTotal, next, heldBytes } = snapshot
+      notShownCount += seen - shownRecords.length
+      const startedLate = latePartitions.filter(partition => !unstartedPartitions.has(partition))
+      const coverage = reader.coverage(search.gaps(), describeLimits(notShownCount, startedLate))
+      const hints = search.explain(isDone)
       // Even without new rows, an item is sent if a gap or a hint has changed.
       const notices = [
         ...listGaps(coverage),
@@ -89,8 +108,8 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
       ].join()
       if (seen > 0 || settled.length > 0 || notices !== sentNotices) {
         sentNotices = notices
-        if (shown.length > 0) await decoding.loadUsualFormats()
-        const rows = shown.map(({ partition, record }) => recordRow(partition, record, decoding, columns)).sort(byTime)
+        if (shownRecords.length > 0) await decoding.loadUsualFormats()
+        const rows = shownRecords.map(({ partition, record }) => recordRow(partition, record, decoding, columns)).sort(byTime)
         yield { kind: 'rows', rows, seen, seenTotal, next, heldBytes, settled, coverage, ...hints }
       }
       await setTimeout(sendIntervalMs)
@@ -104,13 +123,13 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
 const byTime = (a: RecordRow, b: RecordRow): number =>
   a.timestampMs - b.timestampMs || a.partition - b.partition || a.offset - b.offset
 
-/** `late` are the partitions that became readable only after the tail had started. */
-function describeLimits(notShown: number, late: readonly number[]): Gap[] {
-  const tooFast = `${plural(notShown, 'record')} arrived too fast to be shown`
-  const unread = `records that arrived in ${formatPartitions(late)} before the leader responded are not shown`
+/** `latePartitions` became readable only after the tail had started. */
+function describeLimits(notShownCount: number, latePartitions: readonly number[]): Gap[] {
+  const tooFastText = `${plural(notShownCount, 'record')} arrived too fast to be shown`
+  const lateText = `records that arrived in ${formatPartitions(latePartitions)} before the leader responded are not shown`
   return [
-    ...(notShown === 0 ? [] : [createGap('limit', { records: notShown, detail: tooFast })]),
-    ...(late.length === 0 ? [] : [createGap('limit', { partitions: late, detail: unread })]),
+    ...(notShownCount === 0 ? [] : [createGap('limit', { records: notShownCount, detail: tooFastText })]),
+    ...(latePartitions.length === 0 ? [] : [createGap('limit', { partitions: latePartitions, detail: lateText })]),
   ]
 }
 
@@ -131,9 +150,9 @@ interface FollowContext {
  * beginning. Rejects if the cluster is replaced, because this client will never reach the new one.
  */
 export async function followTopic(context: FollowContext): Promise<void> {
-  const { reader, state, unstarted, newPartitions, signal } = context
+  const { reader, state, unstarted: unstartedPartitions, newPartitions, signal } = context
   while (!signal.aborted) {
-    const positions = state.positions().map(it => ({ ...it, startsAtEnd: unstarted.has(it.partition) }))
+    const positions = state.positions().map(it => ({ ...it, startsAtEnd: unstartedPartitions.has(it.partition) }))
     try {
       await reader.follow(
         { positions, connectionName: state.connectionName, signal, newPartitions },
@@ -144,39 +163,41 @@ export async function followTopic(context: FollowContext): Promise<void> {
       if (signal.aborted) return
       if (replacementOf(error) !== undefined) throw error
       state.failed(error)
-      if (error instanceof KafkaClientError && goneErrors.has(error.code)) {
+      if (error instanceof KafkaClientError && topicDeletedErrors.has(error.code)) {
         state.restart()
-        unstarted.clear()
+        unstartedPartitions.clear()
       }
     }
     await setTimeout(retryDelayMs, undefined, { signal }).catch(() => undefined)
   }
 }
 
-const goneErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
+const topicDeletedErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
 
-async function receive({ search, state, unstarted }: FollowContext, arrived: TailBatches): Promise<void> {
+/** Searches the batches that have arrived for one partition, and adds the matches to the state. */
+async function receive({ search, state, unstarted: unstartedPartitions }: FollowContext, arrived: TailBatches): Promise<void> {
   const { partition, batches, fromOffset: from } = arrived
-  unstarted.delete(partition)
+  unstartedPartitions.delete(partition)
   search.filter.refreshFormats()
-  let next = from
-  const found: LogRecord[] = []
+  let nextOffset = from
+  const matches: LogRecord[] = []
   const flush = () => {
-    state.arrived(partition, found, next, found.length)
-    found.length = 0
+    state.arrived(partition, matches, nextOffset, matches.length)
+    matches.length = 0
     return true
   }
   await search.read(
     { partition, from, to: Number.POSITIVE_INFINITY, batches, bytes: 0 },
     {
       found(record) {
-        found.push(record)
-        next = endOf(record)
+        matches.push(record)
+        nextOffset = endOf(record)
       },
       marker: ({ header, outcome }) => state.ended(partition, header.producerId, outcome === 'aborted' ? 'aborted' : null),
       flush,
     },
   )
-  next = (batches.at(-1)?.lastOffset ?? from - 1) + 1
+  // Advance past the records after the last match too.
+  nextOffset = (batches.at(-1)?.lastOffset ?? from - 1) + 1
   flush()
 }

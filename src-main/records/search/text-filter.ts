@@ -1,3 +1,8 @@
+// Compiles the terms of a query that treat a record as text: words and regular expressions.
+// A term matches if it occurs in any form in which the app shows the record: its raw text, its one-line row, or its decoded and
+// pretty-printed text. Example: `PAID` finds an Avro record with that enum value, although its bytes hold only an index.
+// Each filter also has a "screen": a quick check of the raw bytes that rules out records before they are decoded. Usually it looks for a
+// "needle", a piece of the term that does not depend on JSON formatting: for `"status": "SHIPPED"`, that is `SHIPPED`.
 import { badInput } from '../../base/failures.ts'
 import {
   formatHeader,
@@ -20,8 +25,6 @@ import type { Needle } from './needle-search.ts'
 import type { RecordFields } from './record-fields.ts'
 import { anyScreen, everyScreen, type Screen } from './raw-screen.ts'
 
-/** The terms of a query that look at a record as text: words and regular expressions. */
-
 interface Scope {
   readonly in: SearchScope
   readonly caseSensitive: boolean
@@ -29,28 +32,32 @@ interface Scope {
 
 /** Returns one filter for each word. */
 export const listWordFilters = (search: TextSearch & Scope, fields: RecordFields): RecordFilter[] =>
-  parseSearchTerms(search).map(term => termFilter(term, search, fields))
+  parseSearchTerms(search).map(term => compileTermFilter(term, search, fields))
 
-function termFilter(term: SearchTerm, search: TextSearch & Scope, fields: RecordFields): RecordFilter {
+function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields: RecordFields): RecordFilter {
   const { decoding } = fields
+  // A word can also match the rest of a row: its offset or time (position), or its size or a label such as `tombstone` (traits).
   const { matchesText, matchesPosition, matchesTraits } = term
   const dependsOnLayout = search.isWhole === true || jsonLayout.test(term.text)
-  const inText = textScreen(term.text, search)
-  const inPayload = inShownText(search.in, decoding, {
+  const needleScreen = textScreen(term.text, search)
+  const matchesPayload = createShownTextMatcher(search.in, decoding, {
     test: matchesText,
     dependsOnLayout,
-    lacks: createAbsenceTest(inText, fields),
+    provesAbsence: createAbsenceTest(needleScreen, fields),
   })
-  // A row shows a header as `name=value`, which its bytes don't contain.
+  // A row shows a header as `name=value`, with ∅ for null. The bytes contain neither of these characters.
   const spansHeader = search.byWords === true && partsByScope[search.in].includes('header') && /[=∅]/.test(term.text)
-  const inHeader = ({ name, value }: LogHeader, record: LogRecord) =>
+  const matchesHeader = ({ name, value }: LogHeader, record: LogRecord) =>
     matchesText(formatHeader(name, value === null ? undefined : decoding.preview('header', value, record).text))
+  // The readings of a key are the other ways to decode it, such as the integer 42 for the word `42`.
   const readings = compileKeyReadings(partsByScope[search.in].includes('key') ? [term.text] : [], decoding, search.caseSensitive)
-  // A word that may be anywhere in a record is no reason to read a text key as a number.
-  const isKey = (record: LogRecord) =>
+  // A key that is shown as text is only read as a number if the search is limited to keys.
+  const matchesKeyReading = (record: LogRecord) =>
     record.key !== null && readings.matches(record.key) && (search.in === 'key' || decoding.isBinary('key', record.key, record))
-  const screens: (Screen | undefined)[] = [search.in === 'key' ? readings.widen(inText) : readings.widenForEnvelopes(inText)]
-  if (spansHeader) screens.push(headerScreen(term.text, search.caseSensitive))
+  const screens: (Screen | undefined)[] = [
+    search.in === 'key' ? readings.widen(needleScreen) : readings.widenForEnvelopes(needleScreen),
+  ]
+  if (spansHeader) screens.push(createHeaderScreen(term.text, search.caseSensitive))
   if (matchesPosition !== undefined)
     screens.push({ kind: 'position', test: (_, offset, timeMs) => matchesPosition(offset, timeMs) })
   return {
@@ -59,9 +66,9 @@ function termFilter(term: SearchTerm, search: TextSearch & Scope, fields: Record
     matches: (partition, record) =>
       matchesPosition?.(record.offset, record.timestampMs) === true ||
       matchesTraits?.({ ...record, sizeBytes: sizeOf(record) }) === true ||
-      (spansHeader && record.headers.some(header => inHeader(header, record))) ||
-      isKey(record) ||
-      inPayload(partition, record),
+      (spansHeader && record.headers.some(header => matchesHeader(header, record))) ||
+      matchesKeyReading(record) ||
+      matchesPayload(partition, record),
   }
 }
 
@@ -79,7 +86,10 @@ const partsByScope: Readonly<Record<SearchScope, readonly Part[]>> = {
 
 const listParts = (scope: SearchScope) => partsByScope[scope].filter(part => part !== 'header')
 
-/** Creates a screen from the longest part of the text whose bytes don't depend on JSON formatting. Non-ASCII letters vary with case and Unicode form. */
+/**
+ * Creates a screen from the longest piece of the text whose bytes don't depend on JSON formatting. Non-ASCII characters end a piece too,
+ * if their bytes may vary with letter case or Unicode normalization.
+ */
 export function textScreen(text: string, { caseSensitive, in: scope }: Scope): Extract<Screen, { kind: 'needle' }> | undefined {
   const isExact = caseSensitive && !hasTwoForms(text)
   const pieces = isExact ? text.split(separator) : text.normalize('NFC').split(separatorOrNonAscii)
@@ -89,23 +99,24 @@ export function textScreen(text: string, { caseSensitive, in: scope }: Scope): E
     : { kind: 'needle', bytes: Buffer.from(longest), caseSensitive, decodedParts: partsByScope[scope] }
 }
 
-function headerScreen(text: string, caseSensitive: boolean): Screen | undefined {
+/** For a text such as `source=web`, requires both `source` and `web` in the headers. */
+function createHeaderScreen(text: string, caseSensitive: boolean): Screen | undefined {
   const needles = text.split(/[=∅]/).flatMap(piece => textScreen(piece, { in: 'headers', caseSensitive }) ?? [])
   return everyScreen(needles.map(needle => ({ ...needle, isInHeaders: true })))
 }
 
 export function regexFilter(pattern: string, scope: Scope, fields: RecordFields): RecordFilter {
   const screen = textScreen(requiredText(pattern), scope)
-  const compiled = compileRegex(pattern, scope.caseSensitive)
+  const regex = compileRegex(pattern, scope.caseSensitive)
   const test: TextTest = {
-    test: text => compiled.test(text),
-    dependsOnLayout: !withoutLayout.test(pattern),
-    lacks: createAbsenceTest(screen, fields),
+    test: text => regex.test(text),
+    dependsOnLayout: !layoutIndependentPattern.test(pattern),
+    provesAbsence: createAbsenceTest(screen, fields),
   }
   return {
     screen,
     parts: listParts(scope.in),
-    matches: inShownText(scope.in, fields.decoding, test),
+    matches: createShownTextMatcher(scope.in, fields.decoding, test),
   }
 }
 
@@ -119,17 +130,18 @@ export function compileRegex(pattern: string, caseSensitive: boolean): RegExp {
 }
 
 /** Matches patterns that whitespace can't affect: they consist only of words, digits, escaped punctuation, groups and quantifiers. */
-const withoutLayout = /^(?:[\w|()*+?/@#%&=;<>~'-]|\\[dw./+*?()|-])+$/
+const layoutIndependentPattern = /^(?:[\w|()*+?/@#%&=;<>~'-]|\\[dw./+*?()|-])+$/
 
 /** Matches a header with this name that contains the text, if one is given. */
-export function headerFilter(requested: string, text: string | null, decoding: Decoding): RecordFilter {
-  const shown = { test: (given: string) => text !== null && given.includes(text), dependsOnLayout: true }
+export function headerFilter(headerName: string, text: string | null, decoding: Decoding): RecordFilter {
+  const textTest = { test: (headerText: string) => text !== null && headerText.includes(text), dependsOnLayout: true }
   return {
-    screen: { kind: 'needle', bytes: Buffer.from(requested), caseSensitive: true, decodedParts: [] },
+    screen: { kind: 'needle', bytes: Buffer.from(headerName), caseSensitive: true, decodedParts: [] },
     parts: [],
     matches: (_partition, record) =>
       record.headers.some(
-        ({ name, value }) => name === requested && (text === null || isShown('header', value, record, decoding, shown)),
+        ({ name, value }) =>
+          name === headerName && (text === null || matchesAnyShownForm('header', value, record, decoding, textTest)),
       ),
   }
 }
@@ -139,7 +151,8 @@ interface TextTest {
   readonly test: (text: string) => boolean
   /** Whether the result may depend on whitespace, which differs between those forms. */
   readonly dependsOnLayout: boolean
-  readonly lacks?: AbsenceTest | undefined
+  /** An optional shortcut that avoids decoding. */
+  readonly provesAbsence?: AbsenceTest | undefined
 }
 
 /** Proves, without decoding a key or value, that no decoded form of it can match. `raw` is its bytes as UTF-8. */
@@ -148,50 +161,54 @@ type AbsenceTest = (part: 'key' | 'value', record: LogRecord, raw: string) => bo
 function createAbsenceTest(needle: Needle | undefined, fields: RecordFields): AbsenceTest | undefined {
   if (needle === undefined) return undefined
   const text = Buffer.from(needle.bytes).toString()
-  const bits = { key: fields.key.addNeedle(text), value: fields.value.addNeedle(text) }
-  const own = new Needles()
-  own.add(text)
-  return (part, record, raw) => fields[part].read(record) && !fields[part].mayShow(bits[part]) && own.findIn(raw) === 0
+  const needleBits = { key: fields.key.addNeedle(text), value: fields.value.addNeedle(text) }
+  const rawSearch = new Needles()
+  rawSearch.add(text)
+  const isAbsentFromRaw = (raw: string) => rawSearch.findIn(raw) === 0
+  // The field reader scans the part's bytes. `mayShow` then says whether a decoded field could contain the needle with this bit.
+  return (part, record, raw) => fields[part].read(record) && !fields[part].mayShow(needleBits[part]) && isAbsentFromRaw(raw)
 }
 
 const utf8Decoder = new TextDecoder('utf-8')
 
 /** The returned predicate throws DecodeError if nothing matched and some part couldn't be decoded. */
-function inShownText(where: SearchScope, decoding: Decoding, requested: TextTest): RecordFilter['matches'] {
+function createShownTextMatcher(scope: SearchScope, decoding: Decoding, textTest: TextTest): RecordFilter['matches'] {
   return (_partition, record) => {
     let problem: unknown
-    const found = (part: Part, bytes: Uint8Array | null): boolean => {
+    const matchesPart = (part: Part, bytes: Uint8Array | null): boolean => {
       try {
-        return isShown(part, bytes, record, decoding, requested)
+        return matchesAnyShownForm(part, bytes, record, decoding, textTest)
       } catch (error) {
         if (!(error instanceof DecodeError)) throw error
         problem ??= error
         return false
       }
     }
-    if ((where === 'value' || where === 'any') && found('value', record.value)) return true
-    if ((where === 'key' || where === 'any') && found('key', record.key)) return true
-    const searchesHeaders = where === 'headers' || where === 'any'
-    if (searchesHeaders && record.headers.some(({ name, value }) => requested.test(name) || found('header', value))) return true
+    if ((scope === 'value' || scope === 'any') && matchesPart('value', record.value)) return true
+    if ((scope === 'key' || scope === 'any') && matchesPart('key', record.key)) return true
+    const searchesHeaders = scope === 'headers' || scope === 'any'
+    if (searchesHeaders && record.headers.some(({ name, value }) => textTest.test(name) || matchesPart('header', value)))
+      return true
     if (problem !== undefined) throw problem
     return false
   }
 }
 
 /** Whether any displayed form of a key, value or header matches. */
-function isShown(
+function matchesAnyShownForm(
   part: Part,
   bytes: Uint8Array | null,
   record: LogRecord,
   decoding: Decoding,
-  { test, dependsOnLayout, lacks }: TextTest,
+  { test, dependsOnLayout, provesAbsence }: TextTest,
 ): boolean {
   if (bytes === null || bytes.length === 0) return false
   const raw = utf8Decoder.decode(bytes)
   if (test(raw)) return true
+  // Plain text has no other form that could match, unless the test depends on white space.
   const isShownAsIs = !dependsOnLayout && !decoding.isBinary(part, bytes, record) && createPlainTextTest(bytes)(0, bytes.length)
   if (isShownAsIs) return false
-  if (part !== 'header' && lacks?.(part, record, raw) === true) return false
+  if (part !== 'header' && provesAbsence?.(part, record, raw) === true) return false
   if (matchesPreview(test, decoding.preview(part, bytes, record).text)) return true
   const text = decoding.text(part, bytes, record)
   if (test(text)) return true
@@ -203,19 +220,22 @@ function isShown(
 /** Tokenizes a regular expression with the `u` flag into escapes, character classes, quantifiers and single characters. */
 const regexTokens = /\\[pPu]\{[^}]*\}|\\u....|\\x..|\\c.|\\k<[^>]*>|\\\d+|\\.|\[(?:\\.|[^\]\\])*\]|\{[^}]*\}|./gsu
 
-/** Returns the longest run of ASCII letters, digits, `_` and `-` that every match of a valid pattern contains, or an empty string. */
+/**
+ * Returns the longest run of ASCII letters, digits, `_` and `-` that every match of a valid pattern contains, or an empty string.
+ * Example: `ORD-\d+` → `ORD-`.
+ */
 export function requiredText(pattern: string): string {
-  const parts = pattern.match(regexTokens) ?? []
+  const tokens = pattern.match(regexTokens) ?? []
   let longest = ''
   let run = ''
   let depth = 0
-  for (const [at, part] of parts.entries()) {
-    if (part === '|' && depth === 0) return ''
-    if (part === '(') depth += 1
-    if (part === ')') depth -= 1
-    const isOptional = /^[?*{]/.test(parts[at + 1] ?? '')
-    const isRequiredCharacter = depth === 0 && !isOptional && /^[\w-]$/.test(part)
-    run = isRequiredCharacter ? run + part : ''
+  for (const [index, token] of tokens.entries()) {
+    if (token === '|' && depth === 0) return ''
+    if (token === '(') depth += 1
+    if (token === ')') depth -= 1
+    const isOptional = /^[?*{]/.test(tokens[index + 1] ?? '')
+    const isRequiredCharacter = depth === 0 && !isOptional && /^[\w-]$/.test(token)
+    run = isRequiredCharacter ? run + token : ''
     if (run.length > longest.length) longest = run
   }
   return longest

@@ -1,3 +1,6 @@
+// Decides whether one value of a field passes the test of a condition. The "operand" is what the user typed: `100` in `total>100`.
+// A value is given as JSON text, so a string has its quotes (`"PAID"`), and JSON's null is the text `null`. A number may also be a double.
+// A pattern consists of "pieces", the texts between its wildcards: `A*B` has the pieces `A` and `B`.
 import { type ComparisonOperator, listBasicTests, type ValueTest } from '../../shared/query/query-node.ts'
 import { escapeRegExp } from '../../shared/query/query-text.ts'
 import { forEachChild, minifyJson, parseString, valueEnd } from '../../shared/json/json-scanner.ts'
@@ -7,8 +10,6 @@ import { createFolding } from '../../shared/text/text-search.ts'
 import { minuteMs } from '../../shared/time/time-units.ts'
 import { decimalOf, decimalOrder, losesDigits } from './exact-compare.ts'
 import { compileRegex } from './text-filter.ts'
-
-/** Decides whether one value of a field passes the test of a condition. */
 
 export interface QuerySettings {
   readonly caseSensitive: boolean
@@ -24,7 +25,7 @@ type Passes = (value: Value) => boolean
 export const needsDigits = (test: ValueTest): boolean =>
   listBasicTests(test).some(it => it.kind === 'regex' || it.kind === 'like' || (it.kind === 'match' && it.pieces.length > 1))
 
-/** An array passes if one of its elements does. */
+/** An array passes if one of its elements does, except for an exclusion (`none`) or an absence, which judge the array as a whole. */
 export function compileValueTest(test: ValueTest, field: RecordField, settings: QuerySettings): Passes {
   const passes = compileTest(test, field, settings)
   if (test.kind === 'none' || test.kind === 'absent') return passes
@@ -63,16 +64,20 @@ function compileTest(test: ValueTest, field: RecordField, settings: QuerySetting
       return value => value !== 'null' && pattern.test(toText(value))
     }
     case 'compare':
-      if (test.operator === '=') return compileEquals(test.operand, true)
+      if (test.operator === '=') return compileEquals(test.operand, { caseSensitive: true })
       return compileOrder(test.operator, test.operand, field, settings)
-    case 'any':
+    case 'any': {
+      const tests = test.tests.map(it => compileTest(it, field, settings))
+      return value => {
+        for (const passes of tests) if (passes(value)) return true
+        return false
+      }
+    }
     case 'all': {
       const tests = test.tests.map(it => compileTest(it, field, settings))
-      const isAny = test.kind === 'any'
       return value => {
-        // `any` is decided by the first test that passes, and `all` by the first that fails.
-        for (const passes of tests) if (passes(value) === isAny) return isAny
-        return !isAny
+        for (const passes of tests) if (!passes(value)) return false
+        return true
       }
     }
   }
@@ -87,22 +92,26 @@ export function toText(value: Value): string {
   return value.startsWith('{') || value.startsWith('[') ? minifyJson(value) : (parseString(value) ?? value)
 }
 
-/** Returns a function that compares a number, or the text of one, with the operand. Undefined if the operand is not a number. */
+/**
+ * Returns a function that compares a number, or the text of one, with the operand: its result is negative if the number is smaller.
+ * Undefined if the operand is not a number.
+ */
 function compileNumberOrder(operand: string): ((number: string | number) => number | undefined) | undefined {
   if (decimalOf(operand) === undefined) return undefined
+  // Doubles are compared directly if the operand fits into one. Otherwise, the decimal digits are compared.
   const exactDouble = losesDigits(operand) || /e/i.test(operand) ? undefined : Number(operand)
   return number =>
     typeof number === 'number' && exactDouble !== undefined ? number - exactDouble : decimalOrder(String(number), operand)
 }
 
 /** A number equals another in any notation, but the string `007` is not 7. */
-function compileEquals(operand: string, caseSensitive: boolean): Passes {
-  const order = compileNumberOrder(operand)
-  const fold = createFolding(operand, caseSensitive)
-  const folded = fold(operand)
+function compileEquals(operand: string, { caseSensitive }: Pick<QuerySettings, 'caseSensitive'>): Passes {
+  const compareNumber = compileNumberOrder(operand)
+  const normalize = createFolding(operand, caseSensitive)
+  const normalizedOperand = normalize(operand)
   return value => {
-    const byNumber = isString(value) ? undefined : order?.(value)
-    return byNumber === undefined ? fold(toText(value)) === folded : byNumber === 0
+    const numberOrder = isString(value) ? undefined : compareNumber?.(value)
+    return numberOrder === undefined ? normalize(toText(value)) === normalizedOperand : numberOrder === 0
   }
 }
 
@@ -112,12 +121,13 @@ export const isDate = (operand: string): boolean => datePattern.test(operand)
 
 /** A date matches every time on that day, and a date with a time its minute or second. */
 function compileMatch(operand: string, field: RecordField, settings: QuerySettings): Passes {
-  const equals = compileEquals(operand, settings.caseSensitive)
+  const equals = compileEquals(operand, settings)
   const date = datePattern.exec(operand)
   const fromMs = date === null ? undefined : toMs(parseTime(operand, settings))
   if (date === null || fromMs === undefined) return equals
   const spanMs = date.groups?.seconds === undefined ? minuteMs : 1_000
-  const untilMs = operand.includes(':') ? fromMs + spanMs : (toMs(parseEndTime(operand, settings)) ?? fromMs)
+  const hasTimeOfDay = operand.includes(':')
+  const untilMs = hasTimeOfDay ? fromMs + spanMs : (toMs(parseEndTime(operand, settings)) ?? fromMs)
   const readTime = createTimeReader(field, settings)
   return value => {
     const timeMs = readTime(value)
@@ -129,6 +139,7 @@ const toMs = (time: ParsedTime): number | undefined => ('problem' in time ? unde
 
 export function createTimeReader(field: RecordField, { timeZone }: QuerySettings): (value: Value) => number | undefined {
   if (field.root === 'timestamp') return Number
+  // Without the current time, a value such as `yesterday` is not read as a time.
   const options = { timeZone, nowMs: null }
   return value => {
     const text = toText(value)
@@ -138,23 +149,23 @@ export function createTimeReader(field: RecordField, { timeZone }: QuerySettings
 
 const timeCharsMax = 80
 
-/** Finds the pieces from left to right, which never backtracks. */
-function compileWildcards(given: readonly string[], { caseSensitive }: QuerySettings): Passes {
-  const fold = createFolding(given.join(''), caseSensitive)
-  const middle = given.map(fold)
-  const first = middle.shift() ?? ''
-  const last = middle.pop() ?? ''
+/** Matches a pattern with wildcards by finding its pieces from left to right. Unlike a regular expression, that never backtracks. */
+function compileWildcards(pieces: readonly string[], { caseSensitive }: QuerySettings): Passes {
+  const normalize = createFolding(pieces.join(''), caseSensitive)
+  const middlePieces = pieces.map(normalize)
+  const firstPiece = middlePieces.shift() ?? ''
+  const lastPiece = middlePieces.pop() ?? ''
   return value => {
     if (value === 'null') return false
-    const text = fold(toText(value))
-    if (!text.startsWith(first)) return false
-    let at = first.length
-    for (const piece of middle) {
+    const text = normalize(toText(value))
+    if (!text.startsWith(firstPiece)) return false
+    let at = firstPiece.length
+    for (const piece of middlePieces) {
       const foundAt = text.indexOf(piece, at)
       if (foundAt === -1) return false
       at = foundAt + piece.length
     }
-    return text.length - last.length >= at && text.endsWith(last)
+    return text.length - lastPiece.length >= at && text.endsWith(lastPiece)
   }
 }
 
@@ -179,7 +190,7 @@ function compileLike(pieces: readonly (readonly (string | null)[])[], { caseSens
   }
 }
 
-const clockPattern = /^\d\d:\d\d/
+const timeOfDayPattern = /^\d\d:\d\d/
 /** The start of an ISO 8601 date, such as `2026-01`, is in alphabetical order with whole ones. */
 const isoPrefix = /^\d{4}-\d\d(?:-\d\d(?:[T ][\d:]*)?)?$/
 /** Such as `2026-01-31` and `31.01.2026`. */
@@ -194,41 +205,46 @@ export const looksLikeDate = (text: string): boolean => numericDate.test(text) |
 export function parseBound(operator: ComparisonOperator, operand: string, settings: QuerySettings): number | undefined {
   const startMs = toMs(parseTime(operand, settings))
   const endMs = operator === '<=' ? toMs(parseEndTime(operand, settings)) : startMs
-  return endMs === undefined || endMs === startMs ? startMs : endMs - 1
+  const coversPeriod = endMs !== undefined && endMs !== startMs
+  // The end of the period is exclusive, so the bound is its last millisecond.
+  return coversPeriod ? endMs - 1 : startMs
 }
 
 /** Numbers are ordered against numbers, times against times, and text against text. A value of another kind never passes. */
 function compileOrder(operator: ComparisonOperator, operand: string, field: RecordField, settings: QuerySettings): Passes {
   const operandMs = parseBound(operator, operand, settings)
-  const byNumber = field.root === 'timestamp' && operandMs !== undefined ? undefined : compileNumberOrder(operand)
+  const comparesTimestamps = field.root === 'timestamp' && operandMs !== undefined
+  const compareNumber = comparesTimestamps ? undefined : compileNumberOrder(operand)
   const readTime = createTimeReader(field, settings)
-  const fold = createFolding(operand, settings.caseSensitive)
-  const folded = fold(operand)
-  const isTextOperand = byNumber === undefined && operandMs === undefined
-  const isClock = clockPattern.test(operand)
+  const normalize = createFolding(operand, settings.caseSensitive)
+  const normalizedOperand = normalize(operand)
+  const isTextOperand = compareNumber === undefined && operandMs === undefined
+  const isTimeOfDay = timeOfDayPattern.test(operand)
   const isDatePrefix = isoPrefix.test(operand)
   const skipsDates = isTextOperand && !isDatePrefix
+  // Tries numbers, then times, then text. Negative if the value is before the operand, and undefined if they are not comparable.
   function compare(value: Value): number | undefined {
-    const order = byNumber?.(isString(value) ? toText(value) : value)
+    const order = compareNumber?.(isString(value) ? toText(value) : value)
     if (order !== undefined) return order
     const timeMs = operandMs === undefined ? undefined : readTime(value)
     if (timeMs !== undefined && operandMs !== undefined) return timeMs - operandMs
     if (!isString(value)) return undefined
-    const text = fold(toText(value))
-    const areComparable = isTextOperand || (isClock && clockPattern.test(text))
+    const text = normalize(toText(value))
+    // Times of day such as 14:03 are in alphabetical order.
+    const areComparable = isTextOperand || (isTimeOfDay && timeOfDayPattern.test(text))
     if (!areComparable) return undefined
     if (skipsDates && looksLikeDate(text)) return undefined
     // At the end of a range, 2026-01 includes that month.
-    if (operator === '<=' && isDatePrefix && text.startsWith(folded)) return 0
-    if (text === folded) return 0
-    return text < folded ? -1 : 1
+    if (operator === '<=' && isDatePrefix && text.startsWith(normalizedOperand)) return 0
+    if (text === normalizedOperand) return 0
+    return text < normalizedOperand ? -1 : 1
   }
-  const ifLess = operator.startsWith('<')
-  const ifEqual = operator.endsWith('=')
+  const passesIfLess = operator.startsWith('<')
+  const passesIfEqual = operator.endsWith('=')
   return value => {
     const order = compare(value)
     if (order === undefined) return false
-    if (order === 0) return ifEqual
-    return order < 0 ? ifLess : !ifLess
+    if (order === 0) return passesIfEqual
+    return order < 0 ? passesIfLess : !passesIfLess
   }
 }

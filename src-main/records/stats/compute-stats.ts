@@ -1,3 +1,6 @@
+// Computes the statistics of one field over a range of a topic, such as the sum, percentiles and most frequent values of `value.total`.
+// With `request.by`, they are also broken down by another field. With `request.latest`, only the latest record of each key counts, as
+// after compaction. The topic is then read twice: once to find those records, and once to summarize them.
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -6,6 +9,7 @@ import { formatField, isShorthand, parseField } from '../../shared/fields/record
 import type { OffsetRange } from '../../contract/views/search.ts'
 import type { FieldStats } from '../../contract/views/stats.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
+import type { PayloadPart } from '../reading/missing-schemas.ts'
 import { newestMatchRanges } from '../search/newest.ts'
 import { readMatches } from '../search/read-matches.ts'
 import { createFieldReader, listFieldParts } from '../search/record-field.ts'
@@ -25,6 +29,9 @@ import { LatestRecords } from './latest-records.ts'
 
 /** A progress report sorts samples of every group, which can be slow. The next one is due after `factor` times its duration. */
 const progressIntervalMs = { min: 200, max: 1_000, factor: 30 }
+
+/** Progress runs from 0 to 1. */
+const fullProgress = 1
 
 interface StatsContext extends SelectionSource {
   readonly request: RecordSelection & Pick<ParsedOf<'records.stats'>, 'field' | 'top' | 'by' | 'latest'>
@@ -46,12 +53,15 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   const { reader } = search.filter
   const groups = by === undefined ? undefined : new StatsGroupSummary(by, createGroupReader(field, by, reader))
   const summary = new FieldSummary(createFieldReader(field, reader), groups, record => search.filter.lacksSchema(record))
-  const selection = await resolveSelection(request.latest === true ? { ...request, newest: null } : request, context)
-  const latest = request.latest === true ? new LatestRecords(countOffsets(selection.ranges)) : undefined
+  const isLatestOnly = request.latest === true
+  // The limit to the newest records can only be applied once the latest record of each key is known.
+  const selection = await resolveSelection(isLatestOnly ? { ...request, newest: null } : request, context)
+  const latestRecords = isLatestOnly ? new LatestRecords(countOffsets(selection.ranges)) : undefined
 
   function summarize(state: FieldStats['state'], progress: number, problem: string | null = null): FieldStats {
     const formatHint = decoding.hints().find(({ part }) => parts.includes(part))
-    const figures = summary.summarize(request.top, state !== 'running')
+    const isFinal = state !== 'running'
+    const figures = summary.summarize(request.top, isFinal)
     const coverage = selection.coverage(search.gaps(), summary.gaps())
     return {
       field,
@@ -61,9 +71,9 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
       recordsRead: search.scanned,
       ...(formatHint === undefined ? {} : { formatHint }),
       ...figures,
-      ...(latest === undefined ? {} : { latest: latest.summarize() }),
-      // A field that the first records lack may still appear.
-      ...(state === 'running' ? { explanation: noExplanation } : search.explain()),
+      ...(latestRecords === undefined ? {} : { latest: latestRecords.summarize() }),
+      // Hints wait for the end, because a field that the first records lack may still appear.
+      ...(isFinal ? search.explain() : { explanation: noExplanation }),
       notes: [...listGaps(coverage), ...figures.notes],
       coverage,
       tookMs: Math.round(performance.now() - startMs),
@@ -71,24 +81,26 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   }
 
   let progress = 0
-  let dueMs = 0
+  let nextReportAtMs = 0
   function reportIfDue(share: number): void {
     progress = share
-    if (onProgress === undefined || performance.now() < dueMs) return
+    if (onProgress === undefined || performance.now() < nextReportAtMs) return
     const reportStartMs = performance.now()
     onProgress(summarize('running', progress))
     const { min, max, factor } = progressIntervalMs
-    dueMs = performance.now() + Math.min(max, Math.max(min, (performance.now() - reportStartMs) * factor))
+    nextReportAtMs = performance.now() + Math.min(max, Math.max(min, (performance.now() - reportStartMs) * factor))
   }
 
   try {
-    // With `latest`, the topic is read twice, and each pass is half of the progress.
-    const ranges = latest ? await findLatest(context, selection, latest, share => reportIfDue(share / 2)) : selection.ranges
+    // With `request.latest`, the topic is read twice, and each pass is half of the progress.
+    const ranges = latestRecords
+      ? await findLatest(context, selection, latestRecords, share => reportIfDue(share / 2))
+      : selection.ranges
     await readMatches({ ranges, read: selection.read }, search, {
       onMatch(partition, record) {
-        if (latest === undefined || latest.has(partition, record)) summary.add(partition, record)
+        if (latestRecords === undefined || latestRecords.has(partition, record)) summary.add(partition, record)
       },
-      onProgress: share => reportIfDue(latest ? (1 + share) / 2 : share),
+      onProgress: share => reportIfDue(latestRecords ? (1 + share) / 2 : share),
     })
   } catch (error) {
     signal.throwIfAborted()
@@ -98,14 +110,17 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   }
   const failure = search.failure()
   if (failure !== null) throw badInput(failure)
-  if (selection.unreadable !== null) return summarize('incomplete', 1, selection.unreadable)
+  if (selection.unreadable !== null) return summarize('incomplete', fullProgress, selection.unreadable)
   rejectUnknownNames(listFields(request), search)
-  return summarize('done', 1)
+  return summarize('done', fullProgress)
 }
 
 const listFields = ({ field, by }: StatsContext['request']): string[] => (by === undefined ? [field] : [field, by])
 
-/** Scripts rely on a typo such as `partiton` being an error, while `value.coupon` may be missing from every record. */
+/**
+ * Throws BAD_INPUT if no record has a field that was given as a bare name, because scripts rely on a typo such as `partiton` being an
+ * error. An explicit path such as `value.coupon` may be missing from every record.
+ */
 function rejectUnknownNames(fields: readonly string[], search: RecordSearch): void {
   const { fieldHints = [] } = search.explain()
   for (const name of fields.filter(isShorthand).map(text => formatField(parseField(text)))) {
@@ -116,17 +131,31 @@ function rejectUnknownNames(fields: readonly string[], search: RecordSearch): vo
   }
 }
 
-/** Reads the selection without its filter, which must not bring back a superseded value. Returns the ranges to summarize. */
+/**
+ * Adds the latest record of each key to `latestRecords`, and returns the ranges to summarize. It reads without the filter: otherwise an
+ * older value would count as the latest whenever the filter rejects the newer one.
+ */
 async function findLatest(
   context: StatsContext,
   selection: ResolvedSelection,
-  latest: LatestRecords,
+  latestRecords: LatestRecords,
   onProgress: (share: number) => void,
 ): Promise<readonly OffsetRange[]> {
   const { request } = context
-  const unfiltered = createSearch({ ...request, filter: null }, context, [])
-  await readMatches(selection, unfiltered, { onMatch: (partition, record) => latest.add(partition, record), onProgress })
-  const { newest = null } = request
-  if (newest === null) return selection.ranges
-  return await newestMatchRanges(selection, createSearch(request, context, []), newest, false, latest.has)
+  const decodedParts: readonly PayloadPart[] = []
+  const unfilteredSearch = createSearch({ ...request, filter: null }, context, decodedParts)
+  await readMatches(selection, unfilteredSearch, {
+    onMatch: (partition, record) => latestRecords.add(partition, record),
+    onProgress,
+  })
+  const { newest: newestCount = null } = request
+  if (newestCount === null) return selection.ranges
+  const mustBeContiguous = false
+  return await newestMatchRanges(
+    selection,
+    createSearch(request, context, decodedParts),
+    newestCount,
+    mustBeContiguous,
+    latestRecords.has,
+  )
 }

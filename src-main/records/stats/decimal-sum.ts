@@ -1,3 +1,6 @@
+// Sums numbers exactly. A `Decimal` is an integer with a "scale", its number of decimals: 12.99 is { digits: 1299n, scale: 2 }.
+// BigInts are slow, so most numbers are first added to a "partial" sum for their scale, as a whole number in a double: 12.99 adds the
+// "term" 1299 to the partial sum for scale 2. A partial sum is flushed into the exact total before it could lose a digit.
 import { type Decimal, decimalOf, formatExactDecimal } from '../search/exact-compare.ts'
 import type { CanonicalValue } from '../search/record-field.ts'
 
@@ -11,9 +14,9 @@ const meanExtraDecimals = 6
 export class DecimalSum {
   count = 0
   #total: Decimal = { digits: 0n, scale: 0 }
-  /** Most numbers are summed here first, as integers by their number of decimals, because BigInts are much slower. */
+  /** The partial sums, indexed by scale. */
   readonly #partials = new Float64Array(powersOfTen.length)
-  /** The numbers of a field mostly have no more decimals than the one before. */
+  /** The scale that is tried first, because a field's numbers mostly have the same number of decimals. */
   #lastScale = 0
 
   add(value: CanonicalValue): void {
@@ -33,9 +36,11 @@ export class DecimalSum {
 
   /** Rounds half away from zero. There must be at least one number. */
   mean(): string {
+    // Parsing the formatted sum removes trailing zeros from its scale.
     const { digits, scale } = decimalOf(this.sum()) ?? this.#total
-    const doubled = (digits * 2n * 10n ** BigInt(meanExtraDecimals)) / BigInt(this.count)
-    return formatExactDecimal({ digits: (doubled + (digits < 0n ? -1n : 1n)) / 2n, scale: scale + meanExtraDecimals })
+    // BigInt division truncates. Computing twice the mean, adding 1 away from zero and halving the result rounds it instead.
+    const twiceTheMean = (digits * 2n * 10n ** BigInt(meanExtraDecimals)) / BigInt(this.count)
+    return formatExactDecimal({ digits: (twiceTheMean + (digits < 0n ? -1n : 1n)) / 2n, scale: scale + meanExtraDecimals })
   }
 
   /** Returns false if the number has too many digits for a partial sum. */
@@ -49,13 +54,15 @@ export class DecimalSum {
   #addWithScale(value: number, scale: number): boolean {
     const power = powersOfTen[scale] as number
     const term = Math.round(value * power)
-    if (Math.abs(term) >= termMax || term / power !== value) return false
+    const hasMoreDecimals = term / power !== value
+    if (Math.abs(term) >= termMax || hasMoreDecimals) return false
     const partial = (this.#partials[scale] as number) + term
     this.#partials[scale] = partial
     if (Math.abs(partial) >= partialMax) this.#flush()
     return true
   }
 
+  /** Moves the partial sums into the total, and returns it. */
   #flush(): Decimal {
     for (const [scale, partial] of this.#partials.entries())
       if (partial !== 0) this.#addDecimal({ digits: BigInt(partial), scale })

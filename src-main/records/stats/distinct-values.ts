@@ -8,7 +8,10 @@ const bitCount = 262_144
 /** Whether the key is an integer from 0 to `bitCount - 1`. */
 const fitsBitmap = (key: CanonicalValue): key is number => typeof key === 'number' && (key & (bitCount - 1)) === key
 
-/** A set of values. Looking one up in a large Set misses the CPU cache several times, so small amounts are also kept as bits. */
+/**
+ * The set of a field's distinct values. A lookup in a large Set misses the CPU cache several times, so small numbers are also kept in a
+ * bitmap. A number's key is in hundredths, so 12.99 is bit 1299.
+ */
 export class DistinctValues {
   readonly #keys = new Set<CanonicalValue>()
   #bits: Uint8Array | undefined
@@ -24,12 +27,14 @@ export class DistinctValues {
   }
 
   add(value: CanonicalValue): void {
+    // `detach` copies a string, which would otherwise keep the text of its whole record in memory.
     const key = toCountKey(detach(value))
     this.#keys.add(key)
     if (this.#bits !== undefined) return setBit(this.#bits, key)
     if (this.#keys.size < bitmapFromSize) return
+    // The set has just become large, so build the bitmap.
     this.#bits = new Uint8Array(bitCount / 8)
-    for (const known of this.#keys) setBit(this.#bits, known)
+    for (const existingKey of this.#keys) setBit(this.#bits, existingKey)
   }
 }
 

@@ -1,3 +1,6 @@
+// Accumulates the statistics of one field: counts by type, most frequent values, sums and percentiles, and figures over time.
+// An "amount" is the number that a value stands for: a JSON number, or a numeric string such as "12.5". Numeric strings count only in a
+// field without JSON numbers. Example: "1", "2" → the sum is 3. With "1", "2", 10 → the sum is 10, and the strings are reported separately.
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import { detectOddTime, isPlausibleTime } from '../../shared/time/record-time.ts'
 import type { FieldStats, ValueType } from '../../contract/views/stats.ts'
@@ -8,18 +11,20 @@ import { DateRange } from './date-range.ts'
 import { DecimalSum } from './decimal-sum.ts'
 import type { StatsGroupSummary } from './group-summary.ts'
 import { NumberSummary, toAmount } from './number-summary.ts'
-import { TimeBuckets } from './time-buckets.ts'
+import { type Bucket, TimeBuckets } from './time-buckets.ts'
 import { ValueCounts } from './value-counts.ts'
 import { createGap, type Gap } from '../../contract/coverage.ts'
+
+const problemCharsMax = 300
 
 type Summary = Omit<
   FieldStats,
   'field' | 'state' | 'problem' | 'progress' | 'recordsRead' | 'coverage' | 'explanation' | 'tookMs'
 >
 
-/** Accumulates the statistics of one field, in memory that doesn't grow with the number of records. */
+/** The memory of a summary doesn't grow with the number of records. */
 export class FieldSummary {
-  readonly #read: FieldReader
+  readonly #readField: FieldReader
   readonly #counts = new ValueCounts()
   readonly #overTime = new TimeBuckets()
   readonly #groups: StatsGroupSummary | undefined
@@ -28,58 +33,59 @@ export class FieldSummary {
   readonly #numericStrings = new DecimalSum()
   #numbers = new NumberSummary()
   readonly #types: Record<ValueType, number> = { string: 0, number: 0, boolean: 0, null: 0, object: 0, array: 0 }
-  #records = 0
-  #missing = 0
-  #undecodable = 0
+  #recordCount = 0
+  #missingCount = 0
+  #undecodableCount = 0
   /** Records whose schema is missing. They are not in `gaps`, because the search reports them. */
-  #withoutSchema = 0
-  #withoutTime = 0
+  #withoutSchemaCount = 0
+  #withoutTimeCount = 0
   #firstProblem: string | undefined
 
   constructor(read: FieldReader, groups?: StatsGroupSummary, lacksSchema: (record: LogRecord) => boolean = () => false) {
-    this.#read = read
+    this.#readField = read
     this.#groups = groups
     this.#lacksSchema = lacksSchema
   }
 
   add(partition: number, record: LogRecord): void {
-    this.#records += 1
+    this.#recordCount += 1
     let values: readonly CanonicalValue[]
     try {
-      values = this.#read(partition, record)
+      values = this.#readField(partition, record)
       // Without its schema, it is unknown whether a record has the field.
       if (values.length === 0 && this.#lacksSchema(record)) {
-        this.#withoutSchema += 1
+        this.#withoutSchemaCount += 1
         return
       }
       this.#groups?.add(partition, record, values)
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
-      this.#undecodable += 1
-      this.#firstProblem ??= `partition ${partition}, offset ${record.offset}: ${error.message.slice(0, 300)}`
+      this.#undecodableCount += 1
+      this.#firstProblem ??= `partition ${partition}, offset ${record.offset}: ${error.message.slice(0, problemCharsMax)}`
       return
     }
-    if (values.length === 0) this.#missing += 1
+    if (values.length === 0) this.#missingCount += 1
     else this.#addValues(values, record.timestampMs)
   }
 
   summarize(topCount: number, isFinal: boolean): Summary {
     const { numbers, hasExactPercentiles } = this.#numbers.summarize(isFinal)
-    const types = Object.entries(this.#types).filter(([, count]) => count > 0)
-    const values = types.reduce((sum, [, count]) => sum + count, 0)
+    const typeCounts = Object.entries(this.#types).filter(([, count]) => count > 0)
+    const valueCount = typeCounts.reduce((sum, [, count]) => sum + count, 0)
     const notes = [
       numbers !== null &&
-        numbers.count < values &&
-        `the sum, mean and percentiles cover ${formatCount(numbers.count)} of ${plural(values, 'value')}`,
-      this.#withoutTime > 0 && `the figures over time omit ${plural(this.#withoutTime, 'record')} without a valid timestamp`,
+        numbers.count < valueCount &&
+        `the sum, mean and percentiles cover ${formatCount(numbers.count)} of ${plural(valueCount, 'value')}`,
+      this.#withoutTimeCount > 0 &&
+        `the figures over time omit ${plural(this.#withoutTimeCount, 'record')} without a valid timestamp`,
     ]
     return {
-      recordsMatched: this.#records,
-      missing: this.#missing,
-      undecodable: this.#undecodable + this.#withoutSchema,
-      values,
-      types: Object.fromEntries(types),
-      distinct: Math.min(values, this.#counts.distinct()),
+      recordsMatched: this.#recordCount,
+      missing: this.#missingCount,
+      undecodable: this.#undecodableCount + this.#withoutSchemaCount,
+      values: valueCount,
+      types: Object.fromEntries(typeCounts),
+      distinct: Math.min(valueCount, this.#counts.distinct()),
       top: this.#counts.top(topCount),
       numbers,
       ...this.#summarizeMixedNumbers(numbers?.sum),
@@ -95,41 +101,46 @@ export class FieldSummary {
   }
 
   gaps(): Gap[] {
-    const undecodable = createGap('undecodable', { records: this.#undecodable, detail: this.#firstProblem ?? null })
-    return [...(this.#undecodable === 0 ? [] : [undecodable]), ...(this.#groups?.gaps() ?? [])]
+    const undecodable = createGap('undecodable', { records: this.#undecodableCount, detail: this.#firstProblem ?? null })
+    return [...(this.#undecodableCount === 0 ? [] : [undecodable]), ...(this.#groups?.gaps() ?? [])]
   }
 
   #addValues(values: readonly CanonicalValue[], timestampMs: number): void {
     // A single timestamp in seconds or microseconds would squeeze all other records into one bucket.
-    const isValid = isPlausibleTime(timestampMs) || (timestampMs > 0 && detectOddTime(timestampMs) === undefined)
-    const bucket = isValid ? this.#overTime.at(timestampMs) : undefined
-    if (bucket === undefined) this.#withoutTime += 1
+    const hasValidTime = isPlausibleTime(timestampMs) || (timestampMs > 0 && detectOddTime(timestampMs) === undefined)
+    const bucket = hasValidTime ? this.#overTime.at(timestampMs) : undefined
+    if (bucket === undefined) this.#withoutTimeCount += 1
     else bucket.count += 1
-    for (let index = 0; index < values.length; index += 1) {
-      const value = values[index] as CanonicalValue
-      const type = getValueType(value)
-      this.#counts.add(value)
-      this.#types[type] += 1
-      const amount = toAmount(value)
-      const isFirstNumber = type === 'number' && this.#types.number === 1
-      if (isFirstNumber && this.#types.string > 0) this.#clearNumbers()
-      if (amount === undefined) {
-        if (type === 'string') this.#dates.add(value as string)
-        continue
-      }
-      if (type === 'string') this.#numericStrings.add(amount)
-      if (type === 'string' && this.#types.number > 0) continue
-      this.#numbers.add(amount)
-      bucket?.sum.add(amount)
-    }
+    for (let index = 0; index < values.length; index += 1) this.#addValue(values[index] as CanonicalValue, bucket)
   }
 
-  /** Numeric strings count only until the first JSON number. */
+  #addValue(value: CanonicalValue, bucket: Bucket | undefined): void {
+    const type = getValueType(value)
+    this.#counts.add(value)
+    this.#types[type] += 1
+    const amount = toAmount(value)
+    const isFirstNumber = type === 'number' && this.#types.number === 1
+    if (isFirstNumber && this.#types.string > 0) this.#clearNumbers()
+    if (amount === undefined) {
+      if (type === 'string') this.#dates.add(value as string)
+      return
+    }
+    if (type === 'string') {
+      this.#numericStrings.add(amount)
+      const hasJsonNumbers = this.#types.number > 0
+      if (hasJsonNumbers) return
+    }
+    this.#numbers.add(amount)
+    bucket?.sum.add(amount)
+  }
+
+  /** Removes the numeric strings from the sums, when the first JSON number arrives. */
   #clearNumbers(): void {
     this.#numbers = new NumberSummary()
     this.#overTime.clearSums()
   }
 
+  /** For a field with both JSON numbers and numeric strings: how many strings there are, and what the sum would be with them. */
   #summarizeMixedNumbers(sum = '0'): Pick<Summary, 'numericStrings'> {
     if (this.#types.number === 0 || this.#numericStrings.count === 0) return {}
     const total = new DecimalSum()

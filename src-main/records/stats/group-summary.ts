@@ -1,3 +1,6 @@
+// Breaks the statistics of one field down by another, like SQL's GROUP BY. Example: `total` by `country` has one group for each country,
+// with the count, sum and percentiles of its totals. These groups have nothing to do with consumer groups.
+// A record can be in several groups if the grouping field has several values. The groups then "overlap".
 import { createGap, type Gap } from '../../contract/coverage.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { Grouping, GroupStats } from '../../contract/views/stats.ts'
@@ -9,7 +12,7 @@ import type { GroupReader } from './group-reader.ts'
 import { NumberSummary, toAmount } from './number-summary.ts'
 import { compareValues, detach } from './value-counts.ts'
 
-/** The limits apply to all groups together. */
+/** The limits apply to all groups together: the number of groups, the numbers kept for percentiles, and the distinct values kept. */
 const defaultLimits = { groupsMax: 100_000, sampledMax: 2_000_000, distinctMax: 300_000 }
 /** A group that appears after the others have used up `sampledMax` still needs a sample. */
 const sampleSizeMin = 100
@@ -26,57 +29,64 @@ interface Group {
   readonly numbers: NumberSummary
   readonly dates: DateRange
   readonly distinct: DistinctValues
+  /** True once a new value could not be stored, so that `distinct` is only a lower bound. */
   hasMoreDistinct: boolean
 }
 
 /** The figures of a field for each value of another. Groups beyond the limit are left out, so that the others stay exact. */
 export class StatsGroupSummary {
   readonly #by: string
-  readonly #read: GroupReader
+  readonly #readGroups: GroupReader
   readonly #limits: typeof defaultLimits
   readonly #groups = new Map<CanonicalValue, Group>()
-  readonly #missing: Group
-  #records = 0
-  #sampled = 0
-  #distinct = 0
-  #ungrouped = 0
-  #lastUngrouped = 0
+  /** The group of the records that lack the grouping field. */
+  readonly #missingFieldGroup: Group
+  #recordCount = 0
+  #sampledCount = 0
+  #distinctCount = 0
+  /** The number of records with a group beyond the limit, and the number of the last such record. */
+  #ungroupedCount = 0
+  #lastUngroupedRecord = 0
   #overlaps = false
 
   constructor(by: string, read: GroupReader, limits = defaultLimits) {
     this.#by = by
-    this.#read = read
+    this.#readGroups = read
     this.#limits = limits
-    this.#missing = this.#createGroup(undefined)
+    this.#missingFieldGroup = this.#createGroup(undefined)
   }
 
   /** Throws DecodeError, and then adds nothing. */
   add(partition: number, record: LogRecord, values: readonly CanonicalValue[]): void {
-    this.#records += 1
-    this.#read(partition, record, values, this.#addToGroups)
+    this.#recordCount += 1
+    this.#readGroups(partition, record, values, this.#addToGroups)
   }
 
   summarize(count: number, isFinal: boolean): Grouping {
-    const all = [...this.#groups.values()]
-    all.sort(largestFirst)
-    const listed = [...all.slice(0, count), ...(this.#missing.records === 0 ? [] : [this.#missing])]
-    const groups = listed.map(group => summarizeGroup(group, isFinal))
-    return { by: this.#by, groups, otherGroups: Math.max(0, all.length - count), overlaps: this.#overlaps }
+    const allGroups = [...this.#groups.values()]
+    allGroups.sort(largestFirst)
+    const listedGroups = [
+      ...allGroups.slice(0, count),
+      ...(this.#missingFieldGroup.records === 0 ? [] : [this.#missingFieldGroup]),
+    ]
+    const groups = listedGroups.map(group => summarizeGroup(group, isFinal))
+    return { by: this.#by, groups, otherGroups: Math.max(0, allGroups.length - count), overlaps: this.#overlaps }
   }
 
   gaps(): Gap[] {
-    if (this.#ungrouped === 0) return []
+    if (this.#ungroupedCount === 0) return []
     const limit = formatCount(this.#limits.groupsMax)
-    const detail = `only the first ${limit} groups were counted; later ones, with ${plural(this.#ungrouped, 'record')}, may be larger`
-    return [createGap('limit', { records: this.#ungrouped, detail })]
+    const detail = `only the first ${limit} groups were counted; later ones, with ${plural(this.#ungroupedCount, 'record')}, may be larger`
+    return [createGap('limit', { records: this.#ungroupedCount, detail })]
   }
 
-  readonly #addToGroups = (groups: readonly CanonicalValue[], values: readonly CanonicalValue[]): void => {
-    if (groups.length === 0) return this.#addValues(this.#missing, values)
-    if (groups.length === 1) return this.#addToGroup(groups[0] as CanonicalValue, values)
-    const distinct = new Set(groups)
-    if (distinct.size > 1) this.#overlaps = true
-    for (const group of distinct) this.#addToGroup(group, values)
+  /** Called by the reader with the grouping field's values, and the values of the summarized field that belong to them. */
+  readonly #addToGroups = (groupValues: readonly CanonicalValue[], values: readonly CanonicalValue[]): void => {
+    if (groupValues.length === 0) return this.#addValues(this.#missingFieldGroup, values)
+    if (groupValues.length === 1) return this.#addToGroup(groupValues[0] as CanonicalValue, values)
+    const distinctGroupValues = new Set(groupValues)
+    if (distinctGroupValues.size > 1) this.#overlaps = true
+    for (const groupValue of distinctGroupValues) this.#addToGroup(groupValue, values)
   }
 
   #addToGroup(value: CanonicalValue, values: readonly CanonicalValue[]): void {
@@ -86,13 +96,13 @@ export class StatsGroupSummary {
       this.#groups.set(group.value as CanonicalValue, group)
     }
     if (group !== undefined) return this.#addValues(group, values)
-    if (this.#lastUngrouped !== this.#records) this.#ungrouped += 1
-    this.#lastUngrouped = this.#records
+    if (this.#lastUngroupedRecord !== this.#recordCount) this.#ungroupedCount += 1
+    this.#lastUngroupedRecord = this.#recordCount
   }
 
   #addValues(group: Group, values: readonly CanonicalValue[]): void {
-    if (group.lastRecord !== this.#records) group.records += 1
-    group.lastRecord = this.#records
+    if (group.lastRecord !== this.#recordCount) group.records += 1
+    group.lastRecord = this.#recordCount
     group.values += values.length
     for (let index = 0; index < values.length; index += 1) {
       const value = values[index] as CanonicalValue
@@ -101,16 +111,23 @@ export class StatsGroupSummary {
         group.numbers.add(amount)
         group.roundedSum += Number(amount)
       } else if (getValueType(value) === 'string') group.dates.add(value as string)
-      if (group.hasMoreDistinct || group.distinct.has(value)) continue
-      if (group.distinct.size > 0 && this.#distinct >= this.#limits.distinctMax) group.hasMoreDistinct = true
-      else group.distinct.add(value)
-      this.#distinct += 1
+      this.#addDistinct(group, value)
     }
   }
 
+  #addDistinct(group: Group, value: CanonicalValue): void {
+    if (group.hasMoreDistinct || group.distinct.has(value)) return
+    // Every group may store its first value, even beyond the limit.
+    const isOverLimit = group.distinct.size > 0 && this.#distinctCount >= this.#limits.distinctMax
+    if (isOverLimit) group.hasMoreDistinct = true
+    else group.distinct.add(value)
+    this.#distinctCount += 1
+  }
+
+  /** Called before a group keeps another number for its percentiles. Counts that number against the shared limit. */
   readonly #mayGrowSample = (size: number): boolean => {
-    this.#sampled += 1
-    return this.#sampled <= this.#limits.sampledMax || size < sampleSizeMin
+    this.#sampledCount += 1
+    return this.#sampledCount <= this.#limits.sampledMax || size < sampleSizeMin
   }
 
   #createGroup(value: CanonicalValue | undefined): Group {
@@ -137,7 +154,7 @@ function summarizeGroup(group: Group, isFinal: boolean): GroupStats {
     group: group.value === undefined ? null : toFieldValue(group.value),
     records: group.records,
     values: group.values,
-    distinct: group.distinct.size + Number(group.hasMoreDistinct),
+    distinct: group.distinct.size + (group.hasMoreDistinct ? 1 : 0),
     numbers,
     ...group.dates.summarize(numbers),
     estimates: [

@@ -1,3 +1,5 @@
+// Computes the sum, mean, extremes and percentiles of a field's numbers.
+// A `CanonicalValue` is a double if that holds all its digits, and otherwise JSON text, such as `9007199254740993` or `"12.5"` with its quotes.
 import type { NumberStats } from '../../contract/views/stats.ts'
 import { type Decimal, decimalOf, decimalOrder, formatExactDecimal } from '../search/exact-compare.ts'
 import { type CanonicalValue, parseNumber, getValueType } from '../search/record-field.ts'
@@ -8,7 +10,8 @@ const progressSampleSize = 10_000
 
 /** Leading zeros mark a code, such as a postcode, rather than an amount. */
 const numericString = /^"-?(?:0|[1-9]\d*)(?:\.\d+)?"$/
-const digitNine = 0x39
+const digitNine = '9'.charCodeAt(0)
+const defaultSampleSizeMax = 1_000_000
 
 /** Returns the number that a value stands for. Keys, headers and the 64-bit integers of Protobuf are strings even if they hold numbers. */
 export function toAmount(value: CanonicalValue): CanonicalValue | undefined {
@@ -26,43 +29,54 @@ export class NumberSummary {
   #min: CanonicalValue = Number.POSITIVE_INFINITY
   #max: CanonicalValue = Number.NEGATIVE_INFINITY
   readonly #sample: number[] = []
-  readonly #mayGrow: (size: number) => boolean
+  readonly #mayGrow: (usedSize: number) => boolean
+  /** Whether a number had too many digits for a double, so that the sample has only an approximation. */
   #isRounded = false
   /** A fixed seed makes the sample repeatable. */
-  #random = 0x2545_f491
+  #randomState = 0x2545_f491
 
-  constructor(mayGrow = (size: number) => size < 1_000_000) {
+  constructor(mayGrow = (usedSize: number) => usedSize < defaultSampleSizeMax) {
     this.#mayGrow = mayGrow
   }
 
   add(value: CanonicalValue): void {
-    const seen = this.#sum.count
+    const earlierCount = this.#sum.count
     this.#sum.add(value)
     if (isLess(value, this.#min)) this.#min = value
     if (isLess(this.#max, value)) this.#max = value
     if (typeof value !== 'number') this.#isRounded = true
     // Reservoir sampling: each number is in the sample with the same probability.
-    const grows = seen === this.#sample.length && this.#mayGrow(seen)
-    const slot = grows ? seen : Math.floor(this.#nextRandom() * (seen + 1))
-    if (grows || slot < this.#sample.length) this.#sample[slot] = Number(value)
+    const growsSample = earlierCount === this.#sample.length && this.#mayGrow(earlierCount)
+    const slot = growsSample ? earlierCount : Math.floor(this.#nextRandom() * (earlierCount + 1))
+    if (growsSample || slot < this.#sample.length) this.#sample[slot] = Number(value)
   }
 
   summarize(isFinal: boolean): { readonly numbers: NumberStats | null; readonly hasExactPercentiles: boolean } {
     const { count } = this.#sum
     if (count === 0) return { numbers: null, hasExactPercentiles: true }
-    const kept = this.#sample.length
-    const size = isFinal ? kept : Math.min(kept, progressSampleSize)
-    const select = createRankSelection(pickEvenly(this.#sample, size))
-    const at = (percent: number) => toText(this.#clamp(select(Math.ceil((percent * size) / 100) - 1)))
+    const sampleSize = this.#sample.length
+    const usedSize = isFinal ? sampleSize : Math.min(sampleSize, progressSampleSize)
+    const selectRank = createRankSelection(pickEvenly(this.#sample, usedSize))
+    const findPercentile = (percent: number): string => {
+      const nearestRank = Math.ceil((percent * usedSize) / 100) - 1
+      return toText(this.#clamp(selectRank(nearestRank)))
+    }
     const numbers = {
       count,
       sum: this.#sum.sum(),
       min: toText(this.#min),
       max: toText(this.#max),
       mean: this.#sum.mean(),
-      percentiles: { p25: at(25), p50: at(50), p75: at(75), p90: at(90), p95: at(95), p99: at(99) },
+      percentiles: {
+        p25: findPercentile(25),
+        p50: findPercentile(50),
+        p75: findPercentile(75),
+        p90: findPercentile(90),
+        p95: findPercentile(95),
+        p99: findPercentile(99),
+      },
     }
-    return { numbers, hasExactPercentiles: size === count && !this.#isRounded }
+    return { numbers, hasExactPercentiles: usedSize === count && !this.#isRounded }
   }
 
   /** The sample holds doubles, so a long number may have been rounded to beyond the extremes. */
@@ -73,10 +87,10 @@ export class NumberSummary {
 
   /** Xorshift32, from 0 up to 1. */
   #nextRandom(): number {
-    this.#random ^= this.#random << 13
-    this.#random ^= this.#random >>> 17
-    this.#random ^= this.#random << 5
-    return (this.#random >>> 0) / 2 ** 32
+    this.#randomState ^= this.#randomState << 13
+    this.#randomState ^= this.#randomState >>> 17
+    this.#randomState ^= this.#randomState << 5
+    return (this.#randomState >>> 0) / 2 ** 32
   }
 }
 
@@ -87,26 +101,34 @@ function pickEvenly(numbers: readonly number[], count: number): Float64Array {
   return picked
 }
 
-/** Returns the number that sorting would put at a rank, several times faster (Hoare's selection). The ranks must not decrease. */
+/** A range of at most this size is sorted instead of being split further. */
+const sortedRangeMax = 32
+/** After this many splits, the pivots have been unlucky, and sorting the rest bounds the time. */
+const splitsMax = 64
+
+/**
+ * Returns a function that finds the number that sorting would put at a rank, several times faster than sorting (quickselect). It reorders
+ * `numbers`, and must be called with ranks that do not decrease.
+ */
 function createRankSelection(numbers: Float64Array): (rank: number) => number {
-  let settled = 0
+  /** No number before this index is greater than a later one, so later calls can skip them. */
+  let searchFrom = 0
   return rank => {
-    let low = settled
+    let low = searchFrom
     let high = numbers.length - 1
-    // After many unlucky pivots, sorting the rest bounds the time.
-    for (let rounds = 0; high - low > 32 && rounds < 64; rounds += 1) {
-      const split = partition(numbers, low, high)
+    for (let splits = 0; high - low > sortedRangeMax && splits < splitsMax; splits += 1) {
+      const split = splitAroundPivot(numbers, low, high)
       if (rank <= split) high = split
       else low = split + 1
     }
     numbers.subarray(low, high + 1).sort()
-    settled = low
+    searchFrom = low
     return numbers[rank] as number
   }
 }
 
-/** Afterwards, no number up to the returned position is greater than one after it. */
-function partition(numbers: Float64Array, low: number, high: number): number {
+/** Hoare's partition scheme. Reorders the range so that no number up to the returned position is greater than one after it. */
+function splitAroundPivot(numbers: Float64Array, low: number, high: number): number {
   const pivot = numbers[(low + high) >> 1] as number
   for (let left = low, right = high; ; left += 1, right -= 1) {
     while ((numbers[left] as number) < pivot) left += 1

@@ -2,7 +2,10 @@ import type { FieldStats } from '../../contract/views/stats.ts'
 import { DecimalSum } from './decimal-sum.ts'
 
 const bucketsMax = 60
-/** From 1 ms to a day, and then doubling. Each length is a multiple of the previous one, so that buckets merge without loss. */
+/**
+ * The factors between the bucket lengths: 1 ms, 5 ms, 10 ms, 50 ms and so on, up to a day. After that, the length doubles. Each length is
+ * a multiple of the previous one, so that buckets merge without loss.
+ */
 const growthFactors = [5, 2, 5, 2, 5, 2, 5, 3, 2, 2, 5, 3, 2, 2, 3, 2, 2, 2]
 
 export interface Bucket {
@@ -14,25 +17,26 @@ export interface Bucket {
 export class TimeBuckets {
   #buckets = new Map<number, Bucket>()
   #bucketMs = 1
-  #level = 0
+  #growthStep = 0
   #fromMs = Number.POSITIVE_INFINITY
   #toMs = Number.NEGATIVE_INFINITY
 
-  /** Neighbouring records mostly share a bucket. */
-  #last: Bucket | undefined
+  /** The bucket that was returned last. Neighbouring records mostly share one. */
+  #lastBucket: Bucket | undefined
   #lastFromMs = 0
 
+  /** Returns the bucket for a timestamp, and creates it if necessary. */
   at(timestampMs: number): Bucket {
     const sinceMs = timestampMs - this.#lastFromMs
-    if (this.#last !== undefined && sinceMs >= 0 && sinceMs < this.#bucketMs) return this.#last
-    this.#last = this.#find(timestampMs)
+    if (this.#lastBucket !== undefined && sinceMs >= 0 && sinceMs < this.#bucketMs) return this.#lastBucket
+    this.#lastBucket = this.#findOrCreate(timestampMs)
     this.#lastFromMs = this.#toIndex(timestampMs) * this.#bucketMs
-    return this.#last
+    return this.#lastBucket
   }
 
-  #find(timestampMs: number): Bucket {
-    const known = this.#buckets.get(this.#toIndex(timestampMs))
-    if (known !== undefined) return known
+  #findOrCreate(timestampMs: number): Bucket {
+    const existingBucket = this.#buckets.get(this.#toIndex(timestampMs))
+    if (existingBucket !== undefined) return existingBucket
     this.#fromMs = Math.min(this.#fromMs, timestampMs)
     this.#toMs = Math.max(this.#toMs, timestampMs)
     while (this.#countBuckets() > bucketsMax) this.#lengthen()
@@ -62,17 +66,18 @@ export class TimeBuckets {
     return this.#toIndex(this.#toMs) - this.#toIndex(this.#fromMs) + 1
   }
 
+  /** Switches to the next bucket length, and merges the existing buckets. */
   #lengthen(): void {
-    const factor = growthFactors[this.#level] ?? 2
-    const merged = new Map<number, Bucket>()
+    const factor = growthFactors[this.#growthStep] ?? 2
+    const mergedBuckets = new Map<number, Bucket>()
     for (const [index, { count, sum }] of this.#buckets) {
-      const bucket = getOrCreate(merged, Math.floor(index / factor))
+      const bucket = getOrCreate(mergedBuckets, Math.floor(index / factor))
       bucket.count += count
       bucket.sum.merge(sum)
     }
-    this.#buckets = merged
+    this.#buckets = mergedBuckets
     this.#bucketMs *= factor
-    this.#level += 1
+    this.#growthStep += 1
   }
 }
 

@@ -12,12 +12,13 @@ export async function findEmptyTopics(
   fromMs: number | null,
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
+  // Don't retry: this lookup is only a shortcut.
   const options = { signal, timeoutMs: 0 }
   try {
     const { topics } = await client.refresh(names, options)
     const partitions = names.flatMap(topic => {
-      const found = topics.get(topic)
-      return found?.error === 'NONE' ? found.partitions.map(({ partition }) => ({ topic, partition })) : []
+      const metadata = topics.get(topic)
+      return metadata?.error === 'NONE' ? metadata.partitions.map(({ partition }) => ({ topic, partition })) : []
     })
     const lookUp = (at: OffsetSpec) =>
       listOffsets(
@@ -25,20 +26,21 @@ export async function findEmptyTopics(
         partitions.map(({ topic, partition }) => ({ topic, partition, at })),
         options,
       )
-    const empty = new Set(partitions.map(it => it.topic))
+    // Every topic counts as empty until one of its partitions has a record or an error.
+    const emptyTopics = new Set(partitions.map(it => it.topic))
     if (fromMs === null) {
       const [starts, ends] = await Promise.all([lookUp('earliest'), lookUp('latest')])
       for (const [index, start] of starts.entries()) {
         const end = ends[index]
         const isEmpty = start.error === 'NONE' && end?.error === 'NONE' && end.offset === start.offset
-        if (!isEmpty) empty.delete(start.topic)
+        if (!isEmpty) emptyTopics.delete(start.topic)
       }
     } else {
       // The offset is -1 if no record is that recent.
       for (const { topic, error, offset } of await lookUp({ timestampMs: fromMs }))
-        if (error !== 'NONE' || offset >= 0) empty.delete(topic)
+        if (error !== 'NONE' || offset >= 0) emptyTopics.delete(topic)
     }
-    return empty
+    return emptyTopics
   } catch (error) {
     signal.throwIfAborted()
     if (error instanceof KafkaClientError) return new Set()

@@ -1,3 +1,9 @@
+// Follows one record through the applications that consume it, and reports for each of their output topics whether it has arrived.
+// - The "link" connects a record with the records that it caused: its trace ID, its key or a field. `value` is its value in this record.
+// - A "hop" is one result: from a topic, through a consumer, to an output topic. Its outcome is found, pending, missing or unknown.
+// - A "step" is a record that was found and is followed further. A "row" is a record as a search returns it.
+// Example: order A-1 in `orders` is consumed by billing, which produces to `invoices`. If `invoices` has a later record with the key A-1,
+// the hop is found, and that record is followed next. If not, and billing has committed past the order, the hop may be missing.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { searchCalls } from '../../contract/calls/search.ts'
 import type { InputOf, ParsedOf } from '../../contract/contract.ts'
@@ -47,31 +53,36 @@ interface Obstacle {
 const internalTopicSuffix = /-(?<kind>changelog|repartition|subscription-registration-topic|subscription-response-topic)$/i
 const depthMax = 5
 const searchesMax = 20
-/** A large topology must leave searches for its outputs. */
+/** A Kafka Streams application with many repartition topics must not use up all searches before its output topics are reached. */
 const repartitionSearchesMax = 10
 const scannedMax = 200_000
 const neighboursPerSide = 8
 const abortedShownMax = 2
 /** A lagging consumer produces the output of much older records, so this many earlier offsets are searched for the same link. */
 const earlierOffsetsMax = 100_000
-/** The producers' clocks may differ. An earlier match may also be an older record with the same key, so it proves nothing. */
+/**
+ * Searches start this much before the record's timestamp, because the producers' clocks may differ. A match in that margin may also be an
+ * older record with the same key, so it only makes the outcome unknown.
+ */
 const clockSkewMs = 60_000
 
 /** Follows a record from topic to topic. Throws BAD_INPUT for an invalid link. */
 export async function followDownstream(request: DownstreamRequest, sources: DownstreamSources): Promise<Downstream> {
   const { connection, topic, offset } = request
-  const chosen = createFieldLink(request.link ?? 'key')
-  const base = { ...sources, connection, link: chosen }
-  const [row] = await readAround(base, request, 0)
+  const requestedLink = createFieldLink(request.link ?? 'key')
+  const scanner = { ...sources, connection, link: requestedLink }
+  const [row] = await readAround(scanner, request, { neighbours: 0 })
   if (row === undefined)
     return { link: null, tone: 'muted', summary: 'The record cannot be read, so it cannot be followed.', hops: [] }
-  const link = request.link === undefined && traceLink.read(row) !== undefined ? traceLink : chosen
+  // Unless the user has named a link, a trace ID is preferred to the key.
+  const link = request.link === undefined && traceLink.read(row) !== undefined ? traceLink : requestedLink
   const value = link.read(row)
-  // A row shows a shortened, single-line text, which a search may not find.
-  const [self] = value === undefined ? [] : await readAround(base, request, 0, link.toQuery(value))
-  if (value === undefined || self?.offset !== offset)
+  // The value comes from a row, whose text may be shortened. It can only be followed if a search for it finds the record itself.
+  const [refoundRow] =
+    value === undefined ? [] : await readAround(scanner, request, { neighbours: 0, query: link.toQuery(value) })
+  if (value === undefined || refoundRow?.offset !== offset)
     return { link: null, tone: 'muted', summary: `The record has no ${link.field ?? 'trace ID'} that can be followed.`, hops: [] }
-  const hops = await listHops({ ...base, link, value, origin: { topic, row, path: [topic] } })
+  const hops = await listHops({ ...scanner, link, value, origin: { topic, row, path: [topic] } })
   return { link: { field: link.field, value }, ...summarize(hops, sources), hops }
 }
 
@@ -89,8 +100,8 @@ async function listHops(context: Context): Promise<DownstreamHop[]> {
         walk.hops.push({ ...route, topic, ...judgement })
       }
     }
-  const routes = walk.hops.filter(hop => !walk.internalHops.has(hop))
-  return walk.hops.map(hop => allowForRouting(hop, routes))
+  const outputHops = walk.hops.filter(hop => !walk.internalHops.has(hop))
+  return walk.hops.map(hop => allowForRouting(hop, outputHops))
 }
 
 /** The progress of following one record. */
@@ -117,15 +128,15 @@ async function passRepartitions(
   { step, consumer }: Consumption,
   repartitions: readonly string[],
 ): Promise<Obstacle | undefined> {
-  // A commit only counts if it came before the search, which can then see the output.
+  // The commit is checked before any search. If the consumer had committed by then, the search is certain to see its output.
   let obstacle = checkCommit(context, consumer, toPosition(step))
   for (const topic of repartitions) {
-    if (isBeyondLimit(walk, step) || walk.searches >= repartitionSearchesMax) return obstacle ?? mayBeWaiting(topic)
+    if (isBeyondLimit(walk, step) || walk.searches >= repartitionSearchesMax) return obstacle ?? toWaitingObstacle(topic)
     walk.searches += 1
-    const passage = await searchRepartition(context, step, consumer, topic)
-    obstacle ??= passage.obstacle
-    if (passage.match === undefined) continue
-    const hop = { from: step.topic, consumer, topic, ...passage.match }
+    const repartitionResult = await searchRepartition(context, step, consumer, topic)
+    obstacle ??= repartitionResult.obstacle
+    if (repartitionResult.match === undefined) continue
+    const hop = { from: step.topic, consumer, topic, ...repartitionResult.match }
     walk.hops.push(hop)
     walk.internalHops.add(hop)
   }
@@ -153,30 +164,41 @@ async function searchOutput(
   return judgement
 }
 
-/** A consumer with several outputs may send each record to only one of them. An aborted match shows that it did choose this one. */
+/**
+ * Turns a missing hop into an unknown one if the same consumer produced the record to another topic, because it may route each record to
+ * only one output. A hop with an aborted match stays missing: the consumer did choose that topic.
+ */
 function allowForRouting(hop: DownstreamHop, hops: readonly DownstreamHop[]): DownstreamHop {
   if (hop.outcome !== 'missing' || hop.rows.length > 0) return hop
   const siblings = hops.filter(({ from, consumer }) => from === hop.from && consumer === hop.consumer)
-  const chosen = siblings.find(({ rows }) => rows.some(row => row.transaction !== 'aborted'))
-  if (chosen === undefined) return hop
-  return { ...hop, ...toUnknown(`Not found in ${hop.topic}, but ${hop.consumer} may have routed it to ${chosen.topic} instead.`) }
+  const hopWithRecord = siblings.find(({ rows }) => rows.some(row => row.transaction !== 'aborted'))
+  if (hopWithRecord === undefined) return hop
+  return {
+    ...hop,
+    ...toUnknown(`Not found in ${hop.topic}, but ${hop.consumer} may have routed it to ${hopWithRecord.topic} instead.`),
+  }
 }
 
-/** A Streams application counts as one consumer. Records pass through its repartition topics, and its changelogs lead nowhere. */
+/**
+ * Lists the applications that consume a topic, each with its output topics. For Kafka Streams, the internal topics are no outputs:
+ * records only pass through its repartition topics, and its changelogs are ignored.
+ */
 function listConsumers({ applications, uses }: DownstreamSources['map'], source: string) {
   const byApplication = groupedBy(uses, use => use.application)
   return applications.flatMap(({ id, name: consumer }) => {
-    const own = byApplication.get(id) ?? []
-    if (!own.some(use => use.does === 'reads' && use.topic === source)) return []
-    const written = own.filter(use => use.does === 'writes').map(use => use.topic)
-    const findKind = (topic: string) =>
+    const applicationUses = byApplication.get(id) ?? []
+    if (!applicationUses.some(use => use.does === 'reads' && use.topic === source)) return []
+    const producedTopics = applicationUses.filter(use => use.does === 'writes').map(use => use.topic)
+    const findInternalKind = (topic: string) =>
       topic.startsWith(`${consumer}-`) ? internalTopicSuffix.exec(topic)?.groups?.kind : undefined
     // The application may have written to a repartition topic before the brokers began to observe it.
-    const internal = [...new Set(own.map(use => use.topic))].filter(topic => topic !== source && findKind(topic) !== undefined)
+    const internalTopics = [...new Set(applicationUses.map(use => use.topic))].filter(
+      topic => topic !== source && findInternalKind(topic) !== undefined,
+    )
     return {
       consumer,
-      outputs: written.filter(topic => findKind(topic) === undefined),
-      repartitions: internal.filter(topic => findKind(topic) !== 'changelog'),
+      outputs: producedTopics.filter(topic => findInternalKind(topic) === undefined),
+      repartitions: internalTopics.filter(topic => findInternalKind(topic) !== 'changelog'),
     }
   })
 }
@@ -187,60 +209,76 @@ const toPosition = ({ topic, row }: Pick<Step, 'topic' | 'row'>): PartitionPosit
   offset: row.offset,
 })
 
-function checkCommit({ listCommits }: Context, consumer: string, position: PartitionPosition, where = ''): Obstacle | undefined {
+/** Returns undefined if the consumer has committed past the position. `locationSuffix` continues the reason, as in ` in orders`. */
+function checkCommit(
+  { listCommits }: Context,
+  consumer: string,
+  position: PartitionPosition,
+  locationSuffix = '',
+): Obstacle | undefined {
   const { committedBy, notCommittedBy } = listCommits(position)
   if (notCommittedBy.includes(consumer))
-    return { isPending: true, reason: `${consumer} has not committed the record${where} yet` }
+    return { isPending: true, reason: `${consumer} has not committed the record${locationSuffix} yet` }
   return committedBy.includes(consumer)
     ? undefined
-    : { isPending: false, reason: `it is not known whether ${consumer} has reached the record${where}` }
+    : { isPending: false, reason: `it is not known whether ${consumer} has reached the record${locationSuffix}` }
 }
 
-const mayBeWaiting = (topic: string): Obstacle => ({ isPending: false, reason: `it may still be waiting in ${topic}` })
+const toWaitingObstacle = (topic: string): Obstacle => ({ isPending: false, reason: `it may still be waiting in ${topic}` })
 
-/** Streams changes keys here and purges what it has consumed, so a record that is absent from a repartition topic is never missing. */
+/**
+ * Searches a repartition topic. Kafka Streams changes the keys there and purges what it has consumed, so an absent record is never
+ * missing. It may still be waiting there under another key, unless the application has committed the whole searched range.
+ */
 async function searchRepartition(context: Context, step: Step, consumer: string, topic: string) {
   const { match, gap, ranges } = await searchTopic(context, step, topic)
   const row = match?.rows.at(-1)
-  if (match?.outcome === 'unknown') return { match, obstacle: mayBeWaiting(topic) }
+  if (match?.outcome === 'unknown') return { match, obstacle: toWaitingObstacle(topic) }
   if (row !== undefined) return { match, obstacle: checkCommit(context, consumer, toPosition({ topic, row }), ` in ${topic}`) }
   const isConsumed = ({ partition, fromOffset, toOffset }: OffsetRange) =>
     toOffset <= fromOffset || checkCommit(context, consumer, { topic, partition, offset: toOffset - 1 }) === undefined
   const isDrained = gap === undefined && ranges.every(isConsumed)
-  return { match, obstacle: isDrained ? undefined : mayBeWaiting(topic) }
+  return { match, obstacle: isDrained ? undefined : toWaitingObstacle(topic) }
 }
 
 const toUnknown = (text: string, rows: readonly RecordRow[] = []): Judgement => ({ outcome: 'unknown', text, rows })
+
+/** As in Kafka's records. A search from this time covers the whole topic. */
+const noTimestamp = -1
 
 /** `match` is undefined unless the topic has a record with the link that is, or may become, the output. */
 async function searchTopic(context: Context, step: Step, topic: string) {
   const { link, value } = context
   // A timestamp in the future says nothing about when the output was produced.
-  const sinceMs = step.row.timestampMs > context.map.asOfMs + clockSkewMs ? -1 : step.row.timestampMs
+  const isInFuture = step.row.timestampMs > context.map.asOfMs + clockSkewMs
+  const sinceMs = isInFuture ? noTimestamp : step.row.timestampMs
   const isOutput = (row: RecordRow) => row.timestampMs >= sinceMs && row.transaction === null
   const search = await searchSince(context, topic, link.toQuery(value), sinceMs, isOutput)
-  const later = search.rows.filter(row => row.timestampMs >= sinceMs)
-  const aborted = later.filter(row => row.transaction === 'aborted').slice(0, abortedShownMax)
-  const conclude = (match: Judgement | undefined) => ({ ...search, topic, sinceMs, aborted, match })
-  const found = search.rows.find(isOutput)
-  const name = link.field ?? 'trace ID'
-  if (found !== undefined) {
+  const laterRows = search.rows.filter(row => row.timestampMs >= sinceMs)
+  const abortedRows = laterRows.filter(row => row.transaction === 'aborted').slice(0, abortedShownMax)
+  const conclude = (match: Judgement | undefined) => ({ ...search, topic, sinceMs, aborted: abortedRows, match })
+  const outputRow = search.rows.find(isOutput)
+  const linkName = link.field ?? 'trace ID'
+  if (outputRow !== undefined) {
     // Kafka Streams gives its output the timestamp of the input.
-    const delay = sinceMs < 0 || found.timestampMs === sinceMs ? '' : `, ${formatDuration(found.timestampMs - sinceMs)} later`
-    const text = `${topic} has the same ${name}${delay}`
-    // Only a record that was found is followed, so the link need not be checked again after the first hop.
-    const doubt = step === context.origin ? await findOtherSource(context, sinceMs, found) : undefined
-    const rows = [...aborted, found]
+    const delay =
+      sinceMs < 0 || outputRow.timestampMs === sinceMs ? '' : `, ${formatDuration(outputRow.timestampMs - sinceMs)} later`
+    const text = `${topic} has the same ${linkName}${delay}`
+    // Check that no other record of the original topic has the same link. Later hops are only reached if that check has passed.
+    const otherSourceReason = step === context.origin ? await findOtherSource(context, sinceMs, outputRow) : undefined
+    const rows = [...abortedRows, outputRow]
     return conclude(
-      doubt === undefined ? { outcome: 'found', text: `${text}.`, rows } : toUnknown(`${text}, but ${doubt}.`, rows),
+      otherSourceReason === undefined
+        ? { outcome: 'found', text: `${text}.`, rows }
+        : toUnknown(`${text}, but ${otherSourceReason}.`, rows),
     )
   }
-  const open = later.find(row => row.transaction === 'open')
-  const text = `${topic} has the same ${name} only in an open transaction, which read_committed consumers cannot see yet.`
-  return conclude(open && { outcome: 'pending', text, rows: [...aborted, open] })
+  const openRow = laterRows.find(row => row.transaction === 'open')
+  const text = `${topic} has the same ${linkName} only in an open transaction, which read_committed consumers cannot see yet.`
+  return conclude(openRow && { outcome: 'pending', text, rows: [...abortedRows, openRow] })
 }
 
-/** The only place that may conclude `missing`. */
+/** Judges a topic in which the record was not found. The outcome is `missing` only if every harmless explanation has been ruled out. */
 async function judgeAbsence(
   context: Context,
   step: Step,
@@ -249,18 +287,20 @@ async function judgeAbsence(
   obstacle: Obstacle | undefined,
 ): Promise<Judgement> {
   const { topic, sinceMs, aborted: rows } = search
-  const name = context.link.field ?? 'trace ID'
+  const linkName = context.link.field ?? 'trace ID'
   if (obstacle?.isPending) return { outcome: 'pending', text: `${obstacle.reason}, so it may still reach ${topic}.`, rows }
-  const unsure = (reason: string) => toUnknown(`Not found in ${topic}, but ${reason}.`, rows)
-  if (obstacle !== undefined) return unsure(obstacle.reason)
-  if (search.gap !== undefined) return unsure(search.gap)
-  const older = search.rows.findLast(row => row.timestampMs < sinceMs)
-  if (older !== undefined)
-    return unsure(`an older record there has the same ${name}, ${formatDuration(sinceMs - older.timestampMs)} earlier`)
-  if (await context.mayHaveRemoved(topic, search.ranges)) return unsure('retention or compaction may have removed it')
+  const toUncertainAbsence = (reason: string) => toUnknown(`Not found in ${topic}, but ${reason}.`, rows)
+  if (obstacle !== undefined) return toUncertainAbsence(obstacle.reason)
+  if (search.gap !== undefined) return toUncertainAbsence(search.gap)
+  const olderRow = search.rows.findLast(row => row.timestampMs < sinceMs)
+  if (olderRow !== undefined)
+    return toUncertainAbsence(
+      `an older record there has the same ${linkName}, ${formatDuration(sinceMs - olderRow.timestampMs)} earlier`,
+    )
+  if (await context.mayHaveRemoved(topic, search.ranges)) return toUncertainAbsence('retention or compaction may have removed it')
   if (rows.length > 0) return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows }
   if (!(await carriesLink(context, toPosition(step), topic)))
-    return unsure(`neither are its neighbours, so ${topic} may not keep the ${name}`)
+    return toUncertainAbsence(`neither are its neighbours, so ${topic} may not keep the ${linkName}`)
   return { outcome: 'missing', text: `${topic} lacks it, although ${consumer} has committed past it.`, rows }
 }
 
@@ -268,17 +308,21 @@ async function judgeAbsence(
 async function findOtherSource(context: Context, sinceMs: number, output: RecordRow): Promise<string | undefined> {
   const { topic } = context.origin
   const { partition, offset } = context.origin.row
-  const isOther = (row: RecordRow) => (row.partition !== partition || row.offset !== offset) && row.transaction !== 'aborted'
+  const isOtherRecord = (row: RecordRow) =>
+    (row.partition !== partition || row.offset !== offset) && row.transaction !== 'aborted'
   const ranges = [{ partition, fromOffset: Math.max(0, offset - earlierOffsetsMax), toOffset: offset + 1 }]
   const start = { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMs) } as const
+  // Search the earlier records of the same partition, and then all partitions for the time between the record and its output.
   const selections = [
     { topic, ranges, partitions: [partition] },
     { topic, start, untilMs: output.timestampMs + clockSkewMs },
   ]
   for (const selection of selections) {
-    const other = (await search(context, context.link.toQuery(context.value), selection, isOther)).rows.find(isOther)
-    if (other !== undefined)
-      return `it may stem from ${topic}-${other.partition} @ ${other.offset}, which has that value too. Follow a unique field instead`
+    const otherRow = (await search(context, context.link.toQuery(context.value), selection, isOtherRecord)).rows.find(
+      isOtherRecord,
+    )
+    if (otherRow !== undefined)
+      return `it may stem from ${topic}-${otherRow.partition} @ ${otherRow.offset}, which has that value too. Follow a unique field instead`
   }
   return undefined
 }
@@ -286,26 +330,35 @@ async function findOtherSource(context: Context, sinceMs: number, output: Record
 /** Whether the records around the source appear in the topic. If not, its consumer may change the key, or drop the field. */
 async function carriesLink(context: Context, source: PartitionPosition, topic: string): Promise<boolean> {
   const { link } = context
-  const neighbours = await readAround(context, source, neighboursPerSide)
+  const neighbours = await readAround(context, source, { neighbours: neighboursPerSide })
   const values = new Set(neighbours.flatMap(row => link.read(row) ?? []))
   values.delete(context.value)
   if (values.size === 0) return false
   const query = [...values].map(value => link.toQuery(value)).join(' OR ')
   const sinceMs = Math.min(...neighbours.map(row => row.timestampMs))
-  return (await searchSince(context, topic, query, sinceMs, () => true)).rows.length > 0
+  const stopAtFirstMatch = () => true
+  return (await searchSince(context, topic, query, sinceMs, stopAtFirstMatch)).rows.length > 0
 }
 
 type Scanner = Pick<Context, 'scan' | 'connection' | 'link'>
 
-async function readAround(context: Scanner, { topic, partition, offset }: PartitionPosition, count: number, query = 'offset>=0') {
-  const ranges = [{ partition, fromOffset: Math.max(0, offset - count), toOffset: offset + count + 1 }]
-  return (await search(context, query, { topic, ranges, partitions: [partition] }, () => false)).rows
+const matchAllQuery = 'offset>=0'
+
+/** Reads the record at a position and this many neighbours on each side, as far as they match the query. */
+async function readAround(
+  context: Scanner,
+  { topic, partition, offset }: PartitionPosition,
+  { neighbours, query = matchAllQuery }: { readonly neighbours: number; readonly query?: string },
+) {
+  const ranges = [{ partition, fromOffset: Math.max(0, offset - neighbours), toOffset: offset + neighbours + 1 }]
+  const neverStopEarly = () => false
+  return (await search(context, query, { topic, ranges, partitions: [partition] }, neverStopEarly)).rows
 }
 
 const searchSince = (context: Scanner, topic: string, query: string, sinceMs: number, isEnough: (row: RecordRow) => boolean) =>
   search(context, query, { topic, start: { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMs) } }, isEnough)
 
-/** `gap` says why the search was incomplete. */
+/** Scans until the range ends or `isEnough` accepts a match. If the search was incomplete, `gap` says why. */
 async function search(
   { scan, connection, link }: Scanner,
   query: string,
@@ -328,16 +381,17 @@ async function search(
 }
 
 function summarize(hops: readonly DownstreamHop[], { map }: DownstreamSources): Pick<Downstream, 'summary' | 'tone'> {
-  const missing = hops.find(hop => hop.outcome === 'missing')
-  if (missing !== undefined) return { tone: 'warn', summary: `${missing.topic} is the first topic that lacks it.` }
-  if (map.watchedSinceMs === null)
+  const missingHop = hops.find(hop => hop.outcome === 'missing')
+  if (missingHop !== undefined) return { tone: 'warn', summary: `${missingHop.topic} is the first topic that lacks it.` }
+  const areProducersObserved = map.watchedSinceMs !== null
+  if (!areProducersObserved)
     return { tone: 'muted', summary: 'On this cluster, it is not known which topics its consumers produce to.' }
-  const searched = hops.filter(hop => hop.topic !== null)
-  if (searched.length === 0) return { tone: 'muted', summary: 'None of its consumers is known to produce to a topic.' }
-  const count = (some: readonly DownstreamHop[]) => new Set(some.map(hop => hop.topic)).size
-  const found = count(searched.filter(hop => hop.outcome === 'found'))
-  if (found === 0 && searched.some(hop => hop.outcome === 'unknown'))
+  const searchedHops = hops.filter(hop => hop.topic !== null)
+  if (searchedHops.length === 0) return { tone: 'muted', summary: 'None of its consumers is known to produce to a topic.' }
+  const countTopics = (selectedHops: readonly DownstreamHop[]) => new Set(selectedHops.map(hop => hop.topic)).size
+  const foundCount = countTopics(searchedHops.filter(hop => hop.outcome === 'found'))
+  if (foundCount === 0 && searchedHops.some(hop => hop.outcome === 'unknown'))
     return { tone: 'muted', summary: 'It is not known whether the record has reached a downstream topic.' }
-  const summary = `Found in ${found} of ${plural(count(searched), 'known downstream topic')}.`
-  return { tone: found === count(searched) ? 'good' : 'info', summary }
+  const summary = `Found in ${foundCount} of ${plural(countTopics(searchedHops), 'known downstream topic')}.`
+  return { tone: foundCount === countTopics(searchedHops) ? 'good' : 'info', summary }
 }

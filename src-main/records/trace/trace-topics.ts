@@ -1,3 +1,5 @@
+// A "trace" searches many topics for one text, such as a correlation id, to show the path of a request through the system.
+// It emits `found` with matching records, `reading` and `read` with each topic's progress, and `full` if it stops at `recordsMax` matches.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -30,23 +32,27 @@ export interface TraceContext {
 export async function traceTopics(context: TraceContext): Promise<void> {
   const { request, signal, emit } = context
   // Aborts once `recordsMax` records have been found.
-  const full = new AbortController()
-  const both = AbortSignal.any([signal, full.signal])
-  const waiting = listTopicsToScan({ ...context, signal: both })
-  let left = request.recordsMax
-  const found = (topic: string, rows: readonly RecordRow[]) => {
-    const own = rows.filter(row => row.damage === undefined).slice(0, left)
-    left -= own.length
-    if (own.length > 0) emit({ kind: 'found', records: own.map(row => ({ topic, row, span: parseTraceSpan(row.fields) })) })
-    if (left === 0) full.abort()
+  const limitReached = new AbortController()
+  const searchSignal = AbortSignal.any([signal, limitReached.signal])
+  const topicsToScan = listTopicsToScan({ ...context, signal: searchSignal })
+  let recordsLeft = request.recordsMax
+  const reportMatches = (topic: string, rows: readonly RecordRow[]) => {
+    const reportedRows = rows.filter(row => row.damage === undefined).slice(0, recordsLeft)
+    recordsLeft -= reportedRows.length
+    if (reportedRows.length > 0)
+      emit({ kind: 'found', records: reportedRows.map(row => ({ topic, row, span: parseTraceSpan(row.fields) })) })
+    if (recordsLeft === 0) limitReached.abort()
   }
+  // All workers take their topics from the same generator.
   const worker = async () => {
-    for await (const topic of waiting) if (!both.aborted) await searchTopic(topic, { ...context, signal: both }, found)
+    for await (const topic of topicsToScan)
+      if (!searchSignal.aborted) await searchTopic(topic, { ...context, signal: searchSignal }, reportMatches)
   }
   await Promise.all(Array.from({ length: topicsAtOnce }, worker)).catch((error: unknown) => {
-    if (signal.aborted || !full.signal.aborted) throw error
+    const wasStoppedByLimit = limitReached.signal.aborted && !signal.aborted
+    if (!wasStoppedByLimit) throw error
   })
-  if (full.signal.aborted) emit({ kind: 'full' })
+  if (limitReached.signal.aborted) emit({ kind: 'full' })
 }
 
 /** Yields the topics that may have records in the range, and reports the others as finished. */
@@ -60,21 +66,21 @@ async function* listTopicsToScan({ client, request, decodingOf, signal, emit }: 
   if (firstTopic !== undefined) createSearch(toScanRequest(firstTopic, request), { client, decoding: decodingOf(firstTopic) }, [])
   for (let at = 0; at < topics.length; at += topicsPerLookup) {
     const batch = topics.slice(at, at + topicsPerLookup)
-    const empty = await findEmptyTopics(client, batch, fromMs, signal)
-    for (const topic of empty)
+    const emptyTopics = await findEmptyTopics(client, batch, fromMs, signal)
+    for (const topic of emptyTopics)
       emit({ kind: 'read', topic, records: 0, problem: null, coverage: toCoverage(), explanation: noExplanation })
-    yield* batch.filter(topic => !empty.has(topic))
+    yield* batch.filter(topic => !emptyTopics.has(topic))
   }
 }
 
 async function searchTopic(
   topic: string,
   context: TraceContext,
-  found: (topic: string, rows: readonly RecordRow[]) => void,
+  reportMatches: (topic: string, rows: readonly RecordRow[]) => void,
 ): Promise<void> {
   const { client, request, decodingOf, signal, emit } = context
   const onItem = (item: ScanItem) => {
-    if (item.kind === 'hits') found(topic, item.rows)
+    if (item.kind === 'hits') reportMatches(topic, item.rows)
     else if (item.kind === 'progress') emit({ kind: 'reading', topic, records: item.scanned })
     else {
       const { scanned: records, message: problem, coverage, explanation, fieldHints } = item
@@ -93,7 +99,7 @@ async function searchTopic(
 
 const toScanRequest = (
   topic: string,
-  { connection, filter, text = '', in: where, fromMs, untilMs, recordsMax }: TraceRequest,
+  { connection, filter, text = '', in: scope, fromMs, untilMs, recordsMax }: TraceRequest,
 ): ParsedOf<'records.scan'> => ({
   connection,
   topic,
@@ -106,7 +112,7 @@ const toScanRequest = (
   valueDecoder: 'auto',
   fields: spanHeaders.map(name => `header:${name}`),
   // Keys must match as a whole, so that `A-1` does not find `A-10`.
-  filter: filter ?? { kind: 'text', text, in: where, caseSensitive: true, isWhole: where === 'key' },
+  filter: filter ?? { kind: 'text', text, in: scope, caseSensitive: true, isWhole: scope === 'key' },
   start: fromMs === null ? { kind: 'oldest' } : { kind: 'time', timestampMs: fromMs },
   hitsMax: recordsMax,
 })

@@ -1,3 +1,8 @@
+// Turns successive samples of a group's committed offsets and its topics' end offsets into its lag, rates and recent history.
+// Example: in 10 s, the committed offsets advance by 800 and the end offsets by 1,000 → 80 committed and 100 appended per second, so the
+// lag grows by 20 per second. `lag` counts records, and `lagMs` (the time lag) is the age of the oldest unconsumed record.
+// A "gap" is an interruption of the sampling, as when the computer sleeps. In a large cluster, the groups are sampled in turn, and a long
+// wait for a group's turn (`wasQueued`) is no gap.
 import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
 import { type Lag, knownRecords, secondsToCatchUp, sumLags, unknownLag } from '../../contract/lag.ts'
 import type { LagHistory, LagSample, PastEnd } from '../../contract/views/groups.ts'
@@ -37,7 +42,9 @@ export interface GroupTotals {
   readonly isStale: boolean
   /** True if the start or end offset of one of its partitions could not be read. */
   readonly isPartlyRead: boolean
+  /** The highest time lag of any partition. */
   readonly lagMs: number | null
+  /** The partition with the highest lag. */
   readonly worst: PartitionLag | undefined
   readonly committedPerSecond: number | null
   /** The topics with committed offsets, sorted. */
@@ -48,7 +55,9 @@ export interface GroupTotals {
   /** Positive if the group is falling behind. */
   readonly growthPerSecond: number | null
   readonly secondsToCatchUp: number | null
+  /** Set if a committed offset is beyond the end of its partition. */
   readonly pastEnd: PastEnd | null
+  /** The number of unconsumed records that retention has removed. */
   readonly removed: number
   /** The offset reset since the previous sample, if any. */
   readonly reset: OffsetReset | null
@@ -103,9 +112,10 @@ export class GroupLagTracker {
   readonly #resets = new ResetDetector()
   #now = noLag
   #rates = new RateWindow(rateWindowMs)
-  #knownEnds = 0
+  /** The number of partitions whose end offset was known in the last sample. */
+  #knownEndCount = 0
   /** The net distance by which resets have moved the offsets. It is excluded from the consume rate. */
-  #moved = 0
+  #resetDistance = 0
   /** When the committed offsets were last read. */
   #readAtMs = 0
 
@@ -149,22 +159,27 @@ export class GroupLagTracker {
 
   /** Returns the new history entry, or undefined if the list of partitions has changed and with it the whole history. */
   add(atMs: number, committed: readonly Committed[], ends: Ends, options: LagSampleOptions = {}): LagSample | undefined {
-    const before = this.#now
-    const sorted = committed.toSorted(comparePartitions)
-    const earlier = sorted.map((it, row) => before.lags.find(it, row))
-    const lags = sorted.map((it, row) => computePartitionLag(atMs, it, ends, findAppendedAtMs(before, earlier[row], it)))
-    const hasOtherPartitions = !areSamePartitions(before.lags.partitions, lags)
-    const partitions = hasOtherPartitions ? lags.map(ends.share ?? toTopicPartition) : before.lags.partitions
-    if (hasOtherPartitions) this.#history.reorder(before.lags.partitions, partitions)
-    const topics = hasOtherPartitions ? [...new Set(partitions.map(it => it.topic))] : before.topics
-    const reset = this.#resets.between(earlier, lags, { fromMs: this.#readAtMs, toMs: atMs })
+    const previous = this.#now
+    const sortedOffsets = committed.toSorted(comparePartitions)
+    // Each partition's lag in the previous sample. The index is a hint for where to find it.
+    const previousLags = sortedOffsets.map((it, index) => previous.lags.find(it, index))
+    const lags = sortedOffsets.map((it, index) =>
+      computePartitionLag(atMs, it, ends, findAppendedAtMs(previous, previousLags[index], it)),
+    )
+    const hasOtherPartitions = !areSamePartitions(previous.lags.partitions, lags)
+    // Where possible, all groups share one object per partition, which saves memory.
+    const toSharedPartition = ends.share ?? toTopicPartition
+    const partitions = hasOtherPartitions ? lags.map(toSharedPartition) : previous.lags.partitions
+    if (hasOtherPartitions) this.#history.reorder(previous.lags.partitions, partitions)
+    const topics = hasOtherPartitions ? [...new Set(partitions.map(it => it.topic))] : previous.topics
+    const reset = this.#resets.between(previousLags, lags, { fromMs: this.#readAtMs, toMs: atMs })
     this.#readAtMs = atMs
     this.#addToRates(atMs, lags, { hasOtherPartitions, reset, wasQueued: options.wasQueued === true })
-    const uncommitted = findUncommitted(lags, ends).map(ends.share ?? toTopicPartition)
+    const uncommitted = findUncommitted(lags, ends).map(toSharedPartition)
     const hasHiddenTopics = options.hiddenTopics?.some(topic => !topics.includes(topic)) === true
-    const totals = { ...sumUp(lags, uncommitted, this.#rates, hasHiddenTopics), ...this.#describeStep(atMs, options) }
+    const totals = { ...computeTotals(lags, uncommitted, this.#rates, hasHiddenTopics), ...this.#describeStep(atMs, options) }
     const topicRates = topics.map((_, index) => this.#rates.perSecond(counter.firstTopic + index))
-    const sample = this.#record(
+    const sample = this.#storeSample(
       { ...noLag, ...totals, lags: new PartitionLags(partitions, lags), topics, topicRates, reset },
       lags,
       options,
@@ -174,10 +189,14 @@ export class GroupLagTracker {
 
   /** Adds a sample in which the committed offsets could not be read. */
   addFailure(atMs: number, options: LagSampleOptions = {}): void {
-    const { lags: last, topics } = this.#now
-    const lags = last.list().map(it => computePartitionLag(atMs, it, noEnds))
+    const { lags: lastLags, topics } = this.#now
+    const lags = lastLags.list().map(it => computePartitionLag(atMs, it, noEnds))
     const step = this.#describeStep(atMs, options)
-    this.#record({ ...noLag, ...step, isStale: true, lags: new PartitionLags(last.partitions, lags), topics }, lags, options)
+    this.#storeSample(
+      { ...noLag, ...step, isStale: true, lags: new PartitionLags(lastLags.partitions, lags), topics },
+      lags,
+      options,
+    )
   }
 
   #describeStep(atMs: number, { wasQueued = false }: LagSampleOptions): Pick<GroupLag, 'asOfMs' | 'stepMs' | 'wasQueued'> {
@@ -190,20 +209,23 @@ export class GroupLagTracker {
     change: { hasOtherPartitions: boolean; reset: OffsetReset | null; wasQueued: boolean },
   ): void {
     const { reset } = change
-    // The first end offset of a partition does not show any growth yet.
-    const knownEnds = lags.filter(it => it.endOffset !== null).length
-    if (change.hasOtherPartitions || knownEnds !== this.#knownEnds) this.#rates = new RateWindow(rateWindowMs)
-    this.#knownEnds = knownEnds
+    // The counters are sums over the partitions. They jump when a partition or its end offset appears or disappears, so the rates restart.
+    const knownEndCount = lags.filter(it => it.endOffset !== null).length
+    if (change.hasOtherPartitions || knownEndCount !== this.#knownEndCount) this.#rates = new RateWindow(rateWindowMs)
+    this.#knownEndCount = knownEndCount
     if (reset !== null) {
-      this.#moved += reset.forward - reset.back
+      this.#resetDistance += reset.forward - reset.back
       this.#rates.restartFrom(counter.firstTopic)
     }
-    const byTopic = sumPositionsByTopic(lags)
+    const offsetsByTopic = sumPositionsByTopic(lags)
     const appended = sum(lags.map(it => it.endOffset ?? it.offset))
-    this.#rates.add(atMs, [sum(byTopic) - this.#moved, appended].concat(byTopic), change.wasQueued)
+    const committed = sum(offsetsByTopic) - this.#resetDistance
+    // In the order of `counter`.
+    this.#rates.add(atMs, [committed, appended].concat(offsetsByTopic), change.wasQueued)
   }
 
-  #record(now: GroupLag, lags: readonly PartitionLag[], { isThinned = false }: LagSampleOptions): LagSample {
+  /** Makes this the current lag, and adds it to the history. */
+  #storeSample(now: GroupLag, lags: readonly PartitionLag[], { isThinned = false }: LagSampleOptions): LagSample {
     const { asOfMs: previousMs, stepMs: previousStepMs } = this.#now
     const isAfterGap = previousMs !== null && !now.wasQueued && isSamplingGap(now.stepMs, previousStepMs)
     const sample = {
@@ -215,10 +237,10 @@ export class GroupLagTracker {
       appendedPerSecond: now.appendedPerSecond,
       lags: lags.map(it => it.lag),
     }
-    const recorded = isAfterGap ? { ...sample, gapSinceMs: previousMs } : sample
+    const storedSample = isAfterGap ? { ...sample, gapSinceMs: previousMs } : sample
     this.#now = now
-    this.#history.add(recorded, isThinned)
-    return recorded
+    this.#history.add(storedSample, isThinned)
+    return storedSample
   }
 }
 
@@ -231,11 +253,11 @@ export const createGroupLagTracker = (group: string, samplesMax: number): GroupL
  */
 export const lateInTurnMs = 10_500
 
-/** Whether a rarely sampled group is doing well. Its commits then tell nothing that is worth remembering for each partition. */
+/** Whether a group that is rarely sampled has only a small time lag. The commits of its single partitions need not be tracked then. */
 export const isKeepingUpInTurn = ({ wasQueued, stepMs, lagMs }: GroupTotals): boolean =>
   wasQueued && stepMs > closeSamplesMs && lagMs !== null && lagMs < lateInTurnMs
 
-/** `previousStepMs` is the interval before this one, or Infinity if there was none. */
+/** An interval is a gap if it is far longer than the one before (`previousStepMs`, or Infinity if there was none). */
 export function isSamplingGap(stepMs: number, previousStepMs: number): boolean {
   const usualMs = Number.isFinite(previousStepMs) ? previousStepMs : 0
   return stepMs > Math.min(gapAlwaysMs, Math.max(gapMinMs, 3 * usualMs))
@@ -243,10 +265,14 @@ export function isSamplingGap(stepMs: number, previousStepMs: number): boolean {
 
 const toTopicPartition = ({ topic, partition }: TopicPartition): TopicPartition => ({ topic, partition })
 
-/** The time of the next record stays known for as long as the group stays before that record. */
-function findAppendedAtMs({ asOfMs }: GroupLag, earlier: PartitionLag | undefined, { offset }: Committed): number | undefined {
-  const isSameRecord = earlier?.offset === offset && earlier.isBehind && earlier.removed === 0
-  return isSameRecord && earlier.lagMs !== null && asOfMs !== null ? asOfMs - earlier.lagMs : undefined
+/** Returns when the group's next record was appended, if the previous sample knew that and the committed offset has not changed. */
+function findAppendedAtMs(
+  { asOfMs }: GroupLag,
+  previousLag: PartitionLag | undefined,
+  { offset }: Committed,
+): number | undefined {
+  const isSameRecord = previousLag?.offset === offset && previousLag.isBehind && previousLag.removed === 0
+  return isSameRecord && previousLag.lagMs !== null && asOfMs !== null ? asOfMs - previousLag.lagMs : undefined
 }
 
 /** A share group keeps consuming past an unfinished record, so its position is derived from its lag. */
@@ -265,13 +291,13 @@ function sumPositionsByTopic(lags: readonly PartitionLag[]): number[] {
   return sums
 }
 
-function sumUp(
+function computeTotals(
   lags: readonly PartitionLag[],
   uncommitted: readonly TopicPartition[],
   rates: RateWindow,
   hasHiddenTopics: boolean,
 ): Partial<GroupTotals> {
-  const known = lags.filter(it => it.lag !== null)
+  const knownLags = lags.filter(it => it.lag !== null)
   const committedPerSecond = rates.perSecond(counter.committed)
   const appendedPerSecond = lags.some(it => it.endOffset === null) ? null : rates.perSecond(counter.appended)
   const visibleLag = sumGroupLag(lags, uncommitted)
@@ -281,9 +307,10 @@ function sumUp(
   return {
     uncommitted: uncommitted.length === 0 ? noLag.uncommitted : uncommitted,
     lag,
+    // A lag is unknown either because an offset could not be read, or because the commit is past the end.
     isPartlyRead: lags.some(it => it.lag === null && it.recordsPastEnd === 0),
-    lagMs: lag.kind === 'unknown' ? null : findHighestAgeMs(known),
-    worst: findHighestLag(known),
+    lagMs: lag.kind === 'unknown' ? null : findHighestAgeMs(knownLags),
+    worst: findHighestLag(knownLags),
     committedPerSecond,
     appendedPerSecond,
     growthPerSecond,
@@ -300,9 +327,9 @@ function findHighestLag(lags: readonly PartitionLag[]): PartitionLag | undefined
 }
 
 /** Unknown if the age of one partition is unknown. */
-export function findHighestAgeMs(known: readonly Pick<PartitionLag, 'lagMs'>[]): number | null {
-  if (known.length === 0 || known.some(it => it.lagMs === null)) return null
-  return known.reduce((highest, it) => Math.max(highest, it.lagMs ?? 0), 0)
+export function findHighestAgeMs(knownLags: readonly Pick<PartitionLag, 'lagMs'>[]): number | null {
+  if (knownLags.length === 0 || knownLags.some(it => it.lagMs === null)) return null
+  return knownLags.reduce((highest, it) => Math.max(highest, it.lagMs ?? 0), 0)
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0)

@@ -1,3 +1,6 @@
+// Finds the partitions of a group that are stalled: records are waiting, but the committed offset has not advanced for too long.
+// An "owner" is whoever commits a partition's offsets: a member, or a consumer outside the group.
+// Example: a member that usually commits every 5 s and has left records waiting for 15 s is stalled on that partition.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
@@ -23,33 +26,40 @@ export const defaultStallThresholdMs = 150_000
 const idleStallThresholdMs = 30_000
 /** A member that has fetched the same records this often keeps seeking back to them. */
 const refetchesMin = 4
-const formattedMax = 4
+/** A list of positions shows at most this many of them. */
+const formattedPositionsMax = 4
+/** A commit is overdue after two commit intervals plus this margin. */
+const commitMarginMs = 5_000
 
 /** How long records may wait before their commit is overdue. */
 export function overdueAfterMs({ commitIntervalMs, isCommitIntervalKnown }: Owner): number {
   const minMs = isCommitIntervalKnown ? minStallThresholdMs : defaultStallThresholdMs
-  return Math.max(minMs, 2 * (commitIntervalMs ?? 0) + 5_000)
+  return Math.max(minMs, 2 * (commitIntervalMs ?? 0) + commitMarginMs)
 }
 
 /** Returns the partitions whose commit is overdue, highest lag first. */
 export function findStalledPartitions(context: GroupContext, owner: Owner | MemberContext): PartitionState[] {
   const activity = 'activity' in owner ? owner.activity : undefined
-  // A consumer works off a backlog one partition at a time, while the others wait.
+  // A consumer may process a backlog one partition at a time, while its other partitions wait. So each commit within a backlog
+  // (`workedOffMs`) restarts the timeout for all of its partitions.
   const lastBacklogCommitMs = owner.partitions.reduce((last, it) => Math.max(last, it.progress?.workedOffMs ?? 0), 0)
-  const hasStopped = 'activity' in owner && fetchStatus(context, owner) === 'stopped'
+  const hasStoppedFetching = 'activity' in owner && fetchStatus(context, owner) === 'stopped'
   const idleLimitMs = Math.max(idleStallThresholdMs, 2 * (owner.commitIntervalMs ?? 0))
-  const limitMs = hasStopped ? Math.min(overdueAfterMs(owner), idleLimitMs) : overdueAfterMs(owner)
+  const limitMs = hasStoppedFetching ? Math.min(overdueAfterMs(owner), idleLimitMs) : overdueAfterMs(owner)
   const isOverdue = (partition: PartitionState): boolean => {
     const position = activity?.position(partition)
     const isRefetched = position?.offset === partition.nextOffset && position.deliveries >= refetchesMin
     // A member that keeps fetching without ever committing has a finding of its own.
-    if (partition.committed === null && !hasStopped && !isRefetched) return false
-    return isRefetched
-      ? partition.stalledMs >= minStallThresholdMs
-      : Math.min(partition.stalledMs, context.nowMs - lastBacklogCommitMs) >= limitMs
+    if (partition.committed === null && !hasStoppedFetching && !isRefetched) return false
+    if (isRefetched) return partition.stalledMs >= minStallThresholdMs
+    const sinceBacklogCommitMs = context.nowMs - lastBacklogCommitMs
+    return Math.min(partition.stalledMs, sinceBacklogCommitMs) >= limitMs
   }
-  return mostWaitingFirst(owner.partitions.filter(it => it.heldBy === undefined && isOverdue(it)))
+  return mostWaitingFirst(owner.partitions.filter(it => !isHeldByTransaction(it) && isOverdue(it)))
 }
+
+/** A consumer that waits for an open transaction is not at fault. */
+const isHeldByTransaction = (partition: PartitionState): boolean => partition.heldBy !== undefined
 
 /** Ongoing fetches don't prove progress: some clients prefetch thousands of records while the application is blocked. */
 export function fetchStatus({ nowMs }: GroupContext, { partitions, activity }: MemberContext): 'active' | 'stopped' | 'unknown' {
@@ -62,8 +72,9 @@ export function fetchStatus({ nowMs }: GroupContext, { partitions, activity }: M
 /** Only some libraries send max.poll.interval.ms as their rebalance timeout. */
 export function findMaxPollIntervalMs({ activity }: MemberContext): number | null {
   const library = activity?.client && identifyLibrary(activity.client)?.library
-  const hasOne = library === 'Java' || library === 'librdkafka' || library === 'kafka-python' || library === 'brokerbench/client'
-  return hasOne ? (activity?.member.rebalanceTimeoutMs ?? null) : null
+  const sendsMaxPollInterval =
+    library === 'Java' || library === 'librdkafka' || library === 'kafka-python' || library === 'brokerbench/client'
+  return sendsMaxPollInterval ? (activity?.member.rebalanceTimeoutMs ?? null) : null
 }
 
 interface StuckMember {
@@ -72,26 +83,26 @@ interface StuckMember {
 }
 
 /** The brokers cannot tell a blocked consumer from a paused one, so this is never more than a risk. */
-export function describeStuckMembers(context: GroupContext, stuck: readonly StuckMember[]): Draft[] {
-  const [first] = stuck
-  if (first === undefined) return []
-  const stalled = mostWaitingFirst(concatenate(stuck.map(it => it.stalled)))
+export function describeStuckMembers(context: GroupContext, stuckMembers: readonly StuckMember[]): Draft[] {
+  const [firstStuck] = stuckMembers
+  if (firstStuck === undefined) return []
+  const stalled = mostWaitingFirst(concatenate(stuckMembers.map(it => it.stalled)))
   const stalledMs = stalled.reduce((least, it) => Math.min(least, it.stalledMs), Infinity)
   const names = stalled.map(it => it.name)
   const records = stalled.map(toPartitionPosition)
-  const members = stuck.map(it => it.consumer)
+  const members = stuckMembers.map(it => it.consumer)
   return [
     groupDraft(context, {
       id: 'member-stuck',
       role: 'symptom',
       level: 'risk',
-      harmless: first.consumer.isCommitIntervalKnown
+      harmless: firstStuck.consumer.isCommitIntervalKnown
         ? 'This is harmless if the application has paused consumption.'
         : 'This is harmless if the application has paused consumption, or commits rarely.',
       sentence: `${context.name} is stuck on ${nameOrCount(names, 'partition')}.`,
       evidence: joinSentences(
         `No commits from ${formatList(members.map(it => it.name))} for ${formatSeconds(stalledMs)}, and ${formatWaiting(stalled)}.`,
-        describeLiveness(context, first.consumer),
+        describeLiveness(context, firstStuck.consumer),
       ),
       cure: `Check what the application is doing with ${formatPositions(records)}. It may have processed more than it has committed.`,
       sinceMs: context.nowMs - stalledMs,
@@ -101,11 +112,11 @@ export function describeStuckMembers(context: GroupContext, stuck: readonly Stuc
   ]
 }
 
-/** Formatting is slow, and a list only shows its first few entries. */
+/** Formatting is slow. `formatList` shows only the first entries and counts the rest, so the rest are left empty. */
 const formatPositions = (records: readonly PartitionPosition[]): string =>
   formatList(
-    records.map((it, index) => (index < formattedMax ? formatPosition(it) : '')),
-    formattedMax - 1,
+    records.map((it, index) => (index < formattedPositionsMax ? formatPosition(it) : '')),
+    formattedPositionsMax - 1,
   )
 
 function describeLiveness(context: GroupContext, consumer: MemberContext): string {
@@ -113,27 +124,30 @@ function describeLiveness(context: GroupContext, consumer: MemberContext): strin
   return `Heartbeats continue${fetchStatus(context, consumer) === 'stopped' ? ', but fetching has stopped' : ''}.`
 }
 
-/** Only the local brokers report the lock duration. A member may hold a record for that long. */
+/**
+ * Reports a record that no member of a share group has accepted for too long. A member may hold a record for the lock duration, which
+ * only the local brokers report.
+ */
 export function checkUnaccepted(context: GroupContext): Draft[] {
   if (!isShareGroup(context.detail.summary) || context.members.length === 0) return []
   const lockMs = context.shareGroup?.partitions[0]?.lockDurationMs
   const limitMs = Math.max(minStallThresholdMs, 2 * (context.unowned.commitIntervalMs ?? 0), lockMs ?? 0)
-  const worst = findMostWaiting(context.partitions.filter(it => it.heldBy === undefined && it.stalledMs >= limitMs))
-  if (worst === undefined) return []
+  const worstPartition = findMostWaiting(context.partitions.filter(it => !isHeldByTransaction(it) && it.stalledMs >= limitMs))
+  if (worstPartition === undefined) return []
   return [
     groupDraft(context, {
       id: 'record-not-accepted',
       role: 'symptom',
       level: 'risk',
       harmless: 'This is harmless if the record just takes long to process.',
-      sentence: `${context.name} has not accepted ${formatPosition(toPartitionPosition(worst))} for ${formatSeconds(worst.stalledMs)}.`,
+      sentence: `${context.name} has not accepted ${formatPosition(toPartitionPosition(worstPartition))} for ${formatSeconds(worstPartition.stalledMs)}.`,
       evidence: joinSentences(
-        `The partition has a lag of ${plural(worst.waiting, 'record')}.`,
+        `The partition has a lag of ${plural(worstPartition.waiting, 'record')}.`,
         context.clientActivity === undefined && 'The brokers do not report which member holds the record.',
       ),
       cure: 'Check this record, and what the members do with it.',
-      sinceMs: context.nowMs - worst.stalledMs,
-      records: [toPartitionPosition(worst)],
+      sinceMs: context.nowMs - worstPartition.stalledMs,
+      records: [toPartitionPosition(worstPartition)],
     }),
   ]
 }

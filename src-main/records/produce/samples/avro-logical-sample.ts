@@ -1,3 +1,7 @@
+// Creates sample values for Avro fields whose type has a special meaning: Avro's logical types, and the types that Kafka Connect and
+// Debezium name in `connect.name`. Examples: `date` → "2026-01-31"; `io.debezium.time.Date` → days since 1970; bytes → "0x0513".
+// `values` supplies the raw material, either for a fixed example or for random records: `values.between(example, from, to)` returns
+// `example` in the first case, and a random number in the range in the second.
 import { isObject } from '../../../shared/json/is-object.ts'
 import { dayMs } from '../../../shared/time/time-units.ts'
 import { encodeDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
@@ -10,8 +14,8 @@ import { fitHex, type SampleValues } from './sample-values.ts'
 /** Creates a value for a logical type of Avro, Kafka Connect or Debezium. Undefined for other types. */
 export function createLogicalSample(type: AvroType, name: string, values: SampleValues): unknown {
   if (type.kind === 'union') return undefined
-  const { logicalType, 'connect.name': connectName, 'connect.parameters': given } = type.attributes
-  const parameters = isObject(given) ? given : {}
+  const { logicalType, 'connect.name': connectName, 'connect.parameters': connectParameters } = type.attributes
+  const parameters = isObject(connectParameters) ? connectParameters : {}
   switch (type.kind) {
     case 'string':
       return logicalType === 'uuid' ? values.uuid() : connectStrings.get(connectName)?.(values, parameters)
@@ -31,10 +35,15 @@ export function createLogicalSample(type: AvroType, name: string, values: Sample
   }
 }
 
+// An instant is an ISO timestamp in UTC, such as `2026-01-31T09:30:00.000Z`.
+const toDatePart = (instant: string): string => instant.slice(0, 'YYYY-MM-DD'.length)
+const toTimePart = (instant: string): string => instant.slice('YYYY-MM-DDT'.length)
+const removeZone = (time: string): string => time.slice(0, -'Z'.length)
+
 function formatTime(logicalType: string, instant: string): string {
-  if (logicalType === 'date') return instant.slice(0, 10)
-  if (logicalType.startsWith('time-')) return instant.slice(11, -1)
-  return logicalType.startsWith('local-') ? instant.slice(0, -1) : instant
+  if (logicalType === 'date') return toDatePart(instant)
+  if (logicalType.startsWith('time-')) return removeZone(toTimePart(instant))
+  return logicalType.startsWith('local-') ? removeZone(instant) : instant
 }
 
 type CreateString = (values: SampleValues, parameters: AvroAttributes) => string | undefined
@@ -51,10 +60,10 @@ const connectStrings: ReadonlyMap<unknown, CreateString> = new Map<unknown, Crea
   ['io.debezium.data.Enum', pickAllowed],
   ['io.debezium.data.EnumSet', pickAllowed],
   ['io.debezium.time.ZonedTimestamp', values => values.instant()],
-  ['io.debezium.time.ZonedTime', values => values.instant().slice(11)],
+  ['io.debezium.time.ZonedTime', values => toTimePart(values.instant())],
   ['io.debezium.time.IsoTimestamp', values => values.instant()],
-  ['io.debezium.time.IsoTime', values => values.instant().slice(11)],
-  ['io.debezium.time.IsoDate', values => `${values.instant().slice(0, 10)}Z`],
+  ['io.debezium.time.IsoTime', values => toTimePart(values.instant())],
+  ['io.debezium.time.IsoDate', values => `${toDatePart(values.instant())}Z`],
   ['io.debezium.time.Interval', values => `P0Y0M0DT${values.between(1, 0, 23)}H30M0S`],
 ])
 
@@ -75,6 +84,7 @@ const connectTimes: ReadonlyMap<unknown, (ms: number) => number> = new Map<unkno
   ['io.debezium.time.NanoTimestamp', ms => ms * 1_000_000],
 ])
 
+/** Returns a time or a small integer of Kafka Connect, reduced to the range of its type. Undefined for a plain number. */
 function createConnectNumber(
   kind: 'int' | 'long',
   attributes: AvroAttributes,
@@ -98,21 +108,27 @@ function createBytes(
   if (type.logical !== undefined) {
     if (logicalType === 'big-decimal') return createBigDecimal(values)
     if (logicalType === 'decimal') return createUnscaled(values, type.logical, sizeBytes)
+    // That leaves `uuid` and `duration`, for which an example uses plain bytes.
     if (values.isExample) return undefined
     return logicalType === 'uuid' ? values.uuid().replaceAll('-', '') : createDuration(values)
   }
   if (sizeBytes !== undefined) return undefined
-  if (connectName === 'io.debezium.data.Bits') return Number(parameters['length']) > 1 ? `0${values.between(1, 0, 3)}` : '01'
+  if (connectName === 'io.debezium.data.Bits') {
+    // One byte, in which only the lowest one or two bits are used.
+    const hasSeveralBits = Number(parameters['length']) > 1
+    return hasSeveralBits ? `0${values.between(1, 0, 3)}` : '01'
+  }
   if (connectName !== decimalName) return undefined
   const precision = Number(parameters['connect.decimal.precision'])
   return createUnscaled(values, bytesLogical(undefined, { logicalType: 'decimal', precision }))
 }
 
-/** Returns the largest of three unscaled values that the decimal's precision allows, such as 1299 for 12.99. */
+/** Returns the hex digits of a decimal's unscaled value, such as 1299 for 12.99. It has as many of 4, 2 or 1 digits as the precision allows. */
 function createUnscaled(values: SampleValues, decimal?: BytesLogical, sizeBytes?: number): string {
   const candidates = [values.between(1_299, 100, 9_999), values.between(99, 10, 99), values.between(5, 1, 9)]
-  const forms = candidates.map(number => fitHex(encodeDecimal(BigInt(number)).toString('hex'), sizeBytes))
-  return forms.find(hex => decimal?.show(Buffer.from(hex, 'hex')) !== undefined) ?? (forms[0] as string)
+  const hexCandidates = candidates.map(number => fitHex(encodeDecimal(BigInt(number)).toString('hex'), sizeBytes))
+  const fitsPrecision = (hex: string) => decimal?.show(Buffer.from(hex, 'hex')) !== undefined
+  return hexCandidates.find(fitsPrecision) ?? (hexCandidates[0] as string)
 }
 
 /** An Avro duration has months, days and milliseconds, as little-endian integers. */
@@ -124,33 +140,40 @@ function createDuration(values: SampleValues): string {
   return bytes.toString('hex')
 }
 
+/** The number of digits after the point, where a value carries its own scale. */
+const decimalScale = 2
+
 /** The unscaled value as Avro bytes, followed by the scale as an Avro int. */
 function createBigDecimal(values: SampleValues): string {
   const unscaled = Buffer.from(createUnscaled(values), 'hex')
   const out = new AvroOutput()
   out.long(unscaled.length)
   out.bytes(unscaled)
-  out.long(2)
+  out.long(decimalScale)
   return Buffer.from(out.written()).toString('hex')
 }
 
+/** Creates a VariableScaleDecimal or a geometry. Undefined for other records, and for those with unexpected fields. */
 function createDebeziumRecord({ name, fields }: AvroRecord, values: SampleValues): unknown {
   if (!name.startsWith('io.debezium.data.')) return undefined
-  const known: Readonly<Record<string, unknown>> =
-    name === variableDecimalName ? { scale: 2, value: `0x${createUnscaled(values)}` } : createPoint(values)
-  if (!fields.every(field => Object.hasOwn(known, field.name))) return undefined
-  return Object.fromEntries(fields.map(field => [field.name, known[field.name]]))
+  const valuesByField: Readonly<Record<string, unknown>> =
+    name === variableDecimalName ? { scale: decimalScale, value: `0x${createUnscaled(values)}` } : createPoint(values)
+  if (!fields.every(field => Object.hasOwn(valuesByField, field.name))) return undefined
+  return Object.fromEntries(fields.map(field => [field.name, valuesByField[field.name]]))
 }
+
+/** The spatial reference id of GPS coordinates. */
+const wgs84Srid = 4326
 
 /** The fields of Debezium's Point, Geometry and Geography. */
 function createPoint(values: SampleValues): Record<string, unknown> {
   const x = values.float('x')
   const y = values.float('y')
-  // Well-known binary: the byte order, the type 1 for a point, and the coordinates.
+  // Well-known binary: one byte for the byte order (1 is little-endian), four for the type (1 is a point), and eight for each coordinate.
   const wkb = Buffer.alloc(21)
   wkb.writeUInt8(1, 0)
   wkb.writeUInt32LE(1, 1)
   wkb.writeDoubleLE(x, 5)
   wkb.writeDoubleLE(y, 13)
-  return { x, y, wkb: `0x${wkb.toString('hex')}`, srid: 4326 }
+  return { x, y, wkb: `0x${wkb.toString('hex')}`, srid: wgs84Srid }
 }

@@ -1,3 +1,6 @@
+// Creates a sample value for an Avro schema, in Avro's JSON form: a union's value is wrapped in its branch, as in { "string": "Ada" }.
+// `values` makes all choices, either for one fixed example (`isExample`) or for random records. A field's name guides its value, so that
+// `email` gets an address. `Nesting` ends recursive types and limits the size: beyond the limit, optional values are left out.
 import { convertDefault } from '../../../formats/decoders/avro/avro-default.ts'
 import {
   branchName,
@@ -11,9 +14,17 @@ import { createLogicalSample } from './avro-logical-sample.ts'
 import { endlessReason, Nesting } from './nesting.ts'
 import { isUnsetSymbol, type SampleValues } from './sample-values.ts'
 
+/** Whether a value may be left out, as an array item or the value of a nullable union may. */
+interface Presence {
+  readonly isOptional: boolean
+}
+
+const required: Presence = { isOptional: false }
+const optional: Presence = { isOptional: true }
+
 /** Creates a value for the Avro encoder. Throws an Error if the type has none. */
 export function createAvroSample(type: AvroType, values: SampleValues): unknown {
-  const sample = new AvroSampler(values).create(type, '', false)
+  const sample = new AvroSampler(values).create(type, '', required)
   if (sample === undefined) throw new Error(endlessReason)
   return sample
 }
@@ -28,10 +39,10 @@ class AvroSampler {
   }
 
   /** Undefined if the value would be infinite, or if it is optional and the sample is large enough. */
-  create(type: AvroType, name: string, isOptional: boolean): unknown {
+  create(type: AvroType, name: string, { isOptional }: Presence): unknown {
     const values = this.#values
-    const logical = createLogicalSample(type, name, values)
-    if (logical !== undefined) return logical
+    const logicalSample = createLogicalSample(type, name, values)
+    if (logicalSample !== undefined) return logicalSample
     switch (type.kind) {
       case 'null':
         return null
@@ -53,70 +64,78 @@ class AvroSampler {
       case 'enum':
         return values.pick(type.symbols.filter(symbol => !isUnsetSymbol(symbol))) ?? type.symbols[0]
       case 'array':
-        return this.#items(type.items, name)
+        return this.#createItems(type.items, name)
       case 'map':
-        return Object.fromEntries(this.#items(type.values, name).map(item => [values.key(), item]))
+        return Object.fromEntries(this.#createItems(type.values, name).map(item => [values.key(), item]))
       case 'union':
-        return this.#union(type, name, isOptional)
+        return this.#createUnion(type, name, isOptional)
       case 'record':
-        return this.#record(type, isOptional)
+        return this.#createRecord(type, isOptional)
     }
   }
 
-  #items(type: AvroType, name: string): unknown[] {
+  #createItems(type: AvroType, name: string): unknown[] {
     // Nested arrays multiply just as nested records do.
     const isNested = type.kind === 'array' || type.kind === 'map' || type.kind === 'union'
     if (isNested && !this.#values.isExample) {
-      const hasRoom = this.#nesting.admit(true)
+      const hasRoom = this.#nesting.admit(optional.isOptional)
       if (!hasRoom) return []
     }
     const singularName = name.replace(/s$/, '')
-    const items = Array.from({ length: this.#values.count() }, () => this.create(type, singularName, true))
+    const items = Array.from({ length: this.#values.count() }, () => this.create(type, singularName, optional))
     return items.filter(item => item !== undefined)
   }
 
-  #union({ branches }: AvroUnion, name: string, isOptional: boolean): unknown {
-    const others = branches.filter(branch => branch.kind !== 'null')
-    const isNullable = others.length < branches.length
+  #createUnion({ branches }: AvroUnion, name: string, isOptional: boolean): unknown {
+    const nonNullBranches = branches.filter(branch => branch.kind !== 'null')
+    const isNullable = nonNullBranches.length < branches.length
     if (isNullable && this.#values.omits()) return null
-    const ordered = this.#values.order(others)
-    for (const branch of ordered) {
-      const value = this.create(branch, name, isOptional || isNullable || branch !== ordered.at(-1))
+    const orderedBranches = this.#values.order(nonNullBranches)
+    for (const branch of orderedBranches) {
+      const hasFallback = isOptional || isNullable || branch !== orderedBranches.at(-1)
+      const value = this.create(branch, name, hasFallback ? optional : required)
       if (value !== undefined) return { [branchName(branch)]: value }
     }
     if (isNullable) return null
     if (isOptional) return undefined
-    // The last branch is infinite, so one that was left out for its size is needed after all.
-    for (const branch of ordered.slice(0, -1)) {
-      const value = this.create(branch, name, false)
+    // A value is required, but the last branch has no finite one. Retry the earlier branches, which the size limit may have ruled out.
+    for (const branch of orderedBranches.slice(0, -1)) {
+      const value = this.create(branch, name, required)
       if (value !== undefined) return { [branchName(branch)]: value }
     }
     return undefined
   }
 
-  #record(record: AvroRecord, isOptional: boolean): unknown {
+  #createRecord(record: AvroRecord, isOptional: boolean): unknown {
     if (!this.#nesting.enter([record])) return undefined
-    const members = this.#nesting.admit(isOptional) ? this.#members(record) : undefined
+    const members = this.#nesting.admit(isOptional) ? this.#createMembers(record) : undefined
     this.#nesting.leave([record])
     return members && Object.fromEntries(members)
   }
 
-  #members(record: AvroRecord): [string, unknown][] | undefined {
+  #createMembers(record: AvroRecord): [string, unknown][] | undefined {
     const members: [string, unknown][] = []
     for (const field of record.fields) {
-      if (this.#values.isExample && hasRealDefault(record, field)) continue
-      const value = this.create(field.type, field.name, false)
+      // The encoder fills in the default of a field that is left out.
+      if (this.#values.isExample && hasUsableDefault(record, field)) continue
+      const value = this.create(field.type, field.name, required)
       if (value !== undefined) members.push([field.name, value])
-      else if (!hasRealDefault(record, field)) return undefined
+      else if (!hasUsableDefault(record, field)) return undefined
     }
     return members
   }
 }
 
-/** A null default only means that the field is optional. Many schemas have invalid defaults, such as `""` for a UUID. */
-function hasRealDefault(record: AvroRecord, field: AvroField): boolean {
-  if (field.fallback === undefined || (convertDefault(field.type, field.fallback) ?? null) === null) return false
+/**
+ * Whether a field has a valid default other than null. A null default only means that the field is optional, and many schemas have
+ * invalid defaults, such as `""` for a UUID.
+ */
+function hasUsableDefault(record: AvroRecord, field: AvroField): boolean {
+  if (field.fallback === undefined) return false
+  const defaultValue = convertDefault(field.type, field.fallback)
+  if (defaultValue === undefined || defaultValue === null) return false
   try {
+    // Check an empty object against a record with only this field, which makes the encoder use the default.
     return findInvalidUuid({ ...record, fields: [field] }, '{}') === undefined
   } catch {
     return false

@@ -1,3 +1,4 @@
+// Generates the keys or values of a run, which produces many records, as random JSON that matches their schema in the registry.
 import { badInput } from '../../../base/failures.ts'
 import { seededRandom } from '../../../base/random.ts'
 import type { PartEncoders, TypedPart } from '../encode-record.ts'
@@ -9,6 +10,7 @@ const seededNowMs = Date.UTC(2026, 0, 1)
 
 export interface GeneratedPart {
   readonly name: 'key' | 'value'
+  /** The key or value as the user entered it, with the chosen subject. */
   readonly typed: TypedPart | null
   /** Null gives different values each time, with recent times. */
   readonly seed: number | null
@@ -39,7 +41,7 @@ function loadGenerator(part: GeneratedPart, encoders: PartEncoders | undefined):
 
 function createSequence(part: GeneratedPart, generator: SampleGenerator): (nowMs: number) => string {
   const { name, seed } = part
-  // Each part has its own random numbers, so that a change to the key does not change the values.
+  // Keys invert the seed to get random numbers of their own, so that a change to the key's schema does not change the values.
   const random = seed === null ? Math.random : seededRandom(name === 'key' ? ~seed : seed)
   return nowMs => {
     const values = new SampleValues({ nowMs: seed === null ? nowMs : seededNowMs, content: random, shape: random })

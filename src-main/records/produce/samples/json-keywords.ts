@@ -1,9 +1,10 @@
+// Reads what several JSON schemas together require of one value. These schemas are its "parts".
+// Example: { allOf: [{ type: 'number' }, { type: 'integer', minimum: 1 }] } has three parts, and they allow only the type `integer`.
+// `collect(parts, 'minimum')` returns the values that the parts have for a keyword, here [1].
 import type { Schema } from '@cfworker/json-schema'
 import { isObject } from '../../../shared/json/is-object.ts'
 import type { JsonSchemaNode as Node, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
 import { collect } from './json-scalars.ts'
-
-/** Reads what several JSON schemas together require of one value. */
 
 export interface FlatSchemas {
   /** The schemas that all apply, including those that `$ref` and `allOf` name. */
@@ -12,66 +13,80 @@ export interface FlatSchemas {
   readonly references: readonly Node[]
 }
 
-/** Undefined if one of the schemas is `false`. Throws an Error for a reference that cannot be followed. */
-export function flattenSchemas(nodes: readonly Node[], known: ResolvedJsonSchema['parts']): FlatSchemas | undefined {
+/**
+ * Expands `$ref` and `allOf` into a flat list of parts. Returns undefined if one of the schemas is `false`, which allows no value. Throws
+ * an Error for a reference that cannot be followed.
+ */
+export function flattenSchemas(nodes: readonly Node[], schemasByUri: ResolvedJsonSchema['parts']): FlatSchemas | undefined {
   const parts = new Set<Schema>()
   const references = new Set<Node>()
-  const add = (node: Node, isInherited: boolean): boolean => {
+  // Returns false if the schema allows no value. `isInherited` is true within an `allOf`.
+  const add = (node: Node, { isInherited }: { readonly isInherited: boolean }): boolean => {
     if (typeof node === 'boolean') return node
     if (parts.has(node)) return true
     if (node['$dynamicRef'] !== undefined) throw new Error('the schema contains $dynamicRef, which is not supported')
     parts.add(node)
+    // The validator library stores the resolved form of a reference in these two fields.
     const uri = node.__absolute_ref__ ?? node.__absolute_recursive_ref__ ?? node.$ref
     if (uri !== undefined) {
-      const target = known[uri]
+      const target = schemasByUri[uri]
       if (target === undefined) throw new Error(`the schema refers to ${JSON.stringify(node.$ref)}, which is not defined`)
-      // An object and its property may extend the same schema without being recursive.
+      // An object and its property may both inherit from one base schema without being recursive. So an inherited reference is
+      // identified by the schema that contains it, not by its target.
       references.add(isInherited ? node : target)
-      if (!add(target, isInherited)) return false
+      if (!add(target, { isInherited })) return false
     }
-    return (node.allOf ?? []).every(part => add(part, true))
+    return (node.allOf ?? []).every(part => add(part, { isInherited: true }))
   }
-  return nodes.every(node => add(node, false)) ? { parts: [...parts], references: [...references] } : undefined
+  const allowsValue = nodes.every(node => add(node, { isInherited: false }))
+  return allowsValue ? { parts: [...parts], references: [...references] } : undefined
 }
 
 /** Returns the constants, defaults and examples of the schemas. A null default only means that the value is optional. */
 export function listSuppliedValues(parts: readonly Schema[]): unknown[] {
-  const own = parts.filter(part => part.$ref === undefined)
-  const examples = collect(own, 'examples').flatMap((list: unknown) => (Array.isArray(list) ? (list as unknown[]) : []))
-  return [...(collect(own, 'const') as unknown[]), ...(collect(own, 'default') as unknown[]), ...examples]
+  const partsWithoutRef = parts.filter(part => part.$ref === undefined)
+  const examples = collect(partsWithoutRef, 'examples').flatMap((list: unknown) =>
+    Array.isArray(list) ? (list as unknown[]) : [],
+  )
+  return [...(collect(partsWithoutRef, 'const') as unknown[]), ...(collect(partsWithoutRef, 'default') as unknown[]), ...examples]
 }
 
 const allTypes = ['string', 'integer', 'number', 'boolean', 'object', 'array', 'null']
 
 /** Returns the types that all schemas allow. If they name none, the type that their keywords suggest comes first. */
 export function listTypes(parts: readonly Schema[]): { readonly types: readonly string[]; readonly isDeclared: boolean } {
-  const lists = collect(parts, 'type').map((type): string[] => [type].flat())
-  if (lists.length === 0) return { types: [...new Set([suggestType(parts), ...allTypes])], isDeclared: false }
-  const isAllowed = (type: string) => lists.every(list => list.includes(type) || (type === 'integer' && list.includes('number')))
-  return { types: [...new Set(lists.flat())].filter(isAllowed), isDeclared: true }
+  const typeLists = collect(parts, 'type').map((type): string[] => [type].flat())
+  if (typeLists.length === 0) return { types: [...new Set([suggestType(parts), ...allTypes])], isDeclared: false }
+  const isAllowed = (type: string) =>
+    typeLists.every(list => list.includes(type) || (type === 'integer' && list.includes('number')))
+  return { types: [...new Set(typeLists.flat())].filter(isAllowed), isDeclared: true }
 }
 
 function suggestType(parts: readonly Schema[]): string {
-  const has = (...keywords: readonly string[]) => keywords.some(keyword => collect(parts, keyword).length > 0)
-  if (has('properties', 'required', 'patternProperties') || collect(parts, 'additionalProperties').some(isObject)) return 'object'
-  if (has('items', 'prefixItems', 'contains')) return 'array'
-  return has('minimum', 'maximum') ? 'number' : 'string'
+  const hasKeyword = (...keywords: readonly string[]) => keywords.some(keyword => collect(parts, keyword).length > 0)
+  if (hasKeyword('properties', 'required', 'patternProperties') || collect(parts, 'additionalProperties').some(isObject))
+    return 'object'
+  if (hasKeyword('items', 'prefixItems', 'contains')) return 'array'
+  return hasKeyword('minimum', 'maximum') ? 'number' : 'string'
 }
 
+/** Returns the schemas that apply to the property with this name. */
 export const findPropertySchemas = (parts: readonly Schema[], name: string): Node[] =>
   parts.flatMap(({ properties = {}, patternProperties = {}, additionalProperties = true }) => {
-    const named = Object.hasOwn(properties, name) ? [properties[name] as Node] : []
-    const matching = Object.keys(patternProperties).filter(pattern => new RegExp(pattern, 'u').test(name))
-    return named.length + matching.length > 0
-      ? [...named, ...matching.map(pattern => patternProperties[pattern] as Node)]
+    const namedSchemas = Object.hasOwn(properties, name) ? [properties[name] as Node] : []
+    const matchingPatterns = Object.keys(patternProperties).filter(pattern => new RegExp(pattern, 'u').test(name))
+    return namedSchemas.length + matchingPatterns.length > 0
+      ? [...namedSchemas, ...matchingPatterns.map(pattern => patternProperties[pattern] as Node)]
       : [additionalProperties]
   })
 
+/** Returns the schemas of a tuple's leading items. Older drafts write them as an array in `items`. */
 const listPrefixItems = ({ prefixItems, items }: Schema): readonly Node[] => prefixItems ?? (Array.isArray(items) ? items : [])
 
 export const countPrefixItems = (parts: readonly Schema[]): number =>
   Math.max(0, ...parts.map(part => listPrefixItems(part).length))
 
+/** Returns the schemas that apply to the array item at this index. */
 export const findItemSchemas = (parts: readonly Schema[], index: number): Node[] =>
   parts.flatMap(part => {
     const remainingItems = Array.isArray(part.items) ? part.additionalItems : part.items

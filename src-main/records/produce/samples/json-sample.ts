@@ -1,3 +1,8 @@
+// Creates a sample value for a JSON Schema by trial: it builds a candidate, validates it, and tries again if it is invalid.
+// The "parts" of a value are all schemas that apply to it, and `collect(parts, 'minItems')` returns their values for one keyword.
+// `values` makes all choices, either for one fixed example (`isExample`) or for random records. `Nesting` ends recursion and limits the size.
+// Example: for { if: { required: ['card'] }, then: { required: ['cvv'] } }, the candidate { card } is invalid. The `then` schema is added
+// to the parts, and the next candidate is { card, cvv }.
 import { validate, type Schema } from '@cfworker/json-schema'
 import { seededRandom } from '../../../base/random.ts'
 import { isObject } from '../../../shared/json/is-object.ts'
@@ -39,6 +44,7 @@ export function findViolation(value: unknown, node: Node, { draft, parts }: Reso
   }
 }
 
+/** The position of a value within the sample. Its name guides the value, so that `email` gets an address. */
 interface Field {
   readonly name: string
   readonly path: readonly (string | number)[]
@@ -46,7 +52,7 @@ interface Field {
   readonly values: SampleValues
 }
 
-/** The schemas of one value, while its alternatives and conditions are being decided. */
+/** The schemas of one value, while its alternatives and conditions are being decided. Not related to the drafts of JSON Schema. */
 interface Draft {
   readonly parts: readonly Schema[]
   /** The lists of alternatives that have been chosen from, and the schemas whose conditions have been applied. */
@@ -61,36 +67,38 @@ class JsonSampler {
   readonly #schema: ResolvedJsonSchema
   readonly #nesting: Nesting
   /** For further attempts, which must differ from the first even in an example. */
-  readonly #varied: SampleValues
+  readonly #randomValues: SampleValues
   #candidateCount = 0
 
   constructor(schema: ResolvedJsonSchema, values: SampleValues) {
     const { nowMs, content = seededRandom(0) } = values.options
     this.#schema = schema
     this.#nesting = new Nesting(values)
-    this.#varied = new SampleValues({ nowMs, content, shape: content })
+    this.#randomValues = new SampleValues({ nowMs, content, shape: content })
   }
 
   /** Creates a value that matches all schemas. Undefined if none was found. */
   create(nodes: readonly Node[], field: Field): unknown {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
       let isWorthRetrying = false
-      const tried = attempt === 0 ? field : { ...field, values: this.#varied }
-      for (const candidate of this.#extend({ parts: [], decided: [] }, nodes, tried, attempt === attemptsMax - 1)) {
+      const attemptField = attempt === 0 ? field : { ...field, values: this.#randomValues }
+      const isLastAttempt = attempt === attemptsMax - 1
+      for (const candidate of this.#generateWithSchemas({ parts: [], decided: [] }, nodes, attemptField, isLastAttempt)) {
         this.#candidateCount += 1
-        if (this.#candidateCount > candidatesMax) throw new Error(this.#explain(field, 'Its constraints are too complex.'))
+        if (this.#candidateCount > candidatesMax)
+          throw new Error(this.#describeFailure(field, 'Its constraints are too complex.'))
         const violation = this.#findViolation(candidate, nodes)
         if (violation === undefined) return candidate
-        this.failure = this.#explain(field, violation)
+        this.failure = this.#describeFailure(field, violation)
         isWorthRetrying = true
       }
-      // Without a candidate, a nested value has already used up its own attempts.
+      // If there was no candidate at all, a nested value has failed after its own attempts, and repeating them would not help.
       if (!isWorthRetrying) break
     }
     return undefined
   }
 
-  #explain({ path }: Field, reason: string): string {
+  #describeFailure({ path }: Field, reason: string): string {
     return `no valid value was found${path.length === 0 ? '' : ` for field ${formatErrorPath(path)}`}. ${reason}`
   }
 
@@ -98,64 +106,79 @@ class JsonSampler {
     return nodes.map(node => findViolation(value, node, this.#schema)).find(violation => violation !== undefined)
   }
 
-  /** Yields candidates for the draft with further schemas. The last attempt also uses the values that the schemas supply. */
-  *#extend(draft: Draft, nodes: readonly Node[], field: Field, isLast = false): Generator<unknown, void> {
-    const flat = flattenSchemas(nodes, this.#schema.parts)
-    if (flat === undefined) {
-      this.failure = this.#explain(field, 'The schema allows none.')
+  /** Adds schemas to the draft, and yields its candidates. An example and the last attempt start with the schemas' defaults and examples. */
+  *#generateWithSchemas(draft: Draft, nodes: readonly Node[], field: Field, isLastAttempt = false): Generator<unknown, void> {
+    const flattened = flattenSchemas(nodes, this.#schema.parts)
+    if (flattened === undefined) {
+      this.failure = this.#describeFailure(field, 'The schema allows none.')
       return
     }
-    const hasEntered = this.#nesting.enter(flat.references)
+    const hasEntered = this.#nesting.enter(flattened.references)
     if (!hasEntered) {
       this.failure = endlessReason
       return
     }
     try {
-      if (field.values.isExample || isLast) yield* listSuppliedValues(flat.parts)
-      yield* this.#candidates({ ...draft, parts: [...draft.parts, ...flat.parts] }, field, isLast)
+      if (field.values.isExample || isLastAttempt) yield* listSuppliedValues(flattened.parts)
+      yield* this.#generateCandidates({ ...draft, parts: [...draft.parts, ...flattened.parts] }, field, isLastAttempt)
     } finally {
-      this.#nesting.leave(flat.references)
+      this.#nesting.leave(flattened.references)
     }
   }
 
-  /** Decides one open `oneOf` or `anyOf` at a time. Then yields values, each followed by repairs for the conditions that it breaks. */
-  *#candidates(draft: Draft, field: Field, isLast: boolean): Generator<unknown, void> {
+  /** Yields the draft's candidates. Each `oneOf` and `anyOf` is decided first, one at a time, unless an `enum` lists the values. */
+  *#generateCandidates(draft: Draft, field: Field, isLastAttempt: boolean): Generator<unknown, void> {
     const { parts, decided } = draft
-    const choice = [...collect(parts, 'oneOf'), ...collect(parts, 'anyOf')].find(list => !decided.includes(list))
-    if (choice !== undefined && collect(parts, 'enum').length === 0) {
+    const alternatives = [...collect(parts, 'oneOf'), ...collect(parts, 'anyOf')].find(list => !decided.includes(list))
+    if (alternatives !== undefined && collect(parts, 'enum').length === 0) {
       const isNull = (node: Node) => typeof node === 'object' && node.type === 'null'
-      const inner = { ...field, isOptional: field.isOptional || choice.some(isNull) }
-      for (const node of orderAlternatives(choice, isNull, field.values))
-        yield* this.#extend({ ...draft, decided: [...decided, choice] }, [node], inner, isLast)
+      const alternativeField = { ...field, isOptional: field.isOptional || alternatives.some(isNull) }
+      for (const node of orderAlternatives(alternatives, isNull, field.values))
+        yield* this.#generateWithSchemas(
+          { ...draft, decided: [...decided, alternatives] },
+          [node],
+          alternativeField,
+          isLastAttempt,
+        )
       return
     }
-    for (const value of this.#values(draft, field)) {
+    for (const value of this.#generateValues(draft, field)) {
       yield value
-      const matches = (node: Node) => this.#findViolation(value, [node]) === undefined
-      const unmet = parts.filter(part => !decided.includes(part) && !findConditionalSchemas(part, value, matches).every(matches))
-      const further = unmet.flatMap(part => findConditionalSchemas(part, value, matches))
-      if (further.length > 0) yield* this.#extend({ parts, decided: [...decided, ...unmet], previous: value }, further, field)
+      yield* this.#repairConditions(value, draft, field)
     }
+  }
+
+  /** If a value breaks an `if` or a dependency, yields candidates that also have the schemas that those conditions require. */
+  *#repairConditions(value: unknown, { parts, decided }: Draft, field: Field): Generator<unknown, void> {
+    const matches = (node: Node) => this.#findViolation(value, [node]) === undefined
+    const brokenParts = parts.filter(
+      part => !decided.includes(part) && !findConditionalSchemas(part, value, matches).every(matches),
+    )
+    const requiredSchemas = brokenParts.flatMap(part => findConditionalSchemas(part, value, matches))
+    if (requiredSchemas.length === 0) return
+    yield* this.#generateWithSchemas({ parts, decided: [...decided, ...brokenParts], previous: value }, requiredSchemas, field)
   }
 
   /** Yields the constants that the draft allows, or else one value of each allowed type. */
-  *#values(draft: Draft, field: Field): Generator<unknown, void> {
+  *#generateValues(draft: Draft, field: Field): Generator<unknown, void> {
     const { parts } = draft
     const constant = parts.find(part => part.const !== undefined)
-    const allowed: unknown[] | undefined = constant === undefined ? collect(parts, 'enum').at(-1) : [constant.const]
-    if (allowed !== undefined) {
-      // A constant that breaks its own alternative could pass for another one, whose `format` is not validated here.
-      const valid = allowed.filter(value => this.#findViolation(value, parts) === undefined)
-      return yield* orderAlternatives(valid.length > 0 ? valid : allowed, value => value === null, field.values)
+    const allowedValues: unknown[] | undefined = constant === undefined ? collect(parts, 'enum').at(-1) : [constant.const]
+    if (allowedValues !== undefined) {
+      // Prefer the constants that match the chosen alternative. Another constant might pass the final validation through a different
+      // alternative, only because that one's `format` is not validated here.
+      const validValues = allowedValues.filter(value => this.#findViolation(value, parts) === undefined)
+      return yield* orderAlternatives(validValues.length > 0 ? validValues : allowedValues, value => value === null, field.values)
     }
     const { types, isDeclared } = listTypes(parts)
-    if (types.length === 0) this.failure = this.#explain(field, 'No type matches all of its schemas.')
+    if (types.length === 0) this.failure = this.#describeFailure(field, 'No type matches all of its schemas.')
     const isOptional = field.isOptional || (isDeclared && types.includes('null'))
     const orderedTypes = isDeclared ? orderAlternatives(types, it => it === 'null', field.values) : types
     for (const type of orderedTypes) {
       const value = this.#createOfType(type, draft, { ...field, isOptional })
       if (value !== undefined) yield value
-      // A string would be valid where an object without a declared type recurs, but no consumer expects one.
+      // Without a declared type, any type is valid. But if the likely type has no value, as when an object contains itself, a string
+      // in its place would only surprise the consumers.
       else if (!isDeclared) return
     }
   }
@@ -180,63 +203,71 @@ class JsonSampler {
   }
 
   #createArray(parts: readonly Schema[], { name, path, isOptional, values }: Field): unknown[] | undefined {
-    const contained = parts.flatMap(({ contains, minContains = 1 }) =>
+    // One schema for each item that `contains` and `minContains` require.
+    const containsSchemas = parts.flatMap(({ contains, minContains = 1 }) =>
       contains === undefined ? [] : Array.from({ length: Math.min(minContains, candidatesMax) }, () => contains),
     )
     const prefixCount = countPrefixItems(parts)
-    const minItems = Math.max(0, ...collect(parts, 'minItems'), contained.length)
-    const isOpen = prefixCount === 0 && collect(parts, 'items').length > 0
-    const usualCount = isOpen ? values.count() + Math.max(0, minItems - 1) : prefixCount + contained.length
+    const minItems = Math.max(0, ...collect(parts, 'minItems'), containsSchemas.length)
+    const isPlainList = prefixCount === 0 && collect(parts, 'items').length > 0
+    const usualCount = isPlainList ? values.count() + Math.max(0, minItems - 1) : prefixCount + containsSchemas.length
     const count = Math.min(...collect(parts, 'maxItems'), Math.max(minItems, usualCount))
     const isUnique = collect(parts, 'uniqueItems').includes(true)
     const items: unknown[] = []
     for (let index = 0; index < count; index += 1) {
       // The last items satisfy `contains`.
-      const nodes = [...findItemSchemas(parts, index), ...contained.slice(count - 1 - index, count - index)]
+      const nodes = [...findItemSchemas(parts, index), ...containsSchemas.slice(count - 1 - index, count - index)]
       const itemName = index < prefixCount ? name : name.replace(/s$/, '')
       const field = { name: itemName, path: [...path, index], isOptional: index >= minItems, values }
       const item = isUnique && index > 0 ? this.#createDistinctItem(nodes, field, items) : this.create(nodes, field)
       if (item === undefined) break
       items.push(item)
     }
+    if (items.length < minItems) return undefined
     // An example leaves out an array without items, unless the schema says that it may be empty.
-    const isDropped = values.isExample && items.length === 0 && collect(parts, 'minItems').length === 0
-    return items.length < minItems || (isDropped && isOptional) ? undefined : items
+    const isLeftOutIfOptional = values.isExample && items.length === 0 && collect(parts, 'minItems').length === 0
+    return isLeftOutIfOptional && isOptional ? undefined : items
   }
 
-  #createDistinctItem(nodes: readonly Node[], field: Field, others: readonly unknown[]): unknown {
-    const distinct = [...nodes, { not: { enum: [...others] } }]
-    const [first] = others
+  #createDistinctItem(nodes: readonly Node[], field: Field, earlierItems: readonly unknown[]): unknown {
+    const distinctSchemas = [...nodes, { not: { enum: [...earlierItems] } }]
+    const [firstItem] = earlierItems
     // An example counts up from its first item: 1, 2, 3 or tag, tag2, tag3.
-    const prefix = typeof first === 'string' ? first : ''
-    const numbered = typeof first === 'number' ? first + others.length : `${prefix}${others.length + 1}`
+    const prefix = typeof firstItem === 'string' ? firstItem : ''
+    const numberedItem = typeof firstItem === 'number' ? firstItem + earlierItems.length : `${prefix}${earlierItems.length + 1}`
     const isUsable =
-      field.values.isExample && typeof first === typeof numbered && this.#findViolation(numbered, distinct) === undefined
-    return isUsable ? numbered : this.create(distinct, field)
+      field.values.isExample &&
+      typeof firstItem === typeof numberedItem &&
+      this.#findViolation(numberedItem, distinctSchemas) === undefined
+    return isUsable ? numberedItem : this.create(distinctSchemas, field)
   }
 
   #createObject({ parts, previous }: Draft, field: Field): unknown {
-    // In the first drafts, `required` was a boolean in each property.
-    const required = new Set(collect(parts, 'required').filter(Array.isArray).flat() as string[])
-    const declared = new Set([...collect(parts, 'properties').flatMap(Object.keys), ...required])
+    // In the first versions of JSON Schema, `required` was a boolean in each property.
+    const requiredNames = new Set(collect(parts, 'required').filter(Array.isArray).flat() as string[])
+    const declaredNames = new Set([...collect(parts, 'properties').flatMap(Object.keys), ...requiredNames])
     const minProperties = Math.max(0, ...collect(parts, 'minProperties'))
-    let optionalLeft = Math.min(...collect(parts, 'maxProperties')) - required.size
+    // Without `maxProperties`, this is Infinity.
+    let optionalSlotsLeft = Math.min(...collect(parts, 'maxProperties')) - requiredNames.size
     const members = new Map<string, unknown>()
-    for (const name of declared) {
-      const isOptional = !required.has(name)
+    for (const name of declaredNames) {
+      const isOptional = !requiredNames.has(name)
       const isOmitted = () => (isObject(previous) ? !Object.hasOwn(previous, name) : field.values.omits())
-      if (isOptional && (optionalLeft <= 0 || isOmitted())) continue
+      if (isOptional && (optionalSlotsLeft <= 0 || isOmitted())) continue
       const nodes = findPropertySchemas(parts, name)
-      const isKept =
+      const keepsPrevious =
         isObject(previous) && Object.hasOwn(previous, name) && this.#findViolation(previous[name], nodes) === undefined
-      const value = isKept ? previous[name] : this.create(nodes, { ...field, name, path: [...field.path, name], isOptional })
+      const value = keepsPrevious
+        ? previous[name]
+        : this.create(nodes, { ...field, name, path: [...field.path, name], isOptional })
       if (value === undefined && !isOptional) return undefined
       if (value === undefined) continue
       members.set(name, value)
-      if (isOptional) optionalLeft -= 1
+      if (isOptional) optionalSlotsLeft -= 1
     }
+    // An object without named properties that has a schema for arbitrary ones is a map, and gets a few entries.
     const isMap = collect(parts, 'additionalProperties').some(isObject) || collect(parts, 'patternProperties').length > 0
-    const mapSize = isMap && members.size === 0 ? Math.min(optionalLeft, field.values.count()) : 0
+    const mapSize = isMap && members.size === 0 ? Math.min(optionalSlotsLeft, field.values.count()) : 0
     this.#addEntries(members, Math.max(minProperties, mapSize), parts, field)
     return Object.fromEntries(members)
   }
@@ -246,11 +277,11 @@ class JsonSampler {
     const patterns = collect(parts, 'patternProperties').flatMap(Object.keys)
     while (members.size < size) {
       const pattern = values.pick(patterns)
-      const rules: Node[] = [{ type: 'string', not: { enum: [...members.keys()] } }, ...collect(parts, 'propertyNames')]
-      if (pattern !== undefined) rules.push({ pattern })
-      const usual = values.key()
-      const isUsable = this.#findViolation(usual, rules) === undefined
-      const key = isUsable ? usual : this.create(rules, { name: 'key', path, isOptional: true, values })
+      const keySchemas: Node[] = [{ type: 'string', not: { enum: [...members.keys()] } }, ...collect(parts, 'propertyNames')]
+      if (pattern !== undefined) keySchemas.push({ pattern })
+      const plainKey = values.key()
+      const isUsable = this.#findViolation(plainKey, keySchemas) === undefined
+      const key = isUsable ? plainKey : this.create(keySchemas, { name: 'key', path, isOptional: true, values })
       if (typeof key !== 'string') return
       const value = this.create(findPropertySchemas(parts, key), {
         name: 'value',
@@ -267,6 +298,6 @@ class JsonSampler {
 /** Null comes last, because a value shows more of the schema, unless this value is one of those that are left out. */
 function orderAlternatives<T>(items: readonly T[], isNull: (item: T) => boolean, values: SampleValues): readonly T[] {
   const nulls = items.filter(isNull)
-  const others = values.order(items.filter(item => !isNull(item)))
-  return nulls.length > 0 && values.omits() ? [...nulls, ...others] : [...others, ...nulls]
+  const nonNulls = values.order(items.filter(item => !isNull(item)))
+  return nulls.length > 0 && values.omits() ? [...nulls, ...nonNulls] : [...nonNulls, ...nulls]
 }

@@ -7,16 +7,18 @@ const requiredMax = 20_000
 
 export const endlessReason = 'the schema has no finite value: it always contains itself'
 
-/** Ends recursion, and bounds the size of one sample. */
+/** Ends recursion, and bounds the size of one sample value while it is being generated from a schema. */
 export class Nesting {
   /** The types on the path to the current value. */
-  readonly #open: unknown[] = []
+  readonly #enclosingTypes: unknown[] = []
   /** How often a type may occur on that path. */
   readonly #repeatsMax: number
   #count = 0
 
   constructor(values: SampleValues) {
-    this.#repeatsMax = values.options.shape === undefined ? 1 : 2
+    // A sample with a fixed shape, such as an example, never nests a type in itself. One with a random shape may do so once.
+    const hasFixedShape = values.options.shape === undefined
+    this.#repeatsMax = hasFixedShape ? 1 : 2
   }
 
   /** Counts a record, message or object. Returns false if it should be left out. */
@@ -29,12 +31,12 @@ export class Nesting {
 
   /** Returns false if one of the types has already recurred too often. Otherwise `leave` must follow. */
   enter(types: readonly unknown[]): boolean {
-    if (types.some(type => this.#open.filter(open => open === type).length >= this.#repeatsMax)) return false
-    this.#open.push(...types)
+    if (types.some(type => this.#enclosingTypes.filter(enclosing => enclosing === type).length >= this.#repeatsMax)) return false
+    this.#enclosingTypes.push(...types)
     return true
   }
 
   leave(types: readonly unknown[]): void {
-    this.#open.length -= types.length
+    this.#enclosingTypes.length -= types.length
   }
 }

@@ -1,3 +1,5 @@
+// Creates the values that a test scenario produces. Each carries its number, so that it can be recognized in the output topic by the
+// "linked" field. Example, for number 7: { "orderId": "order-1", "total": 12.99 } → { "orderId": "order-7", "total": 12.99 }.
 import { seededRandom } from '../../../base/random.ts'
 import { SampleValues } from './sample-values.ts'
 import type { SampleGenerator } from './schema-sample.ts'
@@ -7,41 +9,50 @@ const firstGeneratedId = 1_000_000
 const snakeCaseId = /(?:^|_)(?:id|uuid|ID)$/
 const camelCaseId = /[a-z](?:Id|ID|Uuid)$/
 const uuidPattern = /^[0-9a-f-]{36}$/
+/** The number replaces the last group of a UUID's digits. */
+const uuidLastGroupChars = 12
 
 /**
  * Returns the values for a scenario, by their number from 1. Each is the schema's example with its number in the linked field and in
  * every field that is named like an id. If the schema rejects that, as a pattern may, the value is generated with the same fields set.
  */
-export function createNumberedSamples(generator: SampleGenerator, nowMs: number, linked: unknown): (number: number) => string {
-  const isIdName = (name: string) => name === linked || snakeCaseId.test(name) || camelCaseId.test(name)
+export function createNumberedSamples(
+  generator: SampleGenerator,
+  nowMs: number,
+  linkedField: unknown,
+): (recordNumber: number) => string {
+  const isIdName = (name: string) => name === linkedField || snakeCaseId.test(name) || camelCaseId.test(name)
   const example: unknown = JSON.parse(generator.normalize(generator.generate(new SampleValues({ nowMs }))))
-  const numberExample = (number: number): string | undefined => {
-    const text = JSON.stringify(withIds(example, number, isIdName))
+  const tryNumberedExample = (recordNumber: number): string | undefined => {
+    const text = JSON.stringify(withIds(example, recordNumber, isIdName))
     try {
+      // Throws if the schema rejects the value.
       generator.normalize(text)
       return text
     } catch {
       return undefined
     }
   }
-  const generate = (number: number): string => {
-    const findId = (name: string) => (isIdName(name) ? firstGeneratedId + number : undefined)
-    return generator.generate(new SampleValues({ nowMs, content: seededRandom(number), findId }))
+  const generate = (recordNumber: number): string => {
+    const findId = (name: string) => (isIdName(name) ? firstGeneratedId + recordNumber : undefined)
+    return generator.generate(new SampleValues({ nowMs, content: seededRandom(recordNumber), findId }))
   }
-  const canNumberExample = numberExample(1) !== undefined
+  const canNumberExample = tryNumberedExample(1) !== undefined
   if (!canNumberExample) return generate
-  return number => numberExample(number) ?? generate(number)
+  return recordNumber => tryNumberedExample(recordNumber) ?? generate(recordNumber)
 }
 
 /** Copies a JSON value, and puts the number into every id. `isId` is true within a field that is named like one. */
-function withIds(value: unknown, number: number, isIdName: (name: string) => boolean, isId = false): unknown {
-  if (Array.isArray(value)) return value.map(it => withIds(it, number, isIdName, isId))
+function withIds(value: unknown, recordNumber: number, isIdName: (name: string) => boolean, isId = false): unknown {
+  if (Array.isArray(value)) return value.map(it => withIds(it, recordNumber, isIdName, isId))
   if (typeof value === 'object' && value !== null)
     return Object.fromEntries(
-      Object.entries(value).map(([name, member]) => [name, withIds(member, number, isIdName, isId || isIdName(name))]),
+      Object.entries(value).map(([name, member]) => [name, withIds(member, recordNumber, isIdName, isId || isIdName(name))]),
     )
   if (!isId) return value
-  if (typeof value !== 'string') return typeof value === 'number' ? number : value
-  if (uuidPattern.test(value)) return `${value.slice(0, 24)}${String(number).padStart(12, '0')}`
-  return `${value.replace(/\d+$/, '')}${number}`
+  if (typeof value === 'number') return recordNumber
+  if (typeof value !== 'string') return value
+  if (uuidPattern.test(value))
+    return `${value.slice(0, -uuidLastGroupChars)}${String(recordNumber).padStart(uuidLastGroupChars, '0')}`
+  return `${value.replace(/\d+$/, '')}${recordNumber}`
 }

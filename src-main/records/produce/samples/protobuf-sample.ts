@@ -1,3 +1,6 @@
+// Creates a sample message for a Protobuf schema, as JSON. `Nesting` ends recursive types and limits the size.
+// `values` makes all choices, either for one fixed example (`isExample`) or for random records: `values.between(example, from, to)` returns
+// `example` in the first case, and a random number in the second. A field's name guides its value, so that `email` gets an address.
 import type { ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
 import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
 import { endlessReason, Nesting } from './nesting.ts'
@@ -5,7 +8,7 @@ import { isUnsetSymbol, type SampleValues } from './sample-values.ts'
 
 /** Creates a message for the Protobuf encoder. Throws an Error if the type has none. */
 export function createProtobufSample(type: MessageType, values: SampleValues): unknown {
-  const sample = new ProtobufSampler(values).message(type, false)
+  const sample = new ProtobufSampler(values).createMessage(type, { isOptional: false })
   if (sample === undefined) throw new Error(endlessReason)
   return sample
 }
@@ -20,17 +23,17 @@ class ProtobufSampler {
   }
 
   /** Undefined if the value would be infinite, or if it is optional and the sample is large enough. */
-  message(type: MessageType, isOptional: boolean): unknown {
+  createMessage(type: MessageType, { isOptional }: { readonly isOptional: boolean }): unknown {
     if (!this.#nesting.enter([type])) return undefined
-    const members = this.#nesting.admit(isOptional) ? this.#members(type) : undefined
+    const members = this.#nesting.admit(isOptional) ? this.#createMembers(type) : undefined
     this.#nesting.leave([type])
     return members && Object.fromEntries(members)
   }
 
-  #members({ fields }: MessageType): [string, unknown][] | undefined {
+  #createMembers({ fields }: MessageType): [string, unknown][] | undefined {
     const members: [string, unknown][] = []
     for (const field of this.#chooseFields(fields)) {
-      const value = this.#field(field)
+      const value = this.#createField(field)
       if (value !== undefined) members.push([field.name, value])
       else if (field.isRequired) return undefined
     }
@@ -40,28 +43,31 @@ class ProtobufSampler {
   /** Chooses one field of each oneof, and which optional fields are set. */
   #chooseFields(fields: readonly FieldType[]): readonly FieldType[] {
     const oneofs = new Set(fields.flatMap(field => field.oneof ?? []))
-    const chosen = [...oneofs].map(oneof => this.#values.order(fields.filter(field => field.oneof === oneof))[0])
+    const chosenOneofFields = [...oneofs].map(oneof => this.#values.order(fields.filter(field => field.oneof === oneof))[0])
     return fields.filter(field => {
       // Extensions, whose names are in brackets, are omitted because other applications may not know them.
       if (field.name.startsWith('[')) return false
-      if (field.oneof !== undefined) return chosen.includes(field)
-      const isOptional = field.implied === undefined && !field.isRequired && !field.isRepeated && field.keyType === undefined
+      if (field.oneof !== undefined) return chosenOneofFields.includes(field)
+      // A field with an implied default, such as a plain proto3 scalar, has a value even if it is left out.
+      const isMap = field.keyType !== undefined
+      const isOptional = field.implied === undefined && !field.isRequired && !field.isRepeated && !isMap
       return !(isOptional && this.#values.omits())
     })
   }
 
-  #field(field: FieldType): unknown {
+  #createField(field: FieldType): unknown {
+    // Only a map has a key type.
     const { keyType, isRepeated } = field
-    if (keyType === undefined && !isRepeated) return this.#value(field)
-    const items = Array.from({ length: this.#values.count() }, () => this.#value(field)).filter(item => item !== undefined)
-    return keyType === undefined ? items : Object.fromEntries(items.map(item => [this.#key(keyType), item]))
+    if (keyType === undefined && !isRepeated) return this.#createValue(field)
+    const items = Array.from({ length: this.#values.count() }, () => this.#createValue(field)).filter(item => item !== undefined)
+    return keyType === undefined ? items : Object.fromEntries(items.map(item => [this.#createMapKey(keyType), item]))
   }
 
-  #key(type: ScalarType): string {
+  #createMapKey(type: ScalarType): string {
     return type === 'string' ? this.#values.key() : String(createScalar(type, '', this.#values))
   }
 
-  #value({ type, name, isRequired }: FieldType): unknown {
+  #createValue({ type, name, isRequired }: FieldType): unknown {
     if (typeof type === 'string') return createScalar(type, name, this.#values)
     if (type.kind === 'enum') return pickEnumValue(type, this.#values)
     if (type.kind === 'missing') {
@@ -70,7 +76,7 @@ class ProtobufSampler {
     }
     // The schema does not say which messages a consumer expects in an Any.
     if (type.fullName === 'google.protobuf.Any' && !isRequired) return undefined
-    return wellKnownTypes.get(type.fullName)?.(this.#values) ?? this.message(type, !isRequired)
+    return wellKnownTypes.get(type.fullName)?.(this.#values) ?? this.createMessage(type, { isOptional: !isRequired })
   }
 }
 

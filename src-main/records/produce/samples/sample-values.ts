@@ -1,3 +1,7 @@
+// Supplies the values for samples that are generated from a schema. It has two modes:
+// - an "example" has fixed values that are easy to read, and is what the user gets for editing;
+// - "varied" samples have random values, for producing many records.
+// A field's name guides its value: `text('email')` → `ada@example.com`, `integer('quantity')` → 2, `float('price')` → 12.99.
 import { randomWholeNumber, type NextFraction } from '../../../base/random.ts'
 import { dayMs } from '../../../shared/time/time-units.ts'
 import { compileTemplate, type Template } from '../template.ts'
@@ -26,11 +30,13 @@ export class SampleValues {
     return this.options.content === undefined
   }
 
+  /** Returns `example` in an example, and otherwise a random value from `create`. */
   vary<T>(example: T, create: (random: NextFraction) => T): T {
     const { content } = this.options
     return content === undefined ? example : create(content)
   }
 
+  /** Returns `example` in an example, and otherwise a random whole number in the range. */
   between(example: number, from: number, to: number): number {
     return this.vary(example, random => randomWholeNumber(random, from, to))
   }
@@ -49,7 +55,8 @@ export class SampleValues {
 
   /** Decides whether an optional value is left out, or is null. */
   omits(): boolean {
-    return (this.options.shape?.() ?? 1) < 0.25
+    const { shape } = this.options
+    return shape !== undefined && shape() < omittedShare
   }
 
   /** Chooses the length of an array or map. */
@@ -92,12 +99,13 @@ export class SampleValues {
   }
 
   text(name: string): string {
-    const { words, text, isTimestamp, isId } = describeName(name)
+    const { words, textRule: rule, isTimestamp, isId } = describeName(name)
     const id = this.options.findId?.(name)
     // A field that must identify its record gets its number, unless it has to be a UUID.
-    if (text !== undefined && (id === undefined || text.example === exampleUuid)) return this.fill(text.example, text.template)
+    const usesRule = rule !== undefined && (id === undefined || rule.example === exampleUuid)
+    if (usesRule) return this.fill(rule.example, rule.template)
     if (isTimestamp) return this.instant()
-    if (/\b(date|day)$/.test(words)) return this.instant().slice(0, 10)
+    if (/\b(date|day)$/.test(words)) return this.instant().slice(0, 'YYYY-MM-DD'.length)
     if (!isId && id === undefined) return this.fill(words || 'text', '{{word}} {{word}}')
     // For example, `customer-1` for `customerId`.
     const prefix = words.replace(/ ?\bid$/, '').replaceAll(' ', '-') || 'id'
@@ -105,19 +113,22 @@ export class SampleValues {
   }
 
   integer(name: string): number {
-    const { words, integer, isTimestamp, isId } = describeName(name)
+    const { words, integerRule: rule, isTimestamp, isId } = describeName(name)
     const id = this.options.findId?.(name)
     if (id !== undefined) return id
     if (isTimestamp || /\b(ms|millis)$/.test(words)) return this.timeMs()
     if (/\byear$/.test(words)) return new Date(this.options.nowMs).getUTCFullYear() - this.between(0, 0, 5)
-    if (integer !== undefined) return this.between(integer.example, integer.from, integer.to)
+    if (rule !== undefined) return this.between(rule.example, rule.from, rule.to)
     return this.between(1, 1, isId ? idMax : 1_000)
   }
 
   float(name: string): number {
     const isMoney = /\b(price|total|amount|cost|sum)$/.test(describeName(name).words)
+    const id = this.options.findId?.(name)
+    if (id !== undefined) return id
     // Other numbers stay below 90, so that they are also valid as percentages and coordinates.
-    return this.options.findId?.(name) ?? (isMoney ? this.between(1_299, 100, 50_000) : this.between(150, 1, 8_999)) / 100
+    const hundredths = isMoney ? this.between(1_299, 100, 50_000) : this.between(150, 1, 8_999)
+    return hundredths / 100
   }
 }
 
@@ -130,9 +141,10 @@ export const isUnsetSymbol = (symbol: string): boolean => /(^|_)(UNKNOWN|UNSPECI
 
 const exampleUuid = '3f2504e0-4f89-41d3-9a0c-0305e82c3301'
 const idMax = 999_999_999
+const omittedShare = 0.25
 
-/** The first match is used. Names are in lower case, with spaces between the words. */
-const texts = [
+/** The first rule that matches a field's name is used. Names are in lower case, with spaces between the words. */
+const textRules = [
   { pattern: /\b(uuid|guid)$/, example: exampleUuid, template: '{{uuid}}' },
   { pattern: /\be ?mail( address)?$/, example: 'ada@example.com', template: '{{email}}' },
   { pattern: /\b(first|given) name$/, example: 'Ada', template: '{{firstName}}' },
@@ -148,7 +160,7 @@ const texts = [
   { pattern: /\b(language|locale)( code)?$/, example: 'en', template: '{{pick en|de|es|fr|ja}}' },
 ] as const
 
-const integers = [
+const integerRules = [
   { pattern: /\bmonth$/, example: 1, from: 1, to: 12 },
   { pattern: /\bday$/, example: 31, from: 1, to: 28 },
   { pattern: /\bhours?$/, example: 1, from: 0, to: 23 },
@@ -161,7 +173,7 @@ const integers = [
 
 const cacheSizeMax = 10_000
 
-/** A run needs the same few results for each of its records. */
+/** Every generated record has the same field names and templates, so their analysis is cached. */
 function memoize<T>(compute: (key: string) => T): (key: string) => T {
   const cache = new Map<string, T>()
   return key => {
@@ -177,8 +189,8 @@ const describeName = memoize(name => {
   const words = splitWords(name)
   return {
     words,
-    text: texts.find(({ pattern }) => pattern.test(words)),
-    integer: integers.find(({ pattern }) => pattern.test(words)),
+    textRule: textRules.find(({ pattern }) => pattern.test(words)),
+    integerRule: integerRules.find(({ pattern }) => pattern.test(words)),
     isTimestamp: /\b(at|time|timestamp|date time)$/.test(words),
     isId: /\bid$/.test(words),
   }

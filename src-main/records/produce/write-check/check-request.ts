@@ -15,9 +15,12 @@ export async function checkRequest(
   try {
     const encoders = await check.loadEncoders(request)
     const line = request.file === null ? '' : await readFirstLine(request.file)
+    // Placeholders are filled in as for the first record of a run, with a fixed seed so that the verdict is stable.
+    const templateContext = { index: 0, line, nowMs, random: seededRandom(0) }
     const record = request.fillPlaceholders
-      ? createRecordFactory({ ...request, partition: null }, encoders)({ index: 0, line, nowMs, random: seededRandom(0) })
+      ? createRecordFactory({ ...request, partition: null }, encoders)(templateContext)
       : encodeTypedRecord(request, encoders)
+    // Throws REFUSED if the record would skip a schema rule.
     await check.admit(record)
     const warnings = await check.findWarnings([record])
     // Until a file is chosen, `{{line}}` is empty, so a warning about that part would mislead.

@@ -1,3 +1,6 @@
+// Describes the format of a key or value (a "part"), so that a new record can be compared with the records that a topic already has.
+// An "envelope" is what a serializer adds to name the schema, such as Confluent's magic byte and schema id.
+// Example: `{"id":1}` → { kind: 'text', class: 'json', label: 'plain JSON' }.
 import { type DecoderName, findDecoderInfo } from '../../../contract/decoders.ts'
 import { describeEnvelope, type Envelope } from '../../../contract/envelope.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
@@ -6,8 +9,8 @@ import type { LogRecord } from '../../../formats/log-record.ts'
 
 export type WrittenBytes = Pick<LogRecord, 'key' | 'value' | 'headers'>
 
-/** Adds to the class of a key or value what is needed to write another one like it: its envelope, or its binary format. */
 export interface PartFormat {
+  /** How the record list classifies the part. `unknown` means that it has a schema id, but the registry could not be queried. */
   readonly class: PartClass['kind']
   /** `text` includes JSON. */
   readonly kind: 'envelope' | 'text' | 'binary'
@@ -23,32 +26,39 @@ export interface PartFormat {
 
 const textFormats = /^(?:json|xml|text|utf-|windows-|iso-)/
 
-/** The record must have been prepared. Undefined for null and empty parts, which fit every format. */
+/** Call `decoding.prepare` for the record first. Returns undefined for null and empty parts, which fit every format. */
 export function describePart(decoding: Decoding, part: 'key' | 'value', record: WrittenBytes): PartFormat | undefined {
   const bytes = record[part]
   if (bytes === null || bytes.length === 0) return undefined
   const { decoder, envelope, failure, misfit } = decoding.whole(part, bytes, record)
   const partClass = decoding.classify(part, bytes, record).kind
-  const describe = (kind: PartFormat['kind'], label: string, signature: string = kind) => ({
-    class: partClass,
-    kind,
-    signature,
-    label,
-    decoder,
-  })
+  const commonFields = { class: partClass, decoder }
   if (envelope !== undefined)
-    return { ...describe('envelope', describeEnvelope(envelope), toSignature(envelope)), envelope, problem: failure ?? misfit }
-  if (partClass === 'json') return describe('text', 'plain JSON')
-  if (partClass === 'unknown') return describe('binary', 'encoded with an unavailable schema', partClass)
-  if (textFormats.test(decoder)) return describe('text', 'plain text')
-  const title = decoder === 'hex' || failure !== null ? undefined : findDecoderInfo(decoder)?.title
-  return describe('binary', title === undefined ? 'binary data' : `binary (${title})`, decoder)
+    return {
+      ...commonFields,
+      kind: 'envelope',
+      signature: toSignature(envelope),
+      label: describeEnvelope(envelope),
+      envelope,
+      problem: failure ?? misfit,
+    }
+  if (partClass === 'json') return { ...commonFields, kind: 'text', signature: 'text', label: 'plain JSON' }
+  if (partClass === 'unknown')
+    return { ...commonFields, kind: 'binary', signature: 'unknown', label: 'encoded with an unavailable schema' }
+  if (textFormats.test(decoder)) return { ...commonFields, kind: 'text', signature: 'text', label: 'plain text' }
+  const isRecognized = decoder !== 'hex' && failure === null
+  const title = isRecognized ? findDecoderInfo(decoder)?.title : undefined
+  return { ...commonFields, kind: 'binary', signature: decoder, label: title === undefined ? 'binary data' : `binary (${title})` }
 }
 
-/** The kind of id is left out, because a prefix does not always reveal it. */
+const defaultIdBytes = 4
+
+/** Returns a text such as `prefix 4 AVRO false`. The kind of id is left out, because a prefix does not always reveal it. */
 function toSignature({ framing, id, format, messageNaming }: Envelope): string {
-  const frame = framing === 'confluent' || framing === 'apicurio' ? `prefix ${id?.sizeBytes ?? 4}` : framing
-  return `${frame} ${format} ${messageNaming?.endsWith('name') === true}`
+  const hasIdPrefix = framing === 'confluent' || framing === 'apicurio'
+  const frame = hasIdPrefix ? `prefix ${id?.sizeBytes ?? defaultIdBytes}` : framing
+  const hasMessageNameInPayload = messageNaming?.endsWith('name') === true
+  return `${frame} ${format} ${hasMessageNameInPayload}`
 }
 
 /** Returns the first part of the most frequent format. */

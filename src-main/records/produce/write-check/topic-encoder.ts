@@ -1,3 +1,9 @@
+// Encodes text, as from an imported file, in the format that a topic's keys or values usually have.
+// JSON does not say which schema it belongs to, so candidate encodings are tried in "tiers". The first tier has every type that the topic
+// is known to have, and each further tier an older version of its subject. The first tier in which a type fits is used.
+// Example: a topic has the Protobuf messages Placed and Paid, and `{"paidAt": …}` fits only Paid → it is encoded as Paid.
+// An "envelope" is what a serializer adds to name the schema: the framing, the schema id and the message type. An export can store it
+// beside each record, and nothing needs to be guessed then.
 import { isUtf8 } from 'node:buffer'
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { badInput } from '../../../base/failures.ts'
@@ -19,6 +25,7 @@ import type { TopicUsage } from './topic-usage.ts'
 
 const olderVersionsMax = 10
 const exportedEnvelopesMax = 1_000
+/** The binary encodings that need no schema. */
 const plainEncodings = ['msgpack', 'cbor', 'int32', 'int64', 'uuid'] as const
 
 /** A record whose key and value may be decoded text. */
@@ -46,10 +53,10 @@ export class TopicEncoder {
   readonly #usage: TopicUsage
   readonly #part: 'key' | 'value'
   readonly #sources: EncoderSources
-  readonly #loaded = new WeakMap<PartEncoding, Promise<LoadedEncoding>>()
+  /** Caches the loaded schema of each encoding. */
+  readonly #loadedEncodings = new WeakMap<PartEncoding, Promise<LoadedEncoding>>()
   readonly #byExportedEnvelope = new Map<string, Promise<EncodeText>>()
-  /** The encodings to try, in tiers: every type that the topic is known to have, then each older version of its subject. */
-  readonly #tiers = once(() => this.#listTiers())
+  readonly #getTiers = once(() => this.#listTiers())
 
   constructor(usage: TopicUsage, part: 'key' | 'value', sources: EncoderSources) {
     this.#usage = usage
@@ -59,7 +66,7 @@ export class TopicEncoder {
 
   /** Undefined if the topic has no format that text can be encoded in. */
   async findDefault(): Promise<PartEncoding | undefined> {
-    return (await this.#tiers()).flat()[0]
+    return (await this.#getTiers()).flat()[0]
   }
 
   /** Leaves binary data as it is. Throws BAD_INPUT for text that cannot be encoded. */
@@ -72,79 +79,88 @@ export class TopicEncoder {
   async #encodePart(record: TextRecord): Promise<EncodedText | undefined> {
     const { headers, envelopes } = record
     const bytes = record[this.#part]
-    const exported = envelopes?.[this.#part]
-    if (exported !== undefined && bytes !== null && isUtf8(bytes)) {
-      const restoring = this.#byExportedEnvelope.get(exported) ?? this.#loadExportedEncoding(parseEnvelope(exported, this.#part))
-      setNewest(this.#byExportedEnvelope, exported, restoring, exportedEnvelopesMax)
-      const encode = await restoring
+    const exportedEnvelope = envelopes?.[this.#part]
+    if (exportedEnvelope !== undefined && bytes !== null && isUtf8(bytes)) {
+      const loadingEncoder =
+        this.#byExportedEnvelope.get(exportedEnvelope) ?? this.#loadExportedEncoding(parseEnvelope(exportedEnvelope, this.#part))
+      setNewest(this.#byExportedEnvelope, exportedEnvelope, loadingEncoder, exportedEnvelopesMax)
+      const encode = await loadingEncoder
       return await encode(Buffer.from(bytes).toString())
     }
     const text = readEncodable(bytes)
     if (text === undefined || (await this.findDefault()) === undefined) return undefined
-    const named = headers.findLast(it => it.key === envelopeHeaders[this.#part].message)?.value
-    return await this.encodeText(text, named ? Buffer.from(named).toString() : undefined)
+    // Apicurio names the Protobuf message in a header.
+    const messageHeader = headers.findLast(it => it.key === envelopeHeaders[this.#part].message)?.value
+    return await this.encodeText(text, messageHeader ? Buffer.from(messageHeader).toString() : undefined)
   }
 
-  /** The export may be from another registry, in which its ids mean other schemas. Only the names of its types then still apply. */
+  /**
+   * Returns the encoder for an envelope from an export. The export may come from another registry, whose ids mean other schemas here. In
+   * that case, only the envelope's subject and message name are used.
+   */
   async #loadExportedEncoding(envelope: Envelope): Promise<EncodeText> {
     const { subject, localSchema } = envelope
-    const exact = toEncoding(envelope)
-    const loaded = await this.#load(exact).catch((error: unknown) => {
+    const exactEncoding = toEncoding(envelope)
+    const loaded = await this.#load(exactEncoding).catch((error: unknown) => {
       if (!hasCode(error, 'BAD_INPUT') || subject === undefined) throw error
     })
     const isSameSchema = loaded !== undefined && (localSchema !== undefined || loaded.schema?.registeredAs?.subject === subject)
-    if (isSameSchema) return text => this.#encode(exact, text)
+    if (isSameSchema) return text => this.#encode(exactEncoding, text)
     const message = envelope.message && { name: envelope.message.name }
+    // A subject such as `orders-value` belongs to the exported topic, so this topic's own schemas apply instead.
     if (subject === undefined || subject.endsWith(`-${this.#part}`)) return text => this.encodeText(text, message?.name)
-    const bySubject: PartEncoding = { encoding: 'registry', subject, message }
-    return text => this.#encode(bySubject, text)
+    const subjectEncoding: PartEncoding = { encoding: 'registry', subject, message }
+    return text => this.#encode(subjectEncoding, text)
   }
 
-  /** JSON does not say which type it is, so text that fits several is rejected. Throws BAD_INPUT. */
+  /** Encodes text with the one type that it fits, or with the named message. Throws BAD_INPUT if it fits none or several. */
   async encodeText(text: string, messageName?: string): Promise<EncodedText> {
     const errors: unknown[] = []
-    for (const tier of await this.#tiers()) {
-      const named = tier.filter(it => messageName === undefined || toSimpleName(findTypeName(it)) === toSimpleName(messageName))
-      const fitting = await this.#listFitting(named, text, errors)
-      if (fitting.length > 1)
+    for (const tier of await this.#getTiers()) {
+      const candidates = tier.filter(
+        it => messageName === undefined || toSimpleName(findTypeName(it)) === toSimpleName(messageName),
+      )
+      const fittingTypes = await this.#listFitting(candidates, text, errors)
+      if (fittingTypes.length > 1)
         throw badInput(
-          `the ${this.#part} fits several types: ${fitting.map(it => it.type).join(', ')}`,
+          `the ${this.#part} fits several types: ${fittingTypes.map(it => it.type).join(', ')}`,
           'Export the records as JSON lines in the app, with “withEnvelopes” in a call, or as raw. These keep each record’s type.',
         )
-      if (fitting[0] !== undefined) return fitting[0]
+      if (fittingTypes[0] !== undefined) return fittingTypes[0]
     }
-    const wanted = messageName === undefined ? `for its ${this.#part}s` : `with the message ${messageName}`
-    throw errors[0] ?? badInput(`the topic has no schema ${wanted}`)
+    const schemaDescription = messageName === undefined ? `for its ${this.#part}s` : `with the message ${messageName}`
+    throw errors[0] ?? badInput(`the topic has no schema ${schemaDescription}`)
   }
 
   /** Returns the first encoding of each type that fits the text, and adds to `errors` why others do not. */
   async #listFitting(encodings: readonly PartEncoding[], text: string, errors: unknown[]): Promise<EncodedText[]> {
-    const fitting: EncodedText[] = []
+    const fittingTypes: EncodedText[] = []
     for (const encoding of encodings)
       try {
         const { type } = await this.#load(encoding)
-        if (!fitting.some(it => it.type === type)) fitting.push(await this.#encode(encoding, text))
+        if (!fittingTypes.some(it => it.type === type)) fittingTypes.push(await this.#encode(encoding, text))
       } catch (error) {
-        // The rules of an older version do not matter once a newer one fits.
-        if (hasCode(error, 'REFUSED') && fitting.some(it => it.encoding.subject === encoding.subject)) continue
+        // REFUSED means that the schema has rules. That does not matter if another version of its subject already fits.
+        if (hasCode(error, 'REFUSED') && fittingTypes.some(it => it.encoding.subject === encoding.subject)) continue
         if (!hasCode(error, 'BAD_INPUT')) throw error
         errors.push(error)
       }
-    return fitting
+    return fittingTypes
   }
 
-  async #encode(encoding: PartEncoding, given: string): Promise<EncodedText> {
-    // A key such as A-1 is meant as a string.
-    const isWord = this.#part === 'key' && encoding.encoding === 'registry' && !isJson(given)
+  async #encode(encoding: PartEncoding, text: string): Promise<EncodedText> {
+    // A key such as A-1 is not JSON, and is meant as the string "A-1".
+    const needsQuotes = this.#part === 'key' && encoding.encoding === 'registry' && !isJson(text)
     const loaded = await this.#load(encoding)
     return {
       ...loaded,
-      bytes: encodePart({ ...encoding, text: isWord ? JSON.stringify(given) : given }, this.#part, loaded.encoders),
+      bytes: encodePart({ ...encoding, text: needsQuotes ? JSON.stringify(text) : text }, this.#part, loaded.encoders),
     }
   }
 
   #load(encoding: PartEncoding): Promise<LoadedEncoding> {
     const load = async (): Promise<LoadedEncoding> => {
+      // Encoders are loaded for a produce request. This one has only the part in question, and loading ignores its text.
       const typed = { ...encoding, text: '' }
       const request = { topic: this.#usage.target.topic, key: null, value: null, headers: [], [this.#part]: typed }
       const encoders = await loadRequestEncoders(request, this.#sources)
@@ -152,60 +168,71 @@ export class TopicEncoder {
       const recordName = schema?.type === 'AVRO' ? avroName(parseRegisteredAvro(schema)) : undefined
       return { encoding, encoders, schema, type: recordName ?? findTypeName(encoding) }
     }
-    const loading = this.#loaded.get(encoding) ?? load()
-    this.#loaded.set(encoding, loading)
+    const loading = this.#loadedEncodings.get(encoding) ?? load()
+    this.#loadedEncodings.set(encoding, loading)
     return loading
   }
 
   async #listTiers(): Promise<PartEncoding[][]> {
     const { typical, isText, isEstablished, expected } = await this.#usage.describe(this.#part)
+    // A topic with enough plain text records needs no encoding.
     if (isText && isEstablished) return []
-    const envelopes = await this.#usage.listEnvelopes(this.#part, 'auto', Number.POSITIVE_INFINITY)
-    const sampled = keepFirstOfEach(
-      envelopes.filter(it => it.format !== undefined),
-      it => JSON.stringify([it.id, it.version, it.localSchema, it.message]),
-    ).map(toEncoding)
-    const plain = plainEncodings.find(it => it === typical?.decoder)
-    if (sampled.length === 0 && plain !== undefined) return [[{ encoding: plain }]]
-    const known = [...sampled, ...(await this.#listOtherMessages(sampled))]
+    const sampledEncodings = await this.#listSampledEncodings()
+    const plainEncoding = plainEncodings.find(it => it === typical?.decoder)
+    if (sampledEncodings.length === 0 && plainEncoding !== undefined) return [[{ encoding: plainEncoding }]]
+    const knownEncodings = [...sampledEncodings, ...(await this.#listOtherMessages(sampledEncodings))]
     const { name: subject, latest } = await this.#usage.findSubject(this.#part)
-    if (latest === undefined) return [known]
+    if (latest === undefined) return [knownEncodings]
+    // The topic's subject is tried if its records use it, or if the topic is empty or has only a few text records. Plain JSON with a
+    // JSON Schema subject is the exception: such a topic may be meant to have no schema ids.
     const isPlainJsonSubject = expected.kind === 'json' && latest.type === 'JSON'
-    const awaitsSchema = typical === undefined || (isText && !isPlainJsonSubject)
-    const usesSubject = sampled.some(it => it.subject === subject)
-    if (!awaitsSchema && !usesSubject) return [known]
-    const messages = latest.type === 'PROTOBUF' ? messageNames(latest.schema).map(name => ({ name })) : [undefined]
-    const newestVersion = latest.registeredAs?.version ?? 1
-    const olderVersions = Array.from(
-      { length: Math.min(newestVersion - 1, olderVersionsMax) },
-      (_, back) => newestVersion - 1 - back,
-    )
-    const listEncodings = (version: number | undefined) =>
-      messages.map((message): PartEncoding => ({ encoding: 'registry', subject, version, message }))
-    return [[...known, ...listEncodings(undefined)], ...olderVersions.map(listEncodings)]
+    const mayStartUsingSubject = typical === undefined || (isText && !isPlainJsonSubject)
+    const usesSubject = sampledEncodings.some(it => it.subject === subject)
+    if (!mayStartUsingSubject && !usesSubject) return [knownEncodings]
+    const [latestTier = [], ...olderTiers] = listSubjectTiers(subject, latest)
+    return [[...knownEncodings, ...latestTier], ...olderTiers]
+  }
+
+  /** Returns one encoding for each distinct schema and message among all sampled records. */
+  async #listSampledEncodings(): Promise<PartEncoding[]> {
+    const recordsPerWindow = Number.POSITIVE_INFINITY
+    const envelopes = await this.#usage.listEnvelopes(this.#part, 'auto', recordsPerWindow)
+    const withSchema = envelopes.filter(it => it.format !== undefined)
+    return keepFirstOfEach(withSchema, it => JSON.stringify([it.id, it.version, it.localSchema, it.message])).map(toEncoding)
   }
 
   /** A rare event may be missing from the sample, but its message is in the same Protobuf schema. */
-  async #listOtherMessages(sampled: readonly PartEncoding[]): Promise<PartEncoding[]> {
-    const registered = sampled.filter(it => it.encoding === 'registry' && it.envelope?.format === 'PROTOBUF')
-    const others: PartEncoding[] = []
-    for (const encoding of keepFirstOfEach(registered, it => it.subject ?? it.envelope?.id?.value)) {
+  async #listOtherMessages(sampledEncodings: readonly PartEncoding[]): Promise<PartEncoding[]> {
+    const protobufEncodings = sampledEncodings.filter(it => it.encoding === 'registry' && it.envelope?.format === 'PROTOBUF')
+    const otherEncodings: PartEncoding[] = []
+    for (const encoding of keepFirstOfEach(protobufEncodings, it => it.subject ?? it.envelope?.id?.value)) {
       // `encodeText` reports a schema that cannot be loaded.
       const loaded = await this.#load(encoding).catch(() => undefined)
       if (loaded?.schema === undefined) continue
       for (const name of messageNames(loaded.schema.schema))
-        if (!sampled.some(it => it.message?.name === name)) others.push({ ...encoding, message: { name } })
+        if (!sampledEncodings.some(it => it.message?.name === name)) otherEncodings.push({ ...encoding, message: { name } })
     }
-    return others
+    return otherEncodings
   }
 
-  /** Names an encoding for an offer, such as `Avro`. */
+  /** Returns the name under which an encoding is offered to the user, such as `Avro`. */
   async describe({ encoding, envelope }: PartEncoding): Promise<string> {
     let format = envelope?.format
     if (format === undefined && encoding === 'registry') format = (await this.#usage.findSubject(this.#part)).latest?.type
     if (format !== undefined) return format === 'JSON' ? 'JSON with its schema id' : formatNames[format]
     return findDecoderInfo(plainEncodings.find(it => it === encoding) ?? 'hex')?.title ?? encoding
   }
+}
+
+/** Returns one tier for the latest version of a subject, and one for each older version. A Protobuf tier has an encoding per message. */
+function listSubjectTiers(subject: string, latest: RegisteredSchema): PartEncoding[][] {
+  const messages = latest.type === 'PROTOBUF' ? messageNames(latest.schema).map(name => ({ name })) : [undefined]
+  const latestVersion = latest.registeredAs?.version ?? 1
+  const olderCount = Math.min(latestVersion - 1, olderVersionsMax)
+  const olderVersions = Array.from({ length: olderCount }, (_, index) => latestVersion - 1 - index)
+  const listEncodings = (version?: number) =>
+    messages.map((message): PartEncoding => ({ encoding: 'registry', subject, version, message }))
+  return [listEncodings(), ...olderVersions.map(listEncodings)]
 }
 
 const findTypeName = ({ message, schema, subject }: PartEncoding): string => message?.name ?? schema ?? subject ?? ''

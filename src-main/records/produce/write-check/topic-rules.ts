@@ -1,3 +1,5 @@
+// Finds the registry rules (data contracts, such as field encryption) that apply to a topic. Brokerbench does not execute rules, so it
+// must not produce a record that would skip them. A "part" is the key or the value, and a "framing" is how a record names its schema.
 import { isSchema, type RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
 import type { TopicUsage } from './topic-usage.ts'
 
@@ -14,21 +16,23 @@ export interface PartRules {
 /** Never rejects. Without a registry, it reads nothing. */
 export async function readRules(usage: TopicUsage, part: 'key' | 'value'): Promise<PartRules> {
   if (usage.target.registry === null) return {}
-  const [{ name, latest, problem }, { framings, usesRegistry }] = await Promise.all([
+  const [{ name: subjectName, latest, problem: subjectProblem }, { framings, usesRegistry }] = await Promise.all([
     usage.findSubject(part),
     usage.listRecentFramings(part),
   ])
   const { schemas } = usage.origin
-  const keys = framings.map(it => it.schema)
-  await schemas?.load(keys)
-  const lookups = keys.map(key => schemas?.get(key))
-  const used = lookups.filter(isSchema)
+  const schemaKeys = framings.map(it => it.schema)
+  await schemas?.load(schemaKeys)
+  const lookups = schemaKeys.map(key => schemas?.get(key))
+  const usedSchemas = lookups.filter(isSchema)
+  // A lookup that has failed is an object with the reason.
   const [schemaProblem] = lookups.flatMap(it => (typeof it === 'object' && !isSchema(it) ? it.problem : []))
-  const usesTopicSubject = used.some(it => it.registeredAs?.subject === name)
+  const usesTopicSubject = usedSchemas.some(it => it.registeredAs?.subject === subjectName)
+  // A rule that the latest version of the topic's subject has dropped no longer applies.
+  const isSuperseded = (schema: RegisteredSchema) => latest !== undefined && schema.registeredAs?.subject === subjectName
   return {
     subjectSchema: latest?.rules === undefined ? undefined : latest,
-    // A rule that the latest version of the topic's subject has dropped no longer applies.
-    recordSchema: used.find(it => it.rules !== undefined && (latest === undefined || it.registeredAs?.subject !== name)),
-    lookupProblem: usesRegistry || usesTopicSubject ? (problem ?? schemaProblem) : undefined,
+    recordSchema: usedSchemas.find(it => it.rules !== undefined && !isSuperseded(it)),
+    lookupProblem: usesRegistry || usesTopicSubject ? (subjectProblem ?? schemaProblem) : undefined,
   }
 }

@@ -1,3 +1,9 @@
+// Finds out which format a topic's keys and values have, before a record is produced to it. The evidence is a sample of its records and
+// its subjects in the registry. Example: the sampled values have Confluent's prefix with an Avro schema → new values should have it too.
+// - A "part" is the key or the value of a record.
+// - A "window" is a run of consecutive records. The sample has windows from several positions in the topic.
+// - A "framing" is how a part names its schema, such as a prefix or a header. An "envelope" is a framing with the schema that it names.
+// - A "decoding" detects the formats of records and decodes them.
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { once } from '../../../base/once.ts'
@@ -54,12 +60,13 @@ export interface PartUsage {
   readonly windows: readonly (readonly PartFormat[])[]
   /** The newest part of the format that is now the most frequent. */
   readonly typical: PartFormat | undefined
-  /** There are enough records to outweigh a subject. */
+  /** The records show the topic's format clearly enough to count for more than its subject in the registry. */
   readonly isEstablished: boolean
   /** Nearly all are JSON or text. */
   readonly isText: boolean
 }
 
+/** The number of newest records that decide the typical format. */
 const recentRecords = 40
 /** Describing a part means decoding all of it, which is too slow for the whole sample before each record. */
 const describedPerWindow = 20
@@ -71,9 +78,12 @@ export class TopicUsage {
   /** True if the records could not be read, although the topic may have some. */
   isUnread = false
   /** Decodes and judges records that are about to be written. */
-  readonly openDecoding = once(() => this.#openDecoding('auto', 'auto'))
+  readonly openDecoding = once(() => this.#openDecoding({ key: 'auto', value: 'auto' }))
   readonly #readSample = once(() => this.#readWindows())
-  /** The clock is frozen, so that every decoding gets the formats that were decided with the target's schemas. */
+  /**
+   * The topic's usual formats are decided once, with the target's schemas. The clock is frozen so that they never expire, and a decoding
+   * with another topic's schemas cannot decide them again.
+   */
   readonly #usualFormats = new UsualFormatCache({
     read: async () => ({ windows: await this.#readSample(), isProvisional: false }),
     nowMs: () => 0,
@@ -84,7 +94,7 @@ export class TopicUsage {
   constructor(target: WriteTarget) {
     this.target = target
     const schemas = target.schemas ?? { schemas: target.registry === null ? undefined : registrySchemas(target.registry) }
-    // Records that have not been written must stay out of the sample that the topic's views share.
+    // Each decoding gets a format detector of its own. The shared one would learn from records that may never be produced.
     this.schemas = { ...schemas, topicFormat: () => ({ ...createTopicFormat(), usual: this.#usualFormats }) }
   }
 
@@ -107,10 +117,11 @@ export class TopicUsage {
 
   /** How the recent keys or values that are not null seem to name their schemas. Sends no request to the registry. */
   async listRecentFramings(part: Part): Promise<{ readonly framings: readonly Framing[]; readonly usesRegistry: boolean }> {
-    const recent = await this.#listRecent(part)
-    const framings = recent.flatMap(record => findUsedFraming(this.origin, part, record) ?? [])
-    // Other binary data may start like a schema id, but a header is certain.
-    return { framings, usesRegistry: framings.some(it => it.isInHeaders) || framings.length > recent.length / 2 }
+    const records = await this.#listRecent(part)
+    const framings = records.flatMap(record => findUsedFraming(this.origin, part, record) ?? [])
+    // One schema id in a header is proof. Other binary data may start like a schema id by chance, so prefixes need a majority.
+    const usesRegistry = framings.some(it => it.isInHeaders) || framings.length > records.length / 2
+    return { framings, usesRegistry }
   }
 
   /** Judges records that still have the schema ids of another topic by the usual formats of this one. */
@@ -127,12 +138,15 @@ export class TopicUsage {
     if (decoder === 'auto' && isText) return []
     const decoding = await this.#openPartDecoding(part, decoder)
     const formats = (await this.#describeWindows(decoding, part, perWindow)).flat().toReversed()
-    const valid = formats.filter(it => it.envelope !== undefined && it.problem === undefined)
-    const signature = findMostFrequent(valid.slice(0, recentRecords))?.signature
-    const ordered = valid.toSorted((a, b) => Number(b.signature === signature) - Number(a.signature === signature))
+    const validFormats = formats.filter(it => it.envelope !== undefined && it.problem === undefined)
+    const typicalSignature = findMostFrequent(validFormats.slice(0, recentRecords))?.signature
+    const orderedFormats = [
+      ...validFormats.filter(it => it.signature === typicalSignature),
+      ...validFormats.filter(it => it.signature !== typicalSignature),
+    ]
     // Binary records may be the subject's Avro without any framing.
-    const mayBeBareAvro = decoder === 'auto' && ordered.length === 0 && typical?.kind === 'binary'
-    if (!mayBeBareAvro) return ordered.flatMap(it => it.envelope ?? [])
+    const mayBeBareAvro = decoder === 'auto' && orderedFormats.length === 0 && typical?.kind === 'binary'
+    if (!mayBeBareAvro) return orderedFormats.flatMap(it => it.envelope ?? [])
     const { latest } = await this.findSubject(part)
     return latest?.type === 'AVRO' ? await this.listEnvelopes(part, 'subject', perWindow) : []
   }
@@ -140,16 +154,18 @@ export class TopicUsage {
   async #describe(part: Part): Promise<PartUsage> {
     const decoding = await this.openDecoding()
     const expected = (await decoding.loadUsualFormats())[part]
-    const all = await this.#describeWindows(decoding, part, describedPerWindow)
-    const windows = all
+    const allWindows = await this.#describeWindows(decoding, part, describedPerWindow)
+    const windows = allWindows
       .map(window => window.filter(it => expected.kind !== 'framed' || it.kind === 'envelope'))
       .filter(window => window.length > 0)
     const typical = findMostFrequent(windows.flat().toReversed().slice(0, recentRecords))
+    // A single record with a schema id is enough, even if its schema is unavailable (`unknown`).
+    const hasSchemaIds = typical?.kind === 'envelope' || typical?.class === 'unknown'
     return {
       expected,
       windows,
       typical,
-      isEstablished: typical?.kind === 'envelope' || typical?.class === 'unknown' || all.flat().length >= establishingRecordsMin,
+      isEstablished: hasSchemaIds || allWindows.flat().length >= establishingRecordsMin,
       isText: expected.kind === 'json' || (typical?.kind === 'text' && isDominant(windows, it => it.kind === 'text')),
     }
   }
@@ -166,10 +182,12 @@ export class TopicUsage {
   /** With a chosen decoder, the other part is left as hex, which needs no schema. */
   #openPartDecoding(part: Part, decoder: ChosenDecoder): Promise<Decoding> {
     if (decoder === 'auto') return this.openDecoding()
-    return part === 'key' ? this.#openDecoding(decoder, 'hex') : this.#openDecoding('hex', decoder)
+    return part === 'key'
+      ? this.#openDecoding({ key: decoder, value: 'hex' })
+      : this.#openDecoding({ key: 'hex', value: decoder })
   }
 
-  async #openDecoding(key: ChosenDecoder, value: ChosenDecoder): Promise<Decoding> {
+  async #openDecoding({ key, value }: Readonly<Record<Part, ChosenDecoder>>): Promise<Decoding> {
     const { topic, createDecoding = newDecoding } = this.target
     const decoding = createDecoding({ ...this.schemas, topic, key, value })
     await decoding.prepare((await this.#readSample()).flat())
@@ -183,7 +201,7 @@ export class TopicUsage {
     return windows.flat().slice(-Math.max(recentRecords, windows.at(-1)?.length ?? 0))
   }
 
-  /** A user may be allowed to write to a topic but not to read it, and a copy may create it. */
+  /** Returns no windows if the topic cannot be read: the user may only be allowed to write to it, or it may not exist yet. */
   async #readWindows(): Promise<Windows> {
     const { client, backgroundClient, topic, readSample = () => readWriteSample(client, topic, backgroundClient) } = this.target
     try {
@@ -200,12 +218,12 @@ export class TopicUsage {
     const name = `${topic}-${part}`
     if (registry === null) return { name }
     const lookup = getSubjectLookup(client)
-    const problem = lookup.findRecentOutage()
-    if (problem === undefined) return await lookup.read(registry, name)
+    const outageProblem = lookup.findRecentOutage()
+    if (outageProblem === undefined) return await lookup.read(registry, name)
     const mayUseRegistry = (await this.isEmpty()) || (await this.listRecentFramings(part)).usesRegistry
     if (mayUseRegistry) return await lookup.read(registry, name)
     lookup.probe(registry, name)
-    return { name, problem }
+    return { name, problem: outageProblem }
   }
 }
 

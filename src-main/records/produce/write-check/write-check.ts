@@ -1,3 +1,9 @@
+// Checks records before they are produced. A "part" is a record's key or value. There are two checks:
+// - Rules: a schema in the registry may have rules, such as field encryption, which Brokerbench does not execute. A record that would
+//   skip them is rejected.
+// - Format: a part that does not look like the topic's records, such as plain JSON in an Avro topic, gets a warning, if possible with an
+//   "offer" to encode it in the topic's format.
+// An "envelope" or "framing" is how a part names its schema, such as Confluent's magic byte and schema id.
 import { namesApicurioApi } from '../../../connections/registry/client.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { WriteWarning } from '../../../contract/views/records.ts'
@@ -35,7 +41,7 @@ export class WriteCheck {
   private constructor(usage: TopicUsage, rules: Readonly<Record<Part, PartRules>>) {
     this.#usage = usage
     this.#rules = rules
-    this.mayReject = Object.values(rules).some(it => (it.subjectSchema ?? it.recordSchema ?? it.lookupProblem) !== undefined)
+    this.mayReject = Object.values(rules).some(mayHaveRules)
     const { local, custom, glue } = usage.schemas
     const listEnvelopes = usage.listEnvelopes.bind(usage)
     this.#sources = { local, custom, glue, registry: usage.target.registry, listEnvelopes }
@@ -57,7 +63,9 @@ export class WriteCheck {
     const { topic, registry } = this.#usage.target
     const encoders = await loadRequestEncoders({ ...request, topic }, this.#sources)
     for (const part of recordParts) {
-      if (request[part]?.encoding !== 'registry' || request[part].envelope !== undefined) continue
+      const needsTopicFraming = request[part]?.encoding === 'registry' && request[part].envelope === undefined
+      if (!needsTopicFraming) continue
+      // Without a sampled record, Confluent's framing is assumed. That is doubtful if the topic is unreadable or the registry is Apicurio.
       const mayNeedOtherFraming = this.#usage.isUnread || (registry !== null && namesApicurioApi(registry))
       if (mayNeedOtherFraming && (await this.#usage.describe(part)).typical === undefined) this.#partsWithAssumedFraming.add(part)
     }
@@ -78,10 +86,11 @@ export class WriteCheck {
         })
       if (subjectSchema === undefined && recordSchema === undefined) continue
       const schema = await findSchema(origin, part, toBytes(record))
-      const required = subjectSchema ?? (schema === undefined ? recordSchema : undefined)
+      // The rules of the topic's subject apply to every record. Those of another recent schema apply only to records without a schema.
+      const schemaWithRules = subjectSchema ?? (schema === undefined ? recordSchema : undefined)
       const isApplied = (rule: WriteRule) => schema?.rules?.some(it => it.name === rule.name && it.type === rule.type) === true
-      const skipped = required?.rules?.filter(rule => !isApplied(rule)) ?? []
-      if (skipped.length > 0) throw rejectForRules(skipped, required?.registeredAs?.subject)
+      const skippedRules = schemaWithRules?.rules?.filter(rule => !isApplied(rule)) ?? []
+      if (skippedRules.length > 0) throw rejectForRules(skippedRules, schemaWithRules?.registeredAs?.subject)
     }
   }
 
@@ -90,17 +99,17 @@ export class WriteCheck {
    * records come from, while they still have that registry's ids.
    */
   async findWarnings(
-    given: readonly EncodedRecord[],
+    allRecords: readonly EncodedRecord[],
     options: { readonly locate?: (index: number) => string; readonly origin?: RecordOrigin | undefined } = {},
   ): Promise<WriteWarning[]> {
     const { locate, origin } = options
     const usage = this.#usage
-    const records = given.slice(0, checkedRecordsMax).map(toBytes)
+    const records = allRecords.slice(0, checkedRecordsMax).map(toBytes)
     if (records.length === 0) return []
     const decoding = await (origin === undefined ? usage.openDecoding() : usage.openForeignDecoding(origin))
     await decoding.prepare(records)
     const source = origin ?? { ...usage.schemas, topic: usage.target.topic }
-    const unchecked = await this.#warnOfUnreadSubject(records)
+    const unreadSubjectWarning = await this.#warnOfUnreadSubject(records)
     const warnings: WriteWarning[] = []
     for (const part of recordParts) {
       if (records.every(record => record[part] === null)) continue
@@ -112,7 +121,8 @@ export class WriteCheck {
         subject: await usage.findSubject(part),
         usage: await usage.describe(part),
       }
-      const warning = (await this.#warnOfMismatch(records, context, locate)) ?? unchecked
+      // Each part gets at most one warning, and a mismatch takes precedence.
+      const warning = (await this.#warnOfMismatch(records, context, locate)) ?? unreadSubjectWarning
       if (warning?.part === part) warnings.push(warning)
     }
     return warnings
@@ -143,7 +153,8 @@ export class WriteCheck {
       if (problem === undefined || records.every(record => record[part] === null)) continue
       const { expected } = await this.#usage.describe(part)
       const expectsNoSchema = expected.kind === 'json' || expected.kind === 'any'
-      if (expectsNoSchema && !(await this.#usage.isEmpty())) continue
+      const isTopicWithoutSchemas = expectsNoSchema && !(await this.#usage.isEmpty())
+      if (isTopicWithoutSchemas) continue
       return {
         part,
         text: `The ${part} was not checked against the subject ${name} and its rules: ${problem.replace(/\.$/, '')}.`,
@@ -162,10 +173,10 @@ export class WriteCheck {
     const encoder = this.#encoders[part]
     const text = readEncodable(bytes)
     if (text === undefined) return {}
-    const fallback = await encoder.findDefault()
-    if (fallback === undefined) return {}
+    const defaultEncoding = await encoder.findDefault()
+    if (defaultEncoding === undefined) return {}
     const encoded = await encoder.encodeText(text).catch(() => undefined)
-    const encoding = encoded?.encoding ?? fallback
+    const encoding = encoded?.encoding ?? defaultEncoding
     return { offer: { name: await encoder.describe(encoding), encoding } }
   }
 }
@@ -189,6 +200,9 @@ export function summarizeWarnings(warnings: readonly WriteWarning[]): { warnings
   return { warnings: warnings.map(it => it.text), ...(encodeAs !== undefined && { encodeAs }) }
 }
 
+const mayHaveRules = ({ subjectSchema, recordSchema, lookupProblem }: PartRules): boolean =>
+  subjectSchema !== undefined || recordSchema !== undefined || lookupProblem !== undefined
+
 const isPlainText = (part: Part, record: EncodedRecord): boolean =>
   readEncodable(record[part]) !== undefined && !hasEnvelopeHeader(part, toBytes(record).headers)
 
@@ -196,6 +210,6 @@ async function findSchema(origin: RecordOrigin, part: Part, record: WrittenBytes
   const key = findUsedFraming(origin, part, record)?.schema
   if (key === undefined) return undefined
   await origin.schemas?.load([key])
-  const found = origin.schemas?.get(key)
-  return isSchema(found) ? found : undefined
+  const schemaOrProblem = origin.schemas?.get(key)
+  return isSchema(schemaOrProblem) ? schemaOrProblem : undefined
 }

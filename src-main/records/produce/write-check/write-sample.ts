@@ -1,3 +1,6 @@
+// Caches the sample of a topic's records with which new records are compared before they are produced. A sample consists of "windows":
+// runs of consecutive records from several positions in the topic. It is "provisional", and expires sooner, if the topic has so few
+// records that the next ones may change its usual format, or if it could not be renewed.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { oncePer } from '../../../base/once.ts'
@@ -27,7 +30,7 @@ const getCache = oncePer((_client: KafkaClient) => ({
 
 /**
  * Returns the sample by which the list of records judges a topic. All checks and writes of a client share it. `backgroundClient` renews it,
- * and the old sample stays in use if that fails or exceeds the budget. Rejects if the topic cannot be read.
+ * and the old sample stays in use if that fails or exceeds the traffic budget. Rejects if the topic cannot be read.
  */
 export function readWriteSample(client: KafkaClient, topic: string, backgroundClient = client): Promise<Windows> {
   const { pending } = getCache(client)
@@ -39,23 +42,24 @@ export function readWriteSample(client: KafkaClient, topic: string, backgroundCl
 async function readThroughCache(client: KafkaClient, topic: string, backgroundClient: KafkaClient): Promise<Windows> {
   const { samples } = getCache(client)
   const { clock } = client.env
-  const known = await findValidSample(client, topic)
-  if (known !== undefined && clock.monotonicMs() < known.untilMs) return known.windows
+  const cachedSample = await findValidSample(client, topic)
+  if (cachedSample !== undefined && clock.monotonicMs() < cachedSample.untilMs) return cachedSample.windows
   const { windows, isProvisional } =
-    known === undefined
+    cachedSample === undefined
       ? await readSpreadSample(client, topic)
-      : await readSpreadSample(backgroundClient, topic).catch(() => ({ windows: known.windows, isProvisional: true }))
+      : await readSpreadSample(backgroundClient, topic).catch(() => ({ windows: cachedSample.windows, isProvisional: true }))
   const untilMs = clock.monotonicMs() + (isProvisional ? provisionalMaxAgeMs : maxAgeMs)
-  // The next record may decide the format of an almost empty topic.
-  if (isProvisional && windows.flat().length < establishingRecordsMin) samples.delete(topic)
+  // The next record may decide the format of an almost empty topic, so its sample is not cached.
+  const isAlmostEmpty = isProvisional && windows.flat().length < establishingRecordsMin
+  if (isAlmostEmpty) samples.delete(topic)
   else setNewest(samples, topic, { topicId: client.cluster().topics.get(topic)?.topicId, windows, untilMs }, topicsMax)
   return windows
 }
 
-/** Only fresh metadata shows that the topic has been recreated. */
+/** Returns the cached sample, even an expired one, unless fresh metadata shows that the topic has been recreated. */
 async function findValidSample(client: KafkaClient, topic: string): Promise<CachedSample | undefined> {
-  const known = getCache(client).samples.get(topic)
-  if (known === undefined) return undefined
+  const cachedSample = getCache(client).samples.get(topic)
+  if (cachedSample === undefined) return undefined
   const { topics } = await client.refresh([topic], { timeoutMs: metadataTimeoutMs })
-  return topics.get(topic)?.topicId === known.topicId ? known : undefined
+  return topics.get(topic)?.topicId === cachedSample.topicId ? cachedSample : undefined
 }
