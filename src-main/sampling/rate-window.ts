@@ -2,34 +2,41 @@
 export const gapAlwaysMs = 60_000
 const spanMinMs = 500
 
-const readTimeMs = (row: readonly number[]): number => row[0] as number
-const readCounter = (row: readonly number[], counter: number): number => row[counter + 1] ?? Number.NaN
+/** A row has the time of a sample, followed by its counters. */
+const timeIndex = 0
+const firstCounterIndex = 1
+
+const readTimeMs = (row: readonly number[]): number => row[timeIndex] as number
+const readCounter = (row: readonly number[], counter: number): number => row[firstCounterIndex + counter] ?? Number.NaN
 
 /** Measures how fast several counters grow, on average over about the last `windowMs`, or between the last two samples. */
 export class RateWindow {
   readonly #windowMs: number
-  /** Each row has the time of a sample at index 0, followed by its counters. */
+  /** One row for each sample, oldest first. */
   #rows: number[][] = []
 
   constructor(windowMs: number) {
     this.#windowMs = windowMs
   }
 
-  /** `wasQueued` is true if the sampler has served others since the previous sample. */
+  /**
+   * Adds a sample of all counters. `wasQueued` is true if the sampler was busy with other groups or topics since the previous
+   * sample. A long interval is then no gap.
+   */
   add(atMs: number, counters: readonly number[], wasQueued = false): void {
-    const stepMs = atMs - (this.#rows.at(-1)?.[0] ?? atMs)
+    const stepMs = atMs - (this.#rows.at(-1)?.[timeIndex] ?? atMs)
     // An average across a gap, such as a night's sleep, says nothing about the current rate.
     const isAfterGap = stepMs < 0 || (stepMs > gapAlwaysMs && !wasQueued)
-    const earlier = isAfterGap ? [] : this.#rows
+    const earlierRows = isAfterGap ? [] : this.#rows
     // The last row before the window is kept, so that the rows span all of it.
-    const first = earlier.findLastIndex(row => readTimeMs(row) <= atMs - this.#windowMs)
-    const newest = [atMs].concat(counters)
-    this.#rows = earlier.slice(Math.max(0, first)).concat([newest])
+    const firstKeptIndex = earlierRows.findLastIndex(row => readTimeMs(row) <= atMs - this.#windowMs)
+    const newRow = [atMs].concat(counters)
+    this.#rows = earlierRows.slice(Math.max(0, firstKeptIndex)).concat([newRow])
   }
 
   /** Forgets the earlier values of the counters from this index on. */
   restartFrom(counter: number): void {
-    for (const row of this.#rows) row.fill(Number.NaN, counter + 1)
+    for (const row of this.#rows) row.fill(Number.NaN, firstCounterIndex + counter)
   }
 
   /** Never negative. Null until two samples are at least half a second apart. */

@@ -1,3 +1,6 @@
+// Parses an Avro, JSON or Protobuf schema for the built-in schema registry, together with the schemas that it references. The
+// result has the text to store, and an identity by which duplicates are found. For example, the Avro schemas `{"type":
+// "string"}` and `"string"` have the same identity. Normalization is the option `normalize=true` of the registry's API.
 import { findAvroProblems } from '../formats/compatibility/avro/avro-compatibility.ts'
 import { readAvroSchema } from '../formats/compatibility/avro/read-avro-schema.ts'
 import type { AvroNames } from '../formats/decoders/avro/avro-schema.ts'
@@ -23,13 +26,13 @@ import { findProtoProblems } from '../formats/compatibility/protobuf/proto-compa
 import type { SchemaType } from '../contract/views/registry.ts'
 import type { ReferencedSchema } from '../formats/decoders/schemas/schema-references.ts'
 
-type Read =
+type TypedSchema =
   | { readonly type: 'AVRO'; readonly schema: AvroType }
   | { readonly type: 'JSON'; readonly schema: JsonSchema }
   | { readonly type: 'PROTOBUF'; readonly schema: ProtoSchema }
 
 /** A parsed schema. `text` is the stored form, which is the same for inputs that differ only in formatting. */
-export type ReadSchema = Read & {
+export type ReadSchema = TypedSchema & {
   readonly text: string
   /**
    * Equal for equivalent schemas, even if one references types that the other inlines. `isNormalized` also ignores the differences that
@@ -57,42 +60,59 @@ export function readSchema(
   switch (type) {
     case 'AVRO':
       return readAvro(text, references, options)
-    case 'JSON': {
-      const others = references.map(({ name, schema }) => ({ name, json: JSON.parse(schema) as unknown }))
-      const schema = readJsonSchema(JSON.parse(text), others, options.isNew)
-      const textIn = (isNormalized: boolean) =>
-        isNormalized ? writeJson(parseJson(text, formatAsDecimal), true) : formatStoredJson(text)
-      const stored = textIn(options.isNormalized === true)
-      return { type, schema, text: stored, identity: textIn, resolved: () => stored }
-    }
+    case 'JSON':
+      return readJson(text, references, options)
     case 'PROTOBUF':
       return readProtobuf(text, references, options)
   }
 }
 
-function readAvro(given: string, references: readonly ReferencedSchema[], { isNormalized, isNew }: ReadingOptions): ReadSchema {
+function readJson(inputText: string, references: readonly ReferencedSchema[], options: ReadingOptions): ReadSchema {
+  const referencedSchemas = references.map(({ name, schema }) => ({ name, json: JSON.parse(schema) as unknown }))
+  const schema = readJsonSchema(JSON.parse(inputText), referencedSchemas, options.isNew)
+  // Normalizing sorts the members of each object.
+  const format = (isNormalized: boolean) =>
+    isNormalized ? writeJson(parseJson(inputText, formatAsDecimal), isNormalized) : formatStoredJson(inputText)
+  const text = format(options.isNormalized === true)
+  return { type: 'JSON', schema, text, identity: format, resolved: () => text }
+}
+
+function readAvro(
+  inputText: string,
+  references: readonly ReferencedSchema[],
+  { isNormalized, isNew }: ReadingOptions,
+): ReadSchema {
+  // Reading a schema adds its named types to this map, so the references are read first.
   const names: AvroNames = new Map()
   for (const { schema } of references) readAvroSchema(parseJson(stripComments(schema)), names)
-  const referenced = [...names.keys()]
-  const schema = readAvroSchema(parseJson(stripComments(given)), names, isNew)
+  const referencedNames = [...names.keys()]
+  const schema = readAvroSchema(parseJson(stripComments(inputText)), names, isNew)
   return {
     type: 'AVRO',
     schema,
-    text: formatAvroSchema(schema, referenced, isNormalized),
-    identity: () => formatAvroSchema(schema, [], true),
+    text: formatAvroSchema(schema, referencedNames, isNormalized),
+    identity: () => formatAvroIdentity(schema),
     resolved: () => formatAvroSchema(schema),
   }
 }
 
-function readProtobuf(given: string, references: readonly ReferencedSchema[], options: ReadingOptions): ReadSchema {
-  const schema = readProtoSchema(decompileProto(given), references)
+/** The identity is always normalized, and has all referenced types inlined. */
+function formatAvroIdentity(schema: AvroType): string {
+  const namesLeftAsReferences: string[] = []
+  const isNormalized = true
+  return formatAvroSchema(schema, namesLeftAsReferences, isNormalized)
+}
+
+function readProtobuf(inputText: string, references: readonly ReferencedSchema[], options: ReadingOptions): ReadSchema {
+  const schema = readProtoSchema(decompileProto(inputText), references)
   const { document } = schema
   if (options.isNew === true) checkDocument(document)
-  const format = (of: ProtoDocument, isNormalized: boolean) =>
-    formatDocument(isNormalized ? normalizeDocument(of, createTypeResolver(schema)) : of)
-  // When Java serializers ask for normalization, their message indexes skip map entries. Clients that send descriptors always count them.
-  const skipsEntries = options.isNormalized === true && !isCompiledProto(given)
-  const text = format(skipsEntries ? foldAllMapEntries(document) : document, options.isNormalized === true)
+  const format = (protoDocument: ProtoDocument, isNormalized: boolean) =>
+    formatDocument(isNormalized ? normalizeDocument(protoDocument, createTypeResolver(schema)) : protoDocument)
+  // A record names its message type by an index. Java serializers that ask for normalization do not count the generated entry
+  // types of maps, so those are folded back into `map<…>` fields. Clients that send a compiled descriptor always count them.
+  const foldsMapEntries = options.isNormalized === true && !isCompiledProto(inputText)
+  const text = format(foldsMapEntries ? foldAllMapEntries(document) : document, options.isNormalized === true)
   return { type: 'PROTOBUF', schema, text, identity: isNormalized => format(document, isNormalized), resolved: () => text }
 }
 

@@ -1,3 +1,6 @@
+// Finds out whether a subject already has a schema, for lookups and so that registering it again creates no new version. Two
+// schemas are the same if they are equivalent and have the same references, metadata and rules. For example, an Avro schema
+// that differs from version 2 only in its white space finds version 2.
 import { isDeepStrictEqual } from 'node:util'
 import { findLatestVersion, settingsFor } from './find.ts'
 import { computeGuid } from './guid.ts'
@@ -16,7 +19,7 @@ import { type SchemaRequest, type ParsedSchema, parseSchemaRequest, hashIdentity
 import type { SchemaContent, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-state.ts'
 
-interface Lookup {
+interface LookupOptions {
   readonly isNormalized: boolean
   readonly withDeleted?: boolean
 }
@@ -27,79 +30,88 @@ interface Lookup {
  */
 export function lookUpSchema(
   state: RegistryView,
-  parsed: ParsedVersions,
+  parsedVersions: ParsedVersions,
   subject: string,
-  given: SchemaRequest,
-  options: Lookup,
+  request: SchemaRequest,
+  options: LookupOptions,
 ): StoredVersion | undefined {
-  const find = (request: SchemaRequest): StoredVersion | undefined => {
-    const same = findSameSchema(state, parsed, subject, parseSchemaRequest(state, subject, request, options), options)
-    const source = same === undefined ? restoreProtoSource(request.type, request.schema) : undefined
-    return source === undefined ? same : find({ ...request, schema: source })
+  const find = (candidate: SchemaRequest): StoredVersion | undefined => {
+    const sameVersion = findSameSchema(
+      state,
+      parsedVersions,
+      subject,
+      parseSchemaRequest(state, subject, candidate, options),
+      options,
+    )
+    const protoSource = sameVersion === undefined ? restoreProtoSource(candidate.type, candidate.schema) : undefined
+    return protoSource === undefined ? sameVersion : find({ ...candidate, schema: protoSource })
   }
-  const found = find(given)
+  const directMatch = find(request)
   const latest = findLatestVersion(state, subject)
-  if (found !== undefined || latest === undefined) return found
-  const filled = withDefaults(state, subject, given, latest.content)
-  return isDeepStrictEqual(filled, given) ? undefined : find(filled)
+  if (directMatch !== undefined || latest === undefined) return directMatch
+  const requestWithDefaults = withDefaults(state, subject, request, latest.content)
+  return isDeepStrictEqual(requestWithDefaults, request) ? undefined : find(requestWithDefaults)
 }
 
 /** Finds the newest version with the same schema, first by exact content, then by equivalence. */
 export function findSameSchema(
   state: RegistryView,
-  parsed: ParsedVersions,
+  parsedVersions: ParsedVersions,
   subject: string,
-  { read, content }: ParsedSchema,
-  { isNormalized, withDeleted = false }: Lookup,
+  { read: parsedSchema, content }: ParsedSchema,
+  { isNormalized, withDeleted = false }: LookupOptions,
 ): StoredVersion | undefined {
   const versions = state.versionsOf(subject).filter(it => withDeleted || !it.isDeleted)
   const guid = computeGuid(content)
-  const exact = versions.findLast(it => computeGuid(it.content) === guid)
-  if (exact !== undefined) return exact
-  const identity = hashIdentity(read.identity(isNormalized))
+  const exactMatch = versions.findLast(it => computeGuid(it.content) === guid)
+  if (exactMatch !== undefined) return exactMatch
+  const identity = hashIdentity(parsedSchema.identity(isNormalized))
   return versions.findLast(
     stored =>
       stored.content.type === content.type &&
-      parsed.identityOf(state, stored, isNormalized) === identity &&
+      parsedVersions.identityOf(state, stored, isNormalized) === identity &&
       haveSameReferences(content, stored.content) &&
       haveSameMetadata(content, stored),
   )
 }
 
 /** An Avro schema without references matches any, because serializers of generated classes inline the referenced types. */
-const haveSameReferences = (given: SchemaContent, known: SchemaContent): boolean =>
-  (given.references.length === 0 && given.type === 'AVRO') || isDeepStrictEqual(given.references, known.references)
+const haveSameReferences = (requestedContent: SchemaContent, storedContent: SchemaContent): boolean =>
+  (requestedContent.references.length === 0 && requestedContent.type === 'AVRO') ||
+  isDeepStrictEqual(requestedContent.references, storedContent.references)
 
 /** Compares metadata and rules. The version number in the metadata may be missing on one side. */
-function haveSameMetadata(given: SchemaContent, { content: known, version }: StoredVersion): boolean {
-  if (!isDeepStrictEqual(parseRuleSet(given.ruleSet), parseRuleSet(known.ruleSet))) return false
-  const givenMetadata = parseMetadata(given.metadata)
-  const knownMetadata = parseMetadata(known.metadata)
-  const givenVersion = metadataVersion(givenMetadata)
-  const knownVersion = metadataVersion(knownMetadata)
-  if ((givenVersion === undefined) === (knownVersion === undefined)) return isDeepStrictEqual(givenMetadata, knownMetadata)
-  if (givenVersion !== undefined && Number(givenVersion) !== version) return false
-  const rest = (metadata: Metadata | undefined) => withoutMetadataVersion(metadata) ?? {}
-  return isDeepStrictEqual(rest(givenMetadata), rest(knownMetadata))
+function haveSameMetadata(requestedContent: SchemaContent, { content: storedContent, version }: StoredVersion): boolean {
+  if (!isDeepStrictEqual(parseRuleSet(requestedContent.ruleSet), parseRuleSet(storedContent.ruleSet))) return false
+  const requestedMetadata = parseMetadata(requestedContent.metadata)
+  const storedMetadata = parseMetadata(storedContent.metadata)
+  const requestedVersion = metadataVersion(requestedMetadata)
+  const storedVersion = metadataVersion(storedMetadata)
+  const hasVersionOnOneSideOnly = (requestedVersion === undefined) !== (storedVersion === undefined)
+  if (!hasVersionOnOneSideOnly) return isDeepStrictEqual(requestedMetadata, storedMetadata)
+  if (requestedVersion !== undefined && Number(requestedVersion) !== version) return false
+  const withoutVersion = (metadata: Metadata | undefined) => withoutMetadataVersion(metadata) ?? {}
+  return isDeepStrictEqual(withoutVersion(requestedMetadata), withoutVersion(storedMetadata))
 }
 
 /**
  * Inherits the previous version's metadata and rules unless the schema has its own, and applies the configured defaults and overrides.
- * `next` is the number of the version being registered.
+ * `newVersion` is the number of the version being registered.
  */
 export function withDefaults(
   state: RegistryView,
   subject: string,
-  given: SchemaRequest,
+  request: SchemaRequest,
   previous: SchemaContent | undefined,
-  next?: number,
+  newVersion?: number,
 ): SchemaRequest {
   const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = settingsFor(state, subject)
-  const ownMetadata = given.metadata ?? parseMetadata(previous?.metadata)
-  const ownRules = given.ruleSet ?? parseRuleSet(previous?.ruleSet)
-  const merged = mergeMetadata(mergeMetadata(defaultMetadata, ownMetadata), overrideMetadata)
-  const recordsVersion = next !== undefined && ((given.version ?? 0) !== 0 || metadataVersion(merged) !== undefined)
-  const metadata = recordsVersion ? withMetadataVersion(merged, next) : merged
+  const ownMetadata = request.metadata ?? parseMetadata(previous?.metadata)
+  const ownRules = request.ruleSet ?? parseRuleSet(previous?.ruleSet)
+  const mergedMetadata = mergeMetadata(mergeMetadata(defaultMetadata, ownMetadata), overrideMetadata)
+  const hasExplicitVersion = (request.version ?? 0) !== 0
+  const needsVersionInMetadata = newVersion !== undefined && (hasExplicitVersion || metadataVersion(mergedMetadata) !== undefined)
+  const metadata = needsVersionInMetadata ? withMetadataVersion(mergedMetadata, newVersion) : mergedMetadata
   const ruleSet = mergeRules(mergeRules(defaultRuleSet, ownRules), overrideRuleSet)
-  return { ...given, ...(metadata === undefined ? {} : { metadata }), ...(ruleSet === undefined ? {} : { ruleSet }) }
+  return { ...request, ...(metadata === undefined ? {} : { metadata }), ...(ruleSet === undefined ? {} : { ruleSet }) }
 }

@@ -1,3 +1,5 @@
+// Reads, watches and rewrites the YAML file with the user's saved records and views. That is either the default file in the
+// data directory, or a chosen file that the user has picked instead, for example in a Git repository that a team shares.
 import { existsSync, readFileSync, realpathSync, type Stats, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { badInput, notFound, refused } from '../base/failures.ts'
@@ -22,8 +24,9 @@ export class SavedFile {
   readonly #folder: string
   readonly #settings: Pick<Settings, 'preferences' | 'change'>
   readonly #defaultPath: string
-  readonly #checks = watched(null)
-  #cached: { readonly stamp: string; readonly state: SavedFileState } | undefined
+  /** Has no value. Setting it wakes up `watch`, which then checks whether the file has changed. */
+  readonly #checkRequests = watched(null)
+  #cached: { readonly fingerprint: string; readonly state: SavedFileState } | undefined
 
   constructor(dataDirectory: string, settings: Pick<Settings, 'preferences' | 'change'>) {
     this.#folder = dataDirectory
@@ -33,13 +36,13 @@ export class SavedFile {
 
   /** Uses polling, because Git and editors replace the file, and network drives send no events. */
   async *watch(signal: AbortSignal, intervalMs = 1_000): AsyncGenerator<SavedFileState, void> {
-    const timer = setInterval(() => this.#checks.set(null), intervalMs).unref()
-    let last: SavedFileState | undefined
+    const timer = setInterval(() => this.#checkRequests.set(null), intervalMs).unref()
+    let lastState: SavedFileState | undefined
     try {
-      for await (const _check of this.#checks.read(signal)) {
+      for await (const _check of this.#checkRequests.read(signal)) {
         const state = this.load()
-        if (state === last) continue
-        last = state
+        if (state === lastState) continue
+        lastState = state
         yield state
       }
     } finally {
@@ -51,8 +54,9 @@ export class SavedFile {
   load(): SavedFileState {
     const path = this.#path
     const stats = tryStat(path)
-    const stamp = [path, stats?.ino, stats?.size, stats?.mtimeMs, stats?.ctimeMs].join()
-    if (this.#cached?.stamp !== stamp) this.#cached = { stamp, state: describeFile(path, path !== this.#defaultPath) }
+    const fingerprint = [path, stats?.ino, stats?.size, stats?.mtimeMs, stats?.ctimeMs].join()
+    if (this.#cached?.fingerprint !== fingerprint)
+      this.#cached = { fingerprint, state: describeFile(path, path !== this.#defaultPath) }
     return this.#cached.state
   }
 
@@ -60,39 +64,42 @@ export class SavedFile {
     const path = inDefaultFile ? this.#defaultPath : this.#path
     const rewrite = () => {
       const { text, lineEnd } = this.#read(path)
-      const changed = changeSaved(text, change).replaceAll('\n', lineEnd)
-      if (Buffer.byteLength(changed) > bytesMax) throw refused(`${path} would be larger than 1 MiB, which is the limit.`)
+      const changedText = changeSaved(text, change).replaceAll('\n', lineEnd)
+      if (Buffer.byteLength(changedText) > bytesMax) throw refused(`${path} would be larger than 1 MiB, which is the limit.`)
       const stats = tryStat(path)
       // Keeps a symbolic link and the permissions.
-      if (stats === undefined) replaceFileSync(path, changed)
-      else replaceFileSync(realpathSync(path), changed, { mode: stats.mode })
+      if (stats === undefined) replaceFileSync(path, changedText)
+      else replaceFileSync(realpathSync(path), changedText, { mode: stats.mode })
     }
     await writingTo(path, () => Promise.resolve(withSettingsLock(this.#folder, rewrite)))
-    this.#refresh()
+    this.#reload()
   }
 
-  /** Switches to a valid file, or to the default one for null. `create` first copies the current file there. */
-  async use(chosen: string | null, create: boolean): Promise<void> {
-    const path = chosen !== null && tryStat(chosen)?.isDirectory() ? join(chosen, 'brokerbench.yaml') : chosen
+  /**
+   * Switches to a valid file, or to the default one for null. With `create`, a missing file starts as a copy of the current one.
+   */
+  async use(chosenPath: string | null, create: boolean): Promise<void> {
+    const path = chosenPath !== null && tryStat(chosenPath)?.isDirectory() ? join(chosenPath, 'brokerbench.yaml') : chosenPath
     if (path !== null) {
       if (!/\.ya?ml$/i.test(path)) throw badInput(`${path} is not a YAML file.`, 'Its name must end in .yaml or .yml.')
       if (create && !existsSync(path)) {
         const text = this.load().problem === null ? this.#read(this.#path).text : emptySavedText
         await writingTo(path, () => Promise.resolve(writeFileSync(path, text, { flag: 'wx', flush: true })))
       }
+      // Throws if the file is missing or invalid.
       this.#read(path)
     }
     this.#settings.change({ window: { [pathKey]: path } })
-    this.#refresh()
+    this.#reload()
   }
 
   get #path(): string {
     return this.#settings.preferences().window[pathKey] ?? this.#defaultPath
   }
 
-  #refresh(): void {
+  #reload(): void {
     this.#cached = undefined
-    this.#checks.set(null)
+    this.#checkRequests.set(null)
   }
 
   #read(path: string) {

@@ -1,4 +1,8 @@
-// Reads and edits the YAML file of saved records and views. An edit keeps the comments and the other entries as they were written.
+// Reads and edits the YAML file of saved records and views. The file has a format number and up to three lists of named
+// entries: `records` to produce, `views` of a topic, and `searches`, which are views that consist only of a query. For example:
+// `{ format: 1, records: [{ name: New order, topic: orders, value: hello }], searches: [{ name: Failed, query: status:FAILED }]
+// }`
+// A part is the key or the value of a record or header. An edit keeps the comments and the other entries as they were written.
 import { isDeepStrictEqual } from 'node:util'
 import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLMap, YAMLSeq } from 'yaml'
 import { badInput, refused } from '../base/failures.ts'
@@ -12,23 +16,29 @@ import { savedNameCharsMax } from '../contract/limits.ts'
 import { isOnlyQuery, searchToView } from '../shared/fields/saved-view.ts'
 import { formatView, readView } from './saved-view-format.ts'
 
-/** A file gets a later format only when it needs it, so that earlier releases can share the others. */
+/** A file gets a higher format number only when it needs it, so that earlier releases can still read the files that do not. */
 const formatWithVersions = 2
 const formatWithViews = 3
+const oldestFormat = 1
 const newestFormat = formatWithViews
+/** The value of the YAML library's option `blockQuote` that puts multi-line text into quotes. */
+const noBlocks = false
 const entriesMax = 1_000
+const formatNumberMax = 1_000
+const partitionMax = 1_000_000
+const schemaVersionMax = 2_147_483_647
 export const emptySavedText = `# Saved records and views for Brokerbench.\nformat: 1\n`
 
 type ParsedFile = ReturnType<typeof parseYaml>
 type Part = SavedRecord['key']
 /** An entry as it is written. Fields that have their default are undefined. */
-type Written = Readonly<Record<string, unknown>>
+type WrittenEntry = Readonly<Record<string, unknown>>
 
 /** All scalars are read as text, so that neither reading nor rewriting turns `007` into `7`, or rounds a long id. */
 const parseAsText = (text: string) => parseYaml(text, 'YAML document', { schema: 'failsafe', customTags: ['null'] })
 
 /** Converts the few fields that are not text. */
-function reviveField(name: unknown, value: unknown): unknown {
+function convertScalar(name: unknown, value: unknown): unknown {
   if (typeof value !== 'string') return value
   if (['format', 'partition', 'keyVersion', 'valueVersion'].includes(String(name)) && /^\d+$/.test(value)) return Number(value)
   const isFlag = name === 'tombstone' || name === 'placeholders' || name === 'caseSensitive'
@@ -57,9 +67,9 @@ export function parseSaved(text: string): SavedEntries {
 function readLists({ document, problem, findLine }: ParsedFile): Lists {
   if (problem !== undefined) throw badInput(`line ${problem.line}: ${problem.message}`)
   try {
-    const file = new YamlFields(document.toJS({ reviver: reviveField }), [], 'The file')
+    const file = new YamlFields(document.toJS({ reviver: convertScalar }), [], 'The file')
     if (!file.has('format')) file.refuse('format', `A file of saved records and views begins with "format: 1".`)
-    const format = file.whole('format', 1, 1_000)
+    const format = file.whole('format', oldestFormat, formatNumberMax)
     if (format > newestFormat) file.refuse('format', `This file has format ${format}, which needs a newer Brokerbench.`)
     file.only(['format', 'records', 'searches', 'views'])
     if (file.has('views') && format < formatWithViews)
@@ -72,14 +82,18 @@ function readLists({ document, problem, findLine }: ParsedFile): Lists {
   }
 }
 
+/** Lists the warnings about each entry. Those about searches are reported as being about views, as which the UI shows them. */
 function listWarnings({ document, warnings, findLine }: ParsedFile, lists: Lists): SavedWarning[] {
   return (['records', 'searches', 'views'] as const).flatMap(list =>
     lists[list].flatMap(({ name }, index) => {
-      const own = warnings.filter(({ path }) => path[0] === list && path[1] === index)
+      const entryWarnings = warnings.filter(({ path }) => path[0] === list && path[1] === index)
       const queryPath = [list, index, 'query']
-      const phrase = checkPhrase(document.getIn(queryPath, true))
-      const all = phrase === undefined ? own : [...own, { line: findLine(queryPath), message: phrase }]
-      return all.map(({ line, message }) => ({
+      // The node is needed instead of its value, because only the node tells how the query was quoted.
+      const keepsNode = true
+      const phraseWarning = findPhraseWarning(document.getIn(queryPath, keepsNode))
+      const allWarnings =
+        phraseWarning === undefined ? entryWarnings : [...entryWarnings, { line: findLine(queryPath), message: phraseWarning }]
+      return allWarnings.map(({ line, message }) => ({
         list: list === 'records' ? list : 'views',
         name,
         message: `line ${line}: ${message}`,
@@ -88,8 +102,8 @@ function listWarnings({ document, warnings, findLine }: ParsedFile, lists: Lists
   )
 }
 
-/** Warns of a query in double quotes. Plain words need no quotes in YAML, so they were probably meant to make a phrase. */
-function checkPhrase(query: unknown): string | undefined {
+/** Warns of `query: "disk full"`. Plain words need no quotes in YAML, so the quotes were probably meant to make a phrase. */
+function findPhraseWarning(query: unknown): string | undefined {
   if (!isScalar<string>(query) || query.type !== 'QUOTE_DOUBLE') return undefined
   const isSeveralWords = /^[\p{L}\p{N}]+( [\p{L}\p{N}]+)+$/u.test(query.value)
   const hasOperator = /\b(?:AND|OR|NOT)\b/.test(query.value)
@@ -97,16 +111,17 @@ function checkPhrase(query: unknown): string | undefined {
   return `YAML drops these quotes, so the words may occur anywhere. For a phrase, write '"${query.value}"'. Otherwise, remove the quotes.`
 }
 
+/** Reads one list of the file, and checks that its names are unique. `entryLabel` names an entry in error messages. */
 function readList<Entry>(
   file: YamlFields,
   list: string,
-  what: string,
+  entryLabel: string,
   read: (entry: YamlFields, name: string) => Entry,
-  others: readonly SavedView[] = [],
+  entriesWithReservedNames: readonly SavedView[] = [],
 ): Entry[] {
-  const names = new Set(others.map(({ name }) => name))
+  const names = new Set(entriesWithReservedNames.map(({ name }) => name))
   return file.list(list, entriesMax).map((item, index) => {
-    const entry = new YamlFields(item, [list, index], what)
+    const entry = new YamlFields(item, [list, index], entryLabel)
     const name = entry.text('name').trim()
     if (name === '' || name.length > savedNameCharsMax) entry.refuse('name', `A name has 1 to ${savedNameCharsMax} characters.`)
     if (names.has(name)) entry.refuse('name', `The name "${name}" is already in use.`)
@@ -122,8 +137,9 @@ function readRecord(entry: YamlFields, name: string): SavedRecord {
   entry.only(['name', 'topic', ...partFields('key'), 'headers', ...partFields('value'), 'tombstone', ...deliveryFields])
   const topic = entry.text('topic')
   if (!topicName.safeParse(topic).success) entry.refuse('topic', 'A topic name has 1 to 249 letters, digits, ".", "_" and "-".')
-  // A forgotten value must not delete a key.
-  if (entry.has('value') === entry.flag('tombstone')) entry.refuse('value', 'A record needs either "value" or "tombstone: true".')
+  // A tombstone must be explicit, so that a forgotten value does not delete a key.
+  const hasEitherValueOrTombstone = entry.has('value') !== entry.flag('tombstone')
+  if (!hasEitherValueOrTombstone) entry.refuse('value', 'A record needs either "value" or "tombstone: true".')
   const acks = entry.word('acks', ['all', '1', '0'], 'all')
   return {
     name,
@@ -134,7 +150,7 @@ function readRecord(entry: YamlFields, name: string): SavedRecord {
       const header = new YamlFields(item, [...entry.path, 'headers', index], 'A header').only(['name', ...partFields('value')])
       return { name: header.text('name'), value: readPart(header, 'value') }
     }),
-    partition: entry.has('partition') ? entry.whole('partition', 0, 1_000_000) : null,
+    partition: entry.has('partition') ? entry.whole('partition', 0, partitionMax) : null,
     acks: acks === 'all' ? acks : (Number(acks) as 0 | 1),
     compression: entry.word('compression', produceOne.shape.compression.unwrap().options, 'none'),
     fillPlaceholders: !entry.has('placeholders') || entry.flag('placeholders'),
@@ -145,13 +161,14 @@ function readPart(entry: YamlFields, part: 'key' | 'value'): Part {
   if (!entry.has(part)) return null
   const text = entry.text(part)
   const encoding = entry.word(`${part}Encoding`, partEncodings, 'text')
-  const schema = `${part}Schema`
+  const schemaField = `${part}Schema`
   const message = entry.has(`${part}Message`) ? { message: { name: entry.text(`${part}Message`) } } : {}
-  const version = entry.has(`${part}Version`) ? { version: entry.whole(`${part}Version`, 1, 2_147_483_647) } : {}
-  if (encoding === 'registry') return { encoding, text, subject: entry.text(schema), ...version, ...message }
-  if (encoding === 'schema') return { encoding, text, schema: `schema:${entry.text(schema)}` }
-  if (encoding === 'custom') return { encoding, text, decoder: entry.text(schema) }
-  if (entry.has(schema)) entry.refuse(schema, `"${schema}" needs "${part}Encoding" to be registry, schema or custom.`)
+  const version = entry.has(`${part}Version`) ? { version: entry.whole(`${part}Version`, 1, schemaVersionMax) } : {}
+  if (encoding === 'registry') return { encoding, text, subject: entry.text(schemaField), ...version, ...message }
+  if (encoding === 'schema') return { encoding, text, schema: `schema:${entry.text(schemaField)}` }
+  if (encoding === 'custom') return { encoding, text, decoder: entry.text(schemaField) }
+  if (entry.has(schemaField))
+    entry.refuse(schemaField, `"${schemaField}" needs "${part}Encoding" to be registry, schema or custom.`)
   return { encoding, text }
 }
 
@@ -163,7 +180,7 @@ function readSearch(entry: YamlFields, name: string): SavedView {
 
 const omitDefault = <T>(value: T, defaultValue: T): T | undefined => (value === defaultValue ? undefined : value)
 
-const formatPart = (name: 'key' | 'value', part: Part): Written => ({
+const formatPart = (name: 'key' | 'value', part: Part): WrittenEntry => ({
   [`${name}Encoding`]: omitDefault(part?.encoding, 'text'),
   [`${name}Schema`]: part?.subject ?? part?.decoder ?? part?.schema?.slice('schema:'.length),
   [`${name}Version`]: part?.version?.toString(),
@@ -171,7 +188,7 @@ const formatPart = (name: 'key' | 'value', part: Part): Written => ({
   [name]: part?.text,
 })
 
-function formatRecord(entry: SavedRecord): Written {
+function formatRecord(entry: SavedRecord): WrittenEntry {
   const headers = entry.headers.map(({ name, value }) => ({ name, ...formatPart('value', value) }))
   return {
     name: entry.name,
@@ -187,6 +204,7 @@ function formatRecord(entry: SavedRecord): Written {
   }
 }
 
+/** `before` is null to add an entry, and `after` is null to delete one. */
 interface Change<List extends keyof Lists, Entry> {
   readonly list: List
   readonly before: Entry | null
@@ -205,16 +223,17 @@ export function changeSaved(text: string, { list, before, after }: SavedChange):
 function changeView(text: string, before: SavedView | null, after: SavedView | null): string {
   if (after !== null) assertReadable(after)
   const isSearch = readLists(parseAsText(text)).searches.some(({ name }) => name === before?.name)
-  const from = isSearch ? 'searches' : 'views'
-  const to = after !== null && isOnlyQuery(after) ? 'searches' : 'views'
-  if (before === null) return changeEntry(text, to, null, after && formatView(after))
+  const currentList = isSearch ? 'searches' : 'views'
+  const targetList = after !== null && isOnlyQuery(after) ? 'searches' : 'views'
+  if (before === null) return changeEntry(text, targetList, null, after && formatView(after))
   // A search that has become more than a query moves to the views. Any other entry stays in its list.
-  const moves = after !== null && isSearch && to !== from
-  if (!moves) return changeEntry(text, from, formatView(before), after && formatView(after))
-  const withoutSearch = changeEntry(text, from, formatView(before), null)
-  return changeEntry(withoutSearch, to, null, formatView(after))
+  const movesToViews = after !== null && isSearch && targetList !== currentList
+  if (!movesToViews) return changeEntry(text, currentList, formatView(before), after && formatView(after))
+  const withoutSearch = changeEntry(text, currentList, formatView(before), null)
+  return changeEntry(withoutSearch, targetList, null, formatView(after))
 }
 
+/** Rejects a view that would make the file invalid. */
 function assertReadable(view: SavedView): void {
   try {
     readView(new YamlFields({ ...formatView(view), caseSensitive: view.caseSensitive }, [], 'A view'), view.name)
@@ -223,46 +242,60 @@ function assertReadable(view: SavedView): void {
   }
 }
 
-type WrittenLists = Readonly<Record<keyof Lists, readonly Written[]>>
+type WrittenLists = Readonly<Record<keyof Lists, readonly WrittenEntry[]>>
 
-function changeEntry(text: string, list: keyof Lists, before: Written | null, after: Written | null): string {
+function changeEntry(text: string, list: keyof Lists, before: WrittenEntry | null, after: WrittenEntry | null): string {
   const parsed = parseAsText(text)
   const lists = formatAll(readLists(parsed))
   const entries = lists[list]
   const addsNothing = after === null || entries.some(entry => isDeepStrictEqual(entry, after))
   if (before === null && addsNothing) return text
-  const index = before === null ? entries.length : entries.findIndex(entry => isDeepStrictEqual(entry, before))
-  if (index < 0)
-    throw refused(
-      `"${String(before?.['name'])}" has changed in the file since it was loaded.`,
-      'Load it again, or use another name.',
-    )
-  // Searches and views share their names.
-  const namedEntries = list === 'records' ? entries : [...lists.searches, ...lists.views]
-  const others = namedEntries.filter(entry => entry !== entries[index])
-  if (others.some(entry => entry['name'] === after?.['name']))
-    throw refused(`The name "${String(after?.['name'])}" is already in use.`)
+  const index = before === null ? entries.length : findUnchangedEntry(entries, before)
+  assertNameIsFree(lists, list, entries[index], after)
   if (index >= entriesMax) throw refused(`The file already has ${entriesMax} ${list}, which is the limit.`, 'Delete one first.')
-  const expected = { ...lists, [list]: entries.toSpliced(index, 1, ...(after === null ? [] : [after])) }
+
+  const expectedLists = { ...lists, [list]: entries.toSpliced(index, 1, ...(after === null ? [] : [after])) }
   const { document } = parsed
   editList(document, list, index, before, after)
-  updateFormat(document, list, expected)
-  // Text with unusual white space may not survive as a block. With anchors, one edit can also change other entries.
-  for (const blockQuote of ['literal', false] as const) {
-    const result = printIfEqual(document, blockQuote, expected)
-    if (result !== undefined) return result
-  }
+  updateFormat(document, list, expectedLists)
+  return printVerified(document, expectedLists)
+}
+
+/** Returns the index of the entry. Throws REFUSED if somebody else has changed or deleted it. */
+function findUnchangedEntry(entries: readonly WrittenEntry[], wanted: WrittenEntry): number {
+  const index = entries.findIndex(entry => isDeepStrictEqual(entry, wanted))
+  if (index >= 0) return index
+  throw refused(`"${String(wanted['name'])}" has changed in the file since it was loaded.`, 'Load it again, or use another name.')
+}
+
+function assertNameIsFree(
+  lists: WrittenLists,
+  list: keyof Lists,
+  replacedEntry: WrittenEntry | undefined,
+  newEntry: WrittenEntry | null,
+): void {
+  // A search and a view must not have the same name.
+  const namedEntries = list === 'records' ? lists.records : [...lists.searches, ...lists.views]
+  const isTaken = namedEntries.some(entry => entry !== replacedEntry && entry['name'] === newEntry?.['name'])
+  if (isTaken) throw refused(`The name "${String(newEntry?.['name'])}" is already in use.`)
+}
+
+/** Prints the document, and checks that the text has the expected entries. With YAML anchors, one edit can also change other entries. */
+function printVerified(document: Document, expectedLists: WrittenLists): string {
+  // Multi-line text is preferably written as a literal block (`|`). Unusual white space may not survive that, and then needs quotes.
+  const text = printIfEntriesMatch(document, 'literal', expectedLists) ?? printIfEntriesMatch(document, noBlocks, expectedLists)
+  if (text !== undefined) return text
   throw refused('This change would affect other entries, probably through a YAML anchor.', 'Edit the file by hand.')
 }
 
 /** Raises the format if the entries need it. Deleting the last view lowers it again, so that earlier releases can read the file. */
-function updateFormat(document: Document, changed: keyof Lists, { records, views }: WrittenLists): void {
+function updateFormat(document: Document, changedList: keyof Lists, { records, views }: WrittenLists): void {
   const hasVersions = records.some(record => (record['keyVersion'] ?? record['valueVersion']) !== undefined)
-  const neededByRecords = hasVersions ? formatWithVersions : 1
-  const needed = views.length > 0 ? formatWithViews : neededByRecords
-  const isLastViewGone = changed === 'views' && views.length === 0
+  const neededByRecords = hasVersions ? formatWithVersions : oldestFormat
+  const neededFormat = views.length > 0 ? formatWithViews : neededByRecords
+  const isLastViewGone = changedList === 'views' && views.length === 0
   if (isLastViewGone) document.delete('views')
-  if (isLastViewGone || needed > Number(document.get('format'))) document.set('format', String(needed))
+  if (isLastViewGone || neededFormat > Number(document.get('format'))) document.set('format', String(neededFormat))
 }
 
 const formatAll = ({ records, searches, views }: Lists): WrittenLists => ({
@@ -271,16 +304,23 @@ const formatAll = ({ records, searches, views }: Lists): WrittenLists => ({
   views: views.map(formatView),
 })
 
-function printIfEqual(document: Document, blockQuote: 'literal' | false, expected: WrittenLists): string | undefined {
+function printIfEntriesMatch(document: Document, blockQuote: 'literal' | false, expectedLists: WrittenLists): string | undefined {
   try {
     const text = document.toString({ lineWidth: 0, blockQuote, flowCollectionPadding: false, doubleQuotedAsJSON: true })
-    return isDeepStrictEqual(formatAll(readLists(parseAsText(text))), expected) ? text : undefined
+    return isDeepStrictEqual(formatAll(readLists(parseAsText(text))), expectedLists) ? text : undefined
   } catch {
     return undefined
   }
 }
 
-function editList(document: Document, list: string, index: number, before: Written | null, after: Written | null): void {
+/** Adds, changes or deletes the entry at `index`, in place. */
+function editList(
+  document: Document,
+  list: string,
+  index: number,
+  before: WrittenEntry | null,
+  after: WrittenEntry | null,
+): void {
   if (!isSeq(document.get(list))) document.set(list, new YAMLSeq())
   const entries = document.get(list) as YAMLSeq
   // An empty list is written as `[]`, which must not put its first entry on one line.
@@ -303,7 +343,7 @@ function createNode(document: Document, value: unknown): Node {
 }
 
 /** Touches only the fields that differ, so that the others keep their comments and quotes. */
-function editFields(document: Document, node: YAMLMap, before: Written, after: Written): void {
+function editFields(document: Document, node: YAMLMap, before: WrittenEntry, after: WrittenEntry): void {
   for (const [name, value] of Object.entries(after)) {
     if (isDeepStrictEqual(value, before[name])) continue
     if (value === undefined) node.delete(name)

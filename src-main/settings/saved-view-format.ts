@@ -1,4 +1,5 @@
-// Converts between a view and its entry in the saved file, where every scalar is text.
+// Converts between a saved view of a topic and its entry in the YAML file, where every scalar is text. For example: `{ name:
+// Large orders, topic: orders, from: -1h, query: total>100, columns: [timestamp, total], order: total desc }`.
 import type { z } from 'zod'
 import { FieldError, type YamlFields } from '../base/yaml/yaml-fields.ts'
 import { topicName } from '../contract/calls/common.ts'
@@ -10,15 +11,21 @@ import { columnsMax } from '../shared/fields/column-path.ts'
 import { builtInColumnNames, findColumnSource } from '../shared/fields/view-columns.ts'
 
 const viewFields = Object.keys(savedView.shape)
-/** Relative times such as `-30d` are only validated here, so any present time will do that keeps them after 1970. */
+const listItemsMax = 10_000
+/** An error message quotes at most this much of an invalid value. */
+const quotedCharsMax = 60
+/**
+ * Relative times such as `-30d` are only validated here, so the current time does not matter, as long as they stay after 1970.
+ */
 const anyMoment = { timeZone: 'UTC', nowMs: Date.UTC(2030, 0) }
 
 export function readView(entry: YamlFields, name: string): SavedView {
   entry.only(viewFields)
   const readText = (field: string) => (entry.has(field) ? entry.text(field) : null)
   const range = { from: readText('from'), until: readText('until'), offset: readText('offset') }
-  const resolved = resolveViewRange(range, anyMoment)
-  if ('problem' in resolved) entry.refuse(resolved.field, `"${resolved.field}" is invalid: ${resolved.problem}`)
+  const resolvedRange = resolveViewRange(range, anyMoment)
+  if ('problem' in resolvedRange)
+    entry.refuse(resolvedRange.field, `"${resolvedRange.field}" is invalid: ${resolvedRange.problem}`)
   // Without this check, a query that YAML has taken for null would select every record.
   if (entry.values['query'] === null) entry.refuse('query', '"query" is empty. Quote its text, or remove the line.')
   const query = entry.text('query', '')
@@ -41,7 +48,8 @@ export function readView(entry: YamlFields, name: string): SavedView {
     keyDecoder: readDecoder('keyDecoder'),
     valueDecoder: readDecoder('valueDecoder'),
   }
-  // A view beyond the contract's limits could be opened, but not renamed or deleted.
+  // The UI could open a view that exceeds the limits of `savedView`, but its calls to rename or delete the view would be
+  // rejected.
   const [issue] = savedView.safeParse(view).error?.issues ?? []
   if (issue === undefined) return view
   const field = String(issue.path[0])
@@ -51,18 +59,20 @@ export function readView(entry: YamlFields, name: string): SavedView {
 /** Also accepts Kafka's own spelling with an underscore, as in `read_committed`. */
 function readIsolation(entry: YamlFields): SavedView['isolation'] {
   const levels = savedView.shape.isolation.unwrap().options
-  const written = entry.text('isolation', '').replace('_', '-')
-  return levels.find(level => level === written) ?? entry.word('isolation', levels, 'read-committed')
+  const levelText = entry.text('isolation', '').replace('_', '-')
+  return levels.find(level => level === levelText) ?? entry.word('isolation', levels, 'read-committed')
 }
 
 function readValid<Value>(entry: YamlFields, field: string, schema: z.ZodType<Value>, expected: string): Value {
   const text = entry.text(field)
-  return schema.safeParse(text).data ?? entry.refuse(field, `"${field}" must be ${expected}, not "${text.slice(0, 60)}".`)
+  return (
+    schema.safeParse(text).data ?? entry.refuse(field, `"${field}" must be ${expected}, not "${text.slice(0, quotedCharsMax)}".`)
+  )
 }
 
 /** Returns null for a missing or empty list. */
 function readItems(entry: YamlFields, field: string, isValid: (item: string) => boolean, expected: string): string[] | null {
-  const items = entry.list(field, 10_000).map((item, index) => {
+  const items = entry.list(field, listItemsMax).map((item, index) => {
     if (typeof item === 'string' && isValid(item)) return item
     throw new FieldError([...entry.path, field, index], `"${field}" must list ${expected}, not ${JSON.stringify(item)}.`)
   })
@@ -77,8 +87,8 @@ function readPartitions(entry: YamlFields): number[] | null {
 function readColumns(entry: YamlFields): string[] | null {
   const isColumn = (item: string) => findColumnSource(item) !== undefined
   const columns = readItems(entry, 'columns', isColumn, 'fields, such as [timestamp, key, customer.city]')
-  const fields = columns?.filter(column => !builtInColumnNames.some(builtIn => builtIn === column)) ?? []
-  if (fields.length > columnsMax) entry.refuse('columns', `A view has at most ${columnsMax} columns for fields.`)
+  const fieldColumns = columns?.filter(column => !builtInColumnNames.some(builtIn => builtIn === column)) ?? []
+  if (fieldColumns.length > columnsMax) entry.refuse('columns', `A view has at most ${columnsMax} columns for fields.`)
   return columns
 }
 

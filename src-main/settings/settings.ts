@@ -1,3 +1,7 @@
+// The settings of the app: preferences, saved connections, and the addresses of Kafka Connect and AWS Glue. Several running
+// instances may share the files. `window` is the UI's own state, as keys and text values. Its keys `tabs` and `tabs:N` hold the
+// open tabs, and are stored in a separate file, by `program`: a key for what an instance shows, such as 'cluster' for the local
+// cluster.
 import { readFileSync, unwatchFile, watchFile } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { connectSettings } from '../contract/calls/connect.ts'
@@ -46,10 +50,7 @@ export interface Settings {
   follow(onChange: () => void, everyMs?: number): () => void
 }
 
-/**
- * `onProblem` is called if the settings file is invalid or cannot be written; the app then continues without it. Several instances may
- * share the settings. `program` identifies this one by what it shows, and selects its open tabs.
- */
+/** `onProblem` is called if the settings file is invalid or cannot be written. The app then continues without it. */
 export function openSettings(
   path: string,
   onProblem: (problem: string) => void,
@@ -64,24 +65,32 @@ export function openSettings(
     onUnsaved: error => onProblem(`settings could not be saved: ${error.message}`),
   })
   restoreRenamedSettings(path, settings, onProblem)
+  // A change without any effect still rewrites the file, which adds the missing fields.
   if (lacksFields(path)) settings.change(current => current)
   const tabs = openTabs(join(dirname(path), 'tabs.json'), program, onProblem)
   const preferences = (): Preferences => {
     const { theme, density, timeZone, window, schemaFolder, registryPort } = settings.value
     // Older releases keep the tabs of the local cluster among the settings.
-    const { tabs: oldTabs, ...others } = window
-    const inherited = program === localProgram && oldTabs !== undefined ? { tabs: oldTabs } : {}
-    return { theme, density, timeZone, window: { ...others, ...inherited, ...tabs.read() }, schemaFolder, registryPort }
+    const { tabs: oldTabs, ...windowWithoutTabs } = window
+    const legacyTabs = program === localProgram && oldTabs !== undefined ? { tabs: oldTabs } : {}
+    return {
+      theme,
+      density,
+      timeZone,
+      window: { ...windowWithoutTabs, ...legacyTabs, ...tabs.read() },
+      schemaFolder,
+      registryPort,
+    }
   }
   return {
     preferences,
     change({ window = {}, ...patch }) {
       const entries = Object.entries(window)
-      const own = entries.filter(([key]) => isTabsKey(key))
-      const shared = entries.filter(([key]) => !isTabsKey(key))
-      if (own.length > 0) tabs.write(Object.fromEntries(own))
-      if (shared.length > 0 || Object.keys(patch).length > 0)
-        settings.change(before => applyPatch(before, { ...patch, window: Object.fromEntries(shared) }))
+      const tabEntries = entries.filter(([key]) => isTabsKey(key))
+      const otherEntries = entries.filter(([key]) => !isTabsKey(key))
+      if (tabEntries.length > 0) tabs.write(Object.fromEntries(tabEntries))
+      if (otherEntries.length > 0 || Object.keys(patch).length > 0)
+        settings.change(before => applyPatch(before, { ...patch, window: Object.fromEntries(otherEntries) }))
       return preferences()
     },
     connectAddresses: openServiceAddresses(
@@ -107,6 +116,7 @@ export function openSettings(
 function watchSettings(path: string, interval: number, onChange: () => void): () => void {
   const onPoll = () => {
     try {
+      // Throws if the content is invalid.
       savedProfiles(readFileSync(path, 'utf8'))
     } catch {
       return
@@ -123,20 +133,22 @@ function restoreRenamedSettings(
   settings: SharedValue<SettingsContent>,
   onProblem: (problem: string) => void,
 ): void {
-  const before = settings.value.profiles.length
-  if (mergeRenamedSettings(path, settings.value) === undefined) return
+  const profileCountBefore = settings.value.profiles.length
+  const hasRenamedSettings = mergeRenamedSettings(path, settings.value) !== undefined
+  if (!hasRenamedSettings) return
   settings.change(current => mergeRenamedSettings(path, current) ?? current)
   try {
     markRestored(path)
   } catch {
     // Another instance has just done the same, or the folder is read-only.
   }
-  const count = settings.value.profiles.length - before
+  const restoredCount = settings.value.profiles.length - profileCountBefore
   onProblem(
-    `an older version of Brokerbench had set settings aside that it could not read. They are back, with ${count} ${count === 1 ? 'connection' : 'connections'}`,
+    `an older version of Brokerbench had set settings aside that it could not read. They are back, with ${restoredCount} ${restoredCount === 1 ? 'connection' : 'connections'}`,
   )
 }
 
+/** In the patch, undefined keeps a setting, and null removes a key from `window`. */
 function applyPatch(current: SettingsContent, patch: PreferencesPatch): SettingsContent {
   const window = { ...current.window }
   for (const [key, value] of Object.entries(patch.window ?? {})) {
@@ -161,7 +173,7 @@ function applyPatch(current: SettingsContent, patch: PreferencesPatch): Settings
   }
 }
 
-const programsMax = 50
+const programsWithTabsMax = 50
 
 const tabsFile = z.object({
   version: z.literal(1),
@@ -182,20 +194,22 @@ const isTabsKey = (key: string): boolean => /^tabs(:\d{1,3})?$/.test(key)
  * be blank in the others. Only the 50 most recently used are kept.
  */
 function openTabs(path: string, program: string, onProblem: (problem: string) => void): OpenTabs {
-  const shared = sharedValue({
+  const storedTabs = sharedValue({
     folder: dirname(path),
     read: () => readJsonFile(path, tabsFile, { version: 1, programs: {} }, onProblem),
     write: value => writeJsonFile(path, value),
     onUnsaved: error => onProblem(`open tabs could not be saved: ${error.message}`),
   })
   return {
-    read: () => shared.value.programs[program] ?? {},
+    read: () => storedTabs.value.programs[program] ?? {},
     write(tabs) {
-      shared.change(before => {
-        const { [program]: ownTabs, ...others } = before.programs
-        const next = Object.entries({ ...ownTabs, ...tabs }).filter((entry): entry is [string, string] => entry[1] !== null)
+      storedTabs.change(before => {
+        const { [program]: ownTabs, ...otherPrograms } = before.programs
+        const mergedTabs = Object.entries({ ...ownTabs, ...tabs }).filter((entry): entry is [string, string] => entry[1] !== null)
         // This instance moves to the end, so that the least recently used ones are dropped.
-        const programs = [...Object.entries(others), [program, Object.fromEntries(next)] as const].slice(-programsMax)
+        const programs = [...Object.entries(otherPrograms), [program, Object.fromEntries(mergedTabs)] as const].slice(
+          -programsWithTabsMax,
+        )
         return { version: 1, programs: Object.fromEntries(programs) }
       })
     },

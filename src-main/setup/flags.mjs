@@ -1,5 +1,8 @@
-// The flags of the commands that have their own entry point, and the layout of `--help`. The parsers and the help both read these tables,
-// so they cannot disagree. Plain JavaScript, because `npm start -- --help` must work before anything is installed.
+// The flags of the commands that have their own entry point, and the layout of `--help`. The parsers and the help both read
+// these tables, so they cannot disagree. Plain JavaScript, because `npm start -- --help` must work before anything is
+// installed.
+// A flag has its `help`, and optionally a placeholder for its `value`, a short `letter`, and the `group` under which it is
+// listed. For example, `connection: { letter: 'c', value: 'NAME' }` is shown as `-c, --connection NAME`.
 
 /** Lists the flags under their own heading in the help. */
 const inGroup = (group, flags) => Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, { ...flag, group }]))
@@ -13,8 +16,8 @@ const clusterFlags = {
   'registry-port': { value: 'P', help: 'start a schema registry on this port' },
   override: { value: 'name=value', help: 'set a server property on every broker; can be repeated' },
 }
-const data = { value: 'DIR', help: 'where the cluster, the connections and the settings are stored' }
-const open = { value: 'TARGET', help: 'show another cluster (HOST:PORT) or a log directory, and start no brokers' }
+const dataFlag = { value: 'DIR', help: 'where the cluster, the connections and the settings are stored' }
+const openFlag = { value: 'TARGET', help: 'show another cluster (HOST:PORT) or a log directory, and start no brokers' }
 
 const serverFlags = {
   ephemeral: { help: 'use a temporary directory, and stop when the parent process exits' },
@@ -37,7 +40,7 @@ const testFlags = {
     help: 'with --ephemeral: secure the cluster with SCRAM-SHA-512 (default), SCRAM-SHA-256 or PLAIN',
   },
 }
-const noUi = { help: 'start the cluster without the workbench' }
+const noUiFlag = { help: 'start the cluster without the workbench' }
 
 const nodeFlags = {
   config: { value: 'FILE', help: 'the server.properties of the node' },
@@ -51,19 +54,20 @@ export const ownCommands = {
     examples: ['serve', 'serve --brokers 1 --registry --data ./kafka', 'serve --ephemeral --topic orders:3 --ready-json'],
     flags: {
       ...inGroup('the cluster', clusterFlags),
-      data,
+      data: dataFlag,
       ...serverFlags,
       ...inGroup('a cluster for tests', testFlags),
-      'no-ui': noUi,
-      open,
+      'no-ui': noUiFlag,
+      open: openFlag,
     },
   },
   open: {
     usage: 'open DIR | HOST:PORT | BUNDLE',
     summary: 'open the workbench on a log directory, a cluster or a bundle',
     examples: ['open kafka:9092', 'open /var/lib/kafka', 'open bug.bundle'],
-    flags: { data, ...serverFlags },
-    unused: { ...clusterFlags, 'no-ui': noUi, open },
+    flags: { data: dataFlag, ...serverFlags },
+    // These flags of `serve` are accepted, but only have an effect if a bundle is opened, because otherwise no cluster starts.
+    unused: { ...clusterFlags, 'no-ui': noUiFlag, open: openFlag },
   },
   proxy: {
     usage: 'proxy',
@@ -155,8 +159,8 @@ export const windowCommand = {
   flags: {
     ...clusterFlags,
     registry: { help: 'start a schema registry, which the window does anyway' },
-    data,
-    open,
+    data: dataFlag,
+    open: openFlag,
     connection: { value: 'ID', help: 'show this saved connection first' },
   },
 }
@@ -172,11 +176,16 @@ export const startScriptFlags = {
 export const startCommand = {
   usage: '--',
   examples: ['-- --brokers 1', '-- --browser'],
-  summary: `open the window on a running cluster. No window opens with ${dashed(serverOnlyFlags)}`,
+  summary: `open the window on a running cluster. No window opens with ${formatFlagList(serverOnlyFlags)}`,
   flags: { ...startScriptFlags, ...ownCommands.serve.flags, connection: windowCommand.flags.connection },
 }
 
 const defaultColumns = 100
+const indentWidth = 2
+/** The space between a name and its description. */
+const gapWidth = 2
+const nameWidthMax = 34
+const descriptionWidthMin = 30
 
 /** Each section is a title with a text, or with rows of a name and its description. Empty sections are left out. */
 export function formatSections(sections, columns = defaultColumns) {
@@ -203,11 +212,13 @@ export function commandHelp(
 ) {
   const groups = new Set([undefined, ...Object.values(flags).map(flag => flag.group)])
   const listGroup = group => flagRows(Object.fromEntries(Object.entries(flags).filter(([, flag]) => flag.group === group)))
-  const bundleFlags = dashed(Object.keys(unused).filter(name => name !== 'open'))
+  const bundleFlags = formatFlagList(Object.keys(unused).filter(name => name !== 'open'))
+  // The options go before a ` -- ` if the usage has one, and otherwise at its end.
+  const usageWithOptions = usage.replace(/(?= -- )|$/, ' [OPTION]…')
   const sections = [
-    // As rows, because a wrapped example could not be pasted into a shell.
+    // The examples are rows without a description, so that they are not wrapped and can be pasted into a shell.
     ['examples', examples.map(example => [`${program} ${example}`, ''])],
-    ['usage', [[`${program} ${usage.replace(/(?= -- )|$/, ' [OPTION]…')}`, '']]],
+    ['usage', [[`${program} ${usageWithOptions}`, '']]],
     ['actions', Object.entries(actions)],
     ...[...groups].map(group => [group ?? 'options', listGroup(group)]),
     ['options of serve that apply only to a bundle, since otherwise no cluster starts', bundleFlags],
@@ -216,17 +227,17 @@ export function commandHelp(
   return `${wrap(sentence, columns).join('\n')}\n\n${formatSections(sections, columns)}`
 }
 
-const indent = (text, columns) => `  ${wrap(text, columns - 2).join('\n  ')}\n`
+const indent = (text, columns) => `  ${wrap(text, columns - indentWidth).join('\n  ')}\n`
 
 /** Descriptions are aligned to the right of the names. After a long name, the description starts on the next line. */
 function formatRows(rows, columns) {
-  const width = Math.min(34, Math.max(...rows.map(([name]) => name.length)) + 2)
-  const align = part => `${' '.repeat(width)}${part}`
+  const nameWidth = Math.min(nameWidthMax, Math.max(...rows.map(([name]) => name.length)) + gapWidth)
+  const align = part => `${' '.repeat(nameWidth)}${part}`
   const lines = rows.flatMap(([name, text]) => {
-    const parts = text === '' ? [] : wrap(text, Math.max(30, columns - width - 2))
-    const isLongName = name.length > width - 2
+    const parts = text === '' ? [] : wrap(text, Math.max(descriptionWidthMin, columns - nameWidth - indentWidth))
+    const isLongName = name.length > nameWidth - gapWidth
     if (isLongName) return [name, ...parts.map(align)]
-    return [`${name.padEnd(width)}${parts[0] ?? ''}`, ...parts.slice(1).map(align)]
+    return [`${name.padEnd(nameWidth)}${parts[0] ?? ''}`, ...parts.slice(1).map(align)]
   })
   return lines.map(line => `${`  ${line}`.trimEnd()}\n`).join('')
 }
@@ -241,6 +252,6 @@ function wrap(text, width) {
   return lines
 }
 
-function dashed(names) {
+function formatFlagList(names) {
   return names.map(name => `--${name}`).join(', ')
 }

@@ -1,6 +1,7 @@
-// Installs dependencies and builds, if necessary. Uses only Node, because nothing is installed yet. Each step writes a stamp file, so that
-// the next start notices within milliseconds that there is nothing to do. Stamps are written only under a lock, so of any number of parallel
-// starts one does the work and the others wait for it.
+// Installs dependencies and builds, if necessary. Uses only Node, because nothing is installed yet.
+// Each step writes a stamp: a file with the hash of its inputs, such as `out/.build-stamp` for the sources. If the hash still
+// matches, the next start skips the step. Stamps are only written under a lock, so if several starts run in parallel, one does
+// the work and the others wait for it.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs'
@@ -15,6 +16,7 @@ export const projectFolder = dirname(dirname(dirname(fileURLToPath(import.meta.u
 export const isCheckout = existsSync(join(projectFolder, 'electron.config.ts'))
 
 const nodeVersionMin = { major: 20, minor: 19 }
+const stderrDescriptor = 2
 const dependencyStamp = join(projectFolder, 'node_modules', '.brokerbench-dependencies')
 const buildStamp = join(projectFolder, 'out', '.build-stamp')
 const manualStamp = join(projectFolder, 'out', '.manual-stamp')
@@ -30,6 +32,7 @@ const buildInputs = [
   'package-lock.json',
 ]
 const manualInputs = ['docs', 'README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'packaging/manual']
+/** The sources of the CLI commands, which `areCommandsBuilt` checks. */
 const commandInputs = ['src-main/cli', 'src-main/setup', 'broker-core/client', 'package-lock.json']
 
 /** Exits with an error message if this version of Node is too old. */
@@ -57,10 +60,10 @@ export function fail(message) {
  */
 export function ensureDependencies(say) {
   if (!isCheckout) return
-  const expected = createHash('sha256')
+  const lockFileHash = createHash('sha256')
     .update(readFileSync(join(projectFolder, 'package-lock.json')))
     .digest('hex')
-  updateStamp(dependencyStamp, expected, say, () => {
+  updateStamp(dependencyStamp, lockFileHash, say, () => {
     say('Installing dependencies (npm ci; this can take a minute or two the first time) …')
     const npm = process.env.npm_execpath
     const npmOnPath = process.platform === 'win32' ? 'npm.cmd' : 'npm'
@@ -96,7 +99,8 @@ export function ensureBuild(say) {
 }
 
 /**
- * The stamp's time tells `areCommandsBuilt` when the sources last matched the build, so a file edited during the build counts as changed.
+ * Sets the modification time of the build stamp, with which `areCommandsBuilt` compares the sources. `time` is from before the build, so
+ * that a file edited during the build counts as changed.
  * @param {Date} time
  */
 function markBuildChecked(time) {
@@ -120,8 +124,9 @@ function updateStamp(stamp, expected, say, step) {
   const onWait = pid => say(`Waiting for process ${pid}, which is installing or building …`)
   try {
     return withLock(setupLock, onWait, () => {
+      // Another process may have run the step while this one was waiting for the lock.
       if (readStamp(stamp) === expected) return false
-      // An interrupted step must not leave a stamp that vouches for half-written files.
+      // The stamp is removed first, so that an interrupted step is repeated at the next start.
       removePath(stamp)
       step()
       writeFileSync(stamp, expected)
@@ -150,7 +155,8 @@ function readStamp(path) {
 function run(command, args, failure, env = {}) {
   const result = spawnSync(command, args, {
     cwd: projectFolder,
-    stdio: ['ignore', 2, 2],
+    // The output goes to stderr, because stdout belongs to the command that the user has started.
+    stdio: ['ignore', stderrDescriptor, stderrDescriptor],
     env: { ...process.env, ...env },
     shell: command.endsWith('.cmd'),
   })
@@ -159,27 +165,27 @@ function run(command, args, failure, env = {}) {
 }
 
 /**
- * A quick check for commands that would finish sooner than the full check: true if none of their sources was changed, moved or created
- * since the build. It compares ctime, which is also new for copies of old files.
+ * Returns true if no source of the CLI commands was changed, moved or created since the build. Hashing all sources would take longer
+ * than many commands do, so this only compares file times. It uses ctime, which is also new for a copy of an old file.
  */
 export function areCommandsBuilt() {
   if (!isCheckout) return true
   const builtAt = statSync(buildStamp, { throwIfNoEntry: false })?.mtimeMs
   if (builtAt === undefined) return false
   /** @type {(path: string) => boolean} */
-  const isOlder = path => {
+  const isUnchangedSinceBuild = path => {
     const entry = statSync(path, { throwIfNoEntry: false })
     if (entry === undefined || entry.ctimeMs >= builtAt) return false
-    return !entry.isDirectory() || readdirSync(path).every(name => isOlder(`${path}/${name}`))
+    return !entry.isDirectory() || readdirSync(path).every(name => isUnchangedSinceBuild(`${path}/${name}`))
   }
-  return commandInputs.every(input => isOlder(join(projectFolder, input)))
+  return commandInputs.every(input => isUnchangedSinceBuild(join(projectFolder, input)))
 }
 
 /** @param {readonly string[]} inputs */
 function hashSources(inputs) {
   const hash = createHash('sha256')
   for (const input of inputs)
-    for (const file of filesBelow(join(projectFolder, input))) {
+    for (const file of listFilesRecursively(join(projectFolder, input))) {
       hash
         .update(`${relative(projectFolder, file)}\0`)
         .update(readFileSync(file))
@@ -192,10 +198,10 @@ function hashSources(inputs) {
  * @param {string} path
  * @returns {string[]}
  */
-function filesBelow(path) {
+function listFilesRecursively(path) {
   if (!existsSync(path)) return []
   if (!statSync(path).isDirectory()) return [path]
   return readdirSync(path)
     .sort()
-    .flatMap(name => filesBelow(join(path, name)))
+    .flatMap(name => listFilesRecursively(join(path, name)))
 }

@@ -6,29 +6,33 @@ const lagsMax = 500_000
 
 export const countPartitionsAllowed = (sampleCount: number): number => Math.min(partitionsMax, Math.floor(lagsMax / sampleCount))
 
-/** Given the peak lag of each partition, returns the ascending indexes of those that a history with this many samples lists. */
+/**
+ * Takes the peak lag of each partition, and returns the ascending indexes of the highest ones that fit into a history with this
+ * many samples. For example, if two fit, the peaks [5, 9, 5, 1] give [0, 1].
+ */
 export function selectPartitions(peaks: readonly number[], sampleCount: number): number[] {
-  const allowed = countPartitionsAllowed(sampleCount)
-  if (peaks.length <= allowed) return [...peaks.keys()]
-  const highest = new Float64Array(peaks).sort().subarray(peaks.length - allowed)
-  const lowest = highest[0] ?? 0
+  const allowedCount = countPartitionsAllowed(sampleCount)
+  if (peaks.length <= allowedCount) return [...peaks.keys()]
+  const highestPeaks = new Float64Array(peaks).sort().subarray(peaks.length - allowedCount)
+  const lowestSelectedPeak = highestPeaks[0] ?? 0
   // Several partitions may share the lowest selected peak. Only as many of them as fit are taken.
-  let tiesLeft = highest.lastIndexOf(lowest) + 1
-  const selected: number[] = []
+  let tiesLeft = highestPeaks.lastIndexOf(lowestSelectedPeak) + 1
+  const selectedIndexes: number[] = []
   peaks.forEach((peak, index) => {
-    if (peak > lowest) selected.push(index)
-    else if (peak === lowest && tiesLeft > 0) {
-      selected.push(index)
+    if (peak > lowestSelectedPeak) selectedIndexes.push(index)
+    else if (peak === lowestSelectedPeak && tiesLeft > 0) {
+      selectedIndexes.push(index)
       tiesLeft -= 1
     }
   })
-  return selected
+  return selectedIndexes
 }
 
 /** Returns the highest lag of each partition. */
 export function findPartitionPeaks({ partitions, samples }: LagHistory): number[] {
   const peaks = partitions.map(() => 0)
-  for (const { lags } of samples) for (let at = 0; at < peaks.length; at += 1) peaks[at] = Math.max(peaks[at] ?? 0, lags[at] ?? 0)
+  for (const { lags } of samples)
+    for (let index = 0; index < peaks.length; index += 1) peaks[index] = Math.max(peaks[index] ?? 0, lags[index] ?? 0)
   return peaks
 }
 
@@ -36,11 +40,11 @@ export function findPartitionPeaks({ partitions, samples }: LagHistory): number[
 export function limitPartitions(history: LagHistory): LagHistory {
   const { partitions, samples } = history
   if (partitions.length <= countPartitionsAllowed(samples.length)) return history
-  const selected = selectPartitions(findPartitionPeaks(history), samples.length)
+  const selectedIndexes = selectPartitions(findPartitionPeaks(history), samples.length)
   return {
     ...history,
-    partitions: selected.flatMap(at => partitions[at] ?? []),
-    samples: samples.map(sample => ({ ...sample, lags: selected.map(at => sample.lags[at] ?? null) })),
-    omittedPartitions: (history.omittedPartitions ?? 0) + partitions.length - selected.length,
+    partitions: selectedIndexes.flatMap(index => partitions[index] ?? []),
+    samples: samples.map(sample => ({ ...sample, lags: selectedIndexes.map(index => sample.lags[index] ?? null) })),
+    omittedPartitions: (history.omittedPartitions ?? 0) + partitions.length - selectedIndexes.length,
   }
 }

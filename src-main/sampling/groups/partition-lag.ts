@@ -1,3 +1,7 @@
+// Computes a group's lag in one partition, in records (`lag`) and as the age of the next unconsumed record (`lagMs`).
+// Example: the committed offset is 100, the log starts at 120 and ends at 150. Then 20 records were `removed` unread, the next
+// offset to consume is 120, and the lag is 30. If offsets 120 to 149 are all transaction markers, `isBehind` is false and
+// `lagMs` is 0.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { type Lag, sumLags, toLag, unknownLag } from '../../contract/lag.ts'
 import type { PastEnd } from '../../contract/views/groups.ts'
@@ -9,8 +13,9 @@ export interface PartitionLag extends Committed {
   readonly endOffset: number | null
   /** The number of unconsumed records that still exist. Null if the start or end offset is unknown, or if the commit is past the end. */
   readonly lag: number | null
-  /** False if the lag consists of transaction markers. */
+  /** True if a record is waiting. False if the lag is zero or unknown, or consists only of transaction markers. */
   readonly isBehind: boolean
+  /** The age of the first waiting record: 0 if none is waiting, and null if it is unknown. */
   readonly lagMs: number | null
   readonly recordsPastEnd: number
   /** Unread records that retention has removed. */
@@ -21,11 +26,12 @@ export interface PartitionLag extends Committed {
 export interface Ends {
   /** Must have been read after the committed offsets. An older end offset would make the lag too small. */
   end(at: TopicPartition): number | undefined
+  /** The earlier samples of the topic's end offsets, which tell when a record was appended. */
   history(at: TopicPartition): (Pick<OffsetHistory, 'appendedAtMs'> & Partial<Pick<OffsetHistory, 'contradicts'>>) | undefined
   readonly partitionCount?: ((topic: string) => number) | undefined
   /** Returns the one object that all groups share for a partition, which saves memory. */
   readonly share?: (at: TopicPartition) => TopicPartition
-  /** Without it, all logs start at offset 0. */
+  /** Details of the records that the group has not consumed. If absent, all logs are taken to start at offset 0. */
   readonly unread?: UnreadOffsets
 }
 
@@ -45,17 +51,22 @@ export function computePartitionLag(atMs: number, committed: Committed, ends: En
   // The start offset only matters to a group that has not reached the end.
   const isBeforeEnd = offset < (endOffset ?? 0)
   const startOffset = isBeforeEnd && ends.unread !== undefined ? ends.unread.startOffset(committed) : 0
-  const next = Math.max(offset, startOffset ?? 0)
+  const nextOffset = Math.max(offset, startOffset ?? 0)
   // Without the start offset, deleted records would count as lag.
-  const isKnown = endOffset !== null && endOffset >= offset && startOffset !== undefined
-  const lag = isKnown ? Math.max(0, Math.min(endOffset - next, shareLag ?? Number.POSITIVE_INFINITY)) : null
+  const isLagKnown = endOffset !== null && endOffset >= offset && startOffset !== undefined
+  const lag = isLagKnown ? Math.max(0, Math.min(endOffset - nextOffset, shareLag ?? Number.POSITIVE_INFINITY)) : null
+
   const hasLag = lag !== null && lag > 0
-  const firstRecord = hasLag ? (ends.unread?.pastMarkers(committed, next) ?? next) : next
-  const isBehind = hasLag && firstRecord < (endOffset ?? 0)
-  const earlierMs = firstRecord === offset ? appendedAtMs : undefined
-  const sinceMs = isBehind ? findAppendedAtMs(committed, ends, { next, firstRecord }, earlierMs) : undefined
-  const ageMs = sinceMs === undefined ? null : Math.max(0, atMs - sinceMs)
+  const firstRecordOffset = hasLag ? (ends.unread?.pastMarkers(committed, nextOffset) ?? nextOffset) : nextOffset
+  const isBehind = hasLag && firstRecordOffset < (endOffset ?? 0)
+  // The time from an earlier sample only applies to the record at the committed offset.
+  const earlierResultMs = firstRecordOffset === offset ? appendedAtMs : undefined
+  const firstRecordAtMs = isBehind
+    ? findAppendedAtMs(committed, ends, { nextOffset, firstRecordOffset }, earlierResultMs)
+    : undefined
+  const ageMs = firstRecordAtMs === undefined ? null : Math.max(0, atMs - firstRecordAtMs)
   const isCaughtUp = lag !== null && !isBehind
+
   return {
     topic,
     partition,
@@ -67,23 +78,27 @@ export function computePartitionLag(atMs: number, committed: Committed, ends: En
     isBehind,
     lagMs: isCaughtUp ? 0 : ageMs,
     recordsPastEnd: Math.max(0, offset - (endOffset ?? offset)),
-    removed: endOffset === null ? 0 : Math.max(0, Math.min(next, endOffset) - offset),
+    removed: endOffset === null ? 0 : Math.max(0, Math.min(nextOffset, endOffset) - offset),
   }
 }
 
-/** A time in the future would make a stuck group look as if its records had just arrived, so it counts as unknown. */
+/**
+ * Returns when the first waiting record was appended, preferably from the sampled end offsets, and otherwise from its timestamp.
+ * A timestamp is ignored if it is later than a sample that already had the record, because it would make a stuck group look as
+ * if its records had just arrived.
+ */
 function findAppendedAtMs(
   at: TopicPartition,
   ends: Ends,
-  { next, firstRecord }: { readonly next: number; readonly firstRecord: number },
-  earlierMs: number | undefined,
+  { nextOffset, firstRecordOffset }: { readonly nextOffset: number; readonly firstRecordOffset: number },
+  earlierResultMs: number | undefined,
 ): number | undefined {
   const history = ends.history(at)
-  const sampledMs = history?.appendedAtMs(at.partition, firstRecord)
+  const sampledMs = history?.appendedAtMs(at.partition, firstRecordOffset)
   if (sampledMs !== undefined) return sampledMs
-  const timestampMs = ends.unread?.timestampMs(at, next) ?? earlierMs
+  const timestampMs = ends.unread?.timestampMs(at, nextOffset) ?? earlierResultMs
   if (timestampMs === undefined) return undefined
-  const isImplausible = history?.contradicts?.(at.partition, firstRecord, timestampMs) === true
+  const isImplausible = history?.contradicts?.(at.partition, firstRecordOffset, timestampMs) === true
   return isImplausible ? undefined : timestampMs
 }
 
@@ -95,7 +110,7 @@ const columnCount = Object.keys(column).length
 export class PartitionLags {
   readonly #rows: PartitionRows<Column>
 
-  /** Both lists have the same order, which is sorted. */
+  /** `partitions` must be sorted, and `lags` must be in the same order. */
   constructor(partitions: readonly TopicPartition[], lags: readonly PartitionLag[]) {
     const rows = new PartitionRows<Column>(partitions, columnCount)
     for (const [row, lag] of lags.entries()) {
@@ -160,12 +175,15 @@ export function findUncommitted(
   const uncommitted: TopicPartition[] = []
   let index = 0
   while (index < committed.length) {
+    // Each iteration handles one topic. It compares all partitions of the topic with the next entries of `committed`.
     const { topic } = committed[index] as TopicPartition
     const count = ends.partitionCount?.(topic) ?? 0
     for (let partition = 0; partition < count; partition++) {
-      if (committed[index]?.topic === topic && committed[index]?.partition === partition) index += 1
+      const hasCommit = committed[index]?.topic === topic && committed[index]?.partition === partition
+      if (hasCommit) index += 1
       else uncommitted.push({ topic, partition })
     }
+    // Skips commits to partitions that the metadata does not have.
     while (committed[index]?.topic === topic) index += 1
   }
   const isEmpty = (at: TopicPartition) => ends.end(at) === (ends.unread?.startOffset(at) ?? 0)
@@ -177,8 +195,8 @@ export const sumGroupLag = (committed: readonly PartitionLag[], uncommitted: rea
 
 /** Summarizes the committed offsets that are past the end of their partition. */
 export function summarizePastEnd(partitions: readonly (TopicPartition & { readonly recordsPastEnd: number })[]): PastEnd | null {
-  const past = partitions.filter(it => it.recordsPastEnd > 0)
-  if (past.length === 0) return null
-  const { topic, partition, recordsPastEnd } = past.reduce((most, it) => (it.recordsPastEnd > most.recordsPastEnd ? it : most))
-  return { topic, partition, records: recordsPastEnd, partitionCount: past.length }
+  const pastEnd = partitions.filter(it => it.recordsPastEnd > 0)
+  if (pastEnd.length === 0) return null
+  const { topic, partition, recordsPastEnd } = pastEnd.reduce((most, it) => (it.recordsPastEnd > most.recordsPastEnd ? it : most))
+  return { topic, partition, records: recordsPastEnd, partitionCount: pastEnd.length }
 }

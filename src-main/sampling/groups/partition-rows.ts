@@ -32,30 +32,30 @@ const noNumbers = new Float64Array(0)
 export class PartitionRows<Column extends number> {
   /** Sorted. */
   readonly partitions: readonly TopicPartition[]
-  readonly #columns: number
+  readonly #columnCount: number
   readonly #numbers: Float64Array
 
   /** All cells start as null. */
-  constructor(partitions: readonly TopicPartition[], columns: number) {
+  constructor(partitions: readonly TopicPartition[], columnCount: number) {
     this.partitions = partitions
-    this.#columns = columns
-    this.#numbers = partitions.length === 0 ? noNumbers : new Float64Array(partitions.length * columns).fill(Number.NaN)
+    this.#columnCount = columnCount
+    this.#numbers = partitions.length === 0 ? noNumbers : new Float64Array(partitions.length * columnCount).fill(Number.NaN)
   }
 
-  /** Returns the row of a partition, or -1. It is found at once if it is the `likely` one. */
-  find(partition: TopicPartition, likely = -1): number {
-    const there = likely < 0 ? undefined : this.partitions[likely]
-    return there !== undefined && comparePartitions(there, partition) === 0
-      ? likely
+  /** Returns the row of a partition, or -1. `likelyRow` is checked first, which usually saves the binary search. */
+  find(partition: TopicPartition, likelyRow = -1): number {
+    const likelyPartition = likelyRow < 0 ? undefined : this.partitions[likelyRow]
+    return likelyPartition !== undefined && comparePartitions(likelyPartition, partition) === 0
+      ? likelyRow
       : findPartitionIndex(this.partitions, partition)
   }
 
   get(row: number, column: Column): number | null {
-    const value = this.#numbers[row * this.#columns + column] as number
+    const value = this.#numbers[row * this.#columnCount + column] as number
     return Number.isNaN(value) ? null : value
   }
 
   set(row: number, column: Column, value: number | null): void {
-    this.#numbers[row * this.#columns + column] = value ?? Number.NaN
+    this.#numbers[row * this.#columnCount + column] = value ?? Number.NaN
   }
 }

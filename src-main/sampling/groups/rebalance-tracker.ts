@@ -1,3 +1,8 @@
+// Detects rebalances by comparing consecutive descriptions of a group (its state, members and assignments). Describing all
+// groups in every poll would cost too much, so the tracker also chooses the groups to describe in each round, that is, in each
+// call of `due`.
+// Example: a group was stable with the members a and b, and is now stable with a, b and c. The result is one event, with the
+// partitions that moved and the reason "c joined (2 → 3 members)".
 import type { RebalanceEvent, RebalanceMember } from '../../contract/views/groups.ts'
 import { takeHighest } from '../../base/take-highest.ts'
 import { feed, type Feed } from '../../base/scheduling/watch.ts'
@@ -11,7 +16,11 @@ const eventsMax = 2_000
 const recentMs = 3_600_000
 /** The rebalances kept per group: one for each poll in the five minutes that the findings consider. */
 const recentMax = 300
+/** An event lists at most this many moved partitions. */
 const movedMax = 100
+const memberNamesMax = 3
+/** The `lastDescribedRound` of a group that has not been described yet. */
+const neverDescribed = -1
 /** States of a rebalance that is not finished, so that the assignment is still changing. */
 const rebalancingStates: ReadonlySet<string> = new Set(['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling'])
 
@@ -23,13 +32,13 @@ export interface NoticedRebalance extends RebalanceEvent {
 
 interface GroupState {
   /** The last description in which no rebalance was running. */
-  stable: DescribedGroup | undefined
+  lastStable: DescribedGroup | undefined
   last: DescribedGroup | undefined
   /** Whether `describeSoon` was called since the last description. */
-  isWanted: boolean
+  isPrioritized: boolean
   state: string
   rebalancingSinceMs: number | undefined
-  describedRound: number
+  lastDescribedRound: number
   /** The time of the last description. */
   describedMs: number | null
   recent: readonly RecentRebalance[] | undefined
@@ -43,21 +52,23 @@ interface DueOptions<Group = GroupToDescribe> {
   readonly candidates?: readonly Group[]
   /** Leaves out the groups that would only be described because it is their turn. */
   readonly isUrgentOnly?: boolean
-  /** These come first. */
+  /** Whether the user has the group's page open. Such groups come first. */
   readonly isOpen?: (group: string) => boolean
 }
 
 /** Remembers the members of each group and their partitions, and turns changes into events. Keeps one description per group. */
 export interface RebalanceTracker {
   /**
-   * The groups to describe in this poll: those that have waited longest, where a group that is rebalancing or wanted counts as having
-   * waited longer. Empty groups need no request, so they are all included.
+   * Starts a round, and returns the groups to describe in it: those that have waited longest. A group that is rebalancing, or
+   * was passed to `describeSoon`, counts as having waited longer. Groups that have become empty need no request, so they are all
+   * included.
    */
   due<Group extends GroupToDescribe>(groups: readonly Group[], options?: DueOptions<Group>): readonly Group[]
+  /** Stores a description, and emits an event if it shows that a rebalance has finished. */
   add(atMs: number, group: string, description: DescribedGroup): void
   /** The latest rebalances of all groups together. */
   readonly events: Feed<NoticedRebalance>
-  /** A group's own rebalances of the last hour, oldest first, however many other groups have had. The last one stays. */
+  /** The rebalances of one group within an hour before its latest one, oldest first. Other groups cannot displace them. */
   recent(group: string): readonly RecentRebalance[] | undefined
   /** The number of members after the last finished rebalance; null before the first. */
   memberCount(group: string): number | null
@@ -74,86 +85,97 @@ type GroupToDescribe = Pick<SampledGroup, 'group' | 'state' | 'error'>
 const emptyGroup: DescribedGroup = { state: 'Empty', epoch: null, members: [] }
 
 export function createRebalanceTracker(): RebalanceTracker {
-  const known = new Map<string, GroupState>()
+  const groupStates = new Map<string, GroupState>()
   const events = feed<NoticedRebalance>(eventsMax)
   let round = 0
-  let listed: readonly GroupToDescribe[] | undefined
-  const follow = (groups: readonly GroupToDescribe[]): void => {
-    listed = groups
+  let listedGroups: readonly GroupToDescribe[] | undefined
+  const syncGroupList = (groups: readonly GroupToDescribe[]): void => {
+    listedGroups = groups
     const names = new Set(groups.map(it => it.group))
-    for (const group of known.keys()) if (!names.has(group)) known.delete(group)
+    for (const group of groupStates.keys()) if (!names.has(group)) groupStates.delete(group)
     // Groups in the first poll already existed. A group that appears later started with no members.
-    const stable = round === 1 ? undefined : emptyGroup
-    for (const group of names) if (!known.has(group)) known.set(group, createGroupState(stable))
+    const lastStable = round === 1 ? undefined : emptyGroup
+    for (const group of names) if (!groupStates.has(group)) groupStates.set(group, createGroupState(lastStable))
   }
   return {
     events,
-    recent: group => known.get(group)?.recent,
+    recent: group => groupStates.get(group)?.recent,
     memberCount(group) {
-      const found = known.get(group)
-      return found === undefined || found.describedRound === -1 ? null : (found.stable?.members.length ?? null)
+      const tracked = groupStates.get(group)
+      return tracked === undefined || tracked.lastDescribedRound === neverDescribed
+        ? null
+        : (tracked.lastStable?.members.length ?? null)
     },
-    description: group => known.get(group)?.last,
-    describedMs: group => known.get(group)?.describedMs ?? null,
+    description: group => groupStates.get(group)?.last,
+    describedMs: group => groupStates.get(group)?.describedMs ?? null,
     describeSoon(group) {
-      const found = known.get(group)
-      if (found !== undefined) found.isWanted = true
+      const tracked = groupStates.get(group)
+      if (tracked !== undefined) tracked.isPrioritized = true
     },
     due(groups, options = {}) {
       round += 1
-      if (groups !== listed) follow(groups)
+      if (groups !== listedGroups) syncGroupList(groups)
       const { candidates = groups } = options
       // A group that is still empty has not changed.
-      const emptied = candidates.filter(it => it.state === 'Empty' && it.error === null && known.get(it.group)?.state !== 'Empty')
-      const score = (it: GroupToDescribe) => measureUrgency(it, known.get(it.group) as GroupState, round, options)
-      return [...takeHighest(candidates, describedPerRound, score), ...emptied]
+      const newlyEmptyGroups = candidates.filter(
+        it => it.state === 'Empty' && it.error === null && groupStates.get(it.group)?.state !== 'Empty',
+      )
+      const score = (it: GroupToDescribe) => measureUrgency(it, groupStates.get(it.group) as GroupState, round, options)
+      return [...takeHighest(candidates, describedPerRound, score), ...newlyEmptyGroups]
     },
     add(atMs, group, description) {
-      const found = known.get(group)
-      if (found === undefined) return
-      const sinceMs = found.describedMs
-      Object.assign(found, {
+      const tracked = groupStates.get(group)
+      if (tracked === undefined) return
+      const sinceMs = tracked.describedMs
+      Object.assign(tracked, {
         last: description,
-        isWanted: false,
+        isPrioritized: false,
         state: description.state,
-        describedRound: round,
+        lastDescribedRound: round,
         describedMs: atMs,
       })
       if (rebalancingStates.has(description.state)) {
-        found.rebalancingSinceMs ??= atMs
+        tracked.rebalancingSinceMs ??= atMs
         return
       }
-      const unsettledMs = found.rebalancingSinceMs === undefined ? null : atMs - found.rebalancingSinceMs
-      const event = found.stable === undefined ? undefined : detectRebalance(found.stable, description)
-      found.stable = description
-      found.rebalancingSinceMs = undefined
+      const unsettledMs = tracked.rebalancingSinceMs === undefined ? null : atMs - tracked.rebalancingSinceMs
+      const event = tracked.lastStable === undefined ? undefined : detectRebalance(tracked.lastStable, description)
+      tracked.lastStable = description
+      tracked.rebalancingSinceMs = undefined
       if (event === undefined) return
       events.push({ id: events.pushed + 1, atMs, sinceMs, group, unsettledMs, ...event })
       const { reason, joined, left, membersAfter } = event
-      const earlier = found.recent?.filter(it => atMs - it.atMs < recentMs) ?? []
-      found.recent = [...earlier.slice(1 - recentMax), { atMs, reason, joined, left, membersAfter }]
+      const earlierRebalances = tracked.recent?.filter(it => atMs - it.atMs < recentMs) ?? []
+      tracked.recent = [...earlierRebalances.slice(-(recentMax - 1)), { atMs, reason, joined, left, membersAfter }]
     },
   }
 }
 
-const createGroupState = (stable: DescribedGroup | undefined): GroupState => ({
-  stable,
+const createGroupState = (lastStable: DescribedGroup | undefined): GroupState => ({
+  lastStable,
   last: undefined,
-  isWanted: false,
+  isPrioritized: false,
   state: '',
   rebalancingSinceMs: undefined,
-  describedRound: -1,
+  lastDescribedRound: neverDescribed,
   describedMs: null,
   recent: undefined,
 })
 
-/** 0 if the group is not to be described. */
-function measureUrgency({ group, state, error }: GroupToDescribe, known: GroupState, round: number, options: DueOptions): number {
+/** Returns a score that is higher for a group that should be described sooner, and 0 if it needs no request. */
+function measureUrgency(
+  { group, state, error }: GroupToDescribe,
+  tracked: GroupState,
+  round: number,
+  options: DueOptions,
+): number {
   if (error !== null || state === 'Empty') return 0
   if (options.isOpen?.(group) === true) return Number.POSITIVE_INFINITY
-  const isChanging = rebalancingStates.has(state) || (known.state !== state && known.describedRound !== -1)
-  if (options.isUrgentOnly === true && !isChanging && !known.isWanted) return 0
-  return (round - known.describedRound) * (isChanging ? priorityFactor : 1) * (known.isWanted ? priorityFactor : 1)
+  const hasStateChanged = tracked.lastDescribedRound !== neverDescribed && tracked.state !== state
+  const isStateChanging = rebalancingStates.has(state) || hasStateChanged
+  if (options.isUrgentOnly === true && !isStateChanging && !tracked.isPrioritized) return 0
+  const waitedRounds = round - tracked.lastDescribedRound
+  return waitedRounds * (isStateChanging ? priorityFactor : 1) * (tracked.isPrioritized ? priorityFactor : 1)
 }
 
 type Change = Omit<NoticedRebalance, 'id' | 'atMs' | 'sinceMs' | 'group' | 'unsettledMs'>
@@ -165,8 +187,8 @@ function detectRebalance(before: DescribedGroup, after: DescribedGroup): Change 
   const joined = after.members.filter(it => !idsBefore.has(it.memberId)).map(toRebalanceMember)
   const left = before.members.filter(it => !idsAfter.has(it.memberId)).map(toRebalanceMember)
   const moved = listMovedPartitions(before.members, after.members)
-  const isOtherEpoch = after.epoch !== null && before.epoch !== null && before.epoch !== after.epoch
-  if (joined.length === 0 && left.length === 0 && moved.length === 0 && !isOtherEpoch) return undefined
+  const hasEpochChanged = after.epoch !== null && before.epoch !== null && before.epoch !== after.epoch
+  if (joined.length === 0 && left.length === 0 && moved.length === 0 && !hasEpochChanged) return undefined
   const counts = { before: before.members.length, after: after.members.length }
   return {
     state: after.state,
@@ -194,9 +216,9 @@ function listMovedPartitions(
   return [...keys].flatMap(key => {
     const from = ownersBefore.get(key)
     const to = ownersAfter.get(key)
-    const owned = to ?? from
-    if (owned === undefined || from?.member.memberId === to?.member.memberId) return []
-    const { topic, partition } = owned
+    const assigned = to ?? from
+    if (assigned === undefined || from?.member.memberId === to?.member.memberId) return []
+    const { topic, partition } = assigned
     return [{ topic, partition, from: from?.member ?? null, to: to?.member ?? null }]
   })
 }
@@ -210,7 +232,7 @@ function indexOwners(members: readonly DescribedMember[]) {
   return owners
 }
 
-interface Reasons {
+interface MembershipChange {
   readonly joined: readonly RebalanceMember[]
   readonly left: readonly RebalanceMember[]
   readonly movedTotal: number
@@ -218,23 +240,28 @@ interface Reasons {
   readonly epochs: readonly [number | null, number | null]
 }
 
-function describeReason({ joined, left, movedTotal, counts, epochs }: Reasons): string {
+function describeReason({ joined, left, movedTotal, counts, epochs }: MembershipChange): string {
   const isSameClient = (one: RebalanceMember, other: RebalanceMember) =>
     one.clientId === other.clientId && one.host === other.host
   const rejoined = joined.filter(member => left.some(it => isSameClient(it, member)))
   const hasRejoined = (member: RebalanceMember) => rejoined.some(it => isSameClient(it, member))
   const added = joined.filter(it => !hasRejoined(it))
   const removed = left.filter(it => !hasRejoined(it))
-  const parts = [...sentencePart(rejoined, 'rejoined'), ...sentencePart(added, 'joined'), ...sentencePart(removed, 'left')]
+  const parts = [
+    ...describeMembers(rejoined, 'rejoined'),
+    ...describeMembers(added, 'joined'),
+    ...describeMembers(removed, 'left'),
+  ]
   const members = counts.before === counts.after ? '' : ` (${counts.before} → ${counts.after} members)`
   if (parts.length > 0) return `${parts.join(', ')}${members}`
   if (movedTotal > 0) return `${movedTotal} partitions were reassigned among the same members`
   return `no partition moved (group epoch ${epochs[0]} → ${epochs[1]})`
 }
 
-function sentencePart(members: readonly RebalanceMember[], verb: string): string[] {
+/** Returns a phrase such as "a, b, c and 2 more joined", or nothing if there are no members. */
+function describeMembers(members: readonly RebalanceMember[], verb: string): string[] {
   if (members.length === 0) return []
-  const names = members.slice(0, 3).map(it => (it.clientId === '' ? it.memberId : it.clientId))
-  const rest = members.length > 3 ? ` and ${members.length - 3} more` : ''
-  return [`${names.join(', ')}${rest} ${verb}`]
+  const names = members.slice(0, memberNamesMax).map(it => (it.clientId === '' ? it.memberId : it.clientId))
+  const remainder = members.length > memberNamesMax ? ` and ${members.length - memberNamesMax} more` : ''
+  return [`${names.join(', ')}${remainder} ${verb}`]
 }

@@ -1,3 +1,7 @@
+// Detects partitions in which a group is stuck.
+// A wait is a period in which a partition has lag and its committed offset stays the same. Short waits are normal, because
+// clients only commit every few seconds. A stall is a wait that lasts much longer than the partition's recent ones.
+// Example: the last waits took 4, 5 and 7 s. The current wait is a stall once it has lasted 14 s, twice the longest of them.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Stall } from '../../contract/views/groups.ts'
 import { type GroupLagTracker, isKeepingUpInTurn } from './group-lag.ts'
@@ -10,9 +14,11 @@ import { toPartitionKey } from '../polling/probe.ts'
 const minStallThresholdMs = 10_000
 /** Until a group's commit interval is known, allow for applications that commit only every minute or two. */
 const defaultStallThresholdMs = 150_000
-/** A commit interval counts as known after this many commits. */
-const waitsMin = 3
-const waitsMax = 8
+/** The commit interval counts as known after this many commits. */
+const knownIntervalCommitsMin = 3
+const recentWaitsMax = 8
+/** A stall lasts at least this many times as long as the longest recent wait. */
+const stallFactor = 2
 
 export interface StallTracker {
   /** Takes the groups that have a new sample and those that no longer exist, and returns the stalls that have just ended. */
@@ -23,7 +29,7 @@ export interface StallTracker {
   stalls(group: string): readonly Stall[]
 }
 
-/** The times are those of the first and last sample of the current wait, and null if there is none. */
+/** `fromMs` and `untilMs` are the times of the first and last sample of the current wait, and null if there is no wait. */
 const column = { offset: 0, fromMs: 1, untilMs: 2 } as const
 type Column = (typeof column)[keyof typeof column]
 const columnCount = Object.keys(column).length
@@ -32,70 +38,80 @@ interface GroupWaits {
   readonly atMs: number
   readonly rows: PartitionRows<Column>
   /** By row, how long records waited for each of the last commits. */
-  readonly waitsMs: (readonly number[] | undefined)[]
+  readonly recentWaitsMs: (readonly number[] | undefined)[]
 }
 
-/**
- * Detects stalls: a partition has lag, but its committed offset stays the same for much longer than the group's usual commit interval. A
- * stall lasts from the first to the last sample that shows it, and a gap in the samples ends it.
- */
+/** A stall lasts from the first to the last sample that shows it, and a gap in the samples ends it. */
 export function createStallTracker(): StallTracker {
-  const known = new Map<string, GroupWaits>()
+  const waitsByGroup = new Map<string, GroupWaits>()
   const listWaits = (group: string, isIncluded: (waits: GroupWaits, row: number) => boolean): Stall[] => {
-    const waits = known.get(group)
+    const waits = waitsByGroup.get(group)
     if (waits === undefined) return []
     return waits.rows.partitions.flatMap((_, row) => (isIncluded(waits, row) ? [toStall(group, waits, row)] : []))
   }
   return {
     add(groups, removed = []) {
-      const ended: Stall[] = []
+      const endedStalls: Stall[] = []
       for (const [group, tracker] of groups) {
-        const before = known.get(group)
+        const before = waitsByGroup.get(group)
         const hasNewSample = tracker.latest !== undefined && tracker.latest.atMs !== before?.atMs
         if (hasNewSample) {
-          const onEnded = (row: number) => ended.push(toStall(group, before as GroupWaits, row))
-          known.set(group, advance(before, tracker, onEnded))
+          const onEnded = (row: number) => endedStalls.push(toStall(group, before as GroupWaits, row))
+          waitsByGroup.set(group, applySample(before, tracker, onEnded))
         }
-        if (isKeepingUpInTurn(tracker.now)) known.delete(group)
+        // The waits of a healthy group that is only sampled rarely are not worth their memory.
+        if (isKeepingUpInTurn(tracker.now)) waitsByGroup.delete(group)
       }
-      for (const group of removed) known.delete(group)
-      return ended
+      for (const group of removed) waitsByGroup.delete(group)
+      return endedStalls
     },
     now: group => new Map(listWaits(group, isWaiting).map(wait => [toPartitionKey(wait.topic, wait.partition), wait])),
     stalls: group => listWaits(group, isStalled),
   }
 }
 
-/** Applies a group's newest sample. `onEnded` gets the rows of `before` whose stall has ended. */
-function advance(before: GroupWaits | undefined, { latest, now }: GroupLagTracker, onEnded: (row: number) => void): GroupWaits {
+/** Returns the waits after a group's newest sample. `onEnded` is called with each row of `before` whose stall has ended. */
+function applySample(
+  before: GroupWaits | undefined,
+  { latest, now }: GroupLagTracker,
+  onEnded: (row: number) => void,
+): GroupWaits {
   const atMs = now.asOfMs as number
   const isAfterGap = latest?.gapSinceMs !== undefined
-  const next: GroupWaits = { atMs, rows: new PartitionRows(now.lags.partitions, columnCount), waitsMs: [] }
-  for (const [row, at] of now.lags.list().entries()) {
-    const earlierRow = before?.rows.find(at, row) ?? -1
-    startWait(next, row, at)
+  const next: GroupWaits = { atMs, rows: new PartitionRows(now.lags.partitions, columnCount), recentWaitsMs: [] }
+  for (const [row, current] of now.lags.list().entries()) {
+    const earlierRow = before?.rows.find(current, row) ?? -1
+    initializeRow(next, row, current)
     if (before === undefined || earlierRow === -1) continue
-    const waitsMs = before.waitsMs[earlierRow]
-    if (waitsMs !== undefined) next.waitsMs[row] = waitsMs
-    const offset = before.rows.get(earlierRow, column.offset) as number
-    const isUnchanged = at.offset === offset && !isAfterGap
-    const isStillWaiting = at.isBehind && isWaiting(before, earlierRow)
-    // A sample in which the lag is unknown neither extends a wait nor ends it.
-    if (isUnchanged && (at.lag === null || isStillWaiting)) {
+    const recentWaitsMs = before.recentWaitsMs[earlierRow]
+    if (recentWaitsMs !== undefined) next.recentWaitsMs[row] = recentWaitsMs
+
+    const earlierOffset = before.rows.get(earlierRow, column.offset) as number
+    const isOffsetUnchanged = current.offset === earlierOffset && !isAfterGap
+    const isStillWaiting = current.isBehind && isWaiting(before, earlierRow)
+    const isLagUnknown = current.lag === null
+    if (isOffsetUnchanged && (isLagUnknown || isStillWaiting)) {
+      // The earlier wait continues, so it keeps its start.
       next.rows.set(row, column.fromMs, before.rows.get(earlierRow, column.fromMs))
-      if (at.lag === null) next.rows.set(row, column.untilMs, before.rows.get(earlierRow, column.untilMs))
+      // A sample in which the lag is unknown neither extends a wait nor ends it.
+      if (isLagUnknown) next.rows.set(row, column.untilMs, before.rows.get(earlierRow, column.untilMs))
       continue
     }
+
+    // The earlier wait, if there was one, is over.
     if (isStalled(before, earlierRow)) onEnded(earlierRow)
     const waitedMs = measureWaitMs(before, earlierRow)
-    // Between distant samples, a commit says nothing about the commit interval.
-    const isMeasured = waitedMs > 0 || now.stepMs <= closeSamplesMs
-    if (at.offset > offset && !isAfterGap && isMeasured) next.waitsMs[row] = (waitsMs ?? []).slice(1 - waitsMax).concat(waitedMs)
+    const hasCommitted = current.offset > earlierOffset && !isAfterGap
+    // A wait of zero says nothing about the commit interval if the samples are far apart.
+    const isWaitMeaningful = waitedMs > 0 || now.stepMs <= closeSamplesMs
+    if (hasCommitted && isWaitMeaningful)
+      next.recentWaitsMs[row] = (recentWaitsMs ?? []).slice(-(recentWaitsMax - 1)).concat(waitedMs)
   }
   return next
 }
 
-function startWait({ atMs, rows }: GroupWaits, row: number, { offset, isBehind }: PartitionLag): void {
+/** Writes the committed offset into a row, and starts a new wait if the partition has lag. */
+function initializeRow({ atMs, rows }: GroupWaits, row: number, { offset, isBehind }: PartitionLag): void {
   rows.set(row, column.offset, offset)
   rows.set(row, column.fromMs, isBehind ? atMs : null)
   rows.set(row, column.untilMs, isBehind ? atMs : null)
@@ -109,10 +125,10 @@ const measureWaitMs = ({ rows }: GroupWaits, row: number): number =>
 function isStalled(waits: GroupWaits, row: number): boolean {
   const waitedMs = measureWaitMs(waits, row)
   if (waitedMs < minStallThresholdMs) return false
-  const waitsMs = waits.waitsMs[row] ?? []
-  const isIntervalKnown = waitsMs.length >= waitsMin
+  const recentWaitsMs = waits.recentWaitsMs[row] ?? []
+  const isIntervalKnown = recentWaitsMs.length >= knownIntervalCommitsMin
   if (!isIntervalKnown && waitedMs < defaultStallThresholdMs) return false
-  return waitedMs >= 2 * Math.max(0, ...waitsMs)
+  return waitedMs >= stallFactor * Math.max(0, ...recentWaitsMs)
 }
 
 function toStall(group: string, { rows }: GroupWaits, row: number): Stall {

@@ -20,17 +20,17 @@ export class TrackedGroup implements SampledGroup {
   sampleCount = 0
   /** When it was last sampled, on the monotonic clock. */
   sampledAtMs = Number.NEGATIVE_INFINITY
-  /** A request with a lower number has been overtaken by the last sample. */
+  /** The position of the last sample in the sequence of requests. Responses to requests with a lower number are outdated. */
   requestNumber = 0
   /** The number of committed offsets; undefined until a response has shown it. */
   committedCount: number | undefined
   /** True if another sample in a few seconds would tell the age of its lag. */
   needsRecheck = false
-  /** True if the findings are waiting for its next sample. */
+  /** True if a finding (a diagnosed problem) cannot be decided until the group's next sample. */
   isAwaited = false
   /** The topics in its members' assignments that the cluster's metadata did not have. */
   hiddenTopics: readonly string[] | undefined
-  /** True if the last sample may have records whose timestamps should be read. */
+  /** True if the group has lag, and the timestamps of its next records may still have to be read. */
   needsTimes = false
 
   constructor(group: string) {
@@ -57,15 +57,15 @@ export class TrackedGroup implements SampledGroup {
   }
 }
 
-const byName = (a: TrackedGroup, b: TrackedGroup): number => (a.group < b.group ? -1 : 1)
+const compareNames = (a: TrackedGroup, b: TrackedGroup): number => (a.group < b.group ? -1 : 1)
 
 /** All groups of a cluster, by name and by topic. */
 export class TrackedGroups {
   readonly #byName = new Map<string, TrackedGroup>()
   readonly #byTopic = new Map<string, Set<TrackedGroup>>()
   #all: readonly TrackedGroup[] = []
-  readonly #sampled = new Map<string, GroupLagTracker>()
-  readonly #removed: string[] = []
+  readonly #newlySampled = new Map<string, GroupLagTracker>()
+  readonly #newlyRemoved: string[] = []
 
   /** Sorted by name. The array keeps its identity until a group comes or goes. */
   get all(): readonly TrackedGroup[] {
@@ -78,49 +78,49 @@ export class TrackedGroups {
 
   /** The groups with committed offsets in a topic, sorted by name. */
   listConsumers(topic: string): TrackedGroup[] {
-    return [...(this.#byTopic.get(topic) ?? [])].sort(byName)
+    return [...(this.#byTopic.get(topic) ?? [])].sort(compareNames)
   }
 
   /** The known groups that the listing lacks, although their coordinator has responded. */
   findMissing({ groups, silent }: ListedGroups): TrackedGroup[] {
-    const listed = new Set(groups.map(it => it.group))
-    return this.#all.filter(it => !listed.has(it.group) && !silent.has(it.coordinatorId ?? -1))
+    const listedNames = new Set(groups.map(it => it.group))
+    return this.#all.filter(it => !listedNames.has(it.group) && !silent.has(it.coordinatorId ?? -1))
   }
 
-  /** Keeps the groups whose coordinator did not respond. */
+  /** Adds, updates and removes groups to match a ListGroups result. Keeps the groups whose coordinator did not respond. */
   applyListing(listing: ListedGroups): void {
-    const missing = this.findMissing(listing)
-    for (const group of missing) this.#remove(group)
-    let isChanged = missing.length > 0
-    for (const listed of listing.groups) {
-      const known = this.#byName.get(listed.group)
-      const group = known ?? new TrackedGroup(listed.group)
-      group.update(listed)
-      if (known !== undefined) continue
+    const missingGroups = this.findMissing(listing)
+    for (const group of missingGroups) this.#remove(group)
+    let hasListChanged = missingGroups.length > 0
+    for (const listedGroup of listing.groups) {
+      const existingGroup = this.#byName.get(listedGroup.group)
+      const group = existingGroup ?? new TrackedGroup(listedGroup.group)
+      group.update(listedGroup)
+      if (existingGroup !== undefined) continue
       this.#byName.set(group.group, group)
-      isChanged = true
+      hasListChanged = true
     }
-    if (isChanged) this.#all = [...this.#byName.values()].sort(byName)
+    if (hasListChanged) this.#all = [...this.#byName.values()].sort(compareNames)
   }
 
   /** Lets `addSample` add a sample to a group's lag, unless the group has been removed meanwhile. */
   sample(group: TrackedGroup, monotonicMs: number, addSample: (lag: GroupLagTracker) => void): void {
     if (this.#byName.get(group.group) !== group) return
-    const { topics } = group
+    const topicsBefore = group.topics
     addSample(group.lag)
-    if (group.topics !== topics) {
-      this.#unlink(group, topics)
-      this.#link(group)
+    if (group.topics !== topicsBefore) {
+      this.#removeFromTopicIndex(group, topicsBefore)
+      this.#addToTopicIndex(group)
     }
     group.sampledAtMs = monotonicMs
     group.sampleCount += 1
     group.revision += 1
-    this.#sampled.set(group.group, group.lag)
+    this.#newlySampled.set(group.group, group.lag)
   }
 
   /** The groups with a sample that `takeChanges` has not returned yet. */
   get sampledCount(): number {
-    return this.#sampled.size
+    return this.#newlySampled.size
   }
 
   /** Returns what has happened since the last call. Groups beyond `sampledMax` are left for the next one. */
@@ -129,22 +129,22 @@ export class TrackedGroups {
     readonly removed: readonly string[]
   } {
     const sampled = new Map<string, GroupLagTracker>()
-    for (const [group, lag] of this.#sampled) {
+    for (const [group, lag] of this.#newlySampled) {
       if (sampled.size === sampledMax) break
       sampled.set(group, lag)
-      this.#sampled.delete(group)
+      this.#newlySampled.delete(group)
     }
-    return { sampled, removed: this.#removed.splice(0) }
+    return { sampled, removed: this.#newlyRemoved.splice(0) }
   }
 
   #remove(group: TrackedGroup): void {
     this.#byName.delete(group.group)
-    this.#unlink(group, group.topics)
-    this.#sampled.delete(group.group)
-    this.#removed.push(group.group)
+    this.#removeFromTopicIndex(group, group.topics)
+    this.#newlySampled.delete(group.group)
+    this.#newlyRemoved.push(group.group)
   }
 
-  #link(group: TrackedGroup): void {
+  #addToTopicIndex(group: TrackedGroup): void {
     for (const topic of group.topics) {
       const consumers = this.#byTopic.get(topic) ?? new Set<TrackedGroup>()
       consumers.add(group)
@@ -152,7 +152,7 @@ export class TrackedGroups {
     }
   }
 
-  #unlink(group: TrackedGroup, topics: readonly string[]): void {
+  #removeFromTopicIndex(group: TrackedGroup, topics: readonly string[]): void {
     for (const topic of topics) {
       const consumers = this.#byTopic.get(topic)
       consumers?.delete(group)

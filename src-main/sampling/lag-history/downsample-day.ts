@@ -1,25 +1,31 @@
+// Shrinks the stored lag history of an old day to about an eighth, without losing its peaks or gaps.
+// A run is a sequence of samples without a gap, in which the lag is always known or always unknown. Each run is cut into
+// batches of 8 samples. The highest sample of each batch is kept, and so are the first and last sample of the run.
+// Example: a run with the lags 1 2 9 3 1 0 0 2 | 4 7 5 keeps 1, 9, 7 and 5.
 import { findHighest, isContinuedBy, isKnown } from './lag-series.ts'
 import { MemorySegment, type YieldPoint, type LagSegment } from './segment.ts'
 import { decodeSamples, type StoredSample } from './series-codec.ts'
 
-/** An old day keeps the highest of this many consecutive samples. Likewise, it keeps the per-partition lags of one in this many that have them. */
+/** The size of a batch. Likewise, of this many samples that have per-partition lags, only one keeps them. */
 const samplesPerPeak = 8
 
 /** Merges the hours of a day. Each series is downsampled on its own, and all stalls and restarts are kept. */
 export async function downsampleDay(hours: readonly LagSegment[], pause: YieldPoint): Promise<MemorySegment> {
   const day = new MemorySegment()
+  /** By group. The null key is for the cluster's total. */
   const filters = new Map<string | null, PeakFilter>()
-  const add = (group: string | null, samples: readonly StoredSample[]) => {
+  const addSamples = (group: string | null, samples: readonly StoredSample[]) => {
     const filter = filters.get(group) ?? createPeakFilter(sample => day.addSample(group, sample))
     filters.set(group, filter)
     for (const sample of samples) filter.add(sample)
     return pause()
   }
   for (const hour of hours) {
-    const partitions = new Map<string, Uint8Array>()
-    for await (const { key, bytes } of hour.scan('partitions')) partitions.set(key, bytes)
-    for await (const { key, bytes } of hour.scan('group')) await add(key, decodeSamples(bytes, partitions.get(key)))
-    for await (const { bytes } of hour.scan('cluster')) await add(null, decodeSamples(bytes))
+    const partitionSeriesByGroup = new Map<string, Uint8Array>()
+    for await (const { key, bytes } of hour.scan('partitions')) partitionSeriesByGroup.set(key, bytes)
+    for await (const { key, bytes } of hour.scan('group'))
+      await addSamples(key, decodeSamples(bytes, partitionSeriesByGroup.get(key)))
+    for await (const { bytes } of hour.scan('cluster')) await addSamples(null, decodeSamples(bytes))
     for (const kind of ['stalls', 'restarts'] as const) for await (const series of hour.scan(kind)) day.append(kind, series)
   }
   for (const filter of filters.values()) {
@@ -34,35 +40,46 @@ interface PeakFilter {
   end(): void
 }
 
-/** Keeps the highest sample of each batch, and both ends of each run: a stretch without a gap in which the lag is known, or unknown. */
+/** Takes the samples of one series in order, and calls `keep` with those that remain. */
 function createPeakFilter(keep: (sample: StoredSample) => void): PeakFilter {
   let batch: StoredSample[] = []
-  /** The time of the last sample that was kept in this run. */
-  let keptMs: number | undefined
-  let partitionsSkipped = samplesPerPeak
-  function flush(endsRun: boolean): void {
+  /** The time of the last sample that was kept in this run. Undefined at the start of a run. */
+  let lastKeptMs: number | undefined
+  /** How many samples have had per-partition lags since those were last kept. It starts full, so that the first batch keeps them. */
+  let partitionSampleCount = samplesPerPeak
+
+  /** Returns the sample of the batch that keeps its per-partition lags, if one is due. */
+  function takeSampleWithPartitions(): StoredSample | undefined {
     const candidates = batch.filter(it => it.partitions !== undefined)
-    partitionsSkipped += candidates.length
-    const withPartitions = partitionsSkipped >= samplesPerPeak ? findHighest(candidates) : undefined
-    if (withPartitions !== undefined) partitionsSkipped = 0
-    const firstOfRun = keptMs === undefined ? batch[0] : undefined
+    partitionSampleCount += candidates.length
+    const sample = partitionSampleCount >= samplesPerPeak ? findHighest(candidates) : undefined
+    if (sample !== undefined) partitionSampleCount = 0
+    return sample
+  }
+
+  function flushBatch({ endsRun }: { readonly endsRun: boolean }): void {
+    const sampleWithPartitions = takeSampleWithPartitions()
+    const firstOfRun = lastKeptMs === undefined ? batch[0] : undefined
     const lastOfRun = endsRun ? batch.at(-1) : undefined
-    const kept = [findHighest(batch), withPartitions, firstOfRun, lastOfRun]
-    for (const sample of batch.filter(it => kept.includes(it))) {
-      const partitions = sample === withPartitions ? sample.partitions : undefined
-      keep({ ...sample, previousMs: keptMs ?? sample.previousMs, partitions })
-      keptMs = sample.atMs
+    const keptSamples = [findHighest(batch), sampleWithPartitions, firstOfRun, lastOfRun]
+    for (const sample of batch.filter(it => keptSamples.includes(it))) {
+      const partitions = sample === sampleWithPartitions ? sample.partitions : undefined
+      // Linking to the last kept sample prevents readers from taking the dropped ones for a gap.
+      keep({ ...sample, previousMs: lastKeptMs ?? sample.previousMs, partitions })
+      lastKeptMs = sample.atMs
     }
     batch = []
-    if (endsRun) keptMs = undefined
+    if (endsRun) lastKeptMs = undefined
   }
+
   return {
     add(sample) {
       const last = batch.at(-1)
-      if (last !== undefined && (!isContinuedBy(last, sample) || isKnown(last) !== isKnown(sample))) flush(true)
-      else if (batch.length === samplesPerPeak) flush(false)
+      const startsNewRun = last !== undefined && (!isContinuedBy(last, sample) || isKnown(last) !== isKnown(sample))
+      if (startsNewRun) flushBatch({ endsRun: true })
+      else if (batch.length === samplesPerPeak) flushBatch({ endsRun: false })
       batch.push(sample)
     },
-    end: () => flush(true),
+    end: () => flushBatch({ endsRun: true }),
   }
 }

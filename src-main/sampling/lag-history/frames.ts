@@ -7,12 +7,14 @@ import type { Series } from './segment.ts'
 import { encode, readBytes, readCompactString, writeAmount, writeBytes } from './series-codec.ts'
 
 export const frameHeaderBytes = 8
+/** The position of the hash in the header, after the length. */
+const hashPosition = 4
 
 export function encodeFrame(write: (writer: Writer) => void): Uint8Array {
   const payload = encode(write)
   const frame = new Uint8Array(frameHeaderBytes + payload.length)
   setInt32(frame, 0, payload.length)
-  setInt32(frame, 4, xxh32(payload))
+  setInt32(frame, hashPosition, xxh32(payload))
   frame.set(payload, frameHeaderBytes)
   return frame
 }
@@ -22,7 +24,7 @@ export function decodeFrame(bytes: Uint8Array, position = 0): Uint8Array | undef
   const start = position + frameHeaderBytes
   if (start > bytes.length) return undefined
   const length = getUint32(bytes, position)
-  const hash = getUint32(bytes, position + 4)
+  const hash = getUint32(bytes, position + hashPosition)
   const payload = bytes.subarray(start, start + length)
   return payload.length === length && xxh32(payload) === hash ? payload : undefined
 }

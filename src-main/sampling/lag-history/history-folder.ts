@@ -1,3 +1,10 @@
+// Stores the lag history of one connection as segments, each of which covers an hour or a day. A segment has one of four file
+// types:
+// - `journal`: the current hour, appended after each poll, as in `2026-11-21T12.7.journal`.
+// - `samples`: a finished hour. `2026-11-21T12.7.samples` replaces that journal.
+// - `peaks`: an older day, downsampled. `2026-11-21.18.peaks` replaces the day's `samples` files up to number 18.
+// - `imported`: a day converted from a legacy file, which releases up to 0.3.0 wrote.
+// Maintenance is the background work that makes these replacements and deletes expired days.
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { discardPath } from '../../base/files/file-operations.ts'
@@ -39,26 +46,29 @@ export class HistoryFolder {
   private readonly options: HistoryOptions
   private readonly path: string
   private readonly abort = new AbortController()
+  /** The segment that is being written, with its journal. */
   private current: (UnsavedSegment & LagJournal) | undefined
-  private unsaved: readonly UnsavedSegment[] = []
+  /** Finished segments that have no file yet, oldest first. */
+  private unsavedSegments: readonly UnsavedSegment[] = []
+  /** The sequence number in the name of the newest journal. */
   private lastNumber: number
   /** Reads wait until the journals of earlier runs and the files of earlier releases are converted. */
   private readonly recovery: Promise<void>
   private maintenance: Promise<void>
   private isMaintenanceQueued = false
-  private readonly reads = new Set<Promise<unknown>>()
+  private readonly runningReads = new Set<Promise<unknown>>()
   private isJournalFailing = false
   private isMaintenanceFailing = false
-  private readonly damaged = new Set<string>()
+  private readonly damagedPaths = new Set<string>()
 
   constructor(options: HistoryOptions) {
     this.options = options
     this.path = join(options.folder, formatFolder)
     const names = this.listFiles()
-    // The number of an imported file is a size, not part of the sequence.
-    const numbered = names.filter(it => it.type !== 'imported')
-    this.lastNumber = numbered.reduce((last, it) => Math.max(last, it.number), 0)
-    this.recovery = this.recover(findCurrent(names))
+    // The number of an imported file is the size of its legacy file, not a sequence number.
+    const sequencedFiles = names.filter(it => it.type !== 'imported')
+    this.lastNumber = sequencedFiles.reduce((last, it) => Math.max(last, it.number), 0)
+    this.recovery = this.convertEarlierFiles(findCurrent(names))
     this.maintenance = this.recovery
   }
 
@@ -66,17 +76,12 @@ export class HistoryFolder {
   write(atMs: number, fill: (segment: MemorySegment) => void): void {
     if (this.abort.signal.aborted) return
     const period = formatHour(atMs)
-    if (this.current?.period !== period || this.current.segment.sizeBytes > journalBytesMax) {
-      if (this.current !== undefined) this.hold(this.current)
-      this.lastNumber += 1
-      const name = { period, number: this.lastNumber }
-      this.current = { ...name, type: 'samples', ...createJournal(this.locate({ ...name, type: 'journal' })) }
-      this.queueMaintenance()
-    }
-    fill(this.current.segment)
+    const current = this.openJournal(period)
+    fill(current.segment)
     try {
-      const hasWritten = this.current.flush()
+      const hasWritten = current.flush()
       if (!hasWritten) return
+      // The disk accepts writes again, so the unsaved segments can be retried.
       if (this.isJournalFailing) this.queueMaintenance()
       this.isJournalFailing = false
     } catch (error) {
@@ -89,8 +94,8 @@ export class HistoryFolder {
   async read<T>(query: (segments: readonly ListedSegment[]) => Promise<T>): Promise<T> {
     await this.recovery
     const result = query(this.listSegments())
-    this.reads.add(result)
-    return await result.finally(() => this.reads.delete(result))
+    this.runningReads.add(result)
+    return await result.finally(() => this.runningReads.delete(result))
   }
 
   /** Resolves when the background work that is due has finished. */
@@ -108,7 +113,19 @@ export class HistoryFolder {
     this.abort.signal.throwIfAborted()
   }
 
-  private locate(name: SegmentName): string {
+  /** Returns the current journal. Starts a new one if the hour has changed, or if the current one has grown too large. */
+  private openJournal(period: string): UnsavedSegment & LagJournal {
+    if (this.current?.period === period && this.current.segment.sizeBytes <= journalBytesMax) return this.current
+    if (this.current !== undefined) this.queueForSaving(this.current)
+    this.lastNumber += 1
+    const name = { period, number: this.lastNumber }
+    // The type is that of the file to which the segment will be saved once it is finished.
+    this.current = { ...name, type: 'samples', ...createJournal(this.toPath({ ...name, type: 'journal' })) }
+    this.queueMaintenance()
+    return this.current
+  }
+
+  private toPath(name: SegmentName): string {
     return join(this.path, formatName(name))
   }
 
@@ -120,14 +137,15 @@ export class HistoryFolder {
     return listFolder(this.options.folder).flatMap(name => parseLegacyName(name) ?? [])
   }
 
+  /** Returns the segments in files and in memory, oldest first. */
   private listSegments(): ListedSegment[] {
-    const inMemory = [...this.unsaved, ...(this.current === undefined ? [] : [this.current])]
-    const segments = new Map(inMemory.map(it => [formatName(it), it.segment]))
-    const files = this.listFiles().filter(it => it.type !== 'journal' && !segments.has(formatName(it)))
+    const inMemory = [...this.unsavedSegments, ...(this.current === undefined ? [] : [this.current])]
+    const memorySegmentsByName = new Map(inMemory.map(it => [formatName(it), it.segment]))
+    const files = this.listFiles().filter(it => it.type !== 'journal' && !memorySegmentsByName.has(formatName(it)))
     return findCurrent([...files, ...inMemory])
       .sort((a, b) => parsePeriod(a.period).startMs - parsePeriod(b.period).startMs || a.number - b.number)
       .map(name => {
-        const segment = segments.get(formatName(name)) ?? this.openFile(name)
+        const segment = memorySegmentsByName.get(formatName(name)) ?? this.openFile(name)
         return {
           ...parsePeriod(name.period),
           isDownsampled: name.type === 'peaks',
@@ -138,43 +156,51 @@ export class HistoryFolder {
   }
 
   private openFile(name: SegmentName): LagSegment {
-    const path = this.locate(name)
+    const path = this.toPath(name)
     return openSegmentFile(path, () => {
-      if (!this.damaged.has(path)) this.options.reportProblem(`${path} is damaged, so the lag history has a gap`)
-      this.damaged.add(path)
+      if (!this.damagedPaths.has(path)) this.options.reportProblem(`${path} is damaged, so the lag history has a gap`)
+      this.damagedPaths.add(path)
     })
   }
 
-  private async recover(names: readonly SegmentName[]): Promise<void> {
+  /** Deletes temporary files, and converts the journals of earlier runs and the legacy files. */
+  private async convertEarlierFiles(names: readonly SegmentName[]): Promise<void> {
     const { folder } = this.options
     for (const name of listFolder(this.path)) if (name.endsWith('.tmp')) await discardPath(join(this.path, name))
     for (const name of names.filter(it => it.type === 'journal'))
-      await this.attempt(async () => {
-        this.hold({ ...name, type: 'samples', segment: await replayJournal(this.locate(name), this.pause) })
+      await this.runReportingErrors(async () => {
+        this.queueForSaving({ ...name, type: 'samples', segment: await replayJournal(this.toPath(name), this.pause) })
         await this.saveUnsaved()
       })
     for (const period of this.listLegacyDays())
-      await this.attempt(async () => {
-        // The file grows if the earlier release runs again.
+      await this.runReportingErrors(async () => {
+        // A legacy file grows if the earlier release runs again, so the name of an imported file records the size that it had.
         const { size } = statSync(join(folder, formatLegacyName(period)))
-        if (names.some(it => it.type === 'imported' && it.period === period && it.number >= size)) return
-        this.hold({ period, number: size, type: 'imported', segment: await importLegacyDay(folder, period, this.pause) })
+        const isAlreadyImported = names.some(it => it.type === 'imported' && it.period === period && it.number >= size)
+        if (isAlreadyImported) return
+        this.queueForSaving({
+          period,
+          number: size,
+          type: 'imported',
+          segment: await importLegacyDay(folder, period, this.pause),
+        })
         await this.saveUnsaved()
       })
   }
 
   /** Keeps a segment in memory until `saveUnsaved` has written it. */
-  private hold({ period, number, type, segment }: UnsavedSegment): void {
+  private queueForSaving({ period, number, type, segment }: UnsavedSegment): void {
     if (segment.sizeBytes === 0) return
-    const all = [...this.unsaved, { period, number, type, segment }]
-    while (all.length > 1 && all.reduce((sum, it) => sum + it.segment.sizeBytes, 0) > unsavedBytesMax) all.shift()
-    this.unsaved = all
+    const queue = [...this.unsavedSegments, { period, number, type, segment }]
+    const countQueuedBytes = () => queue.reduce((sum, it) => sum + it.segment.sizeBytes, 0)
+    while (queue.length > 1 && countQueuedBytes() > unsavedBytesMax) queue.shift()
+    this.unsavedSegments = queue
   }
 
   private async saveUnsaved(): Promise<void> {
-    for (const name of this.unsaved) {
-      await writeSegmentFile(this.locate(name), name.segment, this.pause)
-      this.unsaved = this.unsaved.filter(it => it !== name)
+    for (const unsaved of this.unsavedSegments) {
+      await writeSegmentFile(this.toPath(unsaved), unsaved.segment, this.pause)
+      this.unsavedSegments = this.unsavedSegments.filter(it => it !== unsaved)
     }
   }
 
@@ -183,7 +209,7 @@ export class HistoryFolder {
     this.isMaintenanceQueued = true
     this.maintenance = this.maintenance.then(() => {
       this.isMaintenanceQueued = false
-      return this.attempt(() => this.maintain())
+      return this.runReportingErrors(() => this.maintain())
     })
   }
 
@@ -191,31 +217,33 @@ export class HistoryFolder {
     // Deleting comes first, because it may free the space for the rest.
     await this.removeObsolete()
     await this.saveUnsaved()
+    // The journals of the segments that were just saved are now obsolete too.
     await this.removeObsolete()
     for (const hours of findDaysToDownsample(this.listFiles(), this.findToday())) {
       const { period, number } = hours.at(-1) as SegmentName
       // The new file would replace an hour that has not been saved yet.
-      if (this.unsaved.some(it => toDay(it.period) === toDay(period))) continue
+      if (this.unsavedSegments.some(it => toDay(it.period) === toDay(period))) continue
       const day = await downsampleDay(
         hours.map(it => this.openFile(it)),
         this.pause,
       )
-      await writeSegmentFile(this.locate({ period: toDay(period), number, type: 'peaks' }), day, this.pause)
+      await writeSegmentFile(this.toPath({ period: toDay(period), number, type: 'peaks' }), day, this.pause)
       await this.removeObsolete()
     }
     this.isMaintenanceFailing = false
   }
 
+  /** Deletes the files that have been replaced or have expired, after the running reads have finished. */
   private async removeObsolete(): Promise<void> {
     const names = this.listFiles()
     const legacyDays = this.listLegacyDays()
-    const current = new Set(findCurrent(names))
-    const expired = findExpiredDays([...names.map(it => it.period), ...legacyDays], this.findToday())
+    const currentFiles = new Set(findCurrent(names))
+    const expiredDays = findExpiredDays([...names.map(it => it.period), ...legacyDays], this.findToday())
     const paths = [
-      ...legacyDays.filter(day => expired.has(day)).map(day => join(this.options.folder, formatLegacyName(day))),
-      ...names.filter(it => !current.has(it) || expired.has(toDay(it.period))).map(it => this.locate(it)),
+      ...legacyDays.filter(day => expiredDays.has(day)).map(day => join(this.options.folder, formatLegacyName(day))),
+      ...names.filter(it => !currentFiles.has(it) || expiredDays.has(toDay(it.period))).map(it => this.toPath(it)),
     ]
-    if (paths.length > 0) await Promise.allSettled(this.reads)
+    if (paths.length > 0) await Promise.allSettled(this.runningReads)
     for (const path of paths) {
       await this.pause()
       await discardPath(path)
@@ -226,7 +254,7 @@ export class HistoryFolder {
     return toDay(this.current?.period ?? '')
   }
 
-  private async attempt(work: () => Promise<void>): Promise<void> {
+  private async runReportingErrors(work: () => Promise<void>): Promise<void> {
     if (this.abort.signal.aborted) return
     try {
       await work()

@@ -1,3 +1,5 @@
+// The journal protects the current hour of the lag history against a crash. Queries read that hour (a segment) from memory.
+// After each poll, whatever was added to it is appended to the journal file as one frame, a block with a length and a checksum.
 import { closeSync, constants, mkdirSync, openSync, writeSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
@@ -6,7 +8,7 @@ import { decodeFrame, encodeFrame, frameHeaderBytes, readSeries, writeSeries } f
 import { MemorySegment, type YieldPoint, type Series } from './segment.ts'
 import { type SeriesKind, seriesKinds } from './series-codec.ts'
 
-/** The segment that is being written. It is read from memory; its file, with one frame per poll, serves only the next start. */
+/** The segment that is being written. Its file is only read at the next start of the app. */
 export interface LagJournal {
   readonly segment: MemorySegment
   /** Writes what was added to the segment, and returns false if there was nothing. If it throws, the next poll's call catches up. */
@@ -14,22 +16,22 @@ export interface LagJournal {
 }
 
 export function createJournal(path: string): LagJournal {
-  const appended: [SeriesKind, Series][] = []
-  const unwritten: Uint8Array[] = []
+  const newEntries: [SeriesKind, Series][] = []
+  const unwrittenFrames: Uint8Array[] = []
   let writtenBytes = 0
   return {
-    segment: new MemorySegment((kind, records) => appended.push([kind, records])),
+    segment: new MemorySegment((kind, records) => newEntries.push([kind, records])),
     flush() {
-      if (appended.length === 0) return false
-      unwritten.push(encodeEntries(appended.splice(0)))
+      if (newEntries.length === 0) return false
+      unwrittenFrames.push(encodeEntries(newEntries.splice(0)))
       mkdirSync(dirname(path), { recursive: true })
       const file = openSync(path, constants.O_WRONLY | constants.O_CREAT, 0o600)
       try {
-        for (const frame of unwritten.slice()) {
-          // Writing at a position overwrites the torn frame that a full disk has left.
+        for (const frame of unwrittenFrames.slice()) {
+          // Writing at an explicit position overwrites a partial frame, which a full disk may have left.
           writeFully(file, frame, writtenBytes)
           writtenBytes += frame.length
-          unwritten.shift()
+          unwrittenFrames.shift()
         }
       } finally {
         closeSync(file)

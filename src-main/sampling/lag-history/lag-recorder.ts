@@ -1,3 +1,7 @@
+// Decides which lag samples are stored on disk. A group's total lag is stored at most every 15 s. The lags of its partitions
+// take much more space, so they are only included once the group has earned enough allowance: 8 partitions for each poll.
+// Example: a group that is polled every second earns 120 partitions in 15 s. With 100 partitions, every stored sample includes
+// them. With 300 partitions, every third one does.
 import { type Lag, knownRecords } from '../../contract/lag.ts'
 import { liveHistoryMs } from '../../contract/limits.ts'
 import { minuteMs } from '../../shared/time/time-units.ts'
@@ -7,20 +11,20 @@ import { encodePartitionLags, encodePartitionList, type EncodedPartitions, type 
 
 /** The shortest time between two stored samples of a series, except after a gap. */
 export const storedEveryMs = 15_000
-/**
- * Each poll of a group allows the lags of this many of its partitions to be stored. So the history grows with the polling, which is
- * limited, and a group that is polled every second keeps 120 partitions in every stored sample.
- */
+/** The allowance that a group earns with each poll. So the history grows with the polling, which is itself limited. */
 const partitionsPerPoll = 8
 /** Even an unresponsive cluster is polled more often than this, unless the computer was asleep. */
 const pollIntervalMaxMs = 60_000
 
 interface GroupState {
-  polledMs: number
-  storedMs: number | undefined
+  lastPolledMs: number | undefined
+  lastStoredMs: number | undefined
   /** How many partitions may be stored now. */
-  allowance: number
-  /** A sliding maximum: each entry has the highest lag from its minute until now, so the lags descend. */
+  partitionAllowance: number
+  /**
+   * A sliding maximum: each entry has the highest lag from its minute until now, so the lags descend. For example, the lags 5,
+   * 9, 3 and 4 in the minutes 1 to 4 leave two entries: 9 for minute 2, and 4 for minute 4.
+   */
   peaks: { readonly minute: number; readonly records: number }[]
 }
 
@@ -34,6 +38,14 @@ export interface LagRecorder {
   listRecentPeaks(nowMs: number): Iterable<Ranked>
 }
 
+/** The unlimited allowance makes the first stored sample include the partitions. */
+const createGroupState = (): GroupState => ({
+  lastPolledMs: undefined,
+  lastStoredMs: undefined,
+  partitionAllowance: Number.POSITIVE_INFINITY,
+  peaks: [],
+})
+
 export function createLagRecorder(): LagRecorder {
   const groups = new Map<string, GroupState>()
   return {
@@ -44,18 +56,18 @@ export function createLagRecorder(): LagRecorder {
         return undefined
       }
       const atMs = Math.round(sample.atMs)
-      const state = groups.get(group) ?? { polledMs: -1, storedMs: undefined, allowance: Number.POSITIVE_INFINITY, peaks: [] }
-      if (state.polledMs === atMs) return undefined
+      const state = groups.get(group) ?? createGroupState()
+      if (state.lastPolledMs === atMs) return undefined
       groups.set(group, state)
-      state.polledMs = atMs
-      state.allowance += partitionsPerPoll
-      addPeak(state, atMs, knownRecords(sample.lag) ?? 0)
+      state.lastPolledMs = atMs
+      state.partitionAllowance += partitionsPerPoll
+      updatePeaks(state, atMs, knownRecords(sample.lag) ?? 0)
       const { lag, lagMs, committedPerSecond, appendedPerSecond, gapSinceMs } = sample
-      const previousMs = findPrevious(state.storedMs, atMs, gapSinceMs)
+      const previousMs = findContinuedMs(state.lastStoredMs, atMs, gapSinceMs)
       if (previousMs !== undefined && atMs - previousMs < storedEveryMs) return undefined
-      state.storedMs = atMs
-      const partitions = state.allowance >= partitionCount ? encodePartitions(tracker) : undefined
-      if (partitions !== undefined) state.allowance = 0
+      state.lastStoredMs = atMs
+      const partitions = state.partitionAllowance >= partitionCount ? encodePartitions(tracker) : undefined
+      if (partitions !== undefined) state.partitionAllowance = 0
       return { atMs, lag, lagMs, committedPerSecond, appendedPerSecond, previousMs, gapSinceMs, partitions }
     },
     recordTotal: createTotalRecorder(),
@@ -72,16 +84,20 @@ export function createLagRecorder(): LagRecorder {
   }
 }
 
-/** A sample continues the last stored one, unless there was a gap or the clock has gone back. */
-const findPrevious = (storedMs: number | undefined, atMs: number, gapSinceMs: number | undefined): number | undefined =>
-  storedMs !== undefined && storedMs <= atMs && gapSinceMs === undefined ? storedMs : undefined
+/**
+ * Returns the time of the last stored sample if the new one continues it, that is, unless there was a gap or the clock has gone
+ * back.
+ */
+const findContinuedMs = (lastStoredMs: number | undefined, atMs: number, gapSinceMs: number | undefined): number | undefined =>
+  lastStoredMs !== undefined && lastStoredMs <= atMs && gapSinceMs === undefined ? lastStoredMs : undefined
 
 function encodePartitions({ now, latest }: GroupLagTracker): EncodedPartitions | undefined {
   if (now.isStale || latest === undefined) return undefined
   return { list: encodePartitionList(now.lags.partitions), lags: encodePartitionLags(latest.lags) }
 }
 
-function addPeak(state: GroupState, atMs: number, records: number): void {
+/** Adds a lag to `state.peaks`. Removes the entries that are too old, and those that are not higher than the new lag. */
+function updatePeaks(state: GroupState, atMs: number, records: number): void {
   const minute = Math.floor(atMs / minuteMs)
   const last = state.peaks.at(-1)
   if (last?.minute === minute && last.records >= records) return
@@ -93,17 +109,17 @@ function addPeak(state: GroupState, atMs: number, records: number): void {
 }
 
 function createTotalRecorder(): LagRecorder['recordTotal'] {
-  let polledMs: number | undefined
-  let stored: StoredSample | undefined
+  let lastPolledMs: number | undefined
+  let lastStoredSample: StoredSample | undefined
   return (exactMs, lag) => {
     const atMs = Math.round(exactMs)
-    const gapSinceMs = polledMs !== undefined && atMs - polledMs > pollIntervalMaxMs ? polledMs : undefined
-    polledMs = atMs
+    const gapSinceMs = lastPolledMs !== undefined && atMs - lastPolledMs > pollIntervalMaxMs ? lastPolledMs : undefined
+    lastPolledMs = atMs
     // A cluster without groups has no total, and so writes nothing.
-    if (lag.kind === 'unknown' && (stored === undefined || stored.lag.kind === 'unknown')) return undefined
-    const previousMs = findPrevious(stored?.atMs, atMs, gapSinceMs)
+    if (lag.kind === 'unknown' && (lastStoredSample === undefined || lastStoredSample.lag.kind === 'unknown')) return undefined
+    const previousMs = findContinuedMs(lastStoredSample?.atMs, atMs, gapSinceMs)
     if (previousMs !== undefined && atMs - previousMs < storedEveryMs) return undefined
-    stored = { atMs, lag, lagMs: null, committedPerSecond: null, appendedPerSecond: null, previousMs, gapSinceMs }
-    return stored
+    lastStoredSample = { atMs, lag, lagMs: null, committedPerSecond: null, appendedPerSecond: null, previousMs, gapSinceMs }
+    return lastStoredSample
   }
 }

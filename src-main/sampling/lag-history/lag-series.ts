@@ -1,4 +1,8 @@
-/* Prepares the samples of one group, or of the cluster, for a chart. They are the same in memory and on disk. */
+// Prepares the lag samples of one group, or of the cluster, for a chart, whether they come from memory or from disk.
+// A gap is a period without sampling, for example while the app was closed; the sample after it has `gapSinceMs`. A break is a
+// gap, or a change between a known and an unknown lag. A chart must not draw a line across a break.
+// Example: samples at 0 s, 15 s and 600 s, the last with a gap, become a line with a fourth point of unknown lag just after 15
+// s.
 import { type Lag, knownRecords, unknownLag } from '../../contract/lag.ts'
 import type { GroupLagLine } from '../../contract/views/groups.ts'
 import type { StoredSample } from './series-codec.ts'
@@ -17,13 +21,13 @@ type Sample = Pick<StoredSample, 'atMs' | 'lag' | 'lagMs' | 'gapSinceMs' | 'part
 
 export const isKnown = ({ lag }: { readonly lag: Lag }): boolean => lag.kind !== 'unknown'
 
-/** Orders lags by size, with unknown ones first. */
-const measure = ({ lag }: Sample): number => knownRecords(lag) ?? -1
+/** An unknown lag ranks below every known one. */
+const toSortValue = ({ lag }: Sample): number => knownRecords(lag) ?? -1
 
 /** Returns the first of the samples with the highest lag. */
 export function findHighest<T extends Sample>(samples: readonly T[]): T | undefined {
   if (samples.length === 0) return undefined
-  return samples.reduce((highest, it) => (measure(it) > measure(highest) ? it : highest))
+  return samples.reduce((highest, it) => (toSortValue(it) > toSortValue(highest) ? it : highest))
 }
 
 /** Whether there is no gap between two samples. The time between them does not matter: a large cluster samples some groups only every few minutes. */
@@ -43,24 +47,37 @@ export function markGaps(sorted: readonly StoredSample[]): StoredSample[] {
 }
 
 /**
- * Returns at most `max` samples: the highest of each interval, and those beside each gap. If there are too many gaps for that, they
- * become wider, but never disappear.
+ * Returns at most `max` samples: the highest of each time interval, and those on both sides of each break. If the latter would
+ * use more than half of `max`, only the last sample is added to the highest ones. Gaps then look wider, but never disappear.
  */
 export function downsample<T extends Sample>(sorted: readonly T[], max: number): readonly T[] {
   if (sorted.length <= max) return sorted
-  const edges = sorted.filter((sample, index) => isBreak(sorted[index - 1], sample) || isBreak(sample, sorted[index + 1]))
-  const keptEdges = edges.length <= max / 2 ? edges : sorted.slice(-1)
-  // If only some samples have partitions, the highest of those is kept too.
-  const withPartitions = sorted.filter(it => it.partitions !== undefined)
-  const lists = withPartitions.length > 0 && withPartitions.length < sorted.length ? [sorted, withPartitions] : [sorted]
-  const intervals = Math.floor((max - keptEdges.length) / lists.length)
+  const samplesAtBreaks = sorted.filter(
+    (sample, index) => isBreak(sorted[index - 1], sample) || isBreak(sample, sorted[index + 1]),
+  )
+  const alwaysKeptSamples = samplesAtBreaks.length <= max / 2 ? samplesAtBreaks : sorted.slice(-1)
+  // If only some samples have per-partition lags, each interval also keeps the highest of those.
+  const samplesWithPartitions = sorted.filter(it => it.partitions !== undefined)
+  const haveOnlySomePartitions = samplesWithPartitions.length > 0 && samplesWithPartitions.length < sorted.length
+  const peakSources = haveOnlySomePartitions ? [sorted, samplesWithPartitions] : [sorted]
+  const intervalCount = Math.floor((max - alwaysKeptSamples.length) / peakSources.length)
   const spanMs = (sorted.at(-1)?.atMs ?? 0) - (sorted[0]?.atMs ?? 0)
-  // Whole seconds, counted from the epoch, keep a live line from flickering as its period moves.
-  const stepMs = intervals < 2 ? Number.POSITIVE_INFINITY : Math.ceil((spanMs + 1) / (intervals - 1) / 1_000) * 1_000
-  const peaks = lists.flatMap(list => findHighestPerStep(list, stepMs))
-  return keepWithGaps(sorted, new Set([...keptEdges, ...peaks]))
+  const stepMs = chooseStepMs(spanMs, intervalCount)
+  const peaks = peakSources.flatMap(list => findHighestPerStep(list, stepMs))
+  return keepWithGaps(sorted, new Set([...alwaysKeptSamples, ...peaks]))
 }
 
+/**
+ * Returns the length of the intervals. It is in whole seconds, and the intervals are counted from the epoch, so that a live line does not
+ * flicker as its period moves. One interval is held in reserve, because the span may start in the middle of one.
+ */
+function chooseStepMs(spanMs: number, intervalCount: number): number {
+  if (intervalCount < 2) return Number.POSITIVE_INFINITY
+  const exactStepMs = (spanMs + 1) / (intervalCount - 1)
+  return Math.ceil(exactStepMs / 1_000) * 1_000
+}
+
+/** Whether there is a break between two neighboring samples. The start and the end of the list count as breaks. */
 const isBreak = (last: Sample | undefined, next: Sample | undefined): boolean =>
   last === undefined || next === undefined || next.gapSinceMs !== undefined || isKnown(last) !== isKnown(next)
 
@@ -68,18 +85,18 @@ function findHighestPerStep<T extends Sample>(samples: readonly T[], stepMs: num
   const highest = new Map<number, T>()
   for (const sample of samples) {
     const step = Math.floor(sample.atMs / stepMs)
-    const before = highest.get(step)
-    if (before === undefined || measure(sample) > measure(before)) highest.set(step, sample)
+    const highestSoFar = highest.get(step)
+    if (highestSoFar === undefined || toSortValue(sample) > toSortValue(highestSoFar)) highest.set(step, sample)
   }
   return [...highest.values()]
 }
 
 /** A gap or an unknown lag among the dropped samples becomes a gap before the next one that is kept. */
-function keepWithGaps<T extends Sample>(sorted: readonly T[], kept: ReadonlySet<T>): T[] {
+function keepWithGaps<T extends Sample>(sorted: readonly T[], keptSamples: ReadonlySet<T>): T[] {
   const samples: T[] = []
   let hasGap = false
   for (const sample of sorted) {
-    if (!kept.has(sample)) {
+    if (!keptSamples.has(sample)) {
       hasGap ||= sample.gapSinceMs !== undefined || !isKnown(sample)
       continue
     }
@@ -92,11 +109,11 @@ function keepWithGaps<T extends Sample>(sorted: readonly T[], kept: ReadonlySet<
 
 /** Includes the nearest sample on either side of the period, so that the line reaches both edges. A gap becomes a null. */
 export function buildLine(group: string, sorted: readonly Sample[], { fromMs, toMs, max }: LagPeriod): GroupLagLine {
-  const before = sorted.findLast(it => it.atMs < fromMs)
-  const inside = sorted.filter(it => it.atMs >= fromMs && it.atMs <= toMs)
-  const after = sorted.find(it => it.atMs > toMs)
+  const sampleBefore = sorted.findLast(it => it.atMs < fromMs)
+  const samplesInPeriod = sorted.filter(it => it.atMs >= fromMs && it.atMs <= toMs)
+  const sampleAfter = sorted.find(it => it.atMs > toMs)
   const points: Sample[] = []
-  for (const sample of [before, ...downsample(inside, max), after]) {
+  for (const sample of [sampleBefore, ...downsample(samplesInPeriod, max), sampleAfter]) {
     if (sample === undefined) continue
     const last = points.at(-1)
     if (last !== undefined && isKnown(last) && isKnown(sample) && sample.gapSinceMs !== undefined) {

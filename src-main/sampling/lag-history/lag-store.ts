@@ -1,3 +1,6 @@
+// The entry point of the stored lag history: it records the samples of each poll, and runs the queries for charts.
+// A line is the lag of one group over time, prepared for a chart. A stall is a long period in which a partition had lag but no
+// commit. The live history is the most recent period, which each group's `GroupLagTracker` keeps in memory.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Lag } from '../../contract/lag.ts'
 import { lagLinesMax, liveHistoryMs } from '../../contract/limits.ts'
@@ -11,7 +14,10 @@ import { createLagRecorder } from './lag-recorder.ts'
 import { buildLine, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
 import { createTopGroups } from './top-groups.ts'
 
-/** The lag history of one connection. It keeps the total of every group at any size, and thins only the partitions. */
+/**
+ * The lag history of one connection. The total lag of every group is stored, but the lags of a large group's partitions less
+ * often.
+ */
 export interface LagStore {
   /** Called after each poll, with the groups that it has sampled and those that no longer exist. */
   add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>, total: Lag, removed: readonly string[]): void
@@ -20,7 +26,7 @@ export interface LagStore {
   total(group: string | null, period: LagPeriod): Promise<TimelineLag['samples']>
   /** The lines of the groups with the highest lag in the period. */
   lines(period: LagPeriod): Promise<readonly GroupLagLine[]>
-  /** The same for the live history, which only the trackers have. */
+  /** Like `lines`, but for the live history. `max` limits the samples of each line. */
   liveLines(max: number, findTracker: (group: string) => Pick<GroupLagTracker, 'listTotals'> | undefined): readonly GroupLagLine[]
   /** The stalls of one group or of all groups that overlap the range, in the order of their end. */
   stalls(group: string | null, range: LagTimeRange): Promise<Stall[]>
@@ -40,7 +46,7 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
   folder.write(startMs, segment => segment.addRestart(startMs))
   return {
     add(atMs, groups, total, removed) {
-      const ended = stallTracker.add(groups, removed)
+      const endedStalls = stallTracker.add(groups, removed)
       for (const group of removed) recorder.forget(group)
       folder.write(atMs, segment => {
         for (const [group, tracker] of groups) {
@@ -48,8 +54,9 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
           if (sample !== undefined) segment.addSample(group, sample)
         }
         const sample = recorder.recordTotal(atMs, total)
+        // The null group stands for the cluster's total.
         if (sample !== undefined) segment.addSample(null, sample)
-        for (const [group, stalls] of groupedBy(ended, it => it.group)) segment.addStalls(group, stalls)
+        for (const [group, stalls] of groupedBy(endedStalls, it => it.group)) segment.addStalls(group, stalls)
       })
     },
     read: (group, range) => query(history => readGroupHistory(history, group, range)),
@@ -57,14 +64,15 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
     lines: period => query(history => readLines(history, period, lagLinesMax)),
     liveLines(max, findTracker) {
       const toMs = nowMs()
-      const top = createTopGroups(lagLinesMax)
-      for (const group of recorder.listRecentPeaks(toMs)) if (top.accepts(group) && findTracker(group.key)) top.offer(group)
+      const topGroups = createTopGroups(lagLinesMax)
+      for (const groupPeak of recorder.listRecentPeaks(toMs))
+        if (topGroups.accepts(groupPeak) && findTracker(groupPeak.key) !== undefined) topGroups.offer(groupPeak)
       const period = { fromMs: toMs - liveHistoryMs, toMs, max }
-      const lines = top.list().map(group => {
+      const lines = topGroups.list().map(group => {
         const totals = findTracker(group)?.listTotals() ?? []
         return buildLine(group, sortByTime(totals), period)
       })
-      return top.markLimit(lines)
+      return topGroups.markLimit(lines)
     },
     stalls(group, range) {
       const ongoing = group === null ? [] : stallTracker.stalls(group)

@@ -1,3 +1,6 @@
+// Turns the stored samples of one group into a table, with a row for each sample and a column for each partition. The samples
+// may have different partitions, so each partition first gets an id: its number in the order of first appearance.
+// Example: the samples { a-0: 5 } and { a-0: 2, b-0: 7 } become the columns [a-0, b-0] and the rows [5, null] and [2, 7].
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { isCaughtUp } from '../../contract/lag.ts'
 import { selectPartitions } from '../../shared/lag-partitions.ts'
@@ -20,77 +23,103 @@ interface NumberedLags {
   readonly lags: Float64Array
 }
 
-/** Decodes the partitions of the samples, whose lists may differ, into one table of limited size. */
+interface DecodedSamples {
+  /** One entry for each sample; undefined if only its total was stored. */
+  readonly lagsBySample: readonly (NumberedLags | undefined)[]
+  readonly partitionsById: readonly TopicPartition[]
+  /** The highest lag of each partition. */
+  readonly peaksById: readonly number[]
+}
+
+/** The column of a partition that is omitted from the table. */
+const noColumn = -1
+
+/** If the table would be too large, it has only the partitions with the highest lag. */
 export async function tabulatePartitions(samples: readonly StoredSample[], pause: YieldPoint): Promise<LagPartitionTable> {
-  const numbering = createNumbering(pause)
-  const decoded: (NumberedLags | undefined)[] = []
-  const peaks: number[] = []
-  for (const { partitions } of samples) {
-    if (partitions === undefined) decoded.push(undefined)
-    else {
-      const ids = await numbering.number(partitions.list)
-      const lags = decodePartitionLags(partitions.lags, ids.length)
-      decoded.push({ ids, lags })
-      ids.forEach((id, index) => {
-        peaks[id] = Math.max(peaks[id] ?? 0, lags[index] ?? 0)
-      })
-    }
-    await pause()
-  }
-  const selected = selectPartitions(peaks, samples.length)
+  const { lagsBySample, partitionsById, peaksById } = await decodeAll(samples, pause)
+  const columns = selectPartitions(peaksById, samples.length)
     .map(id => {
-      const at = numbering.all[id] as TopicPartition
+      const at = partitionsById[id] as TopicPartition
       return { id, at, key: toPartitionKey(at.topic, at.partition) }
     })
     .sort((a, b) => (a.key < b.key ? -1 : 1))
   await pause()
-  const columns = new Int32Array(peaks.length).fill(-1)
-  for (const [column, { id }] of selected.entries()) columns[id] = column
-  const unknown = selected.map(() => null)
+  const columnsById = new Int32Array(peaksById.length).fill(noColumn)
+  for (const [column, { id }] of columns.entries()) columnsById[id] = column
+
+  const emptyRow = columns.map(() => null)
   const rows: (Row | undefined)[] = []
-  let zeros: Row | undefined
+  /** A lag of zero for each partition of the last sample that had partitions. */
+  let zeroRow: Row | undefined
   for (const [index, { lag }] of samples.entries()) {
-    const numbered = decoded[index]
-    if (numbered === undefined) {
+    const sampleLags = lagsBySample[index]
+    if (sampleLags === undefined) {
       // A total of exactly zero also gives the lag of each partition.
-      rows.push(isCaughtUp(lag) ? zeros : undefined)
+      rows.push(isCaughtUp(lag) ? zeroRow : undefined)
     } else {
-      rows.push(toRow(numbered, columns, unknown))
-      zeros = toRow({ ids: numbered.ids, lags: new Float64Array(0) }, columns, unknown)
+      rows.push(toRow(sampleLags, columnsById, emptyRow))
+      zeroRow = toRow({ ids: sampleLags.ids, lags: new Float64Array(0) }, columnsById, emptyRow)
     }
     await pause()
   }
-  return { partitions: selected.map(it => it.at), omittedPartitions: peaks.length - selected.length, rows }
+  return { partitions: columns.map(it => it.at), omittedPartitions: peaksById.length - columns.length, rows }
 }
 
-function toRow({ ids, lags }: NumberedLags, columns: Int32Array, unknown: Row): Row {
-  const row = [...unknown]
+async function decodeAll(samples: readonly StoredSample[], pause: YieldPoint): Promise<DecodedSamples> {
+  const numbering = createNumbering(pause)
+  const lagsBySample: (NumberedLags | undefined)[] = []
+  const peaksById: number[] = []
+  for (const { partitions } of samples) {
+    if (partitions === undefined) lagsBySample.push(undefined)
+    else {
+      const ids = await numbering.findIds(partitions.list)
+      const lags = decodePartitionLags(partitions.lags, ids.length)
+      lagsBySample.push({ ids, lags })
+      ids.forEach((id, index) => {
+        peaksById[id] = Math.max(peaksById[id] ?? 0, lags[index] ?? 0)
+      })
+    }
+    await pause()
+  }
+  return { lagsBySample, partitionsById: numbering.partitionsById, peaksById }
+}
+
+/** If `lags` is shorter than `ids`, the remaining partitions have a lag of zero. */
+function toRow({ ids, lags }: NumberedLags, columnsById: Int32Array, emptyRow: Row): Row {
+  const row = [...emptyRow]
   ids.forEach((id, index) => {
-    const column = columns[id] ?? -1
+    const column = columnsById[id] ?? noColumn
     const lag = lags[index] ?? 0
-    if (column >= 0 && lag >= 0) row[column] = lag
+    const isLagKnown = lag >= 0
+    if (column !== noColumn && isLagKnown) row[column] = lag
   })
   return row
 }
 
+interface Numbering {
+  readonly partitionsById: TopicPartition[]
+  /** Returns the id of each partition in an encoded list. */
+  findIds(list: Uint8Array): Promise<Int32Array>
+}
+
 /** Numbers partitions in the order of their first appearance. A list is decoded only if it differs from the previous one. */
-function createNumbering(pause: YieldPoint): { readonly all: TopicPartition[]; number(list: Uint8Array): Promise<Int32Array> } {
-  const all: TopicPartition[] = []
+function createNumbering(pause: YieldPoint): Numbering {
+  const partitionsById: TopicPartition[] = []
   const idsByTopic = new Map<string, number[]>()
   let last: { readonly list: Uint8Array; readonly ids: Int32Array } | undefined
   const findId = (at: TopicPartition): number => {
     const ids = idsByTopic.get(at.topic) ?? []
     idsByTopic.set(at.topic, ids)
-    const known = ids[at.partition]
-    if (known !== undefined) return known
-    const id = all.length
+    const existingId = ids[at.partition]
+    if (existingId !== undefined) return existingId
+    const id = partitionsById.length
     ids[at.partition] = id
-    all.push(at)
+    partitionsById.push(at)
     return id
   }
   return {
-    all,
-    async number(list) {
+    partitionsById,
+    async findIds(list) {
       if (last !== undefined && Buffer.compare(last.list, list) === 0) return last.ids
       const partitions = decodePartitionList(list)
       await pause()

@@ -1,6 +1,10 @@
 /*
- * A segment file never changes. Its first frame has, for each kind of series, the position of its first series, and the position and
- * length of its index. Each series is one frame. An index is a frame with the hash of the key and the length of each series, in their order.
+ * Writes and reads the file of a segment: an hour or a day of the lag history. The file never changes. It consists of frames, which are
+ * blocks with a length and a checksum. After the header, it has one section for each kind of series, such as 'group' or 'stalls':
+ *
+ *   header    one frame, with three int64 for each section: the position of its first series, and the position and length of its index
+ *   section   one frame for each series, such as the samples of the group "billing", followed by the section's index
+ *   index     one frame, with two int32 for each series, in their order: the hash of its key and the length of its frame
  */
 import { type FileHandle, open } from 'node:fs/promises'
 import { getInt64, getUint32 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
@@ -11,20 +15,24 @@ import { decodeFrame, encodeFrame, frameHeaderBytes, readSeries, writeSeries } f
 import type { YieldPoint, LagSegment, Series } from './segment.ts'
 import { type SeriesKind, seriesKinds } from './series-codec.ts'
 
-const sectionBytes = 24
-/** The int64 fields of a section in the first frame. */
+/** The order of a section's fields in the header. */
 const sectionField = { start: 0, indexStart: 1, indexLength: 2 } as const
+const sectionFieldBytes = 8
+const sectionBytes = Object.keys(sectionField).length * sectionFieldBytes
 const headerBytes = frameHeaderBytes + seriesKinds.length * sectionBytes
 const indexEntryBytes = 8
 /** Series are read and written in chunks of about this size. */
 const chunkBytes = 65_536
 
 const hashKey = (key: string): number => xxh32(Buffer.from(key))
+const toSignedInt32 = (value: number): number => value | 0
+const readKeyHash = (index: Uint8Array, entryStart: number): number => getUint32(index, entryStart)
+const readFrameLength = (index: Uint8Array, entryStart: number): number => getUint32(index, entryStart + 4)
 
 /** Writes atomically and durably, because the files from which the segment was made are deleted next. */
 export async function writeSegmentFile(path: string, segment: LagSegment, pause: YieldPoint): Promise<void> {
-  const temporary = temporaryPathFor(path)
-  const file = await open(temporary, 'wx', 0o600)
+  const temporaryPath = temporaryPathFor(path)
+  const file = await open(temporaryPath, 'wx', 0o600)
   try {
     try {
       await writeSections(file, segment, pause)
@@ -33,38 +41,39 @@ export async function writeSegmentFile(path: string, segment: LagSegment, pause:
       await file.close()
     }
     await pause()
-    await renamePath(temporary, path)
+    await renamePath(temporaryPath, path)
   } catch (error) {
-    await discardPath(temporary)
+    await discardPath(temporaryPath)
     throw error
   }
 }
 
 async function writeSections(file: FileHandle, segment: LagSegment, pause: YieldPoint): Promise<void> {
-  const sections: number[] = []
-  const chunk: Uint8Array[] = [new Uint8Array(headerBytes)]
+  const headerFields: number[] = []
+  // The header is only known at the end, so a placeholder reserves its space.
+  const unwrittenFrames: Uint8Array[] = [new Uint8Array(headerBytes)]
   let position = headerBytes
   let writtenBytes = 0
   for (const kind of seriesKinds) {
-    const entries: number[] = []
-    sections.push(position)
+    const indexFields: number[] = []
+    headerFields.push(position)
     for await (const series of segment.scan(kind)) {
       const frame = encodeFrame(writer => writeSeries(writer, series))
-      entries.push(hashKey(series.key) | 0, frame.length)
-      chunk.push(frame)
+      indexFields.push(toSignedInt32(hashKey(series.key)), frame.length)
+      unwrittenFrames.push(frame)
       position += frame.length
       if (position - writtenBytes < chunkBytes) continue
-      await file.writeFile(Buffer.concat(chunk.splice(0)))
+      await file.writeFile(Buffer.concat(unwrittenFrames.splice(0)))
       writtenBytes = position
       await pause()
     }
-    const index = encodeFrame(writer => entries.forEach(value => writer.int32(value)))
-    sections.push(position, index.length)
-    chunk.push(index)
+    const index = encodeFrame(writer => indexFields.forEach(value => writer.int32(value)))
+    headerFields.push(position, index.length)
+    unwrittenFrames.push(index)
     position += index.length
   }
-  await file.writeFile(Buffer.concat(chunk))
-  const header = encodeFrame(writer => sections.forEach(value => writer.int64(value)))
+  await file.writeFile(Buffer.concat(unwrittenFrames))
+  const header = encodeFrame(writer => headerFields.forEach(value => writer.int64(value)))
   await file.write(header, 0, headerBytes, 0)
 }
 
@@ -77,22 +86,25 @@ interface Section {
 
 /** Reads a segment file on demand. Damaged parts are reported and skipped, and so appear as gaps. */
 export function openSegmentFile(path: string, onDamage: () => void): LagSegment {
-  const verify = (bytes: Uint8Array, position = 0): Uint8Array | undefined => {
+  const decodeOrReport = (bytes: Uint8Array, position = 0): Uint8Array | undefined => {
     const payload = decodeFrame(bytes, position)
     if (payload === undefined) onDamage()
     return payload
   }
-  async function* read(kind: SeriesKind, select: (section: Section) => AsyncIterable<Uint8Array>): AsyncGenerator<Series, void> {
+  async function* readSection(
+    kind: SeriesKind,
+    selectFrames: (section: Section) => AsyncIterable<Uint8Array>,
+  ): AsyncGenerator<Series, void> {
     const file = await openUnlessDeleted(path)
     if (file === undefined) return
     try {
-      const header = verify(await readAt(file, 0, headerBytes))
+      const header = decodeOrReport(await readAt(file, 0, headerBytes))
       if (header === undefined) return
-      const readField = (field: number) => getInt64(header, seriesKinds.indexOf(kind) * sectionBytes + field * 8)
-      const index = verify(await readAt(file, readField(sectionField.indexStart), readField(sectionField.indexLength)))
+      const readField = (field: number) => getInt64(header, seriesKinds.indexOf(kind) * sectionBytes + field * sectionFieldBytes)
+      const index = decodeOrReport(await readAt(file, readField(sectionField.indexStart), readField(sectionField.indexLength)))
       if (index === undefined) return
-      for await (const frame of select({ file, start: readField(sectionField.start), index })) {
-        const payload = verify(frame)
+      for await (const frame of selectFrames({ file, start: readField(sectionField.start), index })) {
+        const payload = decodeOrReport(frame)
         if (payload !== undefined) yield readSeries(new Reader(payload))
       }
     } finally {
@@ -101,32 +113,34 @@ export function openSegmentFile(path: string, onDamage: () => void): LagSegment 
   }
   return {
     async find(kind, keys) {
-      const found = new Map<string, Uint8Array>()
-      for await (const { key, bytes } of read(kind, section => readFramesByHash(section, new Set(keys.map(hashKey)))))
-        if (keys.includes(key)) found.set(key, bytes)
-      return found
+      const seriesByKey = new Map<string, Uint8Array>()
+      const hashes = new Set(keys.map(hashKey))
+      // Another key may have the same hash.
+      for await (const { key, bytes } of readSection(kind, section => readFramesByHash(section, hashes)))
+        if (keys.includes(key)) seriesByKey.set(key, bytes)
+      return seriesByKey
     },
-    scan: kind => read(kind, readAllFrames),
+    scan: kind => readSection(kind, readAllFrames),
   }
 }
 
 async function* readFramesByHash({ file, start, index }: Section, hashes: ReadonlySet<number>): AsyncGenerator<Uint8Array, void> {
   let position = start
-  for (let entry = 0; entry < index.length; entry += indexEntryBytes) {
-    const length = getUint32(index, entry + 4)
-    if (hashes.has(getUint32(index, entry))) yield await readAt(file, position, length)
+  for (let entryStart = 0; entryStart < index.length; entryStart += indexEntryBytes) {
+    const length = readFrameLength(index, entryStart)
+    if (hashes.has(readKeyHash(index, entryStart))) yield await readAt(file, position, length)
     position += length
   }
 }
 
 async function* readAllFrames({ file, start, index }: Section): AsyncGenerator<Uint8Array, void> {
   let position = start
-  let unread: Uint8Array = new Uint8Array(0)
-  for (let entry = 0; entry < index.length; entry += indexEntryBytes) {
-    const length = getUint32(index, entry + 4)
-    if (unread.length < length) unread = await readAt(file, position, Math.max(length, chunkBytes))
-    yield unread.subarray(0, length)
-    unread = unread.subarray(length)
+  let bufferedBytes: Uint8Array = new Uint8Array(0)
+  for (let entryStart = 0; entryStart < index.length; entryStart += indexEntryBytes) {
+    const length = readFrameLength(index, entryStart)
+    if (bufferedBytes.length < length) bufferedBytes = await readAt(file, position, Math.max(length, chunkBytes))
+    yield bufferedBytes.subarray(0, length)
+    bufferedBytes = bufferedBytes.subarray(length)
     position += length
   }
 }

@@ -14,11 +14,14 @@ const daysInFull = 2
 export interface SegmentName {
   /** A day or an hour in UTC: `2026-11-21` or `2026-11-21T12`. */
   readonly period: string
-  /**
-   * Journals are numbered in the order of their creation, and `samples` replaces the journal with its number. `peaks` replaces the
-   * `samples` of its day up to its number. `imported` has the size of the earlier release's file from which it was made.
-   */
+  /** For an `imported` file, the size of the file from which it was made. Otherwise, the sequence number of a journal. */
   readonly number: number
+  /**
+   * - `journal`: an hour that is being written, as in `2026-11-21T12.7.journal`.
+   * - `samples`: a finished hour. It replaces the journal with the same number.
+   * - `peaks`: a downsampled day. `2026-11-21.18.peaks` replaces the hours of that day up to number 18.
+   * - `imported`: a day converted from the format of earlier releases. It replaces an import of a smaller file.
+   */
   readonly type: 'journal' | 'samples' | 'peaks' | 'imported'
 }
 
@@ -31,9 +34,9 @@ export function parseName(text: string): SegmentName | undefined {
   return period === undefined ? undefined : { period, number: Number(number), type: type as SegmentName['type'] }
 }
 
-export const formatHour = (atMs: number): string => new Date(atMs).toISOString().slice(0, 13)
+export const formatHour = (atMs: number): string => new Date(atMs).toISOString().slice(0, 'YYYY-MM-DDTHH'.length)
 
-export const toDay = (period: string): string => period.slice(0, 10)
+export const toDay = (period: string): string => period.slice(0, 'YYYY-MM-DD'.length)
 
 export function parsePeriod(period: string): { readonly startMs: number; readonly endMs: number } {
   const isDay = period === toDay(period)
@@ -41,34 +44,39 @@ export function parsePeriod(period: string): { readonly startMs: number; readonl
   return { startMs, endMs: startMs + (isDay ? dayMs : hourMs) }
 }
 
+/** Whether `newer` has the content of `older`. Both files must belong to the same day. */
 function replaces(newer: SegmentName, older: SegmentName): boolean {
   if (newer.type === 'samples') return older.type === 'journal' && older.number === newer.number
   if (newer.type === 'imported') return older.type === 'imported' && older.number < newer.number
+  // The period of a `peaks` file is the whole day, so any other period is one of its hours.
   return newer.type === 'peaks' && older.period !== newer.period && older.number <= newer.number
 }
 
 /** Leaves out the files whose content is in another one. They exist briefly, or after a crash. */
 export function findCurrent<T extends SegmentName>(names: readonly T[]): T[] {
   const days = groupedBy(names, it => toDay(it.period))
-  return [...days.values()].flatMap(ofDay => ofDay.filter(name => !ofDay.some(other => replaces(other, name))))
+  return [...days.values()].flatMap(filesOfDay => filesOfDay.filter(name => !filesOfDay.some(other => replaces(other, name))))
 }
 
-/** Days after today count separately: the clock was wrong either then or now. */
+/**
+ * Returns the days to delete. Days after today mean that the clock was wrong, either then or now, so they have a limit of their
+ * own.
+ */
 export function findExpiredDays(periods: readonly string[], today: string): ReadonlySet<string> {
   const days = [...new Set(periods.map(toDay))].sort()
-  const past = days.filter(day => day <= today)
-  const future = days.filter(day => day > today)
-  return new Set([...past.slice(0, -daysKept), ...future.slice(daysKept)])
+  const pastDays = days.filter(day => day <= today)
+  const futureDays = days.filter(day => day > today)
+  return new Set([...pastDays.slice(0, -daysKept), ...futureDays.slice(daysKept)])
 }
 
 /** Returns the `samples` of each day that is due, in the order of their creation. A day waits until its journals are converted. */
 export function findDaysToDownsample(names: readonly SegmentName[], today: string): SegmentName[][] {
-  const current = findCurrent(names).sort((a, b) => a.number - b.number)
-  const days = [...new Set(current.map(it => toDay(it.period)))].filter(day => day <= today).sort()
+  const currentFiles = findCurrent(names).sort((a, b) => a.number - b.number)
+  const days = [...new Set(currentFiles.map(it => toDay(it.period)))].filter(day => day <= today).sort()
   return days
     .slice(0, -daysInFull)
-    .map(day => current.filter(it => toDay(it.period) === day))
-    .filter(ofDay => ofDay.every(it => it.type !== 'journal'))
-    .map(ofDay => ofDay.filter(it => it.type === 'samples'))
+    .map(day => currentFiles.filter(it => toDay(it.period) === day))
+    .filter(filesOfDay => filesOfDay.every(it => it.type !== 'journal'))
+    .map(filesOfDay => filesOfDay.filter(it => it.type === 'samples'))
     .filter(hours => hours.length > 0)
 }

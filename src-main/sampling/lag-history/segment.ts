@@ -1,3 +1,7 @@
+// A segment is the lag history of an hour or a day. It consists of series. A series is a sequence of encoded entries of one
+// kind, under a key. For example, the kind 'group' with the key "billing" has that group's total lag over time, and the kind
+// 'partitions' with the same key has the lags of its partitions. This file has the interface of a segment, and its
+// implementation in memory.
 import { knownRecords } from '../../contract/lag.ts'
 import type { Stall } from '../../contract/views/groups.ts'
 import { clusterKey, encodePartitionRecord, encodeRestart, encodeSample, encodeStalls, seriesKinds } from './series-codec.ts'
@@ -9,7 +13,9 @@ export type YieldPoint = () => Promise<void>
 export interface Ranked {
   /** The name of a group, or `clusterKey`. */
   readonly key: string
-  /** The highest lag of a series of samples, or the latest end of a series of stalls. */
+  /**
+   * The value by which a series is ranked: the highest lag in a series of samples, or the latest end time in a series of stalls.
+   */
   readonly peak: number
 }
 
@@ -35,6 +41,7 @@ export interface LagSegment {
 interface GrowingSeries extends Ranked {
   peak: number
   buffer: Uint8Array
+  /** The number of bytes that are used in `buffer`. */
   length: number
   /** In a series of samples, the time of the last one. */
   lastMs: number | undefined
@@ -45,6 +52,8 @@ interface GrowingSeries extends Ranked {
 
 /** What the objects of one series need, besides its buffer. */
 const seriesOverheadBytes = 300
+const bufferBytesMin = 64
+const bufferGrowthFactor = 1.5
 
 /** A segment that is still being written, or that could not be saved yet. */
 export class MemorySegment implements LagSegment {
@@ -82,10 +91,10 @@ export class MemorySegment implements LagSegment {
     const series = this.openSeries(kind, records.key)
     const length = series.length + records.bytes.length
     if (length > series.buffer.length) {
-      const grown = new Uint8Array(Math.max(64, Math.ceil(length * 1.5)))
-      grown.set(series.buffer)
-      this.sizeBytes += grown.length - series.buffer.length
-      series.buffer = grown
+      const grownBuffer = new Uint8Array(Math.max(bufferBytesMin, Math.ceil(length * bufferGrowthFactor)))
+      grownBuffer.set(series.buffer)
+      this.sizeBytes += grownBuffer.length - series.buffer.length
+      series.buffer = grownBuffer
     }
     series.buffer.set(records.bytes, series.length)
     series.length = length
@@ -94,21 +103,23 @@ export class MemorySegment implements LagSegment {
   }
 
   async find(kind: SeriesKind, keys: readonly string[]): Promise<ReadonlyMap<string, Uint8Array>> {
-    const found = keys.flatMap(key => this.series.get(kind)?.get(key) ?? [])
-    return new Map(found.map(({ key, buffer, length }) => [key, buffer.subarray(0, length)]))
+    const matchingSeries = keys.flatMap(key => this.series.get(kind)?.get(key) ?? [])
+    return new Map(matchingSeries.map(({ key, buffer, length }) => [key, buffer.subarray(0, length)]))
   }
 
   async *scan(kind: SeriesKind): AsyncIterable<Series> {
     // The fields are copied, because a series may grow while the caller iterates.
-    const all = Array.from(this.series.get(kind)?.values() ?? [], ({ key, peak, buffer, length }) => ({
+    const snapshots = Array.from(this.series.get(kind)?.values() ?? [], ({ key, peak, buffer, length }) => ({
       key,
       peak,
       buffer,
       length,
     }))
-    for (const { key, peak, buffer, length } of all.sort(compareRanks)) yield { key, peak, bytes: buffer.subarray(0, length) }
+    for (const { key, peak, buffer, length } of snapshots.sort(compareRanks))
+      yield { key, peak, bytes: buffer.subarray(0, length) }
   }
 
+  /** Appends the lags of a group's partitions. The list of those partitions is only stored if it has changed. */
   private addPartitions(key: string, partitions: EncodedPartitions): void {
     const series = this.openSeries('partitions', key)
     const isListUnchanged = Buffer.compare(series.buffer.subarray(series.listStart, series.listEnd), partitions.list) === 0
@@ -119,9 +130,10 @@ export class MemorySegment implements LagSegment {
     series.listEnd = series.length
   }
 
+  /** Returns a series, and creates it if necessary. */
   private openSeries(kind: SeriesKind, key: string): GrowingSeries {
-    const known = this.series.get(kind)?.get(key)
-    if (known !== undefined) return known
+    const existingSeries = this.series.get(kind)?.get(key)
+    if (existingSeries !== undefined) return existingSeries
     const series = { key, peak: 0, buffer: new Uint8Array(0), length: 0, lastMs: undefined, listStart: 0, listEnd: 0 }
     this.series.get(kind)?.set(key, series)
     this.sizeBytes += seriesOverheadBytes

@@ -38,8 +38,20 @@ export interface StoredSample {
 }
 
 const lagKinds = ['exact', 'at-least', 'unknown'] as const
-/** The bits of a sample's first byte. */
-const flags = { lagKind: 3, isConsecutive: 4, hasPrevious: 8, hasGap: 16, hasPartitions: 32 } as const
+/** The bits of a sample's first byte. They decide which fields follow. */
+const flags = {
+  /** A mask for the index in `lagKinds`. */
+  lagKind: 0b11,
+  /** The sample continues the previous record of the series, so its time is stored only as the difference from that one. */
+  isConsecutive: 0b100,
+  /** The sample continues another one, for example in the previous hour. Both its time and the difference are stored. */
+  hasPrevious: 0b1000,
+  hasGap: 0b1_0000,
+  /** The group's series of partitions has a record for this sample. */
+  hasPartitions: 0b10_0000,
+} as const
+/** Stored instead of a topic name that is the same as the previous one. */
+const sameTopic = ''
 
 export function encode(write: (writer: Writer) => void): Uint8Array {
   const writer = new Writer()
@@ -47,6 +59,7 @@ export function encode(write: (writer: Writer) => void): Uint8Array {
   return writer.finishBytes()
 }
 
+/** As in the Kafka protocol, a compact string starts with its length plus one. */
 export const readCompactString = (reader: Reader): string => reader.text(reader.unsignedVarint() - 1)
 
 export function writeBytes(writer: Writer, bytes: Uint8Array): void {
@@ -56,6 +69,7 @@ export function writeBytes(writer: Writer, bytes: Uint8Array): void {
 
 export const readBytes = (reader: Reader): Uint8Array => reader.view(reader.unsignedVarint())
 
+/** Writes a number that is not negative, or -1 if it is unknown. It is multiplied by `scale` first, to keep some decimals. */
 export function writeAmount(writer: Writer, amount: number | null, scale = 1): void {
   const isKnown = amount !== null && amount >= 0
   writer.varlong(isKnown ? Math.min(Number.MAX_SAFE_INTEGER, Math.round(amount * scale)) : -1)
@@ -89,7 +103,10 @@ export function encodeSample(sample: StoredSample, lastMs: number | undefined): 
   })
 }
 
-/** The group's series of partitions, if given, has one record for each sample that has the flag. */
+/**
+ * If the group's series of partitions is given, its records are attached, in order, to the samples with the flag
+ * `hasPartitions`.
+ */
 export function decodeSamples(series: Uint8Array, partitionSeries?: Uint8Array): StoredSample[] {
   const reader = new Reader(series)
   const partitions = partitionSeries === undefined ? undefined : decodePartitionSeries(partitionSeries)
@@ -134,25 +151,33 @@ function* decodePartitionSeries(series: Uint8Array): Generator<EncodedPartitions
   let list = series.subarray(0, 0)
   while (reader.remaining() > 0) {
     const lags = readBytes(reader)
-    const changed = readBytes(reader)
-    if (changed.length > 0) list = changed
+    const storedList = readBytes(reader)
+    if (storedList.length > 0) list = storedList
     yield { list, lags }
   }
 }
 
-/** Stores ranges of consecutive partitions, in which an empty name repeats the previous topic. */
+/** Stores each range of consecutive partitions as topic, first and last. So a-0, a-1, a-2, a-5 becomes ("a", 0, 2), (`sameTopic`, 5, 5). */
 export function encodePartitionList(partitions: readonly TopicPartition[]): Uint8Array {
   return encode(writer => {
-    let start = 0
+    let rangeStart = 0
     for (const [index, { topic, partition }] of partitions.entries()) {
       const next = partitions[index + 1]
-      if (next?.topic === topic && next.partition === partition + 1) continue
-      writer.compactString(partitions[start - 1]?.topic === topic ? '' : topic)
-      writer.varlong(partition - (index - start))
+      const doesRangeContinue = next?.topic === topic && next.partition === partition + 1
+      if (doesRangeContinue) continue
+      const previousTopic = partitions[rangeStart - 1]?.topic
+      const firstPartition = partition - (index - rangeStart)
+      writer.compactString(previousTopic === topic ? sameTopic : topic)
+      writer.varlong(firstPartition)
       writer.varlong(partition)
-      start = index + 1
+      rangeStart = index + 1
     }
   })
+}
+
+function readTopic(reader: Reader, previousTopic: string): string {
+  const name = readCompactString(reader)
+  return name === sameTopic ? previousTopic : name
 }
 
 export function decodePartitionList(list: Uint8Array): TopicPartition[] {
@@ -160,7 +185,7 @@ export function decodePartitionList(list: Uint8Array): TopicPartition[] {
   const partitions: TopicPartition[] = []
   let topic = ''
   while (reader.remaining() > 0) {
-    topic = readCompactString(reader) || topic
+    topic = readTopic(reader, topic)
     const first = reader.varlong()
     const last = reader.varlong()
     for (let partition = first; partition <= last; partition += 1) partitions.push({ topic, partition })
@@ -184,13 +209,16 @@ export function decodePartitionLags(encoded: Uint8Array, partitionCount: number)
   return lags
 }
 
-/** One record for stalls of one group. Each stall stores what differs from the one before it. */
+/**
+ * Encodes stalls of one group as one record. Each has its topic, partition, offset, end (relative to the previous end) and
+ * duration.
+ */
 export function encodeStalls(stalls: readonly Stall[]): Uint8Array {
   return encode(writer => {
     writer.unsignedVarint(stalls.length)
     for (const [index, { topic, partition, offset, fromMs, untilMs }] of stalls.entries()) {
       const previous = stalls[index - 1]
-      writer.compactString(previous?.topic === topic ? '' : topic)
+      writer.compactString(previous?.topic === topic ? sameTopic : topic)
       writer.varlong(partition)
       writeAmount(writer, offset)
       writer.varlong(Math.round(untilMs) - Math.round(previous?.untilMs ?? 0))
@@ -204,8 +232,8 @@ export function* decodeStalls(group: string, series: Uint8Array): Generator<Stal
   while (reader.remaining() > 0) {
     let topic = ''
     let untilMs = 0
-    for (let left = reader.unsignedVarint(); left > 0; left -= 1) {
-      topic = readCompactString(reader) || topic
+    for (let remainingStalls = reader.unsignedVarint(); remainingStalls > 0; remainingStalls -= 1) {
+      topic = readTopic(reader, topic)
       const partition = reader.varlong()
       const offset = reader.varlong()
       untilMs += reader.varlong()

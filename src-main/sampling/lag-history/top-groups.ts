@@ -3,7 +3,9 @@ import { compareRanks, type Ranked } from './segment.ts'
 
 /** Selects the groups with the highest lag, without sorting all of them. */
 export interface TopGroups {
-  /** False if this group, and so every lower one, would not change the result. */
+  /**
+   * Whether this group's peak lag is high enough to change the result. If not, no group with a lower rank can change it either.
+   */
   accepts(group: Ranked): boolean
   /** A group may be offered repeatedly; its highest peak counts. */
   offer(group: Ranked): void
@@ -20,7 +22,9 @@ export function createTopGroups(groupsMax: number): TopGroups {
   return {
     accepts,
     offer(group) {
-      if (!accepts(group) || top.some(it => it.key === group.key && it.peak >= group.peak)) return
+      if (!accepts(group)) return
+      const isAlreadyRankedAsHigh = top.some(it => it.key === group.key && it.peak >= group.peak)
+      if (isAlreadyRankedAsHigh) return
       top = [...top.filter(it => it.key !== group.key), group].sort(compareRanks).slice(0, groupsMax + 1)
     },
     list: () => top.slice(0, groupsMax).map(it => it.key),

@@ -1,3 +1,11 @@
+// Samples a batch of groups and topics: first the committed offsets, then the end offsets, then the start offsets that the lag
+// depends on. A lookup is one round of ListOffsets requests, for about 8,000 partitions at most. A coordinator is silent if it
+// does not respond.
+// The lag is only right if the end offsets are read soon after the committed offsets, within the pairing window. In a long
+// batch, topics whose end offsets miss that window are late, and their groups are left for a later batch.
+// Example: a batch needs three lookups, and the window closes after the second. The groups that consume a topic of the third
+// lookup get no sample. An oversized group, whose topics alone fill a lookup, gets one anyway, because a later batch would be
+// no faster.
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { comparePartitions, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Time } from '../../base/scheduling/time.ts'
@@ -22,13 +30,15 @@ const startsMaxAgeMs = 10_000
 /** If a start offset cannot be renewed for this long, the lag that depends on it is unknown. */
 const startsValidMs = 60_000
 
+/** The state that a batch updates. */
 export interface BatchTargets extends Time {
   readonly groups: TrackedGroups
   readonly offsets: ClusterOffsets
   readonly unread: UnreadRecords
   readonly resets: Feed<NoticedReset>
-  /** Whether the sampler has been serving others since a sample at this time. */
+  /** Whether the time since a sample was spent on other groups and topics, so that it does not count as a gap in the sampling. */
   readonly wasQueuedSince: (asOfMs: number) => boolean
+  /** Whether the group keeps fewer samples in memory. */
   readonly isThinned: (group: TrackedGroup) => boolean
 }
 
@@ -37,10 +47,7 @@ export interface ReadOptions {
   readonly signal: AbortSignal
   /** A group with more committed offsets is left for a later batch. */
   readonly offsetsMax?: number
-  /**
-   * True if the batch may take long. Its groups are then dated by their committed offsets, and left for a later batch if their end offsets
-   * cannot be read soon after those.
-   */
+  /** True if the batch may take long. The pairing window then applies, and the samples get the time of the committed offsets. */
   readonly isLong?: boolean
 }
 
@@ -59,8 +66,8 @@ interface GroupResult {
 
 interface EndsRequest {
   readonly topics: ReadonlySet<string>
-  /** These are skipped once it is too late to pair them with the committed offsets. */
-  readonly optional: ReadonlySet<string>
+  /** These topics are not requested once the pairing window has no room for another lookup. */
+  readonly skippableTopics: ReadonlySet<string>
   readonly window: PairingWindow | undefined
 }
 
@@ -69,7 +76,7 @@ interface FoundEnds {
   readonly atMs: number
   readonly ends: EndsByTopic
   /** The topics that were skipped, or read too long after the committed offsets. */
-  readonly late: ReadonlySet<string>
+  readonly lateTopics: ReadonlySet<string>
 }
 
 const listCommitted = ({ result }: GroupResult): readonly Committed[] => (result.kind === 'offsets' ? result.committed : [])
@@ -80,19 +87,18 @@ function listTopics(results: readonly GroupResult[]): Set<string> {
   return topics
 }
 
-/** `found` has one offset for each partition with a leader, in the order of `topics`. The other partitions get NaN. */
-function indexEnds(topics: readonly TopicMetadata[], found: readonly number[]): EndsByTopic {
+/** `endOffsets` has one offset for each partition with a leader, in the order of `topics`. The other partitions get NaN. */
+function indexEnds(topics: readonly TopicMetadata[], endOffsets: readonly number[]): EndsByTopic {
   let next = 0
   const takeEnd = ({ leaderId }: { readonly leaderId: number }): number => {
     if (leaderId < 0) return Number.NaN
-    const end = found[next] ?? Number.NaN
+    const end = endOffsets[next] ?? Number.NaN
     next += 1
     return end
   }
   return new Map(topics.map(({ name, partitions }) => [name, partitions.map(takeEnd)]))
 }
 
-/** Samples groups and topics: first the committed offsets, then the end offsets, then the start offsets that the lag depends on. */
 export class BatchReader {
   readonly #targets: BatchTargets
   readonly #window: PairingWindow
@@ -107,33 +113,39 @@ export class BatchReader {
     const requestNumber = offsets.nextRequestNumber()
     const window = options.isLong === true && batch.groups.length > 0 ? this.#window : undefined
     window?.open()
-    const all = await this.#readCommitted(batch.groups, options)
+    const groupResults = await this.#readCommitted(batch.groups, options)
     const committedAtMs = clock.nowMs()
-    const oversized = window === undefined ? [] : all.filter(result => this.#isOversized(result))
-    const optional = listTopics(all)
+
+    const oversizedGroups = window === undefined ? [] : groupResults.filter(result => this.#isOversized(result))
+    const consumedTopics = listTopics(groupResults)
     // The topics are in the order of their groups, so that the first lookup completes the first groups.
-    const topics = new Set([...optional, ...batch.topics])
-    for (const topic of listTopics(oversized)) optional.delete(topic)
-    const found = await this.#readEnds({ topics, optional, window }, options)
-    const hasLateEnds = (result: GroupResult) => listCommitted(result).some(({ topic }) => found.late.has(topic))
-    const results = all.filter(it => oversized.includes(it) || !hasLateEnds(it))
-    const committed = results.map(listCommitted)
-    const atMs = options.isLong === true ? committedAtMs : found.atMs
-    const ends = this.#viewEnds(atMs, found.ends)
+    const topics = new Set([...consumedTopics, ...batch.topics])
+    const skippableTopics = new Set(consumedTopics)
+    for (const topic of listTopics(oversizedGroups)) skippableTopics.delete(topic)
+    const foundEnds = await this.#readEnds({ topics, skippableTopics, window }, options)
+
+    const hasLateEnds = (result: GroupResult) => listCommitted(result).some(({ topic }) => foundEnds.lateTopics.has(topic))
+    const usableResults = groupResults.filter(it => oversizedGroups.includes(it) || !hasLateEnds(it))
+    const committed = usableResults.map(listCommitted)
+    const atMs = options.isLong === true ? committedAtMs : foundEnds.atMs
+    const ends = this.#viewEnds(atMs, foundEnds.ends)
     await this.readStarts(await this.#findDueStarts(committed, ends, atMs), options)
+
     const pauseIfDue = createTimeSlicer(this.#targets)
-    for (const { group, result } of results) {
-      if (group.requestNumber < requestNumber) this.#apply(group, result, atMs, ends)
+    for (const { group, result } of usableResults) {
+      // Another batch may have sampled the group in the meantime.
+      const isNewestSample = group.requestNumber < requestNumber
+      if (isNewestSample) this.#addSample(group, result, atMs, ends)
       if (options.isLong === true) await pauseIfDue()
     }
-    const withoutResponse = results.filter(it => it.result.kind === 'silent')
+    const withoutResponse = usableResults.filter(it => it.result.kind === 'silent')
     return { atMs, silent: withoutResponse.flatMap(it => it.group.coordinatorId ?? []) }
   }
 
   /** Records that the groups could not be read. */
   fail(groups: readonly TrackedGroup[], atMs: number): void {
     const ends = this.#viewEnds(atMs, new Map())
-    for (const group of groups) this.#apply(group, { kind: 'silent' }, atMs, ends)
+    for (const group of groups) this.#addSample(group, { kind: 'silent' }, atMs, ends)
   }
 
   /** Partitions without a response keep their last start offset. */
@@ -153,6 +165,7 @@ export class BatchReader {
     }
   }
 
+  /** Also updates each group's `committedCount`. Groups with more than `offsetsMax` offsets are left out of the result. */
   async #readCommitted(
     groups: readonly TrackedGroup[],
     { probe, signal, offsetsMax = Infinity }: ReadOptions,
@@ -167,7 +180,7 @@ export class BatchReader {
     })
   }
 
-  /** A group that fills a lookup by itself would be no faster in a later batch. */
+  /** Whether the group's topics alone fill a lookup. */
   #isOversized(result: GroupResult): boolean {
     let partitions = 0
     for (const topic of listTopics([result]))
@@ -175,41 +188,41 @@ export class BatchReader {
     return partitions >= partitionsPerLookup
   }
 
-  async #readEnds({ topics: names, optional, window }: EndsRequest, { probe, signal }: ReadOptions): Promise<FoundEnds> {
+  async #readEnds({ topics: names, skippableTopics, window }: EndsRequest, { probe, signal }: ReadOptions): Promise<FoundEnds> {
     const { clock, offsets, wasQueuedSince } = this.#targets
-    const all = new Map<string, readonly number[]>()
+    const endsByTopic = new Map<string, readonly number[]>()
     let atMs = clock.nowMs()
-    const late = new Set<string>()
-    for (const planned of this.#splitIntoLookups(names)) {
+    const lateTopics = new Set<string>()
+    for (const plannedTopics of this.#splitIntoLookups(names)) {
       const hasRoom = window?.hasRoom ?? true
-      const topics = hasRoom ? planned : planned.filter(({ name }) => !optional.has(name))
+      const topics = hasRoom ? plannedTopics : plannedTopics.filter(({ name }) => !skippableTopics.has(name))
       const requestNumber = offsets.nextRequestNumber()
-      const withLeader = topics.flatMap(({ name, partitions }) =>
+      const partitionsWithLeader = topics.flatMap(({ name, partitions }) =>
         partitions.filter(it => it.leaderId >= 0).map(({ partition }) => ({ topic: name, partition })),
       )
-      const found = await probe.ends(withLeader, signal)
+      const endOffsets = await probe.ends(partitionsWithLeader, signal)
       const isInTime = hasRoom && (window?.finishLookup() ?? true)
-      if (!isInTime) for (const { name } of planned) late.add(name)
-      const ends = indexEnds(topics, found)
+      if (!isInTime) for (const { name } of plannedTopics) lateTopics.add(name)
+      const ends = indexEnds(topics, endOffsets)
       atMs = clock.nowMs()
       offsets.addEnds({ atMs, monotonicMs: clock.monotonicMs(), requestNumber, ends, wasQueuedSince })
-      for (const [name, ofTopic] of ends) all.set(name, ofTopic)
+      for (const [name, topicEnds] of ends) endsByTopic.set(name, topicEnds)
     }
-    return { atMs, ends: all, late }
+    return { atMs, ends: endsByTopic, lateTopics }
   }
 
   #splitIntoLookups(names: ReadonlySet<string>): TopicMetadata[][] {
     const lookups: TopicMetadata[][] = []
-    let partitions = partitionsPerLookup
+    let partitionsInLookup = 0
     for (const name of names) {
       const metadata = this.#targets.offsets.topics.get(name)?.metadata
       if (metadata === undefined) continue
-      if (partitions >= partitionsPerLookup) {
+      if (lookups.length === 0 || partitionsInLookup >= partitionsPerLookup) {
         lookups.push([])
-        partitions = 0
+        partitionsInLookup = 0
       }
       lookups.at(-1)?.push(metadata)
-      partitions += metadata.partitions.length
+      partitionsInLookup += metadata.partitions.length
     }
     return lookups
   }
@@ -217,25 +230,29 @@ export class BatchReader {
   /** The partitions in which a group has lag or no commit, unless their start offset is recent. */
   async #findDueStarts(committed: readonly (readonly Committed[])[], ends: Ends, atMs: number): Promise<TopicPartition[]> {
     const { offsets } = this.#targets
-    const due = new Set<TopicPartition>()
+    const duePartitions = new Set<TopicPartition>()
     const addIfDue = (at: TopicPartition) => {
       const topic = offsets.topics.get(at.topic)
       const end = ends.end(at)
       if (topic === undefined || end === undefined) return
       const isRecent = Math.abs(atMs - (topic.startAsOfMs(at.partition) ?? Number.NEGATIVE_INFINITY)) < startsMaxAgeMs
       // A start offset beyond the end belongs to a log that has since been replaced.
-      if (!isRecent || (topic.start(at.partition) ?? 0) > end) due.add(topic.partition(at.partition))
+      const isStartBeyondEnd = (topic.start(at.partition) ?? 0) > end
+      if (!isRecent || isStartBeyondEnd) duePartitions.add(topic.partition(at.partition))
     }
     const pauseIfDue = createTimeSlicer(this.#targets)
-    for (const ofGroup of committed) {
-      for (const at of ofGroup) if (at.offset < (ends.end(at) ?? 0)) addIfDue(at)
-      for (const at of findUncommitted(ofGroup, ends)) addIfDue(at)
+    for (const groupOffsets of committed) {
+      for (const at of groupOffsets) if (at.offset < (ends.end(at) ?? 0)) addIfDue(at)
+      for (const at of findUncommitted(groupOffsets, ends)) addIfDue(at)
       await pauseIfDue()
     }
-    return [...due]
+    return [...duePartitions]
   }
 
-  /** Uses the end offsets of this batch, because another batch may replace those in `offsets` before their start offsets are read. */
+  /**
+   * Returns what the lag calculation needs to know about the logs. It uses the end offsets of this batch, because another batch
+   * may replace those in `offsets` before their start offsets are read.
+   */
   #viewEnds(atMs: number, ends: EndsByTopic): Ends {
     const { offsets, unread } = this.#targets
     return {
@@ -251,7 +268,8 @@ export class BatchReader {
     }
   }
 
-  #apply(group: TrackedGroup, result: CommittedResult, atMs: number, ends: Ends): void {
+  /** Adds the result to the group's lag, and updates the flags that decide what is read next for the group. */
+  #addSample(group: TrackedGroup, result: CommittedResult, atMs: number, ends: Ends): void {
     const { clock, groups, offsets, resets, wasQueuedSince, isThinned } = this.#targets
     const { asOfMs: previousMs } = group.lag.now
     const options: LagSampleOptions = {
@@ -267,8 +285,11 @@ export class BatchReader {
     group.requestNumber = offsets.nextRequestNumber()
     const { lag, lagMs, stepMs, reset } = group.lag.now
     group.isAwaited = false
-    group.needsTimes = (knownRecords(lag) ?? 0) > 0
-    group.needsRecheck = group.needsTimes && lagMs === null && stepMs > closeSamplesMs && group.state !== 'Empty'
+    const hasLag = (knownRecords(lag) ?? 0) > 0
+    group.needsTimes = hasLag
+    // If the age of the lag is unknown because the last two samples are far apart, another sample soon can tell it.
+    const areSamplesDistant = stepMs > closeSamplesMs
+    group.needsRecheck = hasLag && lagMs === null && areSamplesDistant && group.state !== 'Empty'
     if (reset !== null) resets.push({ ...reset, group: group.group, atMs, sinceMs: previousMs ?? atMs })
   }
 }

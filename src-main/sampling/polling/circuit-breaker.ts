@@ -1,3 +1,7 @@
+// Keeps one unresponsive broker from delaying a whole poll. A broker is silent from the moment that a request to it times out,
+// until it responds again. Meanwhile, requests to it fail at once.
+// Example: broker 2 freezes. The first request to it fails after the timeout, and those of later polls fail immediately. One
+// request at a time is still sent, and the first response marks the broker as responsive.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { Destination, KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { OnBytes } from '../../../broker-core/kafka/wire/request-queue.ts'
@@ -5,13 +9,15 @@ import { withSend } from '../../base/with-send.ts'
 import { afterStandstill } from './standstill.ts'
 import { connectionFor } from './polling-client.ts'
 
-/** For this long after a broker was unresponsive, requests are retried for only `unsettledRetryMs`. */
-const unsettledMs = 15_000
-const unsettledRetryMs = 300
+/** For this long after a broker was unresponsive, requests are retried for only `recoveryRetryMs`. */
+const recoveryPeriodMs = 15_000
+const recoveryRetryMs = 300
+/** A broker that sends anything is responding, however slow the link is, so a single byte restarts the timeout. */
+const progressBytesMin = 1
 
 interface BrokerState {
   /** The last response time, by API. */
-  readonly tookMs: Map<string, number>
+  readonly responseTimesMs: Map<string, number>
   inFlight: number
   receivedBytes: number
   isSilent: boolean
@@ -35,25 +41,32 @@ export interface CircuitBreaker {
 }
 
 /**
- * A circuit breaker that keeps one stalled broker from delaying the responses of the others. A request times out after the base timeout
- * plus twice the broker's last response time, so that a slow broker does not count as unresponsive.
+ * A request times out after the base timeout plus twice the broker's last response time, so that a slow broker does not count as
+ * silent.
  */
 export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBreaker {
-  const all = new Map<string, BrokerState>()
+  const statesByConnection = new Map<string, BrokerState>()
+  /** Group requests have their own connection to a broker, and so their own state. */
   const toKey = (to: Destination, api: string) => `${to.to === 'broker' ? to.nodeId : to.to} ${connectionFor(api) ?? ''}`
   function getState(key: string): BrokerState {
-    const state: BrokerState = all.get(key) ?? { tookMs: new Map(), inFlight: 0, receivedBytes: 0, isSilent: false }
-    all.set(key, state)
+    const state: BrokerState = statesByConnection.get(key) ?? {
+      responseTimesMs: new Map(),
+      inFlight: 0,
+      receivedBytes: 0,
+      isSilent: false,
+    }
+    statesByConnection.set(key, state)
     return state
   }
   return {
     get receivedBytes() {
-      return [...all.values()].reduce((bytes, state) => bytes + state.receivedBytes, 0)
+      return [...statesByConnection.values()].reduce((bytes, state) => bytes + state.receivedBytes, 0)
     },
     isCoordinatorSilent: nodeId => getState(toKey({ to: 'broker', nodeId }, 'OffsetFetch')).isSilent,
     retryForMs({ env }, usualMs) {
-      const sinceMs = env.clock.monotonicMs() - unsettledMs
-      return [...all.values()].some(it => it.silentAtMs !== undefined && it.silentAtMs > sinceMs) ? unsettledRetryMs : usualMs
+      const sinceMs = env.clock.monotonicMs() - recoveryPeriodMs
+      const wasRecentlySilent = ({ silentAtMs }: BrokerState) => silentAtMs !== undefined && silentAtMs > sinceMs
+      return [...statesByConnection.values()].some(wasRecentlySilent) ? recoveryRetryMs : usualMs
     },
     skipping: client =>
       withSend(client, (api, body, to, options) => {
@@ -62,9 +75,9 @@ export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBr
           if (direction === 'received') state.receivedBytes += bytes
         }
         const send = () => client.send(api, body, to, { ...options, onBytes })
-        return client.cluster().brokers.size < 2
-          ? send()
-          : sendWithTimeout(client, state, { api: api.name, baseTimeoutMs: findBaseTimeoutMs() }, send)
+        // With a single broker, there are no other responses to protect.
+        if (client.cluster().brokers.size < 2) return send()
+        return sendWithTimeout(client, state, { api: api.name, baseTimeoutMs: findBaseTimeoutMs() }, send)
       }),
   }
 }
@@ -74,6 +87,7 @@ interface TimedRequest {
   readonly baseTimeoutMs: number
 }
 
+/** Sends a request unless the broker is silent, and updates `state` with the outcome. */
 function sendWithTimeout<T>(
   { env }: KafkaClient,
   state: BrokerState,
@@ -81,32 +95,37 @@ function sendWithTimeout<T>(
   send: () => Promise<T>,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
-    const giveUp = () => {
+    const failAsSilent = () => {
       state.isSilent = true
       state.silentAtMs = env.clock.monotonicMs()
       reject(new KafkaClientError('TIMED_OUT', { api }, 'it is silent'))
     }
     if (state.isSilent) {
-      giveUp()
+      failAsSilent()
       // The caller has its error. The request is only sent if no other one is in flight, to notice when the broker responds again.
       if (state.inFlight > 0) return
     }
     const sentAtMs = env.clock.monotonicMs()
-    const timeoutMs = baseTimeoutMs + 2 * (state.tookMs.get(api) ?? 0)
-    // A broker that sends anything is responding, however slow the link is.
-    const cancelTimer = afterStandstill({ timers: env.timers, timeoutMs, countBytes: () => state.receivedBytes }, 1, giveUp)
-    const end = (isSilent: boolean) => {
+    const timeoutMs = baseTimeoutMs + 2 * (state.responseTimesMs.get(api) ?? 0)
+    const timeout = { timers: env.timers, timeoutMs, countBytes: () => state.receivedBytes }
+    const cancelTimer = afterStandstill(timeout, progressBytesMin, failAsSilent)
+    const finishRequest = ({ hasResponded }: { readonly hasResponded: boolean }) => {
       cancelTimer()
       state.inFlight--
-      state.isSilent &&= isSilent
-      if (!isSilent) state.tookMs.set(api, env.clock.monotonicMs() - sentAtMs)
+      if (!hasResponded) return
+      state.isSilent = false
+      state.responseTimesMs.set(api, env.clock.monotonicMs() - sentAtMs)
     }
     state.inFlight++
     const result = send()
     result.then(resolve, reject)
     result.then(
-      () => end(false),
-      (error: unknown) => end(error instanceof KafkaClientError && error.retriable),
+      () => finishRequest({ hasResponded: true }),
+      (error: unknown) => {
+        // A retriable error, such as a lost connection, does not show that the broker is responding.
+        const isRetriable = error instanceof KafkaClientError && error.retriable
+        finishRequest({ hasResponded: !isRetriable })
+      },
     )
   })
 }

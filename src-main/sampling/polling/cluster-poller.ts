@@ -1,3 +1,11 @@
+// Polls a cluster for its topics, groups and offsets, and publishes the results. In a small cluster, each poll reads
+// everything. A large cluster (`budget.isLimited`) has a traffic budget, so the work is split:
+// - A poll reads only the groups and topics on screen. One is "open" if the user is on its page, and not just seeing it in a
+// list.
+// - A survey is a poll that also reads the groups with the worst lag, and recomputes the totals. In a small cluster, every poll
+// is one.
+// - A turn is a batch of the other groups and topics, which is read in the background.
+// A standstill timeout only expires if next to nothing is transferred, so that a large response can cross a slow link.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { pauseUnlessAborted, type Time } from '../../base/scheduling/time.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
@@ -33,17 +41,23 @@ import { liveSamplesMax, pollIntervalMs, type TrackedGroup, TrackedGroups } from
 import { UnreadRecords } from '../groups/unread-records.ts'
 
 const eventsMax = 1_000
-/** If the live histories would hold more numbers than this, those of the groups that are not on screen are thinned. */
-const liveNumbersMax = 4_000_000
-/** The memory of a sample besides the lags of its partitions, in numbers. */
-const sampleNumbers = 27
+/**
+ * A memory limit for the recent lag samples of all groups, counted in numbers. Above it, groups that are not on screen keep
+ * fewer samples.
+ */
+const liveHistoryNumbersMax = 4_000_000
+/** The memory that a sample needs besides one number for each partition, in the same unit. */
+const sampleOverheadNumbers = 27
 /** In a large cluster, each poll requests the metadata of an open topic, unless it has more partitions. */
-const currentPartitionsMax = 200
+const refreshedPartitionsMax = 200
 /** The longest interval between polls while no group or topic is open. It suffices for lists, and to notice a broker that has gone. */
 const quietIntervalMaxMs = 6_000
+/** After a turn, listeners are notified of this many groups at a time. */
 const groupsPerSlice = 50
 /** A slow broker may take this long for its part of a turn. */
 const turnTimeoutMs = 60_000
+/** The `asOfMs` of a cluster before its first successful poll. */
+const neverPolledMs = 0
 
 export interface PollerOptions extends Time {
   readonly probe: Probe
@@ -61,10 +75,7 @@ export type OnSample = (
   removed: readonly string[],
 ) => void
 
-/**
- * Owns everything that is known about a cluster's topics and groups, and updates it with each poll. A survey is a poll that also renews the
- * totals of all groups and topics. In a small cluster, every poll is one.
- */
+/** Owns everything that is known about a cluster's topics and groups, and updates it with each poll. */
 export class ClusterPoller {
   readonly now = watched(emptySample)
   readonly rates = feed<RateSample>(liveSamplesMax)
@@ -85,7 +96,7 @@ export class ClusterPoller {
   /** The start of the current run of successful polls without a gap. */
   #watchedSinceMs = 0
   #areHistoriesLarge = false
-  #isTakingTurns = false
+  #isReadingTurns = false
   #surveyedAtMs = Number.NEGATIVE_INFINITY
 
   constructor(options: PollerOptions, stopped: AbortSignal) {
@@ -140,6 +151,8 @@ export class ClusterPoller {
 
   async readStarts(partitions: readonly TopicPartition[]): Promise<void> {
     const { probe } = this.#options
+    // The probe charges all offset requests to the budget for turns. These are for the topic details, so their cost is moved
+    // there.
     this.#schedule.moveCharge('details', partitions.length * listedOffsetBytes)
     await this.#reader.readStarts(partitions, {
       probe: this.budget.isLimited ? probe.inBackground : probe,
@@ -149,34 +162,50 @@ export class ClusterPoller {
 
   async #readAndPublish(signal: AbortSignal): Promise<void> {
     const { probe, clock } = this.#options
+    // The cluster can be reached if its metadata arrives, so a timeout of the other requests does not fail the poll.
+    const ignoreTimeout = (error: unknown): undefined => {
+      const isTimeout = signal.aborted && !this.#stopped.aborted
+      if (!isTimeout) throw error
+    }
+
+    // First, the topics and groups are listed. A large cluster lists its groups in the background instead.
     const wasLimited = this.budget.isLimited
     const metadata = this.#readMetadata(signal)
     const listing = wasLimited
       ? undefined
       : this.#lister.list(metadata, signal, () => this.#publishEarly({ groups: this.groups.all }))
-    // The cluster can be reached if its metadata arrives, even if other responses then take too long.
-    const unlessTooSlow = (error: unknown): undefined => {
-      if (!signal.aborted || this.#stopped.aborted) throw error
-    }
-    const [cluster, controllerId] = await Promise.all([metadata, probe.controllerId(signal), listing?.catch(unlessTooSlow)])
+    const [cluster, controllerId] = await Promise.all([metadata, probe.controllerId(signal), listing?.catch(ignoreTimeout)])
     if (this.#isAfterGap()) this.#watchedSinceMs = clock.nowMs()
-    const { asOfMs: previousMs, failure: previousFailure } = this.now.value
-    const hadAllTopics = !wasLimited && previousMs !== 0 && previousFailure === null
-    this.offsets.setMetadata(cluster, hadAllTopics ? previousMs : undefined)
+    this.#storeMetadata(cluster, wasLimited)
     const isSurvey = this.#startSurveyIfDue()
     if (isSurvey) this.#adaptTo(cluster)
     if (wasLimited) this.#lister.listInBackground(cluster, this.#stopped)
+
+    // Then the offsets are read. `result` is undefined if the poll has timed out.
     const { batch, unreadable } = this.#splitOffUnreadable(this.#schedule.planPoll(isSurvey))
     const offsetsMax = this.budget.isLimited ? foregroundOffsetsMax : Number.POSITIVE_INFINITY
-    const result = signal.aborted ? undefined : await this.#reader.read(batch, { probe, signal, offsetsMax }).catch(unlessTooSlow)
+    const result = signal.aborted ? undefined : await this.#reader.read(batch, { probe, signal, offsetsMax }).catch(ignoreTimeout)
     const atMs = result?.atMs ?? clock.nowMs()
-    // A large cluster keeps its older figures, because it shows the age of each.
+    // After a timeout, a large cluster keeps its older figures, because it shows the age of each.
     const haveAllFailed = result === undefined && !this.budget.isLimited
     this.#reader.fail(haveAllFailed ? this.groups.all : unreadable, atMs)
     const groupsFailure = result === undefined ? tooSlow : this.#findGroupsFailure(result.silent)
+
     this.#publishSample({ atMs, cluster, controllerId, groupsFailure, hasOffsets: result !== undefined, isSurvey })
-    if (this.#lister.failure === null || this.budget.isLimited)
-      this.#followUps.start(atMs, { isSurvey, isMeasuring: this.#schedule.isMeasuring })
+    this.#startBackgroundWork(atMs, isSurvey)
+  }
+
+  #storeMetadata(cluster: ListedTopics, wasLimited: boolean): void {
+    const { asOfMs: previousMs, failure: previousFailure } = this.now.value
+    // If the previous poll listed all topics, any topic that it lacked has been created since then.
+    const hadAllTopics = !wasLimited && previousMs !== neverPolledMs && previousFailure === null
+    this.offsets.setMetadata(cluster, hadAllTopics ? previousMs : undefined)
+  }
+
+  /** Starts reading the members of groups and the timestamps of records, and in a large cluster also the turns. */
+  #startBackgroundWork(atMs: number, isSurvey: boolean): void {
+    const canReadGroups = this.#lister.failure === null || this.budget.isLimited
+    if (canReadGroups) this.#followUps.start(atMs, { isSurvey, isMeasuring: this.#schedule.isMeasuring })
     if (this.budget.isLimited) this.#startTurnsUnlessRunning()
   }
 
@@ -187,9 +216,9 @@ export class ClusterPoller {
   }
 
   #startTurnsUnlessRunning(): void {
-    if (this.#isTakingTurns) return
-    this.#isTakingTurns = true
-    void this.#takeTurns().finally(() => (this.#isTakingTurns = false))
+    if (this.#isReadingTurns) return
+    this.#isReadingTurns = true
+    void this.#takeTurns().finally(() => (this.#isReadingTurns = false))
   }
 
   async #readMetadata(signal: AbortSignal): Promise<ListedTopics> {
@@ -198,8 +227,8 @@ export class ClusterPoller {
     topics.expire()
     const countPartitions = (name: string) =>
       this.offsets.topics.get(name)?.metadata.partitions.length ?? Number.POSITIVE_INFINITY
-    const current = topics.list().filter(name => topics.isOpen(name) && countPartitions(name) <= currentPartitionsMax)
-    const cluster = await this.#options.probe.metadata(signal, { isLimited: this.budget.isLimited, current })
+    const topicsToRefresh = topics.list().filter(name => topics.isOpen(name) && countPartitions(name) <= refreshedPartitionsMax)
+    const cluster = await this.#options.probe.metadata(signal, { isLimited: this.budget.isLimited, current: topicsToRefresh })
     this.#publishEarly({ cluster })
     return cluster
   }
@@ -209,18 +238,20 @@ export class ClusterPoller {
     const { failure, groupsFailure } = this.now.value
     // Polls don't start exactly on time.
     const isDue = nowMs - this.#surveyedAtMs >= this.#schedule.surveyIntervalMs - pollIntervalMs
-    if (!isDue && failure === null && groupsFailure !== tooSlow) return false
+    const hasLastPollFailed = failure !== null || groupsFailure === tooSlow
+    if (!isDue && !hasLastPollFailed) return false
     this.#surveyedAtMs = nowMs
     return true
   }
 
+  /** Decides whether the cluster counts as large, and whether the samples of its groups need too much memory. */
   #adaptTo(cluster: ListedTopics): void {
     this.#schedule.adaptTo(cluster)
-    const numbers = this.groups.all.reduce((sum, group) => sum + sampleNumbers + (group.committedCount ?? 0), 0)
-    this.#areHistoriesLarge = numbers * liveSamplesMax > liveNumbersMax
+    const numbersPerPoll = this.groups.all.reduce((sum, group) => sum + sampleOverheadNumbers + (group.committedCount ?? 0), 0)
+    this.#areHistoriesLarge = numbersPerPoll * liveSamplesMax > liveHistoryNumbersMax
   }
 
-  /** If this poll could not list a group, its offsets are not requested either. */
+  /** In a small cluster, the offsets of a group are not requested if this poll could not list the group. */
   #splitOffUnreadable(planned: Batch): { readonly batch: Batch; readonly unreadable: readonly TrackedGroup[] } {
     const { failure, silent } = this.#lister
     const isUnreadable = ({ coordinatorId }: TrackedGroup) =>
@@ -243,7 +274,7 @@ export class ClusterPoller {
       // The polls report a cluster that cannot be reached. The batch is planned again after the next poll.
       if (result === undefined) return
       await this.#notifyInSlices()
-      // Leaves a third of the link and of the CPU time to the user.
+      // Pausing for half as long as the turn took leaves a third of the bandwidth and of the CPU time to the user.
       await pauseUnlessAborted(timers, (clock.monotonicMs() - startMs) / 2, this.#stopped)
     }
   }
@@ -275,14 +306,14 @@ export class ClusterPoller {
   /** The first poll is slow with thousands of topics or groups, so their names are published as soon as they arrive. */
   #publishEarly(part: Partial<ClusterSample>): void {
     const { value } = this.now
-    if (value.asOfMs === 0 && value.failure === null) this.now.set({ ...value, ...part })
+    if (value.asOfMs === neverPolledMs && value.failure === null) this.now.set({ ...value, ...part })
   }
 
   #publishSample(result: PollResult): void {
     const { atMs, cluster, controllerId, groupsFailure, isSurvey } = result
     // Only a survey renews the totals. Other polls repeat the last ones.
     const lastBrokers = this.rates.items.at(-1)?.brokers ?? []
-    const { brokers, ...totals } = isSurvey ? this.#sumUp(result) : { brokers: lastBrokers }
+    const { brokers, ...totals } = isSurvey ? this.#computeTotals(result) : { brokers: lastBrokers }
     this.#publish(atMs, brokers, {
       ...this.now.value,
       ...totals,
@@ -295,11 +326,12 @@ export class ClusterPoller {
     })
   }
 
-  #sumUp({ atMs, cluster, controllerId, groupsFailure, hasOffsets }: PollResult): Totals {
+  #computeTotals({ atMs, cluster, controllerId, groupsFailure, hasOffsets }: PollResult): Totals {
     const groups = this.groups.all
-    // A cluster hides the topics that its user may not describe, and then also its controller.
+    // A cluster hides the topics that its user may not describe, and then also its controller. Without any end offset, the
+    // produce rate is only zero if the cluster really has no topics.
     const areTopicsHidden = !this.offsets.hasAnyEnd() && (cluster.topics.size > 0 || controllerId === -1)
-    // The rates of some topics or groups would pass for those of the whole cluster.
+    // If only some topics and groups have been sampled, their rates must not be shown as those of the whole cluster.
     const isPartial = this.#schedule.isMeasuring || !hasOffsets
     const produced = areTopicsHidden || isPartial ? { total: null, brokers: [] } : this.offsets.sumRates(atMs)
     return {
@@ -319,16 +351,18 @@ export class ClusterPoller {
 
   #publish(atMs: number, brokers: RateSample['brokers'], next: ClusterSample): void {
     const before = this.now.value
-    if (next.asOfMs > 0) this.#recordTotals(atMs, brokers, next)
+    if (next.asOfMs > neverPolledMs) this.#recordTotals(atMs, brokers, next)
     // The first poll has nothing to compare with, so it creates no events.
-    if (before.asOfMs > 0)
+    if (before.asOfMs > neverPolledMs)
       for (const change of diffCluster(before, next)) {
+        // Brokers are listed in every poll, but the topics of a large cluster less often.
         const sinceMs = change.kind.startsWith('broker-') ? before.asOfMs : (before.progress?.topicsAsOfMs ?? before.asOfMs)
         this.events.push({ id: this.events.pushed + 1, atMs, sinceMs, ...change })
       }
     this.now.set(next)
   }
 
+  /** Passes the new group samples to the listeners, and adds the cluster's totals to `rates`. */
   #recordTotals(
     atMs: number,
     brokers: RateSample['brokers'],

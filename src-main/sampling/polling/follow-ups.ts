@@ -1,3 +1,7 @@
+// The two jobs that follow each poll: describing groups, to learn their members, and reading the timestamps of the records that
+// lagging groups will consume next. Each job has its own traffic budget ('members' and 'ages'), which only applies in a large
+// cluster (`budget.isLimited`). There, the groups on screen come first: an open group, whose page the user is on, and then
+// those in the visible rows of a list.
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { takeHighest } from '../../base/take-highest.ts'
 import type { Time } from '../../base/scheduling/time.ts'
@@ -17,15 +21,19 @@ import type { UnreadRecords } from '../groups/unread-records.ts'
 const concurrency = 8
 /** A Fetch response may be as large as a batch, so few are in flight while the budget is limited. */
 const limitedConcurrency = 2
-/** The groups whose records are considered in one poll. */
-const agedGroupsMax = 64
+/** In a large cluster, one poll reads timestamps for at most this many groups. */
+const timestampGroupsMax = 64
 /** A group whose page is open, and one in a visible row, may overdraw the budget for timestamps by this much. */
-const openDebtBytes = 20_000_000
-const shownDebtBytes = 4_000_000
-/** Groups that are only described in turn leave this much of the budget to the urgent ones. */
+const openOverdraftBytes = 20_000_000
+const listedOverdraftBytes = 4_000_000
+/** With less budget than this, only urgent groups are described, such as those that are rebalancing. */
 const membersReserveBytes = 20_000
 /** In a large cluster, a small lag is only suspected to consist of transaction markers when it has lasted this long. */
 const markersAfterMs = 10_000
+/** The cache of timestamps has an entry for each committed offset, and this many more. */
+const spareCacheEntries = 1_000
+/** Ranks for reading timestamps. The groups on screen rank above any that is ranked by its lag. */
+const ranks = { open: 2 * Number.MAX_SAFE_INTEGER, listed: Number.MAX_SAFE_INTEGER, skipped: 0 } as const
 
 export interface FollowUpSources extends Time {
   readonly probe: Probe
@@ -38,7 +46,7 @@ export interface FollowUpSources extends Time {
   readonly stopped: AbortSignal
 }
 
-/** The work after a poll: members and record timestamps. It is not awaited, because one unresponsive broker must not delay polling. */
+/** The poll does not await these jobs, because one unresponsive broker must not delay polling. */
 export class FollowUps {
   readonly #sources: FollowUpSources
   readonly #running = new Set<'members' | 'times'>()
@@ -48,14 +56,14 @@ export class FollowUps {
   }
 
   /**
-   * Without `isSurvey`, only the groups on screen are considered. While `isMeasuring`, those that the findings are waiting for are described
-   * whatever the budget.
+   * `isSurvey` is true for a poll that considers all groups, not only those on screen. `isMeasuring` is true while a large
+   * cluster gets its first samples. The user is waiting for those, so an overdrawn budget does not delay the descriptions.
    */
   start(atMs: number, { isSurvey, isMeasuring }: { readonly isSurvey: boolean; readonly isMeasuring: boolean }): void {
     const { budget, groups, onScreen, unread } = this.#sources
     const candidates = isSurvey ? groups.all : onScreen.groups.list().flatMap(name => groups.get(name) ?? [])
     if (isMeasuring) budget.forgive('members')
-    if (isSurvey) unread.entriesMax = groups.all.reduce((count, group) => count + (group.committedCount ?? 0), 1_000)
+    if (isSurvey) unread.entriesMax = groups.all.reduce((count, group) => count + (group.committedCount ?? 0), spareCacheEntries)
     this.#startUnlessRunning('members', () => this.#describeGroups(atMs, candidates))
     this.#startUnlessRunning('times', () => this.#readTimes(atMs, candidates))
   }
@@ -68,15 +76,16 @@ export class FollowUps {
 
   async #describeGroups(atMs: number, candidates: readonly TrackedGroup[]): Promise<void> {
     const { probe, budget, groups, onScreen, rebalances, timers, stopped } = this.#sources
-    const available = budget.available('members')
-    if (available < 0) return
-    // The description of a group with thousands of partitions would use up the budget of all others.
+    const availableBytes = budget.available('members')
+    if (availableBytes < 0) return
+    // An open group is described in every poll, unless it has thousands of partitions, which would use up the budget of all
+    // others.
     const isOpen = (group: string) =>
       onScreen.groups.isOpen(group) && (groups.get(group)?.committedCount ?? 0) <= foregroundOffsetsMax
-    const due = rebalances.due(groups.all, { isUrgentOnly: available < membersReserveBytes, isOpen, candidates })
+    const dueGroups = rebalances.due(groups.all, { isUrgentOnly: availableBytes < membersReserveBytes, isOpen, candidates })
     const timeout = { timers, timeoutMs: pollTimeoutMs, countBytes: () => probe.transferredBytes() }
     await untilStandstill(timeout, stopped, signal =>
-      mapConcurrently(due, concurrency, async group => {
+      mapConcurrently(dueGroups, concurrency, async group => {
         const description = await probe.describeGroup(group, signal).catch(() => undefined)
         if (description !== undefined) this.#addDescription(atMs, group, description)
       }),
@@ -85,10 +94,12 @@ export class FollowUps {
 
   #addDescription(atMs: number, group: TrackedGroup, description: DescribedGroup): void {
     const { budget, offsets, rebalances } = this.#sources
+    // `share` replaces each partition with one object that all groups use, which saves memory.
     const members = description.members.map(member => ({ ...member, assignment: member.assignment.map(at => offsets.share(at)) }))
     rebalances.add(atMs, group.group, { ...description, members })
-    const hidden = members.flatMap(member => member.assignment.filter(at => !offsets.topics.has(at.topic)))
-    group.hiddenTopics = hidden.length === 0 ? undefined : [...new Set(hidden.map(at => at.topic))]
+    // An assigned topic that the metadata lacks may be one that the user is not allowed to describe.
+    const hiddenPartitions = members.flatMap(member => member.assignment.filter(at => !offsets.topics.has(at.topic)))
+    group.hiddenTopics = hiddenPartitions.length === 0 ? undefined : [...new Set(hiddenPartitions.map(at => at.topic))]
     group.revision += 1
     // A large cluster's groups are listed less often than they are described.
     const { type, protocolType, coordinatorId } = group
@@ -98,15 +109,16 @@ export class FollowUps {
   async #readTimes(atMs: number, candidates: readonly TrackedGroup[]): Promise<void> {
     const { probe, budget, onScreen, unread, stopped } = this.#sources
     const { isLimited } = budget
-    const findDebtBytes = (group: string): number => {
-      if (onScreen.groups.isOpen(group)) return openDebtBytes
-      return onScreen.groups.has(group) ? shownDebtBytes : 0
+    const findOverdraftBytes = (group: string): number => {
+      if (onScreen.groups.isOpen(group)) return openOverdraftBytes
+      return onScreen.groups.has(group) ? listedOverdraftBytes : 0
     }
-    const mayRead = (group: string) => budget.available('ages') > -findDebtBytes(group)
-    if (budget.available('ages') <= 0 && !onScreen.groups.list().some(mayRead)) return
+    const mayRead = (group: string) => budget.available('ages') > -findOverdraftBytes(group)
+    const mayReadAny = budget.available('ages') > 0 || onScreen.groups.list().some(mayRead)
+    if (!mayReadAny) return
     await unread.readTimes({
       atMs,
-      groups: takeHighest(candidates, isLimited ? agedGroupsMax : candidates.length, group => this.#rankForTimes(group)),
+      groups: takeHighest(candidates, isLimited ? timestampGroupsMax : candidates.length, group => this.#rankForTimes(group)),
       probe,
       signal: stopped,
       concurrency: isLimited ? limitedConcurrency : concurrency,
@@ -115,18 +127,19 @@ export class FollowUps {
     })
   }
 
-  /** What is on screen comes first, then the groups with members, by their lag. 0 if the group needs no timestamps. */
+  /** Groups with a higher rank get their timestamps first: those on screen, then those with members, then the empty ones. */
   #rankForTimes({ group, needsTimes, needsRecheck, lag, state }: TrackedGroup): number {
     const { budget, onScreen } = this.#sources
-    if (!needsTimes) return 0
-    if (onScreen.groups.isOpen(group)) return 2 * Number.MAX_SAFE_INTEGER
-    if (onScreen.groups.has(group)) return Number.MAX_SAFE_INTEGER
-    // For a healthy group, another sample is much cheaper than a batch from each partition.
-    if (budget.isLimited && needsRecheck && state !== 'Empty' && lag.now.stepMs > closeSamplesMs) return 0
+    if (!needsTimes) return ranks.skipped
+    if (onScreen.groups.isOpen(group)) return ranks.open
+    if (onScreen.groups.has(group)) return ranks.listed
+    // A second sample soon also tells the age of a healthy group's lag, and is much cheaper than a fetch from each partition.
+    const isRecheckPending = needsRecheck && state !== 'Empty' && lag.now.stepMs > closeSamplesMs
+    if (budget.isLimited && isRecheckPending) return ranks.skipped
     // A group's age needs a read from each partition, so one with thousands of them must not hold up the others.
     const meanLag = (knownRecords(lag.now.lag) ?? 0) / lag.partitionCount
-    const benefit = meanLag / lag.partitionCount
+    const benefitPerRead = meanLag / lag.partitionCount
     // An empty group ranks below 1, and so after every group with members.
-    return state === 'Empty' ? benefit / (1 + benefit) : 1 + benefit
+    return state === 'Empty' ? benefitPerRead / (1 + benefitPerRead) : 1 + benefitPerRead
   }
 }

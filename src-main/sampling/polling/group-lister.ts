@@ -6,8 +6,10 @@ import type { PollingBudget } from './polling-budget.ts'
 import type { ListedGroups, Probe } from './probe.ts'
 import type { TrackedGroups } from '../groups/tracked-groups.ts'
 
-/** Until a listing has been complete, this many further ones ignore the budget, because whole brokers' groups are missing. */
-const freeRetriesMax = 3
+/**
+ * While no listing has included all brokers, many groups are missing. So up to this many retries may ignore the traffic budget.
+ */
+const unbudgetedRetriesMax = 3
 
 /** Keeps the list of groups up to date, and knows why it may not be. */
 export class GroupLister {
@@ -15,7 +17,7 @@ export class GroupLister {
   readonly #groups: TrackedGroups
   readonly #budget: PollingBudget
   #isRunning = false
-  #freeRetries = freeRetriesMax
+  #unbudgetedRetriesLeft = unbudgetedRetriesMax
   /** Why the last listing failed altogether. */
   failure: Failure | null = null
   /** The coordinators that were missing from the last listing, with the reasons. */
@@ -27,41 +29,46 @@ export class GroupLister {
     this.#budget = budget
   }
 
-  /** `metadata` is requested at the same time. Rejects only if that fails, or if the signal aborts. */
-  async list(metadata: Promise<ClusterMetadata>, signal: AbortSignal, onFirst?: () => void): Promise<void> {
-    const listed = await this.#probe.groups(signal).catch((error: unknown) => {
+  /**
+   * Sends ListGroups, and updates the groups. `metadata` is a request that runs at the same time. `onFirstGroups` is called if
+   * no group was known before. Rejects only if a metadata request fails, or if the signal aborts.
+   */
+  async list(metadata: Promise<ClusterMetadata>, signal: AbortSignal, onFirstGroups?: () => void): Promise<void> {
+    const response = await this.#probe.groups(signal).catch((error: unknown) => {
       signal.throwIfAborted()
       return toFailure(error)
     })
-    if ('code' in listed) {
-      this.failure = listed
+    const hasFailed = 'code' in response
+    if (hasFailed) {
+      this.failure = response
       return
     }
-    // With thousands of topics, the first metadata takes much longer. No group can be lost yet, so it need not be awaited.
+    // With thousands of topics, the first metadata takes much longer. It is only needed to tell whether a known group was
+    // deleted, so the first groups are applied without waiting for it.
     if (this.#groups.all.length === 0) {
-      this.#groups.applyListing(listed)
-      onFirst?.()
+      this.#groups.applyListing(response)
+      onFirstGroups?.()
     }
     const cluster = await metadata
-    let listing = withOfflineCoordinators(listed, cluster)
+    let listing = withOfflineCoordinators(response, cluster)
     // A coordinator may have resigned after the metadata was read. Its groups would then count as deleted.
     if (this.#groups.findMissing(listing).length > 0) {
-      const current = cluster.topics.has(offsetsTopic) ? [offsetsTopic] : []
-      const refreshed = await this.#probe.metadata(signal, { isLimited: this.#budget.isLimited, current })
-      listing = withOfflineCoordinators(listing, refreshed)
+      const topicsToRefresh = cluster.topics.has(offsetsTopic) ? [offsetsTopic] : []
+      const refreshedCluster = await this.#probe.metadata(signal, { isLimited: this.#budget.isLimited, current: topicsToRefresh })
+      listing = withOfflineCoordinators(listing, refreshedCluster)
     }
     this.#groups.applyListing(listing)
     this.failure = null
     this.silent = listing.silent
-    if (listing.silent.size === 0) this.#freeRetries = 0
+    if (listing.silent.size === 0) this.#unbudgetedRetriesLeft = 0
   }
 
   /** Starts a listing if the budget allows it and none is running. */
   listInBackground(cluster: ClusterMetadata, signal: AbortSignal): void {
     if (this.#isRunning) return
-    if (this.#freeRetries > 0) this.#budget.forgive('listing')
+    if (this.#unbudgetedRetriesLeft > 0) this.#budget.forgive('listing')
     if (this.#budget.available('listing') < 0) return
-    this.#freeRetries -= 1
+    this.#unbudgetedRetriesLeft -= 1
     this.#isRunning = true
     void this.list(Promise.resolve(cluster), signal)
       // The polls report a cluster that cannot be reached.
@@ -70,6 +77,7 @@ export class GroupLister {
   }
 }
 
+/** Adds the coordinators that the metadata shows as offline to those that did not respond, so that their groups are kept. */
 function withOfflineCoordinators({ groups, silent }: ListedGroups, cluster: ClusterMetadata): ListedGroups {
   const offline = Array.from(findOfflineCoordinators(cluster), ([brokerId, state]) => [brokerId, `it ${state}`] as const)
   return { groups, silent: new Map([...offline, ...silent]) }

@@ -1,3 +1,8 @@
+// The probe sends all requests of the sampler to a Kafka cluster. Its clients are wrapped in up to three layers:
+// - `metered` charges the traffic to a purpose of the budget, such as 'members'. All offset requests are charged to 'turn'.
+// - `onConnection` uses separate connections in a large cluster (`budget.isLimited`): 'foreground' for what is on screen, and
+// 'background' for everything else.
+// - `breaker.skipping` makes requests to a silent (unresponsive) broker fail at once, so that it does not delay the others.
 import { describeQuorum } from '../../../broker-core/client/admin/cluster.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets, committedOffsetsAt, type CommittedOffset } from '../../../broker-core/client/admin/group-offsets.ts'
@@ -28,6 +33,11 @@ const groupsPerRequest = 200
 const silenceMs = { small: 1_000, large: 10_000 }
 /** Errors reveal a leader that has moved, so its metadata need not be requested again before each ListOffsets. */
 const metadataMaxAgeMs = 3_600_000
+/** How long each kind of request is retried. */
+const retryMs = { metadata: 10_000, listGroups: 5_000, offsetFetch: 3_000, listOffsets: 1_500, describe: 1_500 } as const
+/** An OffsetFetch for many groups is retried for this many times the `silenceMs`. */
+const batchRetryFactor = 3
+const unknownLeaderId = -1
 
 /** Uses only the Kafka protocol, so that it works with every cluster. The traffic is charged to the budget. */
 export function createKafkaProbe(
@@ -43,30 +53,30 @@ export function createKafkaProbe(
     signal,
     timeoutMs: breaker.retryForMs(baseClient(), usualMs),
   })
-  // On the shared connection, a large response to somebody else would make a broker look unresponsive.
-  const foreground = () => (budget?.isLimited === true ? onConnection(metered('turn'), 'foreground') : metered('turn'))
-  let leaderId = -1
+  // On the shared connection, a large response to another part of the app would make a broker look unresponsive.
+  const foregroundClient = () => (budget?.isLimited === true ? onConnection(metered('turn'), 'foreground') : metered('turn'))
+  let quorumLeaderId = unknownLeaderId
   return {
-    ...createOffsetProbe(foreground, breaker, findSilenceMs),
+    ...createOffsetProbe(foregroundClient, breaker, findSilenceMs),
     inBackground: createOffsetProbe(() => onConnection(metered('turn'), 'background'), backgroundBreaker, findSilenceMs),
     transferredBytes: () => baseClient().metadataBytes() + breaker.receivedBytes + backgroundBreaker.receivedBytes,
     async metadata(signal, { isLimited, current } = { isLimited: false, current: [] }) {
       const client = baseClient()
       paceAllTopics(client, isLimited)
-      const cluster = await fetchAllTopics(client, { signal, timeoutMs: 10_000, current })
+      const cluster = await fetchAllTopics(client, { signal, timeoutMs: retryMs.metadata, current })
       return isLimited ? { ...cluster, asOfMs: findTopicsAsOfMs(client) } : cluster
     },
     timeOfNext: (position, signal) =>
       denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(metered('ages'), position, signal)),
     async controllerId(signal) {
       try {
-        leaderId = (await describeQuorum(breaker.skipping(baseClient()), toRetryOptions(1_500, signal))).leaderId
+        quorumLeaderId = (await describeQuorum(breaker.skipping(baseClient()), toRetryOptions(retryMs.describe, signal))).leaderId
       } catch (error) {
         if (isUnsupported(error)) return undefined
         // After other errors, keep the last leader so that the next response can be compared with it.
-        if (isDenial(error)) leaderId = -1
+        if (isDenial(error)) quorumLeaderId = unknownLeaderId
       }
-      return leaderId
+      return quorumLeaderId
     },
     describeGroup: (group, signal) => fetchDescription(metered('members'), group, signal),
     async groups(signal) {
@@ -74,7 +84,7 @@ export function createKafkaProbe(
         budget?.isLimited === true
           ? backgroundBreaker.skipping(onConnection(metered('listing'), 'background'))
           : breaker.skipping(metered('listing'))
-      const { groups, silentBrokers } = await listGroups(client, toRetryOptions(5_000, signal))
+      const { groups, silentBrokers } = await listGroups(client, toRetryOptions(retryMs.listGroups, signal))
       return {
         groups: groups.map(({ groupId, state, type, protocolType, coordinatorId }) => ({
           group: groupId,
@@ -102,15 +112,19 @@ function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreake
     timeoutMs: breaker.retryForMs(baseClient(), usualMs),
   })
   return {
-    ends: (partitions, signal) => fetchOffsetsAt('latest', client(), partitions, toRetryOptions(1_500, signal)),
-    starts: (partitions, signal) => fetchOffsetsAt('earliest', client(), partitions, toRetryOptions(1_500, signal)),
+    ends: (partitions, signal) => fetchOffsetsAt('latest', client(), partitions, toRetryOptions(retryMs.listOffsets, signal)),
+    starts: (partitions, signal) => fetchOffsetsAt('earliest', client(), partitions, toRetryOptions(retryMs.listOffsets, signal)),
     async committed(groups, signal) {
-      const batched = await fetchOffsetsInBatches(client(), groups, { signal, timeoutMs: 3 * findSilenceMs() })
+      const offsetsByGroup = await fetchOffsetsInBatches(client(), groups, {
+        signal,
+        timeoutMs: batchRetryFactor * findSilenceMs(),
+      })
       return await mapConcurrently(groups, groupsAtOnce, async (group): Promise<CommittedResult> => {
-        const known = batched.get(group.group)
-        if (known !== undefined) return { kind: 'offsets', committed: toCommitted(known) }
+        const batchedOffsets = offsetsByGroup.get(group.group)
+        if (batchedOffsets !== undefined) return { kind: 'offsets', committed: toCommitted(batchedOffsets) }
+        // The batches did not return this group, so it is requested on its own, unless its coordinator is not responding.
         if (breaker.isCoordinatorSilent(group.coordinatorId ?? -1)) return { kind: 'silent' }
-        return await fetchCommitted(client(), group, toRetryOptions(3_000, signal))
+        return await fetchCommitted(client(), group, toRetryOptions(retryMs.offsetFetch, signal))
       })
     },
   }
@@ -134,17 +148,20 @@ async function fetchDescription(
   signal: AbortSignal,
 ): Promise<DescribedGroup | undefined> {
   if (group.state === 'Empty') return { state: group.state, epoch: null, members: [] }
-  const found = await describeGroup(client, group.group, { type: group.type as GroupType, signal, timeoutMs: 1_500 }).catch(
-    () => undefined,
-  )
-  if (found === undefined) return undefined
+  const description = await describeGroup(client, group.group, {
+    type: group.type as GroupType,
+    signal,
+    timeoutMs: retryMs.describe,
+  }).catch(() => undefined)
+  if (description === undefined) return undefined
   return {
-    state: found.state,
-    epoch: found.groupEpoch < 0 ? null : found.groupEpoch,
-    members: found.members.map(({ memberId, instanceId, clientId, host, assignment, restoring }) => ({
+    state: description.state,
+    epoch: description.groupEpoch < 0 ? null : description.groupEpoch,
+    members: description.members.map(({ memberId, instanceId, clientId, host, assignment, restoring }) => ({
       memberId,
       instanceId,
       clientId,
+      // Brokers report a host as "/10.0.0.7".
       host: host.replace(/^\//, ''),
       assignment,
       ...(restoring && { restoring }),
@@ -161,25 +178,25 @@ async function fetchOffsetsInBatches(
   groups: readonly ProbedGroup[],
   options: RetryOptions & { readonly signal: AbortSignal },
 ): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
-  const withOffsets = groups.filter(it => it.type !== 'share')
+  const nonShareGroups = groups.filter(it => it.type !== 'share')
   const byCoordinator = groupValues(
-    withOffsets,
+    nonShareGroups,
     it => it.coordinatorId ?? -1,
     it => it.group,
   )
-  const found = new Map<string, readonly CommittedOffset[]>()
-  const requestAll = async ([coordinatorId, ids]: [number, string[]]) => {
-    for (let at = 0; at < ids.length; at += groupsPerRequest) {
-      const some = ids.slice(at, at + groupsPerRequest)
-      const reported = await committedOffsetsAt(client, coordinatorId, some, options).catch(() => undefined)
+  const offsetsByGroup = new Map<string, readonly CommittedOffset[]>()
+  const fetchFromCoordinator = async ([coordinatorId, ids]: [number, string[]]) => {
+    for (let start = 0; start < ids.length; start += groupsPerRequest) {
+      const requestIds = ids.slice(start, start + groupsPerRequest)
+      const response = await committedOffsetsAt(client, coordinatorId, requestIds, options).catch(() => undefined)
       options.signal.throwIfAborted()
       // The broker is too old for such requests, or gone. Its groups are then requested one by one.
-      if (reported === undefined) return
-      for (const [groupId, offsets] of reported) found.set(groupId, offsets)
+      if (response === undefined) return
+      for (const [groupId, offsets] of response) offsetsByGroup.set(groupId, offsets)
     }
   }
-  await Promise.all([...byCoordinator].map(requestAll))
-  return found
+  await Promise.all([...byCoordinator].map(fetchFromCoordinator))
+  return offsetsByGroup
 }
 
 /** Fetches a share group's start offsets in the shape of committed offsets. Partitions without an acknowledged record are omitted. */

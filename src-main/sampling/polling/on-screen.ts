@@ -1,7 +1,10 @@
+// Tracks which groups and topics the user can see, so that they are sampled more often than the others. A name is open while
+// the user is on its own page, and listed while it is only a visible row of a list.
 import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
 
-/** A caller repeats its request for as long as it shows something. */
+/** A name counts as being on screen for this long. The UI repeats its request for as long as it shows the name. */
 const shownForMs = 12_000
+/** No minimum interval: every poll samples what is open. */
 const openIntervalMs = 0
 const listedIntervalMs = 5_000
 
@@ -24,15 +27,15 @@ export class ShownNames {
 
   add(names: readonly string[], isListed: boolean): void {
     const untilMs = this.#clock.monotonicMs() + shownForMs
-    const shown = isListed ? this.#listedUntilMs : this.#openUntilMs
-    for (const name of names) shown.set(name, untilMs)
+    const untilMsByName = isListed ? this.#listedUntilMs : this.#openUntilMs
+    for (const name of names) untilMsByName.set(name, untilMs)
   }
 
-  /** Call it once per poll. */
+  /** Forgets the names that are no longer on screen. Call this once per poll. */
   expire(): void {
     const nowMs = this.#clock.monotonicMs()
-    for (const shown of [this.#openUntilMs, this.#listedUntilMs])
-      for (const [name, untilMs] of shown) if (untilMs < nowMs) shown.delete(name)
+    for (const untilMsByName of [this.#openUntilMs, this.#listedUntilMs])
+      for (const [name, untilMs] of untilMsByName) if (untilMs < nowMs) untilMsByName.delete(name)
   }
 
   get hasOpen(): boolean {
@@ -52,6 +55,7 @@ export class ShownNames {
     return [...new Set([...this.#openUntilMs.keys(), ...this.#listedUntilMs.keys()])]
   }
 
+  /** Returns the minimum time between two samples of this group or topic. */
   findIntervalMs(name: string): number {
     return this.isOpen(name) ? openIntervalMs : listedIntervalMs
   }

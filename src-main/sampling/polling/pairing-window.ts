@@ -1,6 +1,12 @@
+// A lag is an end offset minus a committed offset. If the end offset is read much later, the lag wrongly includes everything
+// that was produced in between. So a batch of groups only uses the end offsets that arrive within a window after it requested
+// the committed ones.
+// A large batch reads its end offsets in several lookups (rounds of ListOffsets requests). Example: the first lookup ends after
+// 2 s, so a second one may start. That one ends after 4 s and is still in time, but less than half of the window is left, so
+// there is no room for a third.
 import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
 
-/** The usual commit interval. A lag includes what is produced between reading the committed offsets and the end offsets. */
+/** The length of the window, which is the usual commit interval. */
 const windowMs = 5_000
 /** A first lookup that is this much slower than that of the previous batch was held up, for example by a new connection. */
 const outlierFactor = 1.5
@@ -11,7 +17,7 @@ export class PairingWindow {
   #openedAtMs = 0
   #isFirstLookup = true
   /** How long the previous batch took until the end of its first lookup. */
-  #previousMs = 0
+  #previousFirstLookupMs = 0
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
@@ -28,13 +34,16 @@ export class PairingWindow {
     return this.#isFirstLookup || this.#elapsedMs <= windowMs / 2
   }
 
-  /** Returns whether the lookup was in time. If the cluster is always too slow, first lookups pass, because a retry would be no better. */
+  /**
+   * Call this after each lookup. Returns whether it was in time. A first lookup may exceed the window if that of the previous
+   * batch was about as slow, because a retry would be no faster.
+   */
   finishLookup(): boolean {
     const elapsedMs = this.#elapsedMs
     if (!this.#isFirstLookup) return elapsedMs <= windowMs
-    const limitMs = Math.max(windowMs, outlierFactor * this.#previousMs)
+    const limitMs = Math.max(windowMs, outlierFactor * this.#previousFirstLookupMs)
     this.#isFirstLookup = false
-    this.#previousMs = elapsedMs
+    this.#previousFirstLookupMs = elapsedMs
     return elapsedMs <= limitMs
   }
 

@@ -16,10 +16,11 @@ export function describePollFailure(error: unknown): Failure {
   const failure = toFailure(error)
   // Headlines and the status bar show this short message. A banner shows the cluster ids.
   if (failure.clusterChange !== undefined) return { ...failure, message: 'Its address now leads to a different cluster.' }
-  const last = error instanceof KafkaClientError && error.cause instanceof KafkaClientError ? error.cause : error
-  if (!(last instanceof KafkaClientError) || !(last.cause instanceof NetworkError)) return failure
-  const reason = networkErrorTexts[last.cause.kind]
-  return reason === undefined ? failure : { ...failure, message: `${last.context.broker ?? 'the broker'} ${reason}` }
+  // After retries, the client's error has that of the last attempt as its cause.
+  const lastAttemptError = error instanceof KafkaClientError && error.cause instanceof KafkaClientError ? error.cause : error
+  if (!(lastAttemptError instanceof KafkaClientError) || !(lastAttemptError.cause instanceof NetworkError)) return failure
+  const reason = networkErrorTexts[lastAttemptError.cause.kind]
+  return reason === undefined ? failure : { ...failure, message: `${lastAttemptError.context.broker ?? 'the broker'} ${reason}` }
 }
 
 /** A poll is given up if next to nothing arrives for this long. */

@@ -1,3 +1,7 @@
+// A token bucket for each purpose of the monitoring traffic. It only applies to a cluster that is too large to be read in each
+// poll.
+// Example: 'members' earns 6,000 bytes per second, and can save up 60,000. If it has 10,000 and a response takes 40,000, its
+// balance is -30,000, and no further group is described for 5 s.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
 import { withSend } from '../../base/with-send.ts'
@@ -11,7 +15,7 @@ const bytesPerSecond = {
   shown: 35_000,
   /** The offsets of the groups with the worst lag. */
   worst: 15_000,
-  /** The offsets of all other groups and topics. */
+  /** The offsets of all other groups and topics, which take turns in the background. */
   turn: 25_000,
   /** ListGroups. */
   listing: 8_000,
@@ -53,14 +57,14 @@ export class PollingBudget {
   /** Infinity for a small cluster. Negative while the purpose is overdrawn. */
   available(purpose: Purpose): number {
     if (!this.isLimited) return Number.POSITIVE_INFINITY
-    this.#credit()
+    this.#refill()
     return this.#balances.get(purpose) ?? 0
   }
 
   /** A negative amount is a refund. */
   charge(purpose: Purpose, bytes: number): void {
     if (!this.isLimited) return
-    this.#credit()
+    this.#refill()
     this.#balances.set(purpose, (this.#balances.get(purpose) ?? 0) - bytes)
   }
 
@@ -83,17 +87,18 @@ export class PollingBudget {
     )
   }
 
-  #credit(): void {
+  /** Adds what each purpose has earned since the last call. What exceeds its maximum balance goes to `turn`. */
+  #refill(): void {
     const nowMs = this.#clock.monotonicMs()
     const seconds = (nowMs - this.#creditedAtMs) / 1_000
     this.#creditedAtMs = nowMs
-    let unused = 0
+    let overflowBytes = 0
     for (const [purpose, balance] of this.#balances) {
-      const credited = balance + bytesPerSecond[purpose] * seconds
-      const kept = Math.min(credited, findBalanceMax(purpose))
-      unused += credited - kept
-      this.#balances.set(purpose, kept)
+      const uncappedBalance = balance + bytesPerSecond[purpose] * seconds
+      const cappedBalance = Math.min(uncappedBalance, findBalanceMax(purpose))
+      overflowBytes += uncappedBalance - cappedBalance
+      this.#balances.set(purpose, cappedBalance)
     }
-    this.#balances.set('turn', Math.min(turnBytesMax, (this.#balances.get('turn') ?? 0) + unused))
+    this.#balances.set('turn', Math.min(turnBytesMax, (this.#balances.get('turn') ?? 0) + overflowBytes))
   }
 }

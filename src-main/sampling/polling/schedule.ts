@@ -1,3 +1,10 @@
+// Decides which groups and topics (together: items) to sample next. A small cluster is read completely in each poll. A large
+// one (`budget.isLimited`) has a traffic budget, and its items are read in three ways:
+// - Each poll reads the items on screen, such as the group whose page is open.
+// - A survey, which is a poll every few seconds, also reads the 25 groups with the worst lag, and the rechecks: groups that
+// need a second sample soon to tell the age of their lag.
+// - A turn is a background batch of the items that have waited longest. Of 5,000 groups, most are only read in turns.
+// A rate needs two samples. Until every item has had them, the schedule is "measuring", and the turns ignore the budget.
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
@@ -14,7 +21,7 @@ import type { TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 /** A cluster whose complete poll is smaller than this is read completely each time. */
 const completePollBytesMax = 500_000
 /** A large cluster only counts as small again below this size, so that it does not switch back and forth. */
-const relaxBytes = 400_000
+const smallAgainBytes = 400_000
 /** A larger group is only sampled in the background, because it would delay everything else on screen. */
 export const foregroundOffsetsMax = 4_000
 
@@ -25,10 +32,22 @@ export const listedOffsetBytes = 44
 const groupBytes = 300
 /** Assumed for a group that has not been read yet. */
 const usualOffsetCount = 10
+/** Assumed for the start and end offsets of the topics of such a group. */
+const unknownTopicsBytes = 3 * usualOffsetCount * listedOffsetBytes
+/** The number of ListOffsets requests for each partition. */
+const requestsForEnds = 1
+const requestsForEndsAndStarts = 2
+/** What a topic's entry in a request or response needs besides its name. */
+const topicFramingBytes = 4
 
-/** A survey of this many groups and topics per millisecond of its interval takes about a hundredth of a core. */
+/** A survey walks all items, so its interval grows by a millisecond for this many of them. It then uses about 1% of a core. */
 const itemsPerMs = 2
 const surveyIntervalMaxMs = 12_000
+
+const samplesForRate = 2
+/** An item on screen is overdue by its age divided by its interval. These limits keep that ratio finite. */
+const overdueAgeMaxMs = 60_000
+const overdueIntervalMinMs = 500
 
 const worstGroupsMax = 25
 const worstIntervalMs = 4_000
@@ -39,11 +58,17 @@ const turnIntervalMinMs = 5_000
 const turnBytesMin = 500_000
 /** More groups and topics than this do not fit into the budget of one batch. */
 const turnItemsMax = 3_000
-/** The size of a batch during the first two turns. */
+/** The size of a turn while the schedule is measuring. */
 const measuringBytes = 1_500_000
-/** This many groups appear at once if a broker has missed the first listing. They then get their first two turns without a budget too. */
+/**
+ * If this many groups appear at once, for example because a broker missed the first listing, the schedule starts measuring
+ * again.
+ */
 const manyNewGroups = 500
-/** A group that has failed, is awaited by the findings, is on screen or is late gets its turn this many times as often. */
+/**
+ * A group gets its turn this many times as often if its last sample failed, if a finding (a diagnosed problem) is waiting for
+ * its next sample, if it is on screen, or if it may be falling behind.
+ */
 const failedWeight = 8
 const awaitedWeight = 8
 const shownWeight = 4
@@ -67,24 +92,23 @@ type Item = TrackedGroup | TopicOffsets
 
 const isGroup = (item: Item): item is TrackedGroup => 'group' in item
 
-/**
- * Decides what to sample. A small cluster is read completely in each poll. In a large one, a poll reads what is on screen and the groups
- * with the worst lag, while everything else takes turns in the background.
- */
 export class Schedule {
   readonly #sources: ScheduleSources
   #brokerCount = 1
   #groupCount = 0
-  /** What has had fewer than the two samples that a rate needs, since the cluster was found to be large. */
-  #unmeasured: readonly Item[] = []
+  /** The items that still need a first or second sample since the schedule started measuring. */
+  #unmeasuredItems: readonly Item[] = []
 
   constructor(sources: ScheduleSources) {
     this.#sources = sources
   }
 
-  /** True during the first two turns through a large cluster, which ignore the budget because the user is waiting for them. */
+  /**
+   * True until every item of a large cluster has two samples. The budget is ignored meanwhile, because the user is waiting for
+   * them.
+   */
   get isMeasuring(): boolean {
-    return this.#unmeasured.length > 0
+    return this.#unmeasuredItems.length > 0
   }
 
   /** How often it is affordable to walk all groups and topics, for the totals and priorities. 0 in a small cluster. */
@@ -93,16 +117,16 @@ export class Schedule {
     return budget.isLimited ? Math.min(surveyIntervalMaxMs, (groups.all.length + offsets.topics.size) / itemsPerMs) : 0
   }
 
-  /** Sets or lifts the budget's limit. */
+  /** Decides whether the cluster counts as large, and sets `budget.isLimited` accordingly. */
   adaptTo(cluster: ClusterMetadata): void {
     const { budget, groups, offsets } = this.#sources
     this.#brokerCount = Math.max(1, cluster.brokers.size)
     const wasLimited = budget.isLimited
-    budget.isLimited = this.#exceeds(cluster, wasLimited ? relaxBytes : completePollBytesMax)
+    budget.isLimited = this.#doesCompletePollExceed(cluster, wasLimited ? smallAgainBytes : completePollBytesMax)
     const hasManyNewGroups = groups.all.length - this.#groupCount >= manyNewGroups
     this.#groupCount = groups.all.length
-    if (!budget.isLimited) this.#unmeasured = []
-    else if (!wasLimited || hasManyNewGroups) this.#unmeasured = [...groups.all, ...offsets.topics.values()]
+    if (!budget.isLimited) this.#unmeasuredItems = []
+    else if (!wasLimited || hasManyNewGroups) this.#unmeasuredItems = [...groups.all, ...offsets.topics.values()]
     this.#pruneUnmeasured()
   }
 
@@ -119,7 +143,7 @@ export class Schedule {
   /** Undefined if nothing is due, or if the budget is spent. */
   planTurn(): Batch | undefined {
     const { budget, offsets } = this.#sources
-    // The first turns leave no debt behind.
+    // The traffic for measuring must not delay the later turns, so its overdraft is cancelled.
     if (this.isMeasuring) budget.forgive('turn')
     this.#pruneUnmeasured()
     const bytesMax = this.isMeasuring ? measuringBytes : budget.available('turn')
@@ -135,7 +159,7 @@ export class Schedule {
     this.#sources.budget.charge('turn', -bytes)
   }
 
-  #exceeds(cluster: ClusterMetadata, bytesMax: number): boolean {
+  #doesCompletePollExceed(cluster: ClusterMetadata, bytesMax: number): boolean {
     const metadata = estimateMetadataBytes(cluster.topics)
     let bytes = metadata.bytes + metadata.partitions * listedOffsetBytes
     for (const group of this.#sources.groups.all) {
@@ -148,7 +172,7 @@ export class Schedule {
   #pruneUnmeasured(): void {
     const { groups, offsets } = this.#sources
     const exists = (item: Item) => item === (isGroup(item) ? groups.get(item.group) : offsets.topics.get(item.metadata.name))
-    this.#unmeasured = this.#unmeasured.filter(item => item.sampleCount < 2 && exists(item))
+    this.#unmeasuredItems = this.#unmeasuredItems.filter(item => item.sampleCount < samplesForRate && exists(item))
   }
 
   #addWithinBudget(batch: BatchBuilder, purpose: Purpose, items: readonly Item[]): void {
@@ -159,75 +183,88 @@ export class Schedule {
     return this.#sources.clock.monotonicMs() - item.sampledAtMs
   }
 
-  /** The most overdue come first, so that nothing starves if the screen shows more than the budget allows. */
+  /**
+   * Returns the items on screen that are due. The most overdue come first, so that each is read even if the budget is too small
+   * for all.
+   */
   #listShown(): Item[] {
     const { groups, offsets, onScreen } = this.#sources
-    const shown = [
+    const shownItems = [
       ...onScreen.groups.list().map(name => ({ item: groups.get(name), intervalMs: onScreen.groups.findIntervalMs(name) })),
       ...onScreen.topics
         .list()
         .map(name => ({ item: offsets.topics.get(name), intervalMs: onScreen.topics.findIntervalMs(name) })),
     ]
-    const due = shown.flatMap(({ item, intervalMs }) => {
-      if (item === undefined || isLarge(item)) return []
-      // A rate needs a second sample.
-      const waitMs = item.sampleCount < 2 ? 0 : intervalMs
+    const dueItems = shownItems.flatMap(({ item, intervalMs }) => {
+      if (item === undefined || isTooLargeForPoll(item)) return []
+      const waitMs = item.sampleCount < samplesForRate ? 0 : intervalMs
       const ageMs = this.#ageMs(item)
       if (ageMs < waitMs) return []
-      return [{ item, overdue: Math.min(ageMs, 60_000) / Math.max(500, intervalMs) }]
+      return [{ item, overdueRatio: Math.min(ageMs, overdueAgeMaxMs) / Math.max(overdueIntervalMinMs, intervalMs) }]
     })
-    return due.sort((a, b) => b.overdue - a.overdue).map(it => it.item)
+    return dueItems.sort((a, b) => b.overdueRatio - a.overdueRatio).map(it => it.item)
   }
 
+  /** Returns the due groups with the highest lag and the due rechecks, least recently sampled first. */
   #listWorst(): Item[] {
     const candidates = this.#sources.groups.all
-    const worst = takeHighest(candidates, worstGroupsMax, group => (isLarge(group) ? 0 : measureActiveLag(group)))
-    const isRecheckDue = (group: TrackedGroup) => group.needsRecheck && !isLarge(group) && this.#ageMs(group) >= recheckAfterMs
+    const worstGroups = takeHighest(candidates, worstGroupsMax, group => (isTooLargeForPoll(group) ? 0 : measureActiveLag(group)))
+    const isRecheckDue = (group: TrackedGroup) =>
+      group.needsRecheck && !isTooLargeForPoll(group) && this.#ageMs(group) >= recheckAfterMs
+    // The most recently sampled groups rank highest, because a recheck is only useful soon after the previous sample.
     const rechecks = takeHighest(candidates, worstGroupsMax, group => (isRecheckDue(group) ? 1 / this.#ageMs(group) : 0))
-    const due = worst.filter(group => this.#ageMs(group) >= worstIntervalMs)
-    return [...due, ...rechecks].sort((a, b) => a.sampledAtMs - b.sampledAtMs)
+    const dueItems = worstGroups.filter(group => this.#ageMs(group) >= worstIntervalMs)
+    return [...dueItems, ...rechecks].sort((a, b) => a.sampledAtMs - b.sampledAtMs)
   }
 
-  /** Groups come before topics, since they bring theirs along. For the second turn, those with the same topic are put together. */
+  /**
+   * Returns the items without any sample, and once there are none, those whose second sample is due. Groups come first, because
+   * reading a group also reads its topics. For the second sample, groups with the same topic are put together, so that they
+   * share its requests.
+   */
   #listUnmeasured(): Item[] {
-    const unread = this.#unmeasured.filter(item => item.sampleCount === 0)
-    if (unread.length > 0) return unread
-    const due = this.#unmeasured.filter(item => this.#ageMs(item) >= recheckAfterMs)
-    const byFirstTopic = groupedBy(due.filter(isGroup), group => group.topics[0])
+    const unsampledItems = this.#unmeasuredItems.filter(item => item.sampleCount === 0)
+    if (unsampledItems.length > 0) return unsampledItems
+    const dueItems = this.#unmeasuredItems.filter(item => this.#ageMs(item) >= recheckAfterMs)
+    const byFirstTopic = groupedBy(dueItems.filter(isGroup), group => group.topics[0])
     const groups = [...byFirstTopic.values()].flat()
-    return [...groups, ...due.filter(item => !isGroup(item))]
+    return [...groups, ...dueItems.filter(item => !isGroup(item))]
   }
 
+  /** Returns the items that have waited longest, where the wait is multiplied by the item's weight. */
   #listInTurn(): Item[] {
     const { groups, offsets } = this.#sources
     const items = [...groups.all, ...offsets.topics.values()]
     return takeHighest(items, turnItemsMax, item => {
       const ageMs = this.#ageMs(item)
       if (ageMs < turnIntervalMinMs) return 0
-      return item.sampleCount < 2 ? Number.POSITIVE_INFINITY : ageMs * this.#weigh(item) * findJitter(item)
+      return item.sampleCount < samplesForRate ? Number.POSITIVE_INFINITY : ageMs * this.#findTurnWeight(item) * findJitter(item)
     })
   }
 
-  #weigh(item: Item): number {
+  #findTurnWeight(item: Item): number {
     const { onScreen } = this.#sources
     if (!isGroup(item)) return onScreen.topics.has(item.metadata.name) ? shownWeight : 1
     if (item.isAwaited) return awaitedWeight
     if (onScreen.groups.has(item.group)) return shownWeight
     const { now } = item.lag
-    // A denial is not going to end soon, unlike the silence of a broker.
+    // The last sample failed. An unresponsive broker may soon be back, but an error such as a missing permission will last.
     if (now.isStale) return item.error === null ? failedWeight : 1
     const mayBeLate = now.lagMs === null || now.lagMs >= lateInTurnMs
     return mayBeLate && item.state !== 'Empty' ? lateWeight : 1
   }
 }
 
-/** Varies a group's interval by up to a quarter. At a fixed one, a sawtooth of commits could not be told from slow growth. */
+/**
+ * Returns a factor between 0.75 and 1.25 that differs from sample to sample. Lag rises between commits and falls with each one,
+ * and at a fixed sampling interval that sawtooth could look like slow growth.
+ */
 function findJitter({ sampleCount }: Item): number {
   const goldenRatio = 0.618_034
   return 0.75 + ((sampleCount * goldenRatio) % 1) / 2
 }
 
-const isLarge = (item: Item): boolean =>
+const isTooLargeForPoll = (item: Item): boolean =>
   (isGroup(item) ? (item.committedCount ?? 0) : item.metadata.partitions.length) > foregroundOffsetsMax
 
 /** An abandoned group may have a huge lag, but sampling it often shows nothing new. */
@@ -255,13 +292,13 @@ class BatchBuilder {
 
   /** Adds items until their traffic reaches `bytesMax`, and returns that traffic. The last one may exceed it. */
   addUpTo(bytesMax: number, items: readonly Item[]): number {
-    const before = this.bytes
+    const bytesBefore = this.bytes
     for (const item of items) {
-      if (this.bytes - before >= bytesMax) break
+      if (this.bytes - bytesBefore >= bytesMax) break
       if (isGroup(item)) this.#addGroup(item)
-      else this.#addTopic(item.metadata.name, 1)
+      else this.#addTopic(item.metadata.name, requestsForEnds)
     }
-    return this.bytes - before
+    return this.bytes - bytesBefore
   }
 
   finish(): Batch {
@@ -272,20 +309,21 @@ class BatchBuilder {
     if (this.#groups.has(group)) return
     this.#groups.add(group)
     this.bytes += estimateCommittedBytes(group)
-    // Its topics are unknown until it has been sampled.
-    if (group.committedCount === undefined || group.sampleCount === 0) this.bytes += 3 * usualOffsetCount * listedOffsetBytes
-    // Lag also needs the start offsets.
-    const lookups = knownRecords(group.lag.now.lag) === 0 ? 1 : 2
-    for (const topic of group.topics) this.#addTopic(topic, lookups)
+    const areTopicsUnknown = group.committedCount === undefined || group.sampleCount === 0
+    if (areTopicsUnknown) this.bytes += unknownTopicsBytes
+    // A group with lag also needs the start offsets.
+    const isCaughtUp = knownRecords(group.lag.now.lag) === 0
+    const requestCount = isCaughtUp ? requestsForEnds : requestsForEndsAndStarts
+    for (const topic of group.topics) this.#addTopic(topic, requestCount)
   }
 
-  #addTopic(topic: string, lookups: number): void {
+  #addTopic(topic: string, requestCount: number): void {
     if (this.#topics.has(topic)) return
     this.#topics.add(topic)
     const partitions = this.#offsets.topics.get(topic)?.metadata.partitions.length ?? 0
     // Each leader's request and response repeat the name.
-    const nameBytes = 2 * (topic.length + 4) * Math.min(partitions, this.#brokerCount)
+    const nameBytes = 2 * (topic.length + topicFramingBytes) * Math.min(partitions, this.#brokerCount)
     // The extra byte keeps a batch with only unknown topics from counting as empty.
-    this.bytes += lookups * (partitions * listedOffsetBytes + nameBytes) + 1
+    this.bytes += requestCount * (partitions * listedOffsetBytes + nameBytes) + 1
   }
 }

@@ -1,3 +1,7 @@
+// Fetches the metadata of all topics without flooding a large cluster. A listing is a Metadata request for all topics. Small
+// metadata is listed on every call. Large metadata is paced: it is listed in the background at 20 kB/s on average, and calls
+// get the cached topics.
+// Example: 2 MB of metadata is listed every 100 s, or after 5 s if a broker has left or joined.
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { KafkaErrorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
@@ -8,8 +12,13 @@ type Topics = ClusterMetadata['topics']
 /** Larger metadata is downloaded at a limited pace, whoever needs it. */
 const largeMetadataBytes = 250_000
 const bytesPerSecond = 20_000
-/** When a broker leaves or joins, leaders move. The metadata is then due after this share of its usual interval. */
-const urgentShare = 0.05
+/** As in the protocol, a null list of topics requests all of them. */
+const allTopics = null
+/** When a broker leaves or joins, leaders move. The interval until the next listing is then multiplied by this. */
+const brokerChangeFactor = 0.05
+
+/** The sizes in a Metadata response. A replica appears both in the list of replicas and in the ISR. */
+const wireBytes = { topic: 26, partition: 18, replica: 8 } as const
 
 /** Estimates the size of the Metadata response about these topics. */
 export const estimateMetadataBytes = oncePer((topics: Topics): { readonly bytes: number; readonly partitions: number } => {
@@ -17,7 +26,7 @@ export const estimateMetadataBytes = oncePer((topics: Topics): { readonly bytes:
   let partitions = 0
   for (const topic of topics.values()) {
     const replicas = topic.partitions[0]?.replicas.length ?? 0
-    bytes += 26 + topic.name.length + topic.partitions.length * (18 + 8 * replicas)
+    bytes += wireBytes.topic + topic.name.length + topic.partitions.length * (wireBytes.partition + wireBytes.replica * replicas)
     partitions += topic.partitions.length
   }
   return { bytes, partitions }
@@ -31,21 +40,23 @@ const unlistedErrors: ReadonlySet<KafkaErrorName> = new Set([
 ])
 
 const withoutUnlisted = oncePer((topics: Topics): Topics => {
-  const listed = [...topics].filter(([, topic]) => !unlistedErrors.has(topic.error))
-  return listed.length === topics.size ? topics : new Map(listed)
+  const listedTopics = [...topics].filter(([, topic]) => !unlistedErrors.has(topic.error))
+  return listedTopics.length === topics.size ? topics : new Map(listedTopics)
 })
 
-interface Listing {
+interface ListingState {
   /** When the last list of all topics arrived: on the monotonic clock, and as a time to show. */
   monotonicMs?: number
   asOfMs?: number
+  /** The brokers in the last listing, as in "1,2,3". */
   brokerIds?: string
+  /** True if listings are paced even though the metadata is small. */
   isPaced?: boolean
   running?: Promise<ClusterMetadata> | undefined
 }
 
-/** The wrappers of a client share its settings, and so its listing. */
-const getListing = oncePer((_settings: KafkaClient['settings']): Listing => ({}))
+/** Returns the state of one client. Its settings are the key, because all wrappers of a client share that object. */
+const getListingState = oncePer((_settings: KafkaClient['settings']): ListingState => ({}))
 
 const listBrokerIds = ({ brokers }: ClusterMetadata): string => [...brokers.keys()].sort((a, b) => a - b).join()
 
@@ -62,34 +73,36 @@ export async function fetchAllTopics(
   client: KafkaClient,
   { current = [], ...options }: AllTopicsOptions = {},
 ): Promise<ClusterMetadata> {
-  const listing = getListing(client.settings)
-  const { monotonicMs, isPaced = false } = listing
-  if (monotonicMs === undefined) return await listAll(client, listing, options)
+  const state = getListingState(client.settings)
+  const { monotonicMs: lastListedMs, isPaced = false } = state
+  if (lastListedMs === undefined) return await listAll(client, state, options)
   const { bytes } = estimateMetadataBytes(client.cluster().topics)
-  if (!isPaced && bytes <= largeMetadataBytes) return await listAll(client, listing, options)
+  if (!isPaced && bytes <= largeMetadataBytes) return await listAll(client, state, options)
   const cluster = await client.refresh(current, options)
-  const haveBrokersChanged = listBrokerIds(cluster) !== listing.brokerIds
-  const intervalMs = (1_000 * bytes * (haveBrokersChanged ? urgentShare : 1)) / bytesPerSecond
-  if (listing.running === undefined && client.env.clock.monotonicMs() - monotonicMs >= intervalMs) {
-    listing.running = listAll(client, listing, { timeoutMs: 0 }).finally(() => (listing.running = undefined))
+  const haveBrokersChanged = listBrokerIds(cluster) !== state.brokerIds
+  const intervalMs = (1_000 * bytes * (haveBrokersChanged ? brokerChangeFactor : 1)) / bytesPerSecond
+  const isListingDue = client.env.clock.monotonicMs() - lastListedMs >= intervalMs
+  if (state.running === undefined && isListingDue) {
+    state.running = listAll(client, state, { timeoutMs: 0 }).finally(() => (state.running = undefined))
     // The next call reports a cluster that cannot be reached, and tries again.
-    listing.running.catch(() => undefined)
+    state.running.catch(() => undefined)
   }
   return { ...cluster, topics: withoutUnlisted(cluster.topics) }
 }
 
-async function listAll(client: KafkaClient, listing: Listing, options: RetryOptions): Promise<ClusterMetadata> {
-  const cluster = await client.refresh(null, options)
-  listing.monotonicMs = client.env.clock.monotonicMs()
-  listing.asOfMs = client.env.clock.nowMs()
-  listing.brokerIds = listBrokerIds(cluster)
+/** Requests the metadata of all topics, and records that in `state`. */
+async function listAll(client: KafkaClient, state: ListingState, options: RetryOptions): Promise<ClusterMetadata> {
+  const cluster = await client.refresh(allTopics, options)
+  state.monotonicMs = client.env.clock.monotonicMs()
+  state.asOfMs = client.env.clock.nowMs()
+  state.brokerIds = listBrokerIds(cluster)
   return cluster
 }
 
 /** When the cluster last listed all its topics; undefined before that. */
-export const findTopicsAsOfMs = (client: KafkaClient): number | undefined => getListing(client.settings).asOfMs
+export const findTopicsAsOfMs = (client: KafkaClient): number | undefined => getListingState(client.settings).asOfMs
 
 /** Limits the pace even if the metadata is small, for a cluster whose groups need the budget. */
 export function paceAllTopics(client: KafkaClient, isPaced: boolean): void {
-  getListing(client.settings).isPaced = isPaced
+  getListingState(client.settings).isPaced = isPaced
 }

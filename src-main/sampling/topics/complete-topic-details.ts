@@ -17,8 +17,11 @@ import {
 } from './topic-details.ts'
 import type { TransactionalTopics } from './transactional-topics.ts'
 
-/** Values are cached for at least this multiple of the request time, so that a slow cluster is queried less often. */
+/**
+ * Values are cached for at least 19 times as long as their requests took, so that requests are running at most 5% of the time.
+ */
 const pauseFactor = 19
+const requestTimeoutMs = 5_000
 
 export interface CompleteDetailsSources extends Time {
   readonly client: KafkaClient
@@ -27,17 +30,18 @@ export interface CompleteDetailsSources extends Time {
   readonly hasConfigs: boolean
 }
 
-/** Reads the details of all topics of a small cluster at once. */
+/** Reads the start offsets, sizes and configs of all topics of a small cluster at once, and caches them. */
 export class CompleteTopicDetails implements TopicDetails {
+  /** Describes the details that could not be read, each with the reason. */
   missing: readonly string[] = []
   readonly #sources: CompleteDetailsSources
   #starts: ByPartition = new Map()
-  #sizes = new Map<number, ByPartition>()
+  #sizesByBroker = new Map<number, ByPartition>()
   #configs = new Map<string, TopicConfigs>()
   #directories: readonly SampledLogDirectory[] | undefined
   #responseCount = 0
-  #tookMs = 0
-  #requestedAtMs = Number.NEGATIVE_INFINITY
+  #lastDurationMs = 0
+  #refreshedAtMs = Number.NEGATIVE_INFINITY
   #running: Promise<void> | undefined
 
   constructor(sources: CompleteDetailsSources) {
@@ -49,7 +53,7 @@ export class CompleteTopicDetails implements TopicDetails {
   }
 
   sizeBytes(topic: string, partition: number, leaderId: number): number | undefined {
-    return this.#sizes.get(leaderId)?.get(topic)?.[partition]
+    return this.#sizesByBroker.get(leaderId)?.get(topic)?.[partition]
   }
 
   config(topic: string, name: string): string | null | undefined {
@@ -64,10 +68,12 @@ export class CompleteTopicDetails implements TopicDetails {
     return this.#sources.transactional.has(topic)
   }
 
+  /** All values are recent, so no age is shown. */
   asOfMs(): undefined {
     return undefined
   }
 
+  /** Returns a number that changes with every response, and when the topic turns out to be transactional. */
   revision(topic: TopicMetadata): number {
     return this.#responseCount + Number(this.mayHaveTransactions(topic))
   }
@@ -75,14 +81,14 @@ export class CompleteTopicDetails implements TopicDetails {
   async refresh(topics: Topics, maxAgeMs: number, withinMs: number): Promise<void> {
     const { clock, timers } = this.#sources
     const hasNewTopic = [...topics.keys()].some(name => !this.#configs.has(name))
-    const isFresh = clock.nowMs() - this.#requestedAtMs <= Math.max(maxAgeMs, this.#tookMs * pauseFactor)
+    const isFresh = clock.nowMs() - this.#refreshedAtMs <= Math.max(maxAgeMs, this.#lastDurationMs * pauseFactor)
     if (isFresh && !hasNewTopic) return
     this.#running ??= this.#request([...topics.values()]).finally(() => (this.#running = undefined))
     await resultWithin(timers, withinMs, this.#running)
   }
 
   expire(): void {
-    this.#requestedAtMs = Number.NEGATIVE_INFINITY
+    this.#refreshedAtMs = Number.NEGATIVE_INFINITY
   }
 
   async #request(topics: readonly TopicMetadata[]): Promise<void> {
@@ -91,20 +97,21 @@ export class CompleteTopicDetails implements TopicDetails {
     const problems: string[] = []
     // Not awaited: an unresponsive leader must not delay the more important values.
     void transactional.poll(client, topics)
-    const collectFailure = async (what: string, action: () => Promise<void>) => {
+    /** Runs one request. A failure is added to `problems`, so that the other details are still shown. */
+    const readDetail = async (what: string, action: () => Promise<void>) => {
       await action().catch((error: unknown) => problems.push(`${what} (${reasonOf(error)})`))
       this.#responseCount += 1
     }
     await Promise.all([
-      collectFailure('start offsets', async () => {
+      readDetail('start offsets', async () => {
         this.#starts = await fetchStarts(client, topics)
       }),
-      collectFailure('sizes', async () => {
-        const directories = await describeLogDirectories(client, { timeoutMs: 5_000 })
+      readDetail('sizes', async () => {
+        const directories = await describeLogDirectories(client, { timeoutMs: requestTimeoutMs })
         this.#directories = directories.map(sumDirectory)
-        this.#sizes = indexSizes(directories)
+        this.#sizesByBroker = indexSizes(directories)
       }),
-      collectFailure('configurations', async () => {
+      readDetail('configurations', async () => {
         if (!hasConfigs) return
         this.#configs = await fetchConfigs(client, topics)
         const deniedTopics = [...this.#configs].flatMap(([name, { isDenied }]) => (isDenied ? name : []))
@@ -112,18 +119,18 @@ export class CompleteTopicDetails implements TopicDetails {
       }),
     ])
     this.missing = problems
-    this.#tookMs = clock.monotonicMs() - startMs
-    this.#requestedAtMs = clock.nowMs()
+    this.#lastDurationMs = clock.monotonicMs() - startMs
+    this.#refreshedAtMs = clock.nowMs()
   }
 }
 
 /** Numbers by topic and partition. Every open window looks them all up after each poll, and a concatenated key would be slower. */
 type ByPartition = Map<string, number[]>
 
-function put(numbers: ByPartition, { topic, partition }: TopicPartition, value: number): void {
-  const ofTopic = numbers.get(topic) ?? []
-  ofTopic[partition] = value
-  numbers.set(topic, ofTopic)
+function setValue(numbers: ByPartition, { topic, partition }: TopicPartition, value: number): void {
+  const topicValues = numbers.get(topic) ?? []
+  topicValues[partition] = value
+  numbers.set(topic, topicValues)
 }
 
 async function fetchStarts(client: KafkaClient, topics: readonly TopicMetadata[]): Promise<ByPartition> {
@@ -133,18 +140,18 @@ async function fetchStarts(client: KafkaClient, topics: readonly TopicMetadata[]
       .map(it => ({ topic: topic.name, partition: it.partition, at: 'earliest' as const })),
   )
   if (queries.length === 0) return new Map()
-  const results = await listOffsets(client, queries, { timeoutMs: 5_000 })
+  const results = await listOffsets(client, queries, { timeoutMs: requestTimeoutMs })
   const starts: ByPartition = new Map()
-  for (const result of results) if (result.error === 'NONE') put(starts, result, result.offset)
+  for (const result of results) if (result.error === 'NONE') setValue(starts, result, result.offset)
   return starts
 }
 
 function indexSizes(directories: readonly DescribedLogDir[]): Map<number, ByPartition> {
   const sizes = new Map<number, ByPartition>()
   for (const { brokerId, replicas } of directories) {
-    const ofBroker = sizes.get(brokerId) ?? new Map<string, number[]>()
-    sizes.set(brokerId, ofBroker)
-    for (const replica of replicas) if (!replica.isFuture) put(ofBroker, replica, replica.sizeBytes)
+    const brokerSizes = sizes.get(brokerId) ?? new Map<string, number[]>()
+    sizes.set(brokerId, brokerSizes)
+    for (const replica of replicas) if (!replica.isFuture) setValue(brokerSizes, replica, replica.sizeBytes)
   }
   return sizes
 }

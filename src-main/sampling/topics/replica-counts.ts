@@ -9,6 +9,7 @@ import { oncePer } from '../../base/once.ts'
 
 interface BrokerCounts {
   leaderCount: number
+  /** The partitions that the broker leads without another in-sync replica. */
   soleLeaderCount: number
   replicaCount: number
   inSyncCount: number
@@ -24,6 +25,7 @@ export interface ReplicaCounts {
   readonly partitionCount: number
   readonly underReplicated: number
   readonly offline: number
+  /** The partitions whose leader is not the preferred (first) replica. */
   readonly notPreferred: number
   readonly underReplicatedTopics: readonly TopicMetadata[]
 }
@@ -39,6 +41,7 @@ export const countReplicas = oncePer((topics: ClusterMetadata['topics']): Replic
     counts.partitionCount += topic.partitions.length
     for (const partition of topic.partitions) {
       addToBrokers(brokers, partition)
+      // An opened log directory has only one broker's partitions. Those of other brokers are not counted as offline.
       if (isElsewhere(partition)) continue
       if (partition.isr.length < partition.replicas.length) counts.underReplicated += 1
       if (partition.leaderId < 0) counts.offline += 1

@@ -1,3 +1,9 @@
+// Reads the details of a large cluster's topics (configs, sizes and start offsets) within the traffic budget.
+// The topics on screen ("shown") are read every 10 to 20 s. Everything else is read in the background, one turn at a time. A
+// turn reads one of three things, whichever is the most outdated: the configs of some topics, the sizes of all replicas on one
+// broker, or the start offsets of some topics. So after connecting, all configs are read first, then the sizes broker by
+// broker, and then the start offsets.
+// Volumes are the state and free space of the brokers' log directories. An entry holds the details of one topic.
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { takeHighest } from '../../base/take-highest.ts'
 import { resultWithin } from '../../base/scheduling/time.ts'
@@ -10,22 +16,24 @@ import { type DetailsSources, TopicDetailsReader, type TopicEntry } from './topi
 const intervalMinMs = 10_000
 /** The rows of a list, including the sidebar, are read less often than a topic whose page is open. */
 const listedIntervalMs = 20_000
+/** How often the producers of a topic on screen are described, to learn whether it has transactions. */
 const producersIntervalMs = 300_000
 const retryAfterMs = 30_000
-/** The topics on screen may use this much of the budget for `shown`, and save up for a few screens. The rest is for their end offsets. */
+/** The details of the topics on screen earn this much traffic per second, and can save up to `shownBytesMax`. */
 const shownBytesPerSecond = 15_000
 const shownBytesMax = 300_000
 /** Smaller batches would spend the budget on framing. */
 const turnBytesMin = 30_000
 const turnTopicsMax = 500
-/** The configs that a finding depends on get their turn this many times as often. */
+/** The age of a topic's configs is multiplied by this if a finding (a diagnosed problem) depends on them. */
 const priorityWeight = 8
 /** The age of a value that was never requested. It is finite, so that weights still apply. */
 const unreadAgeMs = 2 ** 45
 
 /** The sizes on the wire, request and response together. They only size the batches. */
 const replicaSizeBytes = 26
-const estimateConfigBytes = ({ metadata }: TopicEntry): number => 150 + 2 * metadata.name.length
+const configsBytesWithoutName = 150
+const estimateConfigBytes = ({ metadata }: TopicEntry): number => configsBytesWithoutName + 2 * metadata.name.length
 
 interface Turn {
   /** The age of its most overdue value. */
@@ -33,18 +41,17 @@ interface Turn {
   readonly read: () => Promise<unknown>
 }
 
-/**
- * Reads the details of a large cluster's topics within the budget. Those on screen are read every few seconds. The others take turns,
- * oldest first, starting with all configs, then the sizes broker by broker, then the start offsets.
- */
 export class ScheduledTopicDetails implements TopicDetails {
   readonly #sources: DetailsSources
   readonly #reader: TopicDetailsReader
-  readonly #prioritized = new WeakSet<TopicEntry>()
+  readonly #prioritizedEntries = new WeakSet<TopicEntry>()
   /** When a request last failed: for the configs, or for a broker's sizes. */
   readonly #failedAtMs = new Map<'configs' | number, number>()
-  /** The time on the monotonic clock up to which the share of the topics on screen is spent. */
-  #shownSpentUntilMs = Number.NEGATIVE_INFINITY
+  /**
+   * The saved traffic for the topics on screen, expressed as the monotonic time at which it was zero. For example, a time 2 s
+   * ago means that 30,000 bytes are available. A time in the future means that the balance is overdrawn.
+   */
+  #shownBalanceZeroAtMs = Number.NEGATIVE_INFINITY
   #volumesAtMs = Number.NEGATIVE_INFINITY
   #readingVolumes: Promise<void> | undefined
   #isTakingTurns = false
@@ -75,36 +82,40 @@ export class ScheduledTopicDetails implements TopicDetails {
     return this.#reader.listDirectories()
   }
 
+  /** Also true until the topic's producers have been checked. */
   mayHaveTransactions(topic: TopicMetadata): boolean {
     const wasChecked = Number.isFinite(this.#reader.entries.get(topic.name)?.producersAtMs)
     return !wasChecked || this.#sources.transactional.has(topic)
   }
 
+  /** Returns when the oldest of the topic's start offsets and sizes was read. */
   asOfMs({ name, partitions }: TopicMetadata): number | undefined {
-    const sampled = this.#sources.sampler.topic(name)
+    const sampledTopic = this.#sources.sampler.topic(name)
     const sizesAtMs = this.#reader.entries.get(name)?.sizesAtMs
     // A total with a missing partition is not shown, so its age does not count.
     const times = [
-      findOldestMs(partitions.length, partition => sampled?.startAsOfMs(partition)),
+      findOldestMs(partitions.length, partition => sampledTopic?.startAsOfMs(partition)),
       findOldestMs(partitions.length, partition => sizesAtMs?.[partition]),
     ].filter(Number.isFinite)
     return times.length === 0 ? undefined : Math.min(...times)
   }
 
+  /** Returns a number that changes whenever a detail of the topic may have changed. */
   revision(topic: TopicMetadata): number {
     return (this.#reader.entries.get(topic.name)?.revision ?? 0) + Number(this.#sources.transactional.has(topic))
   }
 
   /** Reads the configs of these topics before those of others. */
   prioritize(topics: Iterable<string>): void {
-    for (const entry of this.#findEntries(topics)) this.#prioritized.add(entry)
+    for (const entry of this.#findEntries(topics)) this.#prioritizedEntries.add(entry)
   }
 
-  /** Follows the sampler's topics, because the start offsets are stored with them. */
+  /** Uses the sampler's topics instead of the given ones, because the start offsets are stored with those. */
   async refresh(_topics: Topics, maxAgeMs: number, withinMs: number): Promise<void> {
     const { sampler, timers } = this.#sources
     const { cluster, failure, asOfMs } = sampler.now.value
-    if (failure !== null || asOfMs === 0) return
+    const hasBeenPolled = asOfMs !== 0
+    if (failure !== null || !hasBeenPolled) return
     this.#reader.setTopics(cluster.topics)
     const intervalMs = Math.max(intervalMinMs, maxAgeMs)
     const reading = Promise.all([this.#readVolumes(intervalMs), this.#readShown(intervalMs)])
@@ -115,6 +126,7 @@ export class ScheduledTopicDetails implements TopicDetails {
     await resultWithin(timers, withinMs, reading)
   }
 
+  /** Makes the next refresh read the volumes and the topics on screen again. */
   expire(): void {
     this.#volumesAtMs = Number.NEGATIVE_INFINITY
     for (const entry of this.#findEntries(this.#sources.sampler.onScreen.topics.list()))
@@ -139,23 +151,23 @@ export class ScheduledTopicDetails implements TopicDetails {
   async #readShown(intervalMs: number): Promise<void> {
     const { clock, sampler } = this.#sources
     const reader = this.#reader
-    const shown = sampler.onScreen.topics
+    const shownTopics = sampler.onScreen.topics
     const isDue = ({ metadata, shownAtMs }: TopicEntry) => {
-      const dueAfterMs = shown.isOpen(metadata.name) ? intervalMs : Math.max(intervalMs, listedIntervalMs)
+      const dueAfterMs = shownTopics.isOpen(metadata.name) ? intervalMs : Math.max(intervalMs, listedIntervalMs)
       return this.#ageMs(shownAtMs) >= dueAfterMs
     }
-    const due = this.#findEntries(shown.list())
+    const dueEntries = this.#findEntries(shownTopics.list())
       .filter(isDue)
       .sort((a, b) => this.#ageMs(b.shownAtMs) - this.#ageMs(a.shownAtMs))
-    const savedBytes = ((clock.monotonicMs() - this.#shownSpentUntilMs) * shownBytesPerSecond) / 1_000
+    const savedBytes = ((clock.monotonicMs() - this.#shownBalanceZeroAtMs) * shownBytesPerSecond) / 1_000
     const bytesMax = Math.min(shownBytesMax, savedBytes)
-    const { entries, bytes } = takeUpTo(bytesMax, due, entry => {
+    const { entries, bytes } = takeUpTo(bytesMax, dueEntries, entry => {
       const sizeBytes = reader.estimateNameBytes(entry) + entry.metadata.partitions.length * replicaSizeBytes
       return this.#estimateStartBytes(entry) + sizeBytes + estimateConfigBytes(entry)
     })
     if (entries.length === 0) return
     const unspentBytes = bytesMax - bytes
-    this.#shownSpentUntilMs = clock.monotonicMs() - (1_000 * unspentBytes) / shownBytesPerSecond
+    this.#shownBalanceZeroAtMs = clock.monotonicMs() - (1_000 * unspentBytes) / shownBytesPerSecond
     for (const entry of entries) entry.shownAtMs = clock.nowMs()
     await Promise.all([
       reader.readConfigs(entries, 'shown'),
@@ -170,7 +182,8 @@ export class ScheduledTopicDetails implements TopicDetails {
     while (budget.isLimited && !stopped.aborted && now.value.failure === null) {
       const bytesMax = budget.available('details')
       if (bytesMax < turnBytesMin) return
-      const turns = [this.#planConfigs(bytesMax), this.#planBroker(), this.#planStarts(bytesMax)]
+      const turns = [this.#planConfigs(bytesMax), this.#planBrokerSizes(), this.#planStarts(bytesMax)]
+      // A turn with an age of 0 is not due, and `takeHighest` leaves it out.
       const [turn] = takeHighest(turns, 1, it => it?.ageMs ?? 0)
       if (turn === undefined) return
       await turn.read()
@@ -178,23 +191,23 @@ export class ScheduledTopicDetails implements TopicDetails {
   }
 
   #planConfigs(bytesMax: number): Turn | undefined {
-    if (this.#hasJustFailed('configs')) return undefined
+    if (this.#hasRecentlyFailed('configs')) return undefined
     // Whether an under-replicated partition still accepts records depends on its min.insync.replicas.
-    const underReplicated = new Set(countReplicas(this.#sources.sampler.now.value.cluster.topics).underReplicatedTopics)
+    const underReplicatedTopics = new Set(countReplicas(this.#sources.sampler.now.value.cluster.topics).underReplicatedTopics)
     const { entries, ageMs } = this.#takeOldest(bytesMax, estimateConfigBytes, entry => {
-      const weight = this.#prioritized.has(entry) || underReplicated.has(entry.metadata) ? priorityWeight : 1
+      const weight = this.#prioritizedEntries.has(entry) || underReplicatedTopics.has(entry.metadata) ? priorityWeight : 1
       return weight * this.#findDueAgeMs(entry.configsAtMs)
     })
     const read = async () => {
-      for (const entry of entries) this.#prioritized.delete(entry)
+      for (const entry of entries) this.#prioritizedEntries.delete(entry)
       const hasSucceeded = await this.#reader.readConfigs(entries, 'details')
       if (!hasSucceeded) this.#failedAtMs.set('configs', this.#sources.clock.nowMs())
     }
     return { ageMs, read }
   }
 
-  #planBroker(): Turn | undefined {
-    const brokers = this.#reader.listBrokers().filter(it => !this.#hasJustFailed(it.brokerId))
+  #planBrokerSizes(): Turn | undefined {
+    const brokers = this.#reader.listBrokers().filter(it => !this.#hasRecentlyFailed(it.brokerId))
     const [broker] = takeHighest(brokers, 1, it => this.#findDueAgeMs(it.atMs))
     if (broker === undefined) return undefined
     const read = async () => {
@@ -207,17 +220,18 @@ export class ScheduledTopicDetails implements TopicDetails {
   /** The sampler renews the start offsets that a lag depends on, so those topics need no turn. */
   #planStarts(bytesMax: number): Turn {
     const measureAgeMs = ({ metadata, startsAtMs }: TopicEntry) => {
-      const sampled = this.#sources.sampler.topic(metadata.name)
-      const sampledAtMs = findOldestMs(metadata.partitions.length, partition => sampled?.startAsOfMs(partition))
+      const sampledTopic = this.#sources.sampler.topic(metadata.name)
+      const sampledAtMs = findOldestMs(metadata.partitions.length, partition => sampledTopic?.startAsOfMs(partition))
       return Math.min(this.#findDueAgeMs(startsAtMs), this.#findDueAgeMs(sampledAtMs))
     }
     const { entries, ageMs } = this.#takeOldest(bytesMax, entry => this.#estimateStartBytes(entry), measureAgeMs)
     return { ageMs, read: () => this.#reader.readStarts(entries, 'details') }
   }
 
+  /** Returns the most outdated entries that fit into `bytesMax`, and the age of the first. */
   #takeOldest(bytesMax: number, estimateBytes: (entry: TopicEntry) => number, measureAgeMs: (entry: TopicEntry) => number) {
-    const oldest = takeHighest(this.#reader.entries.values(), turnTopicsMax, measureAgeMs)
-    const { entries } = takeUpTo(bytesMax, oldest, estimateBytes)
+    const oldestEntries = takeHighest(this.#reader.entries.values(), turnTopicsMax, measureAgeMs)
+    const { entries } = takeUpTo(bytesMax, oldestEntries, estimateBytes)
     return { entries, ageMs: entries[0] === undefined ? 0 : measureAgeMs(entries[0]) }
   }
 
@@ -227,7 +241,7 @@ export class ScheduledTopicDetails implements TopicDetails {
     return ageMs < intervalMinMs ? 0 : ageMs
   }
 
-  #hasJustFailed(request: 'configs' | number): boolean {
+  #hasRecentlyFailed(request: 'configs' | number): boolean {
     return this.#ageMs(this.#failedAtMs.get(request)) < retryAfterMs
   }
 

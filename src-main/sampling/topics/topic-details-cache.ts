@@ -1,3 +1,6 @@
+// The details of topics are their start offsets, sizes and configs. This cache delegates to one of two implementations:
+// `CompleteTopicDetails` reads everything at once, and `ScheduledTopicDetails` spreads the requests over time. The latter is
+// used while the sampler considers the cluster large (`budget.isLimited`).
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { estimateMetadataBytes } from './all-topics.ts'
 import { CompleteTopicDetails } from './complete-topic-details.ts'
@@ -24,11 +27,11 @@ export function mayBeLarge(topics: Topics): boolean {
   return bytes + partitions * listedOffsetBytes > smallClusterBytesMax
 }
 
-export function createTopicDetailsCache(given: Omit<DetailsSources, 'transactional'>): TopicDetailsCache {
-  const { sampler } = given
-  const sources = { ...given, transactional: createTransactionalTopics() }
+export function createTopicDetailsCache(baseSources: Omit<DetailsSources, 'transactional'>): TopicDetailsCache {
+  const { sampler } = baseSources
+  const sources = { ...baseSources, transactional: createTransactionalTopics() }
   let details: TopicDetails = new CompleteTopicDetails(sources)
-  /** Starts again when the cluster becomes large or small, so that no old value passes for a recent one. */
+  /** Switches to an empty cache when the cluster becomes large or small, so that no old value is mistaken for a recent one. */
   const getDetails = (): TopicDetails => {
     const { isLimited } = sampler.budget
     const isScheduled = details instanceof ScheduledTopicDetails
@@ -48,7 +51,8 @@ export function createTopicDetailsCache(given: Omit<DetailsSources, 'transaction
     },
     async refresh(topics, maxAgeMs, withinMs) {
       // Only the first poll tells whether everything may be read at once.
-      if (sampler.now.value.asOfMs === 0 && mayBeLarge(topics)) return
+      const hasBeenPolled = sampler.now.value.asOfMs !== 0
+      if (!hasBeenPolled && mayBeLarge(topics)) return
       await getDetails().refresh(topics, maxAgeMs, withinMs)
     },
     expire: () => getDetails().expire(),

@@ -1,3 +1,6 @@
+// Sends the requests for the details of a large cluster's topics (configs, sizes, start offsets and producers), and stores the
+// results. Another class decides what to read when. Volumes are the brokers' log directories without their replicas: only their
+// state and free space.
 import { describeLogDirectories, type DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
@@ -12,12 +15,17 @@ import { fetchConfigs, type SampledLogDirectory, sumDirectory, type TopicConfigs
 const requestTimeoutMs = 5_000
 /** The sizes of all replicas of a broker may take this long to cross a slow link. */
 const brokerTimeoutMs = 120_000
-const never = Number.NEGATIVE_INFINITY
+/** What a topic's entry in a request or response needs besides its name. */
+const topicFramingBytes = 4
+const neverMs = Number.NEGATIVE_INFINITY
 
 export interface DetailsSources extends CompleteDetailsSources {
   readonly sampler: ClusterSampler
 }
 
+/**
+ * The traffic budget that pays for a request: 'shown' for the topics on screen, and 'details' for those read in the background.
+ */
 type Purpose = 'shown' | 'details'
 
 /** What is known about a topic of a large cluster. Its start offsets are in the sampler. */
@@ -29,18 +37,18 @@ export class TopicEntry {
   readonly sizes: number[] = []
   readonly sizesAtMs: number[] = []
   /** When these were last requested, even if the response had an error for this topic. */
-  configsAtMs = never
-  startsAtMs = never
-  producersAtMs = never
+  configsAtMs = neverMs
+  startsAtMs = neverMs
+  producersAtMs = neverMs
   /** When everything was last requested, because the topic was on screen. */
-  shownAtMs = never
+  shownAtMs = neverMs
 
   constructor(metadata: TopicMetadata) {
     this.metadata = metadata
   }
 }
 
-/** Sends the requests for the details of a large cluster's topics, and stores the results. No method rejects. */
+/** No method rejects. A method that returns a boolean tells whether its request succeeded. */
 export class TopicDetailsReader {
   readonly entries = new Map<string, TopicEntry>()
   /** The reason why the last request for the sizes or configurations failed. */
@@ -51,7 +59,8 @@ export class TopicDetailsReader {
   readonly #clients: Readonly<Record<Purpose, KafkaClient>>
   #topics: Topics | undefined
   #volumes: readonly DescribedLogDir[] | undefined
-  readonly #usages = new Map<number, { readonly atMs: number; readonly directories: readonly SampledLogDirectory[] }>()
+  /** Each broker's log directories with the total size of their replicas, and when that was read. */
+  readonly #diskUsageByBroker = new Map<number, { readonly atMs: number; readonly directories: readonly SampledLogDirectory[] }>()
 
   constructor(sources: DetailsSources) {
     // Each has its own connections, so that a large response delays neither the polls nor what is on screen.
@@ -65,6 +74,7 @@ export class TopicDetailsReader {
     this.#clients = { shown: createClient('shown'), details: createClient('details') }
   }
 
+  /** Adds entries for new topics, and drops those of topics that were deleted or recreated. */
   setTopics(topics: Topics): void {
     if (topics === this.#topics) return
     this.#topics = topics
@@ -80,9 +90,10 @@ export class TopicDetailsReader {
     }
   }
 
+  /** Returns the volumes, each with the size of its replicas if that has been read. */
   listDirectories(): SampledLogDirectory[] | undefined {
     return this.#volumes?.map(({ replicas: _none, ...volume }) => {
-      const usage = this.#usages.get(volume.brokerId)
+      const usage = this.#diskUsageByBroker.get(volume.brokerId)
       const logBytes = usage?.directories.find(it => it.path === volume.path)?.logBytes ?? null
       if (usage === undefined || logBytes === null) return { ...volume, logBytes }
       return { ...volume, logBytes, logBytesAsOfMs: usage.atMs }
@@ -92,13 +103,13 @@ export class TopicDetailsReader {
   /** The brokers that have described their volumes, with the time at which the sizes of all their replicas were read. */
   listBrokers(): { readonly brokerId: number; readonly atMs: number }[] {
     const brokerIds = new Set(this.#volumes?.map(it => it.brokerId))
-    return [...brokerIds].map(brokerId => ({ brokerId, atMs: this.#usages.get(brokerId)?.atMs ?? never }))
+    return [...brokerIds].map(brokerId => ({ brokerId, atMs: this.#diskUsageByBroker.get(brokerId)?.atMs ?? neverMs }))
   }
 
   /** Reads the state and free space of all log directories. That is cheap, because no replicas are listed. */
   async readVolumes(): Promise<void> {
     const options = { partitions: [], timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
-    const volumes = await this.#noteFailure('sizes', describeLogDirectories(this.#clients.shown, options))
+    const volumes = await this.#recordOutcome('sizes', describeLogDirectories(this.#clients.shown, options))
     if (volumes !== undefined) this.#volumes = volumes
   }
 
@@ -108,7 +119,7 @@ export class TopicDetailsReader {
     const options = { brokerIds: [brokerId], timeoutMs: brokerTimeoutMs, signal: sampler.stopped }
     const directories = await describeLogDirectories(this.#clients.details, options).catch(() => undefined)
     if (directories === undefined) return false
-    this.#usages.set(brokerId, { atMs: clock.nowMs(), directories: directories.map(sumDirectory) })
+    this.#diskUsageByBroker.set(brokerId, { atMs: clock.nowMs(), directories: directories.map(sumDirectory) })
     this.#storeSizes(directories)
     return true
   }
@@ -127,11 +138,11 @@ export class TopicDetailsReader {
   async readConfigs(entries: readonly TopicEntry[], purpose: Purpose): Promise<boolean> {
     const { clock, hasConfigs } = this.#sources
     const topics = hasConfigs ? entries.map(it => it.metadata) : []
-    const found = await this.#noteFailure('configurations', fetchConfigs(this.#clients[purpose], topics))
-    if (found === undefined) return false
+    const configsByTopic = await this.#recordOutcome('configurations', fetchConfigs(this.#clients[purpose], topics))
+    if (configsByTopic === undefined) return false
     for (const entry of entries) {
       const { name } = entry.metadata
-      entry.configs = found.get(name)
+      entry.configs = configsByTopic.get(name)
       entry.configsAtMs = clock.nowMs()
       entry.revision += 1
       if (entry.configs?.isDenied === true) this.denied.add(name)
@@ -143,7 +154,8 @@ export class TopicDetailsReader {
   async readStarts(entries: readonly TopicEntry[], purpose: Purpose): Promise<void> {
     const { clock, sampler } = this.#sources
     const partitions = listPartitionsWithLeader(entries)
-    // The sampler charges the offsets to `details`, and the names of their topics to `turn`. Both charges are moved to this purpose.
+    // `sampler.readStarts` charges the bytes for the offsets to 'details', and those for the topic names to the sampler's own
+    // budget, 'turn'. Both amounts are refunded here, and charged to `purpose` instead.
     const offsetBytes = partitions.length * listedOffsetBytes
     const nameBytes = entries.reduce((sum, entry) => sum + this.estimateNameBytes(entry), 0)
     sampler.budget.charge(purpose, offsetBytes + nameBytes)
@@ -156,6 +168,7 @@ export class TopicDetailsReader {
     }
   }
 
+  /** Describes the producers of these topics, to learn which of them have transactions. */
   async readProducers(entries: readonly TopicEntry[]): Promise<void> {
     const { clock, transactional } = this.#sources
     await transactional.check(
@@ -170,7 +183,7 @@ export class TopicDetailsReader {
 
   /** Each leader's request and response repeat the name of the topic. */
   estimateNameBytes({ metadata: { name, partitions } }: TopicEntry): number {
-    return 2 * (name.length + 4) * Math.min(partitions.length, this.#sources.client.cluster().brokers.size)
+    return 2 * (name.length + topicFramingBytes) * Math.min(partitions.length, this.#sources.client.cluster().brokers.size)
   }
 
   #storeSizes(directories: readonly DescribedLogDir[]): void {
@@ -185,7 +198,8 @@ export class TopicDetailsReader {
       }
   }
 
-  async #noteFailure<T>(what: 'sizes' | 'configurations', request: Promise<T>): Promise<T | undefined> {
+  /** Awaits the request and updates `failures`. Returns undefined if it has failed. */
+  async #recordOutcome<T>(what: 'sizes' | 'configurations', request: Promise<T>): Promise<T | undefined> {
     try {
       const result = await request
       this.failures.delete(what)

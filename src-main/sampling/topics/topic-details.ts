@@ -51,23 +51,23 @@ export const findConfig = (configs: TopicConfigs | undefined, name: string): str
   configs?.values[shownConfigs.indexOf(name)]
 
 export async function fetchConfigs(client: KafkaClient, topics: readonly TopicMetadata[]): Promise<Map<string, TopicConfigs>> {
-  const found = new Map<string, TopicConfigs>()
+  const configsByTopic = new Map<string, TopicConfigs>()
   for (let at = 0; at < topics.length; at += topicsPerRequest) {
     const resources = topics.slice(at, at + topicsPerRequest).map(topic => ({ type: 'topic' as const, name: topic.name }))
     const described = await describeConfigs(client, resources, { names: shownConfigs, synonyms: false, timeoutMs: 5_000 })
     for (const { resource, configs, error } of described) {
       const values = shownConfigs.map(name => configs.find(config => config.name === name)?.value)
-      found.set(resource.name, { values, isDenied: error === 'TOPIC_AUTHORIZATION_FAILED' })
+      configsByTopic.set(resource.name, { values, isDenied: error === 'TOPIC_AUTHORIZATION_FAILED' })
     }
   }
-  return found
+  return configsByTopic
 }
 
 /** Returns an entry for `missing`, or none without topics. */
-export function describeDeniedConfigs([topic, ...others]: readonly string[]): string[] {
+export function describeDeniedConfigs([topic, ...otherTopics]: readonly string[]): string[] {
   if (topic === undefined) return []
   const reason = reasonOf(new KafkaClientError('TOPIC_AUTHORIZATION_FAILED', { api: 'DescribeConfigs', topic }))
-  return [`configurations (${reason}${others.length === 0 ? '' : ` and ${others.length} more`})`]
+  return [`configurations (${reason}${otherTopics.length === 0 ? '' : ` and ${otherTopics.length} more`})`]
 }
 
 export const sumDirectory = ({ replicas, ...directory }: DescribedLogDir): SampledLogDirectory => ({

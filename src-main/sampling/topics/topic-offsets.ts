@@ -9,9 +9,9 @@ export interface EndsSample {
   readonly atMs: number
   /** By partition, with NaN for those without a response. */
   readonly ends: readonly number[]
-  /** True if the sampler has served others since the topic's previous sample. */
+  /** True if the sampler was busy with other topics since the previous sample, so that a long interval is no gap. */
   readonly wasQueued: boolean
-  /** True if the offsets may have grown without anything being produced. */
+  /** True if the offsets may have grown without anything being produced, for example during an import. */
   readonly isGrowthIgnored: boolean
 }
 
@@ -25,23 +25,25 @@ export class TopicOffsets {
   revision = 0
   /** Increases when a log was truncated or replaced, so that its offsets now name other records. */
   truncations = 0
-  /** When the end offsets were last requested, and how often. */
+  /** When the end offsets were last requested. */
   asOfMs: number | null = null
   sampleCount = 0
   /** Like `asOfMs`, but on the monotonic clock. */
   sampledAtMs = Number.NEGATIVE_INFINITY
-  /** The number of the request that `add` has last applied. */
+  /** The sequence number of the request for the last sample. Responses to earlier requests are outdated. */
   requestNumber = 0
-  /** Records per second. Null while unknown, or if the last sample has no partition. */
+  /** Records per second. Null while unknown, or if no partition responded in the last sample. */
   rate: number | null = null
   /**
    * The records of each partition since the first sample. A plain sum of end offsets would jump when a partition is reported late, and fall
    * when a log is replaced.
    */
-  #appended: number[] = []
+  #appendedByPartition: number[] = []
   readonly #rates = new RateWindow(rateWindowMs)
   #partitionRates: readonly number[] = []
+  /** The end offsets in the last sample, by partition. In all these arrays, NaN means unknown. */
   #ends: readonly number[] = []
+  /** Like `#ends`, but a partition that did not respond keeps its earlier end offset. */
   #lastKnownEnds: readonly number[] = []
   #starts: number[] = []
   #startsAtMs: number[] = []
@@ -92,34 +94,42 @@ export class TopicOffsets {
 
   /** The records that were produced since the first sample. */
   get appended(): number {
-    return this.#appended.reduce((sum, records) => sum + records, 0)
+    return this.#appendedByPartition.reduce((sum, records) => sum + records, 0)
   }
 
-  /** Records per second, also if the last sample has no partition; empty while unknown. */
+  /** The records per second of each partition; empty while unknown. Unlike `rate`, this is also set if no partition responded. */
   get partitionRates(): readonly number[] {
     return this.#partitionRates
   }
 
   add({ atMs, ends, wasQueued, isGrowthIgnored }: EndsSample): void {
-    const before = this.#lastKnownEnds
-    this.#appended = ends.map((end, partition) => {
+    const previousEnds = this.#lastKnownEnds
+    this.#appendedByPartition = ends.map((end, partition) => {
       // The first end offset of a partition does not show any growth yet.
-      const grown = end - (before[partition] ?? Number.NaN)
-      return (this.#appended[partition] ?? 0) + (grown > 0 && !isGrowthIgnored ? grown : 0)
+      const growth = end - (previousEnds[partition] ?? Number.NaN)
+      return (this.#appendedByPartition[partition] ?? 0) + (growth > 0 && !isGrowthIgnored ? growth : 0)
     })
-    for (const [partition, end] of ends.entries()) if (end < (before[partition] ?? 0)) this.#forgetLog(partition)
+    // An end offset only falls if the log was truncated or replaced.
+    for (const [partition, end] of ends.entries()) if (end < (previousEnds[partition] ?? 0)) this.#forgetLog(partition)
     const isComplete = !ends.some(Number.isNaN)
     this.#ends = ends
-    this.#lastKnownEnds = isComplete ? ends : ends.map((end, partition) => toKnownOffset(end) ?? before[partition] ?? Number.NaN)
+    this.#lastKnownEnds = isComplete
+      ? ends
+      : ends.map((end, partition) => toKnownOffset(end) ?? previousEnds[partition] ?? Number.NaN)
     this.history.add(atMs, ends)
-    this.#rates.add(atMs, this.#appended, wasQueued)
-    this.#partitionRates =
-      this.#rates.perSecond(0) === null ? [] : ends.map((_, partition) => this.#rates.perSecond(partition) ?? 0)
-    const isKnown = this.#partitionRates.length > 0 && !ends.every(Number.isNaN)
-    this.rate = isKnown ? this.#partitionRates.reduce((sum, rate) => sum + rate, 0) : null
+    this.#updateRates(atMs, ends, wasQueued)
     this.asOfMs = atMs
     this.sampleCount += 1
     this.revision += 1
+  }
+
+  #updateRates(atMs: number, ends: readonly number[], wasQueued: boolean): void {
+    this.#rates.add(atMs, this.#appendedByPartition, wasQueued)
+    // If the samples span enough time for a rate of partition 0, they do so for the whole topic.
+    const hasEnoughSamples = this.#rates.perSecond(0) !== null
+    this.#partitionRates = hasEnoughSamples ? ends.map((_, partition) => this.#rates.perSecond(partition) ?? 0) : []
+    const isRateKnown = this.#partitionRates.length > 0 && !ends.every(Number.isNaN)
+    this.rate = isRateKnown ? this.#partitionRates.reduce((sum, rate) => sum + rate, 0) : null
   }
 
   #forgetLog(partition: number): void {

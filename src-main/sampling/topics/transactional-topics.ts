@@ -30,46 +30,50 @@ export interface TransactionalTopics {
 
 export function createTransactionalTopics(): TransactionalTopics {
   /** The id of each transactional topic, by name. The id matters because a recreated topic is a different topic. */
-  const known = new Map<string, string>()
+  const transactionalTopicIds = new Map<string, string>()
   let nextIndex = 0
   let isRunning = false
-  const has = ({ name, topicId }: TopicMetadata) => known.get(name) === topicId
-  const listUnknown = (topics: readonly TopicMetadata[]): LedPartition[] =>
+  const has = ({ name, topicId }: TopicMetadata) => transactionalTopicIds.get(name) === topicId
+  const listPartitionsToCheck = (topics: readonly TopicMetadata[]): LedPartition[] =>
     topics
       .filter(topic => !topic.isInternal && !has(topic))
       .flatMap(({ name, topicId, partitions }) =>
         partitions.map(({ partition, leaderId }) => ({ topic: name, topicId, partition, leaderId })),
       )
-  async function request(client: KafkaClient, partitions: readonly LedPartition[]): Promise<void> {
+  async function checkProducers(client: KafkaClient, partitions: readonly LedPartition[]): Promise<void> {
     const topicIds = new Map(partitions.map(({ topic, topicId }) => [topic, topicId]))
     await Promise.all(
-      [...groupedBy(partitions, it => it.leaderId)].map(async ([leaderId, led]) => {
+      [...groupedBy(partitions, it => it.leaderId)].map(async ([leaderId, ledPartitions]) => {
         if (leaderId < 0) return
-        const results = await describeProducersOn(client, leaderId, led, { timeoutMs: requestTimeoutMs }).catch(() => [])
+        const results = await describeProducersOn(client, leaderId, ledPartitions, { timeoutMs: requestTimeoutMs }).catch(
+          () => [],
+        )
         for (const { topic, producers } of results)
-          if (producers.some(wroteTransactions)) known.set(topic, topicIds.get(topic) ?? '')
+          if (producers.some(wroteTransactions)) transactionalTopicIds.set(topic, topicIds.get(topic) ?? '')
       }),
     )
   }
   return {
     has,
     add({ name, topicId }) {
-      known.set(name, topicId)
+      transactionalTopicIds.set(name, topicId)
     },
-    check: (client, topics) => request(client, listUnknown(topics)),
+    check: (client, topics) => checkProducers(client, listPartitionsToCheck(topics)),
     async poll(client, topics) {
       if (isRunning) return
       isRunning = true
-      const partitions = listUnknown(topics)
+      const partitions = listPartitionsToCheck(topics)
       if (nextIndex >= partitions.length) nextIndex = 0
       const batch = partitions.slice(nextIndex, nextIndex + partitionsAtOnce)
       nextIndex += partitionsAtOnce
-      await request(client, batch)
+      await checkProducers(client, batch)
       isRunning = false
     },
   }
 }
 
-/** The first transaction marker tells the leader the epoch of the coordinator. */
+/**
+ * A leader learns a producer's coordinator epoch from its first transaction marker. The start offset shows an open transaction.
+ */
 const wroteTransactions = ({ coordinatorEpoch, transactionStartOffset }: ActiveProducer): boolean =>
   coordinatorEpoch >= 0 || transactionStartOffset >= 0

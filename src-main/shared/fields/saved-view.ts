@@ -48,15 +48,17 @@ interface RangeProblem {
 export function resolveViewRange({ from, until, offset }: ViewRange, options: TimeParseOptions): ResolvedRange | RangeProblem {
   if (offset !== null) {
     if (from !== null || until !== null) return { field: 'offset', problem: 'give either an offset or times, not both' }
-    const typed = parseOffset(offset)
-    return 'problem' in typed ? { field: 'offset', problem: typed.problem } : { start: typed.choice, untilMs: null }
+    const parsedOffset = parseOffset(offset)
+    return 'problem' in parsedOffset
+      ? { field: 'offset', problem: parsedOffset.problem }
+      : { start: parsedOffset.choice, untilMs: null }
   }
-  const first = from === null || from === 'earliest' ? undefined : parseTime(from, options)
-  if (first !== undefined && 'problem' in first) return { field: 'from', problem: first.problem }
-  const end = until === null ? undefined : parseEndTime(until, options, from ?? '')
-  if (end !== undefined && 'problem' in end) return { field: 'until', problem: end.problem }
-  const untilMs = end?.timestampMs ?? null
-  if (first !== undefined) return { start: { kind: 'time', timestampMs: first.timestampMs }, untilMs }
+  const startTime = from === null || from === 'earliest' ? undefined : parseTime(from, options)
+  if (startTime !== undefined && 'problem' in startTime) return { field: 'from', problem: startTime.problem }
+  const endTime = until === null ? undefined : parseEndTime(until, options, from ?? '')
+  if (endTime !== undefined && 'problem' in endTime) return { field: 'until', problem: endTime.problem }
+  const untilMs = endTime?.timestampMs ?? null
+  if (startTime !== undefined) return { start: { kind: 'time', timestampMs: startTime.timestampMs }, untilMs }
   const hasTimes = from !== null || until !== null
   return { start: { kind: hasTimes ? 'oldest' : 'newest' }, untilMs }
 }

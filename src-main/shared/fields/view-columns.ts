@@ -1,11 +1,12 @@
+// The columns of the Messages table without their appearance, for everything that stores, prints or exports a view. A column is
+// either built in, such as `offset`, or shows a field of the record, such as `customer.city`. It has a name in saved views, and
+// an id in the table.
 import type { RecordRow } from '../../contract/views/records.ts'
 import { formatColumnTitle, toColumnPath } from './column-path.ts'
 import { formatPath, tryParsePath } from './field-path.ts'
 import { formatField, resolveField } from './record-field.ts'
 import { formatRecordTime } from '../time/record-time.ts'
 import { formatHeader } from '../text/text-search.ts'
-
-/** The columns of the Messages table without their appearance, for everything that stores, prints or exports a view. */
 
 export type Cell = string | number | null
 
@@ -16,7 +17,7 @@ interface BuiltInColumn {
   readonly cell: (row: RecordRow, timeZone: string) => Cell
 }
 
-/** By their names in a view, which are those of queries. Only `producerSequence` cannot be queried. */
+/** The keys are the names of the columns in a saved view. All but `producerSequence` are also the names of fields in a query. */
 export const builtInColumns = {
   timestamp: { id: 'time', title: 'Time', cell: (row, timeZone) => formatRecordTime(row.timestampMs, timeZone) },
   partition: { id: 'partition', title: 'Partition', cell: row => row.partition },
@@ -48,8 +49,8 @@ export const builtInColumnNames = Object.keys(builtInColumns) as readonly BuiltI
 
 export function formatHeaders(row: RecordRow): string | null {
   if (row.headerCount === 0) return null
-  const shown = row.headers.map(header => formatHeader(header.name, header.value?.text)).join(' ')
-  return row.headerCount > row.headers.length ? `${shown} +${row.headerCount - row.headers.length}` : shown
+  const headersText = row.headers.map(header => formatHeader(header.name, header.value?.text)).join(' ')
+  return row.headerCount > row.headers.length ? `${headersText} +${row.headerCount - row.headers.length}` : headersText
 }
 
 /** Whether any cell of the row shows only the start of its text. */
@@ -58,14 +59,16 @@ export const isTruncated = ({ key, value, headers, headerCount, fields }: Record
   headerCount > headers.length ||
   [key, value, ...headers.map(header => header.value)].some(part => part?.truncated === true)
 
-/** `path` is spelled as in the contract's `fields`. */
+/** What a column shows: a built-in column, or the field at a path. */
 export type ColumnSource = { readonly builtIn: BuiltInName } | { readonly path: string }
 
 /** Returns undefined if the text names nothing that can have a column. */
 export function findColumnSource(column: string): ColumnSource | undefined {
   if (column === 'producerSequence') return { builtIn: column }
   const steps = tryParsePath(column)
-  if (typeof steps === 'number' || steps.length === 0) return undefined
+  // For an invalid path, the result is the position of the error.
+  const isInvalidPath = typeof steps === 'number'
+  if (isInvalidPath || steps.length === 0) return undefined
   const field = resolveField(steps)
   const path = toColumnPath(field)
   if (path !== undefined) return { path }
@@ -73,7 +76,11 @@ export function findColumnSource(column: string): ColumnSource | undefined {
   return builtIn === undefined ? undefined : { builtIn }
 }
 
-/** Converts the id of a table column to its name in a view. */
+/**
+ * Converts the id of a table column to its name in a view: `time` becomes `timestamp`. The id of a field's column starts with
+ * its origin: `field PATH` if it was added to the table, `query PATH` if the query mentions it, and `first NAME` for one of the
+ * first top-level fields of the value.
+ */
 export function toViewColumn(id: string): string {
   const match = /^(?<kind>first|field|query) (?<name>.*)$/s.exec(id)
   if (match === null) return builtInColumnNames.find(builtIn => builtInColumns[builtIn].id === id) ?? id

@@ -1,7 +1,7 @@
+// How the Messages table orders its rows. Exports use the same comparisons. Each cell is first converted to a sort key. Text is
+// sorted in natural order, which compares the numbers in it by their value: `order-9` comes before `order-10`.
 import type { RecordRow } from '../../contract/views/records.ts'
 import type { Cell } from './view-columns.ts'
-
-/** How the Messages table orders its rows. Exports use the same comparisons. */
 
 type TimedPosition = Pick<RecordRow, 'timestampMs' | 'partition' | 'offset'>
 
@@ -14,33 +14,40 @@ export type SortKey = number | bigint | string | null
 
 export const isNumberText = (text: string): boolean => /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(text)
 
-/** Fields hold their numbers as text, for which the natural order would be wrong about signs and decimals. */
+/** A cell that has only a number as text is converted to a number, because the natural order ignores signs and decimals. */
 export function toSortKey(cell: Cell): SortKey {
   if (typeof cell !== 'string') return cell
   if (cell === 'null') return null
   if (!isNumberText(cell)) return toNaturalKey(removeAccents(cell))
   const number = Number(cell)
-  return Number.isSafeInteger(number) || /[.eE]/.test(cell) ? number : BigInt(cell)
+  const hasFractionOrExponent = /[.eE]/.test(cell)
+  return Number.isSafeInteger(number) || hasFractionOrExponent ? number : BigInt(cell)
 }
+
+const printableAscii = /^[ -~]*$/
+const combiningAccents = /[\u0300-\u036f]/g
 
 /** A collator would be too slow for millions of records, and could differ between the browser and the app. */
 const removeAccents = (text: string): string =>
-  /^[ -~]*$/.test(text) ? text : text.normalize('NFD').replaceAll(/[\u0300-\u036f]/g, '')
+  printableAscii.test(text) ? text : text.normalize('NFD').replaceAll(combiningAccents, '')
 
 /** In both directions, numbers come first, then text, and last the empty cells and JSON's `null`. */
 export function compareSortKeys(a: SortKey, b: SortKey, descending: boolean): number {
   if (a === null || b === null) return Number(a === null) - Number(b === null)
-  const byKind = Number(typeof a === 'string') - Number(typeof b === 'string')
-  if (byKind !== 0) return byKind
-  const ascending = a < b ? -1 : Number(a > b)
-  return descending ? -ascending : ascending
+  const typeOrder = Number(typeof a === 'string') - Number(typeof b === 'string')
+  if (typeOrder !== 0) return typeOrder
+  const ascendingOrder = a < b ? -1 : Number(a > b)
+  return descending ? -ascendingOrder : ascendingOrder
 }
 
-/** Starts at `0`, so that numbers come between punctuation and letters. */
+/** A length is encoded as one character, counted from `0`, so that numbers still sort between punctuation and letters. */
 const lengthBase = 0x30
 const lengthMax = 40
 
-/** Lower-case text with the length of every number in front of it. Comparing such keys by code units gives the natural order. */
+/**
+ * Returns the text in lower case, with the length of each number in front of it: `Order-9` becomes `order-19`, and `Order-10`
+ * becomes `order-210`. Comparing such keys by code units gives the natural order.
+ */
 export const toNaturalKey = (text: string): string =>
   text.toLowerCase().replaceAll(/\d+/g, digits => {
     const number = digits.replace(/^0+(?=\d)/, '')

@@ -1,3 +1,6 @@
+// The explanation of a search says why it found what it found. It has the share of the scanned records that each term of the
+// query matches, and hints such as "no record has the field stauts". This file merges and formats explanations.
+// Example: a term matches 10% of 100 records in one part of a scan, and 50% of 300 in the next. Merged, it matches 40%.
 import type { Explained, FieldHint, QueryExplanation, QueryHint, TermShare } from '../../contract/views/search.ts'
 
 export const noExplanation: QueryExplanation = { terms: [], hints: [] }
@@ -7,47 +10,53 @@ export interface ExplainedPart extends Explained {
 }
 
 /** Combines the explanations of two parts of a scan, or of the scans of two topics. */
-export function mergeExplanations(before: ExplainedPart, now: ExplainedPart): Explained {
-  const merge = <Hint extends FieldHint | QueryHint>(list: (part: ExplainedPart) => readonly Hint[]) =>
-    mergeHints([before, now].map(part => ({ scanned: part.scanned, hints: list(part) })))
-  const fieldHints = merge(part => part.fieldHints ?? [])
-  const hadFieldHints = (before.fieldHints ?? now.fieldHints) !== undefined
+export function mergeExplanations(earlierPart: ExplainedPart, laterPart: ExplainedPart): Explained {
+  const mergeHintsOf = <Hint extends FieldHint | QueryHint>(selectHints: (part: ExplainedPart) => readonly Hint[]) =>
+    mergeHints([earlierPart, laterPart].map(part => ({ scanned: part.scanned, hints: selectHints(part) })))
+  const fieldHints = mergeHintsOf(part => part.fieldHints ?? [])
+  const hadFieldHints = (earlierPart.fieldHints ?? laterPart.fieldHints) !== undefined
   return {
     ...(hadFieldHints && { fieldHints }),
-    explanation: { terms: mergeTerms(before, now), hints: merge(part => part.explanation.hints) },
+    explanation: { terms: mergeTerms(earlierPart, laterPart), hints: mergeHintsOf(part => part.explanation.hints) },
   }
 }
 
-const identify = (hint: FieldHint | QueryHint): string => `${hint.kind} ${'field' in hint ? hint.field : hint.subject}`
+const toHintId = (hint: FieldHint | QueryHint): string => `${hint.kind} ${'field' in hint ? hint.field : hint.subject}`
 
+/** Whether the hint offers a corrected field name or query. */
 const hasFix = (hint: FieldHint | QueryHint): boolean => ('field' in hint ? hint.suggestion : hint.fix) !== null
 
-/** Most hints say that no record has something, which holds only if every part that has read records says so. */
+/**
+ * Most hints say that no record has something. Such a hint is only kept if every part that has read records has it. Of equal
+ * hints, the first one with a fix is kept.
+ */
 function mergeHints<Hint extends FieldHint | QueryHint>(parts: readonly { scanned: number; hints: readonly Hint[] }[]): Hint[] {
   const merged = new Map<string, Hint>()
   for (const hint of parts.flatMap(part => part.hints)) {
-    const id = identify(hint)
-    const earlier = merged.get(id)
-    const needsAll = hint.kind !== 'shadowed' && hint.kind !== 'ambiguous'
-    const lacksHint = ({ scanned, hints }: (typeof parts)[number]) => scanned > 0 && !hints.some(it => identify(it) === id)
-    if (needsAll && parts.some(lacksHint)) continue
-    if (earlier === undefined || (!hasFix(earlier) && hasFix(hint))) merged.set(id, hint)
+    const id = toHintId(hint)
+    const earlierHint = merged.get(id)
+    // These two kinds report something that does occur, so one part is enough.
+    const mustHoldInAllParts = hint.kind !== 'shadowed' && hint.kind !== 'ambiguous'
+    const lacksHint = ({ scanned, hints }: (typeof parts)[number]) => scanned > 0 && !hints.some(it => toHintId(it) === id)
+    if (mustHoldInAllParts && parts.some(lacksHint)) continue
+    if (earlierHint === undefined || (!hasFix(earlierHint) && hasFix(hint))) merged.set(id, hint)
   }
   return [...merged.values()]
 }
 
-function mergeTerms(before: ExplainedPart, now: ExplainedPart): readonly TermShare[] {
-  if (now.explanation.terms.length === 0) return before.explanation.terms
-  return now.explanation.terms.map((term, index) => {
-    const earlier = before.explanation.terms[index]
-    if (earlier === undefined || earlier.share === null || before.scanned === 0) return term
-    if (term.share === null) return earlier
-    const share = (earlier.share * before.scanned + term.share * now.scanned) / (before.scanned + now.scanned)
+function mergeTerms(earlierPart: ExplainedPart, laterPart: ExplainedPart): readonly TermShare[] {
+  if (laterPart.explanation.terms.length === 0) return earlierPart.explanation.terms
+  return laterPart.explanation.terms.map((term, index) => {
+    const earlierTerm = earlierPart.explanation.terms[index]
+    if (earlierTerm === undefined || earlierTerm.share === null || earlierPart.scanned === 0) return term
+    if (term.share === null) return earlierTerm
+    const share =
+      (earlierTerm.share * earlierPart.scanned + term.share * laterPart.scanned) / (earlierPart.scanned + laterPart.scanned)
     return {
       ...term,
       share,
-      isEstimate: earlier.isEstimate || term.isEstimate,
-      note: earlier.share === term.share ? term.note : null,
+      isEstimate: earlierTerm.isEstimate || term.isEstimate,
+      note: earlierTerm.share === term.share ? term.note : null,
     }
   })
 }
@@ -63,7 +72,7 @@ export function formatTermShare({ share, isEstimate }: TermShare): string {
 
 export const listHintMessages = ({ hints }: QueryExplanation): string[] => hints.map(hint => hint.message)
 
-/** Beside masked records, a hint must not quote their values. */
+/** Removes everything that may quote the values of records. It is used when the records are masked. */
 export const withoutValues = ({ terms, hints }: QueryExplanation): QueryExplanation => ({
   terms: terms.map(term => ({ ...term, note: null })),
   hints: hints.map(hint => ({ ...hint, message: hint.summary, fix: null })),

@@ -1,3 +1,11 @@
+// A recursive-descent parser for the search language. For example, `timeout status:(NEW OR PAID) -total>100` becomes an AND of
+// three terms: the word "timeout", an OR of two conditions on `status`, and the negated condition `total>100`.
+// A term is a word, a phrase, a regular expression, a condition, or a group in parentheses. A condition has a subject, which is
+// its field and operator (`status:`), and an operand (`NEW`). Inside a group of values, the functions get the `subject` of that
+// group; elsewhere it is null. Text that is not valid syntax counts as plain words, so that a pasted log line can be searched
+// for.
+// Functions named `peek…` consume nothing. Those named `take…` and `parse…` advance the cursor, and record tokens for
+// highlighting.
 import { tryParsePath } from '../fields/field-path.ts'
 import { type RecordField, resolveField } from '../fields/record-field.ts'
 import { splitWords } from '../text/text-search.ts'
@@ -39,8 +47,8 @@ export function parseQuery(text: string): ParsedQuery {
 function createUnopenedError({ text, at, tokens }: QueryCursor): QueryError {
   const words = tokens.filter(token => token.kind === 'word').map(({ from, to }) => text.slice(from, to))
   // In `lower(name)`, the opening parenthesis was read as part of a word.
-  const call = words.map(word => /\w+(?=\([^)]*$)/.exec(word)?.[0]).find(name => name !== undefined)
-  const cause = call === undefined ? '' : `; a query has no functions such as ${call}()`
+  const functionName = words.map(word => /\w+(?=\([^)]*$)/.exec(word)?.[0]).find(name => name !== undefined)
+  const cause = functionName === undefined ? '' : `; a query has no functions such as ${functionName}()`
   return new QueryError(`this parenthesis was never opened${cause}`, at, at + 1)
 }
 
@@ -48,28 +56,32 @@ function createUnopenedError({ text, at, tokens }: QueryCursor): QueryError {
 interface Subject {
   readonly field: RecordField
   readonly operator: Operator
+  /** The field and the operator as they were typed. */
   readonly source: string
 }
 
 type OperandSpan = Omit<ConditionSource, 'subject'>
 
-const keyword = /(?:AND|OR|NOT)(?=$|[\s()])/y
-const otherKeyword = /(?:and|or|not|&&|\|\|)(?=[\s(])|!/y
-const otherSpellings: Readonly<Record<string, string>> = { '&&': 'AND', '||': 'OR', '!': 'NOT' }
-const beforeField = /(?:[\s(!-]|not\s|NOT\s)*/y
+const uppercaseKeyword = /(?:AND|OR|NOT)(?=$|[\s()])/y
+const alternativeKeyword = /(?:and|or|not|&&|\|\|)(?=[\s(])|!/y
+const keywordsBySymbol: Readonly<Record<string, string>> = { '&&': 'AND', '||': 'OR', '!': 'NOT' }
+/** What may stand between a keyword and the next field: spaces, opening parentheses and negations. */
+const prefixBeforeField = /(?:[\s(!-]|not\s|NOT\s)*/y
 /** A minus before a digit is a sign, and two are the start of a command-line option. */
-const minus = /-(?=[^\s\d)-])/y
+const negatingMinus = /-(?=[^\s\d)-])/y
 const scriptStart = /js:/y
-const phrase = /"(?<inner>[^"]*\s[^"]*)"/y
+const quotedPhrase = /"(?<inner>[^"]*\s[^"]*)"/y
+/** Such as `customer.city`, `items[0].sku` or `headers["trace id"]`. It does not start with a digit or a minus. */
 const fieldPath = /(?![\d-])(?:[\p{L}\p{N}\p{M}_@$#*.-]|\[(?:\d*|\*|"(?:[^"]|"")*"|'(?:[^']|'')*')\])+/uy
+/** A comparison, which may follow a space, or a colon, which may not. The colon of a URL (`://`) is no operator. */
 const operatorAfterField = /\s*(?:!==?|<>|[<>]=?|={1,3})|:(?!\/\/)(?:[<>]=?)?/y
-const comparison = /[<>]=?/y
+const comparisonSign = /[<>]=?/y
 
 const isAtScript = (cursor: QueryCursor): boolean => cursor.peek(scriptStart) !== null
 
 /** Whether a keyword, a negating minus or `js:` starts here. */
 const startsWithSyntax = (cursor: QueryCursor, at: number): boolean =>
-  [keyword, minus, scriptStart].some(it => cursor.peek(it, at) !== null)
+  [uppercaseKeyword, negatingMinus, scriptStart].some(it => cursor.peek(it, at) !== null)
 
 function takeScript(cursor: QueryCursor): ParsedQuery['script'] {
   const from = cursor.at
@@ -88,36 +100,45 @@ function combine(kind: 'and' | 'or', children: readonly QueryNode[]): QueryNode 
  * `this or that` stay plain words.
  */
 function peekKeyword(cursor: QueryCursor, subject: Subject | null): { readonly word: string; readonly end: number } | undefined {
-  const strict = cursor.peek(keyword)?.[0]
-  if (strict !== undefined) return { word: strict, end: cursor.at + strict.length }
-  const spelling = cursor.peek(otherKeyword)?.[0]
+  const uppercaseWord = cursor.peek(uppercaseKeyword)?.[0]
+  if (uppercaseWord !== undefined) return { word: uppercaseWord, end: cursor.at + uppercaseWord.length }
+  const spelling = cursor.peek(alternativeKeyword)?.[0]
   if (spelling === undefined) return undefined
-  const word = otherSpellings[spelling] ?? spelling.toUpperCase()
+  const word = keywordsBySymbol[spelling] ?? spelling.toUpperCase()
   const end = cursor.at + spelling.length
-  const nextAt = end + (cursor.peek(beforeField, end)?.[0].length ?? 0)
-  const lastKind = cursor.tokens.at(-1)?.kind
+  const isKeyword = isBeforeCondition(cursor, subject, end) && (word === 'NOT' || isAfterValue(cursor))
+  return isKeyword ? { word, end } : undefined
+}
+
+/** Whether a condition follows this position. In a group of values, any value counts as one. */
+function isBeforeCondition(cursor: QueryCursor, subject: Subject | null, at: number): boolean {
+  const nextAt = at + (cursor.peek(prefixBeforeField, at)?.[0].length ?? 0)
+  if (subject !== null) return !cursor.isBoundary(nextAt)
+  return cursor.peek(fieldPath, nextAt) !== null && startsCondition(cursor, nextAt)
+}
+
+/** Whether the last token is a value, a regular expression or a closing parenthesis. */
+function isAfterValue({ text, at, tokens }: QueryCursor): boolean {
+  const lastKind = tokens.at(-1)?.kind
   const mayEndValue = lastKind === 'value' || lastKind === 'regex' || lastKind === 'parenthesis'
-  // An opening parenthesis ends no value.
-  const followsValue = mayEndValue && !/\(\s*$/.test(cursor.text.slice(0, cursor.at))
-  const isBeforeCondition =
-    subject === null ? cursor.peek(fieldPath, nextAt) !== null && startsCondition(cursor, nextAt) : !cursor.isBoundary(nextAt)
-  return isBeforeCondition && (word === 'NOT' || followsValue) ? { word, end } : undefined
+  const endsWithOpeningParenthesis = /\(\s*$/
+  return mayEndValue && !endsWithOpeningParenthesis.test(text.slice(0, at))
 }
 
 function takeKeyword(cursor: QueryCursor, subject: Subject | null, word: string): boolean {
-  const found = peekKeyword(cursor, subject)
-  if (found?.word !== word) return false
-  cursor.take('keyword', found.end)
+  const nextKeyword = peekKeyword(cursor, subject)
+  if (nextKeyword?.word !== word) return false
+  cursor.take('keyword', nextKeyword.end)
   return true
 }
 
 function takeMinus(cursor: QueryCursor): boolean {
-  if (cursor.peek(minus) === null) return false
+  if (cursor.peek(negatingMinus) === null) return false
   cursor.take('keyword', cursor.at + 1)
   return true
 }
 
-function missingTerm(cursor: QueryCursor, side: 'before' | 'after'): QueryError {
+function createMissingTermError(cursor: QueryCursor, side: 'before' | 'after'): QueryError {
   const { from, to } = cursor.tokens.at(-1) ?? { from: 0, to: 0 }
   const word = cursor.text.slice(from, to)
   if (side === 'after' && isAtScript(cursor)) return new QueryError(`js: cannot follow ${word}; put it at the end`, from, to)
@@ -128,25 +149,26 @@ function parseOr(cursor: QueryCursor, subject: Subject | null, nesting: number):
   const children: QueryNode[] = []
   for (;;) {
     const child = parseAnd(cursor, subject, nesting)
-    if (child === null && children.length > 0) throw missingTerm(cursor, 'after')
+    if (child === null && children.length > 0) throw createMissingTermError(cursor, 'after')
     if (child !== null) children.push(child)
     if (!takeKeyword(cursor, subject, 'OR')) return combine('or', children)
-    if (child === null) throw missingTerm(cursor, 'before')
+    if (child === null) throw createMissingTermError(cursor, 'before')
   }
 }
 
+/** Terms that follow each other are joined by AND, even without the keyword. Neighboring words are merged into one node. */
 function parseAnd(cursor: QueryCursor, subject: Subject | null, nesting: number): QueryNode | null {
   const children: QueryNode[] = []
   for (;;) {
     cursor.skipSpace()
     const isExplicit = takeKeyword(cursor, subject, 'AND')
-    if (isExplicit && children.length === 0) throw missingTerm(cursor, 'before')
+    if (isExplicit && children.length === 0) throw createMissingTermError(cursor, 'before')
     const child = parseTerm(cursor, subject, nesting)
-    if (child === null && isExplicit && !isAtScript(cursor)) throw missingTerm(cursor, 'after')
+    if (child === null && isExplicit && !isAtScript(cursor)) throw createMissingTermError(cursor, 'after')
     if (child === null) return combine('and', children)
-    const last = children.at(-1)
-    if (last?.kind === 'words' && child.kind === 'words')
-      children[children.length - 1] = { kind: 'words', words: [...last.words, ...child.words] }
+    const previousChild = children.at(-1)
+    if (previousChild?.kind === 'words' && child.kind === 'words')
+      children[children.length - 1] = { kind: 'words', words: [...previousChild.words, ...child.words] }
     else children.push(child)
   }
 }
@@ -160,9 +182,10 @@ function parseTerm(cursor: QueryCursor, subject: Subject | null, nesting: number
   const isNegated = takeKeyword(cursor, subject, 'NOT') || takeMinus(cursor)
   if (isNegated) {
     const child = parseTerm(cursor, subject, nesting + 1)
-    if (child === null) throw missingTerm(cursor, 'after')
+    if (child === null) throw createMissingTermError(cursor, 'after')
     return { kind: 'not', child }
   }
+  // AND and OR are left to the callers.
   if (peekKeyword(cursor, subject) !== undefined) return null
   if (text[at] === '(') return parseGroup(cursor, subject, nesting)
   if (subject !== null) return parseListedValue(cursor, subject)
@@ -176,7 +199,8 @@ function parseGroup(cursor: QueryCursor, subject: Subject | null, nesting: numbe
   cursor.take('parenthesis', from + 1)
   cursor.depth += 1
   const node = parseOr(cursor, subject, nesting + 1)
-  if (isAtScript(cursor)) throw new QueryError('js: cannot be in parentheses; put it at the end', cursor.at, cursor.at + 3)
+  if (isAtScript(cursor))
+    throw new QueryError('js: cannot be in parentheses; put it at the end', cursor.at, cursor.at + 'js:'.length)
   if (cursor.isAtEnd) throw new QueryError('this parenthesis is not closed', from, from + 1)
   cursor.take('parenthesis', cursor.at + 1)
   cursor.depth -= 1
@@ -184,18 +208,21 @@ function parseGroup(cursor: QueryCursor, subject: Subject | null, nesting: numbe
   return node
 }
 
+/** Parses one value in a group of values. It may have its own operator, as in `total:(<10 OR >100)`. */
 function parseListedValue(cursor: QueryCursor, { field, operator, source }: Subject): QueryNode {
   const from = cursor.at
-  const own = cursor.peek(comparison)?.[0] as Operator | undefined
-  if (own !== undefined) cursor.take('operator', from + own.length)
-  if (cursor.isBoundary(cursor.at)) throw new QueryError(`a value is missing after ${own}`, from, cursor.at)
-  const test = parseOperand(cursor, field, own ?? operator)
+  const ownOperator = cursor.peek(comparisonSign)?.[0] as Operator | undefined
+  if (ownOperator !== undefined) cursor.take('operator', from + ownOperator.length)
+  if (cursor.isBoundary(cursor.at)) throw new QueryError(`a value is missing after ${ownOperator}`, from, cursor.at)
+  const test = parseOperand(cursor, field, ownOperator ?? operator)
   return toTerm({ field, operator, source }, cursor.text, { from, operandFrom: from, to: cursor.at }, test)
 }
 
+/** Builds the node of a condition. `is:poison`, which finds records that break their topic's format, gets a node of its own. */
 function toTerm({ field, operator, source: subject }: Subject, text: string, span: OperandSpan, test: ValueTest): QueryNode {
   const operand = text.slice(span.operandFrom, span.to)
-  const isList = operator === ':' || test.kind === 'none'
+  const isExclusion = test.kind === 'none'
+  const mayBeList = operator === ':' || isExclusion
   const condition: Condition = {
     kind: 'condition',
     field,
@@ -203,12 +230,16 @@ function toTerm({ field, operator, source: subject }: Subject, text: string, spa
     literals: listLiterals(subject, operand),
     source: { ...span, subject },
   }
-  const ambiguity = isList ? describeAmbiguousList(field, subject.trim(), operand) : undefined
+  const ambiguity = mayBeList ? describeAmbiguousList(field, subject.trim(), operand) : undefined
   if (ambiguity !== undefined) return { ...condition, ambiguity }
   return (subject.trim() + operand).toLowerCase() === poisonTerm ? { kind: 'poison', condition } : condition
 }
 
-/** As separate words, `paid = true` would match every record that has a header, the name and a `true` somewhere. */
+/**
+ * A condition also matches a record that contains it as text, such as a log line with `status:NEW`. Returns the ways in which it
+ * may be written there, each as a list of words. `paid = true` stays one phrase, with or without its first space, because its
+ * separate words would match far too many records.
+ */
 function listLiterals(subject: string, operand: string): string[][] {
   const hasSpacedSign = /\s/.test(subject) && !subject.trim().endsWith(':')
   if (!hasSpacedSign) return [splitWords(subject + operand)]
@@ -221,17 +252,18 @@ function peekField(cursor: QueryCursor, from: number): { readonly field: RecordF
   if (name !== undefined) return { field: resolveField(['value', name.text]), fieldEnd: name.end }
   const path = cursor.peek(fieldPath, from)?.[0] ?? ''
   const steps = tryParsePath(path)
-  return typeof steps === 'number' || steps.length === 0
-    ? undefined
-    : { field: resolveField(steps), fieldEnd: from + path.length }
+  // For an invalid path, the result is the position of the error.
+  const isInvalidPath = typeof steps === 'number'
+  if (isInvalidPath || steps.length === 0) return undefined
+  return { field: resolveField(steps), fieldEnd: from + path.length }
 }
 
 /** Finds a field and the operator after it, without consuming them. */
 function peekSubject(cursor: QueryCursor, from: number) {
-  const found = peekField(cursor, from)
-  const sign = found && cursor.peek(operatorAfterField, found.fieldEnd)?.[0]
-  if (found === undefined || sign === undefined) return undefined
-  return { ...found, operator: normalizeOperator(sign.trim()), end: found.fieldEnd + sign.length }
+  const peekedField = peekField(cursor, from)
+  const sign = peekedField && cursor.peek(operatorAfterField, peekedField.fieldEnd)?.[0]
+  if (peekedField === undefined || sign === undefined) return undefined
+  return { ...peekedField, operator: normalizeOperator(sign.trim()), end: peekedField.fieldEnd + sign.length }
 }
 
 /** Accepts the spellings of JavaScript, such as `===` and `!==`, and of Lucene, such as `:>=`. */
@@ -243,35 +275,40 @@ function normalizeOperator(sign: string): Operator {
 }
 
 function peekSqlTerm(cursor: QueryCursor, from: number) {
-  const found = peekField(cursor, from)
-  const condition = found && peekSqlCondition(cursor, found.field, found.fieldEnd)
-  return found && condition && { ...found, ...condition }
+  const peekedField = peekField(cursor, from)
+  const condition = peekedField && peekSqlCondition(cursor, peekedField.field, peekedField.fieldEnd)
+  return peekedField && condition && { ...peekedField, ...condition }
 }
 
 const startsCondition = (cursor: QueryCursor, at: number): boolean =>
   (peekSubject(cursor, at) ?? peekSqlTerm(cursor, at)) !== undefined
 
+/** Parses a condition such as `status IN (NEW, PAID)` or `total BETWEEN 10 AND 20`. */
 function parseSqlTerm(cursor: QueryCursor): QueryNode | undefined {
   const from = cursor.at
-  const found = peekSqlTerm(cursor, from)
+  const sqlTerm = peekSqlTerm(cursor, from)
   // The first token is the operator.
-  const firstValue = found?.tokens[1]
-  if (found === undefined || firstValue === undefined || !cursor.isBoundary(found.tokens.at(-1)?.to ?? from)) return undefined
-  cursor.take('field', found.fieldEnd)
-  for (const token of found.tokens) {
+  const firstValue = sqlTerm?.tokens[1]
+  if (sqlTerm === undefined || firstValue === undefined || !cursor.isBoundary(sqlTerm.tokens.at(-1)?.to ?? from)) return undefined
+  cursor.take('field', sqlTerm.fieldEnd)
+  for (const token of sqlTerm.tokens) {
     cursor.at = token.from
     cursor.take(token.kind, token.to)
   }
-  const { field, test } = found
+  const { field, test } = sqlTerm
   const source = { from, to: cursor.at, operandFrom: firstValue.from, subject: cursor.text.slice(from, firstValue.from) }
   const written = cursor.text.slice(from, cursor.at)
-  // `disk between 80 and 90` may also be words of a log line. Words such as `is` and `in` are in too many records for that.
+  // `disk between 80 and 90` may also be part of a log line, so a range matches its separate words too. The other conditions
+  // only match as a whole phrase, because words such as `is` and `in` occur in too many records.
   const isRange = /\sbetween\s/i.test(source.subject)
   const literal = isRange ? splitWords(written).filter(word => word !== 'AND') : [written]
   return { kind: 'condition', field, test, literals: [literal], source }
 }
 
-/** A space may follow the operator, as in `total > 100`. It never joins a term that has a meaning of its own. */
+/**
+ * Returns where the operand starts, or undefined if there is none. A space may follow the operator, as in `total > 100`. After a
+ * space, a keyword or another condition is not taken for the operand, so `ERROR: status:NEW` has two terms.
+ */
 function findOperand(cursor: QueryCursor, from: number): number | undefined {
   const at = from + (cursor.peek(/\s*/y, from)?.[0].length ?? 0)
   if (cursor.isBoundary(at)) return undefined
@@ -292,18 +329,22 @@ function parseCondition(cursor: QueryCursor, nesting: number): QueryNode | undef
   // Without an operand it is plain text, such as `ERROR:`. Its tokens still let the UI complete a value.
   if (operandAt === undefined) return { kind: 'words', words: splitWords(cursor.text.slice(from, end)) }
   cursor.at = operandAt
-  const typed: Subject = { field, operator, source: cursor.text.slice(from, operandAt) }
-  if (cursor.text[operandAt] === '(' && (operator === ':' || operator === '=')) return parseGroup(cursor, typed, nesting)
-  if (cursor.text[operandAt] === '(' && operator === '!=')
+  const typedSubject: Subject = { field, operator, source: cursor.text.slice(from, operandAt) }
+  const startsGroup = cursor.text[operandAt] === '('
+  if (startsGroup && (operator === ':' || operator === '=')) return parseGroup(cursor, typedSubject, nesting)
+  if (startsGroup && operator === '!=')
     throw new QueryError('to exclude several values, write field!=a,b', fieldEnd, operandAt + 1)
   const test = parseOperand(cursor, field, operator)
-  return toTerm(typed, cursor.text, { from, operandFrom: operandAt, to: cursor.at }, test)
+  return toTerm(typedSubject, cursor.text, { from, operandFrom: operandAt, to: cursor.at }, test)
 }
 
-/** Quotes around a single word are literal, so that `"A-1"` finds exactly that JSON string. */
+/**
+ * Consumes a word or a quoted phrase. Quotes around a single word are literal, so that `"A-1"` finds exactly that JSON string. A
+ * leading backslash is dropped if it keeps the word from being read as syntax, as in `\AND`.
+ */
 function takeWord(cursor: QueryCursor): string {
   const from = cursor.at
-  const match = cursor.peek(phrase)
+  const match = cursor.peek(quotedPhrase)
   if (match !== null && cursor.isBoundary(from + match[0].length)) {
     cursor.take('word', from + match[0].length)
     return match.groups?.inner ?? ''
@@ -315,9 +356,9 @@ function takeWord(cursor: QueryCursor): string {
 
 /** Whether a word needs a backslash before it to be plain text, wherever it is in a query. */
 export function needsEscape(word: string): boolean {
-  const bare = word.replace(/^\\+/, '')
-  const cursor = new QueryCursor(bare)
-  if (sqlKeyword.test(bare) || /^[()<>=!/]/.test(bare) || startsWithSyntax(cursor, 0)) return true
+  const unescapedWord = word.replace(/^\\+/, '')
+  const cursor = new QueryCursor(unescapedWord)
+  if (sqlKeyword.test(unescapedWord) || /^[()<>=!/]/.test(unescapedWord) || startsWithSyntax(cursor, 0)) return true
   try {
     return peekSubject(cursor, 0) !== undefined
   } catch {

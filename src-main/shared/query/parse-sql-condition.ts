@@ -1,12 +1,12 @@
+// Parses the SQL operators IN, IS NULL, LIKE and BETWEEN after a field of a search query. These are also English words, so they
+// only count in a complete condition. In lowercase, they only count if the operand is unmistakable, that is, if nobody would
+// write it in a sentence. So `status IN (NEW)` and `status in (NEW, PAID)` are conditions, but `failed in (main)` is plain
+// text.
+// The `peek…` functions only look ahead, and consume nothing.
 import type { RecordField } from '../fields/record-field.ts'
 import { createComparison, createRange, readQuoted, spacedTime } from './parse-operand.ts'
 import type { QueryCursor, QueryToken } from './query-cursor.ts'
 import type { ValueTest } from './query-node.ts'
-
-/**
- * Parses IN, IS NULL, LIKE and BETWEEN after a field. These are also English words, so they count only in a complete condition, and in
- * lowercase only if it cannot be a sentence from a log.
- */
 
 export interface SqlCondition {
   readonly test: ValueTest
@@ -42,7 +42,8 @@ export const sqlKeyword = /^(?:IN|IS|I?LIKE|BETWEEN)$/
 export function peekSqlCondition(cursor: QueryCursor, field: RecordField, fieldEnd: number): SqlCondition | undefined {
   const condition = peekNullCheck(cursor, fieldEnd) ?? peekOperation(cursor, field, fieldEnd)
   const end = condition?.tokens.at(-1)?.to ?? 0
-  // The parenthesis may close a group that starts after a keyword, and is not open yet.
+  // A closing parenthesis ends the condition too. When the parser looks ahead, as in `or (a IS NULL)`, it has not opened that
+  // group yet.
   return cursor.isBoundary(end) || cursor.text[end] === ')' ? condition : undefined
 }
 
@@ -62,20 +63,22 @@ function peekNullCheck(cursor: QueryCursor, at: number): SqlCondition | undefine
 function peekOperation(cursor: QueryCursor, field: RecordField, at: number): SqlCondition | undefined {
   const match = cursor.peek(operatorPattern, at)
   if (match === null) return undefined
-  const { name = '', not } = match.groups ?? {}
+  const { name = '', not: negation } = match.groups ?? {}
   const peekOperand = { IN: peekList, BETWEEN: peekRange }[name.toUpperCase()] ?? peekPattern
   const operand = peekOperand(cursor, at + match[0].length, field)
-  if (operand === undefined || !(operand.isUnmistakable || sqlKeyword.test(name))) return undefined
-  const positive = operand.createTest()
-  const test: ValueTest = not === undefined ? positive : { kind: 'none', test: positive, skipsNull: true }
+  if (operand === undefined) return undefined
+  const isUppercase = sqlKeyword.test(name)
+  if (!isUppercase && !operand.isUnmistakable) return undefined
+  const positiveTest = operand.createTest()
+  const test: ValueTest = negation === undefined ? positiveTest : { kind: 'none', test: positiveTest, skipsNull: true }
   return { test, tokens: [toOperatorToken(match), ...operand.tokens] }
 }
 
 function peekLiteral(cursor: QueryCursor, at: number): Literal | undefined {
   // An unclosed quote is not an error here, because the text may still be words.
   const isClosed = cursor.text.includes(cursor.text.charAt(at), at + 1)
-  const quoted = isClosed ? readQuoted(cursor, at) : undefined
-  if (quoted !== undefined) return { ...quoted, isQuoted: true }
+  const quotedText = isClosed ? readQuoted(cursor, at) : undefined
+  if (quotedText !== undefined) return { ...quotedText, isQuoted: true }
   const text = (cursor.peek(spacedTime, at) ?? cursor.peek(bareLiteral, at))?.[0]
   return text === undefined ? undefined : { text, isQuoted: false, end: at + text.length }
 }
@@ -83,15 +86,16 @@ function peekLiteral(cursor: QueryCursor, at: number): Literal | undefined {
 function peekList(cursor: QueryCursor, from: number, field: RecordField): Operand | undefined {
   const items: Literal[] = []
   let end = from
-  for (let before = cursor.peek(listStart, from); before !== null; before = cursor.peek(listSeparator, end)) {
-    const item = peekLiteral(cursor, end + before[0].length)
+  // The first item follows the opening bracket, and each further one follows a comma.
+  for (let delimiter = cursor.peek(listStart, from); delimiter !== null; delimiter = cursor.peek(listSeparator, end)) {
+    const item = peekLiteral(cursor, end + delimiter[0].length)
     if (item === undefined) return undefined
     items.push(item)
     end = item.end
   }
-  const closing = cursor.peek(listEnd, end)?.[0]
-  if (items.length === 0 || closing === undefined) return undefined
-  const span = { from, to: end + closing.length }
+  const closingText = cursor.peek(listEnd, end)?.[0]
+  if (items.length === 0 || closingText === undefined) return undefined
+  const span = { from, to: end + closingText.length }
   return {
     createTest: () => ({ kind: 'any', tests: items.map(item => createComparison(field, '=', item.text, span)) }),
     tokens: [{ kind: 'value', ...span }],
@@ -128,12 +132,15 @@ function peekPattern(cursor: QueryCursor, from: number): Operand | undefined {
   }
 }
 
-/** `%` stands for any text, and `_` for one character. A backslash makes them literal. */
+/**
+ * `%` stands for any text, and `_` for one character. A backslash makes them literal. The pattern is split into pieces at each
+ * `%`, and null stands for `_`. So `a_%z` becomes `[['a', null], ['z']]`.
+ */
 function parseLikePattern(pattern: string): ValueTest {
   const pieces: (string | null)[][] = [[]]
-  for (const [written] of pattern.matchAll(/\\[%_\\]|./gsu)) {
-    if (written === '%') pieces.push([])
-    else pieces.at(-1)?.push(written === '_' ? null : written.replace(/^\\(?=.)/, ''))
+  for (const [character] of pattern.matchAll(/\\[%_\\]|./gsu)) {
+    if (character === '%') pieces.push([])
+    else pieces.at(-1)?.push(character === '_' ? null : character.replace(/^\\(?=.)/, ''))
   }
   const hasPlaceholder = pieces.some(characters => characters.includes(null))
   return hasPlaceholder ? { kind: 'like', pieces } : { kind: 'match', pieces: pieces.map(characters => characters.join('')) }

@@ -4,10 +4,14 @@ import type { RecordField } from '../fields/record-field.ts'
 export type QueryNode =
   | { readonly kind: 'and' | 'or'; readonly children: readonly QueryNode[] }
   | { readonly kind: 'not'; readonly child: QueryNode }
-  /** Each word or phrase must occur somewhere in the record. Neighbouring words stay together, because they may form a label. */
+  /**
+   * Each word or phrase must occur somewhere in the record. Neighboring words stay in one node, because they may form one label.
+   */
   | { readonly kind: 'words'; readonly words: readonly string[] }
   | { readonly kind: 'regex'; readonly pattern: string }
-  /** `is:poison`, which also keeps its meaning as a condition. */
+  /**
+   * `is:poison` finds records that break their topic's format. It also keeps its meaning as a condition on a field named `is`.
+   */
   | { readonly kind: 'poison'; readonly condition: Condition }
   | Condition
 
@@ -21,7 +25,7 @@ export interface Condition {
   /** The ways in which a record may contain the condition as text. Each is a list of words or phrases. */
   readonly literals: readonly (readonly string[])[]
   readonly source: ConditionSource
-  /** A message with both readings, if the operand has two. */
+  /** A message for the user if the operand has two readings, such as `1,500` as a list or as one number. */
   readonly ambiguity?: string
 }
 
@@ -45,7 +49,7 @@ export type ValueTest =
   | { readonly kind: 'exists' }
   /** The field has no such value, even if it is missing. */
   | { readonly kind: 'absent' }
-  /** The whole value, with a wildcard between the pieces. */
+  /** The whole value, with a wildcard between the pieces: `a*b` has the pieces `a` and `b`. */
   | { readonly kind: 'match'; readonly pieces: readonly string[] }
   /** Like `match`, but the pieces are lists of characters. Null stands for any character. */
   | { readonly kind: 'like'; readonly pieces: readonly (readonly (string | null)[])[] }

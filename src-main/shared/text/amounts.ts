@@ -21,9 +21,11 @@ const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const
 
 /** For example `1.5 kB`: in decimal units, with at most three digits. */
 export function bytesText(bytes: number): string {
-  const power = Math.min(byteUnits.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, Math.abs(bytes))) / 3)))
-  const value = bytes / 1_000 ** power
-  return `${power === 0 || Math.abs(value) >= 100 ? formatUngrouped(value) : formatOneDigit(value)} ${byteUnits[power]}`
+  const thousands = Math.floor(Math.log10(Math.max(1, Math.abs(bytes))) / 3)
+  const unitIndex = Math.min(byteUnits.length - 1, thousands)
+  const value = bytes / 1_000 ** unitIndex
+  const isShownWhole = unitIndex === 0 || Math.abs(value) >= 100
+  return `${isShownWhole ? formatUngrouped(value) : formatOneDigit(value)} ${byteUnits[unitIndex]}`
 }
 
 const secondUnit = { symbol: 's', ms: 1_000 }
@@ -82,10 +84,12 @@ export const parseSizeBytes = (text: string, pointRule?: PointRule): ParsedNumbe
 
 const amountWithUnit = /(?<amountText>\d[^a-z]*)(?<unit>[a-z]+)(?: ?, | )?/gy
 
+/** Adds up amounts with units, such as `1h 30m`. The result is empty if the text is invalid. */
 function sumAmounts(text: string, units: Units, pointRule: PointRule | undefined): ParsedNumber {
   const { isNegative, unsigned } = splitSign(text.toLowerCase().replace(/\s+/g, ' '))
   const parts = [...unsigned.matchAll(amountWithUnit)]
-  if (parts.length === 0 || parts.map(([part]) => part).join('') !== unsigned) return {}
+  const isWholeTextMatched = parts.map(([part]) => part).join('') === unsigned
+  if (parts.length === 0 || !isWholeTextMatched) return {}
   let total = 0
   for (const part of parts) {
     const { amountText, unit } = part.groups as Record<'amountText' | 'unit', string>
@@ -96,6 +100,7 @@ function sumAmounts(text: string, units: Units, pointRule: PointRule | undefined
     total += amount.value * size
   }
   const rounded = Math.round(total)
+  // Subtracting from 0 avoids a negative zero.
   return Number.isSafeInteger(rounded) ? { value: isNegative ? 0 - rounded : rounded } : {}
 }
 

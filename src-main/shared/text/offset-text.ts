@@ -10,11 +10,11 @@ type TypedOffset = { readonly choice: OffsetChoice } | { readonly problem: strin
  * start at their beginning.
  */
 export function parseOffset(text: string): TypedOffset {
-  const typed = text.trim()
-  const { value: one, ambiguity } = parseWholeNumber(typed)
+  const trimmedText = text.trim()
+  const { value: singleOffset, ambiguity } = parseWholeNumber(trimmedText)
   if (ambiguity !== undefined) return { problem: ambiguity }
-  if (one !== undefined) return { choice: { kind: 'offset', offset: one } }
-  const offsets = typed.split(/[\s;]+/).map(parsePartitionOffset)
+  if (singleOffset !== undefined) return { choice: { kind: 'offset', offset: singleOffset } }
+  const offsets = trimmedText.split(/[\s;]+/).map(parsePartitionOffset)
   if (!offsets.every(it => it !== undefined))
     return { problem: 'Enter an offset such as 1,200, or one per partition: 0:1200 3:88412' }
   const isUnique = new Set(offsets.map(({ partition }) => partition)).size === offsets.length

@@ -26,28 +26,28 @@ function readWith(pattern: RegExp, text: string): string | undefined {
   return groups['fraction'] === undefined ? digits : `${digits}.${groups['fraction']}`
 }
 
-function describeAmbiguity(text: string, grouped: string, decimal: string): string {
-  const shortDecimal = String(Number(decimal))
-  // A fourth decimal shows that the digits are not a group.
-  const clearDecimal = shortDecimal === decimal ? `${decimal}0` : shortDecimal
-  return `“${text}” could mean ${grouped} or ${shortDecimal}. Write ${grouped} or ${clearDecimal}.`
+function describeAmbiguity(text: string, groupedReading: string, decimalReading: string): string {
+  const shortDecimal = String(Number(decimalReading))
+  // The suggestion must not have three decimals again, so `1.234` becomes `1.2340`, and `1.500` becomes `1.5`.
+  const unambiguousDecimal = shortDecimal === decimalReading ? `${decimalReading}0` : shortDecimal
+  return `“${text}” could mean ${groupedReading} or ${shortDecimal}. Write ${groupedReading} or ${unambiguousDecimal}.`
 }
 
 /** Parses a number that may have a fraction, such as `1.5`, `1,5` or `1,234.5`. It has no sign. */
 export function parseDecimal(text: string, pointRule: PointRule = 'may-group'): ParsedNumber {
-  const typed = text.trim()
-  const grouped = readWith(groupedNumber, typed)
-  const decimal = readWith(ungroupedNumber, typed)
-  if (decimal === undefined) return grouped === undefined ? {} : { value: Number(grouped) }
-  const isDecimalByRule = pointRule === 'decimal' && typed.includes('.')
-  if (grouped === undefined || isDecimalByRule) return { value: Number(decimal) }
-  return { ambiguity: describeAmbiguity(typed, grouped, decimal) }
+  const trimmedText = text.trim()
+  const groupedReading = readWith(groupedNumber, trimmedText)
+  const decimalReading = readWith(ungroupedNumber, trimmedText)
+  if (decimalReading === undefined) return groupedReading === undefined ? {} : { value: Number(groupedReading) }
+  const isDecimalByRule = pointRule === 'decimal' && trimmedText.includes('.')
+  if (groupedReading === undefined || isDecimalByRule) return { value: Number(decimalReading) }
+  return { ambiguity: describeAmbiguity(trimmedText, groupedReading, decimalReading) }
 }
 
 /** Separates an optional sign from the rest. We display negative amounts with the typographic minus. */
 export function splitSign(text: string): { readonly isNegative: boolean; readonly unsigned: string } {
-  const typed = text.trim()
-  return { isNegative: /^[-−]/.test(typed), unsigned: typed.replace(/^[-−+]\s*/, '') }
+  const trimmedText = text.trim()
+  return { isNegative: /^[-−]/.test(trimmedText), unsigned: trimmedText.replace(/^[-−+]\s*/, '') }
 }
 
 /** Parses an integer of any size and sign. `1,500` and `1.500` are clear, because 1.5 is not an integer. */
@@ -62,8 +62,8 @@ export function parseBigInteger(text: string): ParsedNumber<bigint> {
 
 /** Parses an integer that may be negative. One that a number cannot hold exactly is invalid. */
 export function parseSafeInteger(text: string): ParsedNumber {
-  const { value, ...rest } = parseBigInteger(text)
-  return value !== undefined && Number.isSafeInteger(Number(value)) ? { value: Number(value) } : rest
+  const { value, ...failure } = parseBigInteger(text)
+  return value !== undefined && Number.isSafeInteger(Number(value)) ? { value: Number(value) } : failure
 }
 
 /** Parses an integer from zero, such as an offset. */
@@ -80,11 +80,11 @@ const parseQuantity = (text: string): ParsedNumber => parseDecimal(ungroupDigits
 
 /** Parses a number of records, which may be abbreviated as in `1.2 M`. */
 export function parseCount(text: string): ParsedNumber {
-  const typed = text.trim()
-  const factor = countSuffixes[typed.slice(-1)]
-  if (factor === undefined) return parseWholeNumber(typed)
-  const { value, ...rest } = parseQuantity(typed.slice(0, -1))
-  if (value === undefined) return rest
+  const trimmedText = text.trim()
+  const factor = countSuffixes[trimmedText.slice(-1)]
+  if (factor === undefined) return parseWholeNumber(trimmedText)
+  const { value, ...failure } = parseQuantity(trimmedText.slice(0, -1))
+  if (value === undefined) return failure
   // Removes the error of binary fractions, as in 1.1 * 1e3.
   const count = Number((value * factor).toPrecision(15))
   return Number.isSafeInteger(count) ? { value: count } : {}

@@ -1,3 +1,6 @@
+// Parses the times that users type or that files contain. A date and time without its zone is first computed as if it were in
+// UTC (`asUtc`), and the zone is applied afterwards. For example, `13.08.2024 11:42 CEST` first becomes 11:42 UTC, and then
+// 09:42 UTC.
 import { dayMs, hourMs, minuteMs } from './time-units.ts'
 import { parseDurationMs } from '../text/amounts.ts'
 import { parseCalendarDate, type DateOrder } from './parse-date.ts'
@@ -22,6 +25,7 @@ export interface TimeParseOptions {
   readonly dateOrder?: DateOrder | null
 }
 
+/** The latest time that a JavaScript Date can hold. */
 const latestMs = 8_640_000_000_000_000
 const examples = '2026-11-20 14:03:00, 20.11.2026 14:03'
 
@@ -32,31 +36,35 @@ const examples = '2026-11-20 14:03:00, 20.11.2026 14:03'
  * used.
  */
 export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
-  const typed = resolveDayName(stripRedundantParts(text), options)
-  if (typed === '') return { problem: 'enter a time, such as 2026-11-20 14:03, 14:03 or -15m' }
-  const found =
-    parseIsoTimestamp(typed) ?? parseRelativeTime(typed, options.nowMs) ?? parseEpochTime(typed) ?? parseDateTime(typed, options)
-  if ('problem' in found) return found
-  if (found.timestampMs < 0 || found.timestampMs > latestMs) return { problem: 'outside the range of valid times' }
-  return { ...found, timestampMs: Math.round(found.timestampMs) }
+  const cleanedText = resolveDayName(stripRedundantParts(text), options)
+  if (cleanedText === '') return { problem: 'enter a time, such as 2026-11-20 14:03, 14:03 or -15m' }
+  const parsedTime =
+    parseIsoTimestamp(cleanedText) ??
+    parseRelativeTime(cleanedText, options.nowMs) ??
+    parseEpochTime(cleanedText) ??
+    parseDateTime(cleanedText, options)
+  if ('problem' in parsedTime) return parsedTime
+  if (parsedTime.timestampMs < 0 || parsedTime.timestampMs > latestMs) return { problem: 'outside the range of valid times' }
+  return { ...parsedTime, timestampMs: Math.round(parsedTime.timestampMs) }
 }
 
 /**
- * Parses a time that follows `from`, the start of a range as it was typed. A time of day alone is on the day that the start names, or after
- * the following midnight. A start such as `-2d` names no day.
+ * Parses a time that follows `from`, the start of a range as it was typed. A time of day alone is on the day of the start, or on
+ * the next day if it would not be after the start. So after `yesterday 23:00`, `23:30` is yesterday and `01:00` is today. A
+ * relative start such as `-2d` names no day, and has no such effect.
  */
 export function parseTimeAfter(text: string, options: TimeParseOptions, from: string): ParsedTime {
   const { nowMs, timeZone } = options
   const start = parseTime(from, options)
-  const isTimeOfDay = clock.exec(text.trim())?.index === 0
+  const isTimeOfDay = timeOfDayPattern.exec(text.trim())?.index === 0
   const isRelative = parseRelativeTime(from.trim(), nowMs) !== undefined
   if (nowMs === null || 'problem' in start || isRelative || !isTimeOfDay) return parseTime(text, options)
   const fromMs = start.timestampMs
-  const sameDay = parseTime(text, { ...options, nowMs: fromMs })
-  if ('problem' in sameDay || sameDay.timestampMs > fromMs) return sameDay
+  const timeOnStartDay = parseTime(text, { ...options, nowMs: fromMs })
+  if ('problem' in timeOnStartDay || timeOnStartDay.timestampMs > fromMs) return timeOnStartDay
   const nextMidnightMs = fromMs - ((fromMs + zoneOffsetMs(fromMs, timeZone)) % dayMs) + dayMs
   // If the next day has not begun, the ends are probably swapped.
-  if (nowMs < nextMidnightMs) return sameDay
+  if (nowMs < nextMidnightMs) return timeOnStartDay
   // Noon is used because it is on the next day even if the clocks change.
   return parseTime(text, { ...options, nowMs: nextMidnightMs + dayMs / 2 })
 }
@@ -65,10 +73,11 @@ export function parseTimeAfter(text: string, options: TimeParseOptions, from: st
 export function parseEndTime(text: string, options: TimeParseOptions, from = ''): ParsedTime {
   const parsed = parseTimeAfter(text, options, from)
   const date = parseCalendarDate(resolveDayName(stripRedundantParts(text), options), options.dateOrder ?? null)
-  return 'problem' in parsed || !('asUtc' in date) ? parsed : resolveLocalTime(date.asUtc + dayMs, options.timeZone)
+  const isDateOnly = 'asUtc' in date
+  return 'problem' in parsed || !isDateOnly ? parsed : resolveLocalTime(date.asUtc + dayMs, options.timeZone)
 }
 
-/** Removes redundant parts: extra spaces, the weekday, and the name of a time zone after its offset. */
+/** Removes extra spaces, the console consumer's `CreateTime:`, the weekday, a zone name in brackets, and the German `Uhr`. */
 const stripRedundantParts = (text: string): string =>
   text
     .replaceAll(/\s+/g, ' ')
@@ -82,7 +91,7 @@ function resolveDayName(text: string, { nowMs, timeZone }: TimeParseOptions): st
   if (nowMs === null) return text
   return text.replace(/^(?:today|(yesterday))\b(?: at\b)?/i, (_all, yesterday: string | undefined) => {
     const localMs = nowMs + zoneOffsetMs(nowMs, timeZone) - (yesterday === undefined ? 0 : dayMs)
-    return new Date(localMs).toISOString().slice(0, 10)
+    return new Date(localMs).toISOString().slice(0, 'YYYY-MM-DD'.length)
   })
 }
 
@@ -93,11 +102,12 @@ function parseIsoTimestamp(text: string): ParsedTime | undefined {
   return Number.isNaN(timestampMs) ? undefined : { timestampMs, note: null }
 }
 
+/** Parses `now`, `-15m`, `now-15m`, `2 hours ago` or `an hour ago`. */
 function parseRelativeTime(text: string, nowMs: number | null): ParsedTime | undefined {
   if (nowMs === null) return undefined
   if (text.toLowerCase() === 'now') return { timestampMs: nowMs, note: null }
-  const ago = /^(?<duration>.+) ago$/i.exec(text)?.groups?.duration?.replace(/^an? /i, '1 ')
-  const duration = ago ?? /^(?:now ?)?-(?<duration>\s*\d+(?:\.\d+)?\s*[a-z]+)$/i.exec(text)?.groups?.duration
+  const agoDuration = /^(?<duration>.+) ago$/i.exec(text)?.groups?.duration?.replace(/^an? /i, '1 ')
+  const duration = agoDuration ?? /^(?:now ?)?-(?<duration>\s*\d+(?:\.\d+)?\s*[a-z]+)$/i.exec(text)?.groups?.duration
   const beforeMs = duration === undefined ? undefined : parseDurationMs(duration, 'decimal').value
   return beforeMs === undefined ? undefined : { timestampMs: nowMs - beforeMs, note: null }
 }
@@ -110,28 +120,32 @@ const epochUnits = [
   { digitsMin: 18, digitsMax: 19, perMs: 1_000_000, note: 'read as nanoseconds' },
 ] as const
 
+/** Keeps a rounding error in the division from making the result one millisecond too small. */
+const roundingToleranceMs = 1e-6
+
 function parseEpochTime(text: string): ParsedTime | undefined {
   const digits = /^(?<whole>\d{9,19})(?:\.\d+)?$/.exec(text)?.groups?.whole?.length ?? 0
   const unit = epochUnits.find(({ digitsMin, digitsMax }) => digits >= digitsMin && digits <= digitsMax)
   if (unit === undefined) return undefined
-  return { timestampMs: Math.floor(Number(text) / unit.perMs + 1e-6), note: unit.note }
+  return { timestampMs: Math.floor(Number(text) / unit.perMs + roundingToleranceMs), note: unit.note }
 }
 
 const clockDigits = /(?<hour>\d{1,2}):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,:](?<fraction>\d{1,9}))?)?/
 const amOrPm = /(?<half>am\b|pm\b|a\.m\.|p\.m\.)/
 const zoneName = /(?<zone>[A-Za-z+\-−][\w+\-−:/]*)/
 /** A time of day at the end of a text, with the separator before it. */
-const clock = new RegExp(`(?:^|[T ,:]+)${clockDigits.source} ?${amOrPm.source}? ?${zoneName.source}?$`, 'i')
+const timeOfDayPattern = new RegExp(`(?:^|[T ,:]+)${clockDigits.source} ?${amOrPm.source}? ?${zoneName.source}?$`, 'i')
 
-function parseDateTime(typed: string, options: TimeParseOptions): ParsedTime {
-  const text = normalizeOrder(typed)
-  const match = clock.exec(text)
-  const date = parseCalendarDate(match === null ? text : text.slice(0, match.index), options.dateOrder ?? null)
+function parseDateTime(typedText: string, options: TimeParseOptions): ParsedTime {
+  const text = normalizeDateTimeOrder(typedText)
+  const timeOfDay = timeOfDayPattern.exec(text)
+  const date = parseCalendarDate(timeOfDay === null ? text : text.slice(0, timeOfDay.index), options.dateOrder ?? null)
+  // An empty problem means that the text is no date at all.
   if ('problem' in date) return date.problem === '' ? describeInvalidTime(options) : date
-  const asUtc = date.isMissing ? todayAsUtc(match, options) : date.asUtc
-  const timeMs = match === null ? 0 : parseClockMs(match)
+  const asUtc = date.isMissing ? todayAsUtc(timeOfDay, options) : date.asUtc
+  const timeMs = timeOfDay === null ? 0 : parseClockMs(timeOfDay)
   if (asUtc === undefined || timeMs === undefined) return describeInvalidTime(options)
-  return applyZone(asUtc + timeMs, match?.groups?.zone, options)
+  return applyZone(asUtc + timeMs, timeOfDay?.groups?.zone, options)
 }
 
 const describeInvalidTime = ({ nowMs }: TimeParseOptions): ParsedTime => ({
@@ -145,28 +159,30 @@ const compactTimestamp = /^(?<date>\d{8})T?(?<hour>\d\d)(?<minute>\d\d)(?<second
 const yearLastTimestamp = /^(?<day>[a-z]{3} \d{1,2}) (?<time>\d\d:\d\d:\d\d)(?<zone> [a-z]{3,5})? (?<year>\d{4})$/i
 
 /** Rewrites two formats as a date followed by a time with colons. */
-function normalizeOrder(text: string): string {
-  const compact = compactTimestamp.exec(text)
-  if (compact === null) return text.replace(yearLastTimestamp, '$<day> $<year> $<time>$<zone>')
-  const { date, hour, minute, second = '00' } = compact.groups ?? {}
-  return `${date} ${hour}:${minute}:${second}${text.slice(compact[0].length)}`
+function normalizeDateTimeOrder(text: string): string {
+  const compactMatch = compactTimestamp.exec(text)
+  if (compactMatch === null) return text.replace(yearLastTimestamp, '$<day> $<year> $<time>$<zone>')
+  const { date, hour, minute, second = '00' } = compactMatch.groups ?? {}
+  return `${date} ${hour}:${minute}:${second}${text.slice(compactMatch[0].length)}`
 }
 
-function todayAsUtc(match: RegExpExecArray | null, { nowMs, timeZone }: TimeParseOptions): number | undefined {
-  if (match === null || nowMs === null) return undefined
+/** Returns the start of today, for a time of day without a date. */
+function todayAsUtc(timeOfDay: RegExpExecArray | null, { nowMs, timeZone }: TimeParseOptions): number | undefined {
+  if (timeOfDay === null || nowMs === null) return undefined
   const localMs = nowMs + zoneOffsetMs(nowMs, timeZone)
   return localMs - (localMs % dayMs)
 }
 
-function parseClockMs(match: RegExpExecArray): number | undefined {
-  const { hour: hourText, minute, second = '0', fraction = '', half } = match.groups ?? {}
-  const isTwelve = half !== undefined
+function parseClockMs(timeOfDay: RegExpExecArray): number | undefined {
+  const { hour: hourText, minute, second = '0', fraction = '', half } = timeOfDay.groups ?? {}
+  const isTwelveHourClock = half !== undefined
   const typedHour = Number(hourText)
-  if (isTwelve ? typedHour < 1 || typedHour > 12 : typedHour > 23) return undefined
-  if (Number(minute) > 59 || Number(second) > 59) return undefined
-  const afternoonHours = isTwelve && /^p/i.test(half) ? 12 : 0
-  const hour = isTwelve ? (typedHour % 12) + afternoonHours : typedHour
-  return ((hour * 60 + Number(minute)) * 60 + Number(second)) * 1_000 + Number(fraction.slice(0, 3).padEnd(3, '0'))
+  const isHourValid = isTwelveHourClock ? typedHour >= 1 && typedHour <= 12 : typedHour <= 23
+  if (!isHourValid || Number(minute) > 59 || Number(second) > 59) return undefined
+  const afternoonHours = isTwelveHourClock && /^p/i.test(half) ? 12 : 0
+  const hour = isTwelveHourClock ? (typedHour % 12) + afternoonHours : typedHour
+  const milliseconds = Number(fraction.slice(0, 3).padEnd(3, '0'))
+  return hour * hourMs + Number(minute) * minuteMs + Number(second) * 1_000 + milliseconds
 }
 
 /** The offsets of time zone abbreviations in hours, as in e-mail and JavaScript. Ambiguous ones are rejected. */

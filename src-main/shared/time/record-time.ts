@@ -3,7 +3,9 @@ import { zoneOffsetMs } from './time-zone.ts'
 /** Timestamps should be in milliseconds, but many producers use their language's native unit instead. */
 type TimeUnit = 'seconds' | 'microseconds' | 'nanoseconds'
 
-const perUnit: readonly (readonly [TimeUnit, number])[] = [
+/** Kafka's timestamp for a record that has none. */
+const noTimestamp = -1
+const msPerUnit: readonly (readonly [TimeUnit, number])[] = [
   ['seconds', 1_000],
   ['microseconds', 1 / 1_000],
   ['nanoseconds', 1 / 1_000_000],
@@ -21,10 +23,13 @@ export interface OddTimestamp {
   readonly likely: { readonly unit: TimeUnit; readonly atMs: number } | undefined
 }
 
-/** Undefined for a plausible timestamp in milliseconds, for 0 and for a missing one (-1). */
+/**
+ * Detects a timestamp that is not in milliseconds, such as 1700000000, which is likely in seconds. Returns undefined for a
+ * plausible timestamp, for 0 and for a missing one.
+ */
 export function detectOddTime(timestampMs: number): OddTimestamp | undefined {
-  if (timestampMs === 0 || timestampMs === -1) return undefined
-  for (const [unit, factor] of perUnit) {
+  if (timestampMs === 0 || timestampMs === noTimestamp) return undefined
+  for (const [unit, factor] of msPerUnit) {
     const atMs = timestampMs * factor
     if (isPlausibleTime(atMs)) return { likely: { unit, atMs: Math.floor(atMs) } }
   }
@@ -36,9 +41,10 @@ const unitSigns = { seconds: 's', microseconds: 'µs', nanoseconds: 'ns' } as co
 
 /** For example `2026-11-20 14:03:00.012`. A timestamp that is implausible as milliseconds stays a number, with its likely unit. */
 export function formatRecordTime(timestampMs: number, timeZone: string): string {
-  if (timestampMs === -1) return unknownTime
-  const odd = detectOddTime(timestampMs)
-  if (odd !== undefined) return odd.likely === undefined ? String(timestampMs) : `${timestampMs} ${unitSigns[odd.likely.unit]}?`
+  if (timestampMs === noTimestamp) return unknownTime
+  const oddTime = detectOddTime(timestampMs)
+  if (oddTime !== undefined)
+    return oddTime.likely === undefined ? String(timestampMs) : `${timestampMs} ${unitSigns[oddTime.likely.unit]}?`
   // Several times faster than `Intl`, which matters for an export.
-  return new Date(timestampMs + zoneOffsetMs(timestampMs, timeZone)).toISOString().slice(0, -1).replace('T', ' ')
+  return new Date(timestampMs + zoneOffsetMs(timestampMs, timeZone)).toISOString().slice(0, -'Z'.length).replace('T', ' ')
 }

@@ -1,4 +1,8 @@
-// The text of a masking report, for the CLI and the UI.
+// The text of a masking report, for the CLI and the UI. It lists which fields were masked or kept, and what the user should
+// check. That includes names, such as the keys of a JSON object, because a name may be personal data too.
+// A long list of fields is drawn as a tree. Each path is split into steps, and paths with the same first step form a group. For
+// example, `value.id`, `value.address.city` and `value.address.zip` become the line "value (3): id", with "address (2): city,
+// zip" indented below it.
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { NameGroup, SafeValues } from '../../contract/views/masking.ts'
 import { formatCount, plural } from '../text/numbers.ts'
@@ -28,49 +32,53 @@ interface PathGroup {
   /** The steps that all paths of the group start with, joined by dots. */
   readonly name: string
   /** The remaining steps of each path. */
-  readonly rests: readonly Steps[]
+  readonly remainders: readonly Steps[]
 }
 
 /** Groups paths by their first step. */
 function groupPaths(paths: readonly Steps[]): PathGroup[] {
-  const restsByName = new Map<string, Steps[]>()
-  for (const [name, ...rest] of paths) {
+  const remaindersByName = new Map<string, Steps[]>()
+  for (const [name, ...remainder] of paths) {
     if (name === undefined) continue
-    const rests = restsByName.get(name) ?? []
-    rests.push(rest)
-    restsByName.set(name, rests)
+    const remainders = remaindersByName.get(name) ?? []
+    remainders.push(remainder)
+    remaindersByName.set(name, remainders)
   }
-  return Array.from(restsByName, ([name, rests]) => extendGroupName({ name, rests }))
+  return Array.from(remaindersByName, ([name, remainders]) => extendGroupName({ name, remainders }))
 }
 
 /** Moves the further steps that all paths of a group share into its name. */
 function extendGroupName(group: PathGroup): PathGroup {
-  const { name, rests } = group
-  const nextStep = rests[0]?.[0]
-  if (nextStep === undefined || rests.some(rest => rest[0] !== nextStep)) return group
-  return extendGroupName({ name: `${name}.${nextStep}`, rests: rests.map(rest => rest.slice(1)) })
+  const { name, remainders } = group
+  const nextStep = remainders[0]?.[0]
+  if (nextStep === undefined || remainders.some(remainder => remainder[0] !== nextStep)) return group
+  return extendGroupName({ name: `${name}.${nextStep}`, remainders: remainders.map(remainder => remainder.slice(1)) })
 }
 
-const formatGroup = ({ name, rests }: PathGroup): string => (rests.length > 1 ? `${name} (${formatCount(rests.length)})` : name)
+const formatGroup = ({ name, remainders }: PathGroup): string =>
+  remainders.length > 1 ? `${name} (${formatCount(remainders.length)})` : name
 
 /** Draws paths as a tree. The largest groups become branches with lines of their own, and `summary` lists the others. */
 function drawTree(paths: readonly Steps[], levels: number): { summary: string; lines: string[] } {
   const groups = groupPaths(paths)
-  const expandable = levels > 0 ? groups.filter(group => group.rests.length > 1) : []
-  const branches = expandable.sort((left, right) => right.rests.length - left.rests.length).slice(0, branchesMax)
-  const summarized = groups.filter(group => !branches.includes(group)).map(formatGroup)
-  // A branch is a field too if it has map keys or text of its own.
-  if (paths.some(steps => steps.length === 0)) summarized.unshift('(itself)')
-  return { summary: formatList(summarized, namesPerLineMax), lines: branches.flatMap(branch => drawBranch(branch, levels - 1)) }
+  const expandableGroups = levels > 0 ? groups.filter(group => group.remainders.length > 1) : []
+  const branches = expandableGroups.sort((left, right) => right.remainders.length - left.remainders.length).slice(0, branchesMax)
+  const summarizedGroups = groups.filter(group => !branches.includes(group)).map(formatGroup)
+  // A path without further steps means that the branch is a field too, for example because it has text of its own.
+  if (paths.some(steps => steps.length === 0)) summarizedGroups.unshift('(itself)')
+  return {
+    summary: formatList(summarizedGroups, namesPerLineMax),
+    lines: branches.flatMap(branch => drawBranch(branch, levels - 1)),
+  }
 }
 
 function drawBranch(branch: PathGroup, levels: number): string[] {
-  const { summary, lines } = drawTree(branch.rests, levels)
+  const { summary, lines } = drawTree(branch.remainders, levels)
   const heading = summary === '' ? formatGroup(branch) : `${formatGroup(branch)}: ${summary}`
   return [heading, ...lines.map(line => `  ${line}`)]
 }
 
-/** Splits a path at the dots that are not part of a name. */
+/** Splits a path at the dots that are not part of a name. With the dotted name `trace.id`, `headers.trace.id` has two steps. */
 function splitPath(path: string, dottedNames: readonly string[]): Steps {
   const steps: string[] = []
   for (const part of path.split('.')) {
@@ -81,9 +89,10 @@ function splitPath(path: string, dottedNames: readonly string[]): Steps {
   return steps
 }
 
+/** Whether `start.part` is one of the dotted names, or the beginning of one. */
 function continuesName(start: string, part: string, dottedNames: readonly string[]): boolean {
-  const joined = `${start}.${part.replaceAll('[]', '')}`
-  return dottedNames.some(name => name === joined || name.startsWith(`${joined}.`))
+  const joinedName = `${start}.${part.replaceAll('[]', '')}`
+  return dottedNames.some(name => name === joinedName || name.startsWith(`${joinedName}.`))
 }
 
 const createLine = (label: string, text: string, tree: readonly string[] = []): ReportLine => ({

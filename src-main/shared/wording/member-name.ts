@@ -38,8 +38,10 @@ export function consumerNames(
     .map(it => memberName(members, it.memberId))
 }
 
+const shortIdChars = 8
+
 /** Most member ids begin with the client id, which is left out. */
 function shortId({ memberId, clientId }: GroupMember): string {
-  const rest = memberId.startsWith(`${clientId}-`) ? memberId.slice(clientId.length + 1) : memberId
-  return rest.slice(0, 8)
+  const uniquePart = memberId.startsWith(`${clientId}-`) ? memberId.slice(clientId.length + 1) : memberId
+  return uniquePart.slice(0, shortIdChars)
 }

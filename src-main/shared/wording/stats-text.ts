@@ -1,8 +1,9 @@
+// The wording of field statistics, shared by the UI and the CLI. The statistics describe one field across the records of a
+// topic. A figure is one named result, such as "Median: 1,204". A group here is the records with the same value in another
+// field, as in SQL's GROUP BY.
 import type { FieldStats, FieldValue, Grouping, GroupStats, NumberStats } from '../../contract/views/stats.ts'
 import { formatCount, plural } from '../text/numbers.ts'
 import { listGaps, toSentence } from '../../contract/coverage.ts'
-
-/** The wording of field statistics, shared by the UI and the CLI. */
 
 /** Adds thousands separators without converting to a floating-point number. */
 export const groupDigits = (decimal: string): string => decimal.replace(/\d+/, whole => whole.replace(/\B(?=(?:\d{3})+$)/g, ','))
@@ -27,11 +28,11 @@ export function formatFieldValue({ type, value }: FieldValue, types: FieldStats[
 export const formatShare = (count: number, total: number): string =>
   count > 0 && count * 1_000 < total ? '<0.1%' : `${((count / total) * 100).toFixed(1)}%`
 
-/** For example `1,200 records read, 30 matching`. */
+/** For example `1,200 records read, 30 matching`. `latest` is set if only the latest value of each key was counted. */
 export function describeRecordsRead({ recordsRead, recordsMatched, state, latest }: FieldStats): string {
-  const counted = latest === undefined ? `${formatCount(recordsMatched)} matching` : plural(recordsMatched, 'latest value')
-  const matching = recordsMatched === recordsRead ? '' : `, ${counted}`
-  return `${plural(recordsRead, 'record')} read${state === 'running' ? ' so far' : ''}${matching}`
+  const matchedText = latest === undefined ? `${formatCount(recordsMatched)} matching` : plural(recordsMatched, 'latest value')
+  const matchedSuffix = recordsMatched === recordsRead ? '' : `, ${matchedText}`
+  return `${plural(recordsRead, 'record')} read${state === 'running' ? ' so far' : ''}${matchedSuffix}`
 }
 
 export interface StatsFigure {
@@ -54,11 +55,11 @@ type Figures = Pick<FieldStats, 'numbers' | 'numericStrings' | 'dates' | 'estima
 /** The figures of a field's numbers and dates. */
 export function listFigures(figures: Figures): StatsFigure[] {
   const { numbers, dates } = figures
-  const range = dates && [
+  const dateFigures = dates && [
     { name: 'Earliest', text: dates.earliest },
     { name: 'Latest', text: dates.latest },
   ]
-  return [...(numbers === null ? [] : listNumberFigures(numbers, figures)), ...(range ?? [])]
+  return [...(numbers === null ? [] : listNumberFigures(numbers, figures)), ...(dateFigures ?? [])]
 }
 
 export const listGroupFigures = (group: GroupStats): StatsFigure[] => [
@@ -78,6 +79,7 @@ export function formatGroup({ group }: GroupStats, { groups }: Grouping): string
 function listNumberFigures(numbers: NumberStats, { estimates, numericStrings }: Figures): StatsFigure[] {
   const isEstimate = estimates.includes('percentiles')
   const percentiles = Object.entries(numbers.percentiles).map(([name, value]) => ({
+    // The keys are `p50`, `p90` and so on.
     name: name === 'p50' ? 'Median' : `${name.slice(1)}th percentile`,
     text: groupDigits(value),
     isEstimate,
@@ -92,7 +94,10 @@ function listNumberFigures(numbers: NumberStats, { estimates, numericStrings }: 
   ]
 }
 
-/** Explains each estimate, and lists the types of a field that has several. The gaps of the coverage are shown separately. */
+/**
+ * Explains each estimate, and lists the types of a field that has several. Notes about records that could not be read (the gaps
+ * of the coverage) are left out, because they are shown separately.
+ */
 export function listNotes(stats: FieldStats): string[] {
   const { estimates, types, notes, coverage } = stats
   const gaps = listGaps(coverage)

@@ -1,3 +1,6 @@
+// Predicts what retention will delete from a log. `judgeSegments` gives each segment a verdict: the time after which it may be
+// deleted on its own (`afterMs`), which is -Infinity if it may be deleted now. But segments are only deleted oldest first. So
+// if segment 0 expires at 14:00 and segment 100 at 13:00, segment 100 waits for segment 0, and both are due at 14:00.
 import type { LogConfig } from '../../../broker-core/broker/storage/log-config.ts'
 import {
   countToDelete,
@@ -13,24 +16,23 @@ const groupsMax = 1_000
 /** Predicts when and why each segment is deleted, using the brokers' own rules. Ignores compaction. */
 export function forecastSegmentDeletions(log: ReplicaLog, config: LogConfig, nowMs: number): SegmentForecast[] {
   const limits = toRetentionLimits(log, config, nowMs)
-  const deleted = countToDelete(log.segments, limits)
+  const deletedCount = countToDelete(log.segments, limits)
   const verdicts = [...judgeSegments(log.segments, limits)]
-  /** The earlier segment that becomes deletable last. No later segment can be deleted before it. */
-  let slowest = { baseOffset: -1, afterMs: -Infinity }
+  /** Of the segments so far, the one that becomes deletable last. No later segment can be deleted before it. */
+  let lastToExpire = { baseOffset: -1, afterMs: -Infinity }
   return log.segments.map(({ baseOffset, endOffset, sizeBytes, newestMs }, index): SegmentForecast => {
     const verdict = verdicts[index] as RetentionVerdict
-    const isDelayed = slowest.afterMs > verdict.afterMs && slowest.afterMs >= nowMs
-    // A delayed segment does not replace `slowest`, because the segment that delays it is still the one to wait for.
-    if (verdict.afterMs >= slowest.afterMs) slowest = { baseOffset, afterMs: verdict.afterMs }
+    const isDelayed = lastToExpire.afterMs > verdict.afterMs && lastToExpire.afterMs >= nowMs
+    if (verdict.afterMs >= lastToExpire.afterMs) lastToExpire = { baseOffset, afterMs: verdict.afterMs }
     return {
       baseOffset,
       endOffset,
       sizeBytes,
       newestMs,
       reason: verdict.reason,
-      isDeleted: index < deleted,
-      waitsFor: isDelayed ? slowest.baseOffset : null,
-      dueMs: slowest.afterMs === -Infinity ? nowMs : dueAfter(slowest.afterMs),
+      isDeleted: index < deletedCount,
+      waitsFor: isDelayed ? lastToExpire.baseOffset : null,
+      dueMs: lastToExpire.afterMs === -Infinity ? nowMs : dueAfter(lastToExpire.afterMs),
       dueBytes: verdict.missingBytes === Infinity ? null : Math.max(0, verdict.missingBytes),
       compaction: null,
       cleanableMs: null,
@@ -47,30 +49,34 @@ const toRetentionLimits = ({ logStartOffset, highWatermark }: ReplicaLog, config
   nowMs,
 })
 
+interface DeletionRequest {
+  readonly config: LogConfig
+  /** The committed offset of each group that consumes the partition. */
+  readonly readers: readonly ForecastGroupOffset[]
+  readonly nowMs: number
+}
+
 /** Predicts what the next retention check deletes, and which groups have not consumed it. Inspects only as many segments as necessary. */
-export function forecastDeletion(
-  log: ReplicaLog,
-  {
-    config,
-    readers,
-    nowMs,
-  }: { readonly config: LogConfig; readonly readers: readonly ForecastGroupOffset[]; readonly nowMs: number },
-): DeletionForecast {
+export function forecastDeletion(log: ReplicaLog, { config, readers: groupOffsets, nowMs }: DeletionRequest): DeletionForecast {
   const { segments, logStartOffset } = log
-  const deleted = segments.slice(0, countToDelete(segments, toRetentionLimits(log, config, nowMs)))
-  const logStart = Math.max(logStartOffset, deleted.at(-1)?.endOffset ?? 0)
+  const deletedSegments = segments.slice(0, countToDelete(segments, toRetentionLimits(log, config, nowMs)))
+  const logStart = Math.max(logStartOffset, deletedSegments.at(-1)?.endOffset ?? 0)
   return {
-    segments: deleted.length,
+    segments: deletedSegments.length,
     logStart,
     records: logStart - logStartOffset,
-    bytes: deleted.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
-    groups: countGroupLosses(logStart, logStartOffset, readers),
+    bytes: deletedSegments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    groups: countGroupLosses(logStart, logStartOffset, groupOffsets),
   }
 }
 
 /** The records that each group would miss if the log start offset advanced to `logStart`. */
-export const countGroupLosses = (logStart: number, logStartNow: number, readers: readonly ForecastGroupOffset[]): GroupLoss[] =>
-  groupLosses(readers.map(({ group, offset }) => ({ group, unreadRecords: logStart - Math.max(offset, logStartNow) })))
+export const countGroupLosses = (
+  logStart: number,
+  logStartNow: number,
+  groupOffsets: readonly ForecastGroupOffset[],
+): GroupLoss[] =>
+  groupLosses(groupOffsets.map(({ group, offset }) => ({ group, unreadRecords: logStart - Math.max(offset, logStartNow) })))
 
 /** Adds up the losses of each group, highest first. */
 export function groupLosses(losses: readonly GroupLoss[]): GroupLoss[] {

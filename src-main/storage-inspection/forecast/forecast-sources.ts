@@ -1,3 +1,5 @@
+// Fetches the inputs of a storage forecast, which predicts what retention and compaction will remove from a partition: the
+// replica's files, the topic and broker configs, the current offsets, and the offsets that groups have committed.
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { metadataTopic } from '../../../broker-core/broker/consensus/ports.ts'
@@ -94,11 +96,11 @@ export async function fetchLiveOffsets(
   { topic, partition }: { readonly topic: string; readonly partition: number },
   signal: AbortSignal,
 ): Promise<LiveOffsets | undefined> {
-  const latest = [{ topic, partition, at: 'latest' }] as const
+  const latestQuery = [{ topic, partition, at: 'latest' }] as const
   const [[start], [end], [stable]] = await Promise.all([
     listOffsets(client, [{ topic, partition, at: 'earliest' }], { signal }),
-    listOffsets(client, latest, { signal }),
-    listOffsets(client, latest, { signal, isolation: 'read_committed' }),
+    listOffsets(client, latestQuery, { signal }),
+    listOffsets(client, latestQuery, { signal, isolation: 'read_committed' }),
   ])
   if (start?.error !== 'NONE' || end?.error !== 'NONE' || stable?.error !== 'NONE') return undefined
   return { logStart: start.offset, highWatermark: end.offset, lastStable: stable.offset }

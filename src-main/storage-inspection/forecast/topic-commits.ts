@@ -8,26 +8,33 @@ const firstPollWithinMs = 5_000
 /** A response lists every requested partition for each group, so for a larger topic it is cheaper to request all offsets of each group. */
 const requestedPartitionsMax = 40
 
-/** Returns the sampled offsets of a topic. Groups that the sampler has not reached yet are queried, so that no loss goes unmentioned. */
+/**
+ * Returns the offsets that groups have committed in a topic. They come from the sampler, which polls the cluster in the
+ * background. Groups that it has not sampled yet are queried directly, so that the forecast misses no group that would lose
+ * records.
+ */
 export async function listTopicCommits(
   { client, sampler }: { readonly client: KafkaClient; readonly sampler: ClusterSampler },
   topic: string,
   signal: AbortSignal,
 ): Promise<GroupCommits[]> {
-  if (sampler.now.value.asOfMs === 0) await sampler.nextRound(firstPollWithinMs)
+  const hasBeenPolled = sampler.now.value.asOfMs !== 0
+  if (!hasBeenPolled) await sampler.nextRound(firstPollWithinMs)
   const { groups, cluster } = sampler.now.value
-  const sampled = sampler
+  const sampledCommits = sampler
     .groupsOf(topic)
     .map(({ group }) => ({ group, committed: sampler.group(group)?.now.lags.listTopic(topic) ?? [] }))
-  const unsampled = groups
-    .filter(it => it.error === null && (sampler.group(it.group)?.now.asOfMs ?? null) === null)
+  const hasSample = (group: string) => (sampler.group(group)?.now.asOfMs ?? null) !== null
+  const unsampledGroups = groups
+    .filter(it => it.error === null && !hasSample(it.group))
     .map(({ group, type, coordinatorId }) => ({ groupId: group, type, coordinatorId }))
   const partitions = cluster.topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? []
   const options = { signal, timeoutMs: firstPollWithinMs, ...(partitions.length <= requestedPartitionsMax && { partitions }) }
-  const results = await readOffsetsOfGroups(client, partitions.length === 0 ? [] : unsampled, options)
+  const results = await readOffsetsOfGroups(client, partitions.length === 0 ? [] : unsampledGroups, options)
   signal.throwIfAborted()
-  return [...sampled, ...toGroupCommits(results)]
+  return [...sampledCommits, ...toGroupCommits(results)]
 }
 
+/** Leaves out the groups whose offsets could not be read. */
 export const toGroupCommits = (results: Awaited<ReturnType<typeof readOffsetsOfGroups>>): GroupCommits[] =>
   [...results].flatMap(([group, committed]) => (committed instanceof KafkaClientError ? [] : [{ group, committed }]))

@@ -32,27 +32,28 @@ export async function buildCompactionRequest(
 ): Promise<CompactionRequest> {
   const { client, signal } = sources
   const { topic, partition, rollFirst, readBytesMax } = request
-  const [found, { settings, hasBroker }] = await Promise.all([
+  const [replica, { settings, hasBroker }] = await Promise.all([
     findForecastReplica(request, sources),
     loadTopicSettings(topic, sources),
   ])
-  if ('reason' in found) throw notFound(found.reason)
-  const proposed = applyProposedChange(settings, request) ?? settings
-  if (!toLogConfig(proposed).compact)
+  if ('reason' in replica) throw notFound(replica.reason)
+  const proposedSettings = applyProposedChange(settings, request) ?? settings
+  if (!toLogConfig(proposedSettings).compact)
     throw badInput(`${topic} is not compacted: set cleanup.policy to compact to see what compaction would do`)
-  const [live, groupOffsets, { mapBytesMax }] = await Promise.all([
+  const [liveOffsets, groupOffsets, { mapBytesMax }] = await Promise.all([
     hasBroker ? fetchLiveOffsets(client, request, signal) : undefined,
     hasBroker ? groupOffsetsByPartition(sources, topic) : noGroupOffsets,
-    fetchCleanerSettings(client, found.brokerId, signal),
+    fetchCleanerSettings(client, replica.brokerId, signal),
   ])
-  const { logStart, cleaned } = readPartitionCheckpoints(found.directory, topic, partition)
+  // The checkpoint files have the log start offset, and the offset up to which the cleaner has compacted the log.
+  const { logStart, cleaned } = readPartitionCheckpoints(replica.directory, topic, partition)
   return {
-    directory: found.directory,
-    settings: toConfigValues(proposed),
+    directory: replica.directory,
+    settings: toConfigValues(proposedSettings),
     rollFirst,
     mapBytesMax,
     readBytesMax,
-    offsets: live ?? (logStart === null ? {} : { logStart }),
+    offsets: liveOffsets ?? (logStart === null ? {} : { logStart }),
     firstDirtyOffset: cleaned,
     readers: groupOffsets.get(partition) ?? [],
   }

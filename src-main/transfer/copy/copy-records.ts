@@ -1,9 +1,15 @@
+// Copies records from one topic to another, so that an interrupted copy can resume without duplicates.
+// The records are read and written in rounds of up to a few thousand. The position is everything that is needed to resume: the
+// `ranges` of source offsets that remain, the records of the current round that are in flight (`sending`), and those of them
+// that are known to have `arrived`. An unfinished copy reports it as `rest`, and the next run gets it as `continueFrom`.
+// Example: a copy fails while offsets 100 to 199 are in flight. The next run finds that 100 to 149 have arrived, and skips
+// them.
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { isOtherTopic } from '../../../broker-core/client/reading/read-partition.ts'
 import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
 import { refused, toFailure } from '../../base/failures.ts'
-import { FailureError } from '../../contract/failure.ts'
+import { type Failure, FailureError } from '../../contract/failure.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { CopyPosition, CopyProgress } from '../../contract/views/copy.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
@@ -14,7 +20,7 @@ import { assertSameCluster } from '../arrived-records.ts'
 import { advancePosition, resolveInFlight, withCounts, withLastRead } from './copy-position.ts'
 import { readRounds, type Round } from './copy-source.ts'
 import { type CopyTarget, createTarget, limitOf } from './copy-target.ts'
-import type { CopyContext } from './copy-context.ts'
+import type { CopyContext, SourceRecord } from './copy-context.ts'
 import { type CopyCheck, checkCopy } from './preview-copy.ts'
 import { checkCopiedRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
@@ -44,20 +50,22 @@ export async function copyRecords(context: CopyContext, reports: CopyReports): P
     if (context.signal.aborted) return
     const failure = toFailure(error)
     if (failure.code === 'BUG') throw error
-    const summary =
-      records === 0 ? 'No records are known to have been copied.' : `${plural(records, 'record was', 'records were')} copied.`
     const side = copy.failedSide()
     if (side === undefined) throw error
-    // The default hint for a timeout promises retries, which a copy doesn't make.
-    const isDown = failure.code === 'UNREACHABLE' && failure.kafkaError !== 'INCONSISTENT_CLUSTER_ID'
-    const hint = isDown ? { hint: `Check that the ${side} is running and can be reached.` } : {}
-    const action = side === 'source' ? 'read the source' : 'write to the target'
-    const where = failure.code === 'REFUSED' ? '' : `cannot ${action}: `
-    throw new FailureError(
-      { ...failure, ...hint, message: `${where}${failure.message.replace(/\.$/, '')}. ${summary}` },
-      { cause: error },
-    )
+    throw new FailureError(describeInterruption(failure, side, records), { cause: error })
   }
+}
+
+/** Extends a failure with the side on which it happened, and with the number of records that were copied. */
+function describeInterruption(failure: Failure, side: 'source' | 'target', records: number): Failure {
+  const summary =
+    records === 0 ? 'No records are known to have been copied.' : `${plural(records, 'record was', 'records were')} copied.`
+  // The default hint for a timeout promises retries, which a copy doesn't make.
+  const isUnreachable = failure.code === 'UNREACHABLE' && failure.kafkaError !== 'INCONSISTENT_CLUSTER_ID'
+  const hint = isUnreachable ? { hint: `Check that the ${side} is running and can be reached.` } : {}
+  const action = side === 'source' ? 'read the source' : 'write to the target'
+  const prefix = failure.code === 'REFUSED' ? '' : `cannot ${action}: `
+  return { ...failure, ...hint, message: `${prefix}${failure.message.replace(/\.$/, '')}. ${summary}` }
 }
 
 /** The state of a copy that has passed its checks. */
@@ -77,9 +85,9 @@ class RunningCopy {
   #reportedAtMs = 0
   #bytes = 0
   #position: CopyPosition | undefined
-  #ready: WriteState | undefined
+  #writeState: WriteState | undefined
   /** The counts of the round that is being written. */
-  #round: { readonly offsets: number; readonly records: number; acknowledged: number } | undefined
+  #roundCounts: { readonly offsets: number; readonly records: number; acknowledged: number } | undefined
   #isWriting = false
 
   constructor(context: CopyContext, reports: CopyReports) {
@@ -91,10 +99,11 @@ class RunningCopy {
   async run(): Promise<void> {
     this.#report({})
     if (this.#position !== undefined) await assertSameClusters(this.#context, this.#position)
-    const check = await checkCopy(this.#context, false)
-    const ready = await this.#prepare(check)
-    this.#ready = ready
+    const check = await checkCopy(this.#context, { readsAll: false })
+    const writeState = await this.#prepare(check)
+    this.#writeState = writeState
     const { masker } = this.#context
+    // The check has already masked the first records, which must not be counted twice in the masking report.
     for (const topic of masker?.topics.values() ?? []) topic.resetReport()
     const {
       coverage: readCoverage,
@@ -102,11 +111,12 @@ class RunningCopy {
       filterNotes,
     } = await readRounds(this.#context, check.from, async round => {
       this.#isWriting = true
-      await this.#write(ready, round)
+      await this.#write(writeState, round)
       this.#isWriting = false
-      return true
+      const shouldContinue = true
+      return shouldContinue
     })
-    await ready.writer.close()
+    await writeState.writer.close()
     const { warnings, schemas } = check
     const notes = [...new Set([...warnings, ...filterNotes, ...schemas.notes(), ...schemas.sentences()])]
     const coverage = toCoverage(check.coverage.gaps, readCoverage.gaps)
@@ -115,74 +125,90 @@ class RunningCopy {
 
   /** Returns undefined if the copy failed before it started writing. */
   failedSide(): 'source' | 'target' | undefined {
-    if (this.#ready === undefined) return undefined
+    if (this.#writeState === undefined) return undefined
     return this.#isWriting ? 'target' : 'source'
   }
 
   /** Reports the position from which the copy can resume. */
   async interrupt(): Promise<CopyProgress> {
-    const writer = this.#ready?.writer
+    const writer = this.#writeState?.writer
     if (writer !== undefined && this.#position !== undefined) {
       // A failed write has already closed the writer.
-      if (this.#round === undefined) await writer.close()
+      if (this.#roundCounts === undefined) await writer.close()
       const written = writer.position()
       const counts = new Map(written.partitions.map(it => [it.partition, it.records]))
-      this.#position = { ...withCounts(this.#position, counts), written, targetEnds: [...(this.#ready?.targetEnds ?? [])] }
+      this.#position = { ...withCounts(this.#position, counts), written, targetEnds: [...(this.#writeState?.targetEnds ?? [])] }
     }
     return this.#report(this.#position === undefined ? {} : { rest: this.#position })
   }
 
+  /** Creates the target topic and its schemas if necessary, opens the writer, and sets the position at which writing starts. */
   async #prepare(check: CopyCheck): Promise<WriteState> {
     const context = this.#context
     const { request, signal } = context
     if (this.#position !== undefined) assertSameTarget(this.#position, check.target, request.to.topic)
     if (check.problem !== undefined) throw check.problem
     if (this.#position !== undefined) await assertSameLogs(context, this.#position)
-    const earlier = this.#position && (await resolveInFlight(context, this.#position))
-    await check.schemas.register(true)
+    const resumedPosition = this.#position && (await resolveInFlight(context, this.#position))
+    // The check has only tested the compatibility of the schemas.
+    const writesToRegistry = true
+    await check.schemas.register(writesToRegistry)
     const target = check.target.exists ? check.target : await createTarget(context, check.target)
     const { client } = context.target
     const { topic } = request.to
     const rules = await rulesOfTopic(client, topic, check.keepsPartitions, signal)
-    const bounds = await offsetRanges(
+    const targetRanges = await offsetRanges(
       client,
       Array.from({ length: rules.partitionCount }, (_, partition) => ({ topic, partition })),
       { signal },
     )
-    const writer = await createWriter(context, { ...check, target, rules }, earlier)
-    const targetEnds = bounds.map(it => it.endOffset)
+    const writer = await createWriter(context, { ...check, target, rules }, resumedPosition)
+    const targetEnds = targetRanges.map(it => it.endOffset)
     const { sourceId, ranges } = check.from
-    const first = { sourceId, ranges: [...ranges], offsetsTotal: countOffsets(ranges), arrived: [], leftOut: [], expired: 0 }
+    const initialPosition = {
+      sourceId,
+      ranges: [...ranges],
+      offsetsTotal: countOffsets(ranges),
+      arrived: [],
+      leftOut: [],
+      expired: 0,
+    }
     const targetId = target.id === zeroUuid ? null : target.id
     const sourceClusterId = context.source.client.cluster().clusterId
-    this.#position = { ...(earlier ?? first), sourceClusterId, targetId, sending: [], written: writer.position(), targetEnds }
+    this.#position = {
+      ...(resumedPosition ?? initialPosition),
+      sourceClusterId,
+      targetId,
+      sending: [],
+      written: writer.position(),
+      targetEnds,
+    }
     if (context.masker !== undefined) this.#position = { ...this.#position, masking: context.masker.state() }
     return { check, target, writer, partitionOf: newPartitioner(rules), targetEnds }
   }
 
-  async #write({ check, target, writer, partitionOf, targetEnds }: WriteState, round: Round): Promise<void> {
-    const before = withLastRead(this.#position as CopyPosition, round)
-    // A resumed copy skips the records that were in flight when it was interrupted, and did arrive.
-    const arrived = new Set(before.arrived.map(it => it.join(' ')))
-    const fresh = round.records.filter(it => arrived.size === 0 || !arrived.has(`${it.partition} ${it.record.offset}`))
-    const { kept, leftOut, refusal } = await checkCopiedRecords(this.#context, { target, codec: check.codec }, fresh)
+  /** Writes one round. The position is stored before its records are sent, and advanced once all of them are acknowledged. */
+  async #write(writeState: WriteState, round: Round): Promise<void> {
+    const { check, target, writer, targetEnds } = writeState
+    const positionBefore = withLastRead(this.#position as CopyPosition, round)
+    const newRecords = withoutArrived(round.records, positionBefore)
+    const { kept, leftOut, refusal } = await checkCopiedRecords(this.#context, { target, codec: check.codec }, newRecords)
     if (refusal !== undefined) throw refusal
-    const records = kept.map(it => it.record)
-    await check.writeCheck.admit(records)
-    const rewritten = await check.schemas.rewrite(records)
-    const plain = rewritten.map((record, index) => toProducerRecord(record, kept[index]?.partition ?? 0))
-    const encoded =
-      this.#context.request.encode === true ? await Promise.all(plain.map(it => check.writeCheck.target.encode(it))) : plain
-    const items = rewritten.map((record, index) => {
-      const from = kept[index]?.partition ?? 0
-      const toWrite = encoded[index] as ImportedRecord
-      return { record: { ...toWrite, partition: partitionOf(toWrite) }, line: record.offset, from, bytes: sizeOf(record) }
-    })
-    const inFlight = items.map(({ from, line, record }): CopyPosition['sending'][number] => [from, line, record.partition])
-    this.#position = { ...before, sending: inFlight, written: writer.position(), targetEnds: [...targetEnds] }
+    const items = await createWriteItems(this.#context, writeState, kept)
+
+    const inFlight = items.map(({ sourcePartition, line: sourceOffset, record }): CopyPosition['sending'][number] => [
+      sourcePartition,
+      sourceOffset,
+      record.partition,
+    ])
+    this.#position = { ...positionBefore, sending: inFlight, written: writer.position(), targetEnds: [...targetEnds] }
     if (items.length > 0) this.#reports.keep?.(this.#position)
-    const counts = { offsets: countOffsets(before.ranges) - countOffsets(round.ranges), records: items.length, acknowledged: 0 }
-    this.#round = counts
+    const counts = {
+      offsets: countOffsets(positionBefore.ranges) - countOffsets(round.ranges),
+      records: items.length,
+      acknowledged: 0,
+    }
+    this.#roundCounts = counts
     await writer.write(items, {
       onAcknowledged: ({ bytes }, { partition, offset }) => {
         targetEnds[partition] = Math.max(targetEnds[partition] ?? 0, offset + 1)
@@ -191,43 +217,77 @@ class RunningCopy {
         this.#reportIfDue()
       },
     })
-    this.#round = undefined
+    this.#roundCounts = undefined
+    const duplicateCount = round.records.length - newRecords.length
     this.#position = {
-      ...advancePosition(before, round, leftOut, round.records.length - fresh.length),
+      ...advancePosition(positionBefore, round, leftOut, duplicateCount),
       written: writer.position(),
     }
     this.#reportIfDue()
   }
 
   #reportIfDue(): void {
-    // Acknowledgements can arrive after the report with `rest`, which must remain the last one.
     if (performance.now() - this.#reportedAtMs >= progressIntervalMs) this.#report({})
   }
 
-  #report(more: Partial<CopyProgress>): CopyProgress {
+  #report(overrides: Partial<CopyProgress>): CopyProgress {
     const position = this.#position
-    const round = this.#round
+    const round = this.#roundCounts
     // The offsets of the current round count as scanned in proportion to its acknowledged records.
-    const ofRound = round === undefined ? 0 : Math.floor((round.offsets * round.acknowledged) / Math.max(1, round.records))
+    const scannedInRound = round === undefined ? 0 : Math.floor((round.offsets * round.acknowledged) / Math.max(1, round.records))
     const progress: CopyProgress = {
-      phase: this.#ready === undefined ? 'checking' : 'writing',
-      records: this.#ready?.writer.records ?? position?.written.partitions.reduce((sum, it) => sum + it.records, 0) ?? 0,
-      scanned: position === undefined ? 0 : position.offsetsTotal - countOffsets(position.ranges) + ofRound,
+      phase: this.#writeState === undefined ? 'checking' : 'writing',
+      records: this.#writeState?.writer.records ?? position?.written.partitions.reduce((sum, it) => sum + it.records, 0) ?? 0,
+      scanned: position === undefined ? 0 : position.offsetsTotal - countOffsets(position.ranges) + scannedInRound,
       recordsTotal: position?.offsetsTotal ?? null,
       bytes: this.#bytes,
       tookMs: performance.now() - this.#startMs,
       leftOut: position?.leftOut ?? [],
       expired: position?.expired ?? 0,
-      notes: this.#ready?.check.warnings ?? [],
-      coverage: this.#ready?.check.coverage ?? fullCoverage,
+      notes: this.#writeState?.check.warnings ?? [],
+      coverage: this.#writeState?.check.coverage ?? fullCoverage,
       explanation: noExplanation,
       done: false,
-      ...more,
+      ...overrides,
     }
-    this.#reportedAtMs = more.rest === undefined ? performance.now() : Number.POSITIVE_INFINITY
+    // The report with `rest` must remain the last one, even if acknowledgements still arrive. After Infinity, no report is ever due.
+    const isFinalReport = overrides.rest !== undefined
+    this.#reportedAtMs = isFinalReport ? Number.POSITIVE_INFINITY : performance.now()
     this.#reports.emit(progress)
     return progress
   }
+}
+
+/** A resumed copy skips the records that were in flight when it was interrupted, and did arrive. */
+function withoutArrived(records: readonly SourceRecord[], { arrived }: CopyPosition): SourceRecord[] {
+  const arrivedKeys = new Set(arrived.map(([partition, offset]) => `${partition} ${offset}`))
+  return records.filter(it => arrivedKeys.size === 0 || !arrivedKeys.has(`${it.partition} ${it.record.offset}`))
+}
+
+/**
+ * Gives the records the schema ids of the target, encodes them if the user chose that, and assigns their target partitions. The writer
+ * identifies a record by its `line`, which for a copy is its offset in the source.
+ */
+async function createWriteItems(
+  { request }: CopyContext,
+  { check, partitionOf }: WriteState,
+  sourceRecords: readonly SourceRecord[],
+) {
+  const records = sourceRecords.map(it => it.record)
+  await check.writeCheck.admit(records)
+  const rewrittenRecords = await check.schemas.rewrite(records)
+  const producerRecords = rewrittenRecords.map((record, index) => toProducerRecord(record, sourceRecords[index]?.partition ?? 0))
+  const finalRecords =
+    request.encode === true ? await Promise.all(producerRecords.map(it => check.writeCheck.target.encode(it))) : producerRecords
+  return rewrittenRecords.map((record, index) => {
+    const finalRecord = finalRecords[index] as ImportedRecord
+    return {
+      record: { ...finalRecord, partition: partitionOf(finalRecord) },
+      line: record.offset,
+      sourcePartition: sourceRecords[index]?.partition ?? 0,
+      bytes: sizeOf(record),
+    }
+  })
 }
 
 async function assertSameClusters({ source, target, signal }: CopyContext, position: CopyPosition): Promise<void> {
@@ -235,6 +295,7 @@ async function assertSameClusters({ source, target, signal }: CopyContext, posit
   await assertSameCluster(target.client, { role: 'target', clusterId: position.written.clusterId }, signal)
 }
 
+/** Rejects resuming if the target or the source has lost records that the earlier run had written or read. */
 async function assertSameLogs({ source, target, request, signal }: CopyContext, position: CopyPosition): Promise<void> {
   const written = marksOfWritten(position.written)
   await assertNotRolledBack({ client: target.client, topic: request.to.topic, role: 'target', signal }, written)
@@ -249,7 +310,7 @@ function assertSameTarget({ targetId }: CopyPosition, { id }: CopyTarget, topic:
 function createWriter(
   { target: { client }, request, signal }: CopyContext,
   { target, rules, codec, writeCheck }: Pick<CopyCheck, 'target' | 'codec' | 'writeCheck'> & { readonly rules: PartitionerRules },
-  earlier: CopyPosition | undefined,
+  resumedPosition: CopyPosition | undefined,
 ): Promise<RecordWriter> {
   return openWriter({
     client,
@@ -262,7 +323,7 @@ function createWriter(
     bytesPerSecond: request.bytesPerSecond ?? null,
     batchBytesMax: Math.min(batchBytesMax, limitOf(target, 'max.message.bytes')),
     compression: codec,
-    earlier: earlier?.written.partitions ?? [],
+    earlier: resumedPosition?.written.partitions ?? [],
     signal,
   })
 }

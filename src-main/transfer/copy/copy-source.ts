@@ -1,3 +1,7 @@
+// Reads the source of a copy, and hands the selected records over in rounds: portions that are written together. With each
+// round come the offset ranges that remain, so that an interrupted copy can resume there.
+// Example: of the range 0 to 12,000, the first round has 5,000 records, and the range 5,000 to 12,000 remains. If retention
+// then deletes everything before 6,000, the second round reports 1,000 offsets as expired.
 import { listHintMessages, withoutValues } from '../../shared/query/explanation.ts'
 import type { QueryExplanation } from '../../contract/views/search.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
@@ -35,18 +39,21 @@ export async function resolveCopyRanges(context: CopyContext): Promise<CopyRange
 
 /** Sorts ranges and merges overlapping ones, so that no record is copied twice. */
 function mergeRanges(ranges: readonly OffsetRange[]): OffsetRange[] {
-  const all: OffsetRange[] = []
+  const mergedRanges: OffsetRange[] = []
   const sorted = ranges
     .filter(it => it.fromOffset < it.toOffset)
     .sort((a, b) => a.partition - b.partition || a.fromOffset - b.fromOffset)
   for (const range of sorted) {
-    const last = all.at(-1)
-    if (last?.partition !== range.partition || last.toOffset < range.fromOffset) all.push(range)
-    else all[all.length - 1] = { ...last, toOffset: Math.max(last.toOffset, range.toOffset) }
+    const lastRange = mergedRanges.at(-1)
+    const overlapsLast = lastRange?.partition === range.partition && lastRange.toOffset >= range.fromOffset
+    if (overlapsLast)
+      mergedRanges[mergedRanges.length - 1] = { ...lastRange, toOffset: Math.max(lastRange.toOffset, range.toOffset) }
+    else mergedRanges.push(range)
   }
-  return all
+  return mergedRanges
 }
 
+/** The last offset that was read from a partition, with its leader epoch. A resumed copy uses it to detect a truncated log. */
 type BatchMark = NonNullable<CopyPosition['lastRead']>[number]
 
 /** Records that are written together. */
@@ -72,13 +79,13 @@ interface ReadOutcome {
   readonly filterNotes: readonly string[]
 }
 
-/** Passes the selected records to `take`, one round at a time, until it returns false. Returns what could not be read. */
+/** Passes the selected records to `onRound`, one round at a time, until it returns false. Returns what could not be read. */
 export async function readRounds(
   context: CopyContext,
   from: CopyRanges,
-  take: (round: Round) => Promise<boolean>,
+  onRound: (round: Round) => Promise<boolean>,
 ): Promise<ReadOutcome> {
-  const reader = new RoundReader(context, from, take)
+  const reader = new RoundReader(context, from, onRound)
   for (const group of rangeGroups(from.ranges)) await reader.read(group)
   return await reader.end()
 }
@@ -86,107 +93,116 @@ export async function readRounds(
 class RoundReader {
   readonly #context: CopyContext
   readonly #reader: TopicReader
-  readonly #take: (round: Round) => Promise<boolean>
+  readonly #onRound: (round: Round) => Promise<boolean>
   readonly #search: RecordSearch
   /** For each range, the first offset that isn't part of a round yet. */
-  readonly #next: Map<OffsetRange, number>
+  readonly #nextOffsets: Map<OffsetRange, number>
   readonly #lastRead = new Map<number, BatchMark>()
   #round = newRound()
-  #isOver = false
+  #hasStopped = false
 
-  constructor(context: CopyContext, { sourceId, ranges }: CopyRanges, take: (round: Round) => Promise<boolean>) {
+  constructor(context: CopyContext, { sourceId, ranges }: CopyRanges, onRound: (round: Round) => Promise<boolean>) {
     this.#context = context
     this.#reader = new TopicReader(context.source.client, { ...toSelection(context), topicId: sourceId ?? undefined })
-    this.#take = take
+    this.#onRound = onRound
     this.#search = createSearch(toSelection(context), { ...context, client: context.source.client }, [])
-    this.#next = new Map(ranges.map(it => [it, it.fromOffset]))
+    this.#nextOffsets = new Map(ranges.map(it => [it, it.fromOffset]))
   }
 
-  async read(group: readonly OffsetRange[]): Promise<void> {
-    if (this.#isOver) return
-    const ranges = new Map(group.map(range => [range.partition, range]))
-    // Several leaders respond concurrently, so chunks are serialized into the one round.
-    let last = Promise.resolve(true)
+  /** Reads ranges that are all in different partitions. */
+  async read(rangeGroup: readonly OffsetRange[]): Promise<void> {
+    if (this.#hasStopped) return
+    const ranges = new Map(rangeGroup.map(range => [range.partition, range]))
+    // Several leaders respond concurrently, so each chunk waits until the previous one has been added to the round.
+    let lastChunkRead = Promise.resolve(true)
     try {
       await this.#reader.readRanges({
-        ranges: group.map(readRange),
+        ranges: rangeGroup.map(readRange),
         signal: this.#context.signal,
         onChunk: chunk => {
-          last = last.then(() => this.#readChunk(ranges.get(chunk.partition) as OffsetRange, chunk))
-          return last
+          lastChunkRead = lastChunkRead.then(() => this.#readChunk(ranges.get(chunk.partition) as OffsetRange, chunk))
+          return lastChunkRead
         },
       })
     } catch (error) {
-      this.#isOver = true
-      await last.catch(() => undefined)
+      this.#hasStopped = true
+      await lastChunkRead.catch(() => undefined)
       throw error
     }
-    for (const range of group) if (!this.#isOver) await this.#skip(range, range.toOffset)
+    for (const range of rangeGroup) if (!this.#hasStopped) await this.#skipTo(range, range.toOffset)
   }
 
   async end(): Promise<ReadOutcome> {
-    if (!this.#isOver) await this.#endRound()
+    if (!this.#hasStopped) await this.#endRound()
     const failure = this.#search.failure()
     if (failure !== null) throw badInput(failure)
     // Damaged and deleted records have counts of their own in a copy's progress.
     const gaps = this.#search.filter.gaps().map(gap => toSentence(gap.message))
-    const { explanation: whole } = this.#search.explain(!this.#isOver)
-    const explanation = this.#context.masker === undefined ? whole : withoutValues(whole)
+    const hasReadEverything = !this.#hasStopped
+    const { explanation: fullExplanation } = this.#search.explain(hasReadEverything)
+    // The explanation of the query may quote values, which a masked copy must not reveal.
+    const explanation = this.#context.masker === undefined ? fullExplanation : withoutValues(fullExplanation)
     const filterNotes = [...gaps, ...listHintMessages(explanation)]
     return { coverage: this.#reader.coverage(this.#search.gaps()), explanation, filterNotes }
   }
 
+  /** Adds the selected records of a fetched chunk to the round. Returns false if reading must stop. */
   async #readChunk(range: OffsetRange, chunk: FetchedChunk): Promise<boolean> {
-    if (this.#isOver) return false
-    await this.#skip(range, chunk.from)
-    const last = chunk.batches.findLast((it): it is FetchedBatch => !isDamaged(it) && it.header.baseOffset < chunk.to)
-    if (last !== undefined) {
-      const offset = Math.min(last.lastOffset, chunk.to - 1)
-      this.#lastRead.set(chunk.partition, { partition: chunk.partition, offset, leaderEpoch: last.header.leaderEpoch })
-    }
-    const found: SourceRecord[] = []
-    const flush = async () => {
-      for (const one of found.splice(0)) {
-        this.#round.records.push(one)
-        this.#round.bytes += sizeOf(one.record)
-        this.#next.set(range, Math.min(range.toOffset, endOf(one.record)))
-        const isFull = this.#round.records.length >= roundRecordsMax || this.#round.bytes >= roundBytesMax
-        if (!isFull) continue
-        const goesOn = await this.#endRound()
-        if (!goesOn) return false
-      }
-      return true
-    }
+    if (this.#hasStopped) return false
+    await this.#skipTo(range, chunk.from)
+    this.#markLastBatch(chunk)
+    const matches: SourceRecord[] = []
     const isChunkRead = await this.#search.read(chunk, {
-      found: record => found.push({ partition: chunk.partition, record }),
-      flush,
+      found: record => matches.push({ partition: chunk.partition, record }),
+      flush: () => this.#addToRound(range, matches.splice(0)),
     })
     if (!isChunkRead) return false
-    this.#next.set(range, Math.min(chunk.to, (chunk.batches.at(-1)?.lastOffset ?? chunk.to) + 1))
+    this.#nextOffsets.set(range, Math.min(chunk.to, (chunk.batches.at(-1)?.lastOffset ?? chunk.to) + 1))
     const isDue = performance.now() - this.#round.startMs >= roundMs
     return isDue ? await this.#endRound() : true
   }
 
+  #markLastBatch({ partition, batches, to }: FetchedChunk): void {
+    const lastBatch = batches.findLast((it): it is FetchedBatch => !isDamaged(it) && it.header.baseOffset < to)
+    if (lastBatch === undefined) return
+    const offset = Math.min(lastBatch.lastOffset, to - 1)
+    this.#lastRead.set(partition, { partition, offset, leaderEpoch: lastBatch.header.leaderEpoch })
+  }
+
+  /** Ends the round whenever it is full. Returns false if reading must stop. */
+  async #addToRound(range: OffsetRange, records: readonly SourceRecord[]): Promise<boolean> {
+    for (const sourceRecord of records) {
+      this.#round.records.push(sourceRecord)
+      this.#round.bytes += sizeOf(sourceRecord.record)
+      this.#nextOffsets.set(range, Math.min(range.toOffset, endOf(sourceRecord.record)))
+      const isFull = this.#round.records.length >= roundRecordsMax || this.#round.bytes >= roundBytesMax
+      if (!isFull) continue
+      const shouldContinue = await this.#endRound()
+      if (!shouldContinue) return false
+    }
+    return true
+  }
+
   /** Accounts for offsets that a fetch skipped. They count as expired only if they are no longer within the log. */
-  async #skip(range: OffsetRange, to: number): Promise<void> {
-    const from = this.#next.get(range) ?? to
+  async #skipTo(range: OffsetRange, to: number): Promise<void> {
+    const from = this.#nextOffsets.get(range) ?? to
     if (from >= to) return
     const { source, request, signal } = this.#context
     const [bounds] = await offsetRanges(source.client, [{ topic: request.topic, partition: range.partition }], { signal })
-    const kept = Math.min(to, bounds?.endOffset ?? 0) - Math.max(from, bounds?.startOffset ?? 0)
-    this.#round.expired += to - from - Math.max(0, kept)
-    this.#next.set(range, to)
+    const existingOffsets = Math.min(to, bounds?.endOffset ?? 0) - Math.max(from, bounds?.startOffset ?? 0)
+    this.#round.expired += to - from - Math.max(0, existingOffsets)
+    this.#nextOffsets.set(range, to)
   }
 
-  /** Passes the round to `take`, and begins the next. Returns false if reading must stop. */
+  /** Passes the round to `onRound`, and begins the next. Returns false if reading must stop. */
   async #endRound(): Promise<boolean> {
     const { records, expired } = this.#round
-    const left = [...this.#next].map(([range, fromOffset]) => ({ ...range, fromOffset }))
-    const ranges = left.filter(it => it.fromOffset < it.toOffset)
-    const goesOn = await this.#take({ records, expired, ranges, lastRead: [...this.#lastRead.values()] })
-    this.#isOver ||= !goesOn
+    const remainingRanges = [...this.#nextOffsets].map(([range, fromOffset]) => ({ ...range, fromOffset }))
+    const ranges = remainingRanges.filter(it => it.fromOffset < it.toOffset)
+    const shouldContinue = await this.#onRound({ records, expired, ranges, lastRead: [...this.#lastRead.values()] })
+    this.#hasStopped ||= !shouldContinue
     this.#round = newRound()
-    return !this.#isOver
+    return !this.#hasStopped
   }
 }
 

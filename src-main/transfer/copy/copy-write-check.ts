@@ -1,3 +1,6 @@
+// Applies the checks that precede every write to the records of a copy: whether they fit the format of the target topic, and
+// whether writing them would bypass a rule of its schema, such as field encryption. The origin tells the check where the
+// records come from, so that it can look up their schema ids in the source's registry.
 import { registrySchemas } from '../../connections/registry/registry-schemas.ts'
 import type { WriteWarning } from '../../contract/views/records.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -20,19 +23,20 @@ export async function openCopyWriteCheck({ source, target, request }: CopyContex
     topic: request.topic,
     schemas: source.registry === null ? undefined : registrySchemas(source.registry),
   }
-  const unmaskedOrigin = request.withSchemas ? origin : undefined
+  const originIfUnmasked = request.withSchemas ? origin : undefined
   // Masking changes values after the source's serializer has applied its rules, so those no longer count.
-  const ruleOrigin = request.masking === undefined ? unmaskedOrigin : { ...origin, schemas: undefined }
+  const ruleOrigin = request.masking === undefined ? originIfUnmasked : { ...origin, schemas: undefined }
   return {
     target: check,
     async admit(records) {
       if (check.mayReject) for (const record of records) await check.admit(toEncodedRecord(record), ruleOrigin)
     },
     async findWarnings(records, isRenumbered) {
-      const given = records.map(toEncodedRecord)
-      const sent = request.encode === true ? await Promise.all(given.map(it => check.encode(it))) : given
+      const originalRecords = records.map(toEncodedRecord)
+      const recordsToSend =
+        request.encode === true ? await Promise.all(originalRecords.map(it => check.encode(it))) : originalRecords
       const locate = (index: number) => `at offset ${records[index]?.offset}`
-      return await check.findWarnings(sent, { locate, origin: isRenumbered ? origin : undefined })
+      return await check.findWarnings(recordsToSend, { locate, origin: isRenumbered ? origin : undefined })
     },
   }
 }

@@ -1,3 +1,6 @@
+// Sets up masking for a copy. Masking needs two passes: a survey first reads the selected records to learn their fields, and
+// the copy then replaces private values with pseudonyms. The treatment says what happens to records that cannot be masked (skip
+// them, or write placeholders), and whether all times are shifted into the past by a secret amount.
 import { refused } from '../../base/failures.ts'
 import type { Masking } from '../../contract/masking.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
@@ -22,7 +25,9 @@ export async function withMasking(
 ): Promise<CopyContext> {
   const { request, source, signal } = context
   const { topic, continueFrom } = request
-  if (continueFrom !== undefined && (request.masking === undefined) !== (continueFrom.masking === undefined))
+  const isMasked = request.masking !== undefined
+  const wasMasked = continueFrom?.masking !== undefined
+  if (continueFrom !== undefined && isMasked !== wasMasked)
     throw refused(
       'this copy cannot be resumed, because it was started with different pseudonyms',
       'Delete its records, and start again.',
@@ -32,17 +37,19 @@ export async function withMasking(
   const options = { masking, secret: secret(), earlier: continueFrom?.masking }
   // The copy must not go beyond the records that were surveyed.
   const ranges = continueFrom === undefined ? await resolveCopyRanges(context) : { ...continueFrom, coverage: fullCoverage }
-  let surveyed = 0
-  const scan: TopicScan = async (_, see) => {
+  let surveyedCount = 0
+  const scan: TopicScan = async (_, addToSurvey) => {
     await readRounds(context, ranges, async ({ records }) => {
-      await see(records.flatMap(({ partition, record }) => (record.damage === undefined ? [{ ...record, partition }] : [])))
-      surveyed += records.length
-      return !isPreview || surveyed < previewedRecordsMax
+      await addToSurvey(
+        records.flatMap(({ partition, record }) => (record.damage === undefined ? [{ ...record, partition }] : [])),
+      )
+      surveyedCount += records.length
+      return !isPreview || surveyedCount < previewedRecordsMax
     })
   }
   const masker = await openMasker({ client: source.client, schemas, signal }, options, [topic], scan)
   const topicMasker = masker.topics.get(topic) as TopicMasker
-  const masked: CopyContext = {
+  const maskedContext: CopyContext = {
     ...context,
     request: { ...request, masking },
     ranges,
@@ -56,31 +63,32 @@ export async function withMasking(
       })
     },
   }
-  if (shiftsTimestamps(masked.request)) assertKeepsShiftedRecords(await findTarget(masked))
-  return masked
+  if (shiftsTimestamps(maskedContext.request)) assertTargetAcceptsShiftedTimes(await findTarget(maskedContext))
+  return maskedContext
 }
 
-/** Applications consume a copy, so by default it has no invented records, and can be found by time. */
+/** Applications consume a copy, so by default it has no placeholder records, and timestamps that are copied are not shifted. */
 function chooseTreatment(masking: Masking, { keepTimestamp, continueFrom }: CopyRequest): MaskingTreatment {
   const isAnonymized = masking.anonymize === true
-  const earlier = continueFrom?.masking
-  // Real timestamps after shifted ones would reveal the shift, so a copy ends as it began.
-  if (earlier?.unmaskable !== undefined && earlier.times !== undefined)
-    return { unmaskable: earlier.unmaskable, times: earlier.times }
-  // 0.3.0, which stored only the names, had the defaults of a slice.
-  if (earlier?.fields !== undefined) return { unmaskable: 'placeholder', times: isAnonymized ? 'shift' : 'keep' }
-  // Without the source's timestamps, nothing reveals a shift, and event times can keep their order.
+  const earlierState = continueFrom?.masking
+  // A resumed copy keeps its treatment, because real timestamps after shifted ones would reveal the shift.
+  if (earlierState?.unmaskable !== undefined && earlierState.times !== undefined)
+    return { unmaskable: earlierState.unmaskable, times: earlierState.times }
+  // Release 0.3.0 stored no treatment, and always used these values.
+  if (earlierState?.fields !== undefined) return { unmaskable: 'placeholder', times: isAnonymized ? 'shift' : 'keep' }
+  // If the copy gets new timestamps, the times inside the records can be shifted, because no original timestamp reveals the
+  // shift.
   const { unmaskable = 'skip', times = isAnonymized && !keepTimestamp ? 'shift' : 'keep' } = masking
   return { unmaskable, times }
 }
 
-function assertKeepsShiftedRecords(target: CopyTarget): void {
+function assertTargetAcceptsShiftedTimes(target: CopyTarget): void {
   const limits = ['message.timestamp.before.max.ms', 'message.timestamp.difference.max.ms']
   if (hasPolicy(target, 'delete')) limits.push('retention.ms')
-  const tooShort = limits.find(name => limitOf(target, name) < shiftMsMax)
-  if (tooShort !== undefined && !usesLogAppendTime(target))
+  const exceededLimit = limits.find(name => limitOf(target, name) < shiftMsMax)
+  if (exceededLimit !== undefined && !usesLogAppendTime(target))
     throw refused(
-      `shifted timestamps are up to 3 years old, which is more than the target's ${tooShort} allows`,
+      `shifted timestamps are up to 3 years old, which is more than the target's ${exceededLimit} allows`,
       'Raise that setting, copy to a new topic, or do not shift the times.',
     )
 }

@@ -1,3 +1,7 @@
+// The dry run of a copy between topics. It reads the first records, checks them and their schemas against the target, and
+// writes nothing. Its result has a problem if the copy cannot start, such as a missing target topic, and warnings about what
+// will differ in the target, such as timestamps that it will overwrite. The preview shows this result, and the real copy runs
+// the same check before it starts.
 import { partitionOfKey } from '../../../broker-core/client/producer/partitioners.ts'
 import type { CompressionName } from '../../../broker-core/kafka/env/codec.ts'
 import { notFound, toFailure } from '../../base/failures.ts'
@@ -41,7 +45,7 @@ export interface CopyCheck {
 }
 
 /** Reads the first records, or all, and checks them and their schemas against the target. Writes nothing. */
-export async function checkCopy(context: CopyContext, readsAll: boolean): Promise<CopyCheck> {
+export async function checkCopy(context: CopyContext, { readsAll }: { readonly readsAll: boolean }): Promise<CopyCheck> {
   const { request, source, signal } = context
   const { coverage, ...from } =
     request.continueFrom === undefined
@@ -49,75 +53,112 @@ export async function checkCopy(context: CopyContext, readsAll: boolean): Promis
       : { ...request.continueFrom, coverage: fullCoverage }
   const target = await findTarget(context)
   const { partitions } = await source.client.topic(request.topic, { signal })
-  const chosen = request.ranges?.map(it => it.partition) ?? request.partitions ?? partitions.map(it => it.partition)
-  const keepsPartitions = request.keepPartition && chosen.every(partition => partition < target.partitionCount)
+  const selectedPartitions = request.ranges?.map(it => it.partition) ?? request.partitions ?? partitions.map(it => it.partition)
+  const keepsPartitions = request.keepPartition && selectedPartitions.every(partition => partition < target.partitionCount)
   const schemas = new CopiedSchemas(context)
   const writeCheck = await openCopyWriteCheck(context)
   const retentionMs = hasPolicy(target, 'delete') ? limitOf(target, 'retention.ms') : Number.POSITIVE_INFINITY
   const counts = new Counts(Date.now() - retentionMs)
-  const problems: unknown[] = []
+
+  const problems = new Problems(signal)
   if (!target.exists && !request.createsTopic)
-    problems.push(notFound(`the target has no topic ${request.to.topic}`, undefined, 'TARGET_TOPIC_MISSING'))
+    problems.add(notFound(`the target has no topic ${request.to.topic}`, undefined, 'TARGET_TOPIC_MISSING'))
+
   const untilMs = performance.now() + checkTimeoutMs
   let codec: CompressionName | undefined
-  let hasSchemaProblem = false
-  const noteSchemaProblem = (error: unknown) => {
-    signal.throwIfAborted()
-    problems.push(error)
-    hasSchemaProblem = true
-  }
-  const { filterNotes } = await readRounds(context, from, async ({ records, ranges }) => {
+  const { filterNotes } = await readRounds(context, from, async ({ records, ranges: remainingRanges }) => {
     if (records.length > 0) codec ??= codecOf(records[0]?.record)
     const checked = await checkCopiedRecords(context, { target, codec: codec ?? 'none' }, records)
-    if (checked.refusal !== undefined && counts.refused === 0) problems.push(checked.refusal)
-    counts.add(checked, ranges.length === 0)
-    if (!hasSchemaProblem) await writeCheck.admit(checked.kept.map(it => it.record)).catch(noteSchemaProblem)
-    if (!hasSchemaProblem) await schemas.see(checked.kept.map(it => it.record)).catch(noteSchemaProblem)
-    return readsAll || (counts.records < checkRecordsMax && performance.now() < untilMs)
+    if (checked.refusal !== undefined && counts.refused === 0) problems.add(checked.refusal)
+    counts.add(checked, { isLastRound: remainingRanges.length === 0 })
+    const keptRecords = checked.kept.map(it => it.record)
+    if (!problems.hasSchemaProblem) await writeCheck.admit(keptRecords).catch(problems.addSchemaProblem)
+    if (!problems.hasSchemaProblem) await schemas.see(keptRecords).catch(problems.addSchemaProblem)
+    const shouldContinue = readsAll || (counts.records < checkRecordsMax && performance.now() < untilMs)
+    return shouldContinue
   })
-  await schemas.register(false).catch(noteSchemaProblem)
-  const first = target.exists && request.continueFrom === undefined ? counts.first.map(it => it.record) : []
-  const isRenumbered = schemas.sentences().length > 0
-  const writeWarnings = await writeCheck.findWarnings(first, isRenumbered).catch(noteSchemaProblem)
-  const fit = summarizeWarnings(writeWarnings ?? [])
-  const found = { from, target, keepsPartitions, codec: codec ?? 'none', schemas, writeCheck, counts, problem: problems[0] }
-  const differences = [...fit.warnings, ...warnOfPartitions(context, found, partitions.length), ...warnOfSettings(context, found)]
+  // This only tests whether the target's registry would accept the schemas.
+  const writesToRegistry = false
+  await schemas.register(writesToRegistry).catch(problems.addSchemaProblem)
+
+  // The format of the first records is compared with that of the records in the target, unless the copy is being resumed.
+  const comparesFormat = target.exists && request.continueFrom === undefined
+  const firstRecords = comparesFormat ? counts.firstRecords.map(it => it.record) : []
+  const getsNewSchemaIds = schemas.sentences().length > 0
+  const writeWarnings = await writeCheck.findWarnings(firstRecords, getsNewSchemaIds).catch(problems.addSchemaProblem)
+  const formatSummary = summarizeWarnings(writeWarnings ?? [])
+  const results = { from, target, keepsPartitions, codec: codec ?? 'none', schemas, writeCheck, counts, problem: problems.first }
+  const differences = [
+    ...formatSummary.warnings,
+    ...warnOfPartitions(context, results, partitions.length),
+    ...warnOfSettings(context, results),
+  ]
   return {
-    ...found,
-    ...fit,
+    ...results,
+    ...formatSummary,
     warnings: [...warnOfOlderMasking(request), ...differences, ...listGaps(coverage).map(toSentence), ...schemas.notes()],
     coverage,
     filterNotes,
   }
 }
 
+/** Collects the errors that prevent the copy. Only the first is reported. */
+class Problems {
+  /** After a problem with a schema, the schemas of further records are not checked. */
+  hasSchemaProblem = false
+  readonly #errors: unknown[] = []
+  readonly #signal: AbortSignal
+
+  constructor(signal: AbortSignal) {
+    this.#signal = signal
+  }
+
+  get first(): unknown {
+    return this.#errors[0]
+  }
+
+  add(error: unknown): void {
+    this.#errors.push(error)
+  }
+
+  readonly addSchemaProblem = (error: unknown): void => {
+    this.#signal.throwIfAborted()
+    this.add(error)
+    this.hasSchemaProblem = true
+  }
+}
+
+/** What the check has found in the records that it has read. */
 class Counts {
   records = 0
   refused = 0
   tombstones = 0
   /** Records that the target's retention would delete. */
-  old = 0
+  beyondRetention = 0
+  /** True if all selected records were read. */
   isWhole = false
   leftOut: CopyPosition['leftOut'] = []
-  readonly first: SourceRecord[] = []
-  readonly #keptFromMs: number
+  readonly firstRecords: SourceRecord[] = []
+  readonly #retainedFromMs: number
 
-  constructor(keptFromMs: number) {
-    this.#keptFromMs = keptFromMs
+  constructor(retainedFromMs: number) {
+    this.#retainedFromMs = retainedFromMs
   }
 
-  add({ kept, refused, leftOut }: CheckedRecords, isLast: boolean): void {
+  add({ kept, refused, leftOut }: CheckedRecords, { isLastRound }: { readonly isLastRound: boolean }): void {
     this.records += kept.length
     this.refused += refused
     this.tombstones += kept.filter(({ record }) => record.value === null).length
-    this.old += kept.filter(({ record }) => record.timestampMs >= 0 && record.timestampMs < this.#keptFromMs).length
-    this.isWhole = isLast
+    this.beyondRetention += kept.filter(
+      ({ record }) => record.timestampMs >= 0 && record.timestampMs < this.#retainedFromMs,
+    ).length
+    this.isWhole = isLastRound
     this.leftOut = sumLeftOut(this.leftOut, leftOut)
-    this.first.push(...kept.slice(0, checkedRecordsMax - this.first.length))
+    this.firstRecords.push(...kept.slice(0, checkedRecordsMax - this.firstRecords.length))
   }
 }
 
-/** Releases up to 0.3.0 stored no `hexDomains`. */
+/** The masking state of releases up to 0.3.0 is recognized by its lack of `hexDomains`. */
 const warnOfOlderMasking = ({ continueFrom }: CopyContext['request']): string[] =>
   continueFrom?.masking === undefined || continueFrom.masking.hexDomains !== undefined
     ? []
@@ -125,33 +166,37 @@ const warnOfOlderMasking = ({ continueFrom }: CopyContext['request']): string[] 
         'An earlier release began this copy, so some values are masked differently in the rest. To avoid that, delete its records and start again.',
       ]
 
-type Found = Omit<CopyCheck, 'warnings' | 'coverage' | 'filterNotes'>
+type CheckResults = Omit<CopyCheck, 'warnings' | 'coverage' | 'filterNotes'>
 
-function warnOfPartitions({ request }: CopyContext, { target, keepsPartitions, schemas }: Found, sourceCount: number): string[] {
-  const counts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourceCount}`
-  const elsewhere = 'so producers may send a key to a different partition than its copied records.'
-  if (!keepsPartitions) return request.keepPartition ? [`${counts}, so the key decides where each record goes.`] : []
+function warnOfPartitions(
+  { request }: CopyContext,
+  { target, keepsPartitions, schemas }: CheckResults,
+  sourceCount: number,
+): string[] {
+  const partitionCounts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourceCount}`
+  const consequence = 'so producers may send a key to a different partition than its copied records.'
+  if (!keepsPartitions) return request.keepPartition ? [`${partitionCounts}, so the key decides where each record goes.`] : []
   if (target.partitionCount === 1) return []
-  if (target.partitionCount !== sourceCount) return [`${counts}, ${elsewhere}`]
-  return schemas.changesKeys() ? [`Keys may get another schema id, ${elsewhere}`] : []
+  if (target.partitionCount !== sourceCount) return [`${partitionCounts}, ${consequence}`]
+  return schemas.changesKeys() ? [`Keys may get another schema id, ${consequence}`] : []
 }
 
-function warnOfSettings({ request }: CopyContext, { target, counts }: Found): string[] {
+function warnOfSettings({ request }: CopyContext, { target, counts }: CheckResults): string[] {
   if (target.settings === null)
     return [
       target.exists
         ? 'This user may not read the settings of the target, so the records were not checked against them.'
         : 'This user may not read the settings of the source, so the target gets its cluster’s defaults.',
     ]
-  const describeCount = (count: number, one: string, many: string) =>
-    `${counts.isWhole ? '' : 'At least '}${plural(count, one, many)}`
+  const describeCount = (count: number, sourceRecord: string, many: string) =>
+    `${counts.isWhole ? '' : 'At least '}${plural(count, sourceRecord, many)}`
   const retention = formatDuration(limitOf(target, 'retention.ms'))
   const warnings: string[] = []
   if (request.keepTimestamp && usesLogAppendTime(target))
     warnings.push('The target has LogAppendTime, so the records get the time of the copy instead of their own timestamps.')
-  else if (request.keepTimestamp && counts.old > 0)
+  else if (request.keepTimestamp && counts.beyondRetention > 0)
     warnings.push(
-      `${describeCount(counts.old, 'record is', 'records are')} older than the target’s retention of ${retention}, and may be deleted there immediately. Raise retention.ms, or do not keep the timestamps.`,
+      `${describeCount(counts.beyondRetention, 'record is', 'records are')} older than the target’s retention of ${retention}, and may be deleted there immediately. Raise retention.ms, or do not keep the timestamps.`,
     )
   if (target.exists && hasPolicy(target, 'compact') && counts.tombstones > 0)
     warnings.push(
@@ -162,13 +207,14 @@ function warnOfSettings({ request }: CopyContext, { target, counts }: Found): st
 
 /** Shows what a copy would do, without doing it. */
 export async function previewCopy(context: CopyContext, readsAll = false): Promise<CopyPreview> {
-  const check = await checkCopy(context, readsAll)
+  const check = await checkCopy(context, { readsAll })
   const { from, target, keepsPartitions, counts, schemas, warnings, problem } = check
   const failure = problem === undefined ? undefined : toFailure(problem)
   if (failure?.code === 'BUG') throw problem
-  const leftOut = context.request.skipsRefused || counts.refused === 0 ? counts.leftOut : []
-  const shown = counts.first.slice(0, rowsShown)
-  await context.decoding.prepare(shown.map(it => it.record))
+  const wouldStopAtRejectedRecord = counts.refused > 0 && !context.request.skipsRefused
+  const leftOut = wouldStopAtRejectedRecord ? [] : counts.leftOut
+  const shownRecords = counts.firstRecords.slice(0, rowsShown)
+  await context.decoding.prepare(shownRecords.map(it => it.record))
   return {
     records: counts.records,
     isWhole: counts.isWhole,
@@ -181,7 +227,7 @@ export async function previewCopy(context: CopyContext, readsAll = false): Promi
     ...(context.masker && { masking: context.masker.summarize().reports[0] }),
     warnings: [...warnings, ...check.filterNotes, ...leftOut.map(leftOutText)],
     schemas: failure === undefined ? schemas.sentences() : [],
-    rows: shown.map(one => toPreviewRow(context, check, one)),
+    rows: shownRecords.map(sourceRecord => toPreviewRow(context, check, sourceRecord)),
   }
 }
 
@@ -193,11 +239,11 @@ function toPreviewRow(
   const { target, keepsPartitions, schemas } = check
   const { key, value, headers, offset, timestampMs } = record
   const preview = (part: 'key' | 'value' | 'header', bytes: Uint8Array | null) => bytes && decoding.preview(part, bytes, record)
-  const byKey = key === null || schemas.changesKeys() ? null : partitionOfKey(key, target.partitionCount)
+  const partitionByKey = key === null || schemas.changesKeys() ? null : partitionOfKey(key, target.partitionCount)
   return {
     sourcePartition: partition,
     line: offset,
-    partition: keepsPartitions ? partition : byKey,
+    partition: keepsPartitions ? partition : partitionByKey,
     timestampMs: request.keepTimestamp && !usesLogAppendTime(target) && timestampMs >= 0 ? timestampMs : null,
     key: preview('key', key),
     value: preview('value', value),

@@ -1,3 +1,7 @@
+// Reads dead-letter records, and finds their originals. The error headers of a dead-letter record name its origin: the topic,
+// partition and offset of the original, which is the record that failed. `writer` is the framework that wrote those headers,
+// such as Spring, Kafka Connect or a share group. The app refers to a dead-letter record by an id such as `2:1500:9f3a01c4`:
+// partition, offset and checksum.
 import { setImmediate } from 'node:timers/promises'
 import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -16,17 +20,20 @@ export interface DeadLetterReader {
   readonly signal: AbortSignal
 }
 
-const atOnce = 1_000
-const bytesMax = 262_144
+const recordsAtOnce = 1_000
+const fetchBytesMax = 262_144
 
 /** Yields the records of batches in groups, excluding control records and aborted ones. */
 export function* readDataRecords({ env }: KafkaClient, batches: readonly AnswerBatch[], from: number): Generator<LogRecord[]> {
   for (const batch of batches)
-    for (const records of recordsOfBatch(batch, { compression: env.compression, from, atOnce }))
+    for (const records of recordsOfBatch(batch, { compression: env.compression, from, atOnce: recordsAtOnce }))
       yield records.filter(({ control, transaction }) => control === null && transaction !== 'aborted')
 }
 
-/** Resolves a selection of committed records in all partitions. `newest` counts offsets, so that nothing is read twice. */
+/**
+ * Resolves a selection of committed records in all partitions. With `isContiguous`, the option `newest` counts offsets instead
+ * of records, so that nothing is read twice.
+ */
 export const selectCommitted = (source: DeadLetterReader, selection: Partial<RecordSelection> = {}): Promise<ResolvedSelection> =>
   resolveSelection(
     {
@@ -41,12 +48,12 @@ export const selectCommitted = (source: DeadLetterReader, selection: Partial<Rec
     source,
   )
 
-/** Returns a handler for fetched chunks that passes their records to `take` in groups. */
+/** Returns a handler for fetched chunks that passes their records to `onRecords` in groups. */
 export const createChunkHandler =
-  (client: KafkaClient, take: (partition: number, records: readonly LogRecord[]) => void | Promise<void>) =>
+  (client: KafkaClient, onRecords: (partition: number, records: readonly LogRecord[]) => void | Promise<void>) =>
   async ({ partition, from, to, batches }: FetchedChunk): Promise<boolean> => {
     for (const records of readDataRecords(client, batches, from)) {
-      await take(
+      await onRecords(
         partition,
         records.filter(({ offset }) => offset < to),
       )
@@ -65,7 +72,7 @@ async function* findRecords<P extends PartitionOffset>(
   const inExistingPartitions = positions.filter(it => it.partition < partitionCount)
   const inMissingPartitions = positions.filter(it => it.partition >= partitionCount)
   const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
-  const options = { bytesMax, atOnce, stopsAtLogEnd: true, signal }
+  const options = { bytesMax: fetchBytesMax, atOnce: recordsAtOnce, stopsAtLogEnd: true, signal }
   for await (const [position, record] of reader.recordsAt(inExistingPartitions, options)) {
     const isUsable = record !== undefined && isDataRecord(record) && record.transaction !== 'aborted'
     yield [position, isUsable ? record : undefined]
@@ -86,10 +93,11 @@ const utf8 = new TextEncoder()
  */
 export function deadLetterId({ env }: KafkaClient, partition: number, record: LogRecord, { origin }: DeadLetter): string {
   const timeAndOrigin = utf8.encode(`${record.timestampMs} ${origin.topic} ${origin.partition} ${origin.offset}`)
-  let sum = env.crc32c(timeAndOrigin)
-  if (record.key) sum = env.crc32c(record.key, sum)
-  if (record.value) sum = env.crc32c(record.value, sum)
-  return `${partition}:${record.offset}:${(sum >>> 0).toString(16).padStart(8, '0')}`
+  let checksum = env.crc32c(timeAndOrigin)
+  if (record.key) checksum = env.crc32c(record.key, checksum)
+  if (record.value) checksum = env.crc32c(record.value, checksum)
+  const checksumHex = (checksum >>> 0).toString(16).padStart(8, '0')
+  return `${partition}:${record.offset}:${checksumHex}`
 }
 
 /** Fetches the dead-letter records that still exist, in offset order within each partition. */
@@ -116,36 +124,40 @@ export const needsOriginal = ({ writer }: DeadLetter): boolean => writer === 'Sh
 export const holdsRecord = (deadLetter: FoundDeadLetter): boolean =>
   !needsOriginal(deadLetter) || deadLetter.record.key !== null || deadLetter.record.value !== null
 
-const isEqual = (one: Uint8Array | null, other: Uint8Array | null): boolean =>
+const haveEqualBytes = (one: Uint8Array | null, other: Uint8Array | null): boolean =>
   one === null || other === null ? one === other : Buffer.compare(one, other) === 0
 
 export const hasSameBytes = (one: LogRecord, other: LogRecord): boolean =>
-  isEqual(one.key, other.key) && isEqual(one.value, other.value)
+  haveEqualBytes(one.key, other.key) && haveEqualBytes(one.value, other.value)
 
 /** The clock skew that is tolerated between two machines. */
 export const clockSkewMs = 60_000
 
-/** If the topic was recreated, the offset holds a different record. Bytes alone can't decide, because Spring reserializes values. */
-function isOriginal(found: LogRecord, deadLetter: FoundDeadLetter): boolean {
-  if (needsOriginal(deadLetter) && holdsRecord(deadLetter)) return hasSameBytes(found, deadLetter.record)
-  const isEarlier = found.timestampMs <= deadLetter.record.timestampMs + clockSkewMs
-  return isEarlier || (holdsRecord(deadLetter) && hasSameBytes(found, deadLetter.record))
+/**
+ * Whether the record at the origin's offset is the original. If the topic was recreated, the offset holds another record, which
+ * is newer than the dead-letter record. Equal bytes cannot always be required, because Spring serializes the value again.
+ */
+function isOriginal(candidate: LogRecord, deadLetter: FoundDeadLetter): boolean {
+  // A share group copies the key and value exactly, if it copies them at all.
+  if (needsOriginal(deadLetter) && holdsRecord(deadLetter)) return hasSameBytes(candidate, deadLetter.record)
+  const isEarlier = candidate.timestampMs <= deadLetter.record.timestampMs + clockSkewMs
+  return isEarlier || (holdsRecord(deadLetter) && hasSameBytes(candidate, deadLetter.record))
 }
 
 /** Pairs dead-letter records that come from the same topic with their originals, or with undefined if the original is gone. */
 export async function* withOriginals(
   { client, signal }: Omit<DeadLetterReader, 'topic'>,
-  letters: readonly FoundDeadLetter[],
+  deadLetters: readonly FoundDeadLetter[],
 ): AsyncGenerator<readonly [FoundDeadLetter, LogRecord | undefined]> {
-  const topic = letters[0]?.origin.topic ?? null
-  const [known] = topic === null || isSystemTopic(topic) ? [] : await describeTopics(client, [topic], { signal })
+  const topic = deadLetters[0]?.origin.topic ?? null
+  const [originTopic] = topic === null || isSystemTopic(topic) ? [] : await describeTopics(client, [topic], { signal })
   const positions: (PartitionOffset & { readonly deadLetter: FoundDeadLetter })[] = []
-  for (const deadLetter of letters) {
+  for (const deadLetter of deadLetters) {
     const { partition, offset } = deadLetter.origin
-    if (partition !== null && offset !== null && known !== undefined) positions.push({ partition, offset, deadLetter })
+    if (partition !== null && offset !== null && originTopic !== undefined) positions.push({ partition, offset, deadLetter })
     else yield [deadLetter, undefined]
   }
-  if (known === undefined) return
-  for await (const [{ deadLetter }, found] of findRecords({ client, signal, topic: known.name }, positions))
-    yield [deadLetter, found !== undefined && isOriginal(found, deadLetter) ? found : undefined]
+  if (originTopic === undefined) return
+  for await (const [{ deadLetter }, candidate] of findRecords({ client, signal, topic: originTopic.name }, positions))
+    yield [deadLetter, candidate !== undefined && isOriginal(candidate, deadLetter) ? candidate : undefined]
 }

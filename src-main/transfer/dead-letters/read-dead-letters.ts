@@ -1,3 +1,8 @@
+// Reads a dead-letter topic for the UI: whether it is one, the list of its records, and the details of one record.
+// The records are grouped by cause: the root exception with its normalized message, the original topic and the consumer. For
+// example, "Order 4711 not found" and "Order 815 not found" both become "Order … not found", and so have the same cause.
+// The original is the record that failed. A replay sends a dead-letter record back, with a header that identifies it. If the
+// replayed record fails again, the new dead-letter record gets `replayOf`.
 import { createHash } from 'node:crypto'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
@@ -37,23 +42,27 @@ import { CountingFilter } from '../../records/search/counting-filter.ts'
 
 const probeLimits = { partitions: 3, offsets: 10, bytesMax: 16_384 }
 
-/** Checks whether a topic contains dead-letter records. It runs whenever a topic is opened, so it reads very little. */
+/**
+ * Checks whether a topic has dead-letter records ('letters'), only other records ('others'), or none ('empty'). It runs whenever
+ * a topic is opened, so it reads only the last few records of a few partitions.
+ */
 export async function probeDeadLetters(source: DeadLetterReader): Promise<OutputOf<'deadLetters.probe'>> {
   const { client, topic, signal } = source
-  const filled = (await selectCommitted(source)).ranges.filter(it => it.fromOffset < it.toOffset)
+  const nonEmptyRanges = (await selectCommitted(source)).ranges.filter(it => it.fromOffset < it.toOffset)
   const reader = new TopicReader(client, { topic, isolation: 'read-committed' })
   const limits = { bytesMax: probeLimits.bytesMax, signal }
-  for (const { partition, fromOffset, toOffset } of filled.slice(0, probeLimits.partitions)) {
+  for (const { partition, fromOffset, toOffset } of nonEmptyRanges.slice(0, probeLimits.partitions)) {
     const offset = Math.max(fromOffset, toOffset - probeLimits.offsets)
     const { batches } = await reader.readBatches(partition, offset, limits).catch((error: unknown) => {
-      // One partition is enough to judge by.
-      if (error instanceof BudgetExhausted && partition !== filled[0]?.partition) return { batches: [] }
+      // If the budget for background reads runs out after the first partition, that one is enough to judge by.
+      const isFirstPartition = partition === nonEmptyRanges[0]?.partition
+      if (error instanceof BudgetExhausted && !isFirstPartition) return { batches: [] }
       throw error
     })
     for (const records of readDataRecords(client, batches, offset))
       if (records.some(({ headers }) => parseDeadLetter(headers) !== undefined)) return 'letters'
   }
-  return filled.length === 0 ? 'empty' : 'others'
+  return nonEmptyRanges.length === 0 ? 'empty' : 'others'
 }
 
 export interface DeadLetterRead extends DeadLetterReader {
@@ -66,47 +75,50 @@ export interface DeadLetterRead extends DeadLetterReader {
 }
 
 const causesMax = 200
+const causeIdChars = 12
 const previewChars = 100
 /** Progress is reported at the first of these two limits. */
 const progressLimits = { everyMs: 400, recordsMax: 5_000 }
 
-/** Reads the newest `replayRecordsMax` offsets, and keeps nothing but the causes. */
+/** Reads the newest `replayRecordsMax` offsets, and emits their rows in chunks. Only the ids of the causes stay in memory. */
 export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
   const filter = new CountingFilter(source.filter ?? null, source.decoding, [])
   const untilOffset = source.before && new Map(source.before.map(({ partition, offset }) => [partition, offset]))
-  const selected = await selectCommitted(source, { untilOffset, newest: replayRecordsMax })
-  const { unreadable, olderOffsets } = selected
-  const ranges = selected.ranges.map(readRange)
-  const found = new DeadLetterCollector(source)
-  const damaged = createDamageCount()
+  const selection = await selectCommitted(source, { untilOffset, newest: replayRecordsMax })
+  const { unreadable, olderOffsets } = selection
+  const ranges = selection.ranges.map(readRange)
+  const collector = new DeadLetterCollector(source)
+  const damageCount = createDamageCount()
   const progress = () => ({
     offsetsDone: ranges.reduce((sum, { from, done }) => sum + done - from, 0),
-    offsetsTotal: countOffsets(selected.ranges),
+    offsetsTotal: countOffsets(selection.ranges),
   })
   const onChunk = createChunkHandler(source.client, async (partition, records) => {
     await filter.loadSchemas(records)
     for (const record of records)
-      if (record.damage !== undefined) damaged.add(partition, record)
-      else if (filter.matches(partition, record)) found.add(partition, record)
-    await found.checkOriginals()
-    if (found.isDue()) source.emit({ ...found.take(), ...progress() })
+      if (record.damage !== undefined) damageCount.add(partition, record)
+      else if (filter.matches(partition, record)) collector.add(partition, record)
+    await collector.checkOriginals()
+    if (collector.isDue()) source.emit({ ...collector.take(), ...progress() })
   })
-  await selected.read(ranges, onChunk)
+  await selection.read(ranges, onChunk)
+  // A further call can pass these positions as `before`, to read the next older records.
   const older = ranges.map(({ partition, from }) => ({ partition, offset: from }))
-  const coverage = selected.coverage(damaged.gaps(), filter.gaps())
-  const end = { others: found.others, damaged: damaged.summary() ?? null, unreadable, coverage, olderOffsets, older }
-  source.emit({ ...found.take(), ...progress(), end: { ...end, ...filter.explain({ isDone: true, hasTimeRange: false }) } })
+  const coverage = selection.coverage(damageCount.gaps(), filter.gaps())
+  const end = { others: collector.others, damaged: damageCount.summary() ?? null, unreadable, coverage, olderOffsets, older }
+  source.emit({ ...collector.take(), ...progress(), end: { ...end, ...filter.explain({ isDone: true, hasTimeRange: false }) } })
 }
 
 /** Collects rows and causes until the next progress update. */
 class DeadLetterCollector {
+  /** The number of records without dead-letter headers. */
   others = 0
   readonly #source: DeadLetterRead
-  readonly #known = new Set<string>()
-  #causes: DeadLetterCause[] = []
-  #deadLetters: DeadLetterRow[] = []
+  readonly #knownCauseIds = new Set<string>()
+  #newCauses: DeadLetterCause[] = []
+  #newRows: DeadLetterRow[] = []
   /** Records whose original may have been a replay, by topic. */
-  readonly #toCheck = new Map<string | null, FoundDeadLetter[]>()
+  readonly #possibleReplays = new Map<string | null, FoundDeadLetter[]>()
   #takenAtMs = performance.now()
 
   constructor(source: DeadLetterRead) {
@@ -123,15 +135,16 @@ class DeadLetterCollector {
     const key = record.key && decoding.preview('key', record.key, record).text.slice(0, previewChars)
     const value = record.value && decoding.preview('value', record.value, record).text.slice(0, previewChars)
     const id = deadLetterId(client, partition, record, deadLetter)
-    const cause = this.#causeId(deadLetter)
+    const cause = this.#registerCause(deadLetter)
     const replayOf = parseReplayHeader(record.headers)?.id
-    if (needsOriginal(deadLetter) && record.timestampMs >= this.#source.firstReplayAtMs - clockSkewMs) {
+    const isAfterFirstReplay = record.timestampMs >= this.#source.firstReplayAtMs - clockSkewMs
+    if (needsOriginal(deadLetter) && isAfterFirstReplay) {
       const { topic } = deadLetter.origin
-      const ofTopic = this.#toCheck.get(topic) ?? []
-      ofTopic.push({ ...deadLetter, id, record })
-      this.#toCheck.set(topic, ofTopic)
+      const replaysOfTopic = this.#possibleReplays.get(topic) ?? []
+      replaysOfTopic.push({ ...deadLetter, id, record })
+      this.#possibleReplays.set(topic, replaysOfTopic)
     }
-    this.#deadLetters.push({
+    this.#newRows.push({
       id,
       partition,
       offset: record.offset,
@@ -144,47 +157,53 @@ class DeadLetterCollector {
     })
   }
 
-  /** A share group does not copy headers, so only the original shows that it was a replay. */
+  /**
+   * Sets `replayOf` for the records of share groups. Those don't copy headers, so only the original shows that it was a replay.
+   */
   async checkOriginals(): Promise<void> {
-    const replays = new Map<string, string>()
-    for (const deadLetters of this.#toCheck.values())
+    const replayedIds = new Map<string, string>()
+    for (const deadLetters of this.#possibleReplays.values())
       try {
         for await (const [{ id }, original] of withOriginals(this.#source, deadLetters)) {
-          const replayed = parseReplayHeader(original?.headers ?? [])
-          if (replayed !== undefined) replays.set(id, replayed.id)
+          const replayHeader = parseReplayHeader(original?.headers ?? [])
+          if (replayHeader !== undefined) replayedIds.set(id, replayHeader.id)
         }
       } catch (error) {
         // A user who can read the dead-letter topic may not have access to the original topic.
         if (!(error instanceof KafkaClientError) || this.#source.signal.aborted) throw error
       }
-    this.#toCheck.clear()
-    if (replays.size === 0) return
-    this.#deadLetters = this.#deadLetters.map(row => {
-      const replayOf = replays.get(row.id)
+    this.#possibleReplays.clear()
+    if (replayedIds.size === 0) return
+    this.#newRows = this.#newRows.map(row => {
+      const replayOf = replayedIds.get(row.id)
       return replayOf === undefined ? row : { ...row, replayOf }
     })
   }
 
   isDue(): boolean {
-    return this.#deadLetters.length >= progressLimits.recordsMax || performance.now() - this.#takenAtMs >= progressLimits.everyMs
+    return this.#newRows.length >= progressLimits.recordsMax || performance.now() - this.#takenAtMs >= progressLimits.everyMs
   }
 
   take(): Pick<DeadLetterChunk, 'causes' | 'letters'> {
-    const taken = { causes: this.#causes, letters: this.#deadLetters }
-    this.#causes = []
-    this.#deadLetters = []
+    const chunk = { causes: this.#newCauses, letters: this.#newRows }
+    this.#newCauses = []
+    this.#newRows = []
     this.#takenAtMs = performance.now()
-    return taken
+    return chunk
   }
 
-  /** The id is stable across reads, so that a cause stays selected in the UI. */
-  #causeId(deadLetter: DeadLetter): string {
+  /**
+   * Returns the id of the record's cause, and adds a new cause to the next chunk. The id is a hash, so that a cause stays selected in the
+   * UI across reads. Beyond `causesMax`, all further causes share the id `otherCauses`.
+   */
+  #registerCause(deadLetter: DeadLetter): string {
     const cause = describeCause(deadLetter)
-    const own = createHash('sha256').update(JSON.stringify(cause)).digest('base64url').slice(0, 12)
-    const id = this.#known.has(own) || this.#known.size < causesMax ? own : otherCauses
-    if (!this.#known.has(id))
-      this.#causes.push(id === own ? { ...cause, id } : { ...cause, id, exception: '', message: '', topic: null, reader: null })
-    this.#known.add(id)
+    const hash = createHash('sha256').update(JSON.stringify(cause)).digest('base64url').slice(0, causeIdChars)
+    const hasOwnId = this.#knownCauseIds.has(hash) || this.#knownCauseIds.size < causesMax
+    const id = hasOwnId ? hash : otherCauses
+    if (!this.#knownCauseIds.has(id))
+      this.#newCauses.push(hasOwnId ? { ...cause, id } : { ...cause, id, exception: '', message: '', topic: null, reader: null })
+    this.#knownCauseIds.add(id)
     return id
   }
 }
@@ -214,12 +233,13 @@ function chooseReplayedRecord(deadLetter: FoundDeadLetter, original: DeadLetterD
   return holdsRecord(deadLetter) ? 'letter' : null
 }
 
-/** Keeps the end, which has the root cause. */
+/** Omits the middle of a long trace, because its end has the root cause. */
 const truncateTrace = (trace: string): string =>
   trace.length <= traceCharsMax
     ? trace
     : `${trace.slice(0, traceCharsMax / 2)}\n\t... ${trace.length - traceCharsMax} characters omitted\n\t${trace.slice(-traceCharsMax / 2)}`
 
+/** Returns 'same' if the original has the same key and value as the dead-letter record, and 'there' if it exists but differs. */
 async function checkOriginal(source: DeadLetterReader, deadLetter: FoundDeadLetter): Promise<DeadLetterDetail['original']> {
   const { topic, partition, offset } = deadLetter.origin
   if (topic === null || partition === null || offset === null || isSystemTopic(topic)) return 'unknown'
@@ -246,8 +266,12 @@ function findRootFailure({ trace, exception, message }: DeadLetter): {
   return { exception, message: message || (root?.message ?? '') }
 }
 
+/** The input that a Java parser quotes, as in `For input string: "abc"`. */
+const quotedInputPattern = /(?<=Unrecognized token |input string: |from String )(['"]).*?\1/g
+const repeatedEllipsisPattern = /…(?:[\s,-]*…)+/g
+
 /** Matches email addresses and words that contain a digit, such as numbers, ids, UUIDs and times. */
-const isVarying = (word: string): boolean => /\d|\w@\w/.test(word)
+const variesBetweenRecords = (word: string): boolean => /\d|\w@\w/.test(word)
 
 /**
  * Returns the first line of a message without the parts that vary between records. Quoted field names are kept, because they distinguish
@@ -255,9 +279,9 @@ const isVarying = (word: string): boolean => /\d|\w@\w/.test(word)
  */
 export const normalizeMessage = (message: string): string =>
   (message.slice(0, causeCharsMax).split('\n')[0] ?? '')
-    .replace(/\w+(?:[-.:@+]\w+)*/g, word => (isVarying(word) ? '…' : word))
-    .replace(/(?<=Unrecognized token |input string: |from String )(['"]).*?\1/g, '$1…$1')
-    .replace(/…(?:[\s,-]*…)+/g, '…')
+    .replace(/\w+(?:[-.:@+]\w+)*/g, word => (variesBetweenRecords(word) ? '…' : word))
+    .replace(quotedInputPattern, '$1…$1')
+    .replace(repeatedEllipsisPattern, '…')
     .trim()
 
 export function describeCause(deadLetter: DeadLetter): Omit<DeadLetterCause, 'id'> {

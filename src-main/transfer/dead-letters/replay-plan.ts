@@ -1,3 +1,10 @@
+// Plans a replay, which produces dead-letter records again: to the topic and partition that they came from (their origin), or
+// to a topic that the user chose (`to`). `letters` are the ids of the selected dead-letter records.
+// A replayed record loses its error headers, and gets a header that identifies the dead-letter record. That header and the
+// local journal of replays prevent duplicates. Example: of 10 selected records, 2 are in the journal and 1 is found in the
+// target, replayed by a colleague. The plan then has 7 records, and `leftOut` is `{ sent: 2, elsewhere: 1 }`.
+// A share group's dead-letter record lacks the headers, so its original, the record that failed, is replayed instead if it
+// still exists.
 import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { badInput, notFound, reasonOf } from '../../base/failures.ts'
@@ -38,16 +45,19 @@ export interface ReplayRecord {
 }
 
 /** Limits how many dead-letter records and originals are held in memory. */
-const heldMax = { letters: 500, bytes: 8_000_000 }
+const inMemoryLimits = { letters: 500, bytes: 8_000_000 }
 
 /** Decides which of the selected records are replayed to which topic. Both the confirmation and the replay itself use it. */
 export class ReplayPlanner {
+  /** The number of skipped records, by reason. */
   readonly leftOut: Partial<Record<LeftOut, number>> = {}
+  /** Why some targets could not be searched completely for earlier replays. */
   readonly unchecked: string[] = []
+  /** The number of records that are replayed without their headers, because their original no longer exists. */
   withoutHeaders = 0
   readonly #selection: ReplaySelection
-  /** Encoded for the present target. */
-  #edited: Pick<ImportedRecord, 'key' | 'value' | 'headers'> | undefined
+  /** The content that the user has entered instead of the record's own, encoded for the current target. */
+  #editedRecord: Pick<ImportedRecord, 'key' | 'value' | 'headers'> | undefined
   /** Zero for a topic that does not exist. */
   readonly #partitionCounts = new Map<string, number>()
 
@@ -58,34 +68,38 @@ export class ReplayPlanner {
   /** Returns the record ids for each target topic. Throws if the user chose a target that can't be used. */
   async targets(): Promise<ReadonlyMap<string, readonly string[]>> {
     const { letters, to, client } = this.#selection
-    if (to !== null) await this.#checkChosen(to)
+    if (to !== null) await this.#checkChosenTarget(to)
     const targets = new Map<string, string[]>()
-    let gone = new Set(letters).size
+    let missingCount = new Set(letters).size
+    // No replay can be older than the oldest selected record, so the search in the targets starts there.
     let sinceMs = client.env.clock.nowMs()
     for await (const deadLetter of fetchDeadLetters(this.#selection, letters)) {
-      gone -= 1
+      missingCount -= 1
       sinceMs = Math.min(sinceMs, deadLetter.record.timestampMs)
       const target = to ?? deadLetter.origin.topic ?? ''
-      const refusal = to === null ? await this.#findOriginProblem(deadLetter) : undefined
-      if (refusal !== undefined) {
-        this.#skip(refusal)
+      const originProblem = to === null ? await this.#findOriginProblem(deadLetter) : undefined
+      if (originProblem !== undefined) {
+        this.#skip(originProblem)
         continue
       }
       const ids = targets.get(target) ?? []
       ids.push(deadLetter.id)
       targets.set(target, ids)
     }
-    this.#skip('letter-gone', gone)
+    this.#skip('letter-gone', missingCount)
     for (const [target, ids] of targets) targets.set(target, await this.#withoutReplayed(target, ids, sinceMs))
     return new Map([...targets].filter(([, ids]) => ids.length > 0))
   }
 
-  /** Builds the records to produce to the topic of `check`. Throws if one of them cannot be encoded, or would skip a rule. */
+  /**
+   * Builds the records to produce to the topic of `check`. Throws if one cannot be encoded, or would bypass a rule of the
+   * schema.
+   */
   async *records(ids: readonly string[], check: WriteCheck): AsyncGenerator<ReplayRecord> {
     const { edited, encode } = this.#selection
-    this.#edited = edited === null ? undefined : encodeTypedRecord(edited, await check.loadEncoders(edited))
-    for await (const { id, record: found } of this.#findRecords(ids)) {
-      const record = encode === true ? await check.encode(found) : found
+    this.#editedRecord = edited === null ? undefined : encodeTypedRecord(edited, await check.loadEncoders(edited))
+    for await (const { id, record: sourceRecord } of this.#findRecords(ids)) {
+      const record = encode === true ? await check.encode(sourceRecord) : sourceRecord
       await check.admit(record)
       yield { id, record }
     }
@@ -93,49 +107,50 @@ export class ReplayPlanner {
 
   async *#findRecords(ids: readonly string[]): AsyncGenerator<ReplayRecord> {
     // The records that need their originals are collected, so that those of one topic are fetched together.
-    let waiting: FoundDeadLetter[] = []
+    let awaitingOriginals: FoundDeadLetter[] = []
     let bytes = 0
-    let gone = ids.length
+    let missingCount = ids.length
     for await (const deadLetter of fetchDeadLetters(this.#selection, ids)) {
-      const isFull = waiting.length >= heldMax.letters || bytes >= heldMax.bytes
-      const isOtherTopic = waiting[0]?.origin.topic !== deadLetter.origin.topic
+      const isFull = awaitingOriginals.length >= inMemoryLimits.letters || bytes >= inMemoryLimits.bytes
+      const isOtherTopic = awaitingOriginals[0]?.origin.topic !== deadLetter.origin.topic
       if (isFull || isOtherTopic || !needsOriginal(deadLetter)) {
-        yield* this.#fromOriginals(waiting)
-        waiting = []
+        yield* this.#fromOriginals(awaitingOriginals)
+        awaitingOriginals = []
         bytes = 0
       }
-      gone -= 1
+      missingCount -= 1
       bytes += sizeOf(deadLetter.record)
-      if (needsOriginal(deadLetter)) waiting.push(deadLetter)
+      if (needsOriginal(deadLetter)) awaitingOriginals.push(deadLetter)
       else yield this.#createRecord(deadLetter, deadLetter.record)
     }
-    yield* this.#fromOriginals(waiting)
-    this.#skip('letter-gone', gone)
+    yield* this.#fromOriginals(awaitingOriginals)
+    this.#skip('letter-gone', missingCount)
   }
 
-  async *#fromOriginals(letters: readonly FoundDeadLetter[]): AsyncGenerator<ReplayRecord> {
-    for await (const [deadLetter, original] of withOriginals(this.#selection, letters)) {
-      const isEdited = this.#edited !== undefined
+  async *#fromOriginals(deadLetters: readonly FoundDeadLetter[]): AsyncGenerator<ReplayRecord> {
+    for await (const [deadLetter, original] of withOriginals(this.#selection, deadLetters)) {
+      const isEdited = this.#editedRecord !== undefined
       if (original === undefined && holdsRecord(deadLetter) && !isEdited) this.withoutHeaders += 1
-      if (original !== undefined || holdsRecord(deadLetter) || isEdited)
-        yield this.#createRecord(deadLetter, original ?? deadLetter.record)
+      const hasContent = original !== undefined || holdsRecord(deadLetter) || isEdited
+      if (hasContent) yield this.#createRecord(deadLetter, original ?? deadLetter.record)
       else this.#skip('original-gone')
     }
   }
 
   #createRecord({ id, origin, isErrorHeader }: FoundDeadLetter, source: LogRecord): ReplayRecord {
     const { topic, to } = this.#selection
-    const edited = this.#edited
+    const edited = this.#editedRecord
     const { key, value } = edited ?? source
-    const all = edited?.headers ?? source.headers.map(header => ({ key: header.name, value: header.value }))
-    const mark = { key: replayHeader, value: new TextEncoder().encode(replayHeaderValue(topic, id)) }
-    const headers = [...all.filter(header => !isErrorHeader(header.key)), mark]
+    const allHeaders = edited?.headers ?? source.headers.map(header => ({ key: header.name, value: header.value }))
+    const replayMark = { key: replayHeader, value: new TextEncoder().encode(replayHeaderValue(topic, id)) }
+    const headers = [...allHeaders.filter(header => !isErrorHeader(header.key)), replayMark]
     const isSameKey = key === null || source.key === null ? key === source.key : Buffer.compare(key, source.key) === 0
+    // A record returns to its original partition, unless it goes to another topic or its key was edited.
     const partition = to === null && isSameKey ? (origin.partition ?? undefined) : undefined
     return { id, record: { partition, timestampMs: undefined, key, value, headers } }
   }
 
-  async #checkChosen(to: string): Promise<void> {
+  async #checkChosenTarget(to: string): Promise<void> {
     if (to === this.#selection.topic) throw badInput(`${to} is the dead-letter topic itself`, 'Choose another topic.')
     if (isSystemTopic(to)) throw badInput(`${to} is an internal topic`, 'Choose another topic.')
     if ((await this.#partitionCount(to)) === 0) throw notFound(`the topic ${to} does not exist: create it first`)
@@ -152,7 +167,10 @@ export class ReplayPlanner {
     return partition >= count ? 'no-partition' : undefined
   }
 
-  /** Spring names the retry and dead-letter topics after their main topic. */
+  /**
+   * Spring names its retry and dead-letter topics after their main topic. If a record in `payments-dlt` names `orders` as its
+   * origin, and `payments` exists, the headers were inherited from another record and must not be trusted.
+   */
   async #belongsToOtherTopic(origin: string): Promise<boolean> {
     const mainTopic = /^(?<main>.+)-(?:dlt|retry(?:-\d+)?)$/.exec(this.#selection.topic)?.groups?.['main']
     return mainTopic !== undefined && mainTopic !== origin && (await this.#partitionCount(mainTopic)) > 0
@@ -161,27 +179,30 @@ export class ReplayPlanner {
   async #partitionCount(topic: string): Promise<number> {
     const { client, signal } = this.#selection
     if (!this.#partitionCounts.has(topic)) {
-      const [found] = await describeTopics(client, [topic], { signal })
-      if (found !== undefined && found.error !== 'NONE') throw new KafkaClientError(found.error, { topic })
-      this.#partitionCounts.set(topic, found?.partitions.length ?? 0)
+      const [description] = await describeTopics(client, [topic], { signal })
+      if (description !== undefined && description.error !== 'NONE') throw new KafkaClientError(description.error, { topic })
+      this.#partitionCounts.set(topic, description?.partitions.length ?? 0)
     }
     return this.#partitionCounts.get(topic) ?? 0
   }
 
-  /** Skips records that were already replayed, according to the local journal or to the target topic itself. */
+  /**
+   * Skips the records that were already replayed, according to the local journal or to the target topic itself. Replays that are
+   * found in the target are added to the journal. `again` lists the journal states that the user wants to replay anyway.
+   */
   async #withoutReplayed(to: string, ids: readonly string[], sinceMs: number): Promise<string[]> {
     const { journal, again, topic } = this.#selection
-    const open = ids.filter(id => journal.stateOf(id) !== 'sent')
-    const search = open.length === 0 ? undefined : await searchTarget({ ...this.#selection, topic: to }, topic, sinceMs)
+    const unconfirmedIds = ids.filter(id => journal.stateOf(id) !== 'sent')
+    const search = unconfirmedIds.length === 0 ? undefined : await searchTarget({ ...this.#selection, topic: to }, topic, sinceMs)
     if (search?.unchecked !== undefined) this.unchecked.push(search.unchecked)
-    const arrived = open.filter(id => search?.found.has(id))
-    const elsewhere = new Set(arrived.filter(id => journal.stateOf(id) === undefined))
-    const atMs = arrived.reduce((latest, id) => Math.max(latest, search?.found.get(id) ?? 0), 0)
-    journal.add({ state: 'sent', atMs, to, letters: arrived })
+    const arrivedIds = unconfirmedIds.filter(id => search?.replayTimesById.has(id))
+    const replayedByOthers = new Set(arrivedIds.filter(id => journal.stateOf(id) === undefined))
+    const atMs = arrivedIds.reduce((latest, id) => Math.max(latest, search?.replayTimesById.get(id) ?? 0), 0)
+    journal.add({ state: 'sent', atMs, to, letters: arrivedIds })
     return ids.filter(id => {
       const state = journal.stateOf(id)
       if (state === undefined || again.includes(state)) return true
-      this.#skip(elsewhere.has(id) ? 'elsewhere' : state)
+      this.#skip(replayedByOthers.has(id) ? 'elsewhere' : state)
       return false
     })
   }
@@ -197,47 +218,47 @@ export async function planReplay(selection: ReplaySelection): Promise<ReplayPlan
   const warnings: WriteWarning[] = []
   for (const [topic, ids] of await planner.targets()) {
     const check = await WriteCheck.open({ ...selection.writeSide, topic })
-    const first: ImportedRecord[] = []
-    let letters = 0
+    const firstRecords: ImportedRecord[] = []
+    let recordCount = 0
     for await (const { record } of planner.records(ids, check)) {
-      letters += 1
-      if (letters <= checkedRecordsMax) first.push(record)
+      recordCount += 1
+      if (recordCount <= checkedRecordsMax) firstRecords.push(record)
     }
-    warnings.push(...(await check.findWarnings(first, { locate: () => `of a record for ${topic}` })))
-    if (letters > 0) targets.push({ topic, letters })
+    warnings.push(...(await check.findWarnings(firstRecords, { locate: () => `of a record for ${topic}` })))
+    if (recordCount > 0) targets.push({ topic, letters: recordCount })
   }
   const { leftOut, withoutHeaders, unchecked } = planner
   return { targets, leftOut, withoutHeaders, unchecked, ...(warnings.length > 0 && summarizeWarnings(warnings)) }
 }
 
-const searchedMax = 200_000
+const searchedRecordsMax = 200_000
 /** The clock of the machine that replayed the records may be behind. */
 const clockSkewMarginMs = 3_600_000
 
 interface TargetSearch {
   /** The time at which each record was replayed, by dead-letter id. */
-  readonly found: ReadonlyMap<string, number>
+  readonly replayTimesById: ReadonlyMap<string, number>
   /** Why the search may be incomplete. */
   readonly unchecked: string | undefined
 }
 
-/** Searches the newest records of a target topic for replays from the topic `from`, including those by other users. */
-async function searchTarget(target: DeadLetterReader, from: string, sinceMs: number): Promise<TargetSearch> {
-  const found = new Map<string, number>()
+/** Searches the newest records of a target topic for replays from a dead-letter topic, including those by other users. */
+async function searchTarget(target: DeadLetterReader, deadLetterTopic: string, sinceMs: number): Promise<TargetSearch> {
+  const replayTimesById = new Map<string, number>()
   try {
     const start = { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMarginMs) } as const
-    const { ranges, read, olderOffsets, unreadable } = await selectCommitted(target, { start, newest: searchedMax })
+    const { ranges, read, olderOffsets, unreadable } = await selectCommitted(target, { start, newest: searchedRecordsMax })
     const onChunk = createChunkHandler(target.client, (_partition, records) => {
       for (const { headers, timestampMs } of records) {
-        const replayed = parseReplayHeader(headers)
-        if (replayed?.topic === from) found.set(replayed.id, timestampMs)
+        const replayMark = parseReplayHeader(headers)
+        if (replayMark?.topic === deadLetterTopic) replayTimesById.set(replayMark.id, timestampMs)
       }
     })
     await read(ranges.map(readRange), onChunk)
-    const reason = olderOffsets > 0 ? `was only searched in its newest ${formatCount(searchedMax)} records` : unreadable
-    return { found, unchecked: reason === null ? undefined : `${target.topic} ${reason}` }
+    const reason = olderOffsets > 0 ? `was only searched in its newest ${formatCount(searchedRecordsMax)} records` : unreadable
+    return { replayTimesById, unchecked: reason === null ? undefined : `${target.topic} ${reason}` }
   } catch (error) {
     if (!(error instanceof KafkaClientError) || target.signal.aborted) throw error
-    return { found, unchecked: `${target.topic} could not be searched: ${reasonOf(error)}` }
+    return { replayTimesById, unchecked: `${target.topic} could not be searched: ${reasonOf(error)}` }
   }
 }

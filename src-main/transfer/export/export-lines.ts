@@ -35,9 +35,16 @@ export function createExportLines(request: ExportRequest, decoding: Decoding): E
 /** A single empty cell is quoted, because many programs skip empty lines. */
 const formatRow = (cells: readonly Cell[]): string => `${cells.map(csvCell).join(',') || '""'}\n`
 
-/** Decoders whose text is not what the envelope's schema encodes: a chain, a custom decoder and `connect`. */
+/**
+ * Matches the decoders whose text is not what the envelope's schema encodes: a chain such as `base64>json`, `custom:NAME` and
+ * `connect`.
+ */
 const transformingDecoder = />|^custom:|^connect$/
 
+/**
+ * Returns the parts whose envelope is exported too. An envelope says how a key or value was encoded, for example with which
+ * schema, so that an import can encode the decoded text in the same way again.
+ */
 function listEnvelopeParts(request: ExportRequest): ('key' | 'value')[] {
   if (request.withEnvelopes !== true) return []
   return (['key', 'value'] as const).filter(part => !transformingDecoder.test(request[`${part}Decoder`]))

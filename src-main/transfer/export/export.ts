@@ -1,3 +1,6 @@
+// Exports the selected records of a topic to a file. Fetched chunks are turned into lines, which go either straight to the file
+// or, if an order was requested, through a sorter first. The file is written as `NAME.part`, and only renamed to `NAME` once it
+// is complete.
 import { createWriteStream, existsSync, mkdirSync, openSync, type WriteStream } from 'node:fs'
 import { dirname } from 'node:path'
 import { finished } from 'node:stream/promises'
@@ -26,6 +29,9 @@ import { UncommittedRecords } from '../../records/reading/uncommitted-records.ts
 const progressIntervalMs = 250
 /** Lines are buffered up to this size before they are written. */
 const writeBytesMin = 1_048_576
+/** The buffer has room for the lines that exceed that size, so that it rarely has to grow. */
+const bufferBytes = writeBytesMin * 1.25
+const ownerOnlyMode = 0o600
 
 export interface ExportContext {
   readonly client: KafkaClient
@@ -40,8 +46,13 @@ export interface ExportContext {
   readonly openScratchFile?: typeof openScratchFile
 }
 
+/**
+ * Whether a hint about the decoder says that the automatic choice was uncertain, as opposed to only offering another view.
+ * `current` is the chosen decoder, and `choices` are the alternatives.
+ */
 function isGuess({ current, choices }: FormatHint): boolean {
   const isGuessedNumber = /(?:int|float)\d+$/.test(current)
+  // The decoder 'subject' is offered for bytes that may be Avro without a schema id.
   const mayBeBareAvro = choices.includes('subject')
   // If several schemas fit, the hint has no other decoder to offer.
   const hasRivalSchema = choices.length === 0 && !current.endsWith('hex')
@@ -56,32 +67,37 @@ function listGuesses({ request, decoding }: ExportContext): string[] {
 }
 
 /** The temporary path of an export while it is being written. */
-const partPath = (path: string): string => `${path}.part`
+const toPartPath = (path: string): string => `${path}.part`
 
 export function assertCanOverwrite({ request, path }: Pick<ExportContext, 'request' | 'path'>): void {
   if (!request.overwrite && existsSync(path)) throw fileExists(path)
 }
 
-/**
- * Exports the selected records to a file, which is renamed into place once complete. Memory use doesn't depend on the size of the topic.
- */
+/** Memory use doesn't depend on the size of the topic. */
 export async function exportRecords(context: ExportContext): Promise<void> {
   const { request, path, emit } = context
   assertCanOverwrite(context)
   const startMs = performance.now()
-  const decodedParts = request.format === 'raw' && request.order === undefined ? [] : keyAndValue
+  const needsDecoding = request.format !== 'raw' || request.order !== undefined
+  const decodedParts = needsDecoding ? keyAndValue : []
   const search = createSearch(request, context, decodedParts)
   const lines = createExportLines(request, context.decoding)
   const sorter = createSorter(context)
-  const { ranges, recordsAbout, unreadable, read, coverage: coverageWith } = await resolveSelection(request, context)
+  const {
+    ranges,
+    recordsAbout: estimatedRecords,
+    unreadable,
+    read,
+    coverage: computeCoverage,
+  } = await resolveSelection(request, context)
   if (unreadable !== null) throw refused(unreadable, 'Wait until the partition has a leader, or export the other partitions.')
-  const file = openFile(path)
+  const file = openExportFile(path)
   const counts: Counts = { records: 0, bytes: 0, reportedAtMs: startMs, uncommitted: new UncommittedRecords() }
-  const report = (done: boolean) => {
+  const report = ({ done }: { readonly done: boolean }) => {
     const damaged = search.damaged.summary()
-    const coverage = coverageWith(search.gaps())
+    const coverage = computeCoverage(search.gaps())
     const explanation = done ? search.explain().explanation : noExplanation
-    const caveats = done
+    const notes = done
       ? [...listGaps(coverage), ...listHintMessages(explanation), ...counts.uncommitted.notes(), ...listGuesses(context)]
       : []
     emit({
@@ -89,11 +105,11 @@ export async function exportRecords(context: ExportContext): Promise<void> {
       records: counts.records,
       scanned: search.scanned,
       bytes: counts.bytes,
-      recordsTotal: Math.max(recordsAbout, search.scanned),
+      recordsTotal: Math.max(estimatedRecords, search.scanned),
       tookMs: performance.now() - startMs,
       ...(done || counts.sorted === undefined ? {} : { sorted: counts.sorted }),
       ...(damaged === undefined ? {} : { damaged }),
-      ...(caveats.length === 0 ? {} : { notes: caveats }),
+      ...(notes.length === 0 ? {} : { notes }),
       coverage,
       explanation,
       done,
@@ -101,18 +117,19 @@ export async function exportRecords(context: ExportContext): Promise<void> {
   }
   try {
     await file.write(Buffer.from(lines.header))
-    const writer = createChunkWriter(context, search, { file, lines, sorter }, counts, () => report(false))
+    const writer = createChunkWriter(context, search, { file, lines, sorter }, counts, () => report({ done: false }))
     for (const group of rangeGroups(ranges)) await read(group.map(readRange), writer.take)
     const failure = search.failure()
     if (failure !== null) throw badInput(failure)
     await writer.finish()
     await file.close()
+    // Writing the sorted lines sends no requests, which would have noticed a cancellation.
     if (sorter !== undefined) context.signal.throwIfAborted()
-    await renamePath(partPath(path), path)
-    report(true)
+    await renamePath(toPartPath(path), path)
+    report({ done: true })
   } catch (error) {
     await file.abandon()
-    throw toDiskFailure(error, path, sorter !== undefined)
+    throw toDiskFailure(error, path, { isSorted: sorter !== undefined })
   } finally {
     await sorter?.close()
   }
@@ -135,7 +152,7 @@ function createSorter(context: ExportContext): RecordSorter | undefined {
 interface Counts {
   records: number
   bytes: number
-  /** Set once all records have been read, if they are sorted. */
+  /** The number of sorted lines that have been written. Only set once all records have been read. */
   sorted?: number
   reportedAtMs: number
   readonly uncommitted: UncommittedRecords
@@ -147,7 +164,7 @@ interface ExportOutput {
   readonly sorter: RecordSorter | undefined
 }
 
-/** Serializes chunks into the file, because several leaders respond concurrently. */
+/** Writes fetched chunks one after the other, although several leaders respond concurrently. It updates `counts` as it goes. */
 function createChunkWriter(
   { isWanted }: ExportContext,
   search: RecordSearch,
@@ -156,8 +173,8 @@ function createChunkWriter(
   report: () => void,
 ) {
   const { file, lines, sorter } = output
-  const buffer = new LineBuffer(writeBytesMin * 1.25)
-  let last: Promise<unknown> = Promise.resolve()
+  const buffer = new LineBuffer(bufferBytes)
+  let lastWrite: Promise<unknown> = Promise.resolve()
   const writeIfFull = async () => {
     if (buffer.length >= writeBytesMin) counts.bytes += await file.write(buffer.take())
   }
@@ -172,6 +189,7 @@ function createChunkWriter(
       found(record) {
         if (record.damage !== undefined || isWanted?.(chunk.partition, record) === false) return
         lines.write(buffer, chunk.partition, record)
+        // A sorter takes the line out of the buffer again, and returns it later in the right order.
         sorter?.add(chunk.partition, record, buffer.takeCopy())
         counts.records += 1
         counts.uncommitted.add(chunk.partition, record)
@@ -195,9 +213,9 @@ function createChunkWriter(
   }
   return {
     async take(chunk: FetchedChunk): Promise<boolean> {
-      const mine = last.then(() => write(chunk))
-      last = mine
-      await mine
+      const thisWrite = lastWrite.then(() => write(chunk))
+      lastWrite = thisWrite
+      await thisWrite
       return true
     },
     /** Writes the remaining lines. */
@@ -216,25 +234,27 @@ interface ExportFile {
   abandon(): Promise<void>
 }
 
-function openFile(finalPath: string): ExportFile {
-  const path = partPath(finalPath)
+function openExportFile(finalPath: string): ExportFile {
+  const path = toPartPath(finalPath)
   let fd: number
   try {
     // Only the last folder is created. If more are missing, the path is probably mistyped, so the export fails.
     if (!existsSync(dirname(path))) mkdirSync(dirname(path))
     // If the stream opened the file asynchronously, it could be created after an early failure has already cleaned up.
-    fd = openSync(path, 'w', 0o600)
+    fd = openSync(path, 'w', ownerOnlyMode)
   } catch (error) {
     throw toDiskFailure(error, finalPath)
   }
   const stream: WriteStream = createWriteStream(path, { fd })
-  const failed = new Promise<never>((_resolve, reject) => stream.once('error', reject))
-  failed.catch(() => undefined)
+  const streamFailure = new Promise<never>((_resolve, reject) => stream.once('error', reject))
+  // Prevents an unhandled rejection if no write is waiting when the stream fails.
+  streamFailure.catch(() => undefined)
   return {
     async write(bytes) {
       if (bytes.length === 0) return 0
-      const isTaken = stream.write(bytes)
-      if (!isTaken) await Promise.race([new Promise<void>(resolve => void stream.once('drain', () => resolve())), failed])
+      const canAcceptMore = stream.write(bytes)
+      if (!canAcceptMore)
+        await Promise.race([new Promise<void>(resolve => void stream.once('drain', () => resolve())), streamFailure])
       return bytes.length
     },
     async close() {
@@ -249,30 +269,32 @@ function openFile(finalPath: string): ExportFile {
   }
 }
 
-function toDiskFailure(error: unknown, path: string, isSorted = false): unknown {
+function toDiskFailure(error: unknown, path: string, { isSorted = false } = {}): unknown {
   const { code, syscall } = error as NodeJS.ErrnoException
   const context = `${path} cannot be written`
   if (code === 'ENOTDIR' || code === 'ENOENT') return refused(`${context}: its folder does not exist`)
   const hint = `Free some space, or export fewer records.${isSorted ? ' Sorting needs at least twice the size of the file.' : ''}`
-  return syscall === undefined ? error : writeFailure(error, context, hint)
+  const isFileSystemError = syscall !== undefined
+  return isFileSystemError ? writeFailure(error, context, hint) : error
 }
 
-const inUse = new Set<string>()
+const pathsInUse = new Set<string>()
 
 /** Runs an export whose worker may be killed at any time. Removes the partial file, and rejects a second export to the same path. */
 export async function* withUnfinishedFile<Progress>(
   path: string,
   run: () => AsyncIterable<Progress>,
 ): AsyncGenerator<Progress, void> {
-  const taken = inUse.has(path) ? path : findCaseConflict(dirname(path), [path], [...inUse])?.[0]
-  if (taken !== undefined)
-    throw refused(`another export is writing to ${taken}`, 'Wait until it has finished, or choose another name.')
-  inUse.add(path)
+  // Some file systems ignore letter case.
+  const conflictingPath = pathsInUse.has(path) ? path : findCaseConflict(dirname(path), [path], [...pathsInUse])?.[0]
+  if (conflictingPath !== undefined)
+    throw refused(`another export is writing to ${conflictingPath}`, 'Wait until it has finished, or choose another name.')
+  pathsInUse.add(path)
   try {
     yield* run()
   } finally {
     // A complete file has already been renamed.
-    await discardPath(partPath(path))
-    inUse.delete(path)
+    await discardPath(toPartPath(path))
+    pathsInUse.delete(path)
   }
 }

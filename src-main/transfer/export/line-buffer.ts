@@ -1,6 +1,6 @@
 /** Up to this size, copying in a loop is faster than calling `set`. */
 const shortBytesMax = 32
-const zero = 0x30
+const zeroDigitCode = 0x30
 /** The number of digits in 2^53. */
 const digitsMax = 16
 /** Integers are written in groups of nine digits. Those fit into 32 bits, for which division is fast. */
@@ -54,10 +54,10 @@ export class LineBuffer {
   integer(value: number): void {
     if (value < 0 || !Number.isSafeInteger(value)) return this.ascii(String(value))
     this.#reserve(digitsMax)
-    if (value < digitGroupLimit) return this.#digits(value, countDigits(value))
-    const upper = Math.floor(value / digitGroupLimit)
-    this.integer(upper)
-    this.#digits(value - upper * digitGroupLimit, digitGroupLength)
+    if (value < digitGroupLimit) return this.#writeDigits(value, countDigits(value))
+    const upperDigits = Math.floor(value / digitGroupLimit)
+    this.integer(upperDigits)
+    this.#writeDigits(value - upperDigits * digitGroupLimit, digitGroupLength)
   }
 
   /** Returns the collected bytes and starts a new buffer, because the old one may still be in use for writing. */
@@ -76,19 +76,20 @@ export class LineBuffer {
     return copy
   }
 
-  #digits(value: number, count: number): void {
-    let rest = value
+  /** Writes exactly `count` digits from right to left, with leading zeros if necessary. `value` must fit into 32 bits. */
+  #writeDigits(value: number, count: number): void {
+    let remainder = value
     for (let at = this.#length + count - 1; at >= this.#length; at -= 1) {
-      const tenth = (rest / 10) | 0
-      this.#bytes[at] = zero + rest - tenth * 10
-      rest = tenth
+      const quotient = (remainder / 10) | 0
+      this.#bytes[at] = zeroDigitCode + remainder - quotient * 10
+      remainder = quotient
     }
     this.#length += count
   }
 
-  #reserve(more: number): void {
-    if (this.#length + more <= this.#bytes.length) return
-    const larger = Buffer.allocUnsafe(Math.max(this.#bytes.length * 2, this.#length + more))
+  #reserve(extraBytes: number): void {
+    if (this.#length + extraBytes <= this.#bytes.length) return
+    const larger = Buffer.allocUnsafe(Math.max(this.#bytes.length * 2, this.#length + extraBytes))
     this.#bytes.copy(larger, 0, 0, this.#length)
     this.#bytes = larger
   }

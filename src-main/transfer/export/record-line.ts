@@ -1,3 +1,9 @@
+// Formats one record as a line of an export. For a record with the key `A-1` and a JSON value, the formats give:
+// - jsonl: `{"partition":0,"offset":7,"timestampMs":0,"key":"A-1","value":{"total":5},"headers":[]}`
+// - csv: `0,7,1970-01-01T00:00:00.000Z,A-1,"{""total"":5}",`
+// - raw: like jsonl, but with all bytes in Base64.
+// A part is the key, the value or a header. Its envelope says how it was encoded, for example with which schema.
+// `decoding.isBinary` tells whether a part needs a decoder, as opposed to being text already.
 import { isUtf8 } from 'node:buffer'
 import { minifyJson, isJson } from '../../shared/json/json-scanner.ts'
 import { detectOddTime } from '../../shared/time/record-time.ts'
@@ -12,6 +18,13 @@ export type LineFormat = 'jsonl' | 'csv' | 'raw'
 
 type Parts = readonly ('key' | 'value')[]
 const noParts: Parts = []
+
+const openBrace = 0x7b
+const openBracket = 0x5b
+const quote = 0x22
+const backslash = 0x5c
+const firstPrintable = 0x20
+const lastPrintable = 0x7e
 
 /** Spreadsheets need it to detect UTF-8. */
 export const byteOrderMark = '\uFEFF'
@@ -55,11 +68,13 @@ function writeJsonLine(out: LineBuffer, partition: number, record: LogRecord, de
   writeJson(out, 'value', record, decoding)
   for (const part of envelopeParts) writeEnvelope(out, part, record, decoding)
   if (headers.length === 0) return out.ascii(',"headers":[]}\n')
-  const pairs = headers.map(it => `[${JSON.stringify(it.name)},${formatJson('header', it.value, decoding, record)}]`)
-  out.text(`,"headers":[${pairs.join(',')}]}\n`)
+  const headerPairs = headers.map(it => `[${JSON.stringify(it.name)},${formatJson('header', it.value, decoding, record)}]`)
+  out.text(`,"headers":[${headerPairs.join(',')}]}\n`)
 }
 
-/** Plain text has no envelope, and bytes that cannot be decoded keep theirs in Base64. */
+/**
+ * Writes nothing for plain text, which has no envelope, or for bytes that cannot be decoded, which are exported whole in Base64.
+ */
 function writeEnvelope(out: LineBuffer, part: 'key' | 'value', record: LogRecord, decoding: Decoding): void {
   const bytes = record[part]
   if (bytes === null || !decoding.isBinary(part, bytes, record)) return
@@ -71,28 +86,27 @@ function writeEnvelope(out: LineBuffer, part: 'key' | 'value', record: LogRecord
 function writeJson(out: LineBuffer, part: 'key' | 'value', record: LogRecord, decoding: Decoding): void {
   const bytes = record[part]
   if (bytes === null || decoding.isBinary(part, bytes, record)) return out.text(formatJson(part, bytes, decoding, record))
-  if (isCompactJson(bytes) && isUtf8(bytes) && !hasBase64Marker(bytes)) return out.bytes(bytes)
+  if (isCompactJson(bytes) && isUtf8(bytes) && !startsLikeBase64Object(bytes)) return out.bytes(bytes)
   if (!isPlainText(bytes)) return out.text(formatJson(part, bytes, decoding, record))
   out.ascii('"')
   out.bytes(bytes)
   out.ascii('"')
 }
 
-const base64Marker = Buffer.from('{"$base64"')
-const hasBase64Marker = (bytes: Uint8Array): boolean =>
-  bytes[2] === base64Marker[2] && base64Marker.equals(bytes.subarray(0, base64Marker.length))
+const base64ObjectStart = Buffer.from('{"$base64"')
+const dollarIndex = '{"'.length
+
+/** Whether JSON could be mistaken for the `{"$base64": …}` of an export. Checking the dollar sign first avoids most comparisons. */
+const startsLikeBase64Object = (bytes: Uint8Array): boolean =>
+  bytes[dollarIndex] === base64ObjectStart[dollarIndex] && base64ObjectStart.equals(bytes.subarray(0, base64ObjectStart.length))
 
 /** Whether the text needs no escaping in JSON, and can't be mistaken for JSON itself. */
 function isPlainText(bytes: Uint8Array): boolean {
   if (bytes[0] === openBrace || bytes[0] === openBracket) return false
-  for (const byte of bytes) if (byte < 0x20 || byte > 0x7e || byte === quote || byte === backslash) return false
+  for (const byte of bytes)
+    if (byte < firstPrintable || byte > lastPrintable || byte === quote || byte === backslash) return false
   return true
 }
-
-const openBrace = 0x7b
-const openBracket = 0x5b
-const quote = 0x22
-const backslash = 0x5c
 
 function formatJson(part: Part, bytes: Uint8Array | null, decoding: Decoding, record: LogRecord): string {
   if (bytes === null) return 'null'
@@ -106,11 +120,12 @@ function formatJson(part: Part, bytes: Uint8Array | null, decoding: Decoding, re
   return /^[{[]/.test(text) && isJson(text) ? minifyJson(text) : JSON.stringify(text)
 }
 
+/** Returns undefined if the bytes have to be written in Base64. */
 function decodeText(part: Part, bytes: Uint8Array, decoding: Decoding, record: LogRecord): string | undefined {
   try {
     // An import could not restore the bytes from hex, nor from text with replacement characters.
-    const isBroken = !isUtf8(bytes) && !decoding.isBinary(part, bytes, record)
-    return isBroken || decoding.isUnreadable(part, bytes, record) ? undefined : decoding.compact(part, bytes, record)
+    const isInvalidText = !isUtf8(bytes) && !decoding.isBinary(part, bytes, record)
+    return isInvalidText || decoding.isUnreadable(part, bytes, record) ? undefined : decoding.compact(part, bytes, record)
   } catch (error) {
     if (error instanceof DecodeError) return undefined
     throw error
@@ -120,13 +135,14 @@ function decodeText(part: Part, bytes: Uint8Array, decoding: Decoding, record: L
 function formatCsvLine(partition: number, record: LogRecord, decoding: Decoding): string {
   const formatBytes = (part: Part, bytes: Uint8Array) => {
     const text = decodeText(part, bytes, decoding, record)
+    // An empty cell means null, so empty text is written in Base64. So is text that would be mistaken for Base64.
     const needsBase64 = text === undefined || text === '' || text.startsWith(base64Mark)
     return needsBase64 ? `${base64Mark}${Buffer.from(bytes).toString('base64')}` : text
   }
   const formatCell = (part: Part, bytes: Uint8Array | null) => (bytes === null ? '' : quoteCell(formatBytes(part, bytes)))
   const time = formatTime(record.timestampMs)
-  const pairs = record.headers.map(it => [it.name, it.value === null ? null : formatBytes('header', it.value)] as const)
-  const headers = pairs.length === 0 ? '' : quoteCell(formatHeaders(pairs))
+  const headerPairs = record.headers.map(it => [it.name, it.value === null ? null : formatBytes('header', it.value)] as const)
+  const headers = headerPairs.length === 0 ? '' : quoteCell(formatHeaders(headerPairs))
   return `${partition},${record.offset},${time},${formatCell('key', record.key)},${formatCell('value', record.value)},${headers}\n`
 }
 
@@ -136,14 +152,17 @@ function formatTime(timestampMs: number): string {
   return detectOddTime(timestampMs) === undefined ? new Date(timestampMs).toISOString() : String(timestampMs)
 }
 
+/** A name without separators, which does not start like JSON or with a space. */
+const plainHeaderName = /^[^=;[{\s][^=;]*$/
+
 /** Formats headers as `name=value;name=value` if an import can parse that unambiguously, and otherwise as JSON. */
-function formatHeaders(pairs: readonly (readonly [string, string | null])[]): string {
-  const isPlain = pairs.every(([name, value]) => /^[^=;[{\s][^=;]*$/.test(name) && value !== null && /^[^;]*$/.test(value))
-  return isPlain ? pairs.map(([name, value]) => `${name}=${value}`).join(';') : JSON.stringify(pairs)
+function formatHeaders(headerPairs: readonly (readonly [string, string | null])[]): string {
+  const isPlain = headerPairs.every(([name, value]) => plainHeaderName.test(name) && value !== null && !value.includes(';'))
+  return isPlain ? headerPairs.map(([name, value]) => `${name}=${value}`).join(';') : JSON.stringify(headerPairs)
 }
 
 /** Quotes a cell as in RFC 4180, and adds an apostrophe before text that a spreadsheet would treat as a formula. */
 function quoteCell(text: string): string {
-  const plain = escapeFormula(text)
-  return /[",\r\n]/.test(plain) ? `"${plain.replaceAll('"', '""')}"` : plain
+  const escapedText = escapeFormula(text)
+  return /[",\r\n]/.test(escapedText) ? `"${escapedText.replaceAll('"', '""')}"` : escapedText
 }

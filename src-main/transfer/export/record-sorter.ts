@@ -1,4 +1,9 @@
-// An external merge sort: entries are sorted in memory, written to a scratch file as runs, and merged at the end.
+// An external merge sort for the lines of an export. An entry is a line with its sort key. Entries are sorted in memory,
+// written (spilled) to a scratch file as sorted runs, and merged at the end.
+// Without a query, the Messages table keeps each partition in offset order, and merges the partitions by time. To get that
+// order from a sort, each entry's timestamp is replaced by its merge time: the highest timestamp in its partition so far. For
+// example, the timestamps 10, 30, 20, 40 become 10, 30, 30, 40. A single timestamp far in the future is ignored, which can only
+// be decided once the next few records are known. Until then, an entry waits in the tail of its partition.
 import type { ViewOrder } from '../../contract/calls/view-layout.ts'
 import { findColumnSource } from '../../shared/fields/view-columns.ts'
 import { compareByTime, compareSortKeys, type SortKey, toSortKey } from '../../shared/fields/view-order.ts'
@@ -38,22 +43,29 @@ export interface SorterOptions {
   readonly limits?: SortLimits | undefined
 }
 
-/** The end of what has been read from a partition. */
+/** The most recent entries of a partition. */
 interface PartitionTail {
-  /** The entries whose time of merging depends on records that are still to come. */
+  /** The entries whose merge time depends on records that are still to come. */
   readonly pending: SortEntry[]
-  mergedAtMs: number
+  /** The merge time of the last entry that has left the tail. */
+  mergeTimeMs: number
 }
 
-/** A substring would keep the whole decoded value in memory. */
+/** For `sortKeyAt`: the records are in ascending offset order. */
+const forward = 1
+const oldestIndex = 0
+/** A string takes up to two bytes per character. */
+const bytesPerChar = 2
+
+/** Copies a text key. As a substring, it would keep the whole decoded value in memory. */
 const detachKey = (key: SortKey): SortKey => (typeof key === 'string' ? (JSON.parse(JSON.stringify(key)) as string) : key)
 
 /** Sorts the output for any number of records like the Messages table, with bounded memory. Calls must not overlap. */
 export class RecordSorter {
   readonly #options: SorterOptions
   readonly #limits: SortLimits
-  /** Undefined if the records are sorted by time. */
-  readonly #cells: ViewCells | undefined
+  /** Computes the cell of the column by which the records are sorted. Undefined if they are sorted by time. */
+  readonly #sortCells: ViewCells | undefined
   readonly #compare: CompareEntries
   readonly #tails = new Map<number, PartitionTail>()
   readonly #runs: FileSpan[] = []
@@ -64,22 +76,25 @@ export class RecordSorter {
 
   constructor(options: SorterOptions) {
     const { by, descending } = options.order
-    const source = findColumnSource(by)
-    const isByTime = source !== undefined && 'builtIn' in source && source.builtIn === 'timestamp'
+    const columnSource = findColumnSource(by)
+    const isByTime = columnSource !== undefined && 'builtIn' in columnSource && columnSource.builtIn === 'timestamp'
     this.#options = options
     this.#limits = options.limits ?? defaultLimits
-    this.#cells = isByTime ? undefined : createViewCells([by], options.decoding, 'UTC')
+    this.#sortCells = isByTime ? undefined : createViewCells([by], options.decoding, 'UTC')
     this.#compare =
       isByTime && descending
         ? (a, b) => compareByTime(b, a)
         : (a, b) => compareSortKeys(a.key, b.key, descending) || compareByTime(a, b)
   }
 
-  /** Keeps `line`. The records of a partition must be added in offset order, and `spillIfFull` called after every few. */
+  /**
+   * The caller must not reuse `line`. It must add the records of a partition in offset order, and call `spillIfFull` after every
+   * few.
+   */
   add(partition: number, record: LogRecord, line: Buffer): void {
-    const key = detachKey(toSortKey(this.#cells?.preview(partition, record)[0] ?? null))
+    const key = detachKey(toSortKey(this.#sortCells?.preview(partition, record)[0] ?? null))
     const entry = { key, timestampMs: record.timestampMs, partition, offset: record.offset, line }
-    this.#addedBytes += entryOverheadBytes + line.length + (typeof key === 'string' ? key.length * 2 : 0)
+    this.#addedBytes += entryOverheadBytes + line.length + (typeof key === 'string' ? key.length * bytesPerChar : 0)
     if (this.#options.hasQuery) this.#entries.push(entry)
     else this.#addToTail(entry)
   }
@@ -90,7 +105,7 @@ export class RecordSorter {
 
   /** Yields all lines in order, several at a time. */
   async *lines(): AsyncGenerator<readonly Buffer[], void> {
-    for (const tail of this.#tails.values()) while (tail.pending.length > 0) this.#release(tail)
+    for (const tail of this.#tails.values()) while (tail.pending.length > 0) this.#releaseOldest(tail)
     for await (const batch of await this.#sortAll()) {
       const lines: Buffer[] = []
       for (const { line } of batch) lines.push(line instanceof Uint8Array ? line : await this.#readLine(line))
@@ -108,18 +123,18 @@ export class RecordSorter {
   #addToTail(entry: SortEntry): void {
     let tail = this.#tails.get(entry.partition)
     if (tail === undefined) {
-      tail = { pending: [], mergedAtMs: -Infinity }
+      tail = { pending: [], mergeTimeMs: -Infinity }
       this.#tails.set(entry.partition, tail)
     }
     tail.pending.push(entry)
-    if (tail.pending.length > lookAhead) this.#release(tail)
+    if (tail.pending.length > lookAhead) this.#releaseOldest(tail)
   }
 
-  /** Sorting by the highest merge key so far in each partition gives the same order as merging the partitions. */
-  #release(tail: PartitionTail): void {
-    tail.mergedAtMs = Math.max(tail.mergedAtMs, sortKeyAt(tail.pending, 0, 1))
+  /** Takes the oldest entry out of the tail, gives it its merge time, and adds it to the entries to sort. */
+  #releaseOldest(tail: PartitionTail): void {
+    tail.mergeTimeMs = Math.max(tail.mergeTimeMs, sortKeyAt(tail.pending, oldestIndex, forward))
     const entry = tail.pending.shift() as SortEntry
-    entry.timestampMs = tail.mergedAtMs
+    entry.timestampMs = tail.mergeTimeMs
     this.#entries.push(entry)
   }
 
@@ -138,6 +153,7 @@ export class RecordSorter {
   async #spill(): Promise<void> {
     const file = await this.#openFile()
     const pending = [...this.#tails.values()].flatMap(tail => tail.pending)
+    // Long lines are stored on their own, and their entries keep only the position.
     for (const entry of [...this.#entries, ...pending])
       if (entry.line instanceof Uint8Array && entry.line.length > this.#limits.inlineBytesMax)
         entry.line = await file.append(entry.line)
@@ -152,11 +168,13 @@ export class RecordSorter {
     if (file === undefined) return splitBySize(this.#entries.sort(this.#compare), blockBytes)
     await this.#spill()
     const runs = this.#runs
-    const merging = { compare: this.#compare, batchBytes: blockBytes, signal: this.#options.signal }
+    const mergeOptions = { compare: this.#compare, batchBytes: blockBytes, signal: this.#options.signal }
     while (runs.length > fanIn) {
-      const merged = runs.splice(0, Math.min(fanIn, runs.length - fanIn + 1))
-      runs.push(await writeRun(file, mergeRuns(file, merged, merging), blockBytes))
+      // Merging n runs into one reduces their number by n - 1. No more are merged than is necessary to get down to `fanIn`.
+      const excessRuns = runs.length - fanIn
+      const runsToMerge = runs.splice(0, Math.min(fanIn, excessRuns + 1))
+      runs.push(await writeRun(file, mergeRuns(file, runsToMerge, mergeOptions), blockBytes))
     }
-    return mergeRuns(file, runs, merging)
+    return mergeRuns(file, runs, mergeOptions)
   }
 }

@@ -1,18 +1,18 @@
+// Writes, reads and merges the runs of an external merge sort. An entry is one line of an export with its sort key. A run is a
+// sorted list of entries in a scratch file. It consists of blocks, each of which has a 32-bit length and then whole entries.
+// An entry is stored as a header with the fields in `fieldOffsets`, then its key as text in UTF-16, which preserves any string, and
+// then its line. A long line is stored elsewhere in the file, and the header then has its position.
 import type { SortKey } from '../../shared/fields/view-order.ts'
 import type { FileSpan, ScratchFile } from './scratch-file.ts'
 
-/*
- * A run is a sorted list of entries in a scratch file. It consists of blocks, each of which has a 32-bit length and then whole entries.
- * An entry has a header with the fields below, then its key as text in UTF-16, which preserves any string, and then its line.
- */
-
-const fieldAt = { timestamp: 0, offset: 8, partition: 16, keyType: 20, keyLength: 21, lineLength: 25, linePosition: 29 }
+const fieldOffsets = { timestamp: 0, offset: 8, partition: 16, keyType: 20, keyLength: 21, lineLength: 25, linePosition: 29 }
 const headerBytes = 37
-const prefixBytes = 4
+const blockLengthBytes = 4
+const bytesPerUtf16Unit = 2
 /** The `typeof` of a key is stored as its index here. `object` is null. */
 const keyTypes = ['object', 'number', 'bigint', 'string']
-/** The position of a line that is part of its entry. */
-const inline = -1
+/** Stored as the position of a line that directly follows its key. */
+const inlineLinePosition = -1
 
 export interface SortEntry {
   readonly key: SortKey
@@ -43,11 +43,11 @@ export async function writeRun(
 
 const formatKey = (key: SortKey): string => (key === null ? '' : String(key))
 
-/** Includes a line that is stored elsewhere, because the entry's consumer loads it. */
+/** Estimates the size of an entry. A line that is stored elsewhere counts too, because it is loaded together with its batch. */
 const measureEntry = ({ key, line }: SortEntry): number =>
-  headerBytes + line.length + (typeof key === 'string' ? key.length * 2 : 0)
+  headerBytes + line.length + (typeof key === 'string' ? key.length * bytesPerUtf16Unit : 0)
 
-/** Each part ends with the entry that makes it reach `bytesMin`. */
+/** Splits the entries into parts of at least `bytesMin`, except for the last part. */
 export function* splitBySize(entries: readonly SortEntry[], bytesMin: number): Generator<readonly SortEntry[], void> {
   let start = 0
   while (start < entries.length) {
@@ -61,9 +61,9 @@ export function* splitBySize(entries: readonly SortEntry[], bytesMin: number): G
 function encodeBlock(entries: readonly SortEntry[]): Buffer {
   const keys = entries.map(({ key }) => formatKey(key))
   const lineBytes = entries.reduce((sum, { line }) => sum + (line instanceof Uint8Array ? line.length : 0), 0)
-  const keyBytes = keys.reduce((sum, key) => sum + key.length * 2, 0)
-  const block = Buffer.allocUnsafe(prefixBytes + entries.length * headerBytes + keyBytes + lineBytes)
-  let start = block.writeUInt32LE(block.length - prefixBytes)
+  const keyBytes = keys.reduce((sum, key) => sum + key.length * bytesPerUtf16Unit, 0)
+  const block = Buffer.allocUnsafe(blockLengthBytes + entries.length * headerBytes + keyBytes + lineBytes)
+  let start = block.writeUInt32LE(block.length - blockLengthBytes)
   for (const [index, entry] of entries.entries()) start = encodeEntry(entry, keys[index] as string, block, start)
   return block
 }
@@ -71,13 +71,13 @@ function encodeBlock(entries: readonly SortEntry[]): Buffer {
 /** Returns the position after the entry. */
 function encodeEntry(entry: SortEntry, keyText: string, block: Buffer, start: number): number {
   const { line } = entry
-  block.writeDoubleLE(entry.timestampMs, start + fieldAt.timestamp)
-  block.writeDoubleLE(entry.offset, start + fieldAt.offset)
-  block.writeUInt32LE(entry.partition, start + fieldAt.partition)
-  block.writeUInt8(keyTypes.indexOf(typeof entry.key), start + fieldAt.keyType)
-  block.writeUInt32LE(keyText.length * 2, start + fieldAt.keyLength)
-  block.writeUInt32LE(line.length, start + fieldAt.lineLength)
-  block.writeDoubleLE(line instanceof Uint8Array ? inline : line.position, start + fieldAt.linePosition)
+  block.writeDoubleLE(entry.timestampMs, start + fieldOffsets.timestamp)
+  block.writeDoubleLE(entry.offset, start + fieldOffsets.offset)
+  block.writeUInt32LE(entry.partition, start + fieldOffsets.partition)
+  block.writeUInt8(keyTypes.indexOf(typeof entry.key), start + fieldOffsets.keyType)
+  block.writeUInt32LE(keyText.length * bytesPerUtf16Unit, start + fieldOffsets.keyLength)
+  block.writeUInt32LE(line.length, start + fieldOffsets.lineLength)
+  block.writeDoubleLE(line instanceof Uint8Array ? inlineLinePosition : line.position, start + fieldOffsets.linePosition)
   const keyStart = start + headerBytes
   const keyBytes = keyText === '' ? 0 : block.write(keyText, keyStart, 'utf16le')
   const lineBytes = line instanceof Uint8Array ? line.copy(block, keyStart + keyBytes) : 0
@@ -85,7 +85,7 @@ function encodeEntry(entry: SortEntry, keyText: string, block: Buffer, start: nu
 }
 
 function decodeKey(block: Buffer, start: number, keyEnd: number): SortKey {
-  const type = keyTypes[block.readUInt8(start + fieldAt.keyType)]
+  const type = keyTypes[block.readUInt8(start + fieldOffsets.keyType)]
   if (type === 'object') return null
   const text = block.toString('utf16le', start + headerBytes, keyEnd)
   if (type === 'string') return text
@@ -98,7 +98,7 @@ class RunReader {
   readonly #end: number
   #position: number
   #block: Buffer = Buffer.alloc(0)
-  #next = 0
+  #nextEntryStart = 0
 
   constructor(file: ScratchFile, { position, length }: FileSpan) {
     this.#file = file
@@ -109,32 +109,36 @@ class RunReader {
   /** Returns undefined at the end of the block. */
   take(): SortEntry | undefined {
     const block = this.#block
-    const start = this.#next
+    const start = this.#nextEntryStart
     if (start === block.length) return undefined
-    const keyEnd = start + headerBytes + block.readUInt32LE(start + fieldAt.keyLength)
-    const length = block.readUInt32LE(start + fieldAt.lineLength)
-    const position = block.readDoubleLE(start + fieldAt.linePosition)
-    this.#next = position === inline ? keyEnd + length : keyEnd
+    const keyEnd = start + headerBytes + block.readUInt32LE(start + fieldOffsets.keyLength)
+    const lineLength = block.readUInt32LE(start + fieldOffsets.lineLength)
+    const linePosition = block.readDoubleLE(start + fieldOffsets.linePosition)
+    this.#nextEntryStart = linePosition === inlineLinePosition ? keyEnd + lineLength : keyEnd
     return {
       key: decodeKey(block, start, keyEnd),
-      timestampMs: block.readDoubleLE(start + fieldAt.timestamp),
-      partition: block.readUInt32LE(start + fieldAt.partition),
-      offset: block.readDoubleLE(start + fieldAt.offset),
-      line: position === inline ? block.subarray(keyEnd, this.#next) : { position, length },
+      timestampMs: block.readDoubleLE(start + fieldOffsets.timestamp),
+      partition: block.readUInt32LE(start + fieldOffsets.partition),
+      offset: block.readDoubleLE(start + fieldOffsets.offset),
+      line:
+        linePosition === inlineLinePosition
+          ? block.subarray(keyEnd, this.#nextEntryStart)
+          : { position: linePosition, length: lineLength },
     }
   }
 
   /** Returns the first entry of the next block, or undefined at the end of the run. */
   async takeFromNextBlock(): Promise<SortEntry | undefined> {
     if (this.#position === this.#end) return undefined
-    const length = (await this.#file.read({ position: this.#position, length: prefixBytes })).readUInt32LE()
-    this.#block = await this.#file.read({ position: this.#position + prefixBytes, length })
-    this.#position += prefixBytes + length
-    this.#next = 0
+    const length = (await this.#file.read({ position: this.#position, length: blockLengthBytes })).readUInt32LE()
+    this.#block = await this.#file.read({ position: this.#position + blockLengthBytes, length })
+    this.#position += blockLengthBytes + length
+    this.#nextEntryStart = 0
     return this.take()
   }
 }
 
+/** The first entry of a run that has not been merged yet. */
 interface RunHead {
   readonly reader: RunReader
   readonly entry: SortEntry
@@ -172,7 +176,7 @@ export async function* mergeRuns(
   }
 }
 
-/** Keeps the heads in descending order, so that the next entry is the last one. */
+/** Inserts by binary search. The heads are kept in descending order, so that `pop` returns the next entry. */
 function insertHead(heads: RunHead[], head: RunHead, compare: CompareEntries): void {
   let low = 0
   let high = heads.length

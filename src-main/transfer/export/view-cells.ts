@@ -1,3 +1,6 @@
+// Computes the cells that the Messages table would show for a record, so that an export can write or sort by the same columns.
+// A part is the key, the value or a header of a record, and a preview is its decoded text, truncated if it is long. For
+// example, the columns `offset` and `customer.city` give the cells `[7, 'Oslo']`.
 import type { ViewColumns } from '../../contract/calls/view-layout.ts'
 import { formatColumnTitle } from '../../shared/fields/column-path.ts'
 import { minifyJson } from '../../shared/json/json-scanner.ts'
@@ -22,31 +25,32 @@ export interface ViewCells {
 
 /** Throws BAD_INPUT for a column that names no field. */
 export function createViewCells(columns: ViewColumns, decoding: Decoding, timeZone: string): ViewCells {
-  const fields: string[] = []
-  const resolved = columns.map(column => {
+  const fieldPaths: string[] = []
+  const resolvedColumns = columns.map(column => {
     const source = findColumnSource(column)
     if (source === undefined) throw badInput(`“${column}” cannot be a column`, 'Name a field, such as key or customer.city.')
     if ('builtIn' in source) return builtInColumns[source.builtIn]
-    const index = fields.length
-    fields.push(source.path)
+    const index = fieldPaths.length
+    fieldPaths.push(source.path)
     return { title: formatColumnTitle(source.path), cell: (row: RecordRow) => row.fields[index] ?? null }
   })
-  const optionalColumns = rowColumns({ fields, batchFacts: true }, decoding)
-  const readWholeFields = createWholeFieldReader(fields, decoding)
-  // No cell contains the poison mark, so the records are not checked.
-  const previews = { preview: decoding.preview.bind(decoding), checkFormat: () => undefined }
+  const optionalColumns = rowColumns({ fields: fieldPaths, batchFacts: true }, decoding)
+  const readWholeFields = createWholeFieldReader(fieldPaths, decoding)
+  // Checking the format only serves to highlight invalid records in the table. No cell depends on it, so it is skipped.
+  const fullDecoding = { preview: decoding.preview.bind(decoding), checkFormat: () => undefined }
+  // For sorting, only the parts that a column shows are decoded.
   const usedParts = new Set(columns.map(findPart))
-  const usedPreviews = {
-    ...previews,
+  const partialDecoding = {
+    ...fullDecoding,
     preview: (part: Part, bytes: Uint8Array, context?: RecordContext) =>
       usedParts.has(part) ? decoding.preview(part, bytes, context) : unusedPreview,
   }
-  const listCells = (row: RecordRow) => resolved.map(({ cell }) => cell(row, timeZone))
+  const listCells = (row: RecordRow) => resolvedColumns.map(({ cell }) => cell(row, timeZone))
   return {
-    titles: resolved.map(({ title }) => title),
-    preview: (partition, record) => listCells(recordRow(partition, record, usedPreviews, optionalColumns)),
+    titles: resolvedColumns.map(({ title }) => title),
+    preview: (partition, record) => listCells(recordRow(partition, record, partialDecoding, optionalColumns)),
     whole(partition, record) {
-      const row = recordRow(partition, record, previews, optionalColumns)
+      const row = recordRow(partition, record, fullDecoding, optionalColumns)
       return listCells(isTruncated(row) ? { ...completeParts(row, record, decoding), fields: readWholeFields(record) } : row)
     },
   }
@@ -63,20 +67,23 @@ function findPart(column: string): Part | undefined {
 
 /** Replaces the truncated previews of the key, the value and the headers, and adds the headers that the row omits. */
 function completeParts(row: RecordRow, record: LogRecord, decoding: Decoding): RecordRow {
-  const complete = (part: Part, bytes: Uint8Array | null, shown: Preview | null | undefined): Preview | null => {
+  const completePart = (part: Part, bytes: Uint8Array | null, preview: Preview | null | undefined): Preview | null => {
     if (bytes === null) return null
-    if (shown?.truncated === false) return shown
+    if (preview?.truncated === false) return preview
     return {
-      ...(shown ?? decoding.preview(part, bytes, record)),
+      ...(preview ?? decoding.preview(part, bytes, record)),
       text: decodeWhole(part, bytes, record, decoding),
       truncated: false,
     }
   }
   return {
     ...row,
-    key: complete('key', record.key, row.key),
-    value: complete('value', record.value, row.value),
-    headers: record.headers.map(({ name, value }, at) => ({ name, value: complete('header', value, row.headers[at]?.value) })),
+    key: completePart('key', record.key, row.key),
+    value: completePart('value', record.value, row.value),
+    headers: record.headers.map(({ name, value }, at) => ({
+      name,
+      value: completePart('header', value, row.headers[at]?.value),
+    })),
   }
 }
 

@@ -1,3 +1,9 @@
+// Imports a file of records into a topic, in two passes: the first validates the whole file, and the second produces the
+// records.
+// A failed import can be resumed from its position (`continueFrom`), which has the number of acknowledged records and their
+// checksum for each partition. Example: 500 records of partition 0 were acknowledged, and the broker turns out to have 520. The
+// first pass then verifies the checksum of the file's first 500 records for that partition, and the second pass skips the first
+// 520.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { Crc32c } from '../../../broker-core/kafka/env/codec.ts'
 import { badInput, refused, toFailure } from '../../base/failures.ts'
@@ -19,13 +25,13 @@ const progressEveryMs = 250
 /** Reports the progress of an import, at most every quarter of a second unless `isForced`. */
 type ReportProgress = (
   progress: () => Pick<TransferProgress, 'records' | 'scanned' | 'bytes' | 'recordsTotal'> & Partial<TransferProgress>,
-  isForced?: boolean,
+  options?: { readonly isForced: boolean },
 ) => void
 
 function createProgressReporter(path: string, emit: (progress: TransferProgress) => void): ReportProgress {
   const startMs = performance.now()
   let reportedAtMs = startMs
-  return (progress, isForced = false) => {
+  return (progress, { isForced } = { isForced: false }) => {
     const nowMs = performance.now()
     if (!isForced && nowMs - reportedAtMs < progressEveryMs) return
     reportedAtMs = nowMs
@@ -53,14 +59,15 @@ export async function importRecords(job: ImportJob): Promise<void> {
   const file = await openCheckedFile({ ...request, path, timeZone }, job.check)
   const rules = await readPartitionerRules(job)
   const report = createProgressReporter(path, emit)
-  const checked = await checkFile(job, file, rules, report)
-  await produceFile(job, file, rules, checked, report)
+  const checkedFile = await checkFile(job, file, rules, report)
+  await produceFile(job, file, rules, checkedFile, report)
 }
 
 async function readPartitionerRules({ client, request, signal }: ImportJob): Promise<PartitionerRules> {
   const { topic, keepPartition, continueFrom } = request
   const rules = await rulesOfTopic(client, topic, keepPartition, signal)
   if (continueFrom === undefined) return rules
+  // Records without a key must be spread over the partitions in the same way as in the first attempt.
   if (continueFrom.partitionCount === rules.partitionCount) return { ...rules, keyless: continueFrom.keyless }
   throw refused(
     `${topic} now has ${rules.partitionCount} partitions instead of the ${continueFrom.partitionCount} when the import began`,
@@ -81,21 +88,21 @@ async function checkFile(
   rules: PartitionerRules,
   report: ReportProgress,
 ): Promise<CheckedFile> {
-  const earlier = await findEarlierRecords(job)
+  const earlierRecords = await findEarlierRecords(job)
   const partitionOf = newPartitioner(rules)
   const { counts, problem } = await validateRecords(file, {
     ...rules,
     onProgress: bytes => report(() => ({ phase: 'checking', records: 0, scanned: 0, bytes, recordsTotal: null })),
-    ...(earlier === null ? {} : { onRecord: record => earlier.observe(partitionOf(record), record) }),
+    ...(earlierRecords === null ? {} : { onRecord: record => earlierRecords.observe(partitionOf(record), record) }),
   })
   if (problem !== null) throw problem
-  const unclear = file.unclear()
-  if (unclear !== null)
+  const ambiguity = file.unclear()
+  if (ambiguity !== null)
     throw badInput(
-      unclear,
+      ambiguity,
       'Nothing was imported. Choose how to read the file in the import dialog, or with “reading” in a call.',
     )
-  return { earlier: earlier?.end() ?? [], total: counts.records }
+  return { earlier: earlierRecords?.end() ?? [], total: counts.records }
 }
 
 async function findEarlierRecords({ client, request, signal }: ImportJob): Promise<EarlierRecords | null> {
@@ -103,22 +110,31 @@ async function findEarlierRecords({ client, request, signal }: ImportJob): Promi
   if (continueFrom === undefined) return null
   await assertSameCluster(client, { role: 'target', clusterId: continueFrom.clusterId }, signal)
   await assertNotRolledBack({ client, topic, role: 'target', signal }, marksOfWritten(continueFrom))
-  const arrived = await countWrittenRecords({ client, topic, position: continueFrom, signal, unknownOutcome })
-  return new EarlierRecords(client.env.crc32c, continueFrom.partitions, arrived)
+  const arrivedCounts = await countWrittenRecords({
+    client,
+    topic,
+    position: continueFrom,
+    signal,
+    unknownOutcome: createUnknownOutcomeError,
+  })
+  return new EarlierRecords(client.env.crc32c, continueFrom.partitions, arrivedCounts)
 }
 
-type Partitions = ImportPosition['partitions']
+type PartitionPositions = ImportPosition['partitions']
 
-const unknownOutcome = (partition: number, reason = 'its leader no longer remembers the import'): Error =>
+const createUnknownOutcomeError = (partition: number, reason = 'its leader no longer remembers the import'): Error =>
   refused(
     `cannot tell which records of the import arrived in partition ${partition}: ${reason}`,
     'Compare the end of the topic with the file before importing the rest.',
   )
 
+/** The first records of the file for one partition, which an earlier attempt has already written. */
 interface WrittenPrefix {
   /** The records that were acknowledged in the failed attempt, with their checksum. */
-  readonly certain: Partitions[number]
+  readonly acknowledged: PartitionPositions[number]
+  /** The number of records that the partition has received. It also includes those whose acknowledgement was lost. */
   readonly arrived: number
+  /** The number and the checksum of the records that have been read from the file so far, up to `arrived`. */
   count: number
   sum: number
 }
@@ -128,12 +144,12 @@ class EarlierRecords {
   readonly #crc32c: Crc32c
   readonly #partitions: ReadonlyMap<number, WrittenPrefix>
 
-  constructor(crc32c: Crc32c, partitions: Partitions, arrived: ReadonlyMap<number, number>) {
+  constructor(crc32c: Crc32c, partitions: PartitionPositions, arrivedCounts: ReadonlyMap<number, number>) {
     this.#crc32c = crc32c
     this.#partitions = new Map(
-      partitions.map(certain => [
-        certain.partition,
-        { certain, arrived: arrived.get(certain.partition) ?? certain.records, count: 0, sum: 0 },
+      partitions.map(acknowledged => [
+        acknowledged.partition,
+        { acknowledged, arrived: arrivedCounts.get(acknowledged.partition) ?? acknowledged.records, count: 0, sum: 0 },
       ]),
     )
   }
@@ -144,19 +160,20 @@ class EarlierRecords {
     if (state === undefined || state.count === state.arrived) return
     state.count += 1
     state.sum = recordSum(this.#crc32c, record, state.sum)
-    if (state.count === state.certain.records && state.sum !== state.certain.sum) throw changedFile()
+    const hasReadAllAcknowledged = state.count === state.acknowledged.records
+    if (hasReadAllAcknowledged && state.sum !== state.acknowledged.sum) throw createChangedFileError()
   }
 
   /** Returns the verified positions. Throws REFUSED if the file has become shorter. */
-  end(): Partitions {
-    return [...this.#partitions.values()].map(({ certain, count, arrived, sum }) => {
-      if (count < arrived) throw changedFile()
-      return { ...certain, records: arrived, sum, unsureAfter: null }
+  end(): PartitionPositions {
+    return [...this.#partitions.values()].map(({ acknowledged, count, arrived, sum }) => {
+      if (count < arrived) throw createChangedFileError()
+      return { ...acknowledged, records: arrived, sum, unsureAfter: null }
     })
   }
 }
 
-const changedFile = (): Error =>
+const createChangedFileError = (): Error =>
   refused('the imported part of the file has changed in the meantime', 'Restore the file, or import it again from the beginning.')
 
 /** Produces the records that are not written yet. After a failure, the last progress report has the position to resume from. */
@@ -180,17 +197,18 @@ async function produceFile(
   })
   try {
     await writer.write(file.records(), {
+      // The file is read from its start, so the writer skips the records in `earlier`.
       beginsAgain: true,
       onSent: ({ bytes }, scanned) => report(() => progress(bytes, scanned)),
     })
     await writer.close()
     // The preview has checked only the start of a large file.
-    const reordering = file.offsetOrder?.warning
-    const notes = reordering === undefined ? {} : { notes: [reordering] }
-    report(() => ({ ...progress(file.file.sizeBytes, total), ...notes, done: true }), true)
+    const offsetOrderWarning = file.offsetOrder?.warning
+    const notes = offsetOrderWarning === undefined ? {} : { notes: [offsetOrderWarning] }
+    report(() => ({ ...progress(file.file.sizeBytes, total), ...notes, done: true }), { isForced: true })
   } catch (error) {
     signal.throwIfAborted()
-    report(() => progress(0, writer.records), true)
+    report(() => progress(0, writer.records), { isForced: true })
     throw withImportedCount(error, writer)
   }
 }

@@ -1,3 +1,10 @@
+// Reads the records to import from a JSON file. Each JSON value is either an exported record, such as
+// `{"key":"A-1","value":{"total":5}}`, or is itself the whole value of a record, such as `{"total":5}`. Exports of kcat and
+// Redpanda Console are understood too.
+// `fields` says which member holds the key, the value and so on. Unless the user has set it in `reading` (the parse options),
+// it is detected from the first values. If that is not certain, `unclear` has the reason, and the import waits for the user's
+// choice.
+// Members are kept as their JSON text, so that no digit of a number is lost.
 import { minifyJson, splitChildren } from '../../shared/json/json-scanner.ts'
 import { isObject } from '../../shared/json/is-object.ts'
 import type { ImportParseOptions } from '../../contract/views/transfer.ts'
@@ -33,18 +40,18 @@ const sampleMax = 100
 /** Opens a file of JSON values: either exported records, or objects each of which becomes the value of a record. */
 export async function openJsonRecords(file: TextFile, reading: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
   const sample = await sampleFirstValues(file)
-  const names = [...new Set(sample.flatMap(({ names: some }) => some))]
-  const found = reading.fields === null ? detectFields(sample, names) : { fields: reading.fields, unclear: null }
+  const names = [...new Set(sample.flatMap(it => it.names))]
+  const detected = reading.fields === null ? detectFields(sample, names) : { fields: reading.fields, unclear: null }
   const times: TimesOfFile = { timeZone: reading.timeZone ?? 'UTC', dateOrder: reading.dateOrder, notes: new Set() }
-  const isDetected = reading.fields === null && found.unclear === null
-  const known = new Set(names)
-  const fields = dropUnusedFields(found.fields, keep)
+  const areFieldsDetected = reading.fields === null && detected.unclear === null
+  const acceptedNames = new Set(names)
+  const fields = dropUnusedFields(detected.fields, keep)
   const offsetOrder = new OffsetOrderCheck()
   const toRecord = ({ text, number }: TextLine) => {
     try {
-      return parseRecord(text, fields, times, parts => {
-        if (isDetected) rejectUnknownFields(parts.keys(), known)
-        offsetOrder.observe(toPlainText(parts.get(found.fields.partition ?? '')), toPlainText(parts.get('offset')), number)
+      return parseRecord(text, fields, times, members => {
+        if (areFieldsDetected) rejectUnknownFields(members.keys(), acceptedNames)
+        offsetOrder.observe(toPlainText(members.get(detected.fields.partition ?? '')), toPlainText(members.get('offset')), number)
       })
     } catch (error) {
       const { message } = error as Error
@@ -53,14 +60,14 @@ export async function openJsonRecords(file: TextFile, reading: ImportParseOption
   }
   return {
     file,
-    reading: { ...reading, fields: found.fields },
+    reading: { ...reading, fields: detected.fields },
     names,
     offsetOrder,
     async *records() {
       offsetOrder.restart()
       for await (const value of readJsonValues(file)) yield { record: toRecord(value), line: value.number, bytes: value.bytes }
     },
-    unclear: () => found.unclear,
+    unclear: () => detected.unclear,
     findings: () => ({ warnings: [...times.notes], totalRowLine: null, apostropheLine: null }),
   }
 }
@@ -97,52 +104,59 @@ interface DetectedFields {
 const wholeValue: ImportedFields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null }
 
 function detectFields(sample: readonly SampleValue[], names: readonly string[]): DetectedFields {
-  const found = findFields(names)
+  const matched = findFields(names)
   // This may be the export of an empty topic.
   if (sample.length === 0) return { fields: wholeValue, unclear: null }
   const firstLine = sample[0]?.line ?? 1
-  if (found === undefined || (found.isAmbiguous && found.fields.key === null)) {
+  // A member with a name such as "message" may just be a field of the value. It only counts as the value if there is a key too.
+  const isValueDoubtful = matched?.isAmbiguous === true && matched.fields.key === null
+  if (matched === undefined || isValueDoubtful) {
     const problem = names.length === 0 ? 'is not an object' : `has ${formatQuotedList(names)}, but no “value”`
     return { fields: wholeValue, unclear: `line ${firstLine} ${problem}` }
   }
   // Later lines may have keys and headers, even if the first ones do not.
-  const fields = { ...found.fields, key: found.fields.key ?? 'key', headers: found.fields.headers ?? 'headers' }
-  if (found.unknown.length === 0) return { fields, unclear: null }
-  const line = sample.find(it => it.names.some(name => found.unknown.includes(name)))?.line ?? firstLine
-  const unclear = `line ${line} has ${formatQuotedList(found.unknown)}: records have no such fields`
-  return { fields: found.fields.key === null ? wholeValue : fields, unclear }
+  const fields = { ...matched.fields, key: matched.fields.key ?? 'key', headers: matched.fields.headers ?? 'headers' }
+  if (matched.unknown.length === 0) return { fields, unclear: null }
+  const line = sample.find(it => it.names.some(name => matched.unknown.includes(name)))?.line ?? firstLine
+  const unclear = `line ${line} has ${formatQuotedList(matched.unknown)}: records have no such fields`
+  return { fields: matched.fields.key === null ? wholeValue : fields, unclear }
 }
 
 /** Rejects an unknown field that the sampled lines did not have, because the lines may not be exported records after all. */
-function rejectUnknownFields(names: Iterable<string>, known: Set<string>): void {
+function rejectUnknownFields(names: Iterable<string>, acceptedNames: Set<string>): void {
   for (const name of names) {
-    if (known.has(name)) continue
-    if (findFields(['value', name])?.unknown.length !== 0) throw new Error(`“${name}” is not a field of a record`)
-    known.add(name)
+    if (acceptedNames.has(name)) continue
+    // `findFields` only gives a result if one of the names is that of a value.
+    const isRecordField = findFields(['value', name])?.unknown.length === 0
+    if (!isRecordField) throw new Error(`“${name}” is not a field of a record`)
+    acceptedNames.add(name)
   }
 }
 
 /**
  * Turns a JSON value of a file into a record. Values keep their exact text, so that no digit of a number is lost. Throws for JSON that does not
- * fit the fields; `checkParts` may throw as well.
+ * fit the fields; `checkMembers` may throw as well.
  */
 function parseRecord(
   text: string,
   fields: ImportedFields,
   times: TimesOfFile,
-  checkParts: (parts: Parts) => void,
+  checkMembers: (members: Members) => void,
 ): ImportedRecord {
   if (fields.value === 'whole') return parseWholeValue(text, fields, times)
-  const parts = splitObject(text)
-  checkParts(parts)
-  rejectKcatErrors(parts)
-  return { ...readAllButValue(parts, fields, times), value: readValue(parts, fields), ...readEnvelopes(parts, fields) }
+  const members = splitObject(text)
+  checkMembers(members)
+  rejectKcatErrors(members)
+  return { ...readAllButValue(members, fields, times), value: readValue(members, fields), ...readEnvelopes(members, fields) }
 }
 
-/** An envelope applies only if its part is taken from the field that it was exported to. */
-function readEnvelopes(parts: Parts, fields: ImportedFields): Pick<ImportedRecord, 'envelopes'> | undefined {
-  const key = fields.key === 'key' ? parts.get('keyEnvelope') : undefined
-  const value = typeof fields.value === 'object' && fields.value.field === 'value' ? parts.get('valueEnvelope') : undefined
+/**
+ * An export may have a `keyEnvelope` and a `valueEnvelope`, which say how the key and the value were encoded. They only apply if
+ * the import takes the key from "key", and the value from "value".
+ */
+function readEnvelopes(members: Members, fields: ImportedFields): Pick<ImportedRecord, 'envelopes'> | undefined {
+  const key = fields.key === 'key' ? members.get('keyEnvelope') : undefined
+  const value = typeof fields.value === 'object' && fields.value.field === 'value' ? members.get('valueEnvelope') : undefined
   return key === undefined && value === undefined ? undefined : { envelopes: { key, value } }
 }
 
@@ -150,41 +164,44 @@ function parseWholeValue(text: string, fields: ImportedFields, times: TimesOfFil
   const isObjectText = text.startsWith('{')
   // Throws for invalid JSON. An object is validated when it is split.
   if (!isObjectText) JSON.parse(text)
-  const parts = isObjectText ? splitObject(text) : new Map<string, string>()
-  return { ...readAllButValue(parts, fields, times), value: utf8(/[\r\n]/.test(text) ? minifyJson(text) : text) }
+  const members = isObjectText ? splitObject(text) : new Map<string, string>()
+  return { ...readAllButValue(members, fields, times), value: utf8(/[\r\n]/.test(text) ? minifyJson(text) : text) }
 }
 
-type Parts = ReadonlyMap<string, string>
+/** The JSON text of each member of an object, by name. */
+type Members = ReadonlyMap<string, string>
 
 /** Returns the JSON text of each field. Throws if the text is not a JSON object. */
-function splitObject(text: string): Parts {
+function splitObject(text: string): Members {
   if (!isObject(JSON.parse(text))) throw new Error('not a JSON object')
   return splitChildren(text)
 }
 
 const splitArray = (text: string): string[] => [...splitChildren(text).values()]
 
-function readAllButValue(parts: Parts, fields: ImportedFields, times: TimesOfFile): Omit<ImportedRecord, 'value'> {
-  const plain = (name: string | null) => toPlainText(name === null ? undefined : parts.get(name))
-  const headers = fields.headers === null ? undefined : parts.get(fields.headers)
+function readAllButValue(members: Members, fields: ImportedFields, times: TimesOfFile): Omit<ImportedRecord, 'value'> {
+  const readPlainText = (name: string | null) => toPlainText(name === null ? undefined : members.get(name))
+  const headers = fields.headers === null ? undefined : members.get(fields.headers)
+  const isTimeInMilliseconds = fields.timestamp !== null && isMillisecondsName(fields.timestamp)
   return {
-    partition: partitionNumber(plain(fields.partition)),
-    timestampMs: importedTime(plain(fields.timestamp), fields.timestamp !== null && isMillisecondsName(fields.timestamp), times),
-    key: fields.key === null ? null : readPartBytes(parts, fields.key),
-    headers: headers === undefined ? [] : parseHeaders(headers, detectHeaderStyle(parts, fields)),
+    partition: partitionNumber(readPlainText(fields.partition)),
+    timestampMs: importedTime(readPlainText(fields.timestamp), isTimeInMilliseconds, times),
+    key: fields.key === null ? null : readMemberBytes(members, fields.key),
+    headers: headers === undefined ? [] : parseHeaders(headers, detectHeaderStyle(members, fields)),
   }
 }
 
-function readValue(parts: Parts, { value }: ImportedFields): Uint8Array | null {
-  if (typeof value === 'string') return null
-  if (!parts.has(value.field)) throw new Error(`“${value.field}” is missing. For a tombstone, write "${value.field}":null`)
-  return readPartBytes(parts, value.field)
+function readValue(members: Members, { value }: ImportedFields): Uint8Array | null {
+  const hasNoValueField = typeof value === 'string'
+  if (hasNoValueField) return null
+  if (!members.has(value.field)) throw new Error(`“${value.field}” is missing. For a tombstone, write "${value.field}":null`)
+  return readMemberBytes(members, value.field)
 }
 
 /** If kcat could not decode a key or value, it writes null and the reason. */
-function rejectKcatErrors(parts: Parts): void {
+function rejectKcatErrors(members: Members): void {
   for (const name of ['key_error', 'payload_error'])
-    if (parts.has(name)) throw new Error(`kcat could not read this record: ${toPlainText(parts.get(name))}`)
+    if (members.has(name)) throw new Error(`kcat could not read this record: ${toPlainText(members.get(name))}`)
 }
 
 /** Returns the content of a string, the JSON of any other value, and an empty string for null. */
@@ -193,22 +210,26 @@ function toPlainText(text: string | undefined): string {
   return text.startsWith('"') ? String(JSON.parse(text)) : text
 }
 
-function readPartBytes(parts: Parts, name: string): Uint8Array | null {
-  const text = parts.get(name)
+function readMemberBytes(members: Members, name: string): Uint8Array | null {
+  const text = members.get(name)
   if (text === undefined || text === 'null') return null
   if (isBase64Name(name)) return base64Bytes(toPlainText(text))
-  // Only Redpanda Console writes this field, which says how it decoded the part.
-  if (parts.has('partitionID') && text.startsWith('{')) return readRedpandaPayload(splitChildren(text))
+  if (isRedpandaExport(members) && text.startsWith('{')) return readRedpandaPayload(splitChildren(text))
   return toBytes(text)
 }
 
-function readRedpandaPayload(payload: Parts): Uint8Array | null {
-  const raw = payload.get('rawPayload')
-  if (raw !== undefined && raw !== 'null') return base64Bytes(toPlainText(raw))
+/** Only Redpanda Console spells this field like that. */
+const isRedpandaExport = (members: Members): boolean => members.has('partitionID')
+
+/** Redpanda Console wraps a key or value in an object, which has its decoded `payload`, and may have its bytes in Base64. */
+function readRedpandaPayload(payload: Members): Uint8Array | null {
+  const rawPayload = payload.get('rawPayload')
+  if (rawPayload !== undefined && rawPayload !== 'null') return base64Bytes(toPlainText(rawPayload))
   if (payload.get('isPayloadNull') === 'true') return null
   return toBytes(payload.get('payload'))
 }
 
+/** A JSON string becomes its content, `{"$base64": …}` becomes the decoded bytes, and any other JSON stays JSON. */
 function toBytes(text: string | undefined): Uint8Array | null {
   if (text === undefined || text === 'null') return null
   if (text.startsWith('"')) return utf8(String(JSON.parse(text)))
@@ -220,8 +241,8 @@ function toBytes(text: string | undefined): Uint8Array | null {
 /** How the values of headers are written. */
 type HeaderStyle = 'plain' | 'base64' | 'redpanda'
 
-function detectHeaderStyle(parts: Parts, { value }: ImportedFields): HeaderStyle {
-  if (parts.has('partitionID')) return 'redpanda'
+function detectHeaderStyle(members: Members, { value }: ImportedFields): HeaderStyle {
+  if (isRedpandaExport(members)) return 'redpanda'
   return typeof value === 'object' && isBase64Name(value.field) ? 'base64' : 'plain'
 }
 
@@ -231,8 +252,9 @@ function parseHeaders(text: string, style: HeaderStyle): ImportedHeader[] {
   if (text.startsWith('{')) return [...splitChildren(text)].map(([key, value]) => ({ key, value: toHeaderBytes(value, style) }))
   if (!text.startsWith('[')) throw new Error('the headers are not pairs of a name and a value')
   const items = splitArray(text)
-  const isFlat = items.length % 2 === 0 && items.every(item => item === 'null' || item.startsWith('"'))
-  if (isFlat) return Array.from({ length: items.length / 2 }, (_, at) => parseHeaderPair(items.slice(at * 2, at * 2 + 2), style))
+  const isFlatList = items.length % 2 === 0 && items.every(item => item === 'null' || item.startsWith('"'))
+  if (isFlatList)
+    return Array.from({ length: items.length / 2 }, (_, at) => parseHeaderPair(items.slice(at * 2, at * 2 + 2), style))
   return items.map(item => {
     if (item.startsWith('{')) return parseHeaderObject(splitChildren(item), style)
     return parseHeaderPair(item.startsWith('[') ? splitArray(item) : [], style)
@@ -247,15 +269,18 @@ function parseHeaderPair(pair: readonly string[], style: HeaderStyle): ImportedH
 }
 
 /** A header without a value is null, unless it has an unknown field: that may be the value, and must not be dropped silently. */
-function parseHeaderObject(parts: Parts, style: HeaderStyle): ImportedHeader {
-  const filled = [...parts].filter(([, text]) => text !== 'null').map(([field]) => field)
-  const { name, value, unknown } = findHeaderFields(filled)
-  const isBase64 = value !== undefined && isBase64Name(value)
-  const header = parseHeaderPair([parts.get(name ?? '') ?? '', parts.get(value ?? '') ?? 'null'], isBase64 ? 'base64' : style)
-  const isNull = parts.get('value') === 'null' && !unknown.some(field => /value/i.test(field))
-  if (value === undefined && unknown.length > 0 && !isNull)
+function parseHeaderObject(members: Members, style: HeaderStyle): ImportedHeader {
+  const nonNullFields = [...members].filter(([, text]) => text !== 'null').map(([field]) => field)
+  const { name: nameField, value: valueField, unknown: unknownFields } = findHeaderFields(nonNullFields)
+  const isBase64 = valueField !== undefined && isBase64Name(valueField)
+  const nameJson = members.get(nameField ?? '') ?? ''
+  const valueJson = members.get(valueField ?? '') ?? 'null'
+  const header = parseHeaderPair([nameJson, valueJson], isBase64 ? 'base64' : style)
+  const isExplicitlyNull = members.get('value') === 'null' && !unknownFields.some(field => /value/i.test(field))
+  const mayHaveValueInUnknownField = valueField === undefined && unknownFields.length > 0 && !isExplicitlyNull
+  if (mayHaveValueInUnknownField)
     throw new Error(
-      `the header “${header.key}” has ${formatQuotedList(unknown)}, but no “value”. Rename the field that holds its value`,
+      `the header “${header.key}” has ${formatQuotedList(unknownFields)}, but no “value”. Rename the field that holds its value`,
     )
   return header
 }
@@ -263,6 +288,6 @@ function parseHeaderObject(parts: Parts, style: HeaderStyle): ImportedHeader {
 /** Takes the JSON text of the value, so that no digit of a number is lost. */
 function toHeaderBytes(text: string, style: HeaderStyle): Uint8Array | null {
   if (style === 'base64' && text.startsWith('"')) return base64Bytes(toPlainText(text))
-  const compact = /^[{[]/.test(text) ? minifyJson(text) : text
-  return style === 'redpanda' && text.startsWith('{') ? readRedpandaPayload(splitChildren(compact)) : toBytes(compact)
+  const compactText = /^[{[]/.test(text) ? minifyJson(text) : text
+  return style === 'redpanda' && text.startsWith('{') ? readRedpandaPayload(splitChildren(compactText)) : toBytes(compactText)
 }

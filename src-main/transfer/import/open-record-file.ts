@@ -10,6 +10,7 @@ import { openTableRecords } from './table-file.ts'
 
 type ImportRequest = Pick<ParsedOf<'transfer.import'>, 'format' | 'reading' | 'keepPartition' | 'keepTimestamp'>
 
+/** `reading` has the parse options that the user has chosen. Those that are null are detected from the file. */
 export interface RecordFileRequest extends ImportRequest {
   readonly path: string
   /** Applies to times without a time zone, unless `reading` names another. */
@@ -37,27 +38,30 @@ export async function openRecordFile(request: RecordFileRequest): Promise<Record
     encoding: options.encoding ?? undefined,
     ...(detectBytesMax === undefined ? {} : { detectBytesMax }),
   })
-  const known = { ...options, encoding: file.encoding }
-  if (format === 'text') return openLineRecords(file, known)
-  if (format === 'csv') return await openTableRecords(file, known, request)
-  return await openJsonRecords(file, known, request)
+  const optionsWithEncoding = { ...options, encoding: file.encoding }
+  if (format === 'text') return openLineRecords(file, optionsWithEncoding)
+  if (format === 'csv') return await openTableRecords(file, optionsWithEncoding, request)
+  return await openJsonRecords(file, optionsWithEncoding, request)
 }
 
-/** Opens a file for a write, so that its records have passed the check when they are read. */
+/**
+ * Opens a file so that each record that is read from it has passed `check`, which enforces the schema rules of the target topic.
+ * With `encode`, the records are also encoded in the topic's format.
+ */
 export async function openCheckedFile(
   request: RecordFileRequest & { readonly encode?: boolean | undefined },
   check: WriteCheck,
 ): Promise<RecordFile> {
   const file = await openRecordFile(request)
-  const encodes = request.encode === true
-  // A schema needs the types of a table's columns, which are known only after one pass.
-  if (encodes && request.format === 'csv')
+  const shouldEncode = request.encode === true
+  // Encoding needs the types of a table's columns, which are learned by reading it once. The result of this pass is ignored.
+  if (shouldEncode && request.format === 'csv')
     await validateRecords(file, {
       keepPartition: false,
       partitionCount: 0,
       bytesMax: request.detectBytesMax ?? Number.POSITIVE_INFINITY,
     })
-  return withWriteCheck(file, check, encodes)
+  return withWriteCheck(file, check, shouldEncode)
 }
 
 /** Reads each line that is not empty as the value of a record without a key. */
@@ -80,19 +84,19 @@ function openLineRecords(file: TextFile, reading: ImportParseOptions): RecordFil
 }
 
 /** Passes the records of a file through the check, and encodes them like the topic's records if the user chose that. */
-function withWriteCheck(file: RecordFile, check: WriteCheck, encodes: boolean): RecordFile {
-  if (!encodes && !check.mayReject) return file
+function withWriteCheck(file: RecordFile, check: WriteCheck, shouldEncode: boolean): RecordFile {
+  if (!shouldEncode && !check.mayReject) return file
   return {
     ...file,
     async *records() {
-      for await (const read of file.records())
+      for await (const readRecord of file.records())
         try {
-          const record = encodes ? await check.encode(read.record) : read.record
+          const record = shouldEncode ? await check.encode(readRecord.record) : readRecord.record
           await check.admit(record)
-          yield { ...read, record }
+          yield { ...readRecord, record }
         } catch (error) {
           if (!(error instanceof FailureError)) throw error
-          throw new FailureError({ ...error.failure, message: `line ${read.line}: ${error.failure.message}` })
+          throw new FailureError({ ...error.failure, message: `line ${readRecord.line}: ${error.failure.message}` })
         }
     },
   }

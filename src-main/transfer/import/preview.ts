@@ -30,16 +30,17 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
   const options = { keepPartition: request.keepPartition, partitionCount: partitions.length, bytesMax: detectBytesMax }
   const { counts, problem } = await validateRecords(file, options)
   // Read the first records again, because the column types are only known now.
-  const checked = await readFirstRecords(file, Math.min(checkedRecordsMax, counts.records))
-  const locate = (index: number) => `in line ${checked[index]?.line}`
-  const checkedRecords = checked.map(it => it.record)
-  const fit = summarizeWarnings(await check.findWarnings(checkedRecords, { locate }))
-  // An empty target raises no warning, and so has no encoding of its own to offer.
-  const offersEnvelopes = request.encode !== true && checked.some(it => it.record.envelopes !== undefined)
-  const first = checked.slice(0, rowsShown)
-  await decoding.prepare(first.map(it => toBytes(it.record)))
+  const checkedLines = await readFirstRecords(file, Math.min(checkedRecordsMax, counts.records))
+  const locate = (index: number) => `in line ${checkedLines[index]?.line}`
+  const checkedRecords = checkedLines.map(it => it.record)
+  const formatSummary = summarizeWarnings(await check.findWarnings(checkedRecords, { locate }))
+  // An export may have envelopes, which say how its records were encoded. Encoding is then offered even if the check has no
+  // warning, as for an empty target topic.
+  const offersEnvelopes = request.encode !== true && checkedLines.some(it => it.record.envelopes !== undefined)
+  const shownLines = checkedLines.slice(0, rowsShown)
+  await decoding.prepare(shownLines.map(it => toBytes(it.record)))
   const { warnings, ...decisions } = file.findings()
-  const reordering = file.offsetOrder?.warning
+  const offsetOrderWarning = file.offsetOrder?.warning
   const hint = problem?.failure.hint === undefined ? '' : ` ${problem.failure.hint}`
   return {
     path,
@@ -48,29 +49,29 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
     names: file.names,
     unclear: file.unclear(),
     ...(offersEnvelopes && { encodeAs: 'in the exported topic' }),
-    ...fit,
+    ...formatSummary,
     warnings: [
-      ...fit.warnings,
-      ...(reordering === undefined ? [] : [`${reordering}. To keep the original order, export as Raw.`]),
+      ...formatSummary.warnings,
+      ...(offsetOrderWarning === undefined ? [] : [`${offsetOrderWarning}. To keep the original order, export as Raw.`]),
       ...warnOfNulls(counts, await isCompacted(client, request.topic, signal)),
-      ...(request.keepTimestamp ? warnOfTimes(first) : []),
+      ...(request.keepTimestamp ? warnOfTimes(shownLines) : []),
       ...warnings,
     ],
     ...decisions,
     problem: problem === null ? null : `${problem.message}.${hint}`,
-    rows: toPreviewRows(first, request, decoding),
+    rows: toPreviewRows(shownLines, request, decoding),
     counts,
   }
 }
 
 async function readFirstRecords(file: RecordFile, count: number): Promise<ReadRecord[]> {
-  const first: ReadRecord[] = []
-  if (count === 0) return first
-  for await (const read of file.records()) {
-    first.push(read)
-    if (first.length === count) break
+  const records: ReadRecord[] = []
+  if (count === 0) return records
+  for await (const readRecord of file.records()) {
+    records.push(readRecord)
+    if (records.length === count) break
   }
-  return first
+  return records
 }
 
 /** Undefined when the cluster does not report it. */
@@ -99,21 +100,23 @@ function warnOfNulls({ records, nullKeys, nullValues }: ImportCounts, isCompacte
   return warnings
 }
 
-function warnOfTimes(first: readonly ReadRecord[]): string[] {
-  for (const { line, record } of first) {
-    const likely = record.timestampMs === undefined ? undefined : detectOddTime(record.timestampMs)?.likely
-    if (likely !== undefined)
-      return [`The time in line ${line} seems to be in ${likely.unit}, but is imported as ${record.timestampMs} milliseconds.`]
+function warnOfTimes(shownLines: readonly ReadRecord[]): string[] {
+  for (const { line, record } of shownLines) {
+    const likelyTime = record.timestampMs === undefined ? undefined : detectOddTime(record.timestampMs)?.likely
+    if (likelyTime !== undefined)
+      return [
+        `The time in line ${line} seems to be in ${likelyTime.unit}, but is imported as ${record.timestampMs} milliseconds.`,
+      ]
   }
   return []
 }
 
 function toPreviewRows(
-  first: readonly ReadRecord[],
+  shownLines: readonly ReadRecord[],
   { keepPartition, keepTimestamp }: PreviewJob['request'],
   decoding: Decoding,
 ): ImportRow[] {
-  return first.map(({ line, record: { partition, timestampMs, key, value, headers } }) => {
+  return shownLines.map(({ line, record: { partition, timestampMs, key, value, headers } }) => {
     const context = { key, headers: headers.map(it => ({ name: it.key, value: it.value })) }
     const preview = (part: 'key' | 'value' | 'header', bytes: Uint8Array | null) =>
       bytes === null ? null : decoding.preview(part, bytes, context)

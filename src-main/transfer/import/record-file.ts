@@ -32,6 +32,8 @@ export interface RecordFile {
 
 type Findings = Pick<ImportPreview, 'warnings' | 'totalRowLine' | 'apostropheLine'>
 
+const recordsPerProgress = 1_000
+
 interface ValidationOptions {
   readonly keepPartition: boolean
   readonly partitionCount: number
@@ -59,7 +61,7 @@ export async function validateRecords(file: RecordFile, request: ValidationOptio
       counts.records += 1
       if (record.key === null) counts.nullKeys += 1
       if (record.value === null) counts.nullValues += 1
-      if (counts.records % 1_000 === 0) request.onProgress?.(bytes)
+      if (counts.records % recordsPerProgress === 0) request.onProgress?.(bytes)
       if (bytes <= bytesMax) continue
       counts.isWhole = false
       break

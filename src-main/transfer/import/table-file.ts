@@ -1,3 +1,9 @@
+// Reads the records to import from a CSV file. `fields` says which column holds the key, the value and so on. Options that the
+// user has not set in `reading` are detected from the start of the file: with the header `key,value,timestamp`, each row is one
+// record.
+// If a guess is not certain, `unclear` has the reason, and the import waits for the user's choice. Two such cases come from
+// spreadsheets: a last row such as `Total,1500` may be a sum rather than a record, and the apostrophe in `'=1+1` may only be
+// there to disable a formula.
 import type { ImportParseOptions } from '../../contract/views/transfer.ts'
 import { CsvParser, type CsvRow } from '../../shared/csv/csv-parser.ts'
 import { findLayout, isTotalName, type TableLayout } from '../../shared/csv/table.ts'
@@ -13,17 +19,17 @@ import { formatQuotedList } from '../../shared/text/lists.ts'
 
 /** Opens a CSV table, whose column names say what each column contains. */
 export async function openTableRecords(file: TextFile, reading: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
-  const sample = await readFirstChunk(file)
-  const layout = findLayout(sample, countKnown, reading.separator ?? undefined)
+  const firstChunk = await readFirstChunk(file)
+  const layout = findLayout(firstChunk, countKnown, reading.separator ?? undefined)
   const hasNames = reading.hasNames ?? looksLikeNames(layout)
   const names = columnNames(layout, hasNames)
-  const found =
-    reading.fields === null ? detectFields(names, layout, sample) : { fields: reading.fields, unclear: null, unused: [] }
-  const dateOrder = reading.dateOrder ?? detectDateOrder(sample, layout, names.indexOf(found.fields.timestamp ?? ''))
+  const detected =
+    reading.fields === null ? detectFields(names, layout, firstChunk) : { fields: reading.fields, unclear: null, unused: [] }
+  const dateOrder = reading.dateOrder ?? detectDateOrder(firstChunk, layout, names.indexOf(detected.fields.timestamp ?? ''))
   const table: CsvTable = {
     layout,
     names,
-    fields: dropUnusedFields(found.fields, keep),
+    fields: dropUnusedFields(detected.fields, keep),
     times: { timeZone: reading.timeZone ?? 'UTC', dateOrder, notes: new Set() },
     keepApostrophes: reading.apostrophes === 'keep',
     kinds: new ColumnKinds(),
@@ -31,10 +37,10 @@ export async function openTableRecords(file: TextFile, reading: ImportParseOptio
   }
   const offsetOrder = new OffsetOrderCheck()
   const positionColumns = {
-    partition: names.indexOf(found.fields.partition ?? ''),
+    partition: names.indexOf(detected.fields.partition ?? ''),
     offset: names.findIndex(name => name.toLowerCase() === 'offset'),
   }
-  const rows: RowsRead = {
+  const state: ReadState = {
     totalRow: reading.totalRow,
     totalLine: null,
     hasRecords: false,
@@ -49,35 +55,31 @@ export async function openTableRecords(file: TextFile, reading: ImportParseOptio
       ...reading,
       separator: layout.separator,
       hasNames,
-      fields: found.fields,
+      fields: detected.fields,
       dateOrder,
       apostrophes: reading.apostrophes ?? 'remove',
       totalRow: reading.totalRow ?? 'leave-out',
     },
     names,
     offsetOrder,
-    records: () => readRecords(file, table, hasNames, rows),
-    unclear: () =>
-      found.unclear ??
-      (reading.fields === null ? describeMissingValues(rows, names) : null) ??
-      (reading.apostrophes === null ? describeUnclearApostrophes(traces) : null) ??
-      describeUnclearTotal(rows),
+    records: () => readRecords(file, table, hasNames, state),
+    unclear: () => detected.unclear ?? describeUnclearRows(reading, table, state),
     findings: () => ({
       warnings: [
-        ...(found.unused.length === 0 ? [] : [`Not imported: ${formatQuotedList(found.unused)}.`]),
-        ...(isMessagesTable(names, sample) ? [messagesTableWarning] : []),
+        ...(detected.unused.length === 0 ? [] : [`Not imported: ${formatQuotedList(detected.unused)}.`]),
+        ...(isMessagesTable(names, firstChunk) ? [messagesTableWarning] : []),
         ...traces.warnings(),
         ...times.notes,
       ],
-      totalRowLine: rows.totalLine,
+      totalRowLine: state.totalLine,
       apostropheLine: traces.guardedLine ?? null,
     }),
   }
 }
 
 /** Recognizes the titles and the time format of the Messages table. */
-const isMessagesTable = (names: readonly string[], sample: string): boolean =>
-  names.includes('Time') && names.includes('Value') && /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}\b/.test(sample)
+const isMessagesTable = (names: readonly string[], firstChunk: string): boolean =>
+  names.includes('Time') && names.includes('Value') && /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}\b/.test(firstChunk)
 
 const messagesTableWarning =
   'This file seems to have the columns of the Messages table, which do not preserve binary data, line breaks, headers or the order of records. For an exact import, export as Raw.'
@@ -99,28 +101,30 @@ interface DetectedFields {
   readonly unused: readonly string[]
 }
 
-function detectFields(names: readonly string[], { head }: TableLayout, sample: string): DetectedFields {
-  const whole = (unclear: string, key: string | null = null): DetectedFields => ({
+function detectFields(names: readonly string[], { head }: TableLayout, firstChunk: string): DetectedFields {
+  /** The fallback, in which the whole row becomes the value. */
+  const useWholeRow = (unclear: string, key: string | null = null): DetectedFields => ({
     fields: { key, value: 'whole', headers: null, partition: null, timestamp: null },
     unclear,
     unused: [],
   })
-  if (head === null) return whole('the file is empty')
-  if (/^\s*\{"/.test(sample)) return whole(`line ${head.number} is JSON, not a table header: import the file as JSON lines`)
-  const found = findFields(names)
-  if (found === undefined)
-    return whole(
+  if (head === null) return useWholeRow('the file is empty')
+  if (/^\s*\{"/.test(firstChunk))
+    return useWholeRow(`line ${head.number} is JSON, not a table header: import the file as JSON lines`)
+  const matched = findFields(names)
+  if (matched === undefined)
+    return useWholeRow(
       `there is no column “value” (line ${head.number} has ${formatQuotedList(names)})`,
       names.find(it => it.toLowerCase() === 'key') ?? null,
     )
-  const { fields, unknown } = found
+  const { fields, unknown } = matched
   // Redpanda Console replaces commas by semicolons in its CSV, and the original text cannot be restored.
-  const isAltered = names.includes('partitionID') && names.includes('valueSize')
-  if (isAltered) {
+  const isRedpandaExport = names.includes('partitionID') && names.includes('valueSize')
+  if (isRedpandaExport) {
     const unclear = 'Redpanda Console replaces every comma with a semicolon in CSV: export as JSON instead'
     return { fields, unclear, unused: unknown }
   }
-  if (found.isAmbiguous && unknown.length > 0) {
+  if (matched.isAmbiguous && unknown.length > 0) {
     const valueColumn = (fields.value as { field: string }).field
     const unclear = `the value could be ${formatQuotedList([valueColumn])}, or the whole row with ${formatQuotedList(unknown)}`
     return { fields, unclear, unused: unknown }
@@ -132,10 +136,10 @@ function detectFields(names: readonly string[], { head }: TableLayout, sample: s
 const numericDate = /^\s*(?<first>\d{1,2})(?<separator>[/-])(?<second>\d{1,2})\k<separator>\d{2,4}\b/
 
 /** Finds the order of day and month in the first rows; null when they allow both, or contradict each other. */
-function detectDateOrder(sample: string, { separator }: TableLayout, column: number): DateOrder | null {
+function detectDateOrder(firstChunk: string, { separator }: TableLayout, column: number): DateOrder | null {
   if (column === -1) return null
   const orders = new Set<DateOrder>()
-  for (const { cells } of new CsvParser(separator).take(sample)) {
+  for (const { cells } of new CsvParser(separator).take(firstChunk)) {
     const date = numericDate.exec(cells[column]?.text ?? '')?.groups
     if (Number(date?.['first']) > 12) orders.add('day-first')
     if (Number(date?.['second']) > 12) orders.add('month-first')
@@ -143,7 +147,9 @@ function detectDateOrder(sample: string, { separator }: TableLayout, column: num
   return orders.size === 1 ? ([...orders][0] ?? null) : null
 }
 
-interface RowsRead {
+/** What has been learned about the rows. `readRecords` updates it. */
+interface ReadState {
+  /** The user's choice for a row with totals; null if there is none yet. */
   readonly totalRow: ImportParseOptions['totalRow']
   /** The line of the row with totals, if there is one. */
   totalLine: number | null
@@ -158,25 +164,26 @@ async function* readRecords(
   file: TextFile,
   table: CsvTable,
   hasNames: boolean,
-  rows: RowsRead,
+  state: ReadState,
 ): AsyncGenerator<ReadRecord, void> {
   const { head } = table.layout
   if (head === null) return
-  rows.offsetOrder.restart()
+  state.offsetOrder.restart()
   const toRecord = createRowConverter(table)
   const firstLine = hasNames ? head.number + 1 : head.number
   // Each row is held back until the next one is read, because only the last row can have totals.
-  let last: HeldRow | undefined
+  let heldRow: HeldRow | undefined
   for await (const { row, source, bytes } of readRows(file, table.layout)) {
     if (row.number < firstLine) continue
-    if (last !== undefined) yield releaseRow(last, rows)
-    last = { row, bytes, ...tryConvert(() => toRecord(row, source)) }
+    if (heldRow !== undefined) yield releaseRow(heldRow, state)
+    heldRow = { row, bytes, ...tryConvert(() => toRecord(row, source)) }
   }
-  if (last === undefined) return
-  if (isTotal(last.row)) rows.totalLine = last.row.number
-  if (rows.totalLine === null || rows.totalRow === 'record') yield releaseRow(last, rows)
+  if (heldRow === undefined) return
+  if (isTotal(heldRow.row)) state.totalLine = heldRow.row.number
+  if (state.totalLine === null || state.totalRow === 'record') yield releaseRow(heldRow, state)
 }
 
+/** A converted row, with either its record or the reason why it is invalid. */
 interface HeldRow {
   readonly row: CsvRow
   readonly bytes: number
@@ -184,25 +191,27 @@ interface HeldRow {
   readonly problem: string
 }
 
-function tryConvert(make: () => ImportedRecord): Pick<HeldRow, 'record' | 'problem'> {
+function tryConvert(convert: () => ImportedRecord): Pick<HeldRow, 'record' | 'problem'> {
   try {
-    return { record: make(), problem: '' }
+    return { record: convert(), problem: '' }
   } catch (error) {
     return { record: undefined, problem: (error as Error).message }
   }
 }
 
-function releaseRow({ row, bytes, record, problem }: HeldRow, rows: RowsRead): ReadRecord {
+/** Returns the record of a row and notes it in `state`, or throws if the row is invalid. */
+function releaseRow({ row, bytes, record, problem }: HeldRow, state: ReadState): ReadRecord {
   if (record === undefined) throw badInput(`line ${row.number}: ${problem}`)
-  const { partition, offset } = rows.positionColumns
-  rows.offsetOrder.observe(row.cells[partition]?.text ?? '', row.cells[offset]?.text ?? '', row.number)
-  rows.hasRecords = true
-  rows.hasValues ||= record.value !== null
+  const { partition, offset } = state.positionColumns
+  state.offsetOrder.observe(row.cells[partition]?.text ?? '', row.cells[offset]?.text ?? '', row.number)
+  state.hasRecords = true
+  state.hasValues ||= record.value !== null
   return { record, line: row.number, bytes }
 }
 
 interface SourcedRow {
   readonly row: CsvRow
+  /** Returns the text of the row as it is in the file. */
   readonly source: () => string
   readonly bytes: number
 }
@@ -220,11 +229,18 @@ async function* readRows(file: TextFile, { separator }: TableLayout): AsyncGener
 
 const isTotal = (row: CsvRow): boolean => isTotalName(row.cells.find(cell => cell.text.trim() !== '')?.text ?? '')
 
-const describeUnclearTotal = ({ totalRow, totalLine }: RowsRead): string | null =>
+/** Returns the first doubt that reading the rows has raised, unless the user has already decided it. */
+function describeUnclearRows(reading: ImportParseOptions, { names, traces }: CsvTable, state: ReadState): string | null {
+  const missingValues = reading.fields === null ? describeMissingValues(state, names) : null
+  const unclearApostrophes = reading.apostrophes === null ? describeUnclearApostrophes(traces) : null
+  return missingValues ?? unclearApostrophes ?? describeUnclearTotal(state)
+}
+
+const describeUnclearTotal = ({ totalRow, totalLine }: ReadState): string | null =>
   totalLine === null || totalRow !== null ? null : `line ${totalLine} looks like a total rather than a record`
 
 /** Only exports, which have an offset column, may consist entirely of tombstones. In any other table, the values were probably lost. */
-const describeMissingValues = ({ hasRecords, hasValues }: RowsRead, names: readonly string[]): string | null =>
+const describeMissingValues = ({ hasRecords, hasValues }: ReadState, names: readonly string[]): string | null =>
   !hasRecords || hasValues || names.some(name => name.toLowerCase() === 'offset')
     ? null
     : 'no row has a value: every record would be a tombstone, which deletes its key from a compacted topic'

@@ -1,4 +1,9 @@
-// Finds and replaces copies: masked values that a record repeats in a field that it keeps, such as a name in an error message.
+// Finds and replaces copies: masked values that a record repeats in a field that is kept. For example, if `name` is masked from
+// "Ada" to "Kim", the kept field `error`, "no account for Ada", becomes "no account for Kim". The replacement is called a
+// pseudonym.
+// The input is one outcome for each value of the record, which says whether it was masked or kept. A `node` is the value's
+// field, and a 'choice' is a boolean or an enum. Most records have no copies, so a cheap test comes first: a masked value can
+// only occur in the kept text if all its trigrams (sequences of three bytes) do.
 import { escape as escapeQuery } from 'node:querystring'
 import { percentSign, plusSign } from './ascii.ts'
 import { decodeReadableText } from './formats/mask-json.ts'
@@ -16,7 +21,10 @@ export interface DecodedOutcome {
   readonly type: LeafType | 'choice' | 'opaque' | 'schema id'
 }
 
-/** A value that took the fast path. It was replaced if its field is masked, and kept otherwise. */
+/**
+ * An ASCII value that was never decoded, and is therefore given as a range of bytes. `before: undefined` identifies this type.
+ * It was replaced if its field is masked, and kept otherwise.
+ */
 interface AsciiOutcome {
   readonly node: FieldNode
   readonly before: undefined
@@ -28,6 +36,8 @@ interface AsciiOutcome {
 
 export type MaskingOutcome = DecodedOutcome | AsciiOutcome
 
+const isAsciiOutcome = (outcome: MaskingOutcome): outcome is AsciiOutcome => outcome.before === undefined
+
 /** A value that was masked in the current record. */
 export interface MaskedValue {
   readonly node: FieldNode
@@ -35,9 +45,11 @@ export interface MaskedValue {
   readonly pseudonym: string
 }
 
+const searchableCharsMin = 4
+
 /** Whether a value is long enough to search for. Shorter values occur in other fields by chance. */
 export function isSearchable(text: string): boolean {
-  if (text.length >= 4) return true
+  if (text.length >= searchableCharsMin) return true
   return text.length > 1 && shortWordPattern.test(text)
 }
 
@@ -70,7 +82,7 @@ function listSpellings(text: string): string[] {
 }
 
 const wasMasked = (outcome: MaskingOutcome): boolean =>
-  outcome.before === undefined ? outcome.node.isMasked : outcome.after !== undefined
+  isAsciiOutcome(outcome) ? outcome.node.isMasked : outcome.after !== undefined
 
 const readOriginal = (outcome: MaskingOutcome): string =>
   outcome.before ?? outcome.bytes.toString('latin1', outcome.from, outcome.to)
@@ -92,17 +104,17 @@ export function findCopies(
 ): readonly MaskedValue[] {
   const candidates = findCandidates(outcomes)
   if (candidates.length === 0) return []
-  const kept = outcomes.filter(outcome => !wasMasked(outcome) && outcome.type !== 'choice')
-  const keptText = kept.map(readKeptText).join('\n').toLowerCase()
-  const isEscaped = hasEscapes(keptText)
+  const keptOutcomes = outcomes.filter(outcome => !wasMasked(outcome) && outcome.type !== 'choice')
+  const keptText = keptOutcomes.map(readKeptText).join('\n').toLowerCase()
+  const mayHaveEscapes = hasEscapes(keptText)
   const copies: MaskedValue[] = []
   for (const candidate of candidates) {
     const original = readOriginal(candidate)
     if (original.length > keptText.length || !isSearchable(original)) continue
-    const spellings = isEscaped ? listSpellings(original) : [original]
+    const spellings = mayHaveEscapes ? listSpellings(original) : [original]
     if (!spellings.some(spelling => keptText.includes(spelling.toLowerCase()))) continue
     const { node } = candidate
-    const pseudonym = candidate.before === undefined ? getPseudonym(node, original, candidate.type) : (candidate.after as string)
+    const pseudonym = isAsciiOutcome(candidate) ? getPseudonym(node, original, candidate.type) : (candidate.after as string)
     copies.push({ node, original, pseudonym })
   }
   return copies
@@ -114,40 +126,43 @@ const keptTrigrams = new Trigrams()
 /** Rules out most masked values without decoding them: a copy would have the same sequences of three bytes. */
 function findCandidates(outcomes: readonly MaskingOutcome[]): MaskingOutcome[] {
   const candidates: MaskingOutcome[] = []
-  let keepsAny = false
-  let isEscaped = false
+  let hasKeptValue = false
+  let mayHaveEscapes = false
   keptTrigrams.clear()
   for (const outcome of outcomes) {
     if (wasMasked(outcome) || outcome.type === 'choice') continue
-    keepsAny = true
-    if (outcome.before === undefined) {
+    hasKeptValue = true
+    if (isAsciiOutcome(outcome)) {
       keptTrigrams.add(outcome.bytes, outcome.from, outcome.to)
     } else {
       const text = readKeptText(outcome)
-      isEscaped ||= hasEscapes(text)
+      mayHaveEscapes ||= hasEscapes(text)
       keptTrigrams.add(Buffer.from(text.toLowerCase()))
     }
   }
-  if (!keepsAny) return candidates
+  if (!hasKeptValue) return candidates
   for (const outcome of outcomes) {
     if (!wasMasked(outcome) || outcome.type === 'choice') continue
     // An escaped copy has other trigrams than its original.
-    if (isEscaped || hasOnlyKeptTrigrams(outcome)) candidates.push(outcome)
+    if (mayHaveEscapes || hasOnlyKeptTrigrams(outcome)) candidates.push(outcome)
   }
   return candidates
 }
 
 function hasOnlyKeptTrigrams(outcome: MaskingOutcome): boolean {
-  if (outcome.before === undefined) return keptTrigrams.hasAll(outcome.bytes, outcome.from, outcome.to)
+  if (isAsciiOutcome(outcome)) return keptTrigrams.hasAll(outcome.bytes, outcome.from, outcome.to)
   return keptTrigrams.hasAll(Buffer.from(outcome.before.toLowerCase()))
 }
+
+/** A shorter value only counts as a whole word, so that "Ada" is not found in "Canada". */
+const substringCharsMin = 8
 
 /** Returns the class of characters that must not adjoin a copy. Undefined if the copy counts wherever it occurs. */
 function findForbiddenNeighbors(spelling: string): string | undefined {
   // Other scripts may have no spaces between words.
   if (/[^\p{Script=Latin}\p{ASCII}]/u.test(spelling)) return undefined
-  // A short value counts only as a whole word.
-  if (spelling.length < 8) return String.raw`[\p{L}\d]`
+  if (spelling.length < substringCharsMin) return String.raw`[\p{L}\d]`
+  // A long number must not be part of an even longer one.
   return /^\d+$/.test(spelling) ? String.raw`\d` : undefined
 }
 
@@ -190,18 +205,23 @@ const binaryCopyBytesMin = 4
 /** Overwrites each copy with `x`, which keeps the lengths on which binary formats depend. Returns undefined if there is none. */
 function overwriteCopies(bytes: Buffer, copies: readonly MaskedValue[]): Buffer | undefined {
   const toSearchText = (source: Buffer) => source.toString('latin1').toLowerCase()
-  const haystack = toSearchText(bytes)
+  const searchedText = toSearchText(bytes)
   const originals = copies.map(copy => toSearchText(Buffer.from(copy.original)))
-  const found = originals.filter(original => original.length >= binaryCopyBytesMin && haystack.includes(original))
-  for (const original of found)
-    for (let at = haystack.indexOf(original); at >= 0; at = haystack.indexOf(original, at + 1))
+  const foundOriginals = originals.filter(original => original.length >= binaryCopyBytesMin && searchedText.includes(original))
+  for (const original of foundOriginals)
+    for (let at = searchedText.indexOf(original); at >= 0; at = searchedText.indexOf(original, at + 1))
       bytes.fill('x', at, at + original.length)
-  return found.length === 0 ? undefined : bytes
+  return foundOriginals.length === 0 ? undefined : bytes
 }
 
-/** Whether a copy is masked even in a field that a rule keeps. An ordinary word may be part of a kept enum or class name. */
+/**
+ * Whether a copy is replaced even in a field that the user's rule keeps. That is the case inside a sentence, or if the value or
+ * the name of its field looks private. Otherwise it may be an ordinary word that is part of an enum or class name.
+ */
 export function isPrivateCopy({ node, original }: MaskedValue, keptText: string): boolean {
   if (original === keptText) return false
   const isInSentence = keptText.includes(' ')
-  return isInSentence || findSignInValue(original) !== undefined || findSignInName(node.path) !== undefined
+  if (isInSentence) return true
+  const doesValueLookPrivate = findSignInValue(original) !== undefined
+  return doesValueLookPrivate || findSignInName(node.path) !== undefined
 }

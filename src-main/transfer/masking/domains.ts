@@ -1,5 +1,11 @@
-// A domain is a set of fields in which equal values get equal pseudonyms. Every field has its own, so that guessing the originals of one
-// field, such as a counter, reveals nothing about another. Only fields that are joined share one.
+// A domain is a set of fields in which equal values get equal pseudonyms (masked values). By default every field has its own,
+// so that guessing the originals of one field, such as a counter, reveals nothing about another. Fields that hold the same
+// identifiers are joined, and then share one domain.
+// Example: `value.customerId` of the topic orders has the values of the key of the topic customers. Its own domain would be
+// `orders:value.customerid`, but both fields get `customers:key`. A rule may also declare a domain by name, which gives `domain
+// NAME`.
+// A survey is the first pass over a topic, which collects statistics for each field (`node`). The kind of a domain is the type
+// of its pseudonyms, such as 'id', 'phone' or 'date'.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
@@ -10,7 +16,7 @@ import { normalizeName } from './survey/field-rules.ts'
 import { choosePseudonymKind, findSignInName, findValidRange, hasBirthName, hasTimeName } from './survey/private-fields.ts'
 import type { TopicSurvey } from './survey/survey.ts'
 
-/** For fields that are joined or unique: the name of the shared domain, by the name of their own. */
+/** Maps the name of a field's own domain to that of its shared domain. A field that may be a primary key is mapped to itself. */
 type Joins = ReadonlyMap<string, string>
 
 /** Assigns each masked field its domain. */
@@ -26,12 +32,12 @@ export class Domains {
   /** `earlier` is the state of an interrupted run, whose pseudonyms this run must match. */
   constructor(surveys: readonly TopicSurvey[], masking: Masking, earlier?: MaskingState) {
     this.#shiftsTimes = masking.times === 'shift'
-    const repeated = surveys.flatMap(findRepeatedFields)
-    maskRepetitions(repeated)
+    const repeatedPairs = surveys.flatMap(findRepeatedFields)
+    maskRepetitions(repeatedPairs)
 
     const fields = surveys.flatMap(survey => survey.tree.listNodes()).filter(node => node.isMasked && node.stats.values > 0)
     const { joined, doubtful } = findJoinedFields(fields)
-    const maskedRepetitions = repeated.filter(([left, right]) => left.isMasked && right.isMasked)
+    const maskedRepetitions = repeatedPairs.filter(([left, right]) => left.isMasked && right.isMasked)
     const foundJoins = mergeJoinedFields(fields, [...maskedRepetitions, ...joined])
     this.doubtful = doubtful
     if (earlier !== undefined) this.joins = new Map(earlier.joins)
@@ -41,20 +47,21 @@ export class Domains {
     const domains = [...groupByDomain(fields, this.joins)]
     const hexDomains = domains.filter(([, nodes]) => nodes.some(looksHexadecimal)).map(([name]) => name)
     this.hexDomains = new Set(earlier === undefined ? hexDomains : earlier.hexDomains)
-    for (const [name, nodes] of domains) this.#byName.set(name, this.#create(name, nodes))
+    for (const [name, nodes] of domains) this.#byName.set(name, this.#createDomain(name, nodes))
   }
 
   get(node: FieldNode): Domain {
     if (node.domain !== undefined) return node.domain
     const name = findDomainName(node, this.joins)
-    node.domain = this.#byName.get(name) ?? this.#create(name, [node])
+    node.domain = this.#byName.get(name) ?? this.#createDomain(name, [node])
     this.#byName.set(name, node.domain)
     return node.domain
   }
 
-  #create(name: string, nodes: readonly FieldNode[]): Domain {
+  #createDomain(name: string, nodes: readonly FieldNode[]): Domain {
     const { kind, isKey, range } = describeDomain(name, nodes)
-    const isId = this.joins.has(name) || nodes.some(node => hasOwnRule(node) || isIdField(node))
+    const isJoinedOrUnique = this.joins.has(name)
+    const isId = isJoinedOrUnique || nodes.some(node => isNamedExactlyByRule(node) || isIdField(node))
     const hasIdKind = kind === 'id' || kind === 'number' || kind === 'phone'
     return {
       name,
@@ -64,22 +71,34 @@ export class Domains {
       isBounded: nodes.some(node => node.stats.isBounded),
       isHex: this.hexDomains.has(name),
       range,
-      // Timestamps that stay would give a shift away.
+      // Times inside the records are only shifted together with the timestamps. Otherwise, comparing them would reveal the
+      // shift.
       eventTimes: this.#shiftsTimes ? chooseEventTimeDetection(nodes) : undefined,
     }
   }
 }
 
 /** Whether a rule names exactly this field, and not one that contains it. */
-const hasOwnRule = ({ rule, path }: FieldNode): boolean => rule !== undefined && normalizeName(rule.field) === normalizeName(path)
+const isNamedExactlyByRule = ({ rule, path }: FieldNode): boolean =>
+  rule !== undefined && normalizeName(rule.field) === normalizeName(path)
 
+/** Whether more of the field's values suggest hexadecimal text than contradict it. */
 const looksHexadecimal = ({ stats }: FieldNode): boolean => stats.hexHints > stats.hexVetoes
+
+const mostlyUnique = { valuesMin: 1_000, distinctShareMin: 0.9 }
 
 function hasMostlyUniqueValues(nodes: readonly FieldNode[]): boolean {
   const values = nodes.reduce((sum, node) => sum + node.stats.values, 0)
-  return values >= 1_000 && nodes.some(node => node.stats.distinct.count > 0.9 * values)
+  return (
+    values >= mostlyUnique.valuesMin && nodes.some(node => node.stats.distinct.count > mostlyUnique.distinctShareMin * values)
+  )
 }
 
+/**
+ * Decides which values of these fields count as event times, which are shifted instead of replaced: all times ('by name', as in
+ * `createdAt`), times near the record's timestamp ('by value'), only those that a schema declares ('by schema'), or none, as for
+ * a date of birth.
+ */
 function chooseEventTimeDetection(nodes: readonly FieldNode[]): Domain['eventTimes'] {
   if (nodes.some(node => node.rule?.kind === 'date' || hasBirthName(node.path))) return undefined
   if (nodes.some(node => hasTimeName(node.path))) return 'by name'
@@ -91,8 +110,9 @@ function chooseEventTimeDetection(nodes: readonly FieldNode[]): Domain['eventTim
 function nameOwnDomain(node: FieldNode): string {
   if (node.rule?.domain !== undefined) return `domain ${node.rule.domain}`
   const topic = node.rule?.isShared === true ? '*' : node.tree.topic
-  // A row of Debezium has the same domains before and after a change.
+  // A Debezium change event has the same row in `before` and `after`, so both share their domains.
   const path = normalizeName(node.path).replace(/^value\.before\./, 'value.after.')
+  // The keys of a map have the path of the map itself, so they need a suffix.
   return node.isEntryKey ? `${topic}:${path} keys` : `${topic}:${path}`
 }
 
@@ -100,13 +120,14 @@ const isDeclaredDomain = (name: string): boolean => name.startsWith('domain ')
 const isKeyDomain = (name: string): boolean => /^[^:]+:key/.test(name)
 
 function findDomainName(node: FieldNode, joins: Joins): string {
-  const own = nameOwnDomain(node)
-  return joins.get(own) ?? own
+  const ownName = nameOwnDomain(node)
+  return joins.get(ownName) ?? ownName
 }
 
 const groupByDomain = (fields: readonly FieldNode[], joins: Joins): Map<string, FieldNode[]> =>
   groupedBy(fields, node => findDomainName(node, joins))
 
+/** `range` limits the pseudonyms of a field such as a month to its valid values. */
 function describeDomain(name: string, nodes: readonly FieldNode[]): Pick<Domain, 'kind' | 'range'> & { isKey: boolean } {
   // A declared domain may be a key in another run.
   const isKey = isDeclaredDomain(name) || isKeyDomain(name) || nodes.some(node => isInKey(node) || node.isEntryKey)
@@ -117,7 +138,7 @@ function describeDomain(name: string, nodes: readonly FieldNode[]): Pick<Domain,
 function chooseDomainKind(nodes: readonly FieldNode[], isKey: boolean): PseudonymKind {
   const [kind, ...otherKinds] = new Set(nodes.map(node => node.rule?.kind ?? choosePseudonymKind(node.path)))
   if (kind === undefined || otherKinds.length > 0) return 'id'
-  // Keys must not merge, so they never get invented words.
+  // Different keys must stay different, so they get ids instead of invented words, which may collide.
   return isKey && kind !== 'date' ? 'id' : kind
 }
 
@@ -133,28 +154,35 @@ function joinByKind(fields: readonly FieldNode[], foundJoins: Joins, rules: read
   const toSharedKind = (kind: PseudonymKind) => (kind !== 'date' && idKinds.includes(kind) ? 'id' : kind)
   const namingRules = [...keyRules, ...rules.filter(rule => findValidRange(rule.field) === undefined)]
   const nameSharedDomain = (kind: PseudonymKind): string => {
-    const first = namingRules.find(rule => toSharedKind(getKind(rule)) === kind)
-    return first === undefined ? `kind ${kind}` : `${first.topic ?? '*'}:${normalizeName(first.field)}`
+    const namingRule = namingRules.find(rule => toSharedKind(getKind(rule)) === kind)
+    return namingRule === undefined ? `kind ${kind}` : `${namingRule.topic ?? '*'}:${normalizeName(namingRule.field)}`
   }
 
   const joins = new Map(foundJoins)
   for (const [name, nodes] of groupByDomain(fields, foundJoins)) {
     const { kind, range } = describeDomain(name, nodes)
     if (range !== undefined || nodes.every(node => node.rule === undefined)) continue
-    const shared = nameSharedDomain(toSharedKind(kind))
-    if (!joins.has(shared)) joins.set(shared, shared)
-    for (const node of nodes) joins.set(nameOwnDomain(node), shared)
+    const sharedName = nameSharedDomain(toSharedKind(kind))
+    if (!joins.has(sharedName)) joins.set(sharedName, sharedName)
+    for (const node of nodes) joins.set(nameOwnDomain(node), sharedName)
   }
   return joins
 }
 
+const primaryKeyValuesMin = 20
+/** For many values, the number of distinct ones is only an estimate, which may be a little too low. */
+const estimatedDistinctShareMin = 0.95
+
 /** A field whose values are all different may be a primary key, whatever it is called. */
 function mayBePrimaryKey({ stats: { values, distinct } }: FieldNode): boolean {
-  const distinctShareMin = distinct.isExact ? 1 : 0.95
-  return values >= 20 && distinct.count >= values * distinctShareMin
+  const distinctShareMin = distinct.isExact ? 1 : estimatedDistinctShareMin
+  return values >= primaryKeyValuesMin && distinct.count >= values * distinctShareMin
 }
 
-/** A shared domain is named after a declared domain, or else a key, so that other runs are likely to choose the same name. */
+/**
+ * Returns a sort key; a shared domain gets the name with the lowest one. Declared domains come first and keys second, so that
+ * other runs are likely to choose the same name.
+ */
 function toNamingOrder(name: string): string {
   if (isDeclaredDomain(name)) return `0${name}`
   return isKeyDomain(name) ? `1${name}` : `2${name}`
@@ -171,11 +199,11 @@ function mergeJoinedFields(fields: readonly FieldNode[], pairs: readonly FieldPa
   for (const [leftField, rightField] of pairs) {
     const left = findRoot(nameOwnDomain(leftField))
     const right = findRoot(nameOwnDomain(rightField))
-    const [root, merged] = toNamingOrder(left) < toNamingOrder(right) ? [left, right] : [right, left]
+    const [root, absorbedRoot] = toNamingOrder(left) < toNamingOrder(right) ? [left, right] : [right, left]
     // Two declared domains stay apart.
-    if (root === merged || isDeclaredDomain(merged)) continue
+    if (root === absorbedRoot || isDeclaredDomain(absorbedRoot)) continue
     parents.set(root, root)
-    parents.set(merged, root)
+    parents.set(absorbedRoot, root)
   }
   return new Map([...parents.keys()].map(name => [name, findRoot(name)]))
 }

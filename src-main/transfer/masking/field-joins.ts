@@ -1,5 +1,8 @@
-// Decides which fields hold the same identifiers, so that their pseudonyms must match. Equal values prove such a join unless they could
-// be equal by chance, as customer numbers and PINs can.
+// Decides which fields hold the same identifiers, so that their pseudonyms (masked values) must match. It uses the statistics
+// that a first pass over the records, the survey, has collected for each field (`node`).
+// Equal values prove such a join, unless they are commonplace: small numbers, times or single letters, which unrelated fields
+// have in common by chance. For example, `customerId` and a key that both contain "C-90417" are joined. `quantity` and `floor`,
+// which both contain 1 to 9, are not.
 import type { FieldNode } from './survey/field-node.ts'
 import { normalizeName } from './survey/field-rules.ts'
 import type { SurveyedFieldStats } from './survey/field-stats.ts'
@@ -10,13 +13,16 @@ export type FieldPair = readonly [FieldNode, FieldNode]
 
 export const isInKey = ({ path }: FieldNode): boolean => /^key(?:$|[.[])/.test(path)
 
+/** Whether the field is in the record's key, is the key of a map, or has a name such as `customerId`. */
 export const isIdField = (node: FieldNode): boolean => isInKey(node) || node.isEntryKey || hasIdName(node.path)
 
 const isMostlyCommonplace = ({ commonplace, values }: SurveyedFieldStats): boolean => commonplace > values / 2
 
+const equalRecordsShareMin = 0.9
+
 /** Whether two fields were equal in nearly every record that has both. */
 export const areUsuallyEqual = (left: FieldNode, right: FieldNode, equalRecords: number): boolean =>
-  equalRecords >= 0.9 * Math.min(left.stats.records, right.stats.records)
+  equalRecords >= equalRecordsShareMin * Math.min(left.stats.records, right.stats.records)
 
 /** Finds the fields that repeat each other within a record, such as the key and an id. */
 export function findRepeatedFields({ equalCounts }: TopicSurvey): FieldPair[] {
@@ -27,15 +33,21 @@ export function findRepeatedFields({ equalCounts }: TopicSurvey): FieldPair[] {
   return pairs
 }
 
+const variedValuesMin = 3
+
 /** Two fields that are always 0 or 1 are often equal without being related. */
 function mayRepeatByChance(node: FieldNode, other: FieldNode): boolean {
   if (isIdField(node) && isIdField(other)) return false
-  return isMostlyCommonplace(node.stats) && node.stats.distinct.count < 3
+  return isMostlyCommonplace(node.stats) && node.stats.distinct.count < variedValuesMin
 }
 
-/** A field that repeats a masked one would give it away, so it is masked too, unless a rule keeps it. */
+/**
+ * Sets `isMasked` on each field that repeats a masked one, because it would reveal it. If a rule keeps the field, it gets a
+ * warning.
+ */
 export function maskRepetitions(pairs: readonly FieldPair[]): void {
-  // Each field is paired with the first one that has its value, so two rounds reach all of them.
+  // If a, b and c are equal, the pairs are (a, b) and (a, c). So masking b reaches a in the first round, and c at the latest in
+  // the second.
   for (let round = 0; round < 2; round += 1)
     for (const [left, right] of pairs) {
       maskRepetition(left, right)
@@ -85,25 +97,32 @@ const genericName = /^(?:id|number|no|code|value|\*)$/
 /** How many values of two fields are compared. */
 const probesMax = { withId: 20_000, withoutId: 256 }
 
+/** Two fields that are not ids are joined if they have at least this share of their values in common. */
+const joinedShareMin = 0.5
+/** From this overlap on, fields that were not joined are reported to the user. */
+const doubtfulOverlapMin = { share: 0.9, count: 5 }
+
 function findRelation(left: ComparedField, right: ComparedField): 'joined' | 'doubtful' | 'unrelated' {
   const leftStats = left.node.stats
   const rightStats = right.node.stats
-  const hasId = left.isId || right.isId
+  const isEitherId = left.isId || right.isId
   const hasSameName = left.name === right.name && !genericName.test(left.name)
   const mayOverlapByChance = isMostlyCommonplace(leftStats) && isMostlyCommonplace(rightStats)
-  if (mayOverlapByChance && !hasId && !hasSameName) return 'unrelated'
+  if (mayOverlapByChance && !isEitherId && !hasSameName) return 'unrelated'
 
-  const overlap = measureOverlap(leftStats, rightStats, hasId ? probesMax.withId : probesMax.withoutId)
+  const overlap = measureOverlap(leftStats, rightStats, isEitherId ? probesMax.withId : probesMax.withoutId)
   if (overlap.count === 0) return 'unrelated'
 
   const areBothIds = left.isId && right.isId
-  const mayBeForeignKey = left.node.tree !== right.node.tree && (left.isKey || right.isKey)
+  const areInDifferentTopics = left.node.tree !== right.node.tree
+  const mayBeForeignKey = areInDifferentTopics && (left.isKey || right.isKey)
   if (mayOverlapByChance) {
+    // Commonplace values need further evidence: from the names, from the roles of the fields, or from statistics.
     if (hasSameName || (mayBeForeignKey && areBothIds)) return 'joined'
-    if (hasId && isBeyondChance(leftStats, rightStats, overlap)) return 'joined'
-  } else if (hasId || overlap.share >= 0.5) return 'joined'
+    if (isEitherId && isBeyondChance(leftStats, rightStats, overlap)) return 'joined'
+  } else if (isEitherId || overlap.share >= joinedShareMin) return 'joined'
 
-  const isNearlyContained = overlap.share >= 0.9 && overlap.count >= 5
+  const isNearlyContained = overlap.share >= doubtfulOverlapMin.share && overlap.count >= doubtfulOverlapMin.count
   return isNearlyContained && (mayBeForeignKey || areBothIds) ? 'doubtful' : 'unrelated'
 }
 
@@ -120,6 +139,7 @@ function measureOverlap(left: SurveyedFieldStats, right: SurveyedFieldStats, pro
   let probes = 0
   let count = 0
   for (const hash of smaller.distinct.hashes) {
+    // A sample only has the values whose hash is below its limit, so it says nothing about the others.
     if (hash >= larger.distinct.limit) continue
     if (larger.distinct.has(hash)) count += 1
     probes += 1
@@ -128,12 +148,18 @@ function measureOverlap(left: SurveyedFieldStats, right: SurveyedFieldStats, pro
   return { count, share: count / Math.max(1, probes) }
 }
 
-/** The part of the numbers between its lowest and its highest that a field has. */
+/** The share of the numbers between its lowest and its highest that a field has: 0.1 for 100 numbers between 1 and 1,000. */
 const measureDensity = ({ distinct, lowest, highest }: SurveyedFieldStats): number => distinct.count / (highest - lowest + 1)
 
-/** Whether far more numbers are shared than the density of the denser field explains. e^14 is about a million to one. */
+/** e^14 is about a million to one. */
+const logLikelihoodRatioMin = 14
+
+/**
+ * Whether the fields have far more numbers in common than chance explains. If the denser field has a density of 0.1, then 10% of any
+ * numbers in its range are in it by chance. Finding all of 20 numbers there is beyond chance.
+ */
 function isBeyondChance(left: SurveyedFieldStats, right: SurveyedFieldStats, { count, share }: Overlap): boolean {
   const density = Math.max(measureDensity(left), measureDensity(right))
   const logLikelihoodRatio = count * Math.log(share / density)
-  return share > 2 * density && logLikelihoodRatio > 14
+  return share > 2 * density && logLikelihoodRatio > logLikelihoodRatioMin
 }

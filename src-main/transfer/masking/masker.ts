@@ -1,3 +1,8 @@
+// Combines the surveys of several topics into the maskers for them, and reports what was masked. A survey is a first pass over
+// a topic's records, which builds a tree of its fields with statistics for each (`node.stats`). A domain is a set of fields in
+// which equal values get equal pseudonyms (masked values), also across topics. For example, a customer id gets the same
+// pseudonym as the key of `customers` and as a field of `orders`. Pseudonyms of keys are "fitted": chosen so that they hash to
+// the original key's partition.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import { formatList } from '../../shared/text/lists.ts'
@@ -16,7 +21,10 @@ export interface MaskerOptions {
   readonly secret: string
   /** The topics to mask, whose records have all been surveyed. */
   readonly surveys: readonly TopicSurvey[]
-  /** Other topics that rules name. Pseudonyms must fit their keys too, so that they are the same in another run. */
+  /**
+   * Topics that rules name, but that are not masked in this run. Pseudonyms are fitted to their keys too, so that they are the
+   * same in a run that does mask those topics.
+   */
   readonly keyedElsewhere?: readonly TopicSurvey[]
   /** What an interrupted run had decided. */
   readonly earlier?: MaskingState | undefined
@@ -24,6 +32,15 @@ export interface MaskerOptions {
 
 export const formatRuleName = ({ topic, field }: Pick<MaskRule, 'topic' | 'field'>): string =>
   topic === null ? field : `${topic}:${field}`
+
+/** With fewer values, the statistics of a field are not worth a warning. */
+const warnedValuesMin = 20
+const listedPathsMax = 5
+const doubtfulJoinsMax = 3
+/** A field counts as a counter if more than this share of its values is slightly higher than the value before. */
+const counterShareMin = 0.8
+/** A field has few distinct values if there are at most this many, and each occurs at least this often on average. */
+const fewValues = { distinctMax: 100, repetitionsMin: 3 }
 
 /** Masks the topics of one slice or copy, with the same pseudonyms in all of them. */
 export class Masker {
@@ -68,10 +85,17 @@ export class Masker {
   /** What a resumed run needs in order to produce the same pseudonyms. It has names of fields, but no values. */
   state(): MaskingState {
     const nodes = this.surveys.flatMap(survey => survey.tree.listNodes())
-    const members = nodes.filter(node => !node.isReviewed).map(node => node.path)
-    const mapKeys = nodes.flatMap(node => Array.from(node.sharedMapKeys, name => `${node.path}.${name}`))
+    // Whether a name in plain JSON stays is decided from the surveyed records, so a resumed run must repeat those decisions.
+    const unreviewedPaths = nodes.filter(node => !node.isReviewed).map(node => node.path)
+    const keptMapKeyPaths = nodes.flatMap(node => Array.from(node.sharedMapKeys, name => `${node.path}.${name}`))
     const { joins, hexDomains } = this.#domains
-    return { joins: [...joins], maps: [], fields: [...members, ...mapKeys], hexDomains: [...hexDomains], ...this.#treatment }
+    return {
+      joins: [...joins],
+      maps: [],
+      fields: [...unreviewedPaths, ...keptMapKeyPaths],
+      hexDomains: [...hexDomains],
+      ...this.#treatment,
+    }
   }
 
   /** Describes the records that were masked so far. */
@@ -93,15 +117,15 @@ export class Masker {
 
   /** Lists the fully masked fields as `topic:field`. A field that one rule masked in every topic is listed once, without a topic. */
   #listMasked(reports: readonly MaskReport[]): string[] {
-    const masked = reports.flatMap(report => this.#findMaskedFields(report))
-    const maskedNames = new Set(masked.map(formatRuleName))
+    const maskedFields = reports.flatMap(report => this.#findMaskedFields(report))
+    const maskedNames = new Set(maskedFields.map(formatRuleName))
     const isMaskedEverywhere = (field: string) =>
-      masked.some(other => other.field === field) &&
+      maskedFields.some(other => other.field === field) &&
       reports.every(({ topic, records }) => records === 0 || maskedNames.has(formatRuleName({ topic, field })))
     const globalRules = this.#masking.rules.filter(rule => rule.topic === null)
-    const everywhere = globalRules.map(rule => rule.field).filter(isMaskedEverywhere)
-    const perTopic = masked.filter(({ field }) => !everywhere.includes(field)).map(formatRuleName)
-    return [...new Set([...everywhere, ...perTopic])]
+    const fieldsMaskedEverywhere = globalRules.map(rule => rule.field).filter(isMaskedEverywhere)
+    const perTopicNames = maskedFields.filter(({ field }) => !fieldsMaskedEverywhere.includes(field)).map(formatRuleName)
+    return [...new Set([...fieldsMaskedEverywhere, ...perTopicNames])]
   }
 
   #findMaskedFields({ topic, masked }: MaskReport): { topic: string; field: string }[] {
@@ -115,17 +139,19 @@ export class Masker {
   /** The warnings that follow from the survey. `TopicMasker` adds those about the records that it has masked. */
   #listWarnings(survey: TopicSurvey, report: MaskReport): string[] {
     const { name, tree, enumColumns } = survey
-    const fields = tree.listNodes().filter(node => node.isMasked && node.stats.values >= 20 && node.tally?.masked !== 0)
-    const counters = formatPaths(fields.filter(isCounter))
-    const guessable = formatPaths(fields.filter(hasFewDistinctValues))
+    // `tally` counts the values that masking has written, and is undefined until then.
+    const hasMaskedValues = (node: FieldNode) => node.isMasked && node.tally?.masked !== 0
+    const fields = tree.listNodes().filter(node => hasMaskedValues(node) && node.stats.values >= warnedValuesMin)
+    const counterPaths = formatPaths(fields.filter(isCounter))
+    const guessablePaths = formatPaths(fields.filter(hasFewDistinctValues))
     const keepOptions = fields.filter(node => enumColumns.has(node)).map(node => this.#formatKeepOption(node))
 
     const warnings: string[] = []
     if (masksNothing(survey, report)) warnings.push(`Nothing in ${name} was masked.`)
-    if (counters !== '')
-      warnings.push(`Counters in ${name} can be guessed from the offsets, also in fields joined with them: ${counters}.`)
-    if (guessable !== '')
-      warnings.push(`Fields in ${name} with few distinct values can be guessed from their frequency: ${guessable}.`)
+    if (counterPaths !== '')
+      warnings.push(`Counters in ${name} can be guessed from the offsets, also in fields joined with them: ${counterPaths}.`)
+    if (guessablePaths !== '')
+      warnings.push(`Fields in ${name} with few distinct values can be guessed from their frequency: ${guessablePaths}.`)
     if (keepOptions.length > 0)
       warnings.push(`Some columns of ${name} look like enums. Keep those that hold no personal names: ${keepOptions.join(' ')}`)
     return [...warnings, ...this.#describeDoubtfulJoins(tree)]
@@ -136,23 +162,29 @@ export class Masker {
     return `--keep ${this.topics.size > 1 ? formatWithTopic(node) : node.path}`
   }
 
+  /** Warns of fields that have equal values, but were given different domains because that may be a coincidence. */
   #describeDoubtfulJoins(tree: FieldTree): string[] {
     const domains = this.#domains
-    const separate = domains.doubtful.filter(([left, right]) => left.tree === tree && domains.get(left) !== domains.get(right))
-    return separate.slice(0, 3).map(pair => {
+    const unjoinedPairs = domains.doubtful.filter(
+      ([left, right]) => left.tree === tree && domains.get(left) !== domains.get(right),
+    )
+    return unjoinedPairs.slice(0, doubtfulJoinsMax).map(pair => {
       const fields = pair.map(formatWithTopic).join(' and ')
       return `${fields} have equal values but different pseudonyms. If they are joined, give them the same domain in a rules file.`
     })
   }
 }
 
-const isCounter = ({ stats }: FieldNode): boolean => stats.smallSteps > stats.values * 0.8
-const hasFewDistinctValues = ({ stats }: FieldNode): boolean => stats.distinct.count <= Math.min(100, stats.values / 3)
+const isCounter = ({ stats }: FieldNode): boolean => stats.smallSteps > stats.values * counterShareMin
+const hasFewDistinctValues = ({ stats }: FieldNode): boolean =>
+  stats.distinct.count <= Math.min(fewValues.distinctMax, stats.values / fewValues.repetitionsMin)
 
-const formatPaths = (nodes: readonly FieldNode[]): string => formatList([...new Set(nodes.map(node => node.path))], 5)
+const formatPaths = (nodes: readonly FieldNode[]): string =>
+  formatList([...new Set(nodes.map(node => node.path))], listedPathsMax)
 const formatWithTopic = (node: FieldNode): string => `${node.tree.topic}:${node.path}`
 
 function masksNothing({ unread }: TopicSurvey, { records, kept, masked, partlyMasked }: MaskReport): boolean {
+  // Records that could not be read were replaced or skipped, so nothing unmasked was written for them.
   const hasOnlyPlaceholders = kept.length === 0 && unread.all().length > 0
   return records > 0 && !hasOnlyPlaceholders && masked.length + partlyMasked.length === 0
 }

@@ -1,4 +1,6 @@
-// Reads the records that masking must see first, creates the masker from them, and rejects rules that would not do what they say.
+// Prepares masking. A survey first reads a topic's records to learn its fields and their statistics, and the masker is then
+// created from the surveys of all topics. Before anything is written, rules that would not do what they say are rejected. For
+// example, a rule for `value.emial` matches no field, so the email addresses would stay unmasked.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
@@ -26,12 +28,12 @@ export interface ChosenTopic {
   readonly ranges?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]
 }
 
-/** Passes records of a topic to `see`, one chunk at a time. */
-export type TopicScan = (topic: string, see: (records: readonly SurveyedRecord[]) => Promise<void>) => Promise<void>
+/** Passes records of a topic to `onRecords`, one chunk at a time. */
+export type TopicScan = (topic: string, onRecords: (records: readonly SurveyedRecord[]) => Promise<void>) => Promise<void>
 
-const newestMax = 200
-const rangesMax = 4
-const startLimits = { bytesMax: 262_144, recordsMax: 50 }
+const newestRecordsMax = 200
+const sampledRangesMax = 4
+const rangeSampleLimits = { bytesMax: 262_144, recordsMax: 50 }
 
 type ChosenRange = NonNullable<ChosenTopic['ranges']>[number]
 
@@ -39,30 +41,33 @@ type ChosenRange = NonNullable<ChosenTopic['ranges']>[number]
 function chooseSamplePositions(ranges: readonly ChosenRange[]): { partition: number; offset: number }[] {
   const countOffsets = ({ from, to }: ChosenRange) => to - from
   const largestFirst = ranges.filter(range => countOffsets(range) > 0).sort((a, b) => countOffsets(b) - countOffsets(a))
-  return largestFirst.slice(0, rangesMax).flatMap(({ partition, from, to }) => {
-    const offsets = to - from > startLimits.recordsMax ? [from, Math.floor((from + to) / 2)] : [from]
+  return largestFirst.slice(0, sampledRangesMax).flatMap(({ partition, from, to }) => {
+    const offsets = to - from > rangeSampleLimits.recordsMax ? [from, Math.floor((from + to) / 2)] : [from]
     return offsets.map(offset => ({ partition, offset }))
   })
 }
 
 /** Reads the newest records of a topic, newest first, and then some from its `ranges`. */
 export async function sampleTopic({ client, signal }: MaskSource, { name, ranges = [] }: ChosenTopic): Promise<SurveyedRecord[]> {
-  const { taken, missing } = await sampleNewestByPartition(client, name, { count: newestMax, signal })
-  const sample = taken.map(({ partition, record }) => copyRecord({ ...record, partition }))
+  const { taken: newestRecords, missing: unreadablePartitions } = await sampleNewestByPartition(client, name, {
+    count: newestRecordsMax,
+    signal,
+  })
+  const sample = newestRecords.map(({ partition, record }) => copyRecord({ ...record, partition }))
   const reader = new TopicReader(client, { topic: name, isolation: 'read-uncommitted' })
   for (const { partition, offset } of chooseSamplePositions(ranges)) {
-    const { records } = await reader.sample(partition, offset, { ...startLimits, signal })
-    const known = new Set(sample.filter(it => it.partition === partition).map(it => it.offset))
-    const isNew = (it: LogRecord) => !known.has(it.offset)
+    const { records } = await reader.sample(partition, offset, { ...rangeSampleLimits, signal })
+    const sampledOffsets = new Set(sample.filter(it => it.partition === partition).map(it => it.offset))
+    const isNew = (it: LogRecord) => !sampledOffsets.has(it.offset)
     sample.push(...records.filter(isNew).map(it => copyRecord({ ...it, partition })))
   }
-  if (sample.length === 0 && missing.length > 0)
-    throw new FailureError({ code: 'UNREACHABLE', message: `cannot read ${missing[0]}` })
+  if (sample.length === 0 && unreadablePartitions.length > 0)
+    throw new FailureError({ code: 'UNREACHABLE', message: `cannot read ${unreadablePartitions[0]}` })
   return sample
 }
 
-const sampleStops = 16
-const stopLimits = { bytesMax: 524_288, recordsMax: 200 }
+const samplePositionsMax = 16
+const positionSampleLimits = { bytesMax: 524_288, recordsMax: 200 }
 
 /** Reads records at evenly spaced positions of the whole topic. */
 async function sampleWholeTopic(
@@ -77,23 +82,25 @@ async function sampleWholeTopic(
   const ranges = partitions
     .map(partition => ({ partition, from: starts[partition] ?? 0, size: (ends[partition] ?? 0) - (starts[partition] ?? 0) }))
     .filter(it => it.size > 0)
-    .slice(0, sampleStops)
+    .slice(0, samplePositionsMax)
   const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const sample: SurveyedRecord[] = []
   for (const { partition, from, size } of ranges) {
-    const step = Math.ceil(size / Math.floor(sampleStops / ranges.length))
+    const positionsPerPartition = Math.floor(samplePositionsMax / ranges.length)
+    const step = Math.ceil(size / positionsPerPartition)
     for (let offset = from; offset < from + size; offset += step) {
-      const { records } = await reader.sample(partition, offset, { ...stopLimits, signal })
+      const { records } = await reader.sample(partition, offset, { ...positionSampleLimits, signal })
       for (const record of records) if (record.offset < offset + step) sample.push(copyRecord({ ...record, partition }))
     }
   }
   return sample
 }
 
+/** A scan that reads only the newest records of a topic. */
 export const scanNewest =
   (source: MaskSource): TopicScan =>
-  async (name, see) =>
-    await see(await sampleTopic(source, { name }))
+  async (name, onRecords) =>
+    await onRecords(await sampleTopic(source, { name }))
 
 export async function surveyTopic(
   source: MaskSource,
@@ -131,10 +138,10 @@ export async function createMasker(
 ): Promise<Masker> {
   const { masking } = request
   const budget = new DistinctValueBudget()
-  const keyedElsewhere = await surveyOtherTopics(source, masking, topics, budget)
+  const otherTopicSurveys = await surveyOtherTopics(source, masking, topics, budget)
   const surveys: TopicSurvey[] = []
   for (const name of topics) surveys.push(await surveyTopic(source, name, { masking, scan, budget }))
-  return new Masker({ ...request, surveys, keyedElsewhere })
+  return new Masker({ ...request, surveys, keyedElsewhere: otherTopicSurveys })
 }
 
 /** Checks that the other topics that rules name exist, and surveys those whose keys may be masked. */
@@ -147,7 +154,8 @@ async function surveyOtherTopics(
   const surveys: TopicSurvey[] = []
   for (const [name, rules] of groupedBy([...masking.rules, ...(masking.keep ?? [])], rule => rule.topic)) {
     if (name === null || maskedTopics.includes(name)) continue
-    // A key without a rule is masked too if it repeats a masked field.
+    // In a rules file of version 1, any rule may affect the keys, because a key without a rule is masked if it repeats a masked
+    // field.
     const mayMaskKeys = masking.version === 1 || rules.some(rule => isMaskRule(rule) && rule.field.startsWith('key'))
     try {
       if (mayMaskKeys) surveys.push(await surveyTopic(source, name, { masking, scan: scanNewest(source), budget }))
@@ -161,30 +169,32 @@ async function surveyOtherTopics(
   return surveys
 }
 
+/** Only a rule that masks has `as`, the kind of its pseudonyms. The other rules keep a field. */
 const isMaskRule = (rule: MaskRule | KeepRule): boolean => 'as' in rule
 
 /** Reads all records once, and rejects whatever would make the result differ from the request, before anything is written. */
 export async function openMasker(
-  given: MaskSource,
+  originalSource: MaskSource,
   request: MaskRequest,
   topics: readonly string[],
   scan: TopicScan,
 ): Promise<Masker> {
   const { masking } = request
   checkAnyRuleApplies(masking, topics)
-  const registry = watchRegistry(given.schemas)
-  const source = { ...given, schemas: registry.schemas }
+  const registry = watchRegistry(originalSource.schemas)
+  const source = { ...originalSource, schemas: registry.schemas }
   const masker = await createMasker(source, request, topics, scan)
-  const unread = masker.surveys.flatMap(survey => survey.unread.all())
-  if (registry.problem() !== undefined && unread.some(({ reason }) => reason.includes('registry')))
+  const unreadRecords = masker.surveys.flatMap(survey => survey.unread.all())
+  const lacksSchemas = unreadRecords.some(({ reason }) => reason.includes('registry'))
+  if (registry.problem() !== undefined && lacksSchemas)
     throw new FailureError({
       code: 'UNREACHABLE',
       message: `cannot fetch the schemas that masking needs: ${registry.problem()}`,
       hint: 'Nothing was written. Try again when the schema registry responds.',
     })
   checkProposalMasksSomething(masking, masker.surveys)
-  const misspelled = await findMisspelledRules(source, masker, masking, topics)
-  if (misspelled.length > 0) throw createTypoFailure(misspelled, unread[0])
+  const misspelledRules = await findMisspelledRules(source, masker, masking, topics)
+  if (misspelledRules.length > 0) throw createTypoFailure(misspelledRules, unreadRecords[0])
   return masker
 }
 
@@ -194,6 +204,7 @@ function checkAnyRuleApplies({ anonymize, proposed, rules }: Masking, topics: re
   if (!masksWithoutRules && !hasRule) throw badInput(`no masking rule applies to ${topics.join(', ')}`)
 }
 
+/** With `proposed`, the fields that look private are masked without any rule. Rejects that if there are none. */
 function checkProposalMasksSomething({ proposed, rules }: Masking, surveys: readonly TopicSurvey[]): void {
   if (proposed !== true || rules.length > 0) return
   const hasRecords = surveys.some(survey => survey.records > 0)
@@ -209,34 +220,39 @@ async function findMisspelledRules(
   masking: Masking,
   topics: readonly string[],
 ): Promise<(MaskRule | KeepRule)[]> {
-  let unmatched = masker.findUnmatched().filter(rule => !rule.isOptional)
-  const affectedTopics = topics.filter(topic => unmatched.some(rule => appliesTo(rule, topic)))
+  let unmatchedRules = masker.findUnmatched().filter(rule => !rule.isOptional)
+  const affectedTopics = topics.filter(topic => unmatchedRules.some(rule => appliesTo(rule, topic)))
   for (const name of affectedTopics) {
     const { matchedRules } = await surveyTopic(source, name, { masking, scan: scanNewest(source) })
-    unmatched = unmatched.filter(rule => !matchedRules.has(rule))
+    unmatchedRules = unmatchedRules.filter(rule => !matchedRules.has(rule))
   }
-  return unmatched
+  return unmatchedRules
 }
 
 function createTypoFailure(
   rules: readonly (MaskRule | KeepRule)[],
-  unread: { reason: string; records: number } | undefined,
+  unreadRecords: { reason: string; records: number } | undefined,
 ): Error {
-  const unreadNote = unread === undefined ? '' : `; ${unread.records} could not be read, because ${unread.reason}`
+  const unreadNote =
+    unreadRecords === undefined ? '' : `; ${unreadRecords.records} could not be read, because ${unreadRecords.reason}`
   return badInput(
     `no record has the field ${rules.map(formatRuleName).join(', ')}${unreadNote}`,
     'Check its spelling: brokerbench mask TOPIC lists the fields. If only rare records have it, make the rule optional.',
   )
 }
 
-/** Tells a registry that fails from one that doesn't have a schema. Only the latter is a reason to drop records. */
+/**
+ * Wraps the schema lookups, and remembers if one failed because the registry could not be queried. Masking must then stop.
+ * Records may only be dropped if the registry does respond, and lacks their schema.
+ */
 function watchRegistry(sources: SchemaSources): { readonly schemas: SchemaSources; problem(): string | undefined } {
   const { schemas } = sources
   let problem: string | undefined
   const get: NonNullable<typeof schemas>['get'] = key => {
-    const found = schemas?.get(key)
-    if (typeof found === 'object' && 'problem' in found && !found.isRegistered) problem = found.problem
-    return found
+    const lookupResult = schemas?.get(key)
+    const hasFailed = typeof lookupResult === 'object' && 'problem' in lookupResult
+    if (hasFailed && !lookupResult.isRegistered) problem = lookupResult.problem
+    return lookupResult
   }
   return { schemas: { ...sources, schemas: schemas && { ...schemas, get } }, problem: () => problem }
 }

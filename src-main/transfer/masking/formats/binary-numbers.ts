@@ -2,25 +2,32 @@
 import { shortestFloat32 } from '../../../formats/decoders/value-text.ts'
 import type { FieldNode } from '../survey/field-node.ts'
 
-/** A varint has seven bits in each byte, the lowest first. A negative number takes 64 bits. */
+/**
+ * A varint has seven bits in each byte, the lowest first. The eighth bit (0x80) says that more follow. A negative number takes
+ * 64 bits.
+ */
 export function encodeVarint(value: number | bigint): Uint8Array {
   if (typeof value === 'number' && value < 0x80) return Uint8Array.of(value)
   const bytes: number[] = []
-  let rest = BigInt.asUintN(64, BigInt(value))
-  for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80)
-  return Uint8Array.of(...bytes, Number(rest))
+  let remainingBits = BigInt.asUintN(64, BigInt(value))
+  for (; remainingBits >= 0x80n; remainingBits >>= 7n) bytes.push(Number(remainingBits & 0x7fn) | 0x80)
+  return Uint8Array.of(...bytes, Number(remainingBits))
 }
 
+/** Zigzag encoding maps 0, -1, 1, -2 and so on to 0, 1, 2, 3, so that small negative numbers stay short. */
 export const encodeZigzag = (value: bigint): Uint8Array => encodeVarint((value << 1n) ^ (value >> 63n))
 
-/** Masks a little-endian float of four or eight bytes, as Avro and Protobuf write them. Undefined keeps it. */
+/**
+ * Masks a little-endian float of four or eight bytes, as Avro and Protobuf write them. Returns undefined if its field (`node`)
+ * is kept.
+ */
 export function maskFloat(bytes: Buffer, node: FieldNode): Buffer | undefined {
-  const isShort = bytes.length === 4
-  const number = isShort ? shortestFloat32(bytes.readFloatLE()) : bytes.readDoubleLE()
+  const isFloat32 = bytes.length === 4
+  const number = isFloat32 ? shortestFloat32(bytes.readFloatLE()) : bytes.readDoubleLE()
   const masked = Number.isFinite(number) ? node.visitValue(String(number), 'number') : undefined
   if (masked === undefined) return undefined
-  const written = Buffer.allocUnsafe(bytes.length)
-  if (isShort) written.writeFloatLE(Number(masked))
-  else written.writeDoubleLE(Number(masked))
-  return written
+  const maskedBytes = Buffer.allocUnsafe(bytes.length)
+  if (isFloat32) maskedBytes.writeFloatLE(Number(masked))
+  else maskedBytes.writeDoubleLE(Number(masked))
+  return maskedBytes
 }

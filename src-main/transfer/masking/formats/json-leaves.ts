@@ -1,3 +1,10 @@
+// The JSON scanner of masking. It validates a document without decoding it, and lists its leaves: the strings, numbers and
+// booleans, each with its byte range and its `node` in the topic's tree of fields. For `{"id":7,"tags":["a"]}`, those are `7`
+// at `value.id` and `"a"` at `value.tags[]`.
+// A name in an object is either a member, which is a field of its own, or a map key, which is data. A map key is a leaf too,
+// and all values of a map share one node: in `{"visits":{"ada@example.com":3}}`, the `3` is at `value.visits.*`. `type` is the
+// value's type in a schema, if there is one. A string is plain if it is ASCII without escapes. Functions named `after…` return
+// the position after something.
 import { isUtf8 } from 'node:buffer'
 import {
   afterBlanks,
@@ -18,9 +25,10 @@ import { parseConnectSchema, type JsonType } from '../survey/json-schemas.ts'
 import { checkDepth, Unmaskable } from '../unmaskable.ts'
 
 const failed = -1
-/** The pseudonym of a name takes 0.1 ms, and masking cannot be stopped within a record. */
+/** Limits the time for one record: masking a name takes 0.1 ms, and masking cannot be stopped within a record. */
 const maskedNamesMax = 100_000
 const recordSeparator = 0x1e
+const byteOrderMark = Uint8Array.of(0xef, 0xbb, 0xbf)
 const isPlainAscii = Uint8Array.from({ length: 256 }, (_, byte) =>
   Number(byte >= space && byte < firstNonAscii && byte !== quote && byte !== backslash),
 )
@@ -34,17 +42,14 @@ export function afterPlainAscii(bytes: Buffer, from: number): number {
 
 /** Returns the position of the first byte that is not whitespace, a byte order mark or the separator of RFC 7464. */
 export function findJsonStart(bytes: Buffer, from: number): number {
-  const hasByteOrderMark = bytes[from] === 0xef && bytes[from + 1] === 0xbb && bytes[from + 2] === 0xbf
-  const at = afterBlanks(bytes, hasByteOrderMark ? from + 3 : from)
+  const hasByteOrderMark = hasBytesAt(bytes, from, byteOrderMark)
+  const at = afterBlanks(bytes, hasByteOrderMark ? from + byteOrderMark.length : from)
   return bytes[at] === recordSeparator ? afterBlanks(bytes, at + 1) : at
 }
 
 const opensContainer = (byte: number | undefined): boolean => byte === openBrace || byte === openBracket
 
-/**
- * Validates a JSON document in one pass, and notes the position and field of each value and map key, except null. The arrays are reused
- * for the next document.
- */
+/** The leaves of one document, in parallel arrays with `count` entries. The arrays are reused for the next document. */
 export class JsonLeaves {
   count = 0
   readonly nodes: FieldNode[] = []
@@ -76,6 +81,7 @@ export class JsonLeaves {
   #scanDocument(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
     const envelope = type === undefined ? findEnvelope(bytes, from) : undefined
     if (envelope === undefined) return this.#scanValue(bytes, from, node, depth, type)
+    // The envelope's schema is skipped, so it is unknown whether it is all ASCII.
     this.#needsUtf8Check = true
     const end = this.#scanValue(bytes, envelope.payloadAt, node.payload(), depth + 1, envelope.payloadType)
     return end === failed ? failed : envelope.end
@@ -84,12 +90,12 @@ export class JsonLeaves {
   #scanValue(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
     checkDepth(depth)
     if (from >= bytes.length) return failed
-    const first = bytes[from]
-    if (first === openBrace) return this.#scanObject(bytes, from, node, depth, type)
-    if (first === openBracket) return this.#scanArray(bytes, from, node.element(), depth, type)
+    const firstByte = bytes[from]
+    if (firstByte === openBrace) return this.#scanObject(bytes, from, node, depth, type)
+    if (firstByte === openBracket) return this.#scanArray(bytes, from, node.element(), depth, type)
     this.#wasPlain = true
-    const end = first === quote ? this.#scanString(bytes, from) : afterScalar(bytes, from)
-    const isNull = first === letterN
+    const end = firstByte === quote ? this.#scanString(bytes, from) : afterScalar(bytes, from)
+    const isNull = firstByte === letterN
     if (!isNull) this.#add(node, type, from, end)
     return end
   }
@@ -118,32 +124,36 @@ export class JsonLeaves {
     let at = afterBlanks(bytes, from + 1)
     if (bytes[at] === closeBrace) return at + 1
     node.stats.objects += 1
-    let previous: FieldNode | undefined
-    for (let members = 1; ; members += 1) {
-      // Most objects have the same names in the same order as the one before, so a comparison replaces decoding and a lookup.
-      const expected = previous === undefined ? node.firstMember : previous.nextMember
-      const isExpected = expected !== undefined && hasBytesAt(bytes, at, expected.quotedName)
-      const nameEnd = isExpected ? at + expected.quotedName.length : this.#scanName(bytes, at)
+    let previousMember: FieldNode | undefined
+    for (let nameCount = 1; ; nameCount += 1) {
+      // Most objects have the same names in the same order as the previous one. So each node remembers which member came next,
+      // and comparing that member's bytes usually replaces decoding the name and looking it up.
+      const expectedMember = previousMember === undefined ? node.firstMember : previousMember.nextMember
+      const isExpectedName = expectedMember !== undefined && hasBytesAt(bytes, at, expectedMember.quotedName)
+      const nameEnd = isExpectedName ? at + expectedMember.quotedName.length : this.#scanName(bytes, at)
       const valueAt = findValue(bytes, nameEnd)
       if (valueAt === failed) return failed
-      const name = isExpected ? expected.name : decodeString(bytes, at, nameEnd, this.#wasPlain)
-      const declared = type?.field(name)
-      const member = isExpected && type === undefined ? expected : findMember(node, name, declared, type)
+      const name = isExpectedName ? expectedMember.name : decodeString(bytes, at, nameEnd, this.#wasPlain)
+      const declaredType = type?.field(name)
+      const member = isExpectedName && type === undefined ? expectedMember : findMember(node, name, declaredType, type)
       if (member === undefined) {
-        this.#addMapKey(node, name, at, nameEnd, this.#wasPlain && !isExpected)
+        // `#wasPlain` only describes this name if it was scanned.
+        const isKnownToBePlain = this.#wasPlain && !isExpectedName
+        this.#addMapKey(node, name, at, nameEnd, isKnownToBePlain)
       } else {
-        if (previous === undefined) node.firstMember = member
-        else previous.nextMember = member
-        previous = member
+        if (previousMember === undefined) node.firstMember = member
+        else previousMember.nextMember = member
+        previousMember = member
       }
 
       const field = member ?? node.entry(name)
-      if (!field.isReviewed) node.tree.recordNames?.add(name)
-      if (members > maskedNamesMax && node.isMasked) throw new Unmaskable('has more than 100,000 names in one object')
+      noteUnreviewedName(node, field, name)
+      if (nameCount > maskedNamesMax && node.isMasked) throw new Unmaskable('has more than 100,000 names in one object')
+      // The statistics of the object and of the field later decide whether the object is a map.
       field.countOccurrence(bytes[valueAt] as number)
-      if (members > node.stats.membersMax) node.stats.membersMax = members
+      if (nameCount > node.stats.membersMax) node.stats.membersMax = nameCount
 
-      const end = this.#scanValue(bytes, valueAt, field, depth + 1, declared ?? type?.entries)
+      const end = this.#scanValue(bytes, valueAt, field, depth + 1, declaredType ?? type?.entries)
       if (end === failed) return failed
       at = afterBlanks(bytes, end)
       if (bytes[at] !== comma) return bytes[at] === closeBrace ? at + 1 : failed
@@ -155,6 +165,7 @@ export class JsonLeaves {
     return bytes[from] === quote ? this.#scanString(bytes, from) : failed
   }
 
+  /** A key that most of these maps have, such as a status code, is not masked, and so is no leaf. */
   #addMapKey(map: FieldNode, name: string, from: number, to: number, isPlain: boolean): void {
     if (!map.sharedMapKeys.has(name)) this.#add(map.entryKey(), undefined, from, to, isPlain)
   }
@@ -170,24 +181,29 @@ export class JsonLeaves {
   }
 }
 
-/** Undefined if the name is a map key. */
+/** A name that no schema, rule or user has confirmed may be data, so it is later compared with the masked values of the record. */
+function noteUnreviewedName(object: FieldNode, field: FieldNode, name: string): void {
+  if (!field.isReviewed) object.tree.recordNames?.add(name)
+}
+
+/** Returns the node of a member, or undefined if the name is a map key. */
 function findMember(
   node: FieldNode,
   name: string,
-  declared: JsonType | undefined,
+  declaredType: JsonType | undefined,
   type: JsonType | undefined,
 ): FieldNode | undefined {
-  if (declared !== undefined) return node.member(name)
+  if (declaredType !== undefined) return node.member(name)
   return type?.entries === undefined ? node.jsonMember(name) : undefined
 }
 
-function hasBytesAt(bytes: Buffer, at: number, expected: Uint8Array): boolean {
-  if (at + expected.length > bytes.length) return false
-  for (let index = 0; index < expected.length; index += 1) if (bytes[at + index] !== expected[index]) return false
+function hasBytesAt(bytes: Buffer, at: number, expectedBytes: Uint8Array): boolean {
+  if (at + expectedBytes.length > bytes.length) return false
+  for (let index = 0; index < expectedBytes.length; index += 1) if (bytes[at + index] !== expectedBytes[index]) return false
   return true
 }
 
-/** Skips the colon after a name. */
+/** Skips the colon after a name, and returns the start of the value. */
 function findValue(bytes: Buffer, nameEnd: number): number {
   if (nameEnd === failed) return failed
   const colonAt = afterBlanks(bytes, nameEnd)

@@ -1,3 +1,8 @@
+// Masks Avro data in its binary form: only the bytes of masked values are replaced, and everything else is copied.
+// Each value is reported to its `node` in the topic's tree of fields, such as `value.customer.name`. `node.visitValue` returns
+// the pseudonym, or undefined to keep the value. `node.visitChoice` does the same for a boolean or an enum, which is masked by
+// resetting it to `false` or to its first symbol. For example, the string "Ada" (06 41 64 61) may become "Lena" (08 4c 65 6e
+// 61).
 import { dashedUuid } from '../../../base/hex.ts'
 import { AvroCursor, type AvroReader, type AvroStep, type AvroVisitor } from '../../../formats/decoders/avro/avro-cursor.ts'
 import { encodeDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
@@ -20,21 +25,21 @@ export function maskAvro(type: AvroType, bytes: Buffer, start: number, node: Fie
 }
 
 /** Adds the fields of a schema to the tree, including those that are null or empty in every record. */
-export function declareAvro(type: AvroType, node: FieldNode, enclosing: ReadonlySet<AvroType> = new Set()): void {
-  // A type may contain itself, and is then followed only as far as a rule goes.
-  const isRecursive = enclosing.has(type) && !node.hasMaskRuleInside
+export function declareAvro(type: AvroType, node: FieldNode, enclosingTypes: ReadonlySet<AvroType> = new Set()): void {
+  // A type may contain itself. It is then only followed as deep as the path of a masking rule goes.
+  const isRecursive = enclosingTypes.has(type) && !node.hasMaskRuleInside
   if (isRecursive || node.tree.nodeCount > declaredNodesMax) return
   switch (type.kind) {
     case 'record':
-      for (const field of type.fields) declareAvro(field.type, findFieldNode(field, node), new Set(enclosing).add(type))
+      for (const field of type.fields) declareAvro(field.type, findFieldNode(field, node), new Set(enclosingTypes).add(type))
       return
     case 'union':
-      for (const branch of type.branches) declareAvro(branch, node, enclosing)
+      for (const branch of type.branches) declareAvro(branch, node, enclosingTypes)
       return
     case 'array':
-      return declareAvro(type.items, node.element(), enclosing)
+      return declareAvro(type.items, node.element(), enclosingTypes)
     case 'map':
-      return declareAvro(type.values, node.entry('*'), enclosing)
+      return declareAvro(type.values, node.entry('*'), enclosingTypes)
     case 'null':
       return
     default:
@@ -49,7 +54,7 @@ function findFieldNode({ name, aliases }: AvroField, record: FieldNode): FieldNo
 }
 
 /** Encodes `false`, and the first symbol of an enum. */
-const zero = Uint8Array.of(0)
+const firstChoice = Uint8Array.of(0)
 
 class AvroMasker implements AvroVisitor {
   readonly cursor: AvroCursor
@@ -63,6 +68,10 @@ class AvroMasker implements AvroVisitor {
     this.#node = node
   }
 
+  /**
+   * Called by the decoder for each value. `step` leads from its parent to it, and `keyFrom` is the start of its map key, if it
+   * has one. `read` visits its children. The decoder expects JSON as the result, which is not needed here.
+   */
   value(type: AvroType, read: AvroReader, step: AvroStep, keyFrom: number): string {
     checkDepth(this.#depth)
     const parent = this.#node
@@ -81,34 +90,44 @@ class AvroMasker implements AvroVisitor {
     return ''
   }
 
-  /** A negative count is followed by the block's size in bytes, which pseudonyms would invalidate. */
+  /**
+   * Called after the header of each block of an array or map. A negative count is followed by the block's size in bytes, which
+   * pseudonyms would invalidate. Such a header is replaced by the positive count alone.
+   */
   block(from: number, count: number): void {
+    // In zigzag encoding, the lowest bit is the sign.
     const isNegative = ((this.cursor.bytes[from] as number) & 1) === 1
     if (isNegative) this.splices.put(from, this.cursor.at, encodeCount(count))
   }
 
   /** Returns the node of an array element, a record field or a map entry. The key of an entry is masked on the way. */
   #enterChild(parent: FieldNode, step: AvroStep, keyFrom: number): FieldNode {
-    if (step === undefined) return parent
-    if (typeof step === 'number') return parent.element()
-    if (typeof step !== 'string') return findFieldNode(step, parent)
+    const isRootOrUnionBranch = step === undefined
+    if (isRootOrUnionBranch) return parent
+    const isArrayIndex = typeof step === 'number'
+    if (isArrayIndex) return parent.element()
+    const isMapKey = typeof step === 'string'
+    if (!isMapKey) return findFieldNode(step, parent)
     const maskedKey = parent.entryKey().visitValue(step, 'text')
-    if (maskedKey !== undefined) this.splices.put(keyFrom, this.cursor.at, ...withLength(maskedKey))
+    if (maskedKey !== undefined) this.splices.put(keyFrom, this.cursor.at, ...withLengthPrefix(maskedKey))
     return parent.entry(step)
   }
 
-  /** Reads a scalar, and returns the bytes that replace it. Undefined keeps it. */
+  /**
+   * Reads a scalar, and returns the bytes that replace it, or undefined to keep it. `cursor.skip` and `cursor.sized` advance
+   * past the content, and return its start.
+   */
   #maskScalar(type: AvroType, node: FieldNode, depth: number): readonly Piece[] | undefined {
     const { cursor } = this
     const { bytes } = cursor
     switch (type.kind) {
       case 'boolean': {
-        const isSet = bytes[cursor.skip(1)] !== 0
-        return node.visitChoice(String(isSet), 'false') ? [zero] : undefined
+        const isTrue = bytes[cursor.skip(1)] !== 0
+        return node.visitChoice(String(isTrue), 'false') ? [firstChoice] : undefined
       }
       case 'enum': {
         const symbol = type.symbols[cursor.index(type.symbols.length, 'symbol')] as string
-        return node.visitChoice(symbol, type.symbols[0] as string) ? [zero] : undefined
+        return node.visitChoice(symbol, type.symbols[0] as string) ? [firstChoice] : undefined
       }
       case 'int':
       case 'long': {
@@ -117,19 +136,19 @@ class AvroMasker implements AvroVisitor {
       }
       case 'float':
       case 'double': {
-        const from = cursor.skip(type.kind === 'float' ? 4 : 8)
+        const from = cursor.skip(type.kind === 'float' ? Float32Array.BYTES_PER_ELEMENT : Float64Array.BYTES_PER_ELEMENT)
         return toPieces(maskFloat(bytes.subarray(from, cursor.at), node))
       }
       case 'string': {
         const from = cursor.sized()
         const masked = maskText(bytes.toString('utf8', from, cursor.at), node, depth)
-        return masked === undefined ? undefined : withLength(masked)
+        return masked === undefined ? undefined : withLengthPrefix(masked)
       }
       case 'bytes': {
         const from = cursor.sized()
         const content = bytes.subarray(from, cursor.at)
         const masked = isDecimal(type, content) ? maskDecimal(content, type, node) : maskBytes(content, node, depth)
-        return masked === undefined ? undefined : withLength(masked)
+        return masked === undefined ? undefined : withLengthPrefix(masked)
       }
       case 'fixed': {
         const from = cursor.skip(type.sizeBytes)
@@ -143,7 +162,7 @@ class AvroMasker implements AvroVisitor {
 
 /** Avro writes counts and lengths in zigzag encoding, which doubles a positive number. */
 const encodeCount = (count: number): Uint8Array => encodeVarint(count * 2)
-const withLength = (piece: Piece): readonly Piece[] => [encodeCount(Buffer.byteLength(piece)), piece]
+const withLengthPrefix = (piece: Piece): readonly Piece[] => [encodeCount(Buffer.byteLength(piece)), piece]
 const toPieces = (bytes: Uint8Array | undefined): readonly Piece[] | undefined => (bytes === undefined ? undefined : [bytes])
 
 type IntegerType = AvroType & { kind: 'int' | 'long' }
@@ -157,8 +176,8 @@ function findTimeUnit({ logical, attributes }: IntegerType): TimeUnit | undefine
 
 function maskInteger(text: string, type: IntegerType, node: FieldNode): Uint8Array | undefined {
   // Connect marks its int8 and int16, which Avro lacks.
-  const isSmall = type.attributes['connect.type'] !== undefined
-  const masked = node.visitValue(text, findTimeUnit(type) ?? 'number', isSmall ? smallInteger : undefined)
+  const isSmallInteger = type.attributes['connect.type'] !== undefined
+  const masked = node.visitValue(text, findTimeUnit(type) ?? 'number', isSmallInteger ? smallInteger : undefined)
   if (masked === undefined) return undefined
   const bits = type.kind === 'int' ? 32 : 64
   return encodeZigzag(BigInt.asIntN(bits, BigInt(masked)))
@@ -166,6 +185,10 @@ function maskInteger(text: string, type: IntegerType, node: FieldNode): Uint8Arr
 
 type BytesType = AvroType & { kind: 'bytes' | 'fixed' }
 
+/**
+ * Whether the type is a decimal, and the bytes are a valid one. `logical.show` converts them to text, and `logical.parse`
+ * converts back.
+ */
 const isDecimal = (type: BytesType, bytes: Buffer): boolean =>
   /^(?:big-)?decimal$/.test(String(type.attributes['logicalType'])) && type.logical?.show(bytes) !== undefined
 
@@ -175,13 +198,16 @@ function maskDecimal(bytes: Buffer, type: BytesType, node: FieldNode): Buffer | 
   if (masked === undefined) return undefined
   if (type.attributes['logicalType'] === 'big-decimal') return type.logical?.parse(masked) ?? type.logical?.parse(0)
   const precision = BigInt(type.attributes['precision'] as number)
+  // The pseudonym must not have more digits than the schema allows.
   const unscaled = BigInt(masked.replace('.', '')) % 10n ** precision
   if (type.kind !== 'fixed') return encodeDecimal(unscaled)
   return encodeDecimal(BigInt.asIntN(type.sizeBytes * 8, unscaled), type.sizeBytes)
 }
 
+const uuidBytes = 16
+
 function maskFixed(bytes: Buffer, type: AvroFixed, node: FieldNode): Buffer | undefined {
   if (isDecimal(type, bytes)) return maskDecimal(bytes, type, node)
-  const masked = node.visitValue(bytes.length === 16 ? dashedUuid(bytes) : bytes.toString('hex'), 'hex')
+  const masked = node.visitValue(bytes.length === uuidBytes ? dashedUuid(bytes) : bytes.toString('hex'), 'hex')
   return masked === undefined ? undefined : Buffer.from(masked.replaceAll('-', ''), 'hex')
 }

@@ -1,4 +1,6 @@
-// Masks data inside of another encoding: gzip, HL7's MLLP, Latin-1, UTF-16, MessagePack and CBOR.
+// Masks data inside of another encoding: gzip, HL7's MLLP, Latin-1, UTF-16, MessagePack and CBOR. The data is decoded to UTF-8,
+// masked by the caller's function, and encoded again. For example, MessagePack is converted to JSON, masked as JSON, and
+// converted back.
 import { isUtf8 } from 'node:buffer'
 import { isDeepStrictEqual } from 'node:util'
 import { gzipSync } from 'node:zlib'
@@ -14,20 +16,31 @@ const binaryJsonFormats = {
   cbor: { label: 'CBOR', write: writeCbor, read: (bytes: Uint8Array): unknown => decodeCbor(bytes, { useMaps: true }) },
 }
 
-const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b
+const gzipMagic = [0x1f, 0x8b] as const
+const isGzip = (bytes: Uint8Array): boolean => bytes[0] === gzipMagic[0] && bytes[1] === gzipMagic[1]
 
-/** HL7's envelope for TCP, which some gateways leave on. */
+/** MLLP is HL7's envelope for TCP, which some gateways leave on: a vertical tab before the message, and two control characters after it. */
+const mllpStart = '\v'
+const mllpEnd = '\u001C\r'
+const mllpMessageStart = `${mllpStart}MSH|`
+
 const isMllpFrame = (bytes: Buffer): boolean =>
-  bytes.toString('latin1', 0, 5) === '\vMSH|' && bytes.at(-2) === 0x1c && bytes.at(-1) === 0x0d
+  bytes.toString('latin1', 0, mllpMessageStart.length) === mllpMessageStart &&
+  bytes.toString('latin1', bytes.length - mllpEnd.length) === mllpEnd
 
 const jsonXmlOrHl7Start = /^\s*(?:\[?\s*\{\s*"|<[?\w]{2}|MSH\|)/
 
+const inspectedStartChars = 100
+/** Shorter binary data often looks like text by chance. */
+const latin1CharsMin = 12
+
+/** Whether bytes that are not UTF-8, read as Latin-1, are text such as "Grüße aus Köln". */
 function looksLikeLatin1(text: string): boolean {
-  // Every byte is a character of Latin-1, so the syntax of these formats survives in other encodings too.
-  if (jsonXmlOrHl7Start.test(text.slice(0, 100))) return true
-  // In other text, each byte beyond ASCII must be a letter, because masking keeps symbols.
+  // Any bytes can be read as Latin-1 and written back unchanged, so these formats can be masked even if the real encoding is another.
+  if (jsonXmlOrHl7Start.test(text.slice(0, inspectedStartChars))) return true
+  // In other text, each byte beyond ASCII must be a letter. Masking keeps symbols, so those bytes would stay.
   const hasOnlyAsciiAndLetters = !/[^\t\r\n -~À-ÿ]/.test(text)
-  return hasOnlyAsciiAndLetters && text.length >= 12 && /[a-z]{3}/i.test(text)
+  return hasOnlyAsciiAndLetters && text.length >= latin1CharsMin && /[a-z]{3}/i.test(text)
 }
 
 /** The content of encoded data, and how to encode it again. */
@@ -50,6 +63,7 @@ function decodeAnyEncoding(bytes: Buffer): Decoded | undefined {
   if (isMllpFrame(bytes)) return decodeMllp(bytes)
   if (!isUtf8(bytes) && looksLikeLatin1(bytes.toString('latin1'))) return decodeLatin1(bytes)
   const detected = detectDecoder(bytes)
+  // 'hex' means that no format was recognized.
   const format = detected === 'hex' ? detectListOfMaps(bytes) : detected
   if (format === 'utf-16le' || format === 'utf-16be') return decodeUtf16(bytes, format)
   if (format === 'msgpack' || format === 'cbor') return decodeBinaryJson(bytes, format)
@@ -58,8 +72,8 @@ function decodeAnyEncoding(bytes: Buffer): Decoded | undefined {
 }
 
 const decodeMllp = (bytes: Buffer): Decoded => ({
-  content: bytes.subarray(1, -2),
-  encode: content => Buffer.concat([bytes.subarray(0, 1), content, bytes.subarray(-2)]),
+  content: bytes.subarray(mllpStart.length, -mllpEnd.length),
+  encode: content => Buffer.concat([bytes.subarray(0, mllpStart.length), content, bytes.subarray(-mllpEnd.length)]),
 })
 
 const decodeLatin1 = (bytes: Buffer): Decoded => ({
@@ -87,14 +101,14 @@ function decodeBinaryJson(bytes: Buffer, format: keyof typeof binaryJsonFormats)
   return { content: Buffer.from(json), encode: content => tryConvert(() => write(content.toString())) ?? reject() }
 }
 
-/** Browsing detects only maps, but a list of maps that fills the whole value, as in SenML, is no coincidence either. */
+/** `detectDecoder` only recognizes these formats if they start with a map. This also accepts a list of maps, as in SenML. */
 const detectListOfMaps = (bytes: Buffer): 'cbor' | 'msgpack' | undefined =>
   (['cbor', 'msgpack'] as const).find(format => tryConvert(() => decodeCompact(bytes, format))?.startsWith('[{"'))
 
 function gunzip(bytes: Buffer): Uint8Array {
-  const inner = tryConvert(() => runChain(bytes, ['gunzip']))
-  if (inner === undefined || isGzip(inner)) throw new Unmaskable('is gzip that cannot be unpacked')
-  return inner
+  const unpacked = tryConvert(() => runChain(bytes, ['gunzip']))
+  if (unpacked === undefined || isGzip(unpacked)) throw new Unmaskable('is gzip that cannot be unpacked')
+  return unpacked
 }
 
 /** Returns undefined if a decoder or encoder fails. The libraries throw plain errors for bad input, so any error counts. */

@@ -1,3 +1,7 @@
+// Masks messages of HL7 v2. A message has one segment per line, which is a name followed by fields, as in
+// `PID|1||4711||Doe^Jane`. A field is named after its segment and position, so `Doe^Jane` is `PID-5`. Its components, `Doe` and
+// `Jane`, are masked separately, and all separators stay. `node.member` returns the node of a field, which decides whether its
+// values are masked.
 import type { FieldNode } from '../survey/field-node.ts'
 import { maskText } from './mask-json.ts'
 
@@ -5,6 +9,9 @@ import { maskText } from './mask-json.ts'
 const textPattern = /\\(?:[EFHNRST]|\.br)\\|(?<text>[^^~\\&]+)/g
 /** A header segment with the standard encoding characters. */
 const messageStart = /^\uFEFF?(?:MSH|FHS|BHS)\|\^~\\&#?\|/
+const segmentNameChars = 3
+/** The `depth` of a field below the record's value. */
+const fieldDepth = 1
 const segmentStart = /^\uFEFF?[A-Z][A-Z\d]{2}\|/
 
 const date = String.raw`(?<year>(?:19|20)\d\d)(?<month>\d\d)(?<day>\d\d)`
@@ -14,7 +21,8 @@ const timePattern = new RegExp(`^${date}(?:${clock})?$`)
 /** Masks a message of HL7 v2 by its fields, such as `PID-5`. Returns undefined for other text. */
 export function maskHl7(hl7Text: string, node: FieldNode): string | undefined {
   if (!messageStart.test(hl7Text)) return undefined
-  // The first line break ends segments. Any other kind is part of a text, and the word after it must not stay as a segment's name.
+  // The kind of the first line break is taken to end all segments. Any other kind is part of a text. Splitting there could make
+  // a private word look like the name of a segment, which is not masked.
   const terminator = /\r\n?|\n/.exec(hl7Text)?.[0] ?? '\r'
   const maskLine = (line: string) => (segmentStart.test(line) ? maskSegment(line, node) : maskWrappedLine(line, node))
   return hl7Text.split(terminator).map(maskLine).join(terminator)
@@ -22,16 +30,16 @@ export function maskHl7(hl7Text: string, node: FieldNode): string | undefined {
 
 function maskSegment(segment: string, node: FieldNode): string {
   const fields = segment.split('|')
-  const start = fields.shift() as string
+  const segmentPrefix = fields.shift() as string
   // The name may follow a byte order mark.
-  const name = start.slice(-3)
+  const name = segmentPrefix.slice(-segmentNameChars)
   // In a header, the first separator counts as a field.
-  const firstNumber = /^(?:MSH|FHS|BHS)$/.test(name) ? 2 : 1
-  const masked = fields.map((field, index) => maskField(field, node, `${name}-${firstNumber + index}`))
-  return [start, ...masked].join('|')
+  const firstFieldNumber = /^(?:MSH|FHS|BHS)$/.test(name) ? 2 : 1
+  const masked = fields.map((field, index) => maskField(field, node, `${name}-${firstFieldNumber + index}`))
+  return [segmentPrefix, ...masked].join('|')
 }
 
-/** A line that is no segment continues a field, but it is uncertain which. */
+/** A line that is not a segment continues some field of the previous one. Its text is masked under the field name `wrapped`. */
 const maskWrappedLine = (line: string, node: FieldNode): string =>
   line.replace(/[^|]+/g, field => maskField(field, node, 'wrapped'))
 
@@ -42,9 +50,12 @@ function maskField(field: string, node: FieldNode, name: string): string {
   })
 }
 
-/** A time is masked in ISO 8601, so that it stays valid. It is first masked as it is written, so that its copies are found. */
+/**
+ * A time such as `19800131` is converted to ISO 8601 for masking, so that its pseudonym is a valid time. It is also masked as it
+ * is written, so that other fields can be searched for repetitions of that spelling.
+ */
 function maskComponent(text: string, node: FieldNode): string | undefined {
-  const masked = maskText(text, node, 1)
+  const masked = maskText(text, node, fieldDepth)
   const time = timePattern.exec(text)?.groups
   if (masked === undefined || time === undefined) return masked
   const maskedTime = node.visitValue(formatIsoTime(time), 'text')?.replace(/[-T:]/g, '') ?? ''

@@ -1,4 +1,9 @@
 // Masks JSON. It also masks the text and bytes of all other formats, because those may contain JSON.
+// A document is first scanned for its leaves (strings, numbers and booleans). Each leaf is then reported to its `node` in the
+// topic's tree of fields: `node.visitValue` returns its pseudonym, or undefined to keep it. Only the bytes of masked leaves are
+// replaced (spliced), so `{"id": 7, "name": "Ada"}` may become `{"id": 7, "name": "Lena"}`. `type` is the value's type in a
+// schema, if there is one.
+// The fast path handles an ASCII value without decoding it, for example by copying a cached pseudonym.
 import { isUtf8 } from 'node:buffer'
 import { encodeDecimal, formatAvroDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
 import { openBrace, openBracket, quote } from '../../../formats/json/json-bytes.ts'
@@ -36,22 +41,26 @@ function maskLeaves(bytes: Buffer, { count, nodes, types, starts, ends, isPlain 
     const type = types[index]
     const from = starts[index] as number
     const to = ends[index] as number
-    const first = bytes[from] as number
-    const isString = first === quote
-    const isBoolean = first === letterT || first === letterF
+    const isPlainAscii = isPlain[index] === true
+    const firstByte = bytes[from] as number
+    const isString = firstByte === quote
+    const isBoolean = firstByte === letterT || firstByte === letterF
 
-    if (isPlain[index] === true && !isBoolean && (type === undefined || isUnconstrained(type, node))) {
+    const mayTakeFastPath = isPlainAscii && !isBoolean && (type === undefined || canIgnoreSchema(type, node))
+    if (mayTakeFastPath) {
       const quoteBytes = isString ? 1 : 0
       const tookFastPath = maskAscii(node, bytes, from + quoteBytes, to - quoteBytes, isString ? 'text' : 'number', splices)
       if (tookFastPath) continue
     }
 
-    const text = isString ? decodeString(bytes, from, to, isPlain[index] === true) : decodeLiteral(bytes, from, to)
-    const symbols = type?.symbols
-    if (symbols?.includes(isString ? JSON.stringify(text) : text)) {
-      const masked = maskSymbol(text, node, symbols)
+    const text = isString ? decodeString(bytes, from, to, isPlainAscii) : decodeLiteral(bytes, from, to)
+    const enumSymbols = type?.symbols
+    const isEnumSymbol = enumSymbols !== undefined && enumSymbols.includes(isString ? JSON.stringify(text) : text)
+    if (isEnumSymbol) {
+      const masked = maskSymbol(text, node, enumSymbols)
       if (masked !== undefined) splices.put(from, to, masked)
     } else if (isString) {
+      // The key of a map is not searched for nested JSON.
       const masked = node.isEntryKey ? node.visitValue(text, 'text') : maskString(text, node, depth, type)
       if (masked !== undefined) splices.putJsonString(from, to, masked)
     } else {
@@ -69,12 +78,12 @@ function decodeLiteral(bytes: Buffer, from: number, to: number): string {
 }
 
 /** Whether a value can be treated as if it had no schema. Units and limits matter only for a masked value. */
-function isUnconstrained({ bytes, symbols, unit, findConstraint }: JsonType, node: FieldNode): boolean {
+function canIgnoreSchema({ bytes, symbols, unit, findConstraint }: JsonType, node: FieldNode): boolean {
   if (bytes !== undefined || symbols !== undefined) return false
   return !node.isMasked || (unit === undefined && findConstraint === undefined)
 }
 
-/** Offers a value to the fast path of the visitor. Returns false if it has to be decoded. */
+/** Tries the fast path. Returns true if the value has been handled, and false if it has to be decoded. */
 export function maskAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
   if (from === to) return true
   if (node.hasMaskRuleInside) return false
@@ -82,7 +91,10 @@ export function maskAscii(node: FieldNode, bytes: Buffer, from: number, to: numb
   return node.tree.visitor.visitAscii?.(node, bytes, from, to, type, splices) === true
 }
 
-/** Judges a text by its first two characters: a bracket, whitespace, or the Base64 of a bracket, which is `W` or `ey`. */
+/**
+ * Whether a text with these first two characters may be JSON: it starts with a bracket or whitespace, or with the Base64 of `[`
+ * (`W`) or of `{"` (`ey`).
+ */
 function mayHoldJson(first: number, second: number | undefined): boolean {
   if (first === openBrace || first === openBracket || first <= space) return true
   return first === capitalW || (first === letterE && second === letterY)
@@ -113,13 +125,13 @@ export function maskText(text: string, node: FieldNode, depth: number, constrain
 }
 
 // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
-const controls = /[\u0000-\u0008\u000B\u000C\u000E-\u001F]/
+const controlCharacters = /[\u0000-\u0008\u000B\u000C\u000E-\u001F]/
 
 /** Returns undefined for binary data. */
 export function decodeReadableText(bytes: Buffer): string | undefined {
   if (!isUtf8(bytes)) return undefined
   const text = bytes.toString('utf8')
-  return controls.test(text) ? undefined : text
+  return controlCharacters.test(text) ? undefined : text
 }
 
 /** Returns the pseudonym of a field of bytes, or undefined to keep it. Bytes that are text are masked like text. */
@@ -133,24 +145,31 @@ export function maskBytes(bytes: Buffer, node: FieldNode, depth: number): Buffer
   return maskedText === undefined ? undefined : Buffer.from(maskedText)
 }
 
+/** For `findConstraint`, which needs to know whether a value is a JSON string. */
+const asString = true
+const asLiteral = false
+
 function maskString(text: string, node: FieldNode, depth: number, type: JsonType | undefined): string | undefined {
-  if (type?.bytes === undefined) return maskText(text, node, depth, type?.findConstraint?.(text, true))
+  if (type?.bytes === undefined) return maskText(text, node, depth, type?.findConstraint?.(text, asString))
   const bytes = Buffer.from(text, 'base64')
   return maskConnectBytes(bytes, node, depth, type.bytes.scale)?.toString('base64')
 }
 
+const decimalScaleMax = 1_000
+
 /** Kafka Connect writes a decimal as bytes, with a scale in its schema. */
 function maskConnectBytes(bytes: Buffer, node: FieldNode, depth: number, scale: number | undefined): Buffer | undefined {
-  const hasUsualScale = scale !== undefined && scale >= 0 && scale <= 1_000
+  const hasUsualScale = scale !== undefined && scale >= 0 && scale <= decimalScaleMax
   const decimal = hasUsualScale ? formatAvroDecimal(bytes, scale, Infinity) : undefined
   if (decimal === undefined) return maskBytes(bytes, node, depth)
   const masked = node.visitValue(decimal, 'number')
   return masked === undefined ? undefined : encodeDecimal(BigInt(masked.replace('.', '')))
 }
 
+/** Masks a number or a boolean. A masked boolean always becomes `false`. */
 function maskLiteral(literal: string, node: FieldNode, type: JsonType | undefined): string | undefined {
   if (literal === 'true' || literal === 'false') return node.visitChoice(literal, 'false') ? 'false' : undefined
-  return node.visitValue(literal, type?.unit ?? 'number', type?.findConstraint?.(literal, false))
+  return node.visitValue(literal, type?.unit ?? 'number', type?.findConstraint?.(literal, asLiteral))
 }
 
 /** A masked enum gets its first symbol. The symbols and the result are JSON. */

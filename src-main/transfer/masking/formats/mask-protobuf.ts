@@ -1,3 +1,9 @@
+// Masks Protobuf messages in their binary form: only the bytes of masked values are replaced, and the enclosing lengths are
+// corrected.
+// Each value is reported to its `node` in the topic's tree of fields, such as `value.customer.name`. `node.visitValue` returns
+// the pseudonym, or undefined to keep the value. `node.visitChoice` does the same for a boolean or an enum, which is masked by
+// resetting it. For example, "Ada" in field 1 (0a 03 41 64 61) may become "Lena" (0a 04 4c 65 6e 61).
+// All `mask…` functions below the exported one return undefined if nothing has changed.
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
 import { scalarWireType, type ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
 import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
@@ -10,25 +16,30 @@ import { encodeVarint, encodeZigzag, maskFloat } from './binary-numbers.ts'
 import { maskBytes, maskText } from './mask-json.ts'
 import { Splices, type Piece } from './splices.ts'
 
-const varintWire = 0
-const sizedWire = 2
-const startGroupWire = 3
-const endGroupWire = 4
+const varintWireType = 0
+const lengthDelimitedWireType = 2
+const startGroupWireType = 3
+const endGroupWireType = 4
+
+/** The field numbers in the entry of a map, and in `google.protobuf.Any`. */
+const entryField = { key: 1, value: 2 } as const
+const anyField = { typeUrl: 1, content: 2 } as const
+const rootDepth = 0
 
 /** Replaces values in the message that begins at `start`. Throws Unmaskable and DecodeError. */
 export function maskProtobuf(type: MessageType, bytes: Buffer, start: number, node: FieldNode): Buffer {
-  const masked = maskMessage(type, bytes.subarray(start), node, 0)
+  const masked = maskMessage(type, bytes.subarray(start), node, rootDepth)
   return masked === undefined ? bytes : Buffer.concat([bytes.subarray(0, start), masked])
 }
 
 /** Adds the fields of a schema to the tree, since a message omits those that are empty. */
-export function declareProtobuf(type: MessageType, node: FieldNode, enclosing: ReadonlySet<MessageType> = new Set()): void {
-  // A type may contain itself, and is then followed only as far as a rule goes.
-  const isRecursive = enclosing.has(type) && !node.hasMaskRuleInside
+export function declareProtobuf(type: MessageType, node: FieldNode, enclosingTypes: ReadonlySet<MessageType> = new Set()): void {
+  // A type may contain itself. It is then only followed as deep as the path of a masking rule goes.
+  const isRecursive = enclosingTypes.has(type) && !node.hasMaskRuleInside
   if (isRecursive || node.tree.nodeCount > declaredNodesMax) return
   for (const field of type.fields) {
     const valueNode = findValueNode(field, node.member(field.name))
-    if (isMessage(field.type) && !isWrapper(field.type)) declareProtobuf(field.type, valueNode, new Set(enclosing).add(type))
+    if (isMessage(field.type) && !isWrapper(field.type)) declareProtobuf(field.type, valueNode, new Set(enclosingTypes).add(type))
     else valueNode.stats.isDeclared = true
   }
 }
@@ -43,7 +54,7 @@ const isMessage = (type: FieldType['type']): type is MessageType => typeof type 
 /** A field's tag is its number, followed by three bits for its wire type. */
 const encodeTag = (number: number, wireType: number): Uint8Array => encodeVarint(number * 8 + wireType)
 
-/** Well-known types are shown as their content, so rules don't name their fields. */
+/** Well-known types such as `StringValue` are shown as their content, so a rule names `value.note`, not `value.note.value`. */
 const isWrapper = ({ fullName }: MessageType): boolean => /^google\.protobuf\.(?:Struct|Timestamp|\w*Value)$/.test(fullName)
 
 const removed = Symbol('removed')
@@ -59,8 +70,9 @@ function rewriteFields(bytes: Buffer, replace: (tag: ProtobufTag, reader: Protob
     const masked = replace(tag, reader)
     if (masked === undefined) return
     if (masked === removed) splices.put(tagFrom, reader.at)
-    else if (tag.wireType === sizedWire) splices.put(from, reader.at, encodeVarint(Buffer.byteLength(masked)), masked)
-    else if (tag.wireType === startGroupWire) splices.put(from, reader.at, masked, encodeTag(tag.number, endGroupWire))
+    else if (tag.wireType === lengthDelimitedWireType)
+      splices.put(from, reader.at, encodeVarint(Buffer.byteLength(masked)), masked)
+    else if (tag.wireType === startGroupWireType) splices.put(from, reader.at, masked, encodeTag(tag.number, endGroupWireType))
     else splices.put(from, reader.at, masked)
   })
   return splices.result()
@@ -78,7 +90,10 @@ function readString(reader: ProtobufBytes): string {
 
 const readIntegerText = (type: ScalarType, reader: ProtobufBytes): string => readScalarJson(type, reader).replaceAll('"', '')
 
-/** Consumers with this schema skip a field that it doesn't describe, so the field can be removed wherever it may be private. */
+/**
+ * A field that the schema doesn't describe cannot be masked, so it is removed wherever it may be private. Consumers with this
+ * schema would skip it anyway. Elsewhere it stays, and is reported as bytes that could not be decoded.
+ */
 function maskUnknownField(node: FieldNode, reader: ProtobufBytes, tag: ProtobufTag): Replacement {
   const bytes = readValueBytes(reader, tag)
   const { visitor } = node.tree
@@ -98,8 +113,8 @@ function maskMessage(type: MessageType, bytes: Buffer, node: FieldNode, depth: n
   return rewriteFields(bytes, (tag, reader) => {
     const field = type.numbered(tag.number)
     if (field === undefined) return maskUnknownField(node, reader, tag)
-    if (isInWrapper && tag.wireType === varintWire) {
-      // The fraction of a second stays, like the timestamp of the record.
+    if (isInWrapper && tag.wireType === varintWireType) {
+      // A null has nothing to mask, and the fraction of a second is kept, as it is in the record's timestamp.
       if (field.name === 'null_value' || field.name === 'nanos') return undefined
       if (isTimestamp) return maskInteger('int64', reader, node, 'seconds')
     }
@@ -145,8 +160,8 @@ function maskValue(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, no
 }
 
 function maskBoolean(reader: ProtobufBytes, node: FieldNode): Uint8Array | undefined {
-  const isSet = reader.unsigned() !== 0
-  return node.visitChoice(String(isSet), 'false') ? encodeVarint(0) : undefined
+  const isTrue = reader.unsigned() !== 0
+  return node.visitChoice(String(isTrue), 'false') ? encodeVarint(0) : undefined
 }
 
 /** A masked enum gets its first value. */
@@ -161,10 +176,11 @@ function maskInteger(type: ScalarType, reader: ProtobufBytes, node: FieldNode, l
   const masked = node.visitValue(readIntegerText(type, reader), leafType)
   if (masked === undefined) return undefined
   const number = BigInt(masked)
-  if (scalarWireType(type) === varintWire) return type.startsWith('sint') ? encodeZigzag(number) : encodeVarint(number)
-  const bytes = Buffer.allocUnsafe(8)
+  if (scalarWireType(type) === varintWireType) return type.startsWith('sint') ? encodeZigzag(number) : encodeVarint(number)
+  // The fixed-size types are little-endian, so the 32-bit ones take the first half.
+  const bytes = Buffer.allocUnsafe(BigUint64Array.BYTES_PER_ELEMENT)
   bytes.writeBigUInt64LE(BigInt.asUintN(64, number))
-  return type.endsWith('32') ? bytes.subarray(0, 4) : bytes
+  return type.endsWith('32') ? bytes.subarray(0, Uint32Array.BYTES_PER_ELEMENT) : bytes
 }
 
 /** Reads a string or integer field ahead of the others, which may depend on it but precede it. If it repeats, the last one counts. */
@@ -179,27 +195,27 @@ function peekField(bytes: Buffer, number: number, type: ScalarType): string {
   return text
 }
 
-/** An entry of a map is a message with its key as field 1, and its value as field 2. */
+/** An entry of a map is a message with a key and a value, both of which may be masked. */
 function maskMapEntry(field: FieldType, bytes: Buffer, map: FieldNode, depth: number): Buffer | undefined {
   const keyType = field.keyType as ScalarType
-  const valueNode = map.entry(peekField(bytes, 1, keyType))
+  const valueNode = map.entry(peekField(bytes, entryField.key, keyType))
   return rewriteFields(bytes, (tag, reader) => {
-    if (tag.number > 2) return maskUnknownField(map, reader, tag)
-    if (tag.number === 2) return maskValue(field, tag, reader, valueNode, depth)
+    if (tag.number > entryField.value) return maskUnknownField(map, reader, tag)
+    if (tag.number === entryField.value) return maskValue(field, tag, reader, valueNode, depth)
     if (keyType === 'bool') return undefined
     if (keyType === 'string') return map.entryKey().visitValue(readString(reader), 'text')
     return maskInteger(keyType, reader, map.entryKey(), 'number')
   })
 }
 
-/** In an `Any`, field 1 is a URL that names the type of the message in field 2. */
-function maskAny(any: MessageType, bytes: Buffer, node: FieldNode, depth: number): Buffer | undefined {
-  const url = peekField(bytes, 1, 'string')
-  const type = any.types.message(url.slice(url.lastIndexOf('/') + 1))
+/** An `Any` has a message as bytes, and a URL that ends with the name of its type. */
+function maskAny(anyType: MessageType, bytes: Buffer, node: FieldNode, depth: number): Buffer | undefined {
+  const url = peekField(bytes, anyField.typeUrl, 'string')
+  const type = anyType.types.message(url.slice(url.lastIndexOf('/') + 1))
   return rewriteFields(bytes, (tag, reader) => {
     if (type === undefined) return maskUnknownField(node, reader, tag)
-    if (tag.number === 1) return undefined
-    const isContent = tag.number === 2 && tag.wireType === sizedWire
+    if (tag.number === anyField.typeUrl) return undefined
+    const isContent = tag.number === anyField.content && tag.wireType === lengthDelimitedWireType
     return isContent ? maskMessage(type, readValueBytes(reader, tag), node, depth + 1) : maskUnknownField(node, reader, tag)
   })
 }

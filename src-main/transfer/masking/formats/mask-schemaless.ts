@@ -1,4 +1,9 @@
-// Masks keys, values and headers that have no schema. Their format is recognized from their bytes.
+// Masks keys, values and headers that have no schema. Their format is recognized from their bytes: JSON, other text (XML, HL7,
+// CSV or plain), text in another encoding, or a binary integer or UUID. Anything else throws Unmaskable.
+// `node` is the position in the topic's tree of fields, such as `key` or `value`, and knows what is to be masked there:
+// - `isMasked`: the whole content, as with a rule for `value`.
+// - `expectsFields`: only fields inside it, as with a rule for `value.email`. Content without fields is then unmaskable.
+// - `mayHoldMasked`: either of these, or any field inside it whose name looks private.
 import { dashedUuid } from '../../../base/hex.ts'
 import { hasGlueHeader } from '../../../contract/decoders.ts'
 import { uuidDecoder } from '../../../formats/decoders/binary.ts'
@@ -16,9 +21,20 @@ import { Splices } from './splices.ts'
 
 export const missingSchemaReason = 'is binary, and no registry gave its schema'
 
+const int16Bytes = 2
+const int32Bytes = 4
+const int64Bytes = 8
 const uuidBytes = 16
+/** The nesting depth of a whole key, value or header. */
+const rootDepth = 0
+/** Confluent's serializers start with a zero byte and a four-byte schema id. */
+const confluentMagicByte = 0
+const confluentHeaderBytes = 5
+
+const isRecordValue = (node: FieldNode): boolean => node.path === 'value'
+
 /** Kafka's serializers write integers in four or eight bytes, and others write UUIDs in sixteen. */
-const hasScalarSize = ({ length }: Buffer): boolean => length === 4 || length === 8 || length === uuidBytes
+const hasScalarSize = ({ length }: Buffer): boolean => length === int32Bytes || length === int64Bytes || length === uuidBytes
 
 /** Returns the same bytes if nothing was replaced. Throws Unmaskable. */
 export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
@@ -26,7 +42,8 @@ export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
     const json = node.expectsFields ? maskJson(bytes, 0, node) : tryMaskJson(bytes, 0, node)
     if (json !== undefined) return json
   }
-  if (node.path !== 'value' && isPlainAsciiText(bytes)) {
+  // A short cut for keys and headers. A record's value may be CSV or HL7, which has to be masked field by field.
+  if (!isRecordValue(node) && isPlainAsciiText(bytes)) {
     const splices = new Splices(bytes)
     const tookFastPath = maskAscii(node, bytes, 0, bytes.length, 'text', splices)
     if (tookFastPath) return splices.result() ?? bytes
@@ -43,9 +60,13 @@ function maskUnreadable(bytes: Buffer, node: FieldNode): Uint8Array {
   return maskEncoded(bytes, decoded => maskWithoutSchema(decoded, node)) ?? maskSeparated(bytes, node) ?? maskBinary(bytes, node)
 }
 
-/** A record's value of 16 bytes may also be a short document, so it must look like a UUID. */
+/**
+ * Whether the bytes are an integer or a UUID. A record's value of 16 bytes may also be a short document, so it must look like a
+ * UUID.
+ */
 function isScalar(bytes: Buffer, node: FieldNode): boolean {
-  if (bytes.length === uuidBytes && node.path === 'value') return uuidDecoder.recognise(bytes, true) !== undefined
+  const isWholeValue = true
+  if (bytes.length === uuidBytes && isRecordValue(node)) return uuidDecoder.recognise(bytes, isWholeValue) !== undefined
   return hasScalarSize(bytes)
 }
 
@@ -53,18 +74,20 @@ function isScalar(bytes: Buffer, node: FieldNode): boolean {
 const singleTermPattern = /^[\p{L}\p{M}\d_.@:+-]*$/u
 
 function maskReadable(bytes: Buffer, text: string, node: FieldNode): Uint8Array {
-  const isRecordValue = node.path === 'value'
-  if (isRecordValue && node.mayHoldMasked && !node.rule?.kind) {
+  // A rule that gives the value a kind of pseudonym, such as 'email', declares it to be a single value without fields.
+  const hasDeclaredKind = Boolean(node.rule?.kind)
+  if (isRecordValue(node) && node.mayHoldMasked && !hasDeclaredKind) {
     const maskedByField = maskTextByField(text, node)
     if (maskedByField !== undefined) return maskedByField === text ? bytes : Buffer.from(maskedByField)
   }
   if (node.expectsFields) throw new Unmaskable('is text without fields')
-  // Proposals go by the names of fields, which cannot be found in broken JSON or XML.
+  // If private fields are recognized by their names, broken JSON or XML cannot be masked, because its names cannot be read.
   const dependsOnNames = node.mayHoldMasked && !node.isMasked
   if (dependsOnNames && /^\s*[{<]/.test(text)) throw new Unmaskable('is not valid JSON')
-  const masked = maskText(text, node, 0)
+  const masked = maskText(text, node, rootDepth)
   if (masked === undefined) return bytes
-  if (node.isMasked && isRecordValue && !singleTermPattern.test(text)) node.tree.visitor.notePlainText?.()
+  // The report warns that the value was masked as one text, although it may have a structure.
+  if (node.isMasked && isRecordValue(node) && !singleTermPattern.test(text)) node.tree.visitor.notePlainText?.()
   return Buffer.from(masked)
 }
 
@@ -86,14 +109,15 @@ function maskTextByField(text: string, node: FieldNode): string | undefined {
 /** Masks a big-endian short, float or double, as Kafka's serializers write them. */
 export function maskShortOrFloat(bytes: Buffer, node: FieldNode): Uint8Array {
   const copy = Buffer.from(bytes)
-  if (bytes.length === 2) {
+  if (bytes.length === int16Bytes) {
     const text = String(bytes.readInt16BE())
     copy.writeInt16BE(Number(node.visitValue(text, 'number') ?? text))
     return copy
   }
-  const number = bytes.length === 4 ? bytes.readFloatBE() : bytes.readDoubleBE()
-  // The spare bits of NaN may hold anything, so they are cleared.
-  if (Number.isNaN(number) && node.mayHoldMasked) return copy.fill(0, 2)
+  const number = bytes.length === Float32Array.BYTES_PER_ELEMENT ? bytes.readFloatBE() : bytes.readDoubleBE()
+  // The first two bytes identify a NaN. Its other bits may hold anything, so they are cleared.
+  const nanMarkerBytes = 2
+  if (Number.isNaN(number) && node.mayHoldMasked) return copy.fill(0, nanMarkerBytes)
   const littleEndian = copy.reverse()
   return maskFloat(littleEndian, node)?.reverse() ?? bytes
 }
@@ -101,32 +125,36 @@ export function maskShortOrFloat(bytes: Buffer, node: FieldNode): Uint8Array {
 /** Headers have no schema, so binary data in them that is no integer or UUID is replaced byte for byte. */
 export function maskHeader(bytes: Buffer, node: FieldNode): Uint8Array {
   if (hasScalarSize(bytes) || decodeReadableText(bytes) !== undefined) return maskWithoutSchema(bytes, node)
-  if (node.isMasked || node.hasMaskRuleInside) return maskBytes(bytes, node, 0) ?? bytes
+  if (node.isMasked || node.hasMaskRuleInside) return maskBytes(bytes, node, rootDepth) ?? bytes
   node.tree.visitor.visitOpaque(node, bytes)
   return bytes
 }
 
 /** Masks a big-endian integer or a UUID. Throws Unmaskable for other binary data. */
 export function maskBinary(bytes: Buffer, node: FieldNode): Uint8Array {
-  const mayBeAvro = node.path === 'value' && looksLikeShortAvro(bytes)
+  const mayBeAvro = isRecordValue(node) && looksLikeShortAvro(bytes)
   if (!hasScalarSize(bytes) || node.expectsFields || mayBeAvro) throw new Unmaskable(explainUnknownBinary(bytes))
   if (bytes.length === uuidBytes) {
     const uuid = dashedUuid(bytes)
     const maskedUuid = node.visitValue(uuid, 'hex') ?? uuid
     return Buffer.from(maskedUuid.replaceAll('-', ''), 'hex')
   }
-  const text = String(bytes.length === 4 ? bytes.readInt32BE() : bytes.readBigInt64BE())
+  const text = String(bytes.length === int32Bytes ? bytes.readInt32BE() : bytes.readBigInt64BE())
   const masked = BigInt(node.visitValue(text, 'number') ?? text)
-  const long = Buffer.allocUnsafe(8)
+  const long = Buffer.allocUnsafe(int64Bytes)
   long.writeBigInt64BE(BigInt.asIntN(64, masked))
-  return long.subarray(8 - bytes.length)
+  return long.subarray(int64Bytes - bytes.length)
 }
 
-/** Avro with a schema id can have the size of a UUID, which hardly ever starts with two zero bytes. */
-const looksLikeShortAvro = (bytes: Buffer): boolean => bytes.length === uuidBytes && bytes[0] === 0 && bytes[1] === 0
+/**
+ * Avro with a schema id can have the size of a UUID. It starts with two zero bytes if the id is small, which a UUID hardly ever
+ * does.
+ */
+const looksLikeShortAvro = (bytes: Buffer): boolean =>
+  bytes.length === uuidBytes && bytes[0] === confluentMagicByte && bytes[1] === 0
 
 function explainUnknownBinary(bytes: Buffer): string {
   if (hasGlueHeader(bytes)) return 'has a schema of AWS Glue, which cannot be masked'
-  const mayHaveSchemaId = bytes[0] === 0 && bytes.length >= 5
+  const mayHaveSchemaId = bytes[0] === confluentMagicByte && bytes.length >= confluentHeaderBytes
   return mayHaveSchemaId ? missingSchemaReason : 'is binary, and has no known schema'
 }

@@ -1,24 +1,35 @@
+// Masks XML by treating it like JSON: the root element is the record's value, and elements and attributes are its fields. So in
+// `<order id="7"><name>Ada</name></order>`, the text "Ada" is at `value.name`, and "7" at `value.id`. Each field has a `node`
+// in the topic's tree of fields, which decides whether its text is replaced by a pseudonym.
+// A name can be private too, as in `<phones><Ada_Smith>…`. The tree decides whether a name is a field name, which stays, or
+// data, like the key of a map, which is masked. It decides from statistics, so every name is also counted.
 import { openBrace, quote } from '../../../formats/json/json-bytes.ts'
 import type { FieldNode } from '../survey/field-node.ts'
 import { checkDepth } from '../unmaskable.ts'
 import { maskText } from './mask-json.ts'
 
-const name = String.raw`(?:[A-Za-z][\w-]{0,9}:)?[\p{L}_][\p{L}\p{M}\d_.-]*`
-const quoted = `(?:"[^<"]*"|'[^<']*')`
+const xmlName = String.raw`(?:[A-Za-z][\w-]{0,9}:)?[\p{L}_][\p{L}\p{M}\d_.-]*`
+const quotedPattern = `(?:"[^<"]*"|'[^<']*')`
 const tokenPattern = new RegExp(
   [
-    String.raw`<(?<open>${name})(?<attributes>(?:\s+${name}\s*=\s*${quoted})*)(?<end>\s*/?>)`,
-    String.raw`</(?<close>${name})\s*>`,
+    String.raw`<(?<open>${xmlName})(?<attributes>(?:\s+${xmlName}\s*=\s*${quotedPattern})*)(?<end>\s*/?>)`,
+    String.raw`</(?<close>${xmlName})\s*>`,
     '<!--(?<comment>.*?)-->',
     String.raw`<!\[CDATA\[(?<cdata>.*?)\]\]>`,
     '(?<text>[^<]+)',
   ].join('|'),
   'gsuy',
 )
-const attributePattern = new RegExp(String.raw`(?<writtenName>${name})(?<equals>\s*=\s*)(?<quotedValue>${quoted})`, 'gu')
+const attributePattern = new RegExp(
+  String.raw`(?<writtenName>${xmlName})(?<equals>\s*=\s*)(?<quotedValue>${quotedPattern})`,
+  'gu',
+)
 /** A byte order mark and `<?xml … ?>`, which stay. Only known values are accepted, so that nothing private can stay with them. */
 const declarationPattern =
   /^\uFEFF?(?:<\?xml(?:\s+(?:version|encoding|standalone)=["'](?:1\.\d|(?:utf|iso|windows)-[\d-]{1,7}|us-ascii|yes|no)["'])+\s*\?>)?/i
+
+/** The `depth` that is passed on for JSON inside of a text. */
+const fieldDepth = 1
 
 const entities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'" }
 const entityPattern = /&(?:(?<entityName>lt|gt|amp|quot|apos)|#(?<code>\d{1,6}|x[\da-fA-F]{1,5}));/g
@@ -66,10 +77,10 @@ const isSelfClosing = ({ end }: Token): boolean => end?.endsWith('/>') === true
 /** An element or an attribute. */
 interface XmlField {
   readonly node: FieldNode
-  /** As it is written to the result. */
+  /** The name for the output, which is masked if it is data. */
   readonly name: string
   /** The number of its attributes and child elements so far. */
-  members: number
+  childCount: number
 }
 
 /** The root element is `node` itself, and its elements and attributes are fields. Returns undefined for XML that it cannot read. */
@@ -77,13 +88,14 @@ export function maskXml(xml: string, node: FieldNode): string | undefined {
   const declaration = declarationPattern.exec(xml)?.[0] ?? ''
   const tokens = readTokens(xml.slice(declaration.length))
   if (tokens === undefined) return undefined
-  const root: XmlField = { node, name: '', members: 0 }
+  const root: XmlField = { node, name: '', childCount: 0 }
   const parents = [root]
   let result = declaration
   for (const token of tokens) {
     const parent = parents.at(-1) as XmlField
     if (token.open !== undefined) {
-      const child = visitName(parent, token.open, openBrace)
+      const child = enterField(parent, token.open, 'element')
+      // The root element's name is handled like any other, but its content belongs to `node` itself.
       const element = parent === root ? { ...root, name: child.name } : child
       result += `<${element.name}${maskAttributes(token.attributes ?? '', element)}${token.end}`
       if (!isSelfClosing(token)) parents.push(element)
@@ -97,63 +109,84 @@ export function maskXml(xml: string, node: FieldNode): string | undefined {
 
 function maskContent({ text, cdata, comment }: Token, node: FieldNode, depth: number): string {
   if (cdata !== undefined) return `<![CDATA[${maskText(cdata, node, depth) ?? cdata}]]>`
-  if (comment !== undefined) return `<!--${maskEscaped(comment, node.member('#comment'))}-->`
-  return maskEscaped(text ?? '', node)
+  if (comment !== undefined) return `<!--${maskEscapedText(comment, node.member('#comment'))}-->`
+  return maskEscapedText(text ?? '', node)
 }
 
 function maskAttributes(attributes: string, element: XmlField): string {
   return attributes.replace(attributePattern, (_, writtenName: string, equals: string, quotedValue: string) => {
     const declaresPrefix = /^xmlns:.{1,10}$/.test(writtenName)
-    const attribute = declaresPrefix ? visitPrefixDeclaration(element, writtenName) : visitName(element, writtenName, quote)
+    const attribute = declaresPrefix
+      ? enterPrefixDeclaration(element, writtenName)
+      : enterField(element, writtenName, 'attribute')
     const quoteMark = quotedValue.charAt(0)
-    const value = maskEscaped(quotedValue.slice(1, -1), attribute.node)
+    const value = maskEscapedText(quotedValue.slice(1, -1), attribute.node)
     return `${attribute.name}${equals}${quoteMark}${value}${quoteMark}`
   })
 }
 
-function visitPrefixDeclaration({ node }: XmlField, writtenName: string): XmlField {
+/** Returns the field for an attribute such as `xmlns:soap`, with its prefix masked if necessary. */
+function enterPrefixDeclaration({ node }: XmlField, writtenName: string): XmlField {
   const prefix = writtenName.slice('xmlns:'.length)
-  return { node: node.member('xmlns'), name: `xmlns:${maskPrefix(prefix, node)}`, members: 0 }
+  return { node: node.member('xmlns'), name: `xmlns:${maskPrefix(prefix, node)}`, childCount: 0 }
 }
 
-/**
- * Names may be data, so they are counted, reviewed and replaced like those in JSON. `jsonType` is the first byte that the value would
- * have in JSON: an element counts as an object, and an attribute as a string.
- */
-function visitName(parent: XmlField, writtenName: string, jsonType: number): XmlField {
-  const { node } = parent
+type FieldKind = 'element' | 'attribute'
+
+/** Returns the field for a child element or an attribute, with the name to write for it. Also counts it in `parent`. */
+function enterField(parent: XmlField, writtenName: string, kind: FieldKind): XmlField {
   const colonAt = writtenName.indexOf(':')
   const localName = writtenName.slice(colonAt + 1)
-  const member = localName === 'xmlns' ? node.member(localName) : node.jsonMember(localName)
-  const field = member ?? node.entry(localName)
+  const { node, isNameData } = findChildNode(parent.node, localName)
+  countField(parent, node, kind)
+  // A name that no rule or user has confirmed is later compared with the masked values of the record.
+  if (!node.isReviewed) node.tree.recordNames?.add(localName)
 
-  if (parent.members === 0) node.stats.objects += 1
-  parent.members += 1
-  node.stats.membersMax = Math.max(node.stats.membersMax, parent.members)
-  field.countOccurrence(jsonType)
-  if (!field.isReviewed) node.tree.recordNames?.add(localName)
-
-  const maskedName = member === undefined ? maskName(localName, node) : localName
-  const maskedPrefix = colonAt < 0 ? '' : `${maskPrefix(writtenName.slice(0, colonAt), node)}:`
-  return { node: field, name: maskedPrefix + maskedName, members: 0 }
+  const outputName = isNameData ? maskName(localName, parent.node) : localName
+  const outputPrefix = colonAt < 0 ? '' : `${maskPrefix(writtenName.slice(0, colonAt), parent.node)}:`
+  return { node, name: outputPrefix + outputName, childCount: 0 }
 }
 
-/** A name in XML must not start with a digit. */
-const maskName = (localName: string, parent: FieldNode): string =>
-  parent.entryKey().visitValue(localName, 'text')?.replace(/^\d/, '_$&') ?? localName
+/** A field name has a node of its own. Children whose names are data share one node, like the values of a map. */
+function findChildNode(parent: FieldNode, localName: string): { readonly node: FieldNode; readonly isNameData: boolean } {
+  // `member` accepts any name as a field name, while `jsonMember` returns undefined for one that counts as data.
+  const ownNode = localName === 'xmlns' ? parent.member(localName) : parent.jsonMember(localName)
+  return { node: ownNode ?? parent.entry(localName), isNameData: ownNode === undefined }
+}
 
+/** The statistics identify a JSON type by its first byte. An element counts as an object, and an attribute as a string. */
+const firstJsonByte: Readonly<Record<FieldKind, number>> = { element: openBrace, attribute: quote }
+
+/** Updates `parent.childCount`, and the statistics that later decide whether the names in the parent are data. */
+function countField(parent: XmlField, child: FieldNode, kind: FieldKind): void {
+  const { stats } = parent.node
+  if (parent.childCount === 0) stats.objects += 1
+  parent.childCount += 1
+  stats.membersMax = Math.max(stats.membersMax, parent.childCount)
+  child.countOccurrence(firstJsonByte[kind])
+}
+
+/** Masks a name like the key of a map. A pseudonym that starts with a digit gets an underscore, because an XML name must not. */
+function maskName(localName: string, parent: FieldNode): string {
+  const pseudonym = parent.entryKey().visitValue(localName, 'text')
+  return pseudonym === undefined ? localName : pseudonym.replace(/^\d/, '_$&')
+}
+
+/** Namespace prefixes such as `ns1`, `xsi` and `soapenv`, which are never masked. */
 const usualPrefix = /^(?:[a-z]{1,2}\d{0,2}|xml|xmlns|xs[id]|tns|env|soap(?:-?env|12)?|ws(?:a|u|se)|c[ab]c)$/i
 
-/** A prefix may be data too. A parser needs only the same one in the whole document, so all share one field. */
+/**
+ * Any other prefix may be data. It must get the same pseudonym throughout the document, so all prefixes are masked as one field.
+ */
 function maskPrefix(prefix: string, { tree }: FieldNode): string {
   if (usualPrefix.test(prefix)) return prefix
   const allPrefixes = tree.root.member('value').member('xmlns').entryKey()
   return allPrefixes.visitValue(prefix, 'text') ?? prefix
 }
 
-/** The whitespace around a text stays. */
-function maskEscaped(text: string, node: FieldNode): string {
+/** Masks text that may have entities such as `&amp;`. The whitespace around it stays. */
+function maskEscapedText(text: string, node: FieldNode): string {
   const trimmed = text.trim()
-  const masked = maskText(decodeEntities(trimmed), node, 1)
+  const masked = maskText(decodeEntities(trimmed), node, fieldDepth)
   return masked === undefined ? text : text.replace(trimmed, () => escapeXml(masked))
 }

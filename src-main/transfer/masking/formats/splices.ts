@@ -1,3 +1,5 @@
+// Builds a copy of some bytes in which ranges are replaced, without allocating a buffer for each record. For example, for the
+// bytes `{"a":1}`, `put(5, 6, '42')` and then `result()` give `{"a":42}`.
 import { quote } from '../../../formats/json/json-bytes.ts'
 import { firstNonAscii, isVerbatimInJson } from '../ascii.ts'
 
@@ -5,17 +7,27 @@ import { firstNonAscii, isVerbatimInJson } from '../ascii.ts'
 export type Piece = Uint8Array | string
 
 /**
- * The slab is a buffer into which about a batch of results is written, one after the other. Callers keep their results, so a full slab
- * is replaced instead of being overwritten.
+ * The slab is a shared buffer into which many results are written, one after the other. Each result reserves some room in it.
+ * Callers keep their results, so a full slab is replaced instead of being overwritten.
  */
 const slabBytes = 262_144
 const slab = { bytes: Buffer.alloc(0), usedBytes: 0 }
+/** A result reserves more room than it needs so far, because replacements may be longer than the originals. */
+const roomFactor = 1.25
+const extraRoomBytes = 64
+/** A UTF-16 code unit takes at most three bytes in UTF-8. */
+const utf8BytesPerUnitMax = 3
+/** Up to this length, copying in a loop is faster than creating a view. */
+const loopCopyBytesMax = 100
 
-/** Builds a copy of some bytes in which ranges are replaced. The ranges must be given in ascending order. */
+/** The ranges must be given in ascending order. */
 export class Splices {
   readonly #bytes: Buffer
-  /** The result is between `#start` and `#end`, and may grow up to `#limit`. */
-  #result: Buffer | undefined
+  /**
+   * The buffer with the result, which is between `#start` and `#end`, and may grow up to `#limit`. Undefined until the first
+   * replacement.
+   */
+  #output: Buffer | undefined
   #start = 0
   #end = 0
   #limit = 0
@@ -30,7 +42,7 @@ export class Splices {
   put(from: number, to: number, ...pieces: readonly Piece[]): void {
     this.#copyAndSkip(from, to)
     for (const piece of pieces) {
-      const result = this.#reserve(typeof piece === 'string' ? piece.length * 3 : piece.length)
+      const result = this.#reserve(typeof piece === 'string' ? piece.length * utf8BytesPerUnitMax : piece.length)
       const at = this.#end
       this.#end = typeof piece === 'string' ? writeText(piece, result, at) : copyRange(piece, 0, piece.length, result, at)
     }
@@ -47,11 +59,12 @@ export class Splices {
   /** Replaces a range by the text as a JSON string. */
   putJsonString(from: number, to: number, text: string): void {
     this.#copyAndSkip(from, to)
-    const result = this.#reserve(text.length + 2)
+    const result = this.#reserve(text.length + '""'.length)
     let at = this.#end
     result[at++] = quote
     for (let index = 0; index < text.length; index += 1) {
       const code = text.charCodeAt(index)
+      // The text needs escaping after all. `#end` has not moved yet, so this overwrites what the loop has written.
       if (!isVerbatimInJson(code)) return this.put(to, to, JSON.stringify(text))
       result[at++] = code
     }
@@ -61,7 +74,7 @@ export class Splices {
 
   /** Undefined if nothing was replaced. */
   result(): Buffer | undefined {
-    if (this.#result === undefined) return undefined
+    if (this.#output === undefined) return undefined
     const result = this.#copyAndSkip(this.#bytes.length, this.#bytes.length)
     const isLastInSlab = result === slab.bytes && this.#limit === slab.usedBytes
     if (isLastInSlab) {
@@ -80,23 +93,24 @@ export class Splices {
     return result
   }
 
+  /** Returns the output buffer, with room for this many more bytes. */
   #reserve(sizeBytes: number): Buffer {
-    return this.#result !== undefined && this.#end + sizeBytes <= this.#limit ? this.#result : this.#grow(sizeBytes)
+    return this.#output !== undefined && this.#end + sizeBytes <= this.#limit ? this.#output : this.#grow(sizeBytes)
   }
 
   /** Moves the result to a larger room: in the slab if it fits there, and otherwise in a buffer of its own. */
   #grow(sizeBytes: number): Buffer {
     const length = this.#end - this.#start
-    const roomBytes = Math.ceil(Math.max(length + sizeBytes, this.#bytes.length) * 1.25) + 64
+    const roomBytes = Math.ceil(Math.max(length + sizeBytes, this.#bytes.length) * roomFactor) + extraRoomBytes
     const fitsInSlab = roomBytes <= slabBytes
     const start = fitsInSlab ? reserveInSlab(roomBytes) : 0
-    const larger = fitsInSlab ? slab.bytes : Buffer.allocUnsafeSlow(roomBytes)
-    this.#result?.copy(larger, start, this.#start, this.#end)
-    this.#result = larger
+    const largerOutput = fitsInSlab ? slab.bytes : Buffer.allocUnsafeSlow(roomBytes)
+    this.#output?.copy(largerOutput, start, this.#start, this.#end)
+    this.#output = largerOutput
     this.#start = start
     this.#end = start + length
     this.#limit = start + roomBytes
-    return larger
+    return largerOutput
   }
 }
 
@@ -121,9 +135,9 @@ export function writeText(text: string, target: Buffer, at: number): number {
   return at + text.length
 }
 
-/** Returns the position after the copy. For a few bytes, a loop is faster than a view. */
+/** Returns the position after the copy. */
 function copyRange(source: Uint8Array, from: number, to: number, target: Uint8Array, at: number): number {
-  if (to - from > 100) target.set(new Uint8Array(source.buffer, source.byteOffset + from, to - from), at)
+  if (to - from > loopCopyBytesMax) target.set(new Uint8Array(source.buffer, source.byteOffset + from, to - from), at)
   else for (let index = from; index < to; index += 1) target[at + index - from] = source[index] as number
   return at + to - from
 }
