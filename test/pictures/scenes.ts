@@ -72,7 +72,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
     shows: 'Broker 3 is paused',
   },
   connect: { prepare: addConnectWorker, shopSeconds: 245, address: 'local/connect', shows: 'writer' },
-  snapshots: { prepare: prepareSlice, address: 'local/slices', act: startSlice, shows: /^about .* left$/ },
+  snapshots: { prepare: prepareSlice, address: 'local/slices', act: startSlice, shows: /of up to .*about .* left/ },
   'dead-letters': { prepare: writeDeadLetters, address: 'local/topic/orders-dlt/dead-letters', shows: 'IllegalStateException' },
   connections: { address: 'connections', act: click('Add connection'), shows: 'Bootstrap servers' },
   access: { prepare: stage => stage.call('local.secure', {}), address: 'local/access', shows: 'admin' },
