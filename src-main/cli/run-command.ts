@@ -19,35 +19,37 @@ const kafkaVersion = '4.4.0'
 
 /** Runs a command and returns its exit status. Errors are printed as one line to standard error. */
 export async function runCommand([name = '', ...words]: readonly string[], io: CommandIo): Promise<number> {
-  const load = Object.hasOwn(commands, name) ? commands[name] : undefined
-  if (load === undefined) {
-    const near = closest(name, allCommandNames)
-    io.printError(`brokerbench: no command ${JSON.stringify(name)}${near === undefined ? '' : `: did you mean ${near}?`}`)
+  const loadCommand = Object.hasOwn(commands, name) ? commands[name] : undefined
+  if (loadCommand === undefined) {
+    const similarName = closest(name, allCommandNames)
+    io.printError(`brokerbench: no command ${JSON.stringify(name)}${similarName === undefined ? '' : `: did you mean ${similarName}?`}`)
     return 1
   }
-  const opened: Opened = { clients: [] }
-  const command = await load()
+  const resources: OpenResources = { clients: [] }
+  const command = await loadCommand()
   try {
-    return await runLoaded(name, command, words, io, opened)
+    return await runLoadedCommand(name, command, words, io, resources)
   } catch (error) {
     return reportFailure(name, command, error, io)
   } finally {
-    await Promise.all(opened.clients.map(client => client.close().catch(() => undefined)))
-    await opened.tunnels?.close()
+    await Promise.all(resources.clients.map(client => client.close().catch(() => undefined)))
+    await resources.tunnels?.close()
   }
 }
 
 /** The resources to close when the command finishes. */
-interface Opened {
+interface OpenResources {
   readonly clients: KafkaClient[]
   tunnels?: CommandTunnels
 }
 
-async function runLoaded(name: string, command: Command, words: readonly string[], processIo: CommandIo, opened: Opened) {
+/** Handles `--help` and `--version`, or else runs the command. Adds the clients and tunnels that it opens to `resources`. */
+async function runLoadedCommand(name: string, command: Command, words: readonly string[], processIo: CommandIo, resources: OpenResources) {
   const options = listOptions(name, command)
   const parsesArguments = command.takesWords !== true
-  const ownWords = parsesArguments ? words : words.slice(0, 1)
-  if (ownWords.some(word => word === '--help' || word === '-h')) {
+  // If the arguments belong to another command line, `--help` is meant for this command only as the first one.
+  const helpCandidates = parsesArguments ? words : words.slice(0, 1)
+  if (helpCandidates.some(word => word === '--help' || word === '-h')) {
     const { formatCommandHelp } = await import('./help.ts')
     await processIo.write(formatCommandHelp(name, command, processIo.columns))
     return 0
@@ -61,8 +63,8 @@ async function runLoaded(name: string, command: Command, words: readonly string[
   const io = applyDataOption(processIo, given, command)
   const usesLocalCluster = findsRunningApp(name, command) && !hasAddress(given)
   const tunnels = commandTunnels(io)
-  opened.tunnels = tunnels
-  const pins = new Map<string, ClusterPin>()
+  resources.tunnels = tunnels
+  const clusterPins = new Map<string, ClusterPin>()
   const guards = createCommandGuards(io)
   const context: CommandContext<Options> = {
     ...parsed,
@@ -73,7 +75,8 @@ async function runLoaded(name: string, command: Command, words: readonly string[
     loadWriteGuard: guards.load,
     async connect(overrides = {}) {
       // A second cluster, such as the target of a copy, never falls back to the local one.
-      const isLocal = usesLocalCluster && !('bootstrap' in overrides || 'saved' in overrides || 'configFile' in overrides)
+      const isSecondCluster = 'bootstrap' in overrides || 'saved' in overrides || 'configFile' in overrides
+      const isLocal = usesLocalCluster && !isSecondCluster
       if (isLocal) await (await import('./connection/running-cluster.ts')).requireLocalCluster(io)
       const choice: ConnectionChoice = {
         bootstrap: given['bootstrap-server'],
@@ -83,21 +86,25 @@ async function runLoaded(name: string, command: Command, words: readonly string[
         topics: [],
         properties: {},
         tunnels,
-        pins,
+        pins: clusterPins,
         ...overrides,
       }
       const client = await connect(choice, await guards.load(choice.saved), io)
-      opened.clients.push(client)
+      resources.clients.push(client)
       return client
     },
   }
   const running = command.run(context)
   if (command.isServer === true) return (await running) ?? 0
-  // Like Kafka's tools, many commands print a failed write and carry on, or exit with 0. A rejected write always ends them.
+  // Like Kafka's tools, many commands print a failed write and then continue, or exit with 0. A write that a guard has rejected
+  // must end the command with an error anyway, so the rejection races against the command.
   return (await Promise.race([guards.rejected, running])) ?? 0
 }
 
-/** The write guards of a command's connections. `rejected` fails as soon as one of them has rejected a write. */
+/**
+ * A write guard rejects the writes that a saved connection does not allow, for example because it is read-only. `load` returns
+ * the guard of a saved connection. The promise `rejected` fails as soon as any of the loaded guards has rejected a write.
+ */
 function createCommandGuards(io: CommandIo) {
   let reject: (error: unknown) => void = () => undefined
   const rejected = new Promise<never>((_, fail) => {
@@ -129,6 +136,7 @@ const removedOptions = {
   'new-consumer': 'was removed: leave it out',
 }
 
+/** Prints the error to standard error, and returns the exit status. */
 function reportFailure(name: string, command: Command, error: unknown, io: CommandIo): number {
   const { errorPrefix: prefix = '', errorStatus = 1, usageStatus = 1 } = command
   if (error instanceof OutputClosed) return 0
@@ -160,10 +168,11 @@ function findManualCommand(error: unknown): string | undefined {
  */
 function describeClientError({ code, detail, context }: KafkaClientError): string {
   const { broker, group, partition, topic, transactionalId } = context
-  const named = topic === undefined || partition === undefined ? topic : `${topic}-${partition}`
-  const about = [named, group, transactionalId].filter(name => name !== undefined && !detail.includes(name))
-  if (about.length === 0 && unreachableCodes.has(code) && broker !== undefined && !detail.includes(broker)) about.push(broker)
-  return about.length === 0 ? detail : `${detail} (${about.join(', ')})`
+  const topicOrPartition = topic === undefined || partition === undefined ? topic : `${topic}-${partition}`
+  const missingNames = [topicOrPartition, group, transactionalId].filter(name => name !== undefined && !detail.includes(name))
+  const lacksUnreachableBroker = unreachableCodes.has(code) && broker !== undefined && !detail.includes(broker)
+  if (missingNames.length === 0 && lacksUnreachableBroker) missingNames.push(broker)
+  return missingNames.length === 0 ? detail : `${detail} (${missingNames.join(', ')})`
 }
 
 const unreachableCodes = new Set(['CONNECTION_FAILED', 'NOT_KAFKA', 'TIMED_OUT', 'REQUEST_TIMED_OUT'])

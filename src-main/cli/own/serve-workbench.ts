@@ -30,44 +30,45 @@ export type ServedWorkbenchOptions = Omit<ServeOptions, 'open'> & {
  */
 export async function serveWorkbench(
   mainFolder: string,
-  parse: () => ServedWorkbenchOptions,
+  parseOptions: () => ServedWorkbenchOptions,
   threads?: BrokerThreads,
 ): Promise<void> {
   let app: RunningApp | undefined
   let server: WebServer | undefined
-  let temporary: TemporaryData | undefined
-  const ending = endWith(async () => {
+  let temporaryDirectory: TemporaryData | undefined
+  const shutdown = endWith(async () => {
     await Promise.all([server?.close(), app?.close()])
-    temporary?.remove()
+    temporaryDirectory?.remove()
   })
-  if (isOwnNpmScript) watchParent(() => ending.end(0))
+  if (isOwnNpmScript) watchParent(() => shutdown.end(0))
   limitHeapGrowthWhenLarge()
   try {
-    const requested = parse()
-    const importBundle = requested.bundle === undefined ? undefined : await prepareImport(requested.bundle)
-    const isBundleWithoutDirectory = importBundle !== undefined && requested.dataDirectory === undefined
-    if (requested.isEphemeral || isBundleWithoutDirectory) temporary = temporaryData()
-    if (requested.isEphemeral) watchParent(() => ending.end(0), process.stdin)
-    const options = temporary === undefined ? requested : withTemporary(requested, temporary.folder)
+    const requestedOptions = parseOptions()
+    const importBundle = requestedOptions.bundle === undefined ? undefined : await prepareImport(requestedOptions.bundle)
+    const isBundleWithoutDirectory = importBundle !== undefined && requestedOptions.dataDirectory === undefined
+    if (requestedOptions.isEphemeral || isBundleWithoutDirectory) temporaryDirectory = temporaryData()
+    if (requestedOptions.isEphemeral) watchParent(() => shutdown.end(0), process.stdin)
+    const options = temporaryDirectory === undefined ? requestedOptions : withTemporaryDirectory(requestedOptions, temporaryDirectory.folder)
     const runtime = `Node ${process.versions.node}`
     const version = versionOf(mainFolder)
     const program = { door: 'browser', version, runtime, mainFolder, secrets: sessionSecrets(), threads } as const
     app = await openApp({ ...options, ...program, registryPorts: await listRegistryPorts(options) })
-    const opening = options.ui ? openWebServer(options.uiPort, mainFolder, app) : undefined
+    const serverOpening = options.ui ? openWebServer(options.uiPort, mainFolder, app) : undefined
     // The server and the cluster start concurrently. If one fails, both are stopped.
-    const starting = app.startCluster()
-    starting.catch(() => undefined)
-    server = await opening
-    await starting
+    const clusterStarting = app.startCluster()
+    // A failure is handled where the promise is awaited below. Until then, it must not count as an unhandled rejection.
+    clusterStarting.catch(() => undefined)
+    server = await serverOpening
+    await clusterStarting
     await importBundle?.(app)
     process.stdout.write(formatReady({ app, server, dataDirectory: options.dataDirectory }, options.readyJson))
-    if (temporary !== undefined) void removeOrphanedData()
+    if (temporaryDirectory !== undefined) void removeOrphanedData()
     if (options.ui) await app.api.startMonitoring()
     else if (app.cluster !== undefined) throw new Error(await waitForFailure(app.cluster.host))
   } catch (error) {
     // Being stopped during the start is not an error.
-    if (!ending.isEnding) printError(messageOf(error))
-    ending.end(error instanceof UsageFailure ? 2 : 1)
+    if (!shutdown.isEnding) printError(messageOf(error))
+    shutdown.end(error instanceof UsageFailure ? 2 : 1)
   }
 }
 
@@ -75,7 +76,7 @@ export async function serveWorkbench(
 function waitForFailure({ view }: ClusterHost): Promise<string> {
   return new Promise(resolve => {
     const report = () => resolve(`the cluster has stopped: ${view.value.failure}`)
-    // Only the brokers keep this process alive, so it would end with status 0.
+    // Only the brokers keep this process alive. Without this handler, it would exit with status 0 after they have failed.
     process.once('beforeExit', () => {
       if (view.value.failure !== null) report()
     })
@@ -91,10 +92,13 @@ function waitForFailure({ view }: ClusterHost): Promise<string> {
  */
 const isOwnNpmScript = process.env['npm_package_name'] === 'brokerbench' && process.env['npm_lifecycle_event'] === 'serve'
 
-const withTemporary = (options: ServedWorkbenchOptions, dataDirectory: string): ServedWorkbenchOptions => ({
+/** Port 0 makes the operating system choose a free port. */
+const anyFreePort = 0
+
+const withTemporaryDirectory = (options: ServedWorkbenchOptions, dataDirectory: string): ServedWorkbenchOptions => ({
   ...options,
   dataDirectory,
-  ...(options.isEphemeral && { port: options.port ?? 0, uiPort: options.uiPort ?? 0 }),
+  ...(options.isEphemeral && { port: options.port ?? anyFreePort, uiPort: options.uiPort ?? anyFreePort }),
 })
 
 /** Validates the bundle now, and returns a function that imports it once the cluster is running. */
@@ -108,7 +112,7 @@ async function prepareImport(path: string): Promise<(app: RunningApp) => Promise
 
 async function listRegistryPorts(options: ServedWorkbenchOptions): Promise<readonly number[]> {
   if (!options.hasRegistry) return []
-  if (options.isEphemeral) return [0]
+  if (options.isEphemeral) return [anyFreePort]
   const { registryPorts } = await import('../../settings/registry-ports.ts')
   return registryPorts(join(dataDirectoryOf(options), 'settings.json'))
 }

@@ -32,6 +32,7 @@ export interface Command<O extends Options = Options> {
   run(context: CommandContext<O>): Promise<number | void>
 }
 
+/** What a command receives. It inherits `given`, the values of the options, and `rest`, the positional arguments. */
 export interface CommandContext<O extends Options> extends ParsedArguments<O & typeof sharedOptions> {
   readonly io: CommandIo
   /** True if one of our own commands got no address, so that `connect` uses the running app's cluster. */
@@ -79,22 +80,25 @@ export async function runAction<O extends Options>(
   context: CommandContext<O>,
   actions: Readonly<Record<string, (context: CommandContext<O>) => Promise<number | void>>>,
 ): Promise<number | void> {
-  const [name = '', ...others] = context.rest
+  const [name = '', ...extraArguments] = context.rest
   const action = Object.hasOwn(actions, name) ? actions[name] : undefined
-  if (action === undefined || others.length > 0) {
+  if (action === undefined || extraArguments.length > 0) {
     const problem = name === '' ? 'too few arguments' : `no action ${context.rest.join(' ')}`
     throw new UsageFailure(`${problem}: choose one of ${Object.keys(actions).join(', ')}`)
   }
   return action(context)
 }
 
-/** Returns the requested action, and throws unless there is exactly one. `listed` names all actions, as Kafka's tool does. */
+/**
+ * Returns the action whose option was given, such as `list` for `--list`, and throws unless there is exactly one. `actionList`
+ * names all actions for the error message, in the words of Kafka's tool.
+ */
 export function chosenAction<Name extends string>(
   actions: Readonly<Record<Name, unknown>>,
   given: Readonly<Record<NoInfer<Name>, unknown>>,
-  listed: string,
+  actionList: string,
 ): Name {
-  const [action, ...others] = (Object.keys(actions) as Name[]).filter(name => given[name] !== undefined && given[name] !== false)
-  if (action === undefined || others.length > 0) throw new UsageFailure(`Command must include exactly one action: ${listed}`)
+  const [action, ...furtherActions] = (Object.keys(actions) as Name[]).filter(name => given[name] !== undefined && given[name] !== false)
+  if (action === undefined || furtherActions.length > 0) throw new UsageFailure(`Command must include exactly one action: ${actionList}`)
   return action
 }

@@ -1,3 +1,6 @@
+// Declares command-line options, and parses arguments against them. Example: with the options `{ topic: text('TOPIC', '…'), json:
+// flag('…') }`, the arguments `describe --topic orders` result in `{ given: { topic: 'orders', json: false }, rest: ['describe']
+// }`.
 import { closest } from '../../../broker-core/kafka/base/closest-name.ts'
 import { UsageFailure } from './failure.ts'
 import { parseSafeInteger } from '../../shared/text/typed-number.ts'
@@ -38,6 +41,7 @@ export const text = (placeholder: string, help: string): Option<string | undefin
   },
 })
 
+/** An option that may be repeated. */
 export const texts = (placeholder: string, help: string): Option<readonly string[]> => ({
   takes: 'value',
   placeholder,
@@ -78,7 +82,7 @@ export const typedInteger = (placeholder: string, help: string): Option<number |
 export const oneOf = <Choice extends string>(choices: readonly Choice[], help: string): Option<Choice | undefined> => ({
   ...text(choices.join('|'), help),
   read(values, name) {
-    const value = text('', help).read(values, name)
+    const value = text(choices.join('|'), help).read(values, name)
     const choice = choices.find(it => it === value)
     if (value !== undefined && choice === undefined)
       throw new UsageFailure(`--${name} must be ${choices.join(' or ')}, not ${value}`)
@@ -108,61 +112,62 @@ export function parseArguments<O extends Options>(
   options: O,
   removedOptions: Readonly<Record<string, string>> = {},
 ): ParsedArguments<O> {
-  const found = new Map<string, string[]>()
-  const rest: string[] = []
-  for (let at = 0; at < args.length; at++) {
-    const arg = args[at] ?? ''
-    const named = findOption(arg, options)
-    if (named === undefined) {
-      if (/^--?[^-\d]/.test(arg)) throw unknownOption(arg, options, removedOptions)
-      if (arg !== '--') rest.push(arg)
+  const valuesByName = new Map<string, string[]>()
+  const positionals: string[] = []
+  for (let index = 0; index < args.length; index++) {
+    const arg = args[index] ?? ''
+    const match = findOption(arg, options)
+    if (match === undefined) {
+      // Neither `--` nor an argument such as `-1` or `-15m` is an option.
+      const looksLikeOption = /^--?[^-\d]/.test(arg)
+      if (looksLikeOption) throw unknownOption(arg, options, removedOptions)
+      if (arg !== '--') positionals.push(arg)
       continue
     }
-    const option = options[named.name] as Option<unknown>
-    const values = found.get(named.name) ?? []
-    found.set(named.name, values)
-    if (named.value !== undefined) {
-      if (option.takes === 'nothing') throw new UsageFailure(`Option ${named.name} takes no value`)
-      values.push(named.value)
-    } else at += takeValues(option, named.name, args.slice(at + 1), values)
+    const option = options[match.name] as Option<unknown>
+    const values = valuesByName.get(match.name) ?? []
+    valuesByName.set(match.name, values)
+    if (match.value !== undefined) {
+      if (option.takes === 'nothing') throw new UsageFailure(`Option ${match.name} takes no value`)
+      values.push(match.value)
+    } else {
+      const optionArguments = takeArguments(option, match.name, args.slice(index + 1))
+      // An option without arguments gets an empty value, so that `read` can tell that it was given.
+      values.push(...(optionArguments.length === 0 ? [''] : optionArguments))
+      index += optionArguments.length
+    }
   }
-  const entries = Object.entries(options).map(([name, option]) => [name, option.read(found.get(name) ?? [], name)])
-  return { given: Object.fromEntries(entries) as Given<O>, rest }
+  const entries = Object.entries(options).map(([name, option]) => [name, option.read(valuesByName.get(name) ?? [], name)])
+  return { given: Object.fromEntries(entries) as Given<O>, rest: positionals }
 }
 
-/** Moves an option's values from the following arguments to `values`. Returns how many it consumed. */
-function takeValues(option: Option<unknown>, name: string, following: readonly string[], values: string[]): number {
+/** Returns the leading items of `following` that are the option's arguments. */
+function takeArguments(option: Option<unknown>, name: string, following: readonly string[]): readonly string[] {
   const [next] = following
-  if (option.takes === 'nothing' || (option.takes === 'optional value' && (next === undefined || next.startsWith('-')))) {
-    values.push('')
-    return 0
-  }
+  const omitsOptionalValue = option.takes === 'optional value' && (next === undefined || next.startsWith('-'))
+  if (option.takes === 'nothing' || omitsOptionalValue) return []
   if (next === undefined) throw new UsageFailure(`Option ${name} requires an argument`)
-  if (option.takesMany !== true) {
-    values.push(next)
-    return 1
-  }
-  const end = following.findIndex((arg, index) => index > 0 && arg.startsWith('--'))
-  const taken = end < 0 ? following : following.slice(0, end)
-  values.push(...taken)
-  return taken.length
+  if (option.takesMany !== true) return [next]
+  const nextOptionIndex = following.findIndex((arg, index) => index > 0 && arg.startsWith('--'))
+  return nextOptionIndex < 0 ? following : following.slice(0, nextOptionIndex)
 }
 
+/** Matches `--name`, `-name` or a single letter such as `-b`. `value` is the text after an equals sign, if there is one. */
 function findOption(arg: string, options: Options): { readonly name: string; readonly value: string | undefined } | undefined {
   const { dashes, name = '', value } = /^(?<dashes>--?)(?<name>[^=]+)(?:=(?<value>.*))?$/s.exec(arg)?.groups ?? {}
   if (dashes === undefined) return undefined
   if (Object.hasOwn(options, name)) return { name, value }
   if (dashes === '--') return undefined
   // The command's own options come last, and take precedence over those that all commands have.
-  const lettered = Object.entries(options).findLast(([, option]) => option.letter === name)
-  return lettered === undefined ? undefined : { name: lettered[0], value }
+  const [fullName] = Object.entries(options).findLast(([, option]) => option.letter === name) ?? []
+  return fullName === undefined ? undefined : { name: fullName, value }
 }
 
 function unknownOption(arg: string, options: Options, removedOptions: Readonly<Record<string, string>>): UsageFailure {
   const name = arg.replace(/^--?/, '').replace(/=[^]*$/, '')
   const replacement = Object.hasOwn(removedOptions, name) ? removedOptions[name] : undefined
   if (replacement !== undefined) return new UsageFailure(`--${name} ${replacement}`)
-  const near = closest(name, Object.keys(options))
-  const hint = near === undefined ? '' : `: did you mean --${near}?`
+  const similarName = closest(name, Object.keys(options))
+  const hint = similarName === undefined ? '' : `: did you mean --${similarName}?`
   return new UsageFailure(`${name} is not a recognized option${hint}`)
 }

@@ -1,3 +1,5 @@
+// Errors of requests to REST services, such as a schema registry or Kafka Connect. The caller puts the name of the service before
+// a message, so "it" in a message is that service.
 /** An HTTP response. */
 export interface HttpResponse {
   readonly status: number
@@ -32,8 +34,8 @@ export class HttpError extends Error {
 }
 
 export function authenticationError(hasCredentials: boolean, response: ErrorResponse): HttpError {
-  const check = hasCredentials ? 'wrong user name, password or token' : 'it requires a user name and password, or a token'
-  return new HttpError('outage', `${check} (401)`, { response })
+  const reason = hasCredentials ? 'wrong user name, password or token' : 'it requires a user name and password, or a token'
+  return new HttpError('outage', `${reason} (401)`, { response })
 }
 
 /** Redirects are not followed, so the error tells the user where this one leads. */
@@ -41,10 +43,11 @@ export const redirectError = ({ location }: HttpResponse, url: string): HttpErro
   new HttpError('outage', describeRedirect(location, url))
 
 function describeRedirect(location: string | undefined, url: string): string {
-  const to = resolveOrigin(location, url)
-  if (to === undefined) return 'it redirects the request, but does not say where to'
-  if (to === new URL(url).origin.replace(/^http:/, 'https:')) return `it redirects to ${to}: use this URL`
-  return `it redirects to ${to}, which may be a login page`
+  const target = resolveOrigin(location, url)
+  if (target === undefined) return 'it redirects the request, but does not say where to'
+  const isSameHostWithHttps = target === new URL(url).origin.replace(/^http:/, 'https:')
+  if (isSameHostWithHttps) return `it redirects to ${target}: use this URL`
+  return `it redirects to ${target}, which may be a login page`
 }
 
 function resolveOrigin(location: string | undefined, url: string): string | undefined {
@@ -62,20 +65,23 @@ interface Cause {
   readonly errors?: readonly unknown[]
 }
 
-/** Returns the innermost cause of a failed request. After several attempts, the cause of the first one. */
+/** Guards against a circular chain of causes. */
+const causeDepthMax = 10
+
+/** Returns the innermost cause of a failed request. If several addresses were tried, follows the error of the first attempt. */
 function findInnermostCause(error: unknown): { readonly code: string; readonly message: string } {
-  let at = error as Cause
-  for (let depth = 0; depth < 10; depth += 1) {
-    const next = (at.cause ?? at.errors?.[0]) as Cause | undefined
+  let current = error as Cause
+  for (let depth = 0; depth < causeDepthMax; depth += 1) {
+    const next = (current.cause ?? current.errors?.[0]) as Cause | undefined
     if (next === undefined || next === null || typeof next !== 'object') break
-    at = next
+    current = next
   }
-  return { code: String(at.code ?? ''), message: String(at.message ?? at).trim() }
+  return { code: String(current.code ?? ''), message: String(current.message ?? current).trim() }
 }
 
 const trustHint = 'add its CA certificate to the trusted certificates for this address'
 
-const byCode: Readonly<Record<string, string>> = {
+const messagesByErrorCode: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused: nothing is listening on this port',
   ENOTFOUND: 'host not found',
   EAI_AGAIN: 'the host name could not be looked up: the DNS server did not respond',
@@ -106,8 +112,8 @@ const byCode: Readonly<Record<string, string>> = {
 /** Explains why a request got no response. */
 export function describeRequestError(error: unknown, url: string): string {
   const { code, message } = findInnermostCause(error)
-  const known = byCode[code]
-  if (known !== undefined) return known
+  const knownMessage = messagesByErrorCode[code]
+  if (knownMessage !== undefined) return knownMessage
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return `its certificate is for another host name (${message.replace(/^.*?altnames: /, '')})`
   if ((error as Error | undefined)?.name === 'TimeoutError') return 'it did not respond in time'

@@ -1,3 +1,5 @@
+// A client for the REST API of Kafka Connect. It retries requests during rebalances, and turns a worker's error responses into
+// messages for the user.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import { FailureError, type Failure } from '../../contract/failure.ts'
@@ -22,8 +24,8 @@ export const connectAddress = (
     ...(tunnel && { route: tunnel }),
   })
 
-/** The list of connectors has the stack trace of every failed task. */
-const responseBytesMax = 33_554_432
+/** The limit is high, because the list of connectors includes the stack trace of every failed task. */
+const responseBytesMax = 32 * 1024 * 1024
 
 const attemptsMax = 30
 const rebalancePauseMs = 300
@@ -33,7 +35,7 @@ const rebalancePauseMs = 300
  * rebalance that follows every change, so those requests are retried.
  */
 export function connectClient(address: HttpAddress): HttpClient {
-  const client = httpClient(address, { contentType: 'application/json', responseBytesMax, problemOf: workerProblem })
+  const client = httpClient(address, { contentType: 'application/json', responseBytesMax, problemOf: toWorkerError })
   return {
     async request(path, options) {
       for (let attempt = 1; ; attempt += 1) {
@@ -52,61 +54,68 @@ const isRebalancing = (error: unknown): boolean =>
   error instanceof HttpError &&
   /rebalance is expected|stale configuration|worker rebalance|no known leader/.test(error.response?.message ?? '')
 
-const workerError = z.object({ error_code: z.number(), message: z.string().nullish() })
+const workerErrorBody = z.object({ error_code: z.number(), message: z.string().nullish() })
 
-/** The worker's own error message may quote settings, so it is only in `response`, never in the message of the error. */
-function workerProblem(response: HttpResponse, url: string, hasCredentials: boolean): HttpError | undefined {
+/**
+ * Returns the error for a response, or undefined if the request succeeded. The worker's own error message may quote settings with
+ * secrets, so it is stored only in `HttpError.response`, never in the message of the error.
+ */
+function toWorkerError(response: HttpResponse, url: string, hasCredentials: boolean): HttpError | undefined {
   const { status, text } = response
   const isHtml = /^\s*</.test(text)
   if (status < 300 && !isHtml) return undefined
   if (status >= 300 && status < 400) return redirectError(response, url)
   if (status === 401) return authenticationError(hasCredentials, { status, code: undefined, message: undefined })
-  const workerMessage = workerError.safeParse(tryParseJson(text)).data
-  const errorParts = { response: { status, code: undefined, message: workerMessage?.message ?? undefined } }
-  if (status === 403) return new HttpError('refused', 'this user is not allowed to (403)', errorParts)
+  const errorBody = workerErrorBody.safeParse(tryParseJson(text)).data
+  const errorOptions = { response: { status, code: undefined, message: errorBody?.message ?? undefined } }
+  if (status === 403) return new HttpError('refused', 'this user is not allowed to (403)', errorOptions)
   if (status >= 502 || status === 429) return new HttpError('outage', `the worker or a proxy is unavailable (${status})`)
-  if (status === 400 && workerMessage === undefined && /%(2F|25|5C)/.test(url))
+  const hasEncodedSlashOrPercent = /%(2F|25|5C)/.test(url)
+  if (status === 400 && errorBody === undefined && hasEncodedSlashOrPercent)
     return new HttpError('refused', 'the worker’s web server refuses names with /, \\ or % (400)')
   // The worker's web server responds with an HTML page to errors that Connect does not catch, such as a missing class.
-  if (status === 500 && workerMessage === undefined)
+  if (status === 500 && errorBody === undefined)
     return new HttpError(
       'outage',
       'the server had an internal error (500): check the worker’s log, for example for a broken plugin',
     )
-  if (workerMessage === undefined) return new HttpError('outage', `this server is not Kafka Connect (${status}): check the URL`)
-  if (status === 404) return new HttpError('missing', 'it was not found on the worker (404)', errorParts)
-  return new HttpError('refused', `the worker refused it (${status})`, errorParts)
+  if (errorBody === undefined) return new HttpError('outage', `this server is not Kafka Connect (${status}): check the URL`)
+  if (status === 404) return new HttpError('missing', 'it was not found on the worker (404)', errorOptions)
+  return new HttpError('refused', `the worker refused it (${status})`, errorOptions)
 }
 
-/** The error does not quote the response, which may have secrets. */
+/**
+ * Parses a JSON response, and throws HttpError if it has another shape. The error never quotes the response, which may have
+ * secrets.
+ */
 export function parseConnectResponse<S extends z.ZodType>(text: string, schema: S): z.output<S> {
-  const read = schema.safeParse(tryParseJson(text))
-  if (read.success) return read.data
+  const parsed = schema.safeParse(tryParseJson(text))
+  if (parsed.success) return parsed.data
   throw new HttpError('refused', 'the response is not from Kafka Connect 2.3 or newer: check the URL')
 }
 
 /**
- * Converts a failed request into a failure for the UI. `what` completes "cannot …". The worker's own message goes into the hint, which
- * the audit log does not store, after `hide` has redacted the secrets.
+ * Runs a request, and converts its HttpError into a failure for the UI with the message "cannot ACTION: …". The worker's own
+ * message goes into the failure's hint, which the audit log does not store. `redact` removes secrets from that message first.
  */
-export async function orConnectFailure<T>(what: string, request: () => Promise<T>, hide = (text: string) => text): Promise<T> {
+export async function orConnectFailure<T>(action: string, request: () => Promise<T>, redact = (text: string) => text): Promise<T> {
   try {
     return await request()
   } catch (error) {
-    throw error instanceof HttpError ? new FailureError(toConnectFailure(error, what, hide)) : error
+    throw error instanceof HttpError ? new FailureError(toConnectFailure(error, action, redact)) : error
   }
 }
 
 const workerMessageCharsMax = 1_000
 
-function toConnectFailure({ kind, response, message }: HttpError, what: string, hide: (text: string) => string): Failure {
-  const errorParts = { message: `cannot ${what}: ${message}` }
+function toConnectFailure({ kind, response, message }: HttpError, action: string, redact: (text: string) => string): Failure {
+  const baseFailure = { message: `cannot ${action}: ${message}` }
   if (response?.status === 401 || response?.status === 403)
-    return { ...errorParts, code: 'REFUSED', hint: 'Check the Kafka Connect credentials in the connection settings.' }
-  if (kind === 'outage') return { ...errorParts, code: 'UNREACHABLE', retriable: true }
+    return { ...baseFailure, code: 'REFUSED', hint: 'Check the Kafka Connect credentials in the connection settings.' }
+  if (kind === 'outage') return { ...baseFailure, code: 'UNREACHABLE', retriable: true }
   const hint =
-    response?.message === undefined ? {} : { hint: trimWorkerMessage(hide(response.message)).slice(0, workerMessageCharsMax) }
-  return { ...errorParts, ...hint, code: kind === 'missing' ? 'NOT_FOUND' : 'REFUSED' }
+    response?.message === undefined ? {} : { hint: trimWorkerMessage(redact(response.message)).slice(0, workerMessageCharsMax) }
+  return { ...baseFailure, ...hint, code: kind === 'missing' ? 'NOT_FOUND' : 'REFUSED' }
 }
 
 /** Removes the parts of a worker's message that only help people who call its REST API by hand. */
@@ -119,10 +128,10 @@ const trimWorkerMessage = (workerMessage: string): string =>
     )
     .replace(/^HTTP 40[45] .*/, 'Check the URL, and the version of the worker: stopping needs Kafka 3.5, changing offsets 3.6.')
 
-const about = z.object({ version: z.string(), kafka_cluster_id: z.string().nullish() })
+const workerInfo = z.object({ version: z.string(), kafka_cluster_id: z.string().nullish() })
 
-export async function describeWorker(client: HttpClient, signal: AbortSignal): Promise<z.output<typeof about>> {
-  return parseConnectResponse(await client.request('/', { signal }), about)
+export async function describeWorker(client: HttpClient, signal: AbortSignal): Promise<z.output<typeof workerInfo>> {
+  return parseConnectResponse(await client.request('/', { signal }), workerInfo)
 }
 
 /** A step of the connection test. It also lists the connectors, because some workers report their version without authentication. */

@@ -1,4 +1,6 @@
-// Handlers for the settings that name the brokers and the security protocol.
+// Handlers for the settings that name the brokers and the security protocol. A handler writes one pasted value into the draft of
+// the connection, and returns an error message if the value cannot be used. Example: `bootstrap.servers=SSL://a,b:9093` sets the
+// addresses `a:9092` and `b:9093`, and the protocol `tls`.
 import type { ConnectionDraft, SettingHandler } from './connection-draft.ts'
 import { readConstantName } from './sasl-settings.ts'
 
@@ -19,8 +21,8 @@ const hostAndPort = /^(?:\[[0-9A-Fa-f:.]+\]|[^\s:,/@=[\]]+):\d{1,5}$/
 
 /** An address may start with a protocol, as in `listeners`. Returns undefined if the rest is not `host:port`. */
 function parseAddress(text: string): { readonly endpoint: string; readonly protocol: Protocol | undefined } | undefined {
-  const { scheme = '', endpoint: written = '' } = addressWithScheme.exec(text)?.groups ?? {}
-  const endpoint = addDefaultHostOrPort(written)
+  const { scheme = '', endpoint: typedEndpoint = '' } = addressWithScheme.exec(text)?.groups ?? {}
+  const endpoint = addDefaultHostOrPort(typedEndpoint)
   if (!hostAndPort.test(endpoint)) return undefined
   return { endpoint, protocol: scheme.toLowerCase() === 'kafka+ssl' ? 'tls' : parseProtocol(scheme) }
 }
@@ -56,8 +58,11 @@ const applyProtocol: SettingHandler = (value, { security }) => {
   return undefined
 }
 
-/** Addresses in the output of the AWS CLI for MSK. The field name implies the security protocol. */
-const mskAddresses =
+/**
+ * Creates the handler for one address field in the output of `aws kafka get-bootstrap-brokers`. The field's name implies the
+ * security protocol. The output may have several such fields, and the first one is used.
+ */
+const createMskHandler =
   (protocol: Protocol, mechanism?: 'AWS_MSK_IAM' | 'SCRAM-SHA-512'): SettingHandler =>
   (value, draft, setting) => {
     if (draft.bootstrap !== undefined) return undefined
@@ -79,13 +84,13 @@ export const addressSettings: Readonly<Record<string, SettingHandler>> = {
   'kafka.addresses': applyBootstrap,
   'kafka.servers': applyBootstrap,
   'kafka.url': applyBootstrap,
-  'bootstrap.broker.string': mskAddresses('plaintext'),
-  'bootstrap.broker.string.tls': mskAddresses('tls'),
-  'bootstrap.broker.string.public.tls': mskAddresses('tls'),
-  'bootstrap.broker.string.sasl.iam': mskAddresses('sasl-tls', 'AWS_MSK_IAM'),
-  'bootstrap.broker.string.public.sasl.iam': mskAddresses('sasl-tls', 'AWS_MSK_IAM'),
-  'bootstrap.broker.string.sasl.scram': mskAddresses('sasl-tls', 'SCRAM-SHA-512'),
-  'bootstrap.broker.string.public.sasl.scram': mskAddresses('sasl-tls', 'SCRAM-SHA-512'),
+  'bootstrap.broker.string': createMskHandler('plaintext'),
+  'bootstrap.broker.string.tls': createMskHandler('tls'),
+  'bootstrap.broker.string.public.tls': createMskHandler('tls'),
+  'bootstrap.broker.string.sasl.iam': createMskHandler('sasl-tls', 'AWS_MSK_IAM'),
+  'bootstrap.broker.string.public.sasl.iam': createMskHandler('sasl-tls', 'AWS_MSK_IAM'),
+  'bootstrap.broker.string.sasl.scram': createMskHandler('sasl-tls', 'SCRAM-SHA-512'),
+  'bootstrap.broker.string.public.sasl.scram': createMskHandler('sasl-tls', 'SCRAM-SHA-512'),
   'security.protocol': applyProtocol,
   'command.config': value => `The command reads more settings from the file ${value}: paste its contents as well.`,
 }

@@ -1,4 +1,9 @@
-// Splits a text that describes several Kafka clusters into the settings of each.
+// Splits a pasted text that describes several Kafka clusters into the settings of each. Terms:
+// - The path of a setting is its section and the prefix of its name: `prod.kafka.bootstrap.servers` has the path prod, kafka.
+// - The root of a cluster is the shortest start of its address's path that contains no other cluster.
+// - The members of a cluster are the settings under its root. Settings under no root are common, and clusters inherit them.
+// Example: `prod.kafka.bootstrap.servers` and `test.kafka.bootstrap.servers` result in the roots `prod` and `test`. Then
+// `prod.sasl.password` is a member of `prod` only, and a plain `security.protocol` applies to both clusters.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { isInProfile, type Setting } from './connection-draft.ts'
 import { mayContainSecret } from './preview-secrets.ts'
@@ -17,11 +22,14 @@ type Path = readonly string[]
 interface LocatedSetting {
   readonly setting: Setting
   readonly path: Path
-  /** The part of the name that is known, such as `bootstrap.servers`. */
+  /**
+   * The end of the name that Kafka's clients know, such as `bootstrap.servers`. Undefined if the setting is unknown or has no
+   * effect.
+   */
   readonly knownName: string | undefined
   readonly isAddress: boolean
   readonly belongsToKafka: boolean
-  /** A Kafka login in a profile marks a cluster, even if the profile has no addresses. */
+  /** True for a SASL or security setting in a Spring profile or ini section. It indicates a cluster even without an address. */
   readonly isProfileLogin: boolean
 }
 
@@ -31,70 +39,72 @@ interface Cluster {
 }
 
 /**
- * Separates the settings of several clusters, so that a password is never sent to the wrong one. The object, prefix or section around a
- * cluster's addresses belongs to that cluster alone. Settings outside of these apply to all. Returns at least one cluster.
+ * Separates the settings of several clusters, so that a password is never sent to the wrong one. Returns at least one cluster.
  */
 export function splitByCluster(settings: readonly Setting[]): readonly PastedClusterSettings[] {
   const singleCluster = [{ name: '', settings }]
-  const located = settings.map(locateSetting)
-  const clusterPaths = findClusterPaths(located)
+  const locatedSettings = settings.map(locateSetting)
+  const clusterPaths = findClusterPaths(locatedSettings)
   if (clusterPaths.length < 2) return singleCluster
 
   const roots = clusterPaths.map(path => findRoot(path, clusterPaths))
-  const membersByRoot = groupedBy(located, setting => findInnermostRoot(roots, setting))
-  const common = membersByRoot.get(undefined) ?? []
+  const membersByRoot = groupedBy(locatedSettings, setting => findInnermostRoot(roots, setting))
+  const commonSettings = membersByRoot.get(undefined) ?? []
   const clusters = mergeClusters(roots.map(root => createCluster(root, membersByRoot.get(root) ?? [])))
   if (clusters.length < 2) return singleCluster
 
   const names = clusters.map(({ name }) => name)
   return clusters.map(({ name, members }, index) => {
     const isNameRepeated = names.indexOf(name) < index
-    const applicable = new Set([...selectInherited(common, members), ...members].map(({ setting }) => setting))
+    const clusterSettings = new Set([...selectInherited(commonSettings, members), ...members].map(({ setting }) => setting))
     return {
       name: isNameRepeated ? `${name} (${index + 1})` : name,
-      settings: settings.filter(setting => applicable.has(setting)),
+      settings: settings.filter(setting => clusterSettings.has(setting)),
     }
   })
 }
 
 function locateSetting(setting: Setting): LocatedSetting {
-  const known = lookUpSetting(setting)
-  const prefix = known?.prefix ?? splitSettingName(setting).slice(0, -1)
-  const knownName = known?.kind === 'without-effect' ? undefined : known?.knownName
+  const knownSetting = lookUpSetting(setting)
+  const prefix = knownSetting?.prefix ?? splitSettingName(setting).slice(0, -1)
+  const knownName = knownSetting?.kind === 'without-effect' ? undefined : knownSetting?.knownName
   const isKafkaHost = knownName === 'host' && prefix.at(-1) === 'kafka'
-  const belongsToKafka = knownName !== undefined && known !== undefined && isKafkaSetting(known)
+  const belongsToKafka = knownName !== undefined && knownSetting !== undefined && isKafkaSetting(knownSetting)
   return {
     setting,
     path: setting.section === undefined ? prefix : [setting.section, ...prefix],
     knownName,
-    isAddress: known?.kind === 'address' || isKafkaHost,
+    isAddress: knownSetting?.kind === 'address' || isKafkaHost,
     belongsToKafka,
     isProfileLogin: belongsToKafka && /^(?:sasl|security)\./.test(knownName) && isInProfile(setting),
   }
 }
 
 /** Returns the distinct paths that suggest a cluster: those of addresses, and of profiles that have a login but no address. */
-function findClusterPaths(located: readonly LocatedSetting[]): Path[] {
-  const sectionsWithAddress = new Set(located.filter(it => it.isAddress).map(it => it.setting.section))
+function findClusterPaths(locatedSettings: readonly LocatedSetting[]): Path[] {
+  const sectionsWithAddress = new Set(locatedSettings.filter(it => it.isAddress).map(it => it.setting.section))
   const paths: Path[] = []
-  for (const { setting, path, isAddress, isProfileLogin } of located) {
+  for (const { setting, path, isAddress, isProfileLogin } of locatedSettings) {
     if (isAddress) paths.push(path)
-    else if (isProfileLogin && !sectionsWithAddress.has(setting.section)) paths.push(path.slice(0, 1))
+    else if (isProfileLogin && !sectionsWithAddress.has(setting.section)) {
+      const profilePath = path.slice(0, 1)
+      paths.push(profilePath)
+    }
   }
   return [...new Map(paths.map(path => [JSON.stringify(path), path])).values()]
 }
 
-/** Returns the outermost part of a cluster's path that contains no other cluster. */
+/** Returns the shortest start of a cluster's path that no other cluster's path starts with, or else the whole path. */
 function findRoot(path: Path, clusterPaths: readonly Path[]): Path {
-  const others = clusterPaths.filter(other => other !== path)
+  const otherPaths = clusterPaths.filter(other => other !== path)
   for (let length = 0; length < path.length; length += 1) {
     const root = path.slice(0, length)
-    if (!others.some(other => startsWith(other, root))) return root
+    if (!otherPaths.some(other => startsWith(other, root))) return root
   }
   return path
 }
 
-/** Returns undefined for a setting that is outside of every root. */
+/** Returns the longest root that contains the setting, or undefined if the setting is outside of every root. */
 function findInnermostRoot(roots: readonly Path[], { path, setting }: LocatedSetting): Path | undefined {
   const settingPath = setting.section === undefined ? splitSettingName(setting) : path
   const enclosing = roots.filter(root => startsWith(settingPath, root))
@@ -110,7 +120,10 @@ function createCluster(root: Path, members: readonly LocatedSetting[]): Cluster 
   return { name: mayContainSecret(name) ? 'cluster' : name, members }
 }
 
-/** Returns undefined for commands and for objects without a variable, whose sections are only numbered. */
+/**
+ * Derives a cluster's name from the last part of its root: `[prod]` and `prod 3` both result in `prod`. Returns undefined for a
+ * section that is only numbered, such as `command 2`.
+ */
 function findLabel(root: Path): string | undefined {
   const withoutBrackets = (root.at(-1) ?? '').replace(/^\[(?<title>.*)\]$/, '$<title>')
   const withoutNumbers = withoutBrackets.replace(/^command|(?:^| )\d+(?: \d+)*$/g, '').trim()
@@ -122,9 +135,9 @@ function mergeClusters(clusters: readonly Cluster[]): readonly Cluster[] {
   const merged: Cluster[] = []
   for (const cluster of clusters) {
     const index = merged.findIndex(other => findAddresses(other) === findAddresses(cluster) && haveSameValues(other, cluster))
-    const earlier = merged[index]
-    if (earlier === undefined) merged.push(cluster)
-    else merged[index] = { name: earlier.name, members: [...earlier.members, ...cluster.members] }
+    const earlierCluster = merged[index]
+    if (earlierCluster === undefined) merged.push(cluster)
+    else merged[index] = { name: earlierCluster.name, members: [...earlierCluster.members, ...cluster.members] }
   }
   return merged
 }
@@ -134,32 +147,33 @@ const findAddresses = ({ members }: Cluster): string | undefined => members.find
 /** Compares only the known settings that both clusters have. */
 function haveSameValues(one: Cluster, other: Cluster): boolean {
   const values = new Map(one.members.map(({ knownName, setting }) => [knownName, setting.value]))
-  const shared = other.members.filter(({ knownName }) => knownName !== undefined && values.has(knownName))
-  return shared.every(({ knownName, setting }) => values.get(knownName) === setting.value)
+  const sharedSettings = other.members.filter(({ knownName }) => knownName !== undefined && values.has(knownName))
+  return sharedSettings.every(({ knownName, setting }) => values.get(knownName) === setting.value)
 }
 
 /** A cluster inherits the common settings that it does not override, unless they are in another section. */
-function selectInherited(common: readonly LocatedSetting[], members: readonly LocatedSetting[]): readonly LocatedSetting[] {
+function selectInherited(commonSettings: readonly LocatedSetting[], members: readonly LocatedSetting[]): readonly LocatedSetting[] {
   const addressSections = new Set(members.filter(it => it.isAddress).map(it => it.setting.section))
-  const overridden = new Set(members.filter(it => it.belongsToKafka).map(it => it.knownName))
+  const overriddenNames = new Set(members.filter(it => it.belongsToKafka).map(it => it.knownName))
   const isVisible = ({ section }: Setting): boolean => section === undefined || addressSections.has(section)
-  return common.filter(({ knownName, setting }) => !overridden.has(knownName) && isVisible(setting))
+  return commonSettings.filter(({ knownName, setting }) => !overriddenNames.has(knownName) && isVisible(setting))
 }
 
 /**
- * Assigns sections if the same address setting occurs twice, as when two files were pasted one below the other. Otherwise the second
- * cluster would get the password of the first.
+ * Handles two files that were pasted one below the other, so that the same address setting occurs twice. Gives the settings of
+ * each file a section that is named after its address, such as `[a:9092]`. Otherwise the second cluster would get the password of
+ * the first.
  */
 export function separateRepeatedAddresses(settings: readonly Setting[]): readonly Setting[] {
   const addresses = findRepeatedAddresses(settings)
   if (addresses === undefined) return settings
-  const inSameSection = settings.filter(it => it.section === addresses[0]?.section)
+  const sectionSettings = settings.filter(it => it.section === addresses[0]?.section)
   const newSections = new Map<Setting, string>()
   let start = 0
   for (const [index, address] of addresses.entries()) {
     const nextAddress = addresses[index + 1]
-    const end = nextAddress === undefined ? inSameSection.length : findClusterEnd(inSameSection, start, address, nextAddress)
-    for (const setting of inSameSection.slice(start, end)) newSections.set(setting, `[${address.value.trim()}]`)
+    const end = nextAddress === undefined ? sectionSettings.length : findClusterEnd(sectionSettings, start, address, nextAddress)
+    for (const setting of sectionSettings.slice(start, end)) newSections.set(setting, `[${address.value.trim()}]`)
     start = end
   }
   return settings.map(setting => {
@@ -175,14 +189,18 @@ function findRepeatedAddresses(settings: readonly Setting[]): readonly Setting[]
   return [...occurrences.values()].find(sameName => new Set(sameName.map(it => it.value.trim())).size > 1)
 }
 
-/** A cluster ends before the first repeated name after its address, or before that name's paragraph. Returns an index in `settings`. */
+/**
+ * Returns the index in `settings` at which the next file begins. That is the first setting after `address` whose name has already
+ * occurred in this file, or else `nextAddress`. If the paragraph of that setting starts after `address`, the whole paragraph
+ * belongs to the next file. A paragraph is a run of lines with no empty line or comment between them.
+ */
 function findClusterEnd(settings: readonly Setting[], start: number, address: Setting, nextAddress: Setting): number {
   const addressIndex = settings.indexOf(address)
-  const names = new Set(settings.slice(start, addressIndex + 1).map(it => it.name))
+  const seenNames = new Set(settings.slice(start, addressIndex + 1).map(it => it.name))
   let end = addressIndex + 1
   for (const { name } of settings.slice(end, settings.indexOf(nextAddress))) {
-    if (names.has(name)) break
-    names.add(name)
+    if (seenNames.has(name)) break
+    seenNames.add(name)
     end += 1
   }
   const paragraph = settings[end]?.paragraph

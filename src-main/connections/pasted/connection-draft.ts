@@ -1,3 +1,8 @@
+// The types that the import of pasted client settings works with. The reader of a format turns the text into a list of `Setting`.
+// For each known setting, a `SettingHandler` then writes the value into the `ConnectionDraft`, from which the connection is
+// built.
+// Example: the line `sasl.username=alice` becomes `{ name: 'sasl.username', value: 'alice' }`, and sets
+// `draft.security.username`.
 import type { AwsSettings, ConnectionSecurity, KerberosSettings, OauthSettings } from '../../contract/views/app.ts'
 import type { PastedConnection } from '../../contract/views/pasted.ts'
 
@@ -13,17 +18,20 @@ export interface Setting {
   /** True if `value` is source code, such as `os.environ['PASSWORD']`. */
   readonly isExpression?: boolean
   /**
-   * The enclosing variable or command, or the name of a section or profile in brackets. A section or profile counts as a cluster even if
-   * it has no addresses.
+   * The part of the text that the setting is in. A Spring profile or ini section is in brackets, as in `[prod]`, and may count as
+   * a cluster even without addresses. Other sections are variables, commands or containers, as in `command 2`.
    */
   readonly section?: string
   /** True if the section is the environment of a container, which other containers do not see. */
   readonly isContainer?: boolean
-  /** The title of an ini section that names a subject, such as `kafka`. It acts as a prefix of the name. */
+  /**
+   * The title of an ini section that groups settings instead of naming a cluster, such as `sasl`. It acts as a prefix of the
+   * name.
+   */
   readonly subject?: string
-  /** In properties and variables: equal for settings with no empty line or comment between them. */
+  /** Only in properties and variables: an empty object that is shared by settings with no empty line or comment between them. */
   readonly paragraph?: object
-  /** Only in properties: true if the line has no equals sign, so that it may be any text. */
+  /** Only in properties: true if no equals sign follows the name. Java accepts such a line, but it may also be arbitrary text. */
   readonly isBare?: boolean
   /** True for an argument of a command that is never applied, although its name may be known. */
   readonly isUnsupported?: boolean
@@ -54,7 +62,7 @@ export function createLineFinder(text: string): (offset: number) => number {
   return offset => lines[offset] ?? 1
 }
 
-/** Removes everything but the line breaks, so that the lines below keep their numbers. */
+/** Removes everything but the line breaks, so that the following lines of the pasted text keep their numbers. */
 export const blankOut = (text: string): string => text.replace(/[^\n]+/g, '')
 
 type Changeable<T> = { -readonly [Field in keyof T]?: T[Field] }
@@ -78,16 +86,20 @@ export interface ConnectionDraft {
   readonly oauthOptions: Map<string, string>
   readonly aws: Changeable<AwsSettings>
   readonly kerberos: Changeable<KerberosSettings> & {
-    /** A principal that counts only together with a keytab. */
+    /** The principal from librdkafka's settings or a kinit command. It is used only if there is also a keytab. */
     keytabPrincipal?: string
     /** JAAS ignores a keytab unless this is true. */
     usesKeytab?: boolean
   }
-  /** From `client.dns.lookup`. Unlike the Kerberos settings, it does not select GSSAPI. */
+  /**
+   * True if `client.dns.lookup` asks for canonical host names. It is kept apart from `kerberos`, where any field implies GSSAPI.
+   */
   resolvesAliases?: boolean
-  /** The path of a JAAS file, and its pasted section KafkaClient. They count only if no other setting has a login module. */
+  /** The path of a JAAS file. It is read only if there is neither a `jaasSection` nor a login module. */
   jaasFile?: string
+  /** The text of a pasted `KafkaClient { … };` section. It is used only if there is no login module. */
   jaasSection?: string
+  /** True once a login module has been applied, for example from `sasl.jaas.config`. */
   hasLoginModule?: boolean
   readonly secrets: {
     password?: string

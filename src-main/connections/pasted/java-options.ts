@@ -1,4 +1,7 @@
-// Java clients take their login from two places beside their properties: a JAAS file, and the JVM's -D options.
+// Java clients take their login from two places besides their properties: a JAAS file, and the JVM's -D options. This module
+// finds both in a pasted text, turns them into settings, and applies them to the draft of the connection. Examples:
+// - `KafkaClient { …PlainLoginModule required username="a" password="b"; };` becomes the internal setting `jaas.section`.
+// - `-Djava.security.auth.login.config=jaas.conf` becomes a setting with that name, and the file is read later.
 import { JaasError, type JaasSections, loginModuleText, parseJaasFile } from '../../../broker-core/kafka/model/jaas.ts'
 import { toFailure } from '../../base/failures.ts'
 import { decodeText } from '../../shared/text/decode-text.ts'
@@ -16,18 +19,21 @@ import { applyJaas } from './sasl-settings.ts'
 const blockComment = String.raw`\/\*(?:[^*]|\*(?!\/))*(?:\*\/|(?![\s\S]))`
 /** Quoted values, comments, single slashes, and any other text without braces. */
 const sectionBody = String.raw`(?:"(?:[^"\\\n]|\\.)*"|${blockComment}|\/\/[^\n]*\n|\/(?![*/])|[^"{}/])*`
-/** A comment or a section, at the start of a line or after another one. A comment has no `sectionName`. */
+/**
+ * Matches a block comment or a `Name { … }` section, at the start of a line or right after another one. Only a section has the
+ * group `sectionName`.
+ */
 const jaasPart = new RegExp(
   String.raw`(?:^|(?<=\};|\*\/))[ \t]*(?:${blockComment}|(?<sectionName>[\w.-]+)\s*\{${sectionBody}\}[ \t]*;?)`,
   'gm',
 )
 const spaceOrComments = String.raw`(?:\s|${blockComment}|\/\/[^\n]*\n)*`
-/** Distinguishes JAAS, also in a comment, from the other blocks in braces that a text may have. */
+/** Matches `KafkaClient {` or `{ SomeModule required`, which distinguishes JAAS from other blocks in braces, such as HOCON. */
 const jaasStart = new RegExp(
   String.raw`\bKafkaClient\s*\{|\{${spaceOrComments}[\w.$]+\s+(?:required|requisite|sufficient|optional)\b`,
 )
 const systemProperty = /-D(?<name>java\.security\.(?:auth\.login\.config|krb5\.conf))==?["']?(?<value>[^\s"']+)/g
-/** `KAFKA_OPTS="-D…"` on a line of its own, which says nothing about the format of the other lines. */
+/** `KAFKA_OPTS="-D…"` on a line of its own. It is removed, because it would mislead the detection of the other lines' format. */
 const optionsLine = /^[ \t]*(?:(?:export|set)[ \t]+)?(?:[A-Z_]+=)?["']?-D[^\s"']+(?:[ \t]+-[DX][^\s"']+)*["']?[ \t]*$/gm
 
 /** Takes JAAS sections and -D options out of a text, because they are often pasted together with settings of another format. */
@@ -49,10 +55,10 @@ function findJaasParts(text: string): RegExpExecArray[] {
 /** Returns one setting with the text of all sections KafkaClient, or none if there is no such section. */
 function joinClientSections(jaasParts: readonly RegExpExecArray[], findLine: FindLine): Setting[] {
   const sections = jaasParts.filter(match => match.groups?.['sectionName'] === 'KafkaClient')
-  const [first] = sections
-  if (first === undefined) return []
+  const [firstSection] = sections
+  if (firstSection === undefined) return []
   const value = sections.map(match => match[0].replace(/;?$/, ';')).join('\n')
-  return [{ name: 'jaas.section', value, line: findLine(first.index), isVerbatim: true }]
+  return [{ name: 'jaas.section', value, line: findLine(firstSection.index), isVerbatim: true }]
 }
 
 function findSystemProperties(text: string, findLine: FindLine): Setting[] {
@@ -77,16 +83,16 @@ export const javaOptionSettings: Readonly<Record<string, SettingHandler>> = {
 
 /** Applies the section KafkaClient that was pasted, or else that of the JAAS file. As in Kafka, `sasl.jaas.config` takes precedence. */
 export async function readJaasFile(draft: ConnectionDraft, readFile: (path: string) => Promise<Uint8Array>): Promise<void> {
-  const { jaasFile, jaasSection: pasted, hasLoginModule, problems } = draft
+  const { jaasFile, jaasSection: pastedSection, hasLoginModule, problems } = draft
   if (hasLoginModule === true) return
   try {
-    let text = pasted
+    let text = pastedSection
     if (text === undefined && jaasFile !== undefined) text = decodeText(await readFile(jaasFile)).text
     if (text === undefined) return
     const problem = applyClientSection(parseJaasFile(text), draft)
     if (problem !== undefined) problems.push(problem)
   } catch (error) {
-    const subject = pasted === undefined ? `The JAAS file ${jaasFile}` : 'The section KafkaClient'
+    const subject = pastedSection === undefined ? `The JAAS file ${jaasFile}` : 'The section KafkaClient'
     problems.push(
       error instanceof JaasError
         ? `${subject} is invalid: ${error.message}.`
@@ -108,9 +114,9 @@ export const moduleOfMechanism: Readonly<Record<string, string>> = {
 function applyClientSection(sections: JaasSections, draft: ConnectionDraft): string | undefined {
   const modules = sections.get('KafkaClient') ?? []
   if (modules.length === 0) return 'The JAAS settings have no login module in a section KafkaClient.'
-  const needed = moduleOfMechanism[draft.security.mechanism ?? 'GSSAPI'] ?? ''
-  const login = modules.length === 1 ? modules[0] : modules.find(({ module }) => module.endsWith(needed))
-  return login === undefined
+  const moduleName = moduleOfMechanism[draft.security.mechanism ?? 'GSSAPI'] ?? ''
+  const loginModule = modules.length === 1 ? modules[0] : modules.find(({ module }) => module.endsWith(moduleName))
+  return loginModule === undefined
     ? 'The section KafkaClient has several login modules: set sasl.mechanism to the mechanism of one of them.'
-    : applyJaas(loginModuleText(login), draft)
+    : applyJaas(loginModuleText(loginModule), draft)
 }

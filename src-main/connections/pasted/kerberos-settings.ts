@@ -1,9 +1,11 @@
-// Handlers for the Kerberos settings of Java, librdkafka, Spring Boot and Flink.
+// Handlers for the Kerberos settings of Java, librdkafka, Spring Boot and Flink. Each handler stores one pasted value in
+// `draft.kerberos`, or returns an error message. `resolveKerberos` then decides between the keytab and the ticket cache.
+// Example: `Krb5LoginModule required useKeyTab=true keyTab="a.keytab" principal="alice"` results in GSSAPI with that keytab.
 import type { LoginModule } from '../../../broker-core/kafka/model/jaas.ts'
 import { defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
 import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
 
-const serviceName: SettingHandler = (value, { kerberos }) => {
+const applyServiceName: SettingHandler = (value, { kerberos }) => {
   if (!/^[^\s/@]{1,200}$/.test(value))
     return `The Kerberos service name ${value} is invalid: use only the first part of the brokers' principal, such as kafka.`
   kerberos.serviceName = value
@@ -16,22 +18,24 @@ const storeUnlessEmpty = (field: 'principal' | 'keytabPrincipal' | 'keytab' | 't
     if (value !== '') kerberos[field] = value
   })
 
-const useKeyTab = storing(({ kerberos }, value) => (kerberos.usesKeytab = value.toLowerCase() === 'true'))
-const useTicketCache = storing(({ kerberos }, value) => (kerberos.prefersTicketCache = value.toLowerCase() === 'true'))
+const applyUseKeyTab = storing(({ kerberos }, value) => (kerberos.usesKeytab = value.toLowerCase() === 'true'))
+const applyUseTicketCache = storing(({ kerberos }, value) => (kerberos.prefersTicketCache = value.toLowerCase() === 'true'))
 
 /** The options of Java's Krb5LoginModule that affect a client. */
-const moduleOptions: Readonly<Record<string, SettingHandler>> = {
-  serviceName,
+const moduleOptionHandlers: Readonly<Record<string, SettingHandler>> = {
+  serviceName: applyServiceName,
   principal: storeUnlessEmpty('principal'),
   keyTab: storeUnlessEmpty('keytab'),
   ticketCache: storeUnlessEmpty('ticketCache'),
-  useKeyTab,
-  useTicketCache,
+  useKeyTab: applyUseKeyTab,
+  useTicketCache: applyUseTicketCache,
 }
 
+/** Applies the options of a Krb5LoginModule to the draft, and returns the first problem. */
 export function applyKerberosModule({ options }: LoginModule, draft: ConnectionDraft): string | undefined {
+  // This is the module's default, which its option `useKeyTab` may override below.
   draft.kerberos.usesKeytab = false
-  const problems = Object.entries(moduleOptions).map(([name, apply]) => {
+  const problems = Object.entries(moduleOptionHandlers).map(([name, apply]) => {
     const value = options[name]
     return value === undefined ? undefined : apply(value, draft, { name, value })
   })
@@ -51,7 +55,7 @@ const applyKinitCommand = storing(({ kerberos }, command) => {
 
 export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.kerberos.service.name': (value, draft, setting) =>
-    value === '' || value === 'null' ? undefined : serviceName(value, draft, setting),
+    value === '' || value === 'null' ? undefined : applyServiceName(value, draft, setting),
   // librdkafka passes its principal only to kinit. Without a keytab, it uses whichever ticket is in the cache.
   'sasl.kerberos.principal': storeUnlessEmpty('keytabPrincipal'),
   'sasl.kerberos.keytab': storeUnlessEmpty('keytab'),
@@ -64,12 +68,12 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
   'krb5.ccname': storeUnlessEmpty('ticketCache'),
   'krb5.client.ktname': storeUnlessEmpty('keytab'),
   // Spring Boot, whose default login module is Kerberos.
-  'jaas.options.service.name': serviceName,
+  'jaas.options.service.name': applyServiceName,
   'jaas.options.principal': storeUnlessEmpty('principal'),
   'jaas.options.key.tab': storeUnlessEmpty('keytab'),
   'jaas.options.ticket.cache': storeUnlessEmpty('ticketCache'),
-  'jaas.options.use.key.tab': useKeyTab,
-  'jaas.options.use.ticket.cache': useTicketCache,
+  'jaas.options.use.key.tab': applyUseKeyTab,
+  'jaas.options.use.ticket.cache': applyUseTicketCache,
   // Flink.
   'security.kerberos.login.principal': storeUnlessEmpty('principal'),
   'security.kerberos.login.keytab': storeUnlessEmpty('keytab'),
@@ -77,14 +81,12 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
 }
 
 /**
- * Returns the Kerberos settings, if the text has any. GSSAPI is the default mechanism of Java and librdkafka, so they select it unless the
- * text names another mechanism or has a password.
+ * Returns the Kerberos settings, if the text has any and the mechanism is GSSAPI. GSSAPI is the default of Java and librdkafka,
+ * so this function sets it in the draft unless the text names another mechanism or has a password.
  */
 export function resolveKerberos(draft: ConnectionDraft): KerberosSettings | undefined {
   const { security, secrets, kerberos, resolvesAliases = false } = draft
-  const verifiesHostName = security.protocol?.endsWith('tls') === true && security.verifyName !== false
-  if (resolvesAliases && verifiesHostName)
-    draft.warnings.push('client.dns.lookup does not apply to TLS: the certificates must also name the bootstrap address.')
+  warnIfAliasesAffectTls(draft)
   const hasKerberosSettings = Object.keys(kerberos).length > 0 || (resolvesAliases && security.mechanism === 'GSSAPI')
   if (!hasKerberosSettings) return undefined
   const usesSasl = security.protocol?.startsWith('sasl') ?? true
@@ -92,20 +94,26 @@ export function resolveKerberos(draft: ConnectionDraft): KerberosSettings | unde
   return security.mechanism === 'GSSAPI' ? buildKerberosSettings(draft) : undefined
 }
 
-/** Chooses between the keytab and the ticket cache, and reports what that choice lacks. */
+function warnIfAliasesAffectTls({ security, resolvesAliases = false, warnings }: ConnectionDraft): void {
+  const verifiesHostName = security.protocol?.endsWith('tls') === true && security.verifyName !== false
+  if (resolvesAliases && verifiesHostName)
+    warnings.push('client.dns.lookup does not apply to TLS: the certificates must also name the bootstrap address.')
+}
+
+/** Chooses between the keytab and the ticket cache. Adds a problem to the draft if the keytab or its principal is missing. */
 function buildKerberosSettings({ kerberos, problems, resolvesAliases = false }: ConnectionDraft): KerberosSettings {
-  const { usesKeytab, keytabPrincipal, prefersTicketCache = false, ...named } = kerberos
+  const { usesKeytab, keytabPrincipal, prefersTicketCache = false, ...explicitSettings } = kerberos
   // Java tries the ticket cache first, and can only fall back on a keytab if it has a principal.
-  const isCacheOnly = usesKeytab === false || (prefersTicketCache && named.principal === undefined)
-  const keytab = isCacheOnly ? null : (named.keytab ?? null)
+  const isCacheOnly = usesKeytab === false || (prefersTicketCache && explicitSettings.principal === undefined)
+  const keytab = isCacheOnly ? null : (explicitSettings.keytab ?? null)
   const defaultPrincipal = keytab === null ? null : keytabPrincipal
-  const principal = named.principal ?? defaultPrincipal ?? null
+  const principal = explicitSettings.principal ?? defaultPrincipal ?? null
   if (usesKeytab === true && keytab === null && !prefersTicketCache)
     problems.push('useKeyTab is true, but there is no keyTab: add the path of the keytab.')
   if (keytab !== null && principal === null) problems.push(`There is no principal for the keytab ${keytab}: add it.`)
   return {
     ...defaultKerberosSettings,
-    ...named,
+    ...explicitSettings,
     keytab,
     principal,
     ...(prefersTicketCache && keytab !== null ? { prefersTicketCache } : {}),

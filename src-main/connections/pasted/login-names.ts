@@ -10,7 +10,7 @@ export const loginWords: Readonly<Record<LoginPart, string>> = {
 }
 export const loginParts = ['user', 'password', 'mechanism'] as const
 
-const endings = loginParts.map(part => ({
+const nameEndings = loginParts.map(part => ({
   part,
   pattern: new RegExp(`(?:^|[._-]|sasl|scram|kafka)(?:${loginWords[part]})(?:[._-](?:file|path|env))?$`),
 }))
@@ -20,8 +20,11 @@ const otherCredentials = /(?:^|[._-])(?:ssl|tls|(?:key|trust)[._-]?store|key|reg
 /** Turns `saslUser` into `sasl.User`. */
 export const separateCamelCase = (name: string): string => name.replace(/(?<=[a-z\d])(?=[A-Z])/g, '.')
 
-/** Returns the part of a login that a name of any spelling stands for, whether or not the setting is supported. */
+/**
+ * Returns the part of a login that a name ends with, whether or not the setting is supported. Examples: `saslUser` → `user`,
+ * `KAFKA_PASSWORD_FILE` → `password`, `ssl.keystore.password` → undefined.
+ */
 export function findLoginPart(name: string): LoginPart | undefined {
   const words = separateCamelCase(name).toLowerCase()
-  return otherCredentials.test(words) ? undefined : endings.find(({ pattern }) => pattern.test(words))?.part
+  return otherCredentials.test(words) ? undefined : nameEndings.find(({ pattern }) => pattern.test(words))?.part
 }

@@ -1,4 +1,10 @@
-// Collects the OAuth settings of Kafka, Strimzi, librdkafka and Azure, and derives from them how to get a token.
+// Collects the OAuth settings of Kafka, Strimzi, librdkafka and Azure, and derives from them how to get a token. This takes two
+// steps, because the meaning of an option depends on the others:
+// 1. The handlers in `oauthSettings` only store each pasted option in `draft.oauthOptions`.
+// 2. `resolveOauth` reads those options. It and its helpers write their results into the draft, and add errors to
+// `draft.problems`.
+// Example: Strimzi's `oauth.token.endpoint.uri` and `oauth.refresh.token` result in the mechanism OAUTHBEARER, `oauth.tokenUrl`,
+// and the method `refresh-token`. An undefined `oauth.method` means the default, which is client credentials.
 import { toFailure } from '../../base/failures.ts'
 import { type AssertionSettings, defaultAssertionSettings, type OauthMethod } from '../../contract/views/app.ts'
 import { eventHubsAuthority, isGoogleKafkaHost } from '../authentication/cloud-hosts.ts'
@@ -44,16 +50,16 @@ export const oauthSettings: Readonly<Record<string, SettingHandler>> = {
   'azure.tenant.id': storeOption('azure.profile.tenant.id'),
 }
 
-const standardHandler = /(?:OAuthBearerLogin|JaasClientOauthLogin)CallbackHandler$/
+const standardCallbackClass = /(?:OAuthBearerLogin|JaasClientOauthLogin)CallbackHandler$/
 
 /** Decides where tokens come from. An application's OAuth settings for other services are ignored if Kafka uses another mechanism. */
 export async function resolveOauth(draft: ConnectionDraft): Promise<void> {
   const { security } = draft
-  const host = draft.bootstrap?.[0]?.replace(/:\d+$/, '') ?? ''
-  inferMechanism(draft, host)
-  // Without a mechanism or a user, the settings may add to those of a saved connection.
+  const brokerHost = draft.bootstrap?.[0]?.replace(/:\d+$/, '') ?? ''
+  inferMechanism(draft, brokerHost)
+  // A text without a mechanism or a user may be meant to complete a saved OAuth connection, so its options are resolved too.
   const hasNoLogin = security.mechanism === undefined && security.username === undefined
-  if (security.mechanism === 'OAUTHBEARER' || hasNoLogin) await resolveTokenSource(draft, host)
+  if (security.mechanism === 'OAUTHBEARER' || hasNoLogin) await resolveTokenSource(draft, brokerHost)
   checkCallbackHandler(draft)
 }
 
@@ -77,41 +83,44 @@ async function resolveTokenSource(draft: ConnectionDraft, host: string): Promise
   resolveStrimziMethod(draft)
   await resolveAssertion(draft)
   problems.push(...findUnsupported(options))
-  const usesImds = /azure_imds$/i.test(options.get('sasl.oauthbearer.metadata.authentication.type') ?? '')
+  const usesAzureMetadataService = /azure_imds$/i.test(options.get('sasl.oauthbearer.metadata.authentication.type') ?? '')
   const needsCallback = options.has('sasl.oauthbearer.config') && !oauth.tokenUrl && !isCloudHost(host)
-  if (usesImds) resolveAzureImds(draft)
+  if (usesAzureMetadataService) resolveAzureImds(draft)
   else if (needsCallback)
     problems.push(
       'sasl.oauthbearer.config is meant for a callback of the application. Enter a command that prints a token instead.',
     )
-  if (!oauth.tokenUrl && oauth.method === undefined) resolveCloud(draft, host)
+  const hasTokenSource = Boolean(oauth.tokenUrl) || oauth.method !== undefined
+  if (!hasTokenSource) resolveCloud(draft, host)
 }
 
 /** An application's own callback class cannot be run here, so it is a problem unless a cloud login replaces it. */
 function checkCallbackHandler(draft: ConnectionDraft): void {
   const { oauth, oauthOptions, problems } = draft
+  // The SASL handlers store the value of `sasl.login.callback.handler.class` under this name.
   const handler = oauthOptions.get('callback.handler')
-  if (handler === undefined || standardHandler.test(handler)) return
+  if (handler === undefined || standardCallbackClass.test(handler)) return
   const usesCloudCli = oauth.method === 'az' || oauth.method === 'gcloud'
   const usesAzureEndpoint = hasAzureOptions(draft) && Boolean(oauth.tokenUrl)
   if (!usesCloudCli && !usesAzureEndpoint) problems.push(`The class ${handler} is not supported.`)
 }
 
+/** Copies the token endpoint, the client's credentials and the trusted certificates from the options to their fields. */
 function resolveEndpoint({ security, secrets, oauth, oauthOptions: options, tokenTrustStore }: ConnectionDraft): void {
-  const copy = (name: string, set: (value: string) => void): void => {
+  const copyOption = (name: string, set: (value: string) => void): void => {
     const value = options.get(name)
     if (value !== undefined) set(value)
   }
-  copy('oauth.token.endpoint.uri', value => (oauth.tokenUrl = value))
-  copy('oauth.client.id', value => (security.username = value))
-  copy('oauth.client.secret', value => (secrets.password = value))
-  copy('oauth.scope', value => (oauth.scope = value))
-  copy('oauth.audience', value => (oauth.audience = value))
-  copy('oauth.ssl.truststore.certificates', value => (oauth.caPem = value))
-  copy('oauth.ssl.truststore.location', value => (tokenTrustStore.path = value))
-  copy('oauth.ssl.truststore.password', value => (tokenTrustStore.password = value))
+  copyOption('oauth.token.endpoint.uri', value => (oauth.tokenUrl = value))
+  copyOption('oauth.client.id', value => (security.username = value))
+  copyOption('oauth.client.secret', value => (secrets.password = value))
+  copyOption('oauth.scope', value => (oauth.scope = value))
+  copyOption('oauth.audience', value => (oauth.audience = value))
+  copyOption('oauth.ssl.truststore.certificates', value => (oauth.caPem = value))
+  copyOption('oauth.ssl.truststore.location', value => (tokenTrustStore.path = value))
+  copyOption('oauth.ssl.truststore.password', value => (tokenTrustStore.password = value))
   // `probe` means the system's certificates.
-  if (options.get('https.ca.location') !== 'probe') copy('https.ca.location', value => (tokenTrustStore.path = value))
+  if (options.get('https.ca.location') !== 'probe') copyOption('https.ca.location', value => (tokenTrustStore.path = value))
 }
 
 /** The ways to get a token, in the order in which Strimzi's handler prefers them, each with the option that selects it. */
@@ -122,10 +131,11 @@ const strimziMethods: readonly { readonly method: OauthMethod; readonly name: st
   { method: 'client-assertion', name: 'oauth.client.assertion' },
 ]
 
+/** Each of Strimzi's secrets is either in the option itself, or in a file that the option with the suffix `.location` names. */
 function resolveStrimziMethod({ oauth, secrets, oauthOptions: options }: ConnectionDraft): void {
-  const selected = strimziMethods.find(({ name }) => options.has(name) || options.has(`${name}.location`))
-  if (selected === undefined) return
-  const { method, name } = selected
+  const selectedMethod = strimziMethods.find(({ name }) => options.has(name) || options.has(`${name}.location`))
+  if (selectedMethod === undefined) return
+  const { method, name } = selectedMethod
   // A client secret takes precedence over an assertion.
   if (method === 'client-assertion' && secrets.password !== undefined) return
   oauth.method = method
@@ -138,21 +148,25 @@ function resolveStrimziMethod({ oauth, secrets, oauthOptions: options }: Connect
 const findGrantType = (options: ReadonlyMap<string, string>): string =>
   options.get('sasl.oauthbearer.grant.type') ?? options.get('sasl.oauthbearer.jwt.retriever.class') ?? ''
 
-/** As in Kafka, a finished assertion takes precedence over a private key, and both over a client secret. */
+/**
+ * An assertion is a signed JWT that the client exchanges for a token. It is read from a file, or created with a private key. As
+ * in Kafka, an assertion file takes precedence over a private key, and both over a client secret.
+ */
 async function resolveAssertion({ oauth, secrets, oauthOptions: options, problems }: ConnectionDraft): Promise<void> {
-  const get = (name: string) => options.get(`${assertionPrefix}${name}`)
-  const file = get('file') ?? get('private.key.file')
-  const keyPem = get('private.key.pem')
-  const passphrase = get('private.key.passphrase')
-  const isGrant = /jwt.?bearer/i.test(findGrantType(options))
+  const getOption = (name: string) => options.get(`${assertionPrefix}${name}`)
+  const file = getOption('file') ?? getOption('private.key.file')
+  const keyPem = getOption('private.key.pem')
+  const passphrase = getOption('private.key.passphrase')
+  const isJwtBearerGrant = /jwt.?bearer/i.test(findGrantType(options))
   if (file === undefined && keyPem === undefined) {
-    if (isGrant) problems.push(`The jwt-bearer grant needs ${assertionPrefix}private.key.file or ${assertionPrefix}file.`)
+    if (isJwtBearerGrant) problems.push(`The jwt-bearer grant needs ${assertionPrefix}private.key.file or ${assertionPrefix}file.`)
     return
   }
-  oauth.method = isGrant ? 'jwt-bearer' : 'client-assertion'
+  oauth.method = isJwtBearerGrant ? 'jwt-bearer' : 'client-assertion'
   oauth.file = file
-  oauth.assertion = readAssertionSettings(get, problems)
+  oauth.assertion = readAssertionSettings(getOption, problems)
   try {
+    // Without a file, the secret is the private key itself. With a file, it is the passphrase of that file.
     const secret = file === undefined ? await decryptPemKey(keyPem ?? '', passphrase ?? null) : passphrase
     if (secret !== undefined) secrets.oauthSecret = secret
   } catch (error) {
@@ -160,25 +174,25 @@ async function resolveAssertion({ oauth, secrets, oauthOptions: options, problem
   }
 }
 
-function readAssertionSettings(get: (name: string) => string | undefined, problems: string[]): AssertionSettings {
+function readAssertionSettings(getOption: (name: string) => string | undefined, problems: string[]): AssertionSettings {
   const readSeconds = (name: string, fallback: number): number => {
-    const value = get(name) ?? String(fallback)
+    const value = getOption(name) ?? String(fallback)
     if (/^\d{1,10}$/.test(value)) return Number(value)
     problems.push(`${assertionPrefix}${name} must be a number of seconds, not ${value}.`)
     return fallback
   }
-  const algorithm = get('algorithm')?.toUpperCase() ?? 'RS256'
+  const algorithm = getOption('algorithm')?.toUpperCase() ?? 'RS256'
   if (algorithm !== 'RS256' && algorithm !== 'ES256')
     problems.push(`${assertionPrefix}algorithm must be RS256 or ES256, not ${algorithm}.`)
   return {
     algorithm: algorithm === 'ES256' ? algorithm : 'RS256',
-    issuer: get('claim.iss') ?? null,
-    subject: get('claim.sub') ?? null,
-    audience: get('claim.aud') ?? null,
+    issuer: getOption('claim.iss') ?? null,
+    subject: getOption('claim.sub') ?? null,
+    audience: getOption('claim.aud') ?? null,
     lifetimeSeconds: readSeconds('claim.exp.seconds', defaultAssertionSettings.lifetimeSeconds),
     notBeforeSeconds: readSeconds('claim.nbf.seconds', defaultAssertionSettings.notBeforeSeconds),
-    includesId: get('claim.jti.include')?.toLowerCase() === 'true',
-    templateFile: get('template.file') ?? get('jwt.template.file') ?? null,
+    includesId: getOption('claim.jti.include')?.toLowerCase() === 'true',
+    templateFile: getOption('template.file') ?? getOption('jwt.template.file') ?? null,
   }
 }
 
@@ -213,7 +227,10 @@ function resolveAzureImds({ oauth, oauthOptions: options, problems }: Connection
   oauth.tokenUrl = query === undefined ? url : `${url}${separator}${query}`
 }
 
-/** Applications bring their own callback for these clouds, so the brokers' domain says more than the name of its class. */
+/**
+ * Detects Google Cloud and Azure by the broker's domain, or else by the callback class. The domain matters because applications
+ * often use a callback class of their own for these clouds.
+ */
 function resolveCloud(draft: ConnectionDraft, host: string): void {
   const { security, oauth, oauthOptions: options } = draft
   if (security.mechanism !== 'OAUTHBEARER') return
@@ -229,7 +246,7 @@ function resolveAzure({ security, secrets, oauth, oauthOptions: options, problem
   const secret = options.get('azure.credential.client.secret')
   const tenant = options.get('azure.profile.tenant.id')
   const authority = eventHubsAuthority(host)
-  const isManaged = options.get('azure.credential.managed.identity.enabled')?.toLowerCase() === 'true'
+  const usesManagedIdentity = options.get('azure.credential.managed.identity.enabled')?.toLowerCase() === 'true'
   if (secret !== undefined) {
     if (clientId === undefined || tenant === undefined || authority === undefined) {
       problems.push('An Azure client secret also needs the client id, the tenant id and the address of the Event Hubs namespace.')
@@ -239,7 +256,7 @@ function resolveAzure({ security, secrets, oauth, oauthOptions: options, problem
     secrets.password = secret
     oauth.tokenUrl = `https://${authority}/${encodeURIComponent(tenant)}/oauth2/v2.0/token`
     oauth.scope = `https://${host}/.default`
-  } else if (isManaged && authority !== undefined) {
+  } else if (usesManagedIdentity && authority !== undefined) {
     const query = { 'api-version': '2018-02-01', resource: `https://${host}`, ...(clientId ? { client_id: clientId } : {}) }
     oauth.method = 'managed-identity'
     oauth.tokenUrl = `${imdsUrl}?${new URLSearchParams(query)}`

@@ -4,19 +4,24 @@ import type { Setting } from './connection-draft.ts'
 import { isPlausibleName, type KnownSetting, lookUpSetting } from './setting-names.ts'
 
 const secretWord = String.raw`(?:pass(?:word|wd|phrase)?|pwd|secret|token|jaas\.config|user\.info)`
+/** Captures `hunter2` in `password: hunter2` or `<password>hunter2`. */
 const wordAfterSecretWord = new RegExp(String.raw`${secretWord}(?=[\s"'=:>|(,-]{1,200}(?<word>[\w.-]+))`, 'gi')
+/** A name such as `client.rack`, which is unlikely to be a password. */
 const severalWords = /^[a-z]+(?:[._-][a-z]+)+$/i
 
-/** Returns the unknown settings whose name may in fact be a value, or contain one. The preview has only their line. */
+/**
+ * Returns the unknown settings whose name may in fact be a secret. For example, `hunter2` on the line after `password:` is parsed
+ * as a property with that name. The preview shows only the line number of such a setting.
+ */
 export function findUnreadable(settings: readonly Setting[], text: string): ReadonlySet<Setting> {
   const possibleSecrets = new Set([...text.matchAll(wordAfterSecretWord)].map(({ groups }) => groups?.['word']))
   const isUnreadable = ({ name, value, isBare }: Setting): boolean => {
     if (!isPlausibleName(name)) return true
     if (possibleSecrets.has(name) || possibleSecrets.has(name.split('.').at(-1))) return true
-    // Only the lines of a properties file have `isBare`.
+    // `isBare` says whether a line lacks the equals sign, and is only set for the lines of a properties file.
     const isProperty = isBare !== undefined
     if (!isProperty) return false
-    // As a property, a password on a line of its own is a name without a value, or with the padding of Base64.
+    // A password on a line of its own is parsed as a name with an empty value. If it is Base64, the value may be its padding.
     const hasNoValue = /^=*$/.test(value)
     return hasNoValue || (isBare && !severalWords.test(name))
   }
@@ -28,11 +33,14 @@ const furtherSecret = new RegExp(String.raw`[\s,;]["'<-]{0,3}[\w.-]{0,100}${secr
 /** The values of these settings are never repeated, and may contain anything. */
 const confidentialName = /pass(?:word|phrase)?$|secret|jaas\.(?:config|section)|token$|user\.info|pem$|kinit|oauthbearer\.config/
 
-/** True if a secret follows a value on its line, as when a chat has removed the line breaks. */
+/**
+ * True if a value contains a further setting with a secret, as when a chat has removed the line breaks: `sasl.username=alice
+ * sasl.password=hunter2`.
+ */
 export const runsIntoSecret = ({ knownName, setting }: KnownSetting): boolean =>
   !confidentialName.test(knownName) && furtherSecret.test(setting.value)
 
-/** An address may have a login before an at sign, or run into further settings. */
+/** True for an address such as `alice:hunter2@host:9092`, or for one that is followed by further settings. */
 export const mayContainSecret = (address: string): boolean => /[@=]/.test(address) || furtherSecret.test(address)
 
 /** Only these values appear in the preview, so that a new setting is hidden until it is known not to be a secret. */

@@ -1,3 +1,9 @@
+// Turns pasted client settings into a connection. The steps are:
+// 1. Parse the text, in any format, into flat settings.
+// 2. Select one cluster, if the text describes several.
+// 3. Select the settings that are meant for Kafka, and not for example for the application's database.
+// 4. Apply them to a draft of the connection, complete the draft, and report what was left out.
+// The app calls this for pasted text. The CLI calls it for the file of `--command-config`, and stops if there are `problems`.
 import type { KerberosSettings } from '../../contract/views/app.ts'
 import type { PastedConnection, SettingSource } from '../../contract/views/pasted.ts'
 import { tidyPem } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
@@ -20,12 +26,15 @@ import { checkTlsHints, findUnusedTls, inferProtocol } from './security-protocol
 
 /** In a properties file or a list of variables, the last value of a name wins. */
 function removeOverridden(settings: readonly Setting[]): readonly Setting[] {
-  const lastSettings = new Map<string | Setting, Setting>()
+  const lastSettingByKey = new Map<string | Setting, Setting>()
   for (const setting of settings) {
+    // Only the readers of these two formats set `paragraph`.
     const isPropertyOrVariable = setting.paragraph !== undefined
-    lastSettings.set(isPropertyOrVariable ? `${setting.section} ${setting.subject} ${setting.name}` : setting, setting)
+    // Any other setting is its own key, so that it is never replaced.
+    const key = isPropertyOrVariable ? `${setting.section} ${setting.subject} ${setting.name}` : setting
+    lastSettingByKey.set(key, setting)
   }
-  return [...lastSettings.values()]
+  return [...lastSettingByKey.values()]
 }
 
 /** In a file without sections, Kafka's tools use `bootstrap.servers` and ignore addresses with a prefix, such as an interceptor's. */
@@ -34,7 +43,8 @@ function findMainCluster(clusters: readonly PastedClusterSettings[]): string | u
   return isFlat ? clusters.find(({ settings }) => settings.some(it => it.name === 'bootstrap.servers'))?.name : undefined
 }
 
-const namesMax = 1_000
+/** The limit for each list in the result. */
+const listedItemsMax = 1_000
 /** Bounds the work, since each cluster is compared with every other. */
 const addressesMax = 200
 
@@ -43,84 +53,109 @@ function assertAddressLimit(settings: readonly Setting[]): void {
     throw badInput(`the text has more than ${addressesMax} Kafka addresses: use only the settings of one cluster`)
 }
 
+interface ClusterSelection {
+  readonly settings: readonly Setting[]
+  /** The names of all clusters, if the user can choose between several. */
+  readonly choices: readonly string[] | undefined
+  /** Tells the user that the first of several clusters was used, because none was chosen. */
+  readonly problem: string | undefined
+}
+
+/** Selects the cluster that the user chose, or else the main cluster of a command's file, or else the first one. */
+function selectCluster(
+  clusters: readonly PastedClusterSettings[],
+  chosenName: string | undefined,
+  isCommandConfig: boolean,
+): ClusterSelection {
+  const mainName = chosenName === undefined && isCommandConfig ? findMainCluster(clusters) : undefined
+  const requestedName = chosenName ?? mainName
+  const cluster = clusters.find(({ name }) => name === requestedName) ?? (clusters[0] as PastedClusterSettings)
+  const names = clusters.map(({ name }) => name)
+  const otherNames = names.filter(name => name !== cluster.name)
+  const isGuess = requestedName === undefined && otherNames.length > 0
+  return {
+    settings: cluster.settings,
+    choices: clusters.length > 1 && mainName === undefined ? names : undefined,
+    problem: isGuess ? `These are the settings of ${cluster.name} only. The text also has ${otherNames.join(', ')}.` : undefined,
+  }
+}
+
 /**
  * Converts client settings in any common format into a connection. Referenced files are read with `readFile`. If the text describes
- * several clusters, only one is used: `chosen`, or the first. With `isOneFile`, the rules of Kafka's tools apply to Java's own
- * property names: the last value wins, and `$` is an ordinary character.
+ * several clusters, only one is used: `chosenCluster`, or else the first. With `isCommandConfig`, the rules of Kafka's tools apply
+ * to Java's own property names: the last value wins, and `$` is an ordinary character.
  */
 export async function readConnection(
   text: string,
   readFile: ReadFile,
-  chosen?: string,
-  isOneFile = false,
+  chosenCluster?: string,
+  isCommandConfig = false,
 ): Promise<PastedConnection> {
-  const { form, settings: written, problem: syntaxProblem, warnings = [] } = await readSettingsText(text)
-  // Invalid YAML has lost its nesting, so any `password` would seem to be next to the address.
-  const all = syntaxProblem === undefined ? written : written.filter(isJavaProperty)
-  assertAddressLimit(all)
-  const followsJavaRules = (setting: Setting): boolean => isOneFile && isJavaProperty(setting)
+  const { form, settings: parsedSettings, problem: syntaxProblem, warnings = [] } = await readSettingsText(text)
+  // Invalid YAML was read as flat properties, so a database's `password` would look like Kafka's. Only Java's names are safe.
+  const usableSettings = syntaxProblem === undefined ? parsedSettings : parsedSettings.filter(isJavaProperty)
+  assertAddressLimit(usableSettings)
+  const followsJavaRules = (setting: Setting): boolean => isCommandConfig && isJavaProperty(setting)
 
   // Select one cluster.
-  const withoutRepeats = isOneFile ? removeOverridden(all) : separateRepeatedAddresses(all)
+  const withoutRepeats = isCommandConfig ? removeOverridden(usableSettings) : separateRepeatedAddresses(usableSettings)
   const clusters = splitByCluster(resolveVariables(withoutRepeats, followsJavaRules))
-  const mainCluster = chosen === undefined && isOneFile ? findMainCluster(clusters) : undefined
-  const wanted = chosen ?? mainCluster
-  const { name: cluster, settings } = clusters.find(({ name }) => name === wanted) ?? (clusters[0] as PastedClusterSettings)
-  const offersChoice = clusters.length > 1 && mainCluster === undefined
+  const cluster = selectCluster(clusters, chosenCluster, isCommandConfig)
   const draft = createDraft()
-  // A command would stop at this problem, although Kafka's tools read the same file as properties.
-  if (syntaxProblem !== undefined && !isOneFile) draft.problems.push(syntaxProblem)
-  const others = clusters.filter(({ name }) => name !== cluster).map(({ name }) => name)
-  if (others.length > 0 && wanted === undefined)
-    draft.problems.push(`These are the settings of ${cluster} only. The text also has ${others.join(', ')}.`)
+  // Invalid YAML must not stop a command, because Kafka's tools read the same file as properties.
+  if (syntaxProblem !== undefined && !isCommandConfig) draft.problems.push(syntaxProblem)
+  if (cluster.problem !== undefined) draft.problems.push(cluster.problem)
 
   // Apply the settings that are meant for Kafka.
-  const scope = selectInScope(settings, followsJavaRules)
-  const sources = applySettings(scope.settings, draft, followsJavaRules).slice(0, namesMax)
+  const scope = selectInScope(cluster.settings, followsJavaRules)
+  const sources = applySettings(scope.settings, draft, followsJavaRules).slice(0, listedItemsMax)
   applyHostAndPort(draft)
   await readJaasFile(draft, readFile)
   await resolveOauth(draft)
 
-  // Report what was left out, and complete what depends on several settings.
-  const unreadable = findUnreadable([...new Set([...all, ...scope.unknown])], text)
+  // Report what was left out, and complete what depends on several settings. An unreadable setting is one whose name may be a
+  // secret, so it is reported only by its line.
+  const unreadable = findUnreadable([...new Set([...usableSettings, ...scope.unknown])], text)
   draft.warnings.push(...warnings)
-  reportUnusedLogin(draft, { text, written, unreadable, unused: scope.unused })
+  reportUnusedLogin(draft, { text, parsedSettings, unreadable, unused: scope.unused })
   const storePasswords = await readNamedFiles(draft, readFile)
   const kerberos = resolveKerberos(draft)
   checkTlsHints(draft, scope.tlsHints)
   inferProtocol(draft)
   resolveRegistryLogin(draft)
-  if (!isOneFile) draft.problems.push(...findUnusedTls(draft), ...draft.warnings)
+  if (!isCommandConfig) draft.problems.push(...findUnusedTls(draft), ...draft.warnings)
 
   return {
     form,
     ...buildConnection(draft, kerberos),
     taken: sources.map(({ name }) => name),
     sources,
-    problems: [...new Set(draft.problems)].slice(0, namesMax),
+    problems: [...new Set(draft.problems)].slice(0, listedItemsMax),
     withoutEffect: listNames(scope.withoutEffect, unreadable),
     unknown: listNames(scope.unknown, unreadable),
     outOfScope: listNames(scope.outOfScope, unreadable),
     storePasswords,
-    ...(isOneFile ? { warnings: draft.warnings } : {}),
-    ...(offersChoice ? { clusters: clusters.map(({ name }) => name) } : {}),
+    ...(isCommandConfig ? { warnings: draft.warnings } : {}),
+    ...(cluster.choices === undefined ? {} : { clusters: cluster.choices }),
   }
 }
 
-/** Applies the settings that are usable, and reports the others. Returns where the applied ones came from. */
+/**
+ * Applies the usable settings to the draft, and adds a problem for each of the others. Returns where the applied ones came from.
+ */
 function applySettings(
   settings: readonly KnownSetting[],
   draft: ConnectionDraft,
   followsJavaRules: (setting: Setting) => boolean,
 ): SettingSource[] {
-  const usable: KnownSetting[] = []
-  for (const known of settings) {
-    const problem = findUnresolved(known.setting, followsJavaRules(known.setting)) ?? findRunOnProblem(known)
-    if (problem === undefined) usable.push(known)
+  const usableSettings: KnownSetting[] = []
+  for (const knownSetting of settings) {
+    const problem = findUnresolved(knownSetting.setting, followsJavaRules(knownSetting.setting)) ?? findRunOnProblem(knownSetting)
+    if (problem === undefined) usableSettings.push(knownSetting)
     else draft.problems.push(problem)
   }
   const sources: SettingSource[] = []
-  for (const { setting, knownName, apply } of removeConflicts(usable, followsJavaRules, draft.problems)) {
+  for (const { setting, knownName, apply } of removeConflicts(usableSettings, followsJavaRules, draft.problems)) {
     const value = setting.value.trim()
     const problem = apply(value, draft, setting)
     if (problem !== undefined) draft.problems.push(problem)
@@ -129,7 +164,7 @@ function applySettings(
   return sources
 }
 
-/** A value that runs into a secret must not reach its handler, which may quote it in a message. */
+/** A value such as `alice sasl.password=hunter2` must not reach its handler, which may quote it in a message. */
 const findRunOnProblem = (known: KnownSetting): string | undefined =>
   runsIntoSecret(known) ? `${describeSetting(known.setting)} runs into further settings: put each on its own line.` : undefined
 
@@ -143,8 +178,8 @@ function buildConnection(
       ...security,
       ...(security.caPem ? { caPem: tidyPem(security.caPem) } : {}),
       ...(security.certificatePem ? { certificatePem: tidyPem(security.certificatePem) } : {}),
-      ...(Object.keys(oauth).length === 0 ? {} : { oauth: { ...noOauth, ...oauth } }),
-      ...(Object.keys(aws).length === 0 ? {} : { aws: { ...noAws, ...aws } }),
+      ...(Object.keys(oauth).length === 0 ? {} : { oauth: { ...defaultOauth, ...oauth } }),
+      ...(Object.keys(aws).length === 0 ? {} : { aws: { ...defaultAws, ...aws } }),
       ...(kerberos === undefined ? {} : { kerberos }),
     },
     secrets: { ...secrets, ...(secrets.keyPem === undefined ? {} : { keyPem: tidyPem(secrets.keyPem) }) },
@@ -152,6 +187,7 @@ function buildConnection(
   }
 }
 
+/** Separate `host` and `port` settings are used only if the text has no bootstrap addresses. */
 function applyHostAndPort(draft: ConnectionDraft): void {
   const { host, port = '9092' } = draft
   if (host === undefined) return
@@ -159,8 +195,8 @@ function applyHostAndPort(draft: ConnectionDraft): void {
   draft.bootstrap ??= hasPort ? host.split(/\s*,\s*/) : [`${host}:${port}`]
 }
 
-const noOauth = { tokenUrl: null, scope: null, extensions: {}, caPem: null, command: null }
-const noAws = { credentials: 'default', profile: null, region: null } as const
+const defaultOauth = { tokenUrl: null, scope: null, extensions: {}, caPem: null, command: null }
+const defaultAws = { credentials: 'default', profile: null, region: null } as const
 
 const listNames = (settings: readonly Setting[], unreadable: ReadonlySet<Setting>): string[] =>
-  settings.slice(0, namesMax).map(setting => (unreadable.has(setting) ? `line ${setting.line ?? 1}` : setting.name))
+  settings.slice(0, listedItemsMax).map(setting => (unreadable.has(setting) ? `line ${setting.line ?? 1}` : setting.name))

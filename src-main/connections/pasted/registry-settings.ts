@@ -1,27 +1,30 @@
-// Handlers for the address and the login of a schema registry, as Confluent's clients name them.
+// Handlers for the address and the login of a schema registry, as Confluent's clients name them. Each handler stores one pasted
+// value in the draft of the connection. `resolveRegistryLogin` then completes the login from its credentials source.
+// Example: with `basic.auth.credentials.source=SASL_INHERIT`, the registry gets the user and password of the brokers.
 import { addressInUrl } from '../registry/client.ts'
 import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
 
 const applyUserInfo: SettingHandler = (value, { registry, secrets }, { name }) => {
-  const at = value.indexOf(':')
-  if (at < 1) return `${name} must look like user:password.`
-  registry.username = value.slice(0, at)
-  secrets.registryPassword = value.slice(at + 1)
+  const colonIndex = value.indexOf(':')
+  const hasUser = colonIndex > 0
+  if (!hasUser) return `${name} must look like user:password.`
+  registry.username = value.slice(0, colonIndex)
+  secrets.registryPassword = value.slice(colonIndex + 1)
   return undefined
 }
 
-const url = storing(({ registry }, value) => (registry.url = value))
+const storeUrl = storing(({ registry }, value) => (registry.url = value))
 const storeOption = (name: string): SettingHandler =>
   storing(({ registryOptions }, value) => {
     // Java prints unset properties as null.
     if (value !== '' && value !== 'null') registryOptions.set(name, value)
   })
-const user = storing(({ registry }, value) => (registry.username = value))
-const password = storing(({ secrets }, value) => (secrets.registryPassword = value))
+const storeUser = storing(({ registry }, value) => (registry.username = value))
+const storePassword = storing(({ secrets }, value) => (secrets.registryPassword = value))
 
 export const registrySettings: Readonly<Record<string, SettingHandler>> = {
-  'schema.registry.url': url,
-  'schema.registry': url,
+  'schema.registry.url': storeUrl,
+  'schema.registry': storeUrl,
   'basic.auth.user.info': applyUserInfo,
   'basic.auth.credentials.source': storeOption('basic'),
   'bearer.auth.credentials.source': storeOption('bearer'),
@@ -32,22 +35,22 @@ export const registrySettings: Readonly<Record<string, SettingHandler>> = {
   'bearer.auth.token': storing(({ secrets }, value) => (secrets.registryToken = value)),
   'bearer.auth.logical.cluster': storing(({ registry }, value) => (registry.logicalCluster = value)),
   'bearer.auth.identity.pool.id': storing(({ registry }, value) => (registry.identityPool = value)),
-  'schema.registry.api.key': user,
-  'schema.registry.api.secret': password,
-  'schema.registry.username': user,
-  'schema.registry.password': password,
-  'schema.registry.auth.username': user,
-  'schema.registry.auth.password': password,
+  'schema.registry.api.key': storeUser,
+  'schema.registry.api.secret': storePassword,
+  'schema.registry.username': storeUser,
+  'schema.registry.password': storePassword,
+  'schema.registry.auth.username': storeUser,
+  'schema.registry.auth.password': storePassword,
 }
 
 /** Completes the registry's login in the draft. If that is impossible, returns the reason. */
 type CredentialsSource = (draft: ConnectionDraft) => string | undefined
 
 const fromUrl: CredentialsSource = ({ registry, secrets }) => {
-  const { url: address, username, password: secret } = addressInUrl(registry.url ?? '')
+  const { url, username, password } = addressInUrl(registry.url ?? '')
   if (username === null) return undefined
-  Object.assign(registry, { url: address, username })
-  secrets.registryPassword = secret ?? ''
+  Object.assign(registry, { url, username })
+  secrets.registryPassword = password ?? ''
   return undefined
 }
 
@@ -58,17 +61,17 @@ const fromSaslPassword: CredentialsSource = ({ registry, security: { mechanism, 
   return undefined
 }
 
-/** As in Confluent's client, the registry's own options take precedence over the `inherited` ones. */
+/** Uses an OAuth token endpoint. As in Confluent's client, the registry's own options take precedence over inherited ones. */
 function fromEndpoint(
   draft: ConnectionDraft,
-  inherited: Readonly<Record<string, string | null | undefined>> = {},
+  inheritedOptions: Readonly<Record<string, string | null | undefined>> = {},
 ): string | undefined {
-  const get = (name: string) => draft.registryOptions.get(name) ?? inherited[name] ?? null
-  const tokenUrl = get('tokenUrl')
-  const clientId = get('clientId')
-  const secret = get('clientSecret')
+  const getOption = (name: string) => draft.registryOptions.get(name) ?? inheritedOptions[name] ?? null
+  const tokenUrl = getOption('tokenUrl')
+  const clientId = getOption('clientId')
+  const secret = getOption('clientSecret')
   if (tokenUrl === null || !/^https?:/.test(tokenUrl) || clientId === null) return 'needs an HTTP token endpoint and a client id'
-  draft.registry.oauth = { tokenUrl, clientId, scope: get('scope') }
+  draft.registry.oauth = { tokenUrl, clientId, scope: getOption('scope') }
   if (secret !== null) draft.secrets.registryClientSecret = secret
   return undefined
 }
@@ -85,11 +88,15 @@ const fromSaslEndpoint: CredentialsSource = draft => {
   })
 }
 
+/** For sources whose credentials the handlers have already stored. */
+const alreadyComplete: CredentialsSource = () => undefined
+
+/** By the kind of authentication and the value of its `credentials.source`. */
 const credentialsSources: ReadonlyMap<string, CredentialsSource> = new Map([
   ['basic URL', fromUrl],
-  ['basic USER_INFO', () => undefined],
+  ['basic USER_INFO', alreadyComplete],
   ['basic SASL_INHERIT', fromSaslPassword],
-  ['bearer STATIC_TOKEN', () => undefined],
+  ['bearer STATIC_TOKEN', alreadyComplete],
   ['bearer OAUTHBEARER', fromEndpoint],
   ['bearer SASL_OAUTHBEARER_INHERIT', fromSaslEndpoint],
 ])
@@ -97,6 +104,7 @@ const credentialsSources: ReadonlyMap<string, CredentialsSource> = new Map([
 /** Applies the `credentials.source` of Confluent's clients. Without one, the settings that are present decide. */
 export function resolveRegistryLogin(draft: ConnectionDraft): void {
   const { registryOptions: options, registry, warnings } = draft
+  // `basic` and `bearer` hold the two `credentials.source` settings. All other stored options are for bearer authentication.
   const hasOnlyBearerOptions = options.size > 0 && !options.has('basic')
   const kind = options.has('bearer') || hasOnlyBearerOptions ? 'bearer' : 'basic'
   const defaultSource = kind === 'bearer' ? 'OAUTHBEARER' : 'URL'

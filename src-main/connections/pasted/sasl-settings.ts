@@ -1,4 +1,7 @@
-// Handlers for SASL: the mechanism, the credentials, and the login modules in `sasl.jaas.config`.
+// Handlers for SASL: the mechanism, the credentials, and the login modules in `sasl.jaas.config`. A handler writes one pasted
+// value into the draft of the connection. It returns an error message, or undefined on success. `storing` creates a handler that
+// never fails. Example: `PlainLoginModule required username="alice" password="s3cret";` sets the user and the password, and also
+// the mechanism PLAIN unless one is already set.
 import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
 import { type LoginModule, parseJaas } from '../../../broker-core/kafka/model/jaas.ts'
 import { isWithoutEffect } from './ignored-settings.ts'
@@ -19,8 +22,9 @@ const applyMechanism: SettingHandler = (value, { security }) => {
   const name = normalizeMechanism(value.split(',')[0] ?? '')
   const mechanism = name === 'AWS' ? 'AWS_MSK_IAM' : mechanisms.find(known => normalizeMechanism(known) === name)
   if (mechanism === undefined) return `The SASL mechanism ${value} is not supported. Use one of ${mechanisms.join(', ')}.`
-  // Keep AWS_MSK_IAM if an earlier setting named Amazon's signer for OAUTHBEARER.
-  if (mechanism !== 'OAUTHBEARER' || security.mechanism !== 'AWS_MSK_IAM') security.mechanism = mechanism
+  // MSK's IAM login can also be configured as OAUTHBEARER with Amazon's callback class, which may have set AWS_MSK_IAM already.
+  const isIamOverOauth = mechanism === 'OAUTHBEARER' && security.mechanism === 'AWS_MSK_IAM'
+  if (!isIamOverOauth) security.mechanism = mechanism
   return undefined
 }
 
@@ -32,14 +36,14 @@ export function applyJaas(value: string, draft: ConnectionDraft): string | undef
   draft.hasLoginModule = true
   const jaas = parseJaas(value)
   if (jaas === undefined) return 'sasl.jaas.config must be a single login module with its options.'
-  const kind = jaas.module.split('.').at(-1) ?? ''
-  const applyModule = loginModules[kind]
+  const className = jaas.module.split('.').at(-1) ?? ''
+  const applyModule = loginModuleHandlers[className]
   if (applyModule === undefined) return `sasl.jaas.config uses ${jaas.module}, which is not supported.`
   for (const name of Object.keys(jaas.options).filter(option => !isKnownOption(option)))
-    draft.warnings.push(describeIgnored(`The option ${name} of ${kind}`))
+    draft.warnings.push(describeIgnored(`The option ${name} of ${className}`))
   // The message never quotes the value, which may be a password after all.
-  const unfilled = Object.keys(jaas.options).find(name => isPlaceholder(jaas.options[name] ?? ''))
-  if (unfilled !== undefined) return `${unfilled} in sasl.jaas.config is a placeholder: enter the actual value.`
+  const placeholderOption = Object.keys(jaas.options).find(name => isPlaceholder(jaas.options[name] ?? ''))
+  if (placeholderOption !== undefined) return `${placeholderOption} in sasl.jaas.config is a placeholder: enter the actual value.`
   return applyModule(jaas, draft)
 }
 
@@ -58,6 +62,7 @@ const harmlessOptions =
 const isKnownOption = (name: string): boolean =>
   [...handledOptions, harmlessOptions].some(names => names.test(name)) ||
   Object.hasOwn(oauthSettings, name.replaceAll('-', '.')) ||
+  // An option has no prefix, so its full name is also the ending that is looked up.
   isWithoutEffect(name, name)
 
 /** Whether the whole value is a placeholder: `{name}`, `{{name}}`, `${name}`, `<name>` or `$(name)`. */
@@ -81,6 +86,7 @@ const applyOauthModule: LoginModuleHandler = ({ options }, draft) => {
   const { security, secrets, oauth, oauthOptions } = draft
   const { clientId, clientSecret, scope } = options
   for (const [name, value] of Object.entries(options)) {
+    // SASL extensions are used directly. The options of Strimzi, Azure and the trust store are stored for `resolveOauth`.
     const extension = /^(?:extension_|oauth\.sasl\.extension\.)(?<extension>.*)$/.exec(name)?.groups?.['extension']
     if (extension !== undefined) oauth.extensions = { ...oauth.extensions, [extension]: value }
     else if (/^(oauth|azure)\./.test(name) && value !== '') oauthOptions.set(name.replaceAll('-', '.'), value)
@@ -103,14 +109,15 @@ const applyAwsModule: LoginModuleHandler = ({ options }, draft) => {
 
 function applyAwsOptions(options: LoginModule['options'], { aws }: ConnectionDraft): string | undefined {
   const { awsProfileName, awsRoleArn, awsAddDefaultProviders } = options
-  aws.credentials = awsProfileName !== undefined && awsAddDefaultProviders?.toLowerCase() === 'false' ? 'profile' : 'default'
+  const usesOnlyProfile = awsProfileName !== undefined && awsAddDefaultProviders?.toLowerCase() === 'false'
+  aws.credentials = usesOnlyProfile ? 'profile' : 'default'
   if (awsProfileName !== undefined) aws.profile = awsProfileName
   return awsRoleArn === undefined
     ? undefined
     : `sasl.jaas.config assumes the role ${awsRoleArn}. Create a profile with this role_arn in ~/.aws/config and enter its name.`
 }
 
-const loginModules: Readonly<Record<string, LoginModuleHandler>> = {
+const loginModuleHandlers: Readonly<Record<string, LoginModuleHandler>> = {
   PlainLoginModule: createPasswordHandler('PLAIN'),
   ScramLoginModule: createPasswordHandler('SCRAM-SHA-512'),
   OAuthBearerLoginModule: applyOauthModule,
@@ -124,7 +131,10 @@ const applyCallbackHandler: SettingHandler = (value, { security, oauthOptions })
   return undefined
 }
 
-/** librdkafka accepts an endpoint without a scheme. Only on this computer may that mean unencrypted HTTP. */
+/**
+ * librdkafka accepts an endpoint without a scheme, which gets `http://` only if it is on this computer. Java's `file:/path`
+ * becomes `file:///path`.
+ */
 const applyTokenUrl = storing(({ oauth }, value) => {
   const isLoopback = /^(?:localhost|127\.0\.0\.1):\d+(?:\/|$)/.test(value)
   oauth.tokenUrl = isLoopback ? `http://${value}` : value.replace(/^file:\/(?!\/)/, 'file:///')
@@ -137,16 +147,19 @@ const applyExtensions: SettingHandler = (value, { oauth }) => {
   return undefined
 }
 
-const user = storing(({ security }, value) => (security.username = value))
-const password = storing(({ secrets }, value) => (secrets.password = value))
+const storeUser = storing(({ security }, value) => (security.username = value))
+const storePassword = storing(({ secrets }, value) => (secrets.password = value))
 
 const applyAccessKey = storing(({ security, aws }, value) => {
   security.username = value
   aws.credentials = 'keys'
 })
 
-/** Creates a handler that warns unless the value matches, because other values need code of the original client. */
-const supportedIf =
+/**
+ * Creates a handler that stores nothing, and warns unless the value matches. Other values need code of the original client. Java
+ * prints an unset property as `null`.
+ */
+const warnUnlessMatches =
   (supported: RegExp): SettingHandler =>
   (value, { warnings }, { name }) => {
     if (value !== 'null' && !supported.test(value)) warnings.push(describeIgnored(`${name}=${value}`))
@@ -158,43 +171,43 @@ export const saslSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.mechanisms': applyMechanism,
   'scram.mechanism': applyScramMechanism,
   'sasl.jaas.config': applyJaas,
-  'sasl.username': user,
-  'sasl.user': user,
-  'sasl.plain.username': user,
-  'kafka.username': user,
-  'kafka.user': user,
-  'api.key': user,
-  user,
-  'sasl.password': password,
-  'sasl.plain.password': password,
-  'kafka.password': password,
-  'api.secret': password,
-  pass: password,
+  'sasl.username': storeUser,
+  'sasl.user': storeUser,
+  'sasl.plain.username': storeUser,
+  'kafka.username': storeUser,
+  'kafka.user': storeUser,
+  'api.key': storeUser,
+  user: storeUser,
+  'sasl.password': storePassword,
+  'sasl.plain.password': storePassword,
+  'kafka.password': storePassword,
+  'api.secret': storePassword,
+  pass: storePassword,
   'sasl.access.key.id': applyAccessKey,
-  'sasl.secret.access.key': password,
+  'sasl.secret.access.key': storePassword,
   'sasl.session.token': storing(({ secrets }, value) => (secrets.sessionToken = value)),
   'sasl.enabled': storing((draft, value) => (draft.isSasl = value.toLowerCase() === 'true')),
   'sasl.client.callback.handler.class': applyCallbackHandler,
   'sasl.login.callback.handler.class': applyCallbackHandler,
   'sasl.oauthbearer.token.endpoint.url': applyTokenUrl,
   'sasl.oauthbearer.scope': storing(({ oauth }, value) => (oauth.scope = value)),
-  'sasl.oauthbearer.client.id': user,
-  'sasl.oauthbearer.client.secret': password,
-  'sasl.oauthbearer.client.credentials.client.id': user,
-  'sasl.oauthbearer.client.credentials.client.secret': password,
+  'sasl.oauthbearer.client.id': storeUser,
+  'sasl.oauthbearer.client.secret': storePassword,
+  'sasl.oauthbearer.client.credentials.client.id': storeUser,
+  'sasl.oauthbearer.client.credentials.client.secret': storePassword,
   'sasl.oauthbearer.extensions': applyExtensions,
   'sasl.oauthbearer.method': value =>
     ['oidc', 'default'].includes(value.toLowerCase()) ? undefined : `sasl.oauthbearer.method ${value} is not supported.`,
   'sasl.oauthbearer.header.urlencode': storing(({ oauth }, value) => {
     if (value.toLowerCase() === 'true') oauth.urlencodesHeader = true
   }),
-  'sasl.login.class': supportedIf(/^$|\.(Default|Kerberos|OAuthBearerRefreshing)Login$/),
-  'jaas.enabled': supportedIf(/^true$/i),
-  'jaas.login.module': supportedIf(/\.Krb5LoginModule$/),
+  'sasl.login.class': warnUnlessMatches(/^$|\.(Default|Kerberos|OAuthBearerRefreshing)Login$/),
+  'jaas.enabled': warnUnlessMatches(/^true$/i),
+  'jaas.login.module': warnUnlessMatches(/\.Krb5LoginModule$/),
   // Other providers, such as SPIFFE's, bring their own certificates.
-  'security.providers': supportedIf(/^$/),
-  'ssl.keymanager.algorithm': supportedIf(/^$|X509$|^PKIX$/i),
-  'ssl.trustmanager.algorithm': supportedIf(/^$|X509$|^PKIX$/i),
-  'oauth.ssl.endpoint.identification.algorithm': supportedIf(/^https$/i),
+  'security.providers': warnUnlessMatches(/^$/),
+  'ssl.keymanager.algorithm': warnUnlessMatches(/^$|X509$|^PKIX$/i),
+  'ssl.trustmanager.algorithm': warnUnlessMatches(/^$|X509$|^PKIX$/i),
+  'oauth.ssl.endpoint.identification.algorithm': warnUnlessMatches(/^https$/i),
   'https.ca.pem': storing(({ oauth }, value) => (oauth.caPem = value)),
 }

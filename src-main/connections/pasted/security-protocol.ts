@@ -1,4 +1,8 @@
-// Derives the security protocol where a text names none, and makes sure that a login is never unencrypted by accident.
+// Derives the security protocol where a pasted text names none, and makes sure that a login is never unencrypted by accident.
+// - A switch is a setting that some clients have instead of a protocol, such as `ssl: true`. It sets `draft.isTls` or
+//   `draft.isSasl`.
+// - A hint is any setting that suggests TLS, such as `TLS_ENABLED=true`, whether or not it was applied.
+// Example: `ssl: true` and a user name result in the protocol `sasl-tls`.
 import type { ConnectionDraft, Setting } from './connection-draft.ts'
 import { describeSetting, lookUpSetting } from './setting-names.ts'
 import { applyTlsSwitch } from './tls-settings.ts'
@@ -38,7 +42,8 @@ const hasTlsSettings = ({ security, trustStore, caFile }: ConnectionDraft): bool
 export function inferProtocol({ security, secrets, isTls, isSasl, problems }: ConnectionDraft): void {
   if (security.protocol !== undefined) return
   const hasCredentials = security.username !== undefined || secrets.password !== undefined
-  // If a setting could not be used, it may have been the one that switches TLS on.
+  // A SASL switch without a TLS switch means plaintext, unless there is a problem: the setting that could not be used may have
+  // been the TLS switch.
   const canAssumeNoTls = isSasl !== undefined && problems.length === 0
   if (isTls !== undefined || canAssumeNoTls) {
     const usesSasl = isSasl ?? (hasCredentials || security.mechanism !== undefined)

@@ -1,7 +1,10 @@
+// Finds pasted settings that contradict each other, such as `sasl.username=alice` and `KAFKA_USER=bob`. Two settings conflict if
+// applying them in one order gives another connection than applying them in the other order.
 import { isDeepStrictEqual } from 'node:util'
 import { type ConnectionDraft, createDraft, type Setting, type SettingHandler } from './connection-draft.ts'
 import { describeSetting, type KnownSetting } from './setting-names.ts'
 
+/** Applies the settings to an empty draft. Warnings are dropped, because their order would differ even without a conflict. */
 function applyInOrder(...settings: readonly KnownSetting[]): ConnectionDraft {
   const draft = createDraft()
   for (const { apply, setting } of settings) apply(setting.value.trim(), draft, setting)
@@ -16,8 +19,9 @@ function isConflict(one: KnownSetting, other: KnownSetting): boolean {
 }
 
 /**
- * Leaves out both settings of each conflict, and adds it to `problems`. A setting that `followsJavaRules` never conflicts: as in Kafka's
- * tools, it takes precedence over other spellings, and the last one wins.
+ * Returns the settings without both sides of each conflict, and appends a message for each conflict to `problems`.
+ * `followsJavaRules` is true for Java's own property names in a command's file. These are always kept, as in Kafka's tools, and
+ * silently replace the settings with other spellings that conflict with them.
  */
 export function removeConflicts(
   settings: readonly KnownSetting[],
@@ -25,20 +29,21 @@ export function removeConflicts(
   problems: string[],
 ): readonly KnownSetting[] {
   const javaProperties = settings.filter(it => followsJavaRules(it.setting))
-  const isOverridden = (known: KnownSetting): boolean => javaProperties.some(property => isConflict(known, property))
-  const others = settings.filter(it => !followsJavaRules(it.setting) && !isOverridden(it))
-  // Synonyms share a handler, so comparing with the first setting of each handler is enough.
+  const isOverridden = (knownSetting: KnownSetting): boolean => javaProperties.some(property => isConflict(knownSetting, property))
+  const otherSettings = settings.filter(it => !followsJavaRules(it.setting) && !isOverridden(it))
+  // `apply` is a setting's handler. Synonyms share a handler, so comparing with the first setting of each handler is enough.
   const firstByHandler = new Map<SettingHandler, KnownSetting>()
   const conflictingHandlers = new Set<SettingHandler>()
-  for (const current of others) {
-    if (conflictingHandlers.has(current.apply)) continue
-    const conflicts = [...firstByHandler.values()].filter(earlier => isConflict(earlier, current))
-    if (!firstByHandler.has(current.apply)) firstByHandler.set(current.apply, current)
+  for (const candidate of otherSettings) {
+    const handler = candidate.apply
+    if (conflictingHandlers.has(handler)) continue
+    const conflicts = [...firstByHandler.values()].filter(earlier => isConflict(earlier, candidate))
+    if (!firstByHandler.has(handler)) firstByHandler.set(handler, candidate)
     for (const earlier of conflicts) {
-      conflictingHandlers.add(earlier.apply).add(current.apply)
-      const both = `${describeSetting(earlier.setting)} and ${describeSetting(current.setting)}`
-      problems.push(`${both} conflict, so neither was used: keep only one.`)
+      conflictingHandlers.add(earlier.apply).add(handler)
+      const bothNames = `${describeSetting(earlier.setting)} and ${describeSetting(candidate.setting)}`
+      problems.push(`${bothNames} conflict, so neither was used: keep only one.`)
     }
   }
-  return [...others.filter(it => !conflictingHandlers.has(it.apply)), ...javaProperties]
+  return [...otherSettings.filter(it => !conflictingHandlers.has(it.apply)), ...javaProperties]
 }

@@ -1,4 +1,9 @@
-// Tells from a setting's prefix and section whose setting it is, and whether it belongs to a given Kafka address.
+// Decides whether a pasted setting belongs to a Kafka address, or to another service of the same application. Terms:
+// - The prefix is the part of a name before its known ending: `spring.mail` in `spring.mail.password`.
+// - The owner is the prefix without words that name no service, such as `spring`, and without `kafka`. Here it is `mail`.
+// - A name is Kafka-specific, like `sasl.mechanism` and `kafka.password`, or else generic, like `password`.
+// Example: the address `events.bootstrap.servers` has the owner `events`. `events.password` and `sasl.mechanism` belong to it.
+// `mail.password` and a plain `password` do not. `events.db.password` does not either, but is nested in it.
 import { isInProfile, type Setting } from './connection-draft.ts'
 import { isJavaProperty, type KnownSetting, lookUpSetting } from './setting-names.ts'
 
@@ -17,6 +22,7 @@ const groupingWords = String.raw`
   spring\.cloud(?:\.stream)? mp\.messaging\.connector\.smallrye (?:key|value)\.converter schema\.registry spring quarkus binder connector
   properties props configuration config conf settings options default common global general main
   consumer producer streams? clients? connection security authentication auth credentials sasl jaas`
+/** Matches any of the grouping words as a whole part of a dotted name. */
 const grouping = new RegExp(String.raw`(?<=^|\.)(?:${groupingWords.trim().split(/\s+/).join('|')})(?=\.|$)`, 'g')
 const kafkaWord = /^(?:kafka|(?:lib)?rdkafka|confluent|ccloud|redpanda|msk)$/
 
@@ -25,67 +31,98 @@ const kafkaName =
   /^(?:sasl|security|jaas|java|azure|bootstrap|command|client\.dns|basic\.auth|bearer\.auth|schema\.registry)\b|^krb5/
 /** Names that are Kafka's only in Java's or Strimzi's own spelling: `SSL_KEYSTORE_PASSWORD` may well be that of a web server. */
 const kafkaProperty = /^(?:ssl\.(?:truststore|keystore|endpoint|key\.password|ca\.location)|ca\.crt|user\.(?:crt|key))/
-/** Names that no other service has, whatever their prefix. */
+/** Names that are Kafka's whatever their prefix, because no other service has them. */
 const unmistakableName = /^(?:security\.protocol|sasl\.jaas\.config)$/
 
 export const startsWith = (path: readonly string[], start: readonly string[]): boolean =>
   start.every((part, index) => path[index] === part)
 
-export function locate({ setting, prefix, knownName }: Pick<KnownSetting, 'setting' | 'prefix' | 'knownName'>): SettingLocation {
+/** Locates a setting by its prefix alone, so it also works for a setting whose name is unknown. */
+export function locateByPrefix(setting: Setting, prefix: readonly string[]): SettingLocation {
   const dottedPrefix = prefix.join('.')
-  // Confluent's examples call the cluster's key CLUSTER_API_KEY.
-  const isConfluentKey = dottedPrefix === 'cluster' && knownName.startsWith('api.')
-  const words = isConfluentKey ? ['kafka'] : removeGroupingWords(dottedPrefix)
+  const words = removeGroupingWords(dottedPrefix)
   const hasKafkaPrefix = words.some(word => kafkaWord.test(word))
-  const hasKafkaName = kafkaName.test(knownName) || /\bsasl$/.test(dottedPrefix)
-  const isKafkaProperty = kafkaProperty.test(knownName) && isJavaProperty(setting)
+  const prefixEndsWithSasl = /\bsasl$/.test(dottedPrefix)
   return {
     setting,
     owner: words.filter(word => !kafkaWord.test(word)),
-    isKafkaSpecific: hasKafkaPrefix || hasKafkaName || isKafkaProperty,
+    isKafkaSpecific: hasKafkaPrefix || prefixEndsWithSasl,
     hasKafkaPrefix,
   }
 }
 
-/** `admin` groups settings only after `kafka`. Elsewhere, it may name a service. */
+export const asKafkaSpecific = (location: SettingLocation): SettingLocation => ({ ...location, isKafkaSpecific: true })
+
+/** Locates a setting by its prefix and by its known ending. */
+export function locate({ setting, prefix, knownName }: KnownSetting): SettingLocation {
+  // Confluent's examples call the Kafka credentials CLUSTER_API_KEY and CLUSTER_API_SECRET, so there `cluster` means `kafka`.
+  const isConfluentKey = prefix.join('.') === 'cluster' && knownName.startsWith('api.')
+  const location = locateByPrefix(setting, isConfluentKey ? ['kafka'] : prefix)
+  const hasKafkaName = kafkaName.test(knownName) || (kafkaProperty.test(knownName) && isJavaProperty(setting))
+  return hasKafkaName ? asKafkaSpecific(location) : location
+}
+
+/** `admin` is a grouping word only in `kafka.admin`. Elsewhere, as in `admin.password`, it may name a service. */
 function removeGroupingWords(dottedPrefix: string): string[] {
-  const remaining = dottedPrefix.replace(/(?<=kafka\.)admin\b/, '').replace(grouping, '')
-  return remaining.split('.').filter(word => word !== '')
+  const remainingPrefix = dottedPrefix.replace(/(?<=kafka\.)admin\b/, '').replace(grouping, '')
+  return remainingPrefix.split('.').filter(word => word !== '')
 }
 
 /** True if a setting is recognisably Kafka's even without an address next to it. */
-export function isKafkaSetting(known: KnownSetting): boolean {
-  const { owner, isKafkaSpecific, hasKafkaPrefix } = locate(known)
-  return hasKafkaPrefix || (isKafkaSpecific && owner.length === 0) || unmistakableName.test(known.knownName)
+export function isKafkaSetting(knownSetting: KnownSetting): boolean {
+  const { owner, isKafkaSpecific, hasKafkaPrefix } = locate(knownSetting)
+  return hasKafkaPrefix || (isKafkaSpecific && owner.length === 0) || unmistakableName.test(knownSetting.knownName)
 }
 
-/** Profiles and containers do not see each other's settings. The variables of a program and the files of a manifest may. */
+/**
+ * True if `setting` cannot apply to `other`: it is in another Spring profile or ini section, or the two are in different
+ * containers. Other kinds of sections, such as the variables of one program, do not hide their settings.
+ */
 export function isHiddenFrom(setting: Setting, other: Setting): boolean {
   if (setting.section === other.section) return false
   return isInProfile(setting) || (setting.isContainer === true && other.isContainer === true)
 }
 
-/** Kafka's own names also apply from an enclosing prefix. A generic name must be right next to the address. */
+/**
+ * True if the setting applies to the address. A Kafka-specific name may have the address's owner or a shorter one, so a plain
+ * `sasl.mechanism` applies to `events.bootstrap.servers`. A generic name must be right next to the address.
+ */
 export function belongsTo(location: SettingLocation, address: SettingLocation): boolean {
-  if (isHiddenFrom(location.setting, address.setting) || !startsWith(address.owner, location.owner)) return false
+  if (isHiddenFrom(location.setting, address.setting)) return false
+  const hasSameOrShorterOwner = startsWith(address.owner, location.owner)
+  if (!hasSameOrShorterOwner) return false
   return location.isKafkaSpecific || isNextTo(location, address)
 }
 
+/** True if a generic setting, whose owner is already known to be a start of the address's owner, is right next to the address. */
 function isNextTo({ setting, owner }: SettingLocation, address: SettingLocation): boolean {
-  // If the address needs Kafka's prefix, names without that prefix are those of other services.
+  // Beside `KAFKA_BROKERS`, Kafka's password would be `KAFKA_PASSWORD`, so a plain `PASSWORD` is that of another service.
   if (address.hasKafkaPrefix) return false
-  if (owner.length !== address.owner.length || setting.section !== address.setting.section) return false
-  // Without an owner, `AUTH_USER` and `CLIENT_PASSWORD` could be those of anything, unless the address has the same prefix.
-  return owner.length > 0 || startsWith(findPrefix(address.setting), findPrefix(setting))
+  const hasSameOwner = owner.length === address.owner.length
+  const isInSameSection = setting.section === address.setting.section
+  if (!hasSameOwner || !isInSameSection) return false
+  const sharesNamedOwner = owner.length > 0
+  if (sharesNamedOwner) return true
+  // Neither has an owner, so their full prefixes decide: `CLIENT_PASSWORD` belongs to `CLIENT_BROKERS`, but not to `BROKERS`.
+  const addressPrefix = findPrefix(address.setting)
+  return startsWith(addressPrefix, findPrefix(setting))
 }
 
 const findPrefix = (setting: Setting): readonly string[] => lookUpSetting(setting)?.prefix ?? []
 
-/** Whether a setting is further inside the prefix of an address, where another service may be too. */
+/**
+ * True if the setting's owner starts with the address's owner, as with `events.db.password` and `events.bootstrap.servers`. Such a
+ * setting may be Kafka's or another service's, so it is reported but not applied.
+ */
 export function isNestedIn(location: SettingLocation, address: SettingLocation): boolean {
   if (isHiddenFrom(location.setting, address.setting)) return false
-  // The last word of the address's prefix may be part of its name, as in `seed_brokers`.
-  if (location.hasKafkaPrefix) return startsWith(location.owner, address.owner.slice(0, -1))
-  const hasOwnPrefix = !address.hasKafkaPrefix && address.owner.length > 0
-  return hasOwnPrefix && location.setting.section === address.setting.section && startsWith(location.owner, address.owner)
+  if (location.hasKafkaPrefix) {
+    // The last word of the address's owner is ignored, because it may be part of the name, like `seed` in `kafka.seed_brokers`.
+    const ownerWithoutLastWord = address.owner.slice(0, -1)
+    return startsWith(location.owner, ownerWithoutLastWord)
+  }
+  // A setting without `kafka` in its prefix can only be nested in an address like `events.brokers`, which has none either.
+  const addressHasOnlyOwner = !address.hasKafkaPrefix && address.owner.length > 0
+  const isInSameSection = location.setting.section === address.setting.section
+  return addressHasOnlyOwner && isInSameSection && startsWith(location.owner, address.owner)
 }

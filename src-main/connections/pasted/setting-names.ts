@@ -1,4 +1,6 @@
-// Matches a setting's name, in any spelling and with any prefix, to the handler that applies it.
+// Matches a pasted setting's name, in any spelling and with any prefix, to the handler that applies it. The name is split into
+// lower-case words, and the longest ending that has a handler is its known name. The words before that ending are its prefix.
+// Example: `SPRING_KAFKA_BOOTSTRAP_SERVERS` has the known name `bootstrap.servers` and the prefix `spring`, `kafka`.
 import { oncePer } from '../../base/once.ts'
 import { addressSettings } from './address-settings.ts'
 import { type Setting, type SettingHandler, storing } from './connection-draft.ts'
@@ -14,7 +16,7 @@ import { tlsSettings } from './tls-settings.ts'
 /** Longer texts are not setting names. */
 const nameCharactersMax = 200
 
-const handlers: Readonly<Record<string, SettingHandler>> = {
+const clientHandlers: Readonly<Record<string, SettingHandler>> = {
   ...saslSettings,
   ...oauthSettings,
   ...kerberosSettings,
@@ -45,7 +47,11 @@ export function splitName(name: string): readonly string[] {
   return normalizeName(dotted.toLowerCase()).split('.')
 }
 
-/** The words of a setting's name, after those of its subject. `[ssl]` adds nothing to a name such as `ssl.ca.location`. */
+/**
+ * Splits a setting's name into words, after those of its subject, which is the title of its ini section: `username` below
+ * `[sasl]` results in `sasl`, `username`. The subject is dropped if both are about security, as with `ssl.ca.location` below
+ * `[ssl]`.
+ */
 export function splitSettingName({ name, subject }: Setting): readonly string[] {
   const isRedundant = /^(?:security|sasl|ssl|tls) (?:security|sasl|ssl|tls)[._]/i.test(`${subject} ${name}`)
   return splitName(subject === undefined || isRedundant ? name : `${subject.replaceAll(' ', '.')}.${name}`)
@@ -59,31 +65,32 @@ export interface KnownSetting {
   /** The known name, such as `bootstrap.servers`. */
   readonly knownName: string
   readonly apply: SettingHandler
+  /**
+   * `address`: the bootstrap servers. `client`: any other setting for connecting to the brokers. `registry`: a setting of the
+   * schema registry. `without-effect`: a known setting that does not affect the connection.
+   */
   readonly kind: 'address' | 'client' | 'registry' | 'without-effect'
 }
 
 /** Other systems that have brokers. */
 const otherBrokers = /^(?:mqtt|amqp|rabbit(?:mq)?|activemq|artemis|jms|celery|redis|pulsar|nats|rocketmq)$/
 
-/**
- * Looks up a setting; undefined for an unknown one. Spring, environment variables and programs write the same names with hyphens,
- * underscores and capitals, and with prefixes of their own, so the longest known ending counts. Settings of a schema registry are
- * never used for the brokers.
- */
+/** Returns undefined for an unknown setting. Settings of a schema registry are never used for the brokers. */
 export const lookUpSetting = (setting: Setting): KnownSetting | undefined => lookUpOnce(setting).found
 
 /** The result is wrapped, because the cache holds only objects. */
 const lookUpOnce = oncePer((setting: Setting) => ({ found: findKnownEnding(setting) }))
 
 function findKnownEnding(setting: Setting): KnownSetting | undefined {
-  // Markup or an equals sign shows that the name has swallowed a value.
+  // Markup or an equals sign shows that the text was misread, and that the name includes a value.
   if (setting.isUnsupported || setting.name.length > nameCharactersMax || /[<>=]/.test(setting.name)) return undefined
   const words = splitSettingName(setting)
   for (let start = 0; start < words.length; start++) {
     const knownName = words.slice(start).join('.')
     const handler = findHandler(words.join('.'), knownName)
     if (handler === undefined) continue
-    if (handler.kind === 'address' && !isKafkaAddress(knownName, words[start - 1] ?? '', setting.value)) return undefined
+    const wordBefore = words[start - 1] ?? ''
+    if (handler.kind === 'address' && !isKafkaAddress(knownName, wordBefore, setting.value)) return undefined
     // In `kafka.user`, the word `kafka` is both part of the known name and a prefix.
     const prefixLength = words[start] === 'kafka' ? start + 1 : start
     return { setting, knownName, prefix: words.slice(0, prefixLength), ...handler }
@@ -92,9 +99,10 @@ function findKnownEnding(setting: Setting): KnownSetting | undefined {
 }
 
 function findHandler(fullName: string, ending: string): Pick<KnownSetting, 'apply' | 'kind'> | undefined {
-  const findIn = (table: typeof handlers) => (Object.hasOwn(table, ending) ? table[ending] : undefined)
-  const clientHandler = fullName.includes('schema.registry') ? undefined : findIn(handlers)
+  const findIn = (table: typeof clientHandlers) => (Object.hasOwn(table, ending) ? table[ending] : undefined)
+  const clientHandler = fullName.includes('schema.registry') ? undefined : findIn(clientHandlers)
   if (clientHandler !== undefined) {
+    // All synonyms of `bootstrap.servers` share its handler.
     const isAddress = clientHandler === addressSettings['bootstrap.servers']
     return { apply: clientHandler, kind: isAddress ? 'address' : 'client' }
   }
@@ -103,7 +111,7 @@ function findHandler(fullName: string, ending: string): Pick<KnownSetting, 'appl
   return isWithoutEffect(fullName, ending) ? { apply: () => undefined, kind: 'without-effect' } : undefined
 }
 
-/** A generic name such as `brokers` may also be another system's, or a switch. */
+/** A generic name may also belong to another system, as in `mqtt.brokers`, or be a switch, as in `bootstrap=true`. */
 function isKafkaAddress(knownName: string, wordBefore: string, value: string): boolean {
   const isGeneric = /^(?:brokers|bootstrap|broker\.list)$/.test(knownName)
   if (!isGeneric) return true

@@ -1,218 +1,146 @@
 // An application's configuration also has the passwords and TLS switches of its database, its mail server and so on. This module
-// alone decides which settings belong to Kafka, by comparing their prefix and section with those of the Kafka address.
+// decides which pasted settings are in scope, which means that they are meant for Kafka.
+// - A setting is known if its name ends with one that Kafka's clients use. That ending is its `knownName`.
+// - A known setting is in scope if its prefix and section match those of an anchor. Normally, the anchors are the Kafka
+//   addresses.
+// Example: with the anchor `events.bootstrap.servers`, `events.password` is in scope, `mail.password` is out of scope, and
+// `events.color` is unknown.
 import type { Setting } from './connection-draft.ts'
-import { findLoginPart } from './login-names.ts'
-import {
-  belongsTo,
-  isHiddenFrom,
-  isKafkaSetting,
-  isNestedIn,
-  locate,
-  type SettingLocation,
-  startsWith,
-} from './setting-location.ts'
-import { type KnownSetting, lookUpSetting, splitSettingName } from './setting-names.ts'
-import { applyTlsSwitch, isSwitchedOn } from './tls-settings.ts'
+import { type Anchors, findKafkaAnchors, findRegistryAnchors, mentionsKafka } from './setting-anchors.ts'
+import { asKafkaSpecific, belongsTo, locate, type SettingLocation } from './setting-location.ts'
+import { type KnownSetting, lookUpSetting } from './setting-names.ts'
+import { isBlank, isHostOrPort, isTlsSwitch } from './setting-predicates.ts'
+import { isTlsHint } from './tls-hints.ts'
+import { findUnusedSettings, type UnusedSetting } from './unused-settings.ts'
 
 export interface ScopedSettings {
   /** The settings to apply. */
   readonly settings: readonly KnownSetting[]
+  /** Known settings that do not affect the connection, such as `group.id`. */
   readonly withoutEffect: readonly Setting[]
   /** The unknown settings. Those with `kafka` in their name come first. */
   readonly unknown: readonly Setting[]
   readonly outOfScope: readonly Setting[]
-  /** Settings that suggest TLS and have no other owner, whether or not they are applied. */
+  /** Settings which suggest that Kafka uses TLS, whether or not they are applied. */
   readonly tlsHints: readonly Setting[]
+  /** Settings that are not applied, although they may be part of Kafka's login. */
   readonly unused: readonly UnusedSetting[]
 }
 
-/** A setting that is not applied, although it may be part of Kafka's login. */
-export interface UnusedSetting {
-  readonly setting: Setting
-  /**
-   * `misplaced`: Kafka's own name, away from the address. `ambiguous`: next to both the address and another host. `adjacent`: an
-   * unsupported name next to the address. `nested`: further inside the prefix of the address, where another service may be too.
-   */
-  readonly reason: 'misplaced' | 'ambiguous' | 'adjacent' | 'nested'
-}
-
-/** The settings that mark where Kafka's settings are: its addresses, or in a text without any, the best evidence that there is. */
-type Anchors = readonly SettingLocation[]
+/** True for one of Java's own property names in a command's file. Such a setting is treated as Kafka's tools would treat it. */
+type FollowsJavaRules = (setting: Setting) => boolean
 
 /** What the rules need to know about the text as a whole. */
 interface ScopeContext {
-  readonly anchors: Anchors
-  /** The addresses of schema registries. */
-  readonly registries: Anchors
+  readonly kafkaAnchors: Anchors
+  readonly registryAnchors: Anchors
   readonly hasAddress: boolean
   readonly usesStrimzi: boolean
   /** The settings with generic names that are next to both a Kafka address and another host. */
-  readonly ambiguous: ReadonlySet<KnownSetting>
-  readonly followsJavaRules: (setting: Setting) => boolean
+  readonly ambiguousSettings: ReadonlySet<KnownSetting>
+  readonly followsJavaRules: FollowsJavaRules
 }
 
-/** Bounds the work, since each setting is compared with every anchor. */
-const anchorsMax = 200
+/** Sorts the settings of one cluster by whether they are meant for Kafka. */
+export function selectInScope(allSettings: readonly Setting[], followsJavaRules: FollowsJavaRules): ScopedSettings {
+  const knownSettings = allSettings.flatMap(setting => lookUpSetting(setting) ?? [])
+  const unknownSettings = allSettings.filter(setting => lookUpSetting(setting) === undefined)
+  const context = createContext(knownSettings, allSettings, followsJavaRules)
+  const { kafkaAnchors: anchors, ambiguousSettings } = context
+  const tlsHints = new Set(allSettings.filter(setting => isTlsHint(setting, anchors)))
 
-/** Sorts the settings of one cluster by whether they are meant for Kafka. Outside of sections, one that `followsJavaRules` always is. */
-export function selectInScope(all: readonly Setting[], followsJavaRules: (setting: Setting) => boolean): ScopedSettings {
-  const known = all.flatMap(setting => lookUpSetting(setting) ?? [])
-  const unknown = all.filter(setting => lookUpSetting(setting) === undefined)
-  const context = createContext(known, all, followsJavaRules)
-  const tlsHints = new Set(all.filter(setting => suggestsTls(setting, context.anchors)))
-
-  const effective = known.filter(it => it.kind !== 'without-effect')
-  const owned = effective.filter(it => isInScope(it, context))
-  // Switching TLS on leaks nothing, so a switch without an owner counts unless Kafka's own settings decide.
-  const ownerlessSwitches = effective.filter(it => isTlsSwitch(it) && tlsHints.has(it.setting) && !it.setting.isExpression)
-  const inScope = new Set(owned.some(decidesProtocol) ? owned : [...owned, ...ownerlessSwitches])
-  const outOfScope = effective.filter(it => !inScope.has(it))
-
-  const appliedNames = [...inScope].map(it => it.knownName)
-  const isJavaFile = all.some(followsJavaRules)
-  const misplaced = isJavaFile ? [] : outOfScope.filter(it => isMisplacedLogin(it, appliedNames))
-  const ambiguous = findAmbiguousLogin(outOfScope, appliedNames, context)
-  const remaining = outOfScope.filter(it => it.kind === 'client' && !misplaced.includes(it) && !context.ambiguous.has(it))
+  const connectionSettings = knownSettings.filter(it => it.kind !== 'without-effect')
+  const { inScope, outOfScope } = splitByScope(connectionSettings, tlsHints, context)
+  const isJavaFile = allSettings.some(followsJavaRules)
   return {
-    settings: [...inScope].filter(it => followsJavaRules(it.setting) || !isBlank(it)),
-    withoutEffect: toSettings(known.filter(it => it.kind === 'without-effect')),
-    unknown: unknown.toSorted((a, b) => Number(mentionsKafka(b)) - Number(mentionsKafka(a))),
-    outOfScope: toSettings(outOfScope),
+    settings: inScope.filter(it => followsJavaRules(it.setting) || !isBlank(it)),
+    withoutEffect: knownSettings.filter(it => it.kind === 'without-effect').map(it => it.setting),
+    unknown: unknownSettings.toSorted((a, b) => Number(mentionsKafka(b)) - Number(mentionsKafka(a))),
+    outOfScope: outOfScope.map(it => it.setting),
     tlsHints: [...tlsHints],
-    unused: [
-      ...misplaced.map(({ setting }) => ({ setting, reason: 'misplaced' }) as const),
-      ...ambiguous.map(({ setting }) => ({ setting, reason: 'ambiguous' }) as const),
-      ...[...unknown, ...toSettings(remaining)].flatMap(setting => classifyUnusedLogin(setting, context.anchors) ?? []),
-    ],
+    unused: findUnusedSettings({ inScope, outOfScope, unknownSettings, ambiguousSettings, anchors, isJavaFile }),
   }
 }
 
-const toSettings = (known: readonly KnownSetting[]): Setting[] => known.map(it => it.setting)
-const mentionsKafka = ({ name }: Setting): boolean => /kafka/i.test(name)
-const isHostOrPort = ({ knownName }: KnownSetting): boolean => knownName === 'host' || knownName === 'port'
-const isTlsSwitch = ({ apply }: KnownSetting): boolean => apply === applyTlsSwitch
-const decidesProtocol = (known: KnownSetting): boolean =>
-  (isTlsSwitch(known) || known.knownName === 'security.protocol') && !isBlank(known)
-
-/** Templates leave unused settings empty. Only for a few settings does an empty value mean something. */
-function isBlank({ setting, knownName, kind }: KnownSetting): boolean {
-  const isEmptyMeaningful = kind === 'address' || /^(?:ssl|tls)$|algorithm$/.test(knownName)
-  return setting.value.trim() === '' && !isEmptyMeaningful
-}
-
 function createContext(
-  known: readonly KnownSetting[],
-  all: readonly Setting[],
-  followsJavaRules: ScopeContext['followsJavaRules'],
+  knownSettings: readonly KnownSetting[],
+  allSettings: readonly Setting[],
+  followsJavaRules: FollowsJavaRules,
 ): ScopeContext {
-  const anchors = findAnchors(known, all)
-  const registryUrls = known.filter(it => /^schema\.registry(?:\.url)?$/.test(it.knownName))
-  const hasAddress = known.some(it => it.kind === 'address')
+  const kafkaAnchors = findKafkaAnchors(knownSettings, allSettings)
+  const hasAddress = knownSettings.some(it => it.kind === 'address')
   return {
-    anchors,
-    registries: registryUrls.slice(0, anchorsMax).map(locate),
+    kafkaAnchors,
+    registryAnchors: findRegistryAnchors(knownSettings),
     hasAddress,
-    usesStrimzi: known.some(it => it.knownName === 'oauth.token.endpoint.uri' || it.setting.value.includes('io.strimzi.')),
-    ambiguous: new Set(hasAddress ? findNextToOtherHost(known, anchors) : []),
+    usesStrimzi: knownSettings.some(it => it.knownName === 'oauth.token.endpoint.uri' || it.setting.value.includes('io.strimzi.')),
+    ambiguousSettings: new Set(hasAddress ? findAmbiguousSettings(knownSettings, kafkaAnchors) : []),
     followsJavaRules,
   }
 }
 
-function findAnchors(known: readonly KnownSetting[], all: readonly Setting[]): Anchors {
-  const clientSettings = known.filter(({ kind }) => kind === 'client' || kind === 'address')
-  const kafkaSettings = clientSettings.filter(isKafkaSetting)
-  // Bare names such as `host` and `password` are Kafka's only if nothing in the text suggests several services.
-  const isOneService = all.every(it => it.section === all[0]?.section && !mentionsKafka(it))
-  const bareSettings = clientSettings.filter(({ prefix }) => prefix.every(word => word === 'default'))
-  const bestFirst = [
-    clientSettings.filter(it => it.kind === 'address'),
-    kafkaSettings.filter(it => it.knownName === 'host'),
-    kafkaSettings.filter(it => locate(it).owner.length === 0),
-    kafkaSettings,
-    isOneService ? bareSettings : [],
-  ]
-  const best = bestFirst.find(candidates => candidates.length > 0) ?? []
-  return best.slice(0, anchorsMax).map(locate)
-}
-
-/** Returns the settings with generic names that may as well belong to a separate host or port next to a Kafka address. */
-function findNextToOtherHost(known: readonly KnownSetting[], addresses: Anchors): readonly KnownSetting[] {
-  const located = known.filter(it => it.kind === 'client').map(it => ({ ...locate(it), known: it }))
-  const generic = located.filter(it => !it.isKafkaSpecific)
+/**
+ * Returns the settings with generic names that are next to both a Kafka address and another host or port. For example, beside
+ * `brokers=a:9092` and `host=db`, a `password` may be that of either.
+ */
+function findAmbiguousSettings(knownSettings: readonly KnownSetting[], addresses: Anchors): readonly KnownSetting[] {
+  const genericSettings = knownSettings
+    .filter(it => it.kind === 'client')
+    .map(knownSetting => ({ knownSetting, location: locate(knownSetting) }))
+    .filter(({ location }) => !location.isKafkaSpecific)
   return addresses.flatMap(address => {
-    const neighbours = generic.filter(it => belongsTo(it, address)).map(it => it.known)
-    const findValue = (name: string) => neighbours.find(it => it.knownName === name)?.setting.value.trim()
-    const host = findValue('host')
-    const port = findValue('port')
-    if (host === undefined && port === undefined) return []
-    const repeatsAddress = address.setting.value.includes(`${host}:${port}`)
-    return repeatsAddress ? [] : neighbours
+    const neighbours = genericSettings.filter(({ location }) => belongsTo(location, address)).map(it => it.knownSetting)
+    return hasOtherHost(neighbours, address) ? neighbours : []
   })
 }
 
-function isInScope(known: KnownSetting, context: ScopeContext): boolean {
-  const { setting, knownName, kind } = known
-  const { anchors, registries } = context
+/** True if the settings next to an address have a host or a port, unless these only repeat the address. */
+function hasOtherHost(neighbours: readonly KnownSetting[], address: SettingLocation): boolean {
+  const findValue = (name: string) => neighbours.find(it => it.knownName === name)?.setting.value.trim()
+  const host = findValue('host')
+  const port = findValue('port')
+  if (host === undefined && port === undefined) return false
+  const repeatsAddress = address.setting.value.includes(`${host}:${port}`)
+  return !repeatsAddress
+}
+
+/**
+ * Kafka's settings are in scope. If none of them decides the protocol, so is a general switch such as `TLS_ENABLED=true`, because
+ * turning TLS on by mistake cannot leak a secret.
+ */
+function splitByScope(
+  settings: readonly KnownSetting[],
+  tlsHints: ReadonlySet<Setting>,
+  context: ScopeContext,
+): Record<'inScope' | 'outOfScope', readonly KnownSetting[]> {
+  const kafkaSettings = settings.filter(it => isMeantForKafka(it, context))
+  const tlsSwitches = settings.filter(it => isTlsSwitch(it) && tlsHints.has(it.setting) && !it.setting.isExpression)
+  const inScope = new Set(kafkaSettings.some(decidesProtocol) ? kafkaSettings : [...kafkaSettings, ...tlsSwitches])
+  return { inScope: [...inScope], outOfScope: settings.filter(it => !inScope.has(it)) }
+}
+
+const decidesProtocol = (setting: KnownSetting): boolean =>
+  (isTlsSwitch(setting) || setting.knownName === 'security.protocol') && !isBlank(setting)
+
+/** The first rule that applies decides. */
+function isMeantForKafka(knownSetting: KnownSetting, context: ScopeContext): boolean {
+  const { setting, kind } = knownSetting
   if (kind === 'address') return true
-  if (context.hasAddress && isHostOrPort(known)) return false
+  // If the text has bootstrap servers, a separate `host` or `port` is not needed, and may be another service's.
+  if (context.hasAddress && isHostOrPort(knownSetting)) return false
   const isOutsideSections = setting.section === undefined && setting.subject === undefined
   if (isOutsideSections && context.followsJavaRules(setting)) return true
-  if (context.ambiguous.has(known)) return false
-  // Web applications use the same names as Strimzi for their own logins, so these are Kafka's only if the text uses Strimzi.
-  const isStrimziOption = context.usesStrimzi && knownName.startsWith('oauth.')
-  const location = isStrimziOption ? { ...locate(known), isKafkaSpecific: true } : locate(known)
-  const belongsToAny = (candidates: Anchors): boolean => candidates.some(anchor => belongsTo(location, anchor))
-  if (kind !== 'registry') return belongsToAny(anchors)
-  // In a text without Kafka's settings, a registry's setting is its own anchor.
-  return belongsToAny(registries) || belongsToAny(anchors.length === 0 ? [location] : anchors)
+  if (context.ambiguousSettings.has(knownSetting)) return false
+  return belongsToAnchor(knownSetting, context)
 }
 
-/** True for a setting that suggests TLS and that no other service owns, such as `TLS_ENABLED=true`. Its name may be unknown. */
-function suggestsTls(setting: Setting, anchors: Anchors): boolean {
-  const words = splitSettingName(setting).filter(word => !/^(?:use|enabled?|require)$/.test(word))
-  const tlsIndex = words.findIndex(word => word === 'ssl' || word === 'tls')
-  const isForRegistry = words.join('.').includes('schema.registry')
-  if (tlsIndex < 0 || isForRegistry || !isSwitchedOn(setting.value)) return false
-  const { owner } = locate({ setting, prefix: words.slice(0, tlsIndex), knownName: '' })
-  if (owner.length === 0 && !setting.section) return true
-  // A container may get its variables from another manifest, such as a ConfigMap.
-  const isVariable = /^[A-Z_]+$/.test(setting.name)
-  const isVisibleTo = (other: Setting): boolean =>
-    isVariable ? !isHiddenFrom(setting, other) : setting.section === other.section
-  return anchors.some(anchor => startsWith(anchor.owner, owner) && isVisibleTo(anchor.setting))
-}
-
-/** True for one of Kafka's own login settings that is out of scope, and that no applied setting replaces. */
-function isMisplacedLogin(known: KnownSetting, appliedNames: readonly string[]): boolean {
-  const isLogin = /^(?:sasl\.|security\.protocol)/.test(known.knownName)
-  return isLogin && isKafkaSetting(known) && !known.setting.isContainer && !appliedNames.includes(known.knownName)
-}
-
-/** Ambiguous settings are worth reporting only if Kafka has no password of its own. */
-function findAmbiguousLogin(
-  outOfScope: readonly KnownSetting[],
-  appliedNames: readonly string[],
-  { ambiguous }: ScopeContext,
-): readonly KnownSetting[] {
-  const hasOwnPassword = appliedNames.some(name => /^sasl\.(?:jaas\.config|.*password)$/.test(name))
-  if (hasOwnPassword) return []
-  return outOfScope.filter(it => ambiguous.has(it) && !isHostOrPort(it) && !isTlsSwitch(it) && !isBlank(it))
-}
-
-/** Words that name or group the parts of a login, and list indexes. They do not name a service. */
-const loginWord =
-  /^(?:\d*|(?:sasl|scram|plain)?(?:user(?:name)?|pass(?:word|wd)?|pwd?|secret|mech(?:anisms?)?)?|login|jaas|config|name|id|file|path|env)$/
-
-/** Relates the name of a user, password or mechanism to the Kafka addresses. Undefined for other names and other services. */
-function classifyUnusedLogin(setting: Setting, anchors: Anchors): UnusedSetting | undefined {
-  const isUnset = ['', 'null'].includes(setting.value.trim())
-  if (isUnset || findLoginPart(setting.name) === undefined) return undefined
-  const words = splitSettingName(setting)
-  const prefixLength = words.findLastIndex(word => !loginWord.test(word)) + 1
-  const hasSaslWord = words.some(word => /^(?:sasl|scram)/.test(word))
-  const location = locate({ setting, prefix: words.slice(0, prefixLength), knownName: hasSaslWord ? 'sasl' : '' })
-  const canBeAdjacent = location.isKafkaSpecific || lookUpSetting(setting) === undefined
-  if (canBeAdjacent && anchors.some(anchor => belongsTo(location, anchor))) return { setting, reason: 'adjacent' }
-  const isNested = anchors.length === 0 ? location.isKafkaSpecific : anchors.some(anchor => isNestedIn(location, anchor))
-  return isNested ? { setting, reason: 'nested' } : undefined
+function belongsToAnchor(knownSetting: KnownSetting, { kafkaAnchors, registryAnchors, usesStrimzi }: ScopeContext): boolean {
+  // Web applications use names such as `oauth.client.id` too, so these are specific to Kafka only if the text uses Strimzi.
+  const isStrimziOption = usesStrimzi && knownSetting.knownName.startsWith('oauth.')
+  const location = isStrimziOption ? asKafkaSpecific(locate(knownSetting)) : locate(knownSetting)
+  const belongsToAny = (anchors: Anchors): boolean => anchors.some(anchor => belongsTo(location, anchor))
+  if (knownSetting.kind !== 'registry') return belongsToAny(kafkaAnchors)
+  // A registry's setting may be next to the registry's address or Kafka's. In a text without Kafka's settings, it is its own anchor.
+  const fallbackAnchors = kafkaAnchors.length === 0 ? [location] : kafkaAnchors
+  return belongsToAny(registryAnchors) || belongsToAny(fallbackAnchors)
 }

@@ -1,11 +1,12 @@
-// Handlers for TLS: switches, key stores, PEM texts and files, and verification.
+// Handlers for TLS: switches such as `ssl: true`, key stores, PEM texts and files, and verification. A handler writes one pasted
+// value into the draft of the connection, and returns an error message if the value cannot be used. Files are read later.
 import { pemBlocks } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
 import { type ConnectionDraft, type NamedFile, type SettingHandler, storing } from './connection-draft.ts'
 
-type FileName = 'trustStore' | 'keyStore' | 'caFile' | 'certificateFile' | 'keyFile'
+type DraftFile = 'trustStore' | 'keyStore' | 'caFile' | 'certificateFile' | 'keyFile'
 
 const storeFileField =
-  (name: FileName, part: keyof NamedFile = 'path'): SettingHandler =>
+  (name: DraftFile, part: keyof NamedFile = 'path'): SettingHandler =>
   (value, draft) => {
     if (value !== '') draft[name][part] = value
     return undefined
@@ -13,7 +14,7 @@ const storeFileField =
 
 /** Creates the handler of a setting that contains either a path or the PEM text itself. */
 const storePemOrPath =
-  (name: FileName, set: (draft: ConnectionDraft, pem: string) => void): SettingHandler =>
+  (name: DraftFile, set: (draft: ConnectionDraft, pem: string) => void): SettingHandler =>
   (value, draft, setting) => {
     if (pemBlocks(value).length > 0) set(draft, value)
     else if (isPath(value, setting.name)) draft[name].path = value
@@ -29,9 +30,9 @@ function isPath(value: string, settingName: string): boolean {
   return !/\s/.test(value) || startsLikePath || isPathSetting
 }
 
-const authority = storePemOrPath('caFile', ({ security }, pem) => (security.caPem = pem))
-const certificate = storePemOrPath('certificateFile', ({ security }, pem) => (security.certificatePem = pem))
-const key = storePemOrPath('keyFile', ({ secrets }, pem) => (secrets.keyPem = pem))
+const storeCaCertificate = storePemOrPath('caFile', ({ security }, pem) => (security.caPem = pem))
+const storeClientCertificate = storePemOrPath('certificateFile', ({ security }, pem) => (security.certificatePem = pem))
+const storePrivateKey = storePemOrPath('keyFile', ({ secrets }, pem) => (secrets.keyPem = pem))
 
 const applyVerification: SettingHandler = (value, { security }) => {
   security.verify = !['false', '0', 'no', 'none', 'cert_none'].includes(value.toLowerCase())
@@ -66,40 +67,40 @@ export const tlsSettings: Readonly<Record<string, SettingHandler>> = {
   'ssl.truststore.location': storeFileField('trustStore'),
   'ssl.truststore.password': storeFileField('trustStore', 'password'),
   'ssl.truststore.type': checkStoreType,
-  'ssl.truststore.certificates': authority,
+  'ssl.truststore.certificates': storeCaCertificate,
   'ssl.keystore.location': storeFileField('keyStore'),
   'ssl.keystore.password': storeFileField('keyStore', 'password'),
   'ssl.keystore.type': checkStoreType,
-  'ssl.keystore.certificate.chain': certificate,
-  'ssl.keystore.key': key,
+  'ssl.keystore.certificate.chain': storeClientCertificate,
+  'ssl.keystore.key': storePrivateKey,
   'ssl.key.password': storeFileField('keyStore', 'keyPassword'),
   'ssl.password': storeFileField('keyStore', 'keyPassword'),
-  'ssl.ca': authority,
-  'ssl.ca.pem': authority,
-  'ssl.ca.location': authority,
-  'ssl.cafile': authority,
-  'tls.ca': authority,
-  'tls.ca.filepath': authority,
-  'tls.ca.crt': authority,
-  'kafka.trusted.cert': authority,
-  'ca.crt': authority,
-  'user.crt': certificate,
-  'user.key': key,
-  'ssl.certificate.pem': certificate,
-  'ssl.certificate.location': certificate,
-  'ssl.certfile': certificate,
-  'ssl.cert': certificate,
-  'ssl.cert.location': certificate,
-  'tls.cert': certificate,
-  'tls.cert.filepath': certificate,
-  'kafka.client.cert': certificate,
-  'ssl.key.pem': key,
-  'ssl.key.location': key,
-  'ssl.keyfile': key,
-  'ssl.key': key,
-  'tls.key': key,
-  'tls.key.filepath': key,
-  'kafka.client.cert.key': key,
+  'ssl.ca': storeCaCertificate,
+  'ssl.ca.pem': storeCaCertificate,
+  'ssl.ca.location': storeCaCertificate,
+  'ssl.cafile': storeCaCertificate,
+  'tls.ca': storeCaCertificate,
+  'tls.ca.filepath': storeCaCertificate,
+  'tls.ca.crt': storeCaCertificate,
+  'kafka.trusted.cert': storeCaCertificate,
+  'ca.crt': storeCaCertificate,
+  'user.crt': storeClientCertificate,
+  'user.key': storePrivateKey,
+  'ssl.certificate.pem': storeClientCertificate,
+  'ssl.certificate.location': storeClientCertificate,
+  'ssl.certfile': storeClientCertificate,
+  'ssl.cert': storeClientCertificate,
+  'ssl.cert.location': storeClientCertificate,
+  'tls.cert': storeClientCertificate,
+  'tls.cert.filepath': storeClientCertificate,
+  'kafka.client.cert': storeClientCertificate,
+  'ssl.key.pem': storePrivateKey,
+  'ssl.key.location': storePrivateKey,
+  'ssl.keyfile': storePrivateKey,
+  'ssl.key': storePrivateKey,
+  'tls.key': storePrivateKey,
+  'tls.key.filepath': storePrivateKey,
+  'kafka.client.cert.key': storePrivateKey,
   'ssl.endpoint.identification.algorithm': storing(
     ({ security }, value) => (security.verifyName = !['', 'none'].includes(value.toLowerCase())),
   ),

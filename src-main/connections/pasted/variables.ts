@@ -1,4 +1,7 @@
-// Variables are resolved from the pasted text alone. The environment of this process belongs to another application.
+// Resolves references to variables in pasted settings, and detects values that are still placeholders. Only the pasted text is
+// consulted, never the environment of this process, because the settings belong to another application.
+// Examples: `${KAFKA_USER}` becomes `alice` if the text also has `KAFKA_USER=alice`. `${PORT:9092}` becomes `9092` if the text
+// does not define PORT. `${vault:kafka/password}` stays as it is, and is reported.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { isInProfile, type Setting } from './connection-draft.ts'
 import { isPlaceholder } from './sasl-settings.ts'
@@ -10,14 +13,17 @@ const kubernetesReference = /\$\((?<parenthesized>\w+)\)/
 const bareReference = /\$(?<bare>[A-Z_][A-Z0-9_]*)\b/
 const anyReference = new RegExp([bracedReference, kubernetesReference, bareReference].map(it => it.source).join('|'), 'g')
 
-/** Bounds the work for references that are circular or multiply. */
+/** Limits the work for references that are circular, or that expand exponentially. */
 const substitutionsMax = 50
 const valueCharactersMax = 200_000
 
-/** Spring matches a dotted name in any spelling. */
+/** Spring's relaxed binding matches a name in any spelling: `KAFKA_USER` and `kafkaUser` both result in `kafka.user`. */
 const toRelaxedName = (name: string): string => splitName(name).join('.')
 
-/** Replaces references to other settings, and variables that have a default. Others are left for `findUnresolved` to report. */
+/**
+ * Replaces references to other settings, and variables that have a default. Others are left for `findUnresolved` to report. In a
+ * setting that `followsJavaRules`, `$` is an ordinary character.
+ */
 export function resolveVariables(
   settings: readonly Setting[],
   followsJavaRules: (setting: Setting) => boolean,
@@ -61,19 +67,23 @@ class ReferenceResolver {
     const name = braced ?? parenthesized ?? bare ?? ''
     this.#substitutions += 1
     if (this.#substitutions > substitutionsMax) return undefined
-    if (bare !== undefined && chain.at(-1)?.isVerbatim) return undefined
-    if (operator === '' && isSecretProvider(name, fallback ?? '', this.#setting)) return undefined
+    // In Java properties or between single quotes, `$NAME` without braces is plain text.
+    const isPlainText = bare !== undefined && chain.at(-1)?.isVerbatim === true
+    if (isPlainText) return undefined
+    const hasPlainColon = operator === ''
+    if (hasPlainColon && isSecretProvider(name, fallback ?? '', this.#setting)) return undefined
 
     const candidates = this.#definitions.get(toRelaxedName(name)) ?? []
     if (candidates.length > substitutionsMax) return undefined
-    // Unlike a dotted name, a variable's name must match exactly.
-    const matching = candidates.filter(it => !chain.includes(it) && (name.includes('.') || it.name === name))
-    const [definition, ...others] = selectVisible(matching, this.#setting)
+    // Unlike a dotted name, a variable's name must match exactly. A setting in the chain would be a circular reference.
+    const matchingSettings = candidates.filter(it => !chain.includes(it) && (name.includes('.') || it.name === name))
+    const [definition, ...otherDefinitions] = selectVisible(matchingSettings, this.#setting)
     if (definition !== undefined) {
-      const isAmbiguous = others.some(it => it.value !== definition.value)
+      const isAmbiguous = otherDefinitions.some(it => it.value !== definition.value)
       return definition.isExpression || isAmbiguous ? undefined : this.expand(definition.value, [...chain, definition])
     }
-    if (fallback === undefined || operator === '?') return undefined
+    const isErrorMessage = operator === '?'
+    if (fallback === undefined || isErrorMessage) return undefined
     // Micronaut quotes defaults with backticks.
     return this.expand(fallback.replace(/^`(?<content>.*)`$/, '$<content>'), chain)
   }
@@ -82,14 +92,14 @@ class ReferenceResolver {
 const commonProvider = /^(?:file|dir|directory|env|vault|sm|secrets?)$/
 
 /**
- * In `${file:/path:key}` or `${vault:path}`, the first part names a provider of secrets, and the rest is not a default. A provider
- * can have any name, so only a setting of Spring or a `host:port` shows that the rest is a default.
+ * Distinguishes a provider of secrets, as in `${vault:path}`, from a variable with a default, as in `${brokers:a:9092}`. A
+ * provider can have any name, so any plain word counts as one, unless the setting is Spring's or a `host:port` follows the colon.
  */
-function isSecretProvider(name: string, rest: string, setting: Setting): boolean {
+function isSecretProvider(name: string, afterColon: string, setting: Setting): boolean {
   if (commonProvider.test(name)) return true
-  const isDefault = /^spring[._]/i.test(setting.name) || /^[\w.-]+:\d+(?:,|$)/.test(rest)
+  const looksLikeDefault = /^spring[._]/i.test(setting.name) || /^[\w.-]+:\d+(?:,|$)/.test(afterColon)
   const isPlainWord = /[a-z]/.test(name) && !/[._]/.test(name)
-  return isPlainWord && !isDefault
+  return isPlainWord && !looksLikeDefault
 }
 
 /** A definition in the same section hides the others. Those of other profiles and containers are never visible. */
@@ -99,20 +109,21 @@ function selectVisible(definitions: readonly Setting[], { section }: Setting): r
 }
 
 /** Creates a pattern that must match a whole value, or the whole value of an option in JAAS. */
-const asValue = (pattern: string): RegExp => new RegExp(String.raw`(?:^\s*|=\s*["']?)(?:${pattern})(?:\s*$|["';]|\s+\w+=)`)
+const matchWholeValue = (pattern: string): RegExp => new RegExp(String.raw`(?:^\s*|=\s*["']?)(?:${pattern})(?:\s*$|["';]|\s+\w+=)`)
 
-const templates = [
+const templatePatterns = [
   // Shells, Spring, Kubernetes, Helm, Jinja, Ruby and ERB, anywhere in the value.
   /\$\{.*\}|\$\(.+\)|\{\{.*\}\}|\{%.*%\}|#\{.+\}|<%.*%>/,
   // Variables of shells and Windows, tokens of build tools, format strings, and encrypted values.
-  asValue(String.raw`\$[A-Z_][A-Z0-9_]*|\$env:\w+|%\w+%|@[\w.-]+@|__\w+__|%s|%\(\w+\)s|%env\(.*\)%|ENC[([].*[)\]]|\{cipher\}.*`),
+  matchWholeValue(String.raw`\$[A-Z_][A-Z0-9_]*|\$env:\w+|%\w+%|@[\w.-]+@|__\w+__|%s|%\(\w+\)s|%env\(.*\)%|ENC[([].*[)\]]|\{cipher\}.*`),
 ]
-const shellVariables = [asValue(String.raw`\$(?!ConnectionString\b)[A-Za-z_]\w*`), /\$[A-Z][A-Z0-9]*_[A-Z0-9_]+/]
+/** `$name` as a whole value, except for the user name of Event Hubs, and `$SOME_NAME` anywhere in a value. */
+const shellVariablePatterns = [matchWholeValue(String.raw`\$(?!ConnectionString\b)[A-Za-z_]\w*`), /\$[A-Z][A-Z0-9]*_[A-Z0-9_]+/]
 
 /** Returns a problem if the value is not the real one yet. The message never quotes it: it may be a password after all. */
 export function findUnresolved(setting: Setting, followsJavaRules: boolean): string | undefined {
   const { name, value, isExpression } = setting
-  // A constant such as `SecurityProtocol.SaslSsl` names its value.
+  // A constant such as `SecurityProtocol.SaslSsl` is usable, because its name is its value. `getenv("PROTOCOL")` is not.
   const isConstant = /protocol|mechanism/i.test(name) && !/[([]\s*['"]|\benv\b/.test(value)
   if (isExpression && !isConstant) return `${name} is computed by the program (line ${setting.line ?? 1}): enter its value.`
   const isUnresolved = isPlaceholder(value) || (!followsJavaRules && hasReference(setting))
@@ -120,7 +131,7 @@ export function findUnresolved(setting: Setting, followsJavaRules: boolean): str
 }
 
 function hasReference({ value, isVerbatim }: Setting): boolean {
-  const patterns = isVerbatim ? templates : [...templates, ...shellVariables]
+  const patterns = isVerbatim ? templatePatterns : [...templatePatterns, ...shellVariablePatterns]
   // Long lines are tested in pieces, which bounds the backtracking of the patterns.
   const pieces = value.match(/.{1,2000}/g) ?? []
   return pieces.some(piece => patterns.some(pattern => pattern.test(piece)))

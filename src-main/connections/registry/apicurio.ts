@@ -1,4 +1,6 @@
-// Reads schemas through Apicurio's own API, as far as versions 2 and 3 agree. Its Confluent-compatible API has no global ids.
+// Reads schemas through Apicurio's own API, using only what its versions 2 and 3 have in common. In Apicurio, an artifact
+// corresponds to a subject, and a schema has two ids: the content id identifies its text, and the global id identifies one
+// version of one artifact. The Confluent-compatible API has no global ids, so this API is needed for them.
 import { z } from 'zod'
 import type { SubjectVersion } from '../../contract/views/registry.ts'
 import { decompileProto } from '../../formats/decoders/protobuf/proto-descriptor.ts'
@@ -8,6 +10,7 @@ import { HttpError } from '../http/http-error.ts'
 import type { RegistryClient } from './client.ts'
 import { parseResponse } from './schema-reader.ts'
 
+/** Makes the client send a request to Apicurio's own API instead of the Confluent-compatible one. */
 const api = 'apicurio'
 const versionsMax = 1_000
 
@@ -21,16 +24,16 @@ async function listVersions(client: RegistryClient, artifact: string, group = 'd
   return parseResponse(await client.request(path, { api }), versionList).versions
 }
 
-/** Throws HttpError. */
+/** Returns the global id under which a subject has this content, preferably in the given version. Throws HttpError. */
 export async function findGlobalId(
   client: RegistryClient,
   { subject, version }: SubjectVersion,
   contentId: number,
 ): Promise<number> {
   const candidates = (await listVersions(client, subject)).filter(it => it.contentId === contentId)
-  const found = candidates.find(it => it.version === String(version)) ?? candidates.at(-1)
-  if (found === undefined) throw new HttpError('missing', `the registry reports no global id for version ${version}`)
-  return found.globalId
+  const match = candidates.find(it => it.version === String(version)) ?? candidates.at(-1)
+  if (match === undefined) throw new HttpError('missing', `the registry reports no global id for version ${version}`)
+  return match.globalId
 }
 
 /** Reads a schema by its global id. `subject` is that of the topic, and is named in the result if it has the schema. Throws HttpError. */
@@ -44,16 +47,27 @@ export async function readByGlobalId(client: RegistryClient, id: number, subject
     listVersions(client, subject).catch(() => []),
   ])
   const index = versions.findIndex(it => it.globalId === id)
-  const label = versions[index]?.version ?? ''
-  const version = /^\d+$/.test(label) ? Number(label) : index + 1
+  const versionName = versions[index]?.version ?? ''
+  // A version may have any name, such as `1.0.0`. If the name is not an integer, its position in the list serves as the number.
+  const version = /^\d+$/.test(versionName) ? Number(versionName) : index + 1
   const registeredAs = index < 0 ? undefined : { subject, version }
   return { type, schema, references, registeredAs }
 }
 
-/** A dereferenced Protobuf schema arrives as a binary descriptor, which has control characters. */
+const tab = 0x09
+const carriageReturn = 0x0d
+const space = 0x20
+
+/** The white space from tab to carriage return does not count, because it also occurs in text. */
+const isControlCharacter = (byte: number): boolean => byte < tab || (byte > carriageReturn && byte < space)
+
+/**
+ * Returns the text of a schema. A dereferenced Protobuf schema arrives as a binary descriptor, which is recognized by its control
+ * characters and decompiled. The response is read as Latin-1, which preserves every byte.
+ */
 async function readContent(client: RegistryClient, id: number, query = ''): Promise<string> {
   const bytes = Buffer.from(await client.request(`/ids/globalIds/${id}${query}`, { api, responseEncoding: 'latin1' }), 'latin1')
-  const isDescriptor = bytes.some(byte => byte < 0x09 || (byte > 0x0d && byte < 0x20))
+  const isDescriptor = bytes.some(isControlCharacter)
   return decompileProto(bytes.toString(isDescriptor ? 'base64' : 'utf8'))
 }
 
@@ -64,43 +78,45 @@ const referenceList = z.array(
 /** Each reference gets its global id in place of a version number, because versions can have any name. */
 async function readImports(client: RegistryClient, id: number): Promise<readonly ReferencedSchema[]> {
   const listReferences = async (globalId: number) => {
-    const listed = parseResponse(await client.request(`/ids/globalIds/${globalId}/references`, { api }), referenceList)
+    const listedReferences = parseResponse(await client.request(`/ids/globalIds/${globalId}/references`, { api }), referenceList)
     const references = []
-    for (const { name, groupId, artifactId, version } of listed) {
-      const found = (await listVersions(client, artifactId, groupId ?? undefined)).find(it => it.version === version)
-      if (found !== undefined) references.push({ name, subject: artifactId, version: found.globalId })
+    for (const { name, groupId, artifactId, version } of listedReferences) {
+      const referencedVersion = (await listVersions(client, artifactId, groupId ?? undefined)).find(it => it.version === version)
+      if (referencedVersion !== undefined) references.push({ name, subject: artifactId, version: referencedVersion.globalId })
     }
     return references
   }
-  const direct = await listReferences(id).catch((error: unknown) => {
+  const directReferences = await listReferences(id).catch((error: unknown) => {
     if (isMissing(error)) return []
     throw error
   })
-  return await resolveReferences(direct, async (_artifact, globalId) => ({
+  return await resolveReferences(directReferences, async (_artifact, globalId) => ({
     schema: await readContent(client, globalId),
     references: await listReferences(globalId),
   }))
 }
 
 /**
- * An id in a prefix can be a content id or a global id, depending on the producer's settings. Prefers the one that belongs to the topic's
- * own artifact, and otherwise `usual`, the default for the size of the id. Throws HttpError.
+ * The id at the start of a record can be a content id or a global id, depending on the producer's settings, so both are looked up.
+ * A schema that is registered under `subject`, the topic's own, is preferred. Otherwise `usualKind` decides, which is the default
+ * for the size of the id. If the other kind is equally plausible and has another schema, that is the `rival`. Throws HttpError.
  */
 export async function readByEitherId(
   read: (kind: ApicurioIdKind) => Promise<RegisteredSchema>,
-  usual: ApicurioIdKind,
+  usualKind: ApicurioIdKind,
   subject: string,
 ): Promise<RegisteredSchema> {
-  const kinds = [usual, usual === 'content-id' ? 'global-id' : 'content-id'] as const
+  const kinds = [usualKind, usualKind === 'content-id' ? 'global-id' : 'content-id'] as const
   const results = await Promise.allSettled(kinds.map(async idKind => ({ ...(await read(idKind)), idKind })))
-  const error: unknown = results[0]?.status === 'rejected' ? results[0].reason : undefined
-  const found = results.flatMap(it => (it.status === 'fulfilled' ? [it.value] : []))
-  const own = found.filter(it => it.registeredAs?.subject === subject)
-  const [chosen, rival] = own.length > 0 ? own : found
-  // If the lookup of the usual kind has failed, a schema of another artifact may be the wrong one.
-  const hasLookupFailed = error !== undefined && !isMissing(error)
-  if (chosen === undefined || (hasLookupFailed && own.length === 0)) throw error
-  return rival === undefined || rival.schema === chosen.schema ? chosen : { ...chosen, rival }
+  const [usualResult] = results
+  const usualKindError: unknown = usualResult?.status === 'rejected' ? usualResult.reason : undefined
+  const foundSchemas = results.flatMap(it => (it.status === 'fulfilled' ? [it.value] : []))
+  const subjectSchemas = foundSchemas.filter(it => it.registeredAs?.subject === subject)
+  const [bestSchema, rival] = subjectSchemas.length > 0 ? subjectSchemas : foundSchemas
+  // If the usual kind may exist but could not be read, a schema of another subject may be the wrong one.
+  const hasLookupFailed = usualKindError !== undefined && !isMissing(usualKindError)
+  if (bestSchema === undefined || (hasLookupFailed && subjectSchemas.length === 0)) throw usualKindError
+  return rival === undefined || rival.schema === bestSchema.schema ? bestSchema : { ...bestSchema, rival }
 }
 
 const isMissing = (error: unknown): boolean => error instanceof HttpError && error.kind === 'missing'

@@ -1,3 +1,5 @@
+// Reads schemas through the API of Confluent's Schema Registry, together with the schemas that they reference. A context is a
+// separate namespace within a registry, and is written before the subject: `:.shop:orders-value`.
 import { z } from 'zod'
 import { decompileProto } from '../../formats/decoders/protobuf/proto-descriptor.ts'
 import { resolveReferences, type FetchedSchema, type SchemaReference } from '../../formats/decoders/schemas/schema-references.ts'
@@ -10,8 +12,9 @@ import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 
 /** The time limit for reading a schema with all of its references. */
 const referencesTimeoutMs = 20_000
-const referencesAtOnceMax = 1_000
-const versionsMax = 2_000
+/** The limit for the direct references of one schema. */
+const directReferencesMax = 1_000
+const cachedVersionsMax = 2_000
 
 const ruleList = z
   .array(
@@ -33,7 +36,7 @@ export const schemaResponse = z.object({
   version: z.number().int().nullish(),
   references: z
     .array(z.object({ name: z.string().max(10_000), subject: z.string().max(10_000), version: z.number().int() }))
-    .max(referencesAtOnceMax)
+    .max(directReferencesMax)
     .nullish()
     .transform(references => references ?? []),
   /** Migration rules are left out, because only consumers apply them. */
@@ -42,7 +45,7 @@ export const schemaResponse = z.object({
 const schemaId = z.number().int().min(0).max(2_147_483_647)
 const versionResponse = schemaResponse.extend({ id: schemaId, guid: z.guid().nullish().catch(null) })
 
-/** A rule without a mode applies in both directions. */
+/** Returns the enabled data contract rules that producers apply. A rule without a mode applies to both writing and reading. */
 function listWriteRules({ ruleSet }: z.output<typeof schemaResponse>): WriteRule[] {
   return [...(ruleSet?.domainRules ?? []), ...(ruleSet?.encodingRules ?? [])]
     .filter(({ mode, disabled }) => disabled !== true && (mode ?? 'WRITEREAD').toUpperCase().startsWith('WRITE'))
@@ -79,36 +82,37 @@ export interface SchemaReader {
   /** Reads a version of a subject that has not been deleted. Throws HttpError. */
   version(subject: string, version: number | 'latest', signal?: AbortSignal): Promise<VersionedSchema>
   /** Resolves all references of a schema of any type. Throws HttpError, or an Error that names a reference. */
-  built(given: SubjectSchema): Promise<RegisteredSchema>
+  built(subjectSchema: SubjectSchema): Promise<RegisteredSchema>
 }
 
 export function schemaReader(client: RegistryClient): SchemaReader {
   const readVersion = versionReader(client)
-  const built = async ({ type, schema, references, subject }: SubjectSchema): Promise<RegisteredSchema> => {
+  const withReferences = async ({ type, schema, references, subject }: SubjectSchema): Promise<RegisteredSchema> => {
     const signal = AbortSignal.timeout(referencesTimeoutMs)
-    const own = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
-    return { type, schema, references: await resolveReferences(own, (name, number) => readVersion(name, number, signal)) }
+    const qualifiedReferences = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
+    return { type, schema, references: await resolveReferences(qualifiedReferences, (name, versionNumber) => readVersion(name, versionNumber, signal)) }
   }
   const toRegisteredSchema = async (response: z.output<typeof schemaResponse>) => {
-    const { schemaType, schema, references, subject, version: number } = response
+    const { schemaType, schema, references, subject, version: versionNumber } = response
     const rules = listWriteRules(response)
     const type = schemaType ?? 'AVRO'
-    const given = { type, schema, references, subject: subject ?? '' }
+    const subjectSchema = { type, schema, references, subject: subject ?? '' }
     // JSON values can be read even if the references of their schema cannot.
-    const found = await (type === 'JSON' ? built(given).catch(() => ({ type, schema, references: [] })) : built(given))
+    const resolving = withReferences(subjectSchema)
+    const resolvedSchema = await (type === 'JSON' ? resolving.catch(() => ({ type, schema, references: [] })) : resolving)
     return {
-      ...found,
+      ...resolvedSchema,
       ...(rules.length > 0 && { rules }),
-      registeredAs: subject && number ? { subject, version: number } : undefined,
+      registeredAs: subject && versionNumber ? { subject, version: versionNumber } : undefined,
     }
   }
   return {
-    built,
+    built: withReferences,
     read: async path => await toRegisteredSchema(parseResponse(await client.request(path), schemaResponse)),
-    async version(subject, number, signal) {
-      const path = `/subjects/${encodeURIComponent(subject)}/versions/${number}`
-      const found = parseResponse(await client.request(path, signal && { signal }), versionResponse)
-      return { id: found.id, ...(found.guid && { guid: found.guid }), ...(await toRegisteredSchema({ ...found, subject })) }
+    async version(subject, versionNumber, signal) {
+      const path = `/subjects/${encodeURIComponent(subject)}/versions/${versionNumber}`
+      const response = parseResponse(await client.request(path, signal && { signal }), versionResponse)
+      return { id: response.id, ...(response.guid && { guid: response.guid }), ...(await toRegisteredSchema({ ...response, subject })) }
     },
   }
 }
@@ -122,21 +126,21 @@ export function inContextOf(parent: string | null | undefined, subject: string):
 export const contextPrefix = (subject: string): string => /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
 
 /**
- * Reads versions of subjects. They never change, so the last `versionsMax` are cached. Includes deleted versions, because other schemas
+ * Reads versions of subjects. They never change, so the last `cachedVersionsMax` are cached. Includes deleted versions, because other schemas
  * may still refer to them.
  */
 function versionReader(client: RegistryClient) {
-  const known = new Map<string, Promise<FetchedSchema>>()
+  const cache = new Map<string, Promise<FetchedSchema>>()
   const request = async (subject: string, path: string, signal: AbortSignal): Promise<FetchedSchema> => {
     const { schema, references } = parseResponse(await client.request(path, { signal }), schemaResponse)
     return { schema, references: references.map(it => ({ ...it, subject: inContextOf(subject, it.subject) })) }
   }
   return (subject: string, version: number, signal: AbortSignal): Promise<FetchedSchema> => {
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`
-    const found = known.get(path) ?? request(subject, path, signal)
-    setNewest(known, path, found, versionsMax)
-    found.catch(() => known.delete(path))
-    return found
+    const fetching = cache.get(path) ?? request(subject, path, signal)
+    setNewest(cache, path, fetching, cachedVersionsMax)
+    fetching.catch(() => cache.delete(path))
+    return fetching
   }
 }
 

@@ -56,28 +56,23 @@ export const stats = command({
   },
 })
 
+/** Returns either the running app, which computes the statistics itself, or a client and a decoding for computing them here. */
 async function openSource(context: CommandContext<typeof options>, topic: string) {
   const { given, io } = context
   if (usesRunningApp(given)) return { app: await runningCluster(context) }
   const decoders = commandDecoders(given, io, await namedRegistry(context))
+  // The decoder options are validated before connecting. The decoding calls `client()` only later, while records are read.
   const decoding = selectDecoding(given, decoders, { topic, client: () => client })
   const client = await context.connect({ topics: [topic] })
   return { client, decoding }
 }
 
+/** Returns the lines of the report: a title, figures such as the sum and the mean, a table of values or groups, and notes. */
 function formatStats(result: FieldStats): string[] {
-  const { top, values, types, grouping } = result
   const figures = [...listCounts(result), ...listFigures(result)]
   const nameWidth = widthOf(figures.map(({ name }) => name))
-  const counts = top.map(({ count, maxError }) => `${maxError > 0 ? '≥' : ''}${formatCount(count)}`)
-  const countWidth = widthOf(counts, 'COUNT'.length)
-  // The value comes last, so that no payload can shift or imitate a column.
-  const formatRow = (count: string, share: string, value: string) =>
-    `${count.padStart(countWidth)}  ${share.padStart(6)}  ${value}`
-  const rows = top.map((one, index) =>
-    formatRow(counts[index] ?? '', formatShare(one.count, values), formatFieldValue(one, types)),
-  )
-  const table = grouping === undefined ? [formatRow('COUNT', 'SHARE', 'VALUE'), ...rows] : formatGroups(grouping)
+  const table = result.grouping === undefined ? formatTopValues(result) : formatGroups(result.grouping)
+  const hasOnlyHeading = table.length === 1
   const gaps = listGaps(result.coverage).map(toSentence)
   const notes = [...gaps, ...listNotes(result)]
   return [
@@ -86,12 +81,27 @@ function formatStats(result: FieldStats): string[] {
     ...figures.map(
       figure => `${figure.name.padEnd(nameWidth)}  ${figure.text}${figure.isEstimate === true ? ' (estimate)' : ''}`,
     ),
-    ...(table.length === 1 ? [] : ['', ...table]),
+    ...(hasOnlyHeading ? [] : ['', ...table]),
     ...(notes.length === 0 ? [] : ['', ...notes]),
   ]
 }
 
-/** The other percentiles would not fit on a line. `--json` has them. */
+const shareWidth = '100.0%'.length
+
+/** Returns a heading, and a row for each of the most frequent values. A count that is only a lower bound starts with `≥`. */
+function formatTopValues({ top, values: valueCount, types }: FieldStats): string[] {
+  const counts = top.map(({ count, maxError }) => `${maxError > 0 ? '≥' : ''}${formatCount(count)}`)
+  const countWidth = widthOf(counts, 'COUNT'.length)
+  // The value comes last, so that no payload can shift or imitate a column.
+  const formatRow = (count: string, share: string, value: string) =>
+    `${count.padStart(countWidth)}  ${share.padStart(shareWidth)}  ${value}`
+  const rows = top.map((topValue, index) =>
+    formatRow(counts[index] ?? '', formatShare(topValue.count, valueCount), formatFieldValue(topValue, types)),
+  )
+  return [formatRow('COUNT', 'SHARE', 'VALUE'), ...rows]
+}
+
+/** The figures in the table of `--by`. The other percentiles would not fit on a line, so only `--json` has them. */
 const groupColumns = [
   'Records',
   'Values',
@@ -106,18 +116,19 @@ const groupColumns = [
   'Latest',
 ]
 
+/** Returns the table of `--by`: a heading, and a row for each group. A column that no group has a figure for is left out. */
 function formatGroups(grouping: Grouping): string[] {
   const { by, groups, otherGroups } = grouping
-  const figures = groups.map(listGroupFigures)
+  const figuresByGroup = groups.map(listGroupFigures)
   const columns = groupColumns.flatMap(name => {
-    const found = figures.map(row => row.find(figure => figure.name === name))
-    if (found.every(figure => figure === undefined)) return []
+    const columnFigures = figuresByGroup.map(groupFigures => groupFigures.find(figure => figure.name === name))
+    if (columnFigures.every(figure => figure === undefined)) return []
     const title = name.replace(/(\d+)th percentile/, 'p$1').toUpperCase()
-    const cells = [title, ...found.map(figure => `${figure?.isEstimate === true ? '≈' : ''}${figure?.text ?? '-'}`)]
-    const width = widthOf(cells, 0)
+    const cells = [title, ...columnFigures.map(figure => `${figure?.isEstimate === true ? '≈' : ''}${figure?.text ?? '-'}`)]
+    const width = widthOf(cells, title.length)
     return [cells.map(cell => cell.padStart(width))]
   })
   const labels = [by, ...groups.map(group => formatGroup(group, grouping))]
-  const rows = labels.map((label, row) => [...columns.map(cells => cells[row]), label].join('  '))
+  const rows = labels.map((label, rowIndex) => [...columns.map(cells => cells[rowIndex]), label].join('  '))
   return otherGroups === 0 ? rows : [...rows, `… and ${plural(otherGroups, 'other group')}; --top lists more`]
 }

@@ -15,12 +15,14 @@ export const targetOptions = inGroup('the second cluster', {
 type Context = CommandContext<typeof targetOptions>
 type SourceContext = Context & { readonly given: { readonly data?: string | undefined } }
 
+/** The three ways to name a cluster: by its addresses, by a properties file, or by the name of a saved connection. */
 type TargetCluster = Readonly<Record<'bootstrap' | 'configFile' | 'saved', string | undefined>>
 
 /** Returns undefined if the target is in the source cluster. */
 export function findTargetCluster(given: Context['given']): TargetCluster | undefined {
-  const other = { bootstrap: given['to-bootstrap-server'], configFile: given['to-command-config'], saved: given['to-connection'] }
-  return (other.bootstrap ?? other.configFile ?? other.saved) === undefined ? undefined : other
+  const target = { bootstrap: given['to-bootstrap-server'], configFile: given['to-command-config'], saved: given['to-connection'] }
+  const isSpecified = Object.values(target).some(value => value !== undefined)
+  return isSpecified ? target : undefined
 }
 
 /** For a command that writes to the second cluster. The user may have forgotten the source, so it must not default to the running app. */
@@ -30,9 +32,11 @@ export function requireExplicitSource({ given, usesLocalCluster }: SourceContext
     throw new UsageFailure(`--${option} needs an explicit source: add -b HOST:PORT, -c NAME, or -c local for the local cluster`)
 }
 
+/** Returns the target's schema registry. Without any `--to-…` option, the target shares the source's registry. */
 export async function findTargetRegistry(context: Context, sourceRegistry: HttpAddress | null): Promise<HttpAddress | null> {
   const { given } = context
-  const other = findTargetCluster(given)
-  if (other === undefined && given['to-registry'] === undefined) return sourceRegistry
-  return await commandRegistry(context, given['to-registry'], other ? other.saved : given.connection, other?.configFile)
+  const target = findTargetCluster(given)
+  if (target === undefined && given['to-registry'] === undefined) return sourceRegistry
+  const savedConnection = target === undefined ? given.connection : target.saved
+  return await commandRegistry(context, given['to-registry'], savedConnection, target?.configFile)
 }

@@ -38,20 +38,24 @@ export type SliceCommand = CommandContext<typeof sliceOptions>
 export function parseSliceRequest(context: SliceCommand): SliceRequest {
   const { given } = context
   const topics = parseTopics(context)
-  const takesAll = given['all-topics'] || (given.snapshot !== undefined && topics.length === 0)
-  const namesTopics = topics.length > 0
-  if (takesAll === namesTopics) throw new UsageFailure('give either --topic or --all-topics')
-  if (given['all-groups'] && given.group.length > 0) throw new UsageFailure('give either --group or --all-groups')
-  const takesAllGroups = given['all-groups'] || (takesAll && given.snapshot !== undefined && given.group.length === 0)
+  const hasNamedTopics = topics.length > 0
+  const hasNamedGroups = given.group.length > 0
+  const readsSnapshot = given.snapshot !== undefined
+  // By default, a snapshot is taken whole, with all of its topics and groups.
+  const takesAllTopics = given['all-topics'] || (readsSnapshot && !hasNamedTopics)
+  const hasBothOrNeither = takesAllTopics === hasNamedTopics
+  if (hasBothOrNeither) throw new UsageFailure('give either --topic or --all-topics')
+  if (given['all-groups'] && hasNamedGroups) throw new UsageFailure('give either --group or --all-groups')
+  const takesAllGroups = given['all-groups'] || (readsSnapshot && takesAllTopics && !hasNamedGroups)
   return {
-    topics: takesAll ? null : topics.map(validName),
+    topics: takesAllTopics ? null : topics.map(requireValidName),
     ...parseSelection(given),
     groups: takesAllGroups ? null : [...given.group],
     ...parseRate(given.rate, 'bytes'),
   }
 }
 
-function validName(name: string): string {
+function requireValidName(name: string): string {
   if (!topicName.safeParse(name).success) throw new UsageFailure(`${JSON.stringify(name)} is not a valid topic name`)
   return name
 }
@@ -64,11 +68,11 @@ export function parseLocalNames(context: SliceCommand): Record<string, string> {
     throw new UsageFailure('--as cannot be used with --out: a bundle keeps the original names')
   // With a single topic, `--as NAME` is enough.
   const onlyTopic = topics.length === 1 ? topics[0] : undefined
-  const entries = given.as.map(written => {
-    const [topic, name] = written.includes('=') ? written.split('=', 2) : [onlyTopic, written]
+  const entries = given.as.map(argument => {
+    const [topic, name] = argument.includes('=') ? argument.split('=', 2) : [onlyTopic, argument]
     if (topic === undefined || (topics.length > 0 && !topics.includes(topic)))
-      throw new UsageFailure(`--as ${written}: write TOPIC=NAME, with a topic of the slice`)
-    return [validName(topic), validName(name ?? '')] as const
+      throw new UsageFailure(`--as ${argument}: write TOPIC=NAME, with a topic of the slice`)
+    return [requireValidName(topic), requireValidName(name ?? '')] as const
   })
   return Object.fromEntries(entries)
 }

@@ -1,3 +1,6 @@
+// The `slice` command. A slice is a selection of records with their offsets, schemas and group offsets, and a bundle is the file
+// that holds one. The command always writes a bundle first. With `--out`, that file is the result. Without `--out`, the bundle is
+// a temporary file, which the running app imports into the local cluster.
 import { resolve, basename, join } from 'node:path'
 import { mkdir } from 'node:fs/promises'
 import { FailureError } from '../../../contract/failure.ts'
@@ -36,11 +39,8 @@ export const slice = command({
       throw error instanceof FailureError ? toCommandFailure(error) : error
     })
     if (given.json) return await io.write(`${JSON.stringify(report)}\n`)
-    await io.write(
-      [...formatReport(report, masking?.anonymize === true), ...suggestKeepSafe(masking)]
-        .map(line => `${withoutControls(line)}\n`)
-        .join(''),
-    )
+    const lines = [...formatReport(report, { isAnonymized: masking?.anonymize === true }), ...suggestKeepSafe(masking)]
+    await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
     for (const note of report.notes) io.printError(`Note: ${withoutControls(note)}`)
   },
 })
@@ -48,37 +48,38 @@ export const slice = command({
 async function runSlice(context: SliceCommand, masking: Masking | undefined): Promise<SliceReport> {
   const { given, io } = context
   const request = parseSliceRequest(context)
-  const write = (path: string) =>
+  const writeBundle = (path: string) =>
     withSource(context, async source => {
       const decoders = commandDecoders(given, io, source.registry)
       const options: TakeOptions = {
         signal: io.signal,
-        onProgress: progressPrinter(context),
-        ...(masking && { maskFor: maskFor(context, source, masking) }),
+        onProgress: createProgressListener(context),
+        ...(masking && { maskFor: createMaskFactory(context, source, masking) }),
         ...(request.filter && { decodingOf: topic => selectDecoding(given, decoders, { topic, client: () => source.client }) }),
       }
       return (await writeSlice(request, source, { path, overwrite: given.overwrite }, options)).report as SliceReport
     })
   const names = parseLocalNames(context)
-  if (given.out !== undefined) return await write(resolve(given.out))
-  return await importIntoLocalCluster(context, { topics: request.topics ?? [], names }, write)
+  if (given.out !== undefined) return await writeBundle(resolve(given.out))
+  return await importIntoLocalCluster(context, { topics: request.topics ?? [], names }, writeBundle)
 }
 
-const maskFor = (context: SliceCommand, from: SliceSource, masking: Masking) => async (scan: SliceScan) => {
+/** Returns a function that builds the mask, which replaces sensitive values, once the source has been scanned. */
+const createMaskFactory = (context: SliceCommand, source: SliceSource, masking: Masking) => async (scan: SliceScan) => {
   const secret = readMaskingSecret(context.io, context.given.data)
-  const mask = await createSliceMask(await openMaskSource(from, context.io.signal), { masking, secret }, scan)
+  const mask = await createSliceMask(await openMaskSource(source, context.io.signal), { masking, secret }, scan)
   announceSafeValues(context.io, mask.summarize().reports)
   return mask
 }
 
 function toCommandFailure({ failure: { code, message, hint, reason } }: FailureError): CommandFailure {
   if (code === 'CANCELLED') return new CommandFailure('stopped: nothing was kept')
-  if (hint === undefined) return new CommandFailure(withoutControls(message), undefined, [])
+  if (hint === undefined) return new CommandFailure(withoutControls(message))
   const advice = reason === 'FILE_EXISTS' ? 'Choose another name, or add --overwrite.' : hint
   return new CommandFailure(withoutControls(message), undefined, [advice])
 }
 
-function progressPrinter(context: SliceCommand): (progress: SliceProgress) => void {
+function createProgressListener(context: SliceCommand): (progress: SliceProgress) => void {
   const printer = createProgressPrinter(context)
   return ({ phase, fraction, records, bytes }) => {
     if (phase === 'reading')
@@ -87,15 +88,15 @@ function progressPrinter(context: SliceCommand): (progress: SliceProgress) => vo
 }
 
 function formatReport(
-  { bundle, topics, groups, schemas, masked, leftOut, masking = [] }: SliceReport,
-  isAnonymized: boolean,
+  { bundle, topics, groups, schemas, masked, leftOut, masking: maskingReports = [] }: SliceReport,
+  { isAnonymized }: { readonly isAnonymized: boolean },
 ): string[] {
   return [
     bundle === null ? 'The slice is in the local cluster.' : `Wrote ${bundle.path} (${formatBytes(bundle.sizeBytes)}).`,
-    // The reports have the same order as the topics, which an import may have renamed.
-    ...topics.flatMap(({ name, records, partitions }, at) => [
+    // Masking reports are matched to topics by index, not by name, because an import may have renamed the topics.
+    ...topics.flatMap(({ name, records, partitions }, index) => [
       `${name}: ${plural(records, 'record')} in ${plural(partitions, 'partition')}`,
-      ...(masking[at] === undefined ? [] : formatMasking(masking[at])),
+      ...(maskingReports[index] === undefined ? [] : formatMasking(maskingReports[index])),
     ]),
     ...(groups.length === 0 ? [] : [`Positions of ${groups.map(it => it.name).join(', ')}`]),
     ...(schemas === 0 ? [] : [plural(schemas, 'schema')]),
@@ -109,7 +110,8 @@ async function withSource<T>(context: SliceCommand, use: (source: SliceSource) =
   const { given, io } = context
   const { directory, snapshot } = given
   const cluster = given.connection ?? given['bootstrap-server'] ?? given['command-config']
-  if ([cluster, directory, snapshot].filter(it => it !== undefined).length > 1)
+  const sourceCount = [cluster, directory, snapshot].filter(it => it !== undefined).length
+  if (sourceCount > 1)
     throw new UsageFailure('name one source: -b with an address, -c with a saved connection, --directory or --snapshot')
   const readsFiles = directory !== undefined || snapshot !== undefined
   const registry = readsFiles ? await namedRegistry(context) : await findSourceRegistry(context)
@@ -130,9 +132,10 @@ async function withSource<T>(context: SliceCommand, use: (source: SliceSource) =
   return await use({ name, client, registry, directory: null })
 }
 
+/** Reads a log directory through an ordinary Kafka client, whose network is replaced by one that responds from the files. */
 async function withDirectory<T>(
   directory: string,
-  about: Pick<SliceSource, 'name' | 'registry'>,
+  nameAndRegistry: Pick<SliceSource, 'name' | 'registry'>,
   use: (source: SliceSource) => Promise<T>,
 ): Promise<T> {
   // Imported lazily, because these modules pull in the coordinators.
@@ -149,7 +152,7 @@ async function withDirectory<T>(
   }
   try {
     const client = createClient(options, { ...env, network: createDirectoryNetwork(directory, env) })
-    return await use({ ...about, client, directory }).finally(() => client.close())
+    return await use({ ...nameAndRegistry, client, directory }).finally(() => client.close())
   } catch (error) {
     throw error instanceof LogDirectoryError ? new CommandFailure(error.message) : error
   }
@@ -158,28 +161,29 @@ async function withDirectory<T>(
 interface IncomingTopics {
   /** The topics that are known before the source is contacted. */
   readonly topics: readonly string[]
+  /** The local name of each topic that `--as` renames, by its name in the source. */
   readonly names: Readonly<Record<string, string>>
 }
 
-/** Calls `write` to create a bundle in the data directory, and then has the running app import it. */
+/** Calls `writeBundle` to create a bundle in the data directory, and then has the running app import it. */
 async function importIntoLocalCluster(
   { given, io }: SliceCommand,
   { topics, names }: IncomingTopics,
-  write: (path: string) => Promise<SliceReport>,
+  writeBundle: (path: string) => Promise<SliceReport>,
 ): Promise<SliceReport> {
   const dataDirectory = resolve(given.data ?? defaultFolder(io))
   const localNames = new Map(Object.entries(names))
   const cluster = clusterRunningIn(dataDirectory, 'start it, name its directory with --data, or write a bundle with --out')
-  const existing = await cluster.call('topics.names', { connection: 'local' })
-  const taken = topics.map(topic => localNames.get(topic) ?? topic).find(name => existing.includes(name))
-  if (taken !== undefined)
-    throw new CommandFailure(`the local cluster already has a topic ${taken}: delete it, or choose another name with --as`)
+  const existingTopics = await cluster.call('topics.names', { connection: 'local' })
+  const conflictingTopic = topics.map(topic => localNames.get(topic) ?? topic).find(name => existingTopics.includes(name))
+  if (conflictingTopic !== undefined)
+    throw new CommandFailure(`the local cluster already has a topic ${conflictingTopic}: delete it, or choose another name with --as`)
   await removeAbandonedStaging(dataDirectory)
   const folder = newStagingFolder(dataDirectory)
   try {
     await mkdir(folder, { recursive: true, mode: 0o700 })
     const path = join(folder, 'slice.bundle')
-    const { notes, masked, masking } = await write(path)
+    const { notes, masked, masking } = await writeBundle(path)
     const imported = (await cluster.run('slices.open', { path, names }, { signal: io.signal })).report as SliceReport
     return { ...imported, masked, ...(masking && { masking }), notes: [...notes, ...imported.notes] }
   } finally {

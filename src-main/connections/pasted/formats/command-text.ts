@@ -1,4 +1,5 @@
 // Reads the settings in command lines: options of kcat, rpk and Kafka's tools, and variables for the shell or a container.
+// Example: `kcat -b a:9092 -X sasl.username=alice` results in `bootstrap.servers=a:9092` and `sasl.username=alice`.
 import type { Setting, SettingsText } from '../connection-draft.ts'
 import { findLoginPart } from '../login-names.ts'
 import { splitScript, type Word } from './shell-words.ts'
@@ -12,20 +13,25 @@ const settingOptions = [
   /(?:-e|--env)[ =]+['"]?[A-Za-z_][\w.]*=/,
 ]
 const knownOption = new RegExp(String.raw`(?:^|\s|\()(?:${settingOptions.map(it => it.source).join('|')})`)
+/** A line that starts with a variable, such as `export KAFKA_USER=alice`. */
 const variableLine = /^\s*(?:export\s+)?[A-Z_][A-Z0-9_]*=/
+/** A program on the same line as a variable, as in `KAFKA_OPTS=… kafka-topics.sh --list`. */
 const programAfterVariable = /[\s;](?:[\w./-]*\/)?(?:kcat|kafkacat|rpk|docker|podman|kafka-[a-z.-]+) +[-a-z]/
 /** An `export` with syntax that a `.env` file does not have: `$'…'`, joined quotes, or a further command. */
 const shellExport = /^\s*export\s+\w+=(?:\$'|'[^']*'["'\\]|(?:'[^']*'|"[^"]*"|[^\s'"])*\s*(?:;\s|&&\s)\s*[^\s#])/
 /** `name=value` or `name: value`, but not a Windows path such as `C:\kafka`. */
 const propertyLine = /^\s*[\w.]+\s*(?:=|:(?!\\))/
 
-/** True if a line has an option that names settings. A script may begin with variables, but not with a property. */
+/**
+ * True if the lines are shell commands: one of them has an option that passes a setting, or an `export` with shell syntax. A text
+ * that begins with a property, apart from any variables, is a properties file instead.
+ */
 export function isCommand(lines: readonly string[]): boolean {
-  const commands = lines.filter(line => !variableLine.test(line) || programAfterVariable.test(line))
-  const first = commands[0] ?? ''
-  const startsWithProperty = propertyLine.test(first) && !variableLine.test(first)
+  const commandLines = lines.filter(line => !variableLine.test(line) || programAfterVariable.test(line))
+  const firstLine = commandLines[0] ?? ''
+  const startsWithProperty = propertyLine.test(firstLine) && !variableLine.test(firstLine)
   if (startsWithProperty) return false
-  return commands.some(line => knownOption.test(line)) || lines.some(line => shellExport.test(line))
+  return commandLines.some(line => knownOption.test(line)) || lines.some(line => shellExport.test(line))
 }
 
 /** Options of Kafka's tools, kcat and rpk that define how to connect to a cluster. */
@@ -40,6 +46,7 @@ const settingOfOption: ReadonlyMap<string, string> = new Map([
   ['--producer.config', 'command-config'],
   ['--consumer.config', 'command-config'],
 ])
+/** The words that are followed by `name=value`. */
 const assigningWords = ['export', '-X', '--producer-property', '--consumer-property', '--command-property']
 const containerOptions = ['-e', '--env']
 const containerProgram = /(?:^|\/)(?:docker|podman|nerdctl|kubectl)$/
@@ -58,20 +65,21 @@ export function readCommands(text: string): SettingsText {
 
 const hasAddress = (settings: readonly Setting[]): boolean => settings.some(({ name }) => name === 'bootstrap.servers')
 
+/** Returns the settings of one command, including the login options that are only reported as unsupported. */
 function findSettings(words: readonly Word[]): Setting[] {
   const runsContainer = words.some(({ text }) => containerProgram.test(text))
   const variableCount = countLeadingVariables(words)
   const settings: Setting[] = []
-  /** The word that the previous option has taken as its argument. */
+  /** The index of the word that the previous option has taken as its argument. */
   let argumentIndex: number | undefined
   for (const [index, { text, line }] of words.entries()) {
     if (index === argumentIndex) continue
     const option = splitOption(text, words[index + 1]?.text ?? '')
     const variable = index < variableCount ? parseAssignment(text) : undefined
-    const supported = variable ?? readOption(option, runsContainer)
-    const usesNextWord = supported !== undefined && !option.isJoined && !text.includes('=')
-    if (usesNextWord) argumentIndex = index + 1
-    const setting = supported ?? findUnsupportedLogin(text, option, runsContainer)
+    const supportedSetting = variable ?? readOption(option, runsContainer)
+    const containsItsValue = option.isJoined || text.includes('=')
+    if (supportedSetting !== undefined && !containsItsValue) argumentIndex = index + 1
+    const setting = supportedSetting ?? findUnsupportedLogin(text, option, runsContainer)
     if (setting !== undefined) settings.push({ ...setting, line, isVerbatim: true })
   }
   return settings
@@ -90,6 +98,7 @@ interface Option {
   readonly isJoined: boolean
 }
 
+/** Treats any word as an option. Its argument is either part of the word, or else the next word. */
 function splitOption(word: string, nextWord: string): Option {
   const joined = /^(?<name>--[\w.-]+)=(?<argument>.*)$/s.exec(word) ?? /^(?<name>-[Xeb])(?<argument>\S*[=:].*)$/s.exec(word)
   const { name = word, argument = nextWord } = joined?.groups ?? {}
@@ -107,13 +116,13 @@ function readOption({ name, argument, isJoined }: Option, runsContainer: boolean
   const settingName = settingOfOption.get(name)
   if (settingName !== undefined) return { name: settingName, value: argument }
   // Spring Boot takes any property as an option.
-  return isJoined && name.includes('.') ? { name: name.slice(2), value: argument } : undefined
+  return isJoined && name.includes('.') ? { name: name.slice('--'.length), value: argument } : undefined
 }
 
 function readContainerVariable(argument: string, runsContainer: boolean): Setting | undefined {
-  // For a mere name, Docker passes on the value that the variable has in the shell.
-  const inherited = runsContainer ? { name: argument, value: `\${${argument}}` } : undefined
-  const variable = parseAssignment(argument) ?? inherited
+  // With `-e NAME` and no value, Docker passes on the shell's variable, so the value is the reference `${NAME}`.
+  const inheritedVariable = runsContainer ? { name: argument, value: `\${${argument}}` } : undefined
+  const variable = parseAssignment(argument) ?? inheritedVariable
   return variable && { ...variable, isContainer: true }
 }
 

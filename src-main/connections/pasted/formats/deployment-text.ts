@@ -1,4 +1,10 @@
-// Kubernetes manifests, Helm values and Compose files wrap an application's settings in structures of their own.
+// Kubernetes manifests, Helm values and Compose files wrap an application's settings in structures of their own. This module
+// receives a document as flat settings with dotted names, and removes that wrapping:
+// - A container's variable: `env.0.name=KAFKA_USER` and `env.0.value=alice` become `KAFKA_USER=alice`.
+// - An entry of a Secret or ConfigMap: `data.password=czNjcmV0` in a Secret becomes `password=s3cret`.
+// - An embedded file: `data.application.properties` is replaced with the settings in its value.
+// Each container, resource and file gets its own `section`, a unique label that keeps its settings apart from those of the
+// others.
 import { isInProfile, type Setting, type SettingsText } from '../connection-draft.ts'
 import { unresolvedValue } from './yaml-text.ts'
 
@@ -7,20 +13,21 @@ type ReadText = (text: string) => Promise<SettingsText>
 /** One YAML or JSON document of the pasted text. */
 interface Manifest {
   /** Distinguishes the document from the text's other documents. */
-  readonly number: number
-  /** `kind` and `metadata.name` of a Kubernetes resource. */
+  readonly documentNumber: number
+  /** The `kind` of a Kubernetes resource. */
   readonly kind: string | undefined
+  /** The `metadata.name` of a Kubernetes resource, or else empty. */
   readonly title: string
 }
 
 /** Unwraps the variables and the embedded files in one document. `readText` reads such a file. */
 export async function readManifest(
   settings: readonly Setting[],
-  number: number,
+  documentNumber: number,
   readText: ReadText,
 ): Promise<readonly Setting[]> {
   const findValue = (name: string) => settings.find(it => it.name === name)?.value
-  const manifest = { number, kind: findValue('kind'), title: findValue('metadata.name') ?? '' }
+  const manifest = { documentNumber, kind: findValue('kind'), title: findValue('metadata.name') ?? '' }
   const entries = unwrapVariables(settings, manifest).map(setting => unwrapDataEntry(setting, manifest))
   const expanded = await Promise.all(entries.map(entry => expandEmbeddedFile(entry, manifest, readText)))
   return expanded.flat()
@@ -35,13 +42,13 @@ const dataField = /^(?<field>data|stringData)\.(?<key>.+)$/
 const base64 = /^[\w+/=\s-]*$/
 
 /** Gives an entry of a Secret or ConfigMap its plain name and value. Other settings stay as they are. */
-function unwrapDataEntry(setting: Setting, { kind, title, number }: Manifest): DataEntry {
+function unwrapDataEntry(setting: Setting, { kind, title, documentNumber }: Manifest): DataEntry {
   const { field, key } = dataField.exec(setting.name)?.groups ?? {}
   const hasData = kind === 'Secret' || kind === 'ConfigMap'
   if (!hasData || key === undefined) return { setting, wasBase64: false }
   const wasBase64 = kind === 'Secret' && field === 'data' && base64.test(setting.value)
   const value = wasBase64 ? Buffer.from(setting.value, 'base64').toString('utf8') : setting.value
-  return { setting: { ...setting, name: key, value, section: `${title} ${number}`, isVerbatim: true }, wasBase64 }
+  return { setting: { ...setting, name: key, value, section: `${title} ${documentNumber}`, isVerbatim: true }, wasBase64 }
 }
 
 const configFileName = /\.(?:properties|ya?ml|json|env|conf|cfg|ini)$/
@@ -49,19 +56,21 @@ const configFileName = /\.(?:properties|ya?ml|json|env|conf|cfg|ini)$/
 /** Replaces an entry such as `application.properties` with the settings in its value. */
 async function expandEmbeddedFile(
   { setting, wasBase64 }: DataEntry,
-  { number }: Manifest,
+  { documentNumber }: Manifest,
   readText: ReadText,
 ): Promise<Setting[]> {
   const { name: fileName, value: content, line: fileLine = 1 } = setting
   if (!configFileName.test(fileName) || !content.includes('\n')) return [setting]
+  // In a file such as `kafka.properties`, every name is treated as if it had the prefix `kafka`.
   const defaults = /^kafka\./i.test(fileName) ? { subject: 'kafka' } : {}
   const { settings } = await readText(content)
-  return settings.map(inner => {
-    const { section = '', line = 1 } = inner
+  return settings.map(innerSetting => {
+    const { section = '', line = 1 } = innerSetting
     return {
       ...defaults,
-      ...inner,
-      section: isInProfile(inner) ? section : `${fileName}${section} ${number}`,
+      ...innerSetting,
+      section: isInProfile(innerSetting) ? section : `${fileName}${section} ${documentNumber}`,
+      // The lines of a Base64 value do not exist in the pasted text, so its settings get the line of the entry.
       line: wasBase64 ? fileLine : fileLine + line,
     }
   })
@@ -77,12 +86,15 @@ interface Variable {
   readonly containerId: string
 }
 
-/** Turns the variables of each container into settings with their plain names, in a section of their own. */
-function unwrapVariables(settings: readonly Setting[], { title, number }: Manifest): Setting[] {
+/**
+ * Turns the variables of each container into settings with their plain names, in a section of their own. A variable is either
+ * listed, as an item with `name` and `value`, or mapped, as `NAME: value`.
+ */
+function unwrapVariables(settings: readonly Setting[], { title, documentNumber }: Manifest): Setting[] {
   const sections = new Map<string, string>()
   function moveToContainerSection({ setting, containerPath, containerId }: Variable): Setting {
     const label = title === '' ? findLastName(containerPath) : title
-    const section = sections.get(containerId) ?? `${label} ${number} ${sections.size}`
+    const section = sections.get(containerId) ?? `${label} ${documentNumber} ${sections.size}`
     sections.set(containerId, section)
     return { ...setting, section, isContainer: true }
   }
@@ -91,15 +103,17 @@ function unwrapVariables(settings: readonly Setting[], { title, number }: Manife
   const variableNames = findVariableNames(itemFields.filter(it => it !== undefined))
   return settings.flatMap((setting, index) => {
     const item = itemFields[index]
-    const name = item && variableNames.get(item.itemId)
-    if (item === undefined || name === undefined) {
+    const variableName = item && variableNames.get(item.itemId)
+    const isListedVariable = item !== undefined && variableName !== undefined
+    if (!isListedVariable) {
       const variable = parseMappedVariable(setting)
       return variable === undefined ? [setting] : [moveToContainerSection(variable)]
     }
-    // `valueFrom` has several fields, but must result in only one variable.
-    const previous = itemFields[index - 1]
-    const isRepeated = previous?.itemId === item.itemId && previous.field === item.field
-    return item.field === 'name' || isRepeated ? [] : [moveToContainerSection(toListedVariable(item, name))]
+    // An item results in one variable, at its `value` or at the first subfield of its `valueFrom`. Its other fields are dropped.
+    const previousItem = itemFields[index - 1]
+    const isFurtherSubfield = previousItem?.itemId === item.itemId && previousItem.field === item.field
+    if (item.field === 'name' || isFurtherSubfield) return []
+    return [moveToContainerSection(toListedVariable(item, variableName))]
   })
 }
 
@@ -140,14 +154,16 @@ function findVariableNames(fields: readonly ItemField[]): Map<string, string> {
   return new Map(nameFields.map(it => [it.itemId, it.setting.value]))
 }
 
+/** Creates the variable for a `value` or `valueFrom` field. The text does not contain the value that `valueFrom` refers to. */
 function toListedVariable({ setting, containerPath }: ItemField, name: string): Variable {
   const value = setting.name.endsWith('.value') ? setting.value : unresolvedValue
+  // In JSON, an item's section is that of its list followed by a number. Without the number, all items of a list are alike.
   const listSection = setting.section?.replace(/ \d+$/, '')
   return { setting: { ...setting, name, value }, containerPath, containerId: `${listSection} ${containerPath}` }
 }
 
 const composeVariable = /^(?<containerPath>services\.[^.]+)\.environment\.(?<name>.+)$/
-/** Outside of Compose, only its capitals distinguish a variable in a mapping from other settings. */
+/** A name such as `app.extraEnv.KAFKA_USER`. Outside of Compose, only the capitals show that it is a variable. */
 const helmVariable = /^(?:(?<containerPath>.*)\.)?\w*[eE]nv\w*\.(?<name>[A-Z][A-Z0-9_]*)$/
 
 /** Recognizes a variable that is written as `NAME: value`. */
@@ -158,7 +174,7 @@ function parseMappedVariable(setting: Setting): Variable | undefined {
   return { setting: { ...unescapeDollars(setting), name }, containerPath, containerId: `${setting.section} ${containerPath}` }
 }
 
-/** In Compose, `$$` is a literal dollar sign. `$NAME` becomes `${NAME}`, so that it can still be told from such a sign. */
+/** In Compose, `$$` is a literal dollar sign. References get braces to stay distinguishable: `a$$b$HOST` becomes `a$b${HOST}`. */
 function unescapeDollars(setting: Setting): Setting {
   if (!/(?:^|\.)environment\./.test(setting.name) || !setting.value.includes('$$')) return setting
   const value = setting.value.replace(/\$(?:\$|\w+)/g, match => (match === '$$' ? '$' : `\${${match.slice(1)}}`))

@@ -12,8 +12,8 @@ export const isCommentOrBlank = (line: string): boolean => /^\s*(?:[#!].*|\/\/.*
 /** True if the text consists only of variables and comments, and most names are in capitals. */
 export function isEnvironment(text: string): boolean {
   const names = [...text.matchAll(variable)].map(match => match.groups?.['name'] ?? '')
-  const capitalized = names.filter(name => !/[a-z]/.test(name))
-  if (capitalized.length <= names.length / 2) return false
+  const upperCaseNames = names.filter(name => !/[a-z]/.test(name))
+  if (upperCaseNames.length <= names.length / 2) return false
   const otherLines = text.replace(variable, '\n').split('\n')
   return otherLines.every(isCommentOrBlank)
 }
@@ -21,6 +21,7 @@ export function isEnvironment(text: string): boolean {
 export function readEnvironment(text: string): Setting[] {
   const findLine = createLineFinder(text)
   const settings: Setting[] = []
+  // Variables on consecutive lines share one `paragraph` object. Only its identity matters.
   let paragraph = {}
   let previousEnd = 0
   for (const match of text.matchAll(variable)) {

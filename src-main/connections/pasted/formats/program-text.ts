@@ -1,3 +1,9 @@
+// Finds settings in JSON and in source code of any language, by following names, values and brackets.
+// Example: `const config = { brokers: ['a:9092', 'b:9092'], sasl: { username: 'alice' } }` results in `brokers=a:9092,b:9092` and
+// `sasl.username=alice`, both in the section `config 1`.
+// - A group is the content of a pair of brackets. The names of the enclosing groups are the prefix of a setting's name.
+// - A block is a group whose name has no `=` or `:` after it, as in HOCON's `kafka { … }`.
+// - A section is a unique label for a part of the text that may describe a cluster of its own, such as one variable.
 import { createLineFinder, type Setting } from '../connection-draft.ts'
 import {
   closingBrackets,
@@ -18,8 +24,9 @@ export const readProgramSettings = (text: string): Setting[] => new ProgramScann
 
 /** The top level, or an object, list or call whose closing bracket is still to come. */
 interface Group {
+  /** The full name that the group is the value of. The unnamed values in `items` become a setting with this name. */
   readonly name: string
-  /** The prefix for the names inside. Empty for a variable, whose name has no meaning here. */
+  /** The prefix for the names inside. It is empty for a top-level variable, whose name is not part of any setting's name. */
   readonly prefix: string
   /** The values without a name, as in `brokers: ['a:9092', 'b:9092']`. */
   readonly items: string[]
@@ -36,6 +43,7 @@ const numberOrBoolean = /^(?:-?\d[\w.]*|true|false)$/i
 const blockName = /^(?!(?:try|else|do|finally|return|static|new)$)[a-z][a-z\d_.-]*$/
 /** The arguments of `Kafka(`, `dict(` and `Map.of(` are settings. Other calls are expressions. */
 const constructorName = /(?:^|\.)(?:[A-Z]\w*|dict|of)$/
+/** `ca: fs.readFileSync('ca.pem')` becomes the setting `ca.location=ca.pem`. */
 const readFileCall = /readFile(?:Sync)?\(\s*(?<quote>['"])(?<path>.+?)\k<quote>/
 
 class ProgramScanner {
@@ -44,7 +52,9 @@ class ProgramScanner {
   readonly #settings: Setting[] = []
   /** The groups around the current one, outermost first. */
   readonly #outerGroups: Group[] = []
+  /** The section and name of each nested block so far, to detect a repeated block. */
   readonly #seenBlocks = new Set<string>()
+  /** The innermost open group. Initially, this is the top level. */
   #group: Group = { name: '', prefix: '', items: [], section: '', isList: true, line: 1 }
   /** The offset of the next token. */
   #offset = 0
@@ -79,16 +89,22 @@ class ProgramScanner {
     return this.#outerGroups.length === 0
   }
 
+  /** The first rule that matches decides. Other tokens, such as commas and top-level keywords, are skipped. */
   #handleToken(token: Token, next: Token | undefined): void {
     const isWord = token.kind === 'word'
     const hasPendingName = this.#pendingName !== undefined
     const isBeforeBrace = isPunctuation(next, '{')
-    if (token.kind !== 'punctuation' && next !== undefined && isAssignment(next)) this.#startAssignment(token, next)
-    else if (isWord && !hasPendingName && isBeforeBrace && blockName.test(token.value)) this.#startBlock(token)
-    else if (isWord && this.#isAtTopLevel && token.value === 'class') this.#startClass(next)
-    else if (token.value === '$' && isBeforeBrace) this.#readSubstitution(token)
+    const isAssignedName = token.kind !== 'punctuation' && next !== undefined && isAssignment(next)
+    const isBlockName = isWord && !hasPendingName && isBeforeBrace && blockName.test(token.value)
+    const isClassKeyword = isWord && this.#isAtTopLevel && token.value === 'class'
+    const isSubstitution = token.value === '$' && isBeforeBrace
+    const isCodeValue = isWord && (hasPendingName || !this.#isAtTopLevel)
+    if (isAssignedName) this.#startAssignment(token, next)
+    else if (isBlockName) this.#startBlock(token)
+    else if (isClassKeyword) this.#startClass(next)
+    else if (isSubstitution) this.#readSubstitution(token)
     else if (token.kind === 'string') this.#readString(token)
-    else if (isWord && (hasPendingName || !this.#isAtTopLevel)) this.#readCode(token, next)
+    else if (isCodeValue) this.#readCode(token, next)
     else if (isPunctuation(token, openingBrackets)) this.#openGroup(token.value)
     else if (isPunctuation(token, closingBrackets)) this.#closeGroup()
   }
@@ -112,8 +128,9 @@ class ProgramScanner {
   /** Reads HOCON's `${NAME}`. The optional `${?NAME}` has no effect while the variable is unset. */
   #readSubstitution(dollar: Token): void {
     this.#offset = findExpressionEnd(this.#text, dollar.end)
-    const isOptional = this.#text[dollar.end + 1] === '?'
-    if (!isOptional) this.#addValue(this.#text.slice(dollar.end - 1, this.#offset).trim(), { isExpression: false })
+    const isOptional = this.#text[dollar.end + '{'.length] === '?'
+    const reference = this.#text.slice(dollar.end - '$'.length, this.#offset).trim()
+    if (!isOptional) this.#addValue(reference, { isExpression: false })
     this.#pendingName = undefined
   }
 
@@ -126,7 +143,10 @@ class ProgramScanner {
     this.#pendingName = undefined
   }
 
-  /** Reads a value that starts with a word. A constructor, as in `new Kafka(` or `kafka.ConfigMap{`, is left to its bracket. */
+  /**
+   * Reads a value that starts with a word, such as `true` or `os.getenv('USER')`. The name of a constructor, as in `new Kafka(`
+   * or `kafka.ConfigMap{`, is skipped, so that its bracket opens a group.
+   */
   #readCode(word: Token, next: Token | undefined): void {
     const isCall = isPunctuation(next, '(')
     const isConstructor = word.value === 'new' || isPunctuation(next, '{') || (isCall && constructorName.test(word.value))
@@ -142,12 +162,14 @@ class ProgramScanner {
 
   #openGroup(bracket: string): void {
     if (this.#outerGroups.length + 1 >= depthMax) return
-    const outer = this.#group
-    const name = this.#opensCall && bracket === '(' ? '' : (this.#pendingName ?? outer.name)
+    const outerGroup = this.#group
+    // A group without a name drops its unnamed values when it is closed.
+    const isArgumentList = this.#opensCall && bracket === '('
+    const name = isArgumentList ? '' : (this.#pendingName ?? outerGroup.name)
     const isVariable = this.#isAtTopLevel && !this.#opensBlock
-    const prefix = isVariable ? '' : (this.#pendingName ?? outer.prefix)
+    const prefix = isVariable ? '' : (this.#pendingName ?? outerGroup.prefix)
     const section = this.#assignSection(name)
-    this.#outerGroups.push(outer)
+    this.#outerGroups.push(outerGroup)
     this.#group = { name, prefix, items: [], section, isList: bracket === '[', line: this.#line }
     this.#opensCall = false
     this.#opensBlock = false
@@ -172,10 +194,10 @@ class ProgramScanner {
   }
 
   #closeGroup(): void {
-    const outer = this.#outerGroups.pop()
-    if (outer === undefined) return
+    const outerGroup = this.#outerGroups.pop()
+    if (outerGroup === undefined) return
     const { name, items, line } = this.#group
-    this.#group = outer
+    this.#group = outerGroup
     if (items.length > 0 && name !== '') this.#addSetting({ name, value: items.join(','), line })
   }
 

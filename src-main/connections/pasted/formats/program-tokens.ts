@@ -14,6 +14,7 @@ export const openingBrackets = '{(['
 export const closingBrackets = '})]'
 
 const spaceOrComments = /(?:\s|#[^\n]*|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y
+/** A string in any kind of quotes, with an optional prefix such as Python's `r` and `f`, or C#'s `@` and `$`. */
 const stringLiteral = /(?<prefix>[rRbBuUfF@$]{0,2})(?<quote>"""|'''|"|'|`)(?<content>(?:\\[\s\S]|(?!\k<quote>)[^\\])*)\k<quote>/y
 const word = /[A-Za-z_$][\w$.-]*|-?\d[\w.]*/y
 const punctuation = /=>|:=|==|[\s\S]/y

@@ -1,4 +1,6 @@
-// Reads the formats with one setting per line: Java properties, ini files, TOML, and the configuration of Fluentd.
+// Reads the formats with one setting per line: Java properties, ini files, TOML, and the configuration of Fluentd. Each setting
+// is tagged with its ini section or Fluentd block, so that the settings of different clusters can be separated later.
+// Example: `password = "s3cret"` below `[prod]` results in `password=s3cret` in the section `[prod]`.
 import { parseJavaProperties } from '../../../shared/text/java-properties.ts'
 import { blankOut, type Setting, type SettingsText } from '../connection-draft.ts'
 import { assignSection, sectionHeader } from './sections.ts'
@@ -30,11 +32,14 @@ const nameWithEqualsSign = /^\s*[^\s=:]+\s*=/
 
 class PropertiesReader {
   readonly #text: string
+  /** True if quotes delimit values, as in TOML. In Java properties, they are part of the value. */
   readonly #usesQuotes: boolean
+  /** True if the text has a closing tag such as `</match>`, as Fluentd's configuration does. */
   readonly #hasBlocks: boolean
   /** Each of Fluentd's blocks is a section. These are the open ones, outermost first. */
   readonly #openBlocks: { readonly section: string }[] = []
   #line = 1
+  /** Settings with no empty line or comment between them share this object. Only its identity matters. */
   #paragraph = {}
 
   constructor(text: string, usesQuotes: boolean) {
@@ -44,17 +49,18 @@ class PropertiesReader {
   }
 
   readSections(): Setting[] {
-    const occurrences = new Map<string, number>()
-    let table = ''
-    return this.#text.split(sectionStart).flatMap(section => {
-      const title = sectionTitle.exec(section)?.groups?.['title']?.trim() ?? ''
-      // A repeated title starts a separate section, to which its sub-tables belong.
-      const isSubTable = title.startsWith(`${table}.`)
+    const countsByTitle = new Map<string, number>()
+    let mainTitle = ''
+    return this.#text.split(sectionStart).flatMap(sectionText => {
+      const title = sectionTitle.exec(sectionText)?.groups?.['title']?.trim() ?? ''
+      // Each repetition of a title, such as TOML's `[[cluster]]`, is a separate section. A sub-table such as `[cluster.sasl]`
+      // belongs to the latest repetition.
+      const isSubTable = title.startsWith(`${mainTitle}.`)
       if (!isSubTable) {
-        table = title
-        occurrences.set(table, (occurrences.get(table) ?? 0) + 1)
+        mainTitle = title
+        countsByTitle.set(mainTitle, (countsByTitle.get(mainTitle) ?? 0) + 1)
       }
-      return assignSection(this.#readLines(section.replace(sectionHeader, '')), title, occurrences.get(table))
+      return assignSection(this.#readLines(sectionText.replace(sectionHeader, '')), title, countsByTitle.get(mainTitle))
     })
   }
 
@@ -65,26 +71,26 @@ class PropertiesReader {
       settings.push(...this.#readLine(content))
       this.#line += content.split('\n').length
     }
-    // The empty text after a section's last line break is on the first line of the next section.
+    // Splitting leaves an empty piece after the section's last line break. The loop has counted it, but it is not a line.
     this.#line -= 1
     return settings
   }
 
   #readLine(content: string): Setting[] {
-    const { slash, tag } = blockTag.exec(content)?.groups ?? {}
+    const { slash: closingSlash, tag } = blockTag.exec(content)?.groups ?? {}
     if (this.#hasBlocks && tag !== undefined) {
-      if (slash === '/') this.#openBlocks.pop()
+      if (closingSlash === '/') this.#openBlocks.pop()
       else this.#openBlocks.push({ section: `[${tag} ${this.#line}]` })
       return []
     }
-    const quoted = this.#usesQuotes ? parseQuotedLine(content) : undefined
-    const settings = quoted === undefined ? parsePropertyLine(content) : [quoted]
+    const quotedSetting = this.#usesQuotes ? parseQuotedLine(content) : undefined
+    const settings = quotedSetting === undefined ? parsePropertyLine(content) : [quotedSetting]
     if (settings.length === 0) this.#paragraph = {}
     return settings.map(setting => ({
       ...setting,
       line: this.#line,
       paragraph: this.#paragraph,
-      isVerbatim: quoted === undefined,
+      isVerbatim: quotedSetting === undefined,
       isBare: !nameWithEqualsSign.test(content),
       ...this.#openBlocks.at(-1),
     }))
@@ -101,12 +107,12 @@ const quotedLine = new RegExp(
 )
 
 /**
- * In a Java properties file, quotes are part of the value, and a password may contain them. So the quotes of a password with a dotted
- * name don't show that the file uses quotes as syntax.
+ * True if a line shows that the file uses quotes as syntax, as `brokers = "a:9092"` does. `sasl.password="abc"` does not show
+ * that: in Java properties, quotes are part of the value, and a password may contain them.
  */
 function showsQuoteSyntax(line: string): boolean {
   const { name = '', value = '' } = quotedLine.exec(line)?.groups ?? {}
-  const hasQuotedContent = /^["'[]./.test(value) && value.length > 2
+  const hasQuotedContent = /^["'[]./.test(value) && value.length > '""'.length
   const isJavaPassword = name.includes('.') && /password|secret/i.test(name)
   return hasQuotedContent && !isJavaPassword
 }

@@ -1,4 +1,6 @@
-// The title of an ini section or a Spring profile names either a cluster, as in `[prod]`, or a subject, as in `[security]`.
+// The title of an ini section or a Spring profile names either a cluster or a subject, which only groups the settings of one
+// cluster. A cluster becomes the `section` of its settings, and a subject later acts as a prefix of their names.
+// Examples: `[prod]` → section `[prod]`. `[sasl]` → subject `sasl`. `[prod.sasl]` → section `[prod]` and subject `sasl`.
 import type { Setting } from '../connection-draft.ts'
 
 /** A section header of an ini or TOML file. */
@@ -9,7 +11,10 @@ const subjectTitle =
   /^(?:default|common|global|general|main|kafka|clients?|consumer|producer|admin|streams?|security|sasl|ssl|tls|auth(?:entication)?|credentials?|schema[ ._-]?registry|registry)?$/i
 const profileSetting = /^spring\.(?:config\.activate\.on-profile|profiles)$/
 
-/** Tags settings with their Spring profile, or else with their section's title. `occurrence` counts the sections with that title. */
+/**
+ * Tags settings with their Spring profile, or else with their section's title. `occurrence` is 2 for the second section with that
+ * title, and so on.
+ */
 export function assignSection(settings: readonly Setting[], title: string, occurrence = 1): Setting[] {
   const profile = settings.find(({ name }) => profileSetting.test(name))?.value
   const tags = profile === undefined ? parseTitle(title, occurrence) : parseProfile(profile, title)

@@ -1,4 +1,6 @@
-// Detects the format of a pasted text, and hands the text to the reader of that format.
+// Detects the format of a pasted text, and passes the text to the reader of that format. Every reader returns flat settings with
+// dotted names, and `form` names the format for the user.
+// Example: `kafka:` with an indented `brokers: a:9092` below it has the form `YAML` and the setting `kafka.brokers=a:9092`.
 import { isCommand, readCommands } from './command-text.ts'
 import type { Setting, SettingsText } from '../connection-draft.ts'
 import { readManifest } from './deployment-text.ts'
@@ -19,11 +21,12 @@ const fence = /^[ \t]*```[\w-]*[ \t]*$/gm
 /** Detects the format of the text and reads the settings. Reads no files and runs nothing. */
 export async function readSettingsText(pasted: string): Promise<SettingsText> {
   const text = pasted.replace(byteOrderMark, '').replace(/\r\n?/g, '\n').replace(nonBreakingSpace, ' ').replace(fence, '')
-  const java = extractJavaOptions(text)
-  const rest = await readOneFormat(java.rest)
-  if (java.settings.length === 0) return rest
-  const form = rest.settings.length === 0 ? 'JAAS settings' : rest.form
-  return { ...rest, form, settings: [...java.settings, ...rest.settings] }
+  // JAAS sections and -D options may be mixed with any other format, so they are taken out first.
+  const { settings: javaSettings, rest: remainingText } = extractJavaOptions(text)
+  const result = await readOneFormat(remainingText)
+  if (javaSettings.length === 0) return result
+  const form = result.settings.length === 0 ? 'JAAS settings' : result.form
+  return { ...result, form, settings: [...javaSettings, ...result.settings] }
 }
 
 /** Tries the formats from the most distinctive one to properties, which accept any text. */
@@ -47,8 +50,7 @@ async function readOneFormat(text: string): Promise<SettingsText> {
   const tableOptions = readFlinkTables(text)
   if (tableOptions.length > 0) return { form: 'options of a table in Flink SQL', settings: tableOptions }
 
-  if (isProgram(text) && !isToml(lines))
-    return { form: 'settings in a program or JSON', settings: await readManifest(readProgramSettings(text), 1, readSettingsText) }
+  if (isProgram(text) && !isToml(lines)) return { form: 'settings in a program or JSON', settings: await readProgram(text) }
   if (isCommand(lines)) return readCommands(text)
   if (lines.length > 0 && isEnvironment(text)) return { form: 'environment variables', settings: readEnvironment(text) }
 
@@ -90,6 +92,7 @@ function readAddressList(text: string): string | undefined {
 /** Splits a list such as `["a:9092", "b:9092"]` into its items. An IPv6 address keeps its brackets. */
 function splitList(text: string): string[] {
   const isNearIpv6 = (offset: number): boolean => bracketedIpv6.test(text.slice(offset, offset + bracketedIpv6CharactersMax))
+  // Quotes and opening brackets become spaces, unless an IPv6 address such as `[::1]` starts at or shortly after them.
   const unquoted = text.replace(/["'[]/g, (character, offset: number) => (isNearIpv6(offset) ? character : ' '))
   const items = unquoted.split(/[\s,;]+/).map(item => {
     const isIpv6 = item.startsWith('[') || item.includes('://[')
@@ -110,20 +113,32 @@ const looksLikeYaml = (lines: readonly string[]): boolean =>
 /** A value that only makes sense in YAML: quoted, a block, a list of addresses, an unescaped Windows path, or one with a comment. */
 const yamlValue = /^[^:]*:\s+(?:(?<quote>["']).*\k<quote>\s*$|[|>][+-]?\s*$|\[.*:\d|[A-Za-z]:\\[^\\]|\S.*\s#\s)/
 
-/** Java also accepts `name: value`, and there a password may start with `*`, `&`, `!` or `#`, which YAML would interpret. */
+/**
+ * True for Java properties that are written with colons, such as `sasl.password: *abc`. They look like YAML, but must not be read
+ * as YAML, which gives a special meaning to a value that starts with `*`, `&`, `!` or `#`.
+ */
 function isJavaWithColons(lines: readonly string[]): boolean {
   const names = lines.flatMap(line => /^\s*(?<name>[a-z][\w.-]*)\s*:/i.exec(line)?.groups?.['name'] ?? [])
   const isFlat = names.length === lines.length && !nestedKeys.test(lines.join('\n'))
+  // In YAML, `*name` refers to an anchor `&name`. Without any anchor, the star must be part of a plain value.
   const hasAliasWithoutAnchor = lines.some(line => line.includes(': *')) && !lines.some(line => line.includes(': &'))
   const isYamlOnly = !hasAliasWithoutAnchor && lines.some(line => yamlValue.test(line))
   return isFlat && !isYamlOnly && names.some(name => isJavaProperty({ name, value: '' }))
 }
 
+/** JSON may be a Kubernetes manifest too, which counts as a text with a single document. */
+function readProgram(text: string): Promise<readonly Setting[]> {
+  const documentNumber = 1
+  return readManifest(readProgramSettings(text), documentNumber, readSettingsText)
+}
+
 /** Returns no settings if the text is not YAML or is only a plain string. */
 async function readYaml(text: string): Promise<readonly Setting[]> {
   const documents = (await readYamlDocuments(text)) ?? []
-  const unwrapped = await Promise.all(documents.map((settings, index) => readManifest(settings, index + 1, readSettingsText)))
-  return unwrapped.flatMap(settings => assignSection(settings, ''))
+  const settingsByDocument = await Promise.all(documents.map((settings, index) => readManifest(settings, index + 1, readSettingsText)))
+  // YAML has no section titles, but a document may belong to a Spring profile.
+  const noTitle = ''
+  return settingsByDocument.flatMap(settings => assignSection(settings, noTitle))
 }
 
 /** Names only the line of the first error, because the parser's message may quote a secret. */

@@ -18,7 +18,7 @@ const bash: ShellDialect = {
   separators: ';&|',
   hasBackticks: true,
 }
-/** In every shell of Windows, it is the program that resolves `\"`. */
+/** The command prompt of Windows. It passes `\"` on unchanged, but the started program reads that as a quote. */
 const cmd: ShellDialect = { ...bash, escape: '^', escapeInQuotes: /\\"|""/y, separators: '&|', hasBackticks: false }
 const powerShell: ShellDialect = {
   ...cmd,
@@ -33,7 +33,8 @@ const dialectPatterns: readonly { readonly pattern: RegExp; readonly dialect: Sh
   { pattern: / \\$/m, dialect: bash },
   { pattern: / `$|^PS [A-Z]:\\|\$env:\w/m, dialect: powerShell },
   { pattern: / \^$|^[A-Z]:\\[^>\n]*>|^(?:set|SET) "?\w+=/m, dialect: cmd },
-  // A Windows program may be run from either shell, so neither's escape applies. A semicolon before a space is PowerShell's.
+  // A Windows program may be run from cmd or PowerShell, so no escape character is assumed. A semicolon before a space suggests
+  // PowerShell.
   { pattern: /^\S*\.(?:exe|bat|cmd) .*; /m, dialect: { ...powerShell, escape: undefined } },
   { pattern: /^\S*\.(?:exe|bat|cmd) /m, dialect: { ...cmd, escape: undefined } },
 ]
@@ -43,7 +44,14 @@ export const detectDialect = (text: string): ShellDialect => dialectPatterns.fin
 const ansiCEscape = /\\(?:[0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|U[\da-fA-F]{1,8}|c[A-Za-z]|[abeEfnrtv\\'"?])/
 const controlCodes: Readonly<Record<string, number>> = { a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13, e: 27, E: 27 }
 
-/** Resolves the escapes between `$'` and `'`. Octal and hexadecimal ones are bytes, of which several may form one character. */
+/** `\cA` is Ctrl+A, whose code is the lowest five bits of the letter. */
+const controlCharacterMask = 0x1f
+const codePointMax = 0x10ffff
+
+/**
+ * Resolves the escapes in Bash's ANSI-C quoting, `$'…'`. Octal and hexadecimal escapes are bytes, of which several may form one
+ * character: `\xc3\xa9` is `é`.
+ */
 export function decodeAnsiC(content: string): string {
   // Splitting at a captured pattern puts the escapes at the odd indexes.
   const textsAndEscapes = content.split(new RegExp(`(${ansiCEscape.source})`))
@@ -54,10 +62,10 @@ export function decodeAnsiC(content: string): string {
 
 function decodeEscape(escape: string): Buffer {
   const kind = escape.charAt(1)
-  const rest = escape.slice(2)
-  if (/\d/.test(kind)) return Buffer.of(Number.parseInt(kind + rest, 8))
-  if (kind === 'x') return Buffer.of(Number.parseInt(rest, 16))
-  if (kind === 'c') return Buffer.of(rest.charCodeAt(0) & 0x1f)
-  if (kind === 'u' || kind === 'U') return Buffer.from(String.fromCodePoint(Math.min(Number.parseInt(rest, 16), 0x10ffff)))
+  const argument = escape.slice(2)
+  if (/\d/.test(kind)) return Buffer.of(Number.parseInt(kind + argument, 8))
+  if (kind === 'x') return Buffer.of(Number.parseInt(argument, 16))
+  if (kind === 'c') return Buffer.of(argument.charCodeAt(0) & controlCharacterMask)
+  if (kind === 'u' || kind === 'U') return Buffer.from(String.fromCodePoint(Math.min(Number.parseInt(argument, 16), codePointMax)))
   return Buffer.of(controlCodes[kind] ?? kind.charCodeAt(0))
 }

@@ -1,5 +1,6 @@
-// Splits pasted commands into words as a shell would, without running or expanding anything. Unlike a shell, it also accepts prompts,
-// placeholders such as <password>, and continued lines that have lost their backslash.
+// Splits pasted commands into words as a shell would, without running or expanding anything. Unlike a shell, it also accepts
+// prompts, placeholders such as <password>, and continued lines that have lost their backslash.
+// Example: `$ kcat -X "user=$NAME" > out; ls` results in the commands [`kcat`, `-X`, `user=${NAME}`] and [`ls`].
 import { createLineFinder } from '../connection-draft.ts'
 import { decodeAnsiC, detectDialect, type ShellDialect } from './shell-dialects.ts'
 
@@ -17,7 +18,7 @@ export interface SplitScript {
 
 export function splitScript(text: string): SplitScript {
   const splitter = new ScriptSplitter(text)
-  return { commands: splitter.readCommands(0), warnings: splitter.warnings }
+  return { commands: splitter.readCommands(topLevel), warnings: splitter.warnings }
 }
 
 const prompt = /[ \t]*(?:(?:\$|>>?|More\?) |(?:PS )?[A-Z]:\\[^>\n]*>)/y
@@ -29,14 +30,16 @@ const placeholder = /<[A-Za-z][\w.:-]*(?: [A-Za-z][\w.:-]*){0,5}>|\{\{[^{}\n]*\}
 const redirection = /(?:&>>?|<<<|<<-?|<[>&]?|>[>&|]?)[ \t]*/y
 const fileDescriptor = /\d{1,3}(?=[<>])/y
 const substitutionStart = /[$<>]\(/y
-/** Event Hubs' user name is literally `$ConnectionString`. */
+/** `$NAME` or `${NAME}`. `$ConnectionString` is excluded, because it is the literal user name for Event Hubs. */
 const variable = /\$(?!ConnectionString\b)(?:\{(?<braced>(?:[^{}\n]|\{[^{}\n]*\})*)\}|(?<name>\w+|[$@*#?!-]))/y
 const backticks = /`[^`]*`/y
 const ansiCQuoted = /\$'(?<content>(?:[^'\\]|\\[\s\S])*)'/y
 /** An operator as in `a;b`, which is more likely a password without quotes than two commands. */
 const operatorInsideWord = /(?<=[^\s'"])[;&](?=[^\s;&>])/y
 /** Stands for text that is only known at run time, and is later reported as a placeholder. */
-const commandOutput = '$(…)'
+const unknownValue = '$(…)'
+/** The `depth` of a position is the number of open parentheses around it, from subshells and `$(…)` substitutions. */
+const topLevel = 0
 const depthMax = 16
 
 /** A recursive-descent scanner. Its `skip` and `take` methods advance only if they find their text, and return whether or what they found. */
@@ -45,9 +48,9 @@ class ScriptSplitter {
   readonly #text: string
   readonly #dialect: ShellDialect
   readonly #findLine: (offset: number) => number
-  #at = 0
+  #offset = 0
   /** The commands inside the substitutions of the current word. */
-  #substituted: Word[][] = []
+  #substitutedCommands: Word[][] = []
 
   constructor(text: string) {
     this.#text = text
@@ -59,9 +62,9 @@ class ScriptSplitter {
   readCommands(depth: number): Word[][] {
     const commands: Word[][] = []
     let words: Word[] = []
-    if (depth === 0) this.#take(prompt)
-    while (this.#at < this.#text.length) {
-      if (depth > 0 && this.#skip(')')) break
+    if (depth === topLevel) this.#take(prompt)
+    while (this.#offset < this.#text.length) {
+      if (depth > topLevel && this.#skip(')')) break
       if (this.#skipBlank(depth)) continue
       if (this.#skipSeparator()) {
         commands.push(words)
@@ -69,30 +72,32 @@ class ScriptSplitter {
       } else if (depth < depthMax && this.#skip('(')) commands.push(...this.readCommands(depth + 1))
       else {
         const word = this.#readWord(depth)
-        // `OUTPUT=$(kcat …)` is about Kafka, while a substitution in an argument only computes a value.
-        if (words.length === 0) commands.push(...this.#substituted)
+        // In a first word such as `OUTPUT=$(kcat …)`, the inner command may have settings. In an argument, it only computes a value.
+        const isFirstWord = words.length === 0
+        if (isFirstWord) commands.push(...this.#substitutedCommands)
         words.push(word)
       }
     }
     return [...commands, words].filter(command => command.length > 0)
   }
 
-  /** Skips one of the things that are neither a word nor the end of a command. */
+  /** Skips one run of spaces, comment, redirection or line continuation. Returns false at a word or at the end of a command. */
   #skipBlank(depth: number): boolean {
     if (this.#skipContinuation()) return true
     if (this.#take(spaces) || this.#take(comment) || this.#take(fileDescriptor)) return true
     // Placeholders and substitutions may start like a redirection, but are words.
     if (this.#isAt(placeholder) || this.#isAt(substitutionStart)) return false
     if (this.#take(redirection)) {
-      // The target of the redirection is no argument.
+      // Discard the target of the redirection, which is not an argument of the command.
       this.#readWord(depth)
       return true
     }
-    return this.#text[this.#at] === '\n' && this.#isAt(continuingLine) && this.#skipLineBreak()
+    return this.#text[this.#offset] === '\n' && this.#isAt(continuingLine) && this.#skipLineBreak()
   }
 
+  /** Skips an escaped line break, such as a backslash at the end of a line. */
   #skipContinuation(): boolean {
-    if (this.#text[this.#at + 1] !== '\n') return false
+    if (this.#text[this.#offset + 1] !== '\n') return false
     return this.#skip(this.#dialect.escape) && this.#skipLineBreak()
   }
 
@@ -104,7 +109,7 @@ class ScriptSplitter {
 
   #skipSeparator(): boolean {
     if (this.#skipLineBreak()) return true
-    const char = this.#text.charAt(this.#at)
+    const char = this.#text.charAt(this.#offset)
     if (!this.#dialect.separators.includes(char)) return false
     if (this.#isAt(operatorInsideWord))
       this.#warn(`“${char}” ends the command. If it is part of a value, put the value in quotes.`)
@@ -112,25 +117,26 @@ class ScriptSplitter {
   }
 
   #readWord(depth: number): Word {
-    const line = this.#findLine(this.#at)
-    this.#substituted = []
+    const line = this.#findLine(this.#offset)
+    this.#substitutedCommands = []
     let text = ''
     while (!this.#isWordEnd(depth)) text += this.#readPiece(depth)
     return { text, line }
   }
 
   #isWordEnd(depth: number): boolean {
-    const char = this.#text[this.#at]
+    const char = this.#text[this.#offset]
     if (char === undefined || /\s/.test(char) || this.#dialect.separators.includes(char)) return true
     if (char === '<' || char === '>') return !this.#isAt(placeholder) && !this.#isAt(substitutionStart)
-    return char === ')' && depth > 0
+    return char === ')' && depth > topLevel
   }
 
+  /** Reads the next part of a word: a quoted string, an escape, a placeholder, an expansion or a single character. */
   #readPiece(depth: number): string {
     if (this.#skipContinuation()) return ''
     if (this.#skip(this.#dialect.escape)) return this.#readCharacter()
     if (this.#isAt(/\$?"/y)) return this.#readDoubleQuoted(depth)
-    if (this.#text[this.#at] === "'") return this.#readSingleQuoted()
+    if (this.#text[this.#offset] === "'") return this.#readSingleQuoted()
     const ansiC = this.#take(ansiCQuoted)?.groups?.['content']
     if (ansiC !== undefined) return decodeAnsiC(ansiC)
     return this.#take(placeholder)?.[0] ?? this.#readExpansion(depth) ?? this.#readCharacter()
@@ -140,15 +146,15 @@ class ScriptSplitter {
     const content = this.#take(this.#dialect.singleQuoted)?.groups?.['content']
     if (content !== undefined) return content.replaceAll("''", "'")
     this.#warn('a quote is never closed, so the command may have been misread.')
-    this.#at++
+    this.#offset++
     return ''
   }
 
   #readDoubleQuoted(depth: number): string {
-    const start = this.#at
+    const start = this.#offset
     this.#take(/\$?"/y)
     let text = ''
-    while (this.#at < this.#text.length) {
+    while (this.#offset < this.#text.length) {
       const escaped = this.#take(this.#dialect.escapeInQuotes)?.[0].slice(1)
       if (escaped !== undefined) text += escaped === '\n' ? '' : escaped
       else if (this.#skip('"')) return text
@@ -156,45 +162,46 @@ class ScriptSplitter {
       else text += this.#readCharacter()
     }
     this.#warn('a quote is never closed, so the command may have been misread.', start)
-    return commandOutput
+    return unknownValue
   }
 
+  /** Reads a command substitution or a variable. Returns undefined if neither starts here. */
   #readExpansion(depth: number): string | undefined {
     if (this.#take(substitutionStart)) {
-      this.#substituted = depth < depthMax ? this.readCommands(depth + 1) : []
-      return commandOutput
+      this.#substitutedCommands = depth < depthMax ? this.readCommands(depth + 1) : []
+      return unknownValue
     }
-    if (this.#dialect.hasBackticks && this.#take(backticks)) return commandOutput
+    if (this.#dialect.hasBackticks && this.#take(backticks)) return unknownValue
     const groups = this.#take(variable)?.groups
     return groups === undefined ? undefined : `\${${groups['braced'] ?? groups['name']}}`
   }
 
   #readCharacter(): string {
-    const char = this.#text.charAt(this.#at)
-    this.#at += char.length
+    const char = this.#text.charAt(this.#offset)
+    this.#offset += char.length
     return char
   }
 
   #isAt(pattern: RegExp): boolean {
-    pattern.lastIndex = this.#at
+    pattern.lastIndex = this.#offset
     return pattern.test(this.#text)
   }
 
   /** Moves past a match at the current position. */
   #take(pattern: RegExp): RegExpExecArray | null {
-    pattern.lastIndex = this.#at
+    pattern.lastIndex = this.#offset
     const match = pattern.exec(this.#text)
-    this.#at += match?.[0].length ?? 0
+    this.#offset += match?.[0].length ?? 0
     return match
   }
 
   #skip(char: string | undefined): boolean {
-    const isThere = char !== undefined && this.#text[this.#at] === char
-    if (isThere) this.#at++
+    const isThere = char !== undefined && this.#text[this.#offset] === char
+    if (isThere) this.#offset++
     return isThere
   }
 
-  #warn(message: string, at = this.#at): void {
-    this.warnings.push(`Line ${this.#findLine(at)}: ${message}`)
+  #warn(message: string, offset = this.#offset): void {
+    this.warnings.push(`Line ${this.#findLine(offset)}: ${message}`)
   }
 }

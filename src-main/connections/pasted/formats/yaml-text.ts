@@ -1,11 +1,12 @@
 // Flattens YAML documents into settings with dotted names.
+// Example: `kafka: { brokers: [a, b], sasl: { user: alice } }` results in `kafka.brokers=a,b` and `kafka.sasl.user=alice`.
 import type * as Yaml from 'yaml'
 import { createLineFinder, type Setting } from '../connection-draft.ts'
 
 /** Stands for a value that the text does not contain. */
 export const unresolvedValue = '$(unresolved)'
 
-/** Bounds the work for aliases that are circular or multiply. */
+/** Limits the work for aliases that are circular, or that expand exponentially. */
 const nodesMax = 30_000
 const depthMax = 64
 
@@ -35,6 +36,7 @@ interface NodePosition {
   readonly depth: number
 }
 
+/** With `<<: *defaults`, a mapping inherits the entries of another mapping that it does not define itself. */
 const mergeKey = '<<'
 
 class YamlFlattener {
@@ -59,7 +61,7 @@ class YamlFlattener {
     if (node.anchor !== undefined) this.#anchors.set(node.anchor, node)
     // Tags such as `!Ref` and `!vault` say where the value comes from.
     if (node.tag?.startsWith('!')) return [{ name, value: unresolvedValue, line }]
-    // The source keeps a password such as 007 or 1e5 from being read as a number.
+    // The source text is preferred to the parsed value, so that a password such as 007 or 1e5 is not read as a number.
     if (isScalar(node)) return node.value === null ? [] : [{ name, value: node.source ?? String(node.value), line }]
     if (isSeq(node)) return this.#flattenList(node, position)
     return isMap(node) ? this.#flattenMapping(node, position) : []
@@ -76,13 +78,15 @@ class YamlFlattener {
     // `tls: {}` enables TLS.
     if (items.length === 0) return /(?:tls|ssl)$/i.test(name) ? [{ name, value: 'true', line }] : []
     const readKey = ({ key }: Yaml.Pair): string => (isScalar(key) ? (key.source ?? '') : '')
-    const own = items
+    const ownSettings = items
       .filter(pair => readKey(pair) !== mergeKey)
       .flatMap(pair => this.flatten(pair.value, this.#locateChild(position, readKey(pair), pair.key)))
-    const bases = items.filter(pair => readKey(pair) === mergeKey).flatMap(({ value }) => (isSeq(value) ? value.items : [value]))
-    const inherited = bases.flatMap(base => this.flatten(base, this.#locateChild(position, '', base)))
-    const ownNames = new Set(own.map(it => it.name))
-    return [...inherited.filter(it => !ownNames.has(it.name)), ...own]
+    const mergedMappings = items.filter(pair => readKey(pair) === mergeKey).flatMap(({ value }) => (isSeq(value) ? value.items : [value]))
+    // The merge key is not part of the inherited names.
+    const noKey = ''
+    const inheritedSettings = mergedMappings.flatMap(base => this.flatten(base, this.#locateChild(position, noKey, base)))
+    const ownNames = new Set(ownSettings.map(it => it.name))
+    return [...inheritedSettings.filter(it => !ownNames.has(it.name)), ...ownSettings]
   }
 
   /** The child is on the line of `firstNode`, which is its key if it has one. */
@@ -96,7 +100,10 @@ class YamlFlattener {
 /** `NAME=value`, or a mere `NAME`, for which a container gets the host's value. */
 const listedVariable = /^(?<variable>[A-Za-z_][\w.-]*)(?:=(?<value>[\s\S]*))?$/
 
-/** Joins a list of values with commas, unless it is a container's list of variables. */
+/**
+ * Joins a list of plain values into one setting, with commas. A container's list of variables instead results in one setting per
+ * item: `environment: [USER=alice]` becomes `environment.USER=alice`.
+ */
 function joinList(items: readonly Setting[], { name, line }: NodePosition): Setting[] {
   if (items.length === 0) return []
   const values = items.map(it => it.value)
