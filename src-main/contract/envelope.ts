@@ -1,25 +1,41 @@
+// An envelope is what a serializer adds to a key or value so that consumers can find its schema. Its framing is the layout that it uses.
+// Example: an Avro value that starts with the bytes 00 00 00 00 2a is in Confluent's wire format and has the schema id 42. Its envelope is
+// `{ framing: 'confluent', format: 'AVRO', id: { kind: 'id', value: '42' } }`.
 import type { SchemaType } from './views/registry.ts'
 
 export const framings = [
+  /** A magic byte and the schema id precede the payload. */
   'confluent',
+  /** The same bytes are in a record header instead. */
   'confluent-header',
+  /** A magic byte and a 4-byte or 8-byte id of Apicurio Registry precede the payload. */
   'apicurio',
+  /** Apicurio's id is in a record header instead. */
   'apicurio-headers',
+  /** The AWS Glue header, with the UUID of a schema version, precedes the payload. */
   'glue',
+  /** Spring's `contentType` header names a subject and a version. */
   'spring',
+  /** Avro's single-object encoding: a marker and the schema's fingerprint precede the payload. */
   'single-object',
+  /** The record does not identify its schema. */
   'bare',
 ] as const
 
+/** Confluent uses `id` and `guid`, Apicurio `content-id` and `global-id`, Spring `version`, and single-object Avro `fingerprint`. */
 export const schemaIdKinds = ['id', 'guid', 'content-id', 'global-id', 'glue-version', 'version', 'fingerprint'] as const
 
 /**
- * How a Protobuf value says which message it is: by Confluent's indexes, by a name before the message, by Apicurio's header, by its
- * position among the sorted names (AWS Glue), or not at all.
+ * A Protobuf schema can define several message types. These are the ways in which a record says which one it contains:
+ * - `indexes`: Confluent's message indexes precede the payload
+ * - `name`, `full-name`: the name (`Order`) or the full name (`shop.Order`) precedes the payload
+ * - `header`: one of Apicurio's record headers has the name
+ * - `position`: the type's position among the sorted names precedes the payload (AWS Glue)
+ * - `none`: the record does not say
  */
 export const messageNamings = ['indexes', 'name', 'full-name', 'header', 'position', 'none'] as const
 
-/** What a serializer puts around a key or value. Decoding returns it, and encoding takes it. Plain bytes, such as JSON text, have none. */
+/** Decoding returns an envelope, and encoding takes one. Plain bytes, such as JSON text, have none. */
 export interface Envelope {
   readonly framing: (typeof framings)[number]
   /** Missing if the schema is not available. */
@@ -28,14 +44,14 @@ export interface Envelope {
   readonly id?: EnvelopeId | undefined
   /** For AWS Glue. */
   readonly compression?: 'zlib' | undefined
-  /** Missing if the registry does not report them, as for a deleted version. */
+  /** The subject and the version are missing if the registry does not report them, as for a deleted version. */
   readonly subject?: string | undefined
   readonly version?: number | undefined
   /** The name of the schema, if it comes from a file instead of a registry. */
   readonly localSchema?: string | undefined
   readonly message?: ProtobufMessage | undefined
   readonly messageNaming?: (typeof messageNamings)[number] | undefined
-  /** The text headers that accompany an id in Apicurio's headers. */
+  /** For the framing `apicurio-headers`: the text headers that accompany the header with the id. */
   readonly headers?: readonly { readonly name: string; readonly text: string }[] | undefined
 }
 
@@ -55,7 +71,7 @@ export interface EnvelopeId {
   readonly sizeBytes?: 4 | 8 | undefined
 }
 
-const nameHeaders = (part: 'key' | 'value') =>
+const createHeaderNames = (part: 'key' | 'value') =>
   ({
     confluentId: `__${part}_schema_id`,
     globalId: `apicurio.${part}.globalId`,
@@ -66,16 +82,19 @@ const nameHeaders = (part: 'key' | 'value') =>
   }) as const
 
 /** The names of the headers that can belong to an envelope. */
-export const envelopeHeaders = { key: nameHeaders('key'), value: nameHeaders('value') } as const
+export const envelopeHeaders = { key: createHeaderNames('key'), value: createHeaderNames('value') } as const
 
-const partsByHeader: ReadonlyMap<string, 'key' | 'value'> = new Map(
-  (['key', 'value'] as const).flatMap(part => Object.values(envelopeHeaders[part]).map(name => [name, part] as const)),
-)
+const partsByHeader: ReadonlyMap<string, 'key' | 'value'> = new Map([
+  ...Object.values(envelopeHeaders.key).map(name => [name, 'key'] as const),
+  ...Object.values(envelopeHeaders.value).map(name => [name, 'value'] as const),
+])
 
-/** Returns the part to whose envelope a header belongs. Undefined for the application's own headers. */
+/** Returns whether a header belongs to the envelope of the key or of the value. Undefined for the application's own headers. */
 export const findEnvelopePart = (header: string): 'key' | 'value' | undefined => partsByHeader.get(header)
 
 export const formatNames = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON' } as const
+
+const defaultIdSizeBytes = 4
 
 /** Describes an envelope without its schema, such as `Avro in Confluent’s wire format`. */
 export function describeEnvelope({ framing, format, id, messageNaming }: Envelope): string {
@@ -85,8 +104,11 @@ export function describeEnvelope({ framing, format, id, messageNaming }: Envelop
       return `${name} in Confluent’s wire format`
     case 'confluent-header':
       return `${name} with Confluent’s schema header`
-    case 'apicurio':
-      return `${name} after Apicurio’s ${id?.sizeBytes ?? 4}-byte id${messageNaming?.endsWith('name') ? ' and the message name' : ''}`
+    case 'apicurio': {
+      const idSizeBytes = id?.sizeBytes ?? defaultIdSizeBytes
+      const hasMessageName = messageNaming === 'name' || messageNaming === 'full-name'
+      return `${name} after Apicurio’s ${idSizeBytes}-byte id${hasMessageName ? ' and the message name' : ''}`
+    }
     case 'apicurio-headers':
       return `${name} with Apicurio’s headers`
     case 'glue':

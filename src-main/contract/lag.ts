@@ -8,21 +8,24 @@ export type LagTrend = 'caught-up' | 'keeping-up' | 'steady' | 'growing' | 'shri
 
 export const unknownLag: Lag = { kind: 'unknown' }
 
-/** The lag of one partition. A negative number means that the committed offset is past the end, so the consumer may resume anywhere. */
+/**
+ * Converts the lag of one partition. A negative lag is unknown: the committed offset is past the end, so the consumer may resume anywhere.
+ */
 export const toLag = (records: number | null): Lag => (records === null || records < 0 ? unknownLag : { kind: 'exact', records })
 
-/** For sorting, drawing and the numeric fields of earlier releases. Use `formatLag` to show a lag. */
+/** Returns the lag as a plain number, for sorting, charts and the numeric fields of earlier releases. Use `formatLag` to display a lag. */
 export const knownRecords = (lag: Lag): number | null => (lag.kind === 'unknown' ? null : lag.records)
 
 export const isCaughtUp = (lag: Lag): boolean => lag.kind === 'exact' && lag.records === 0
 
-/** A lower bound of 0 says nothing, and would be mistaken for "caught up", so it is unknown. So is the sum of no lags. */
+/** Adds up lags: an exact 5 plus an unknown lag is at least 5. The sum of an empty list is unknown. */
 export function sumLags(lags: readonly Lag[]): Lag {
   const records = lags.reduce((sum, it) => sum + (knownRecords(it) ?? 0), 0)
-  return toTotalLag(records, lags.length > 0 && lags.every(it => it.kind === 'exact'))
+  const isExact = lags.length > 0 && lags.every(it => it.kind === 'exact')
+  return toTotalLag(records, isExact)
 }
 
-/** `records` is the sum of the lags that are known. */
+/** `records` is the sum of the known lags. A lower bound of 0 would be mistaken for "caught up", so it becomes unknown. */
 export function toTotalLag(records: number, isExact: boolean): Lag {
   if (isExact) return { kind: 'exact', records }
   return records === 0 ? unknownLag : { kind: 'at-least', records }
@@ -38,26 +41,33 @@ interface PartitionOffsets {
 }
 
 /** An empty partition has no lag, even without a committed offset. */
-export const toPartitionLag = ({ lag, startOffset, endOffset }: PartitionOffsets): Lag =>
-  toLag(lag ?? (endOffset !== null && endOffset === startOffset ? 0 : null))
+export function toPartitionLag({ lag, startOffset, endOffset }: PartitionOffsets): Lag {
+  const isEmpty = endOffset !== null && endOffset === startOffset
+  return toLag(lag ?? (isEmpty ? 0 : null))
+}
 
 const styles = {
-  count: { bound: '≥ ', format: formatCount },
-  short: { bound: '≥ ', format: formatCountShort },
-  plain: { bound: '>=', format: String },
-  sentence: { bound: 'at least ', format: (records: number) => plural(records, 'record') },
+  count: { lowerBoundPrefix: '≥ ', format: formatCount },
+  short: { lowerBoundPrefix: '≥ ', format: formatCountShort },
+  plain: { lowerBoundPrefix: '>=', format: String },
+  sentence: { lowerBoundPrefix: 'at least ', format: (records: number) => plural(records, 'record') },
 } as const
 
 /** For example `≥ 1,204`; `≥ 1.2 M` for narrow columns; `>=1204` for scripts; or `at least 1,204 records`. */
 export function formatLag(lag: Lag, style: keyof typeof styles = 'count'): string {
   if (lag.kind === 'unknown') return style === 'sentence' ? 'an unknown number of records' : 'unknown'
-  const { bound, format } = styles[style]
-  return `${lag.kind === 'at-least' ? bound : ''}${format(lag.records)}`
+  const { lowerBoundPrefix, format } = styles[style]
+  return `${lag.kind === 'at-least' ? lowerBoundPrefix : ''}${format(lag.records)}`
 }
 
-/** Null if it is unknown, or if the lag is not shrinking. */
+/** In records per second. A lag that shrinks more slowly than this counts as constant. */
+const shrinkRateMin = 0.000_001
+
+/** Returns the time until the lag reaches 0. Null if the lag is not exact, or is not known to be shrinking. */
 export function secondsToCatchUp(lag: Lag, growthPerSecond: number | null): number | null {
   if (lag.kind !== 'exact') return null
   if (lag.records === 0) return 0
-  return growthPerSecond === null || growthPerSecond > -0.000_001 ? null : lag.records / -growthPerSecond
+  if (growthPerSecond === null) return null
+  const shrinkRate = -growthPerSecond
+  return shrinkRate < shrinkRateMin ? null : lag.records / shrinkRate
 }

@@ -1,11 +1,18 @@
 // Limits that the UI and the main process share.
 
+/** The length of a key or value in a row of the Messages table. */
 export const previewCharsMax = 400
+/** The number of headers in a row of the Messages table. */
 export const headersShownMax = 8
+/** The length of the decoded text in the details of one record. */
 export const detailCharsMax = 262_144
+/** The number of notices for the user that are kept. */
 export const noticesMax = 200
+/** The number of payload fields shown as columns, as stated in the list of limits in the settings. */
 export const fieldsMax = 16
+/** The length of a payload field's value in a column. */
 export const fieldCharsMax = 200
+/** The number of entries that the audit log keeps. */
 export const auditMax = 1_000
 /** The maximum number of concurrent scans, exports and imports. */
 export const jobsMax = 16
@@ -24,7 +31,7 @@ export const lagLinesMax = 50
 /** The maximum number of dead-letter records that are read or replayed at a time. */
 export const replayRecordsMax = 50_000
 
-/** The limits of the consumer lab, shared by the UI and the main process. */
+/** The limits of the consumer lab, an interactive lesson that runs a consumer group. */
 export const labPartitionsMax = 60
 export const labMembersMax = 20
 
@@ -34,20 +41,21 @@ export const labAssignors = {
   consumer: ['uniform', 'range'],
 } as const
 
-/** The ways in which a member can commit its offsets. */
+/** How a member in the lab commits: by auto-commit, after processing (synchronously or asynchronously), before processing, or never. */
 export const labCommits = ['automatic', 'after', 'asynchronous', 'before', 'none'] as const
 
+/** The length of the name of a saved record, view or search. */
 export const savedNameCharsMax = 80
-/** The serialized Produce form. A larger draft is not stored. */
+/** The length of a draft, which is the serialized content of the Produce form. A larger draft is not stored. */
 export const draftCharsMax = 262_144
 
-/** Starts the id of the practice cluster's connection. Like all ids that start with `opened`, it is never saved. */
+/** The prefix of the practice cluster's connection id. Connections whose id starts with `opened` are never saved. */
 export const practiceConnectionPrefix = 'opened-practice-'
 
-/** The most groups, and the most topics, that one list reports as visible. */
+/** The UI reports which groups and topics are on screen. It sends at most this many names of each kind. */
 export const shownNamesMax = 500
 
-/** The page of a group with more partitions than this is abridged. */
+/** A group's page lists all partitions up to this number. Above it, the page is abridged to those with the highest lag. */
 export const wholePartitionsMax = 2_000
 /** How many partitions an abridged page of a group lists. */
 export const abridgedPartitionsMax = 500

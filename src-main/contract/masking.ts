@@ -1,10 +1,17 @@
+// The schemas of the masking options. Masking replaces private values with pseudonyms while records are written to a slice (an extract of a
+// cluster) or copied to another topic. Example: `{ rules: [{ field: 'value.customer.email', as: 'email' }] }` masks that field.
+// - Fields in the same domain are joined: equal values get equal pseudonyms, so an order's `customerId` still matches its customer's key.
+// - A property name in JSON can itself be data, like `ada` in `{"visits": {"ada": 3}}`. Such names are masked too, while field names stay.
 import { z } from 'zod'
 import { tryParsePath } from '../shared/fields/field-path.ts'
 import { topicName } from './calls/common.ts'
 import { pseudonymKinds, timeChoices, unmaskableChoices } from './views/masking.ts'
 
-/** After a dot, any text is accepted, since it may be the literal name of a field. */
+/**
+ * Matches `key`, `value[]`, `value.a.b` and `header.id`. After a dot, any text is accepted, since it may be the literal name of a field.
+ */
 const dottedField = /^(?:(?:key|value)(?:\[\])*(?:\..+)?|header\..+)$/s
+/** Matches the start of `value[0].id` or `header["user.id"]`. */
 const bracketedFieldStart = /^(?:key\[|value\[|header\[["'])/
 
 /** `tryParsePath` returns a number, the position of the error, for an invalid path. */
@@ -34,34 +41,35 @@ const fieldOfTopic = {
 export const maskRule = z.strictObject({
   topic: fieldOfTopic.topic,
   field,
-  /** Null chooses by the name of the field. */
+  /** The kind of pseudonym. If null, the kind is chosen from the name of the field. */
   as: z.enum(pseudonymKinds).nullable().default(null),
   isOptional: fieldOfTopic.isOptional,
   /** Fields with the same domain are joined: equal values get equal pseudonyms, also in different runs. */
   domain: z.string().min(1).max(200).optional(),
 })
 
+/** Exempts a field from masking. */
 export const keepRule = z.strictObject(fieldOfTopic)
 
 const rulesMax = 1_000
 
-/** The names in the plain JSON of a topic that a user has confirmed to be field names. */
+/** The property names in a topic's schemaless JSON that the user has confirmed to be field names, not data. */
 const confirmedNames = z.strictObject({ topic: fieldOfTopic.topic, keep: z.array(z.string().max(1_000)).max(100_000).readonly() })
 
 /** What to mask. A rules file has the same properties. */
 export const maskingRules = z
   .strictObject({
-    /** Set if the rules come from a file of version 1, which joins all fields of the same kind. */
+    /** Set if the rules come from a rules file of version 1, in which all fields with the same kind of pseudonym are joined. */
     version: z.literal(1).optional(),
     /** Masks every key, value field and header value. */
     anonymize: z.boolean().optional(),
     /** Masks every field that looks private. */
     proposed: z.boolean().optional(),
-    /** With `anonymize`: keeps the booleans, enums and envelope metadata that look safe, unless a rule masks them. */
+    /** With `anonymize`: keeps the booleans, enums and metadata, such as type headers, that look safe, unless a rule masks them. */
     keepSafe: z.boolean().optional(),
-    /** Exceptions from all of the others. The innermost rule for a field counts. */
+    /** Fields that stay unmasked despite the other options. If rules match both a field and its parent, the field's own rule applies. */
     keep: z.array(keepRule).max(rulesMax).readonly().optional(),
-    /** In the masked objects of these topics, every other name is replaced. */
+    /** In the masked objects of these topics, every property name that is not confirmed here is replaced. */
     names: z.array(confirmedNames).max(rulesMax).readonly().optional(),
     rules: z.array(maskRule).max(rulesMax).readonly().default([]),
   })
@@ -83,18 +91,18 @@ export const masking = maskingRules
     path: ['times'],
   })
 
-const name = z.string().max(50_000)
+const pathOrDomain = z.string().max(50_000)
 
 /** What a masked copy decided before it started writing. A resumed run must decide the same. */
 export const maskingState = z.object({
-  /** The domains of joined fields. */
-  joins: z.array(z.tuple([name, name])).max(100_000),
-  /** The JSON objects whose names are data. Only the later 0.2.0 filled it. */
-  maps: z.array(name).max(100_000),
-  /** The paths of the unreviewed names in JSON that stay. Missing in the state of the later 0.2.0. */
-  fields: z.array(name).max(200_000).optional(),
+  /** For each joined field, a pair of its default domain and its shared domain: `['orders:value.customerid', 'customers:key']`. */
+  joins: z.array(z.tuple([pathOrDomain, pathOrDomain])).max(100_000),
+  /** The paths of the JSON objects whose property names are data. Only later builds of release 0.2.0 filled this list. */
+  maps: z.array(pathOrDomain).max(100_000),
+  /** The paths of the JSON property names that are kept although no schema, rule or user confirmed them. Later builds of 0.2.0 omit it. */
+  fields: z.array(pathOrDomain).max(200_000).optional(),
   /** The domains whose values are hexadecimal. 0.3.0 and earlier releases stored neither this nor the options below. */
-  hexDomains: z.array(name).max(100_000).optional(),
+  hexDomains: z.array(pathOrDomain).max(100_000).optional(),
   unmaskable: z.enum(unmaskableChoices).optional(),
   times: z.enum(timeChoices).optional(),
 })

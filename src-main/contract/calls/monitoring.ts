@@ -1,14 +1,18 @@
+// The calls that monitor a cluster's clients: their Kafka requests, which topics they use, and findings (diagnosed problems).
+// Each entry reads `call<Response>()(inputSchema, policy)`; a `stream` yields items instead. In the policy, `writes` says whether the call
+// changes the cluster, and `transports` lists who may call it (by default, only the UI).
 import { z } from 'zod'
 import type { DiagnosisScope, Diagnosis, DiagnosisUpdate, Finding, GroupDiagnosis } from '../views/findings.ts'
 import { call, onAbridgedGroup, onConnection, onTopic, stream, offset, partition, topicName } from './common.ts'
 import type { ApplicationMap, RecordClients } from '../views/applications.ts'
 import type { ObservedClientView, RequestFields, RequestsUpdate } from '../views/requests.ts'
 
+/** The map is a list of uses. A use is one application producing to, or consuming from, one topic. */
 const applicationMap = onConnection.extend({
   topic: topicName.optional(),
   /** Only the uses whose application or topic contains this text. */
   search: z.string().max(1_000).optional(),
-  /** Limits the uses that are known only from committed offsets. The groups with the highest lag are kept. */
+  /** The maximum number of uses that are known only from committed offsets. The groups with the highest lag are kept. */
   usesMax: z.number().int().min(0).optional(),
 })
 
@@ -16,10 +20,12 @@ const applicationMap = onConnection.extend({
 export const requestsCalls = {
   /** All clients that the brokers remember, the connected ones first. */
   'wire.clients': stream<readonly ObservedClientView[]>()(onConnection, { writes: false }),
-  /** Records requests while the stream is open: those of the clients with these keys, or else those of all applications. */
+  /** Captures the Kafka requests of clients while the stream is open. */
   'wire.watch': stream<RequestsUpdate>()(
     onConnection.extend({
+      /** The keys of the clients to watch, as listed by `wire.clients`. Null watches all applications. */
       clients: z.array(z.string().max(4_000)).max(1_000).nullable().default(null),
+      /** Whether watching all applications includes Brokerbench's own clients. */
       includesOwn: z.boolean().default(false),
     }),
     { writes: false },
@@ -33,22 +39,25 @@ export const requestsCalls = {
 export const applicationsCalls = {
   /** With a topic, lists only the applications that use it. */
   'applications.map': call<ApplicationMap>()(applicationMap, { writes: false }),
-  /** `leaderEpoch` is that of the record's batch. */
+  /** The clients that produced and consumed a record. `leaderEpoch` is the leader epoch of the record's batch. */
   'applications.ofRecord': call<RecordClients>()(onTopic.extend({ partition, offset, leaderEpoch: z.number().int() }), {
     writes: false,
   }),
 } as const
 
 export const findingsCalls = {
-  /** Updates once a second. A finding disappears when its cause does. With `groupFindingsMax`, only changes are sent. */
+  /**
+   * Updates once a second. A finding disappears when its cause does. `groupFindingsMax` limits the number of findings about groups; if it
+   * is set, each item contains only the findings that have changed.
+   */
   'findings.watch': stream<DiagnosisUpdate>()(onConnection.extend({ groupFindingsMax: z.number().int().min(0).optional() }), {
     writes: false,
   }),
   /** What is wrong now, and what clients have done wrong at any time since the cluster was started or reset. */
   'findings.all': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['ui', 'cli', 'library', 'mcp'] }),
-  /** How many clients and groups `findings.all` has judged, and over what time. Null if the clients cannot be observed. */
+  /** How many clients and groups `findings.all` covers, and over what time. Null if the clients cannot be observed. */
   'findings.coverage': call<DiagnosisScope | null>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
-  /** The current findings of `findings.watch`. */
+  /** The current findings, as in `findings.watch`, but in a single response. */
   'findings.recent': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The diagnosis of one group. Null if the cluster does not list the group. */
   'findings.group': call<GroupDiagnosis | null>()(onAbridgedGroup, { writes: false, transports: ['ui', 'cli', 'mcp'] }),

@@ -1,3 +1,9 @@
+// The calls that read and produce records, with the schemas of their inputs. The calls are listed at the end, in `recordsCalls`. Terms:
+// - A part is the key, the value or one header value of a record.
+// - A decoder turns the bytes of a part into text, and an encoding turns text into bytes.
+// - An envelope is what a serializer adds to a part, and its framing is the layout. For example, the framing `confluent` puts a zero byte
+//   and a 4-byte schema id before the payload.
+// - A session pages through one topic: `records.open` returns its id and start offsets, which `records.page` takes.
 import { z } from 'zod'
 import { columnPathCharsMax, columnsMax } from '../../shared/fields/column-path.ts'
 import { decodersInMenu, isValidChain } from '../decoders.ts'
@@ -19,9 +25,13 @@ import type { RecordLocation } from '../views/storage.ts'
 import { inBackground, call, connection, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { framings, messageNamings, schemaIdKinds } from '../envelope.ts'
 
+const int32Max = 2_147_483_647
+const uint32Max = 4_294_967_295
+const mebibyte = 1_048_576
+
 const decoderName = z.enum(['auto', ...decodersInMenu])
 
-/** A schema of the schema folder, with the name from `schemas.watch`: `schema:shop.Payment`. */
+/** Selects a schema from the user's schema folder, by the name that `schemas.watch` reports: `schema:shop.Payment`. */
 type SchemaChoice = `schema:${string}`
 const schemaPattern = /^schema:[^>]{1,400}$/
 const schemaChoice = z.custom<SchemaChoice>(
@@ -29,7 +39,7 @@ const schemaChoice = z.custom<SchemaChoice>(
   'must look like schema:NAME',
 )
 
-/** A decoder of the user, with the name from `decoders.watch`: `custom:orders`. */
+/** Selects a decoder that the user wrote, by the name that `decoders.watch` reports: `custom:orders`. */
 type CustomChoice = `custom:${string}`
 const customChoice = z.custom<CustomChoice>(
   value => typeof value === 'string' && /^custom:[^>]{1,400}$/.test(value),
@@ -55,11 +65,13 @@ export const decoder = z.union([decoderName, schemaChoice, customChoice, chain])
  */
 export const fields = z.array(z.string().min(1).max(columnPathCharsMax)).max(columnsMax).readonly().default([])
 
+/** Where reading starts. */
 export const start = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('newest') }),
   z.object({ kind: z.literal('oldest') }),
-  /** The same offset in all chosen partitions, limited to their range, or one per partition. */
+  /** The same offset in all selected partitions, clamped to the range of each partition. */
   z.object({ kind: z.literal('offset'), offset }),
+  /** A separate offset for each partition. */
   z.object({ kind: z.literal('offsets'), offsets: z.array(z.object({ partition, offset })).min(1).max(10_000) }),
   z.object({ kind: z.literal('time'), timestampMs }),
 ])
@@ -69,11 +81,12 @@ const openRecords = onTopic.extend({
   partitions: z.array(partition).min(1).max(10_000).nullable(),
   start,
   isolation: z.enum(['read-committed', 'read-uncommitted']),
+  /** Includes control records, such as transaction markers. */
   showControl: z.boolean().default(false),
   /** Excludes records at or after this time; null for no end. */
   untilMs: timestampMs.nullable().default(null),
   fields,
-  /** Fills `RecordRow.batch`. */
+  /** Adds the metadata of each record's batch to its row, as `RecordRow.batch`. */
   batchFacts: z.boolean().default(false),
   keyDecoder: decoder.default('auto'),
   valueDecoder: decoder.default('auto'),
@@ -82,61 +95,68 @@ const openRecords = onTopic.extend({
   inBackground,
 })
 
-const session = z.string().min(1).max(64)
+const sessionId = z.string().min(1).max(64)
 
 export const pageOfRecords = z.object({
-  session,
+  session: sessionId,
+  /** One offset for each partition of the session: the session's `anchor`, or the `start` or `end` of an earlier page. */
   from: z.array(offset).min(1).max(10_000).readonly(),
   direction: z.enum(['forward', 'backward']),
   /** The maximum number of rows. There are fewer if the previews reach `bytesMax`, but at least one. */
   count: z.number().int().min(1).max(1_000).default(200),
-  bytesMax: z.number().int().min(1_024).max(16_777_216).default(2_097_152),
+  bytesMax: z
+    .number()
+    .int()
+    .min(1_024)
+    .max(16 * mebibyte)
+    .default(2 * mebibyte),
 })
 
-const oneRecord = { connection, topic: topicName, partition, offset }
+const recordAddress = { connection, topic: topicName, partition, offset }
 
-const recordLocation = z.object(oneRecord)
+const recordLocation = z.object(recordAddress)
 
 const recordDetail = z.object({
-  ...oneRecord,
+  ...recordAddress,
   inBackground,
   keyDecoder: decoder.default('auto'),
   valueDecoder: decoder.default('auto'),
   fields,
 })
 
+/** A header is selected by its index. */
 const part = z.union([z.enum(['key', 'value']), z.object({ header: z.number().int().min(0).max(100_000) })])
 
-/** At most 1 MiB per response. */
+/** A chunk of one part of a record. */
 const recordBytes = z.object({
-  ...oneRecord,
+  ...recordAddress,
   part,
-  from: z.number().int().min(0).max(2_147_483_647),
-  length: z.number().int().min(1).max(1_048_576),
+  from: z.number().int().min(0).max(int32Max),
+  length: z.number().int().min(1).max(mebibyte),
 })
 
 const recordText = recordBytes.extend({ decoder: decoder.default('auto') })
 
-/** Either a position in the text that the inspector shows, or a range of bytes, both ends included. */
+/** Selects a field inside a part. `at` is either a character index in the decoded text, or a range of bytes with both ends included. */
 const recordField = z.object({
-  ...oneRecord,
+  ...recordAddress,
   part,
   decoder: decoder.default('auto'),
   at: z.union([
-    z.object({ char: z.number().int().min(0).max(2_147_483_647) }),
-    z.object({ from: z.number().int().min(0).max(2_147_483_647), to: z.number().int().min(0).max(2_147_483_647) }),
+    z.object({ char: z.number().int().min(0).max(int32Max) }),
+    z.object({ from: z.number().int().min(0).max(int32Max), to: z.number().int().min(0).max(int32Max) }),
   ]),
 })
 
-/** A message of a Protobuf schema, with the indexes that it had in an earlier record, if there was one. */
-const message = z.object({
+/** A message type of a Protobuf schema. `indexes` are its message indexes in Confluent's wire format, if known from an earlier record. */
+const protobufMessage = z.object({
   name: z.string().min(1).max(1_000),
   indexes: z.array(z.number().int().min(0).max(1_000_000)).min(1).max(100).readonly().optional(),
 })
 
-const schemaVersion = z.number().int().min(1).max(2_147_483_647)
+const schemaVersion = z.number().int().min(1).max(int32Max)
 
-/** See `Envelope`. */
+/** The envelope of a key or value. Its fields are documented in the interface `Envelope`. */
 export const partEnvelope = z.object({
   framing: z.enum(framings),
   format: z.enum(['AVRO', 'PROTOBUF', 'JSON']).optional(),
@@ -151,7 +171,7 @@ export const partEnvelope = z.object({
   subject: z.string().max(10_000).optional(),
   version: z.number().int().optional(),
   localSchema: z.string().max(1_000).optional(),
-  message: message.optional(),
+  message: protobufMessage.optional(),
   messageNaming: z.enum(messageNamings).optional(),
   headers: z
     .array(z.object({ name: z.string().max(100), text: z.string().max(10_000) }))
@@ -178,34 +198,37 @@ export const partEncodings = [
   ...otherEncodings,
 ] as const
 
-/** Text that the user typed. The main process encodes it. Null is a null key or a tombstone. */
-const typed = z
+/** A part as the user typed it, which the main process encodes. Null is a null key, header value or value (a tombstone). */
+const partText = z
   .object({
-    /** Numbers and UUIDs have the same names as the decoders. `msgpack`, `cbor`, `schema`, `registry` and `custom` expect JSON. */
+    /** The encodings `msgpack`, `cbor`, `schema`, `registry` and `custom` expect `text` to be JSON. */
     encoding: z.enum(partEncodings),
-    text: z.string().max(16_777_216),
+    text: z.string().max(16 * mebibyte),
     /** For the encoding `schema`. */
     schema: schemaChoice.optional(),
-    /** For the encoding `registry`: the subject whose schema encodes the text. Default: that of `envelope`. */
+    /** For the encoding `registry`: the subject whose schema encodes the text. Default: the subject in `envelope`. */
     subject: z.string().min(1).max(1_000).optional(),
-    /** For the encoding `custom`: the name of a decoder of the user that has `encode`. */
+    /** For the encoding `custom`: the name of a user-written decoder that has an `encode` function. */
     decoder: z.string().max(400).optional(),
     /** For the encoding `registry`. Default: the schema of `envelope`, or else the latest version. */
     version: schemaVersion.optional(),
-    /** For `registry`, `schema` and `custom`, from a decoded part. Default: the framing of the topic's recent records, or Confluent's. */
+    /**
+     * For the encodings `registry`, `schema` and `custom`: the envelope to write, as returned when a record was decoded. Default: the
+     * framing of the topic's recent records, or else Confluent's.
+     */
     envelope: partEnvelope.optional(),
     /** For a subject with a Protobuf schema. Default: the message of the envelope, or else the first. */
-    message: message.optional(),
+    message: protobufMessage.optional(),
   })
   .nullable()
 
 export const produceOne = onTopic.extend({
   /** Null uses the default partitioner (murmur2 of the key, otherwise the least recently used partition). */
   partition: partition.nullable().default(null),
-  key: typed.default(null),
-  value: typed.default(null),
+  key: partText.default(null),
+  value: partText.default(null),
   headers: z
-    .array(z.object({ name: z.string().max(65_536), value: typed }))
+    .array(z.object({ name: z.string().max(65_536), value: partText }))
     .max(1_000)
     .default([]),
   /** Null means now. */
@@ -221,13 +244,13 @@ export const produceOne = onTopic.extend({
  * `shared/placeholders.ts`.
  */
 const produceMany = produceOne.omit({ timestampMs: true, fillPlaceholders: true }).extend({
-  /** The number of records, or of lines with a file. Null means one record, or all lines. */
+  /** The number of records to send. Null means one record or, with `file`, all of its lines. */
   count: z.number().int().min(1).max(1_000_000_000).nullable().default(null),
   /** Null means as fast as possible. */
   ratePerSecond: z.number().min(0.01).max(1_000_000).nullable().default(null),
   /** The same seed results in the same random values. Null means different ones each time. */
-  seed: z.number().int().min(0).max(4_294_967_295).nullable().default(null),
-  /** These parts get varied values from their schema, instead of their text. They need the encoding `registry`. */
+  seed: z.number().int().min(0).max(uint32Max).nullable().default(null),
+  /** The parts whose values are generated from their schema instead of taken from `text`. They need the encoding `registry`. */
   generate: z
     .array(z.enum(['key', 'value']))
     .max(2)
@@ -247,33 +270,37 @@ const produceMany = produceOne.omit({ timestampMs: true, fillPlaceholders: true 
 const checkWrite = produceOne
   .pick({ connection: true, topic: true, key: true, value: true, headers: true, fillPlaceholders: true })
   .extend({
-    /** Its first line fills `{{line}}`. */
+    /** The first line of this file fills the placeholder `{{line}}`. */
     file: produceMany.shape.file,
   })
 
+/** `run` identifies one call of `records.produceMany`, which reports it in its progress items. */
 const endProduce = z.object({ run: z.string().min(1).max(64), outcome: z.enum(['commit', 'abort']) })
 
-const sample = z.object({
+const sampleOfSubject = z.object({
   connection,
   subject: z.string().min(1).max(10_000),
   version: schemaVersion.optional(),
-  message: message.optional(),
+  message: protobufMessage.optional(),
 })
 
-const inferSchemas = onTopic.extend({
+const newestRecords = onTopic.extend({
   part: z.enum(['key', 'value']).default('value'),
-  /** The number of records to use, which are the newest. */
+  /** How many of the topic's newest records are examined. */
   records: z.number().int().min(1).max(1_000).default(200),
 })
 
 /** Renders a template without sending anything. */
 const previewTemplate = z.object({
-  text: z.string().max(1_048_576),
+  text: z.string().max(mebibyte),
   count: z.number().int().min(1).max(100).default(3),
-  seed: z.number().int().min(0).max(4_294_967_295).nullable().default(null),
+  seed: z.number().int().min(0).max(uint32Max).nullable().default(null),
 })
 
-const previewGenerated = previewTemplate.omit({ text: true }).extend({ ...onTopic.shape, name: z.enum(['key', 'value']), typed })
+/** `name` says which part is generated, and `typed` selects its schema. */
+const previewGenerated = previewTemplate
+  .omit({ text: true })
+  .extend({ ...onTopic.shape, name: z.enum(['key', 'value']), typed: partText })
 
 export const recordsCalls = {
   /**
@@ -282,7 +309,7 @@ export const recordsCalls = {
    */
   'records.open': call<RecordSession>()(openRecords, { writes: false }),
   'records.page': call<RecordPage>()(pageOfRecords, { writes: false }),
-  'records.close': call<null>()(z.object({ session: session }), { writes: false }),
+  'records.close': call<null>()(z.object({ session: sessionId }), { writes: false }),
   'records.detail': call<RecordDetail>()(recordDetail, { writes: false }),
   'records.bytes': call<BytesChunk>()(recordBytes, { writes: false }),
   /** The position of the record in the files of its replicas. */
@@ -293,21 +320,24 @@ export const recordsCalls = {
   'records.produce': call<Produced>()(produceOne, { writes: true }),
   /** Whether a record fits the topic's recent records and its subjects. Nothing is written. */
   'records.checkWrite': call<WriteVerdict>()(checkWrite, { writes: false }),
-  /** The partition that `records.produce` would choose for a key. Null without a key, and for one that a schema or format must encode. */
-  'records.partitionOfKey': call<number | null>()(onTopic.extend({ key: typed }), { writes: false }),
+  /**
+   * The partition that `records.produce` would choose for a key. Null if there is no key, or if a schema or format must encode it first.
+   */
+  'records.partitionOfKey': call<number | null>()(onTopic.extend({ key: partText }), { writes: false }),
   /**
    * The subjects that the topic's records use, found by the topic's name or by its newest records. Null if the connection has no
    * registry.
    */
   'records.topicSchemas': call<TopicSchemas | null>()(onTopic, { writes: false }),
   /** An example value for the newest schema of a subject, as JSON for the user to edit and produce. */
-  'records.sample': call<string>()(sample, { writes: false }),
+  'records.sample': call<string>()(sampleOfSubject, { writes: false }),
   /** Infers schemas from the newest JSON records of a topic. Null if there are none. */
-  'records.inferSchemas': call<InferredSchemas | null>()(inferSchemas, { writes: false }),
-  'records.usualTypes': call<UsualTypes>()(inferSchemas, { writes: false }),
-  /** Sends many records from a template or a file. Ends after the last one, or with its signal. */
+  'records.inferSchemas': call<InferredSchemas | null>()(newestRecords, { writes: false }),
+  /** The fields that have the same type in all of the newest records that contain them. */
+  'records.usualTypes': call<UsualTypes>()(newestRecords, { writes: false }),
+  /** Sends many records from a template or a file. The stream ends after the last record, or when it is cancelled. */
   'records.produceMany': stream<ProduceProgress>()(produceMany, { writes: true }),
-  /** Commits or aborts the transaction of a run in the state `waiting`. */
+  /** Commits or aborts the transaction that `records.produceMany` has left open because of the outcome `ask`. */
   'records.endProduce': call<null>()(endProduce, { writes: true }),
   /** The result of a template: one text per record. */
   'records.previewTemplate': call<readonly string[]>()(previewTemplate, { writes: false }),

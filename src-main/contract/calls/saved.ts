@@ -1,3 +1,6 @@
+// The calls for what a user saves under a name in a YAML file, which a team may share. There are three kinds of entries: a record is a
+// template to produce, a view is a state of the Messages page (topic, range, query, columns), and a search is a view with only a query.
+// A draft is the unsent content of a topic's Produce form.
 import { z } from 'zod'
 import { draftCharsMax, savedNameCharsMax } from '../limits.ts'
 import { call, noInput, onTopic, partition, stream, topicName } from './common.ts'
@@ -12,7 +15,7 @@ export type SavedRecord = z.output<typeof savedRecord>
 
 const query = z.string().max(100_000)
 
-/** A view that is only a query. Releases up to 0.3.0 know no other views. */
+/** A view that has only a query. Releases up to 0.3.0 support no other views. */
 const savedSearch = z.object({ name, query: query.min(1), caseSensitive: z.boolean() })
 export type SavedSearch = z.output<typeof savedSearch>
 
@@ -22,12 +25,12 @@ const time = z.string().min(1).max(100).nullable().default(null)
 /** What the Messages page shows. Without `from`, `until` and `offset`, it starts at the newest record. */
 export const savedView = z.object({
   name,
-  /** Without a topic, the view applies to the open one, and changes only what it sets. */
+  /** If null, the view applies to whichever topic is open, and changes only the settings that the view specifies. */
   topic: topicName.nullable().default(null),
-  /** Also `earliest`. */
+  /** The start of the time range: a time, or the word `earliest`. */
   from: time,
   until: time,
-  /** Instead of times: `1200` for all partitions, or `0:1200 3:88412`. */
+  /** Start offsets instead of times: `1200` for all partitions, or partition:offset pairs such as `0:1200 3:88412`. */
   offset: z.string().min(1).max(100_000).nullable().default(null),
   partitions: z.array(partition).min(1).max(10_000).readonly().nullable().default(null),
   isolation: z.enum(['read-committed', 'read-uncommitted']).default('read-committed'),
@@ -46,7 +49,7 @@ export type SavedView = z.output<typeof savedView>
 export interface SavedWarning {
   readonly list: 'records' | 'views'
   readonly name: string
-  /** Starts with the line. */
+  /** Starts with the line number. */
   readonly message: string
 }
 
@@ -60,17 +63,21 @@ export interface SavedEntries {
 
 export interface SavedFileState extends SavedEntries {
   readonly path: string
-  /** False for the default file in the data directory. */
+  /** True if the user has selected this file; false for the default file in the data directory. */
   readonly isChosen: boolean
   /** Why the file cannot be used, with its path and the line. The lists are then empty. */
   readonly problem: string | null
 }
 
-/** Adds an entry if `before` is null, and deletes it if `after` is. Fails if the file no longer has `before` exactly. */
-const changeOf = <Entry extends z.ZodType>(entry: Entry) => z.object({ before: entry.nullable(), after: entry.nullable() })
+/**
+ * Replaces the entry `before` with `after`. A null `before` adds an entry, and a null `after` deletes one. The change fails if the file no
+ * longer contains an entry equal to `before`.
+ */
+const createChangeSchema = <Entry extends z.ZodType>(entry: Entry) =>
+  z.object({ before: entry.nullable(), after: entry.nullable() })
 
-const changeSearch = changeOf(savedSearch).extend({
-  /** For the searches of earlier releases, which are private and must not end up in a shared file. */
+const changeSearch = createChangeSchema(savedSearch).extend({
+  /** Changes the default file even if another is selected. The searches of earlier releases are private, and must not be shared. */
   inDefaultFile: z.boolean().default(false),
 })
 
@@ -84,8 +91,8 @@ const useFile = z.object({
 export const savedCalls = {
   /** The saved records and views, initially and whenever their file changes. */
   'saved.watch': stream<SavedFileState>()(noInput, { writes: false }),
-  'saved.changeRecord': call<null>()(changeOf(savedRecord), { writes: false }),
-  'saved.changeView': call<null>()(changeOf(savedView), { writes: false }),
+  'saved.changeRecord': call<null>()(createChangeSchema(savedRecord), { writes: false }),
+  'saved.changeView': call<null>()(createChangeSchema(savedView), { writes: false }),
   'saved.changeSearch': call<null>()(changeSearch, { writes: false }),
   'saved.useFile': call<null>()(useFile, { writes: false }),
   /** The Produce form of a topic, as the UI serialized it. */

@@ -1,3 +1,4 @@
+// The calls that export the records of a topic to a file and import them from one, with the schemas of their inputs.
 import { z } from 'zod'
 import { textEncodings } from '../../shared/text/decode-text.ts'
 import { isTimeZone } from '../../shared/time/time-zone.ts'
@@ -25,12 +26,18 @@ const exportRecords = onTopic.extend({
   start: start.default({ kind: 'oldest' }),
   untilMs: timestampMs.nullable().default(null),
   filter: filter.nullable().default(null),
-  /** Writes only the newest record of each key that a table of keys would show. `start` and `untilMs` are then not used. */
+  /**
+   * Exports only the newest record of each selected key, like the table of keys in the UI. `at` is the point in the topic's history to
+   * export, and `since` is an earlier point to compare it with. `start` and `untilMs` are then ignored.
+   */
   keys: keyChoice.extend({ at: moment.default({ kind: 'now' }), since: moment.nullable().default(null) }).optional(),
   format,
-  /** For `jsonl`: adds `keyEnvelope` and `valueEnvelope`, so that an import with `encode` restores the type, version and framing. */
+  /**
+   * For `jsonl`: adds `keyEnvelope` and `valueEnvelope`, which describe how each record was serialized (schema type, version and wire
+   * format). An import with `encode` can then serialize it in the same way.
+   */
   withEnvelopes: z.boolean().optional(),
-  /** Sorts the records like the Messages table. By default, each partition is in offset order, which an import needs to preserve it. */
+  /** Sorts the records like the Messages table. By default, each partition is in offset order, so that an import preserves that order. */
   order: viewOrder.optional(),
   /** For `csv`: writes these columns of the Messages table. Unlike the default columns, they are not meant to be imported. */
   columns: viewColumns.optional(),
@@ -55,7 +62,7 @@ const downloadFile = z.object({ path, from: z.number().int().min(0), length: z.n
 /** A field of the JSON objects, or a column of the table. */
 const fieldName = z.string().max(1_000)
 
-/** The fields that contain the parts of a record. Null if the part is missing. */
+/** Says which field or column of the file holds each part of a record. Null if the file does not have that part. */
 const recordFields = z.object({
   key: fieldName.nullable(),
   /** `whole`: the whole object or row is the value, as JSON. `none`: all records are tombstones. */
@@ -77,35 +84,40 @@ export const importReading = z.object({
   dateOrder: z.enum(['day-first', 'month-first']).nullable().default(null),
   /** For times without a time zone. Null means the time zone of the UI. */
   timeZone: z.string().min(1).max(64).nullable().default(null),
-  /** What to do with the apostrophe of cells such as `'=1+1`, which prevents spreadsheets from evaluating them. */
+  /** What to do with the leading apostrophe in cells such as `'=1+1`, which stops spreadsheets from evaluating them as formulas. */
   apostrophes: z.enum(['remove', 'keep']).nullable().default(null),
-  /** What to do with a last row that looks like a total. */
+  /** Whether a last row that looks like a total is imported as a record or left out. */
   totalRow: z.enum(['record', 'leave-out']).nullable().default(null),
 })
 
-const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
-const partitions = z.array(partition).min(1).max(10_000).readonly()
+const wholeNumber = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
+const partitionList = z.array(partition).min(1).max(10_000).readonly()
 
-/** The checkpoint of an import, from its last progress item. Passing it back resumes the import from there. */
+/**
+ * The checkpoint of an import, from its last progress item. Passing it as `continueFrom` resumes the import. A run is one attempt.
+ * Example: the first run wrote 100 records to a partition. The second sent 50 more, but failed after 30 were acknowledged. The partition
+ * then has `records: 130` and `unsureAfter: 30`, and the next run checks how many of the other 20 were written.
+ */
 export const importPosition = z.object({
-  /** The cluster that was written to. Missing in the positions of earlier releases. */
+  /** The cluster that was written to. Missing in the checkpoints of earlier releases. */
   clusterId: z.string().max(1_000).nullable().optional(),
-  /** The partitions for records without a key. */
-  keyless: partitions,
-  partitionCount: count,
+  /** The partitions over which records without a key are distributed, in round-robin order. */
+  keyless: partitionList,
+  partitionCount: wholeNumber,
   /** The last producer of the import; null if nothing was written. */
-  producerId: count.nullable(),
+  producerId: wholeNumber.nullable(),
   partitions: z
     .array(
       z.object({
         partition,
-        /** The number of records that the partition certainly contains, with a checksum. */
-        records: count,
-        sum: count,
-        /** After this many records of the last run, further ones may have been written. Null if there are none. */
-        unsureAfter: count.nullable(),
-        /** The last acknowledged record, which reveals a log that was rolled back. */
-        last: z.object({ offset: count, producerId: count }).optional(),
+        /** The number of acknowledged records in this partition, over all runs. */
+        records: wholeNumber,
+        /** The checksum of those records. */
+        sum: wholeNumber,
+        /** The number of records that were acknowledged in the last run, if more may have been written. Null if `records` is exact. */
+        unsureAfter: wholeNumber.nullable(),
+        /** The last acknowledged record. If it is gone when the import resumes, the log has been rolled back. */
+        last: z.object({ offset: wholeNumber, producerId: wholeNumber }).optional(),
       }),
     )
     .max(10_000)
@@ -121,11 +133,12 @@ const importedFile = onTopic.extend({
   keepTimestamp: z.boolean().default(true),
   /** Default: detected from the file, which is rejected if it is ambiguous. */
   reading: importReading.optional(),
-  /** Encodes keys and values that are text in their exported envelopes, or else like the target's records. Default: false. */
+  /**
+   * Serializes keys and values that the file has as text: as their exported `keyEnvelope` and `valueEnvelope` describe, or else like the
+   * existing records of the target topic. Default: false.
+   */
   encode: z.boolean().optional(),
 })
-
-const previewImport = importedFile
 
 const importRecords = importedFile.extend({
   /** The checkpoint of an unfinished import of the same file with the same options. */
@@ -139,7 +152,7 @@ export const transferCalls = {
   'transfer.upload': call<string>()(uploadFile, { writes: false }),
   'transfer.download': call<BytesChunk>()(downloadFile, { writes: false }),
   /** How an import would interpret a file, with its first records. Nothing is written. */
-  'transfer.preview': call<ImportPreview>()(previewImport, { writes: false }),
+  'transfer.preview': call<ImportPreview>()(importedFile, { writes: false }),
   /** Checks the whole file first. If a line is invalid or ambiguous, the file is rejected before anything is written. */
   'transfer.import': stream<TransferProgress>()(importRecords, { writes: true }),
 } as const

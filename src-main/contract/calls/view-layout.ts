@@ -9,7 +9,7 @@ const viewColumn = z
   .max(columnPathCharsMax * 2)
   .refine(column => findColumnSource(column) !== undefined, 'must name a field, such as timestamp, key or customer.city')
 
-/** The table adds at most this many fields to the chosen ones. */
+/** The maximum number of columns that the table adds automatically, besides those that the user has chosen. */
 const automaticColumnsMax = 16
 
 /** The visible columns, from left to right. */
@@ -19,7 +19,9 @@ export const viewColumns = z
   .max(builtInColumnNames.length + columnsMax + automaticColumnsMax)
   .readonly()
 
-/** Newest first is `{ by: 'timestamp', descending: true }`. Records with equal cells in any other column are listed oldest first. */
+/**
+ * The sort order: newest first is `{ by: 'timestamp', descending: true }`. When sorting by another column, ties are listed oldest first.
+ */
 export const viewOrder = z.object({ by: viewColumn, descending: z.boolean().default(false) })
 
 export type ViewColumns = z.output<typeof viewColumns>

@@ -1,3 +1,5 @@
+// What the UI shows about a cluster as a whole: brokers, health, rates and events. Most of it comes from the sampler, which polls the
+// cluster about once a second. In a large cluster, each poll covers only some of the brokers, groups and topics.
 import type { Failure } from '../failure.ts'
 import type { GroupSummary } from './groups.ts'
 import type { Lag } from '../lag.ts'
@@ -35,7 +37,7 @@ export interface BrokerView {
   readonly replicaCount: number
   /** In-sync replicas out of replicaCount. */
   readonly inSyncCount: number
-  /** The size of all replicas (DescribeLogDirs); null if the broker did not respond, or has not had its turn yet. */
+  /** The size of all replicas (DescribeLogDirs); null if the broker did not respond, or has not been polled yet. */
   readonly logBytes: number | null
   /** When `logBytes` was read. Only set in a large cluster. */
   readonly logBytesAsOfMs?: number
@@ -120,9 +122,12 @@ export interface ClusterStatus {
   readonly controllerId: number
   /** Computed from log end offsets. */
   readonly recordsInPerSecond: number | null
-  /** Computed from the committed offsets of all groups, because the protocol reports no other rate. */
+  /** The consume rate, summed over all groups. It is computed from committed offsets, because the protocol reports no such rate. */
   readonly recordsOutPerSecond: number | null
-  /** Like `recordsOutPerSecond`, but counts each topic once, as the mean of its groups. */
+  /**
+   * The consume rate with each topic counted once. If two groups each consume 100 records/s of one topic, this is 100,
+   * while `recordsOutPerSecond` is 200.
+   */
   readonly recordsReadPerSecond?: number | null
   readonly lag: Lag
   /** @deprecated Does not tell a lower bound from an exact lag. */
@@ -139,13 +144,13 @@ export interface QuotaWait {
   readonly remainingMs: number
 }
 
-/** A sample, about once a second. `cluster.rates` sends earlier ones first. */
+/** One sample of the rates, taken about once a second. The stream `cluster.rates` starts with the samples that were taken earlier. */
 export interface RateSample {
   readonly atMs: number
   readonly brokers: readonly BrokerRate[]
   /** Computed from the committed offsets of all groups; null while unknown. */
   readonly recordsOutPerSecond?: number | null
-  /** Like `recordsOutPerSecond`, but counts each topic once, as the mean of its groups. */
+  /** The consume rate with each topic counted once, at the mean rate of its groups. */
   readonly recordsReadPerSecond?: number | null
   /** The total of all groups. */
   readonly lag: Lag
@@ -175,6 +180,7 @@ export interface ClientSnippet {
 
 export type SampleShopState = 'absent' | 'starting' | 'running' | 'stopping'
 
+/** The sample shop is a built-in demo application that produces and consumes orders. */
 export interface SampleShopView {
   readonly state: SampleShopState
   readonly ordersPerSecond: number
@@ -202,7 +208,7 @@ export type ClusterEventKind =
   | 'unreachable'
   | 'reachable'
 
-/** A change between two polls of the sampler. `cluster.events` sends earlier ones (at most 1,000) first. */
+/** A change between two polls of the sampler. The stream `cluster.events` starts with up to 1,000 past events. */
 export interface ClusterEvent {
   readonly id: number
   /** When the change was noticed, up to one poll after it happened. */
@@ -222,7 +228,7 @@ export interface ClusterEvent {
   readonly count: number
 }
 
-/** Either `failure` or `figures` is null. */
+/** The summary of one connection: `figures` if its cluster could be read, otherwise `failure`. The other field is null. */
 export interface ConnectionHealth {
   readonly connection: string
   readonly failure: Failure | null
@@ -233,7 +239,7 @@ export interface ClusterFigures extends Pick<ClusterStatus, 'brokersUp' | 'broke
   /** Without internal topics. */
   readonly topicCount: number
   readonly brief: ClusterBrief
-  /** Null until a page of the cluster has been opened. */
+  /** The sampler's figures. Null until the user has opened a page of this cluster. */
   readonly sampled: {
     readonly recordsInPerSecond: number | null
     /** The produce rate over the last 15 minutes. */

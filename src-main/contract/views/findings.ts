@@ -1,3 +1,5 @@
+// The results of diagnosing a cluster, a topic or a consumer group. A finding is one detected issue, such as a member that has closed its
+// connections without leaving its group. A diagnosis lists the current findings, and its verdict is the headline that summarizes them.
 import type { Lag, LagTrend } from '../lag.ts'
 
 /** `problem`: the brokers observed harm. `risk`: harm is possible, or inferred from timing. `hint`: only wastes resources. */
@@ -24,7 +26,7 @@ export interface Finding {
   readonly cure: string
   /** The fix as configuration to copy, one entry for each affected client library that is known. */
   readonly lines: readonly FixSnippet[]
-  /** Null if nothing was measured. */
+  /** The traffic that the issue causes. Null if nothing was measured. */
   readonly cost: Cost | null
   /** When it was first seen; null if unknown. */
   readonly sinceMs: number | null
@@ -37,7 +39,7 @@ export type PublicFinding = Pick<
   'id' | 'level' | 'clients' | 'groups' | 'topics' | 'error' | 'sentence' | 'evidence' | 'cure'
 >
 
-/** An app of an earlier release sends neither groups nor topics. */
+/** `groups` and `topics` default to empty lists, because a finding received from an app of an earlier release lacks them. */
 export function toPublicFinding({ id, level, clients, groups, topics, error, sentence, evidence, cure }: Finding): PublicFinding {
   return { id, level, clients, groups: groups ?? [], topics: topics ?? [], ...(error && { error }), sentence, evidence, cure }
 }
@@ -47,7 +49,7 @@ export interface DiagnosisScope {
   readonly clients: number
   readonly groups: number
   readonly durationMs: number
-  /** False if clients were evicted, or a broker did not respond. */
+  /** False if the brokers dropped the data of some clients to limit memory, or if a broker did not respond. */
   readonly isComplete: boolean
 }
 
@@ -64,7 +66,7 @@ export interface Cost {
   readonly cured: number | null
 }
 
-/** What a finding is about. Its button links there. */
+/** What a finding is about. In the UI, the finding links to the page of its subject. */
 export type Subject =
   | { readonly kind: 'cluster' | 'access' | 'transactions' }
   | { readonly kind: 'topic'; readonly topic: string }
@@ -82,7 +84,9 @@ export interface PartitionPosition {
 /** The headline of a page: its most severe finding, or else a summary of what is healthy. */
 export interface Verdict {
   readonly tone: 'good' | 'warn' | 'bad' | 'info' | 'muted'
+  /** The headline itself. */
   readonly main: string
+  /** The details that follow the headline. */
   readonly rest: string
   /** The finding that it summarizes, if any. */
   readonly finding: Finding | null
@@ -92,7 +96,7 @@ export interface Verdict {
 export interface ClusterBrief {
   readonly tone: 'good' | 'warn' | 'bad'
   readonly text: string
-  /** No topic is listed, so nothing is known about replicas. */
+  /** Set if the cluster lists no topics, so that nothing is known about replicas. */
   readonly seesNothing?: true
 }
 
@@ -103,7 +107,7 @@ export interface Diagnosis {
   readonly findings: readonly Finding[]
   /** The number of findings, from the start of the list, that prevent a healthy verdict. */
   readonly alarmCount: number
-  /** The number of risks and hints from the doctor, which come last in `findings`. */
+  /** The number of findings that are only advice on how clients are configured or used. They come last in `findings`. */
   readonly adviceCount: number
   /** Null until enough is known. */
   readonly verdict: Verdict | null
@@ -113,11 +117,11 @@ export interface Diagnosis {
   readonly uncheckedGroups?: number
 }
 
-/** One item of `findings.watch`. The additional fields require `groupFindingsMax`. */
+/** One item of the stream `findings.watch`. `keys` and `omitted` are only sent if the request sets `groupFindingsMax`. */
 export interface DiagnosisUpdate extends Diagnosis {
-  /** The keys of the current findings, in order. `findings` then only has those that differ from the previous item. */
+  /** The keys of all current findings, in order. If set, `findings` contains only those that changed since the previous item. */
   readonly keys?: readonly string[]
-  /** How many findings about groups are left out, and how many of those `alarmCount` would have counted. */
+  /** How many findings about groups exceed `groupFindingsMax`, and how many of those would count towards `alarmCount`. */
   readonly omitted?: { readonly findings: number; readonly alarms: number }
 }
 
@@ -142,8 +146,9 @@ export interface GroupDiagnosis {
   readonly held: readonly PartitionPosition[]
   /** The partitions that have been stalled for longer than the group's commit interval explains, whatever the cause. */
   readonly standing: readonly StalledPartition[]
-  /** Records per second, measured from commit to commit, so that rare commits do not distort them. Null while unknown. */
+  /** The consume rate in records per second, measured from commit to commit so that rare commits do not distort it. Null while unknown. */
   readonly readPerSecond: number | null
+  /** The produce rate in records per second. Null while unknown. */
   readonly writtenPerSecond: number | null
 }
 
@@ -161,10 +166,11 @@ export interface MemberDiagnosis {
   /** When its session expires unless another heartbeat arrives. */
   readonly sessionEndsMs: number | null
   readonly maxPollIntervalMs: number | null
-  /** The longest time that records have recently waited for its commit. */
+  /** The member's observed commit interval: the longest time that records have recently waited for its commit. */
   readonly commitsEveryMs: number | null
+  /** The member's stalled partitions. */
   readonly standing: readonly StalledPartition[]
-  /** Their number, if the diagnosis is abridged. `standing` then only has the one that stalled last. */
+  /** The number of stalled partitions. Only set for a very large group, where `standing` lists only the one that stalled last. */
   readonly stalledPartitions?: number
 }
 
@@ -172,5 +178,6 @@ export interface MemberDiagnosis {
 export interface StalledPartition extends PartitionPosition {
   /** When the stall began; never earlier than the partition's assignment to the member. */
   readonly sinceMs: number
+  /** The number of records that are waiting to be consumed. */
   readonly waiting: number
 }

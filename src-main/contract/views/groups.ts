@@ -1,3 +1,5 @@
+// What the UI shows about consumer groups: lists, details, lag over time and rebalances. Most of it comes from the sampler, which polls the
+// cluster about once a second. A finding is a diagnosed problem, such as a stuck member.
 import type { Failure } from '../failure.ts'
 import type { Lag, LagTrend } from '../lag.ts'
 import type { Finding } from './findings.ts'
@@ -41,17 +43,21 @@ export interface PastEnd {
   /** The partition whose committed offset is farthest past the end. */
   readonly topic: string
   readonly partition: number
+  /** How far that committed offset is past the end. */
   readonly records: number
+  /** The number of partitions whose committed offset is past the end. */
   readonly partitionCount: number
 }
 
 export interface ListedGroup extends GroupSummary {
-  /** The trend, its rate and the time to catch up agree with the group's diagnosis. `lagGrowthPerSecond` only covers a few seconds. */
+  /**
+   * The trend, `trendPerSecond` and `secondsToCatchUp` match the group's diagnosis, whereas `lagGrowthPerSecond` only covers a few seconds.
+   */
   readonly trend: LagTrend
   readonly trendPerSecond: number | null
   /** When its lag was read; null if it has not been read yet. */
   readonly asOfMs: number | null
-  /** False if it may have findings that have not been looked for yet. */
+  /** False if the group has not been diagnosed yet, and so may have findings that are not reported. */
   readonly isChecked: boolean
 }
 
@@ -60,11 +66,13 @@ export interface GroupList {
   readonly groups: readonly ListedGroup[]
   /** The sampler's total of all groups. */
   readonly lag: Lag
+  /** What could not be read, as text. */
   readonly missing: readonly string[]
 }
 
 /** What lists show of a group's worst finding. */
 export interface GroupFinding extends Pick<Finding, 'id' | 'level' | 'sentence' | 'evidence'> {
+  /** Whether the finding is important enough for a badge next to the group in the sidebar. */
   readonly hasBadge: boolean
 }
 
@@ -72,14 +80,17 @@ export interface WatchedGroup extends ListedGroup {
   readonly finding: GroupFinding | null
 }
 
-/** `topics` is absent if it is unchanged. In a small cluster, a new `asOfMs` alone is no change. */
+/**
+ * A group that is new or has changed. `topics` is absent if it is unchanged. In a small cluster, a group is not sent again if only
+ * its `asOfMs` has changed.
+ */
 export type GroupChange = Omit<WatchedGroup, 'topics'> & Partial<Pick<WatchedGroup, 'topics'>>
 
-/** One item of `groups.watch`. */
+/** One item of the stream `groups.watch`, with the changes since the previous item. The changes of one poll may span several items. */
 export interface GroupListPart extends Omit<GroupList, 'groups'> {
   readonly changed: readonly GroupChange[]
   readonly removed: readonly string[]
-  /** False if more changes of the same poll follow. */
+  /** True for the last item of a poll. */
   readonly isWhole: boolean
 }
 
@@ -101,10 +112,12 @@ export interface GroupDetail {
   /** Set for a Kafka Streams application, on either protocol. */
   readonly hasTopology?: true
   /**
-   * The true counts, if `partitions`, the summary's topics and the members' assignments only have the partitions with the highest lag.
-   * `asOfMs` is then 0 until the group has been read, and the summary's `memberCount` null until its members have.
+   * Set for a very large group, whose details are abridged: `partitions`, the summary's topics and the members' assignments then cover only
+   * the partitions with the highest lag. This field has the counts for the whole group.
+   * In abridged details, `asOfMs` is 0 until the group has been read, and `summary.memberCount` is null until its members have been read.
    */
   readonly abridged?: { readonly partitions: number; readonly committedPartitions: number; readonly committedTopics: number }
+  /** What could not be read, as text. */
   readonly missing: readonly string[]
 }
 
@@ -115,7 +128,7 @@ export interface GroupMember {
   readonly host: string
   readonly rack: string | null
   readonly assigned: readonly { readonly topic: string; readonly partitions: readonly number[] }[]
-  /** Of all its partitions. Only in an abridged detail. */
+  /** The totals over all of the member's partitions. Only set in abridged details. */
   readonly totals?: { readonly partitions: number; readonly lag: Lag }
 }
 
@@ -169,7 +182,7 @@ export interface LagHistory {
   readonly restartsAtMs: readonly number[]
   /** How many partitions with a lower lag are not listed, to limit the size. The totals include them. */
   readonly omittedPartitions?: number
-  /** Set if some samples are only the highest of their interval. */
+  /** Set if the samples of some intervals were reduced to the one with the highest lag. */
   readonly isDownsampled?: true
 }
 
@@ -183,7 +196,7 @@ export interface GroupLagLine {
   readonly lowerBounds: readonly number[]
   /** The age of the oldest unread record; null if unknown. */
   readonly ages: readonly (number | null)[]
-  /** Set on the last line if more groups, with no higher lag, have no line. */
+  /** Set on the last line of a list if further groups were left out. None of them has a higher lag. */
   readonly hasMoreGroups?: true
 }
 
@@ -213,8 +226,9 @@ export type LagItem =
   | { readonly kind: 'failure'; readonly failure: Failure; readonly atMs: number }
 
 /**
- * A change to a group between two polls of the sampler. `groups.rebalances` sends earlier ones first (the last 2,000 across all groups
- * are kept). Events from before the app started have only the time, the reason and the member count; the rest is null or empty.
+ * A change to a group between two polls of the sampler. The stream `groups.rebalances` starts with past events, of which the last 2,000
+ * across all groups are kept. Events from before the app started have only the time, the reason and the member count; their other fields
+ * are null or empty.
  */
 export interface RebalanceEvent {
   readonly id: number

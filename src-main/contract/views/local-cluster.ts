@@ -1,10 +1,14 @@
+// What the UI shows about the local cluster, whose brokers run inside this app: their state, security, settings and storage.
+// A fault is a failure that the user injects on purpose to test an application, such as an expired certificate.
 import type { ConfigDefinition } from './topics.ts'
 
 export type LocalBrokerState = 'stopped' | 'starting' | 'running' | 'stopping' | 'failed'
 
 /**
- * What follows when a running broker has failed. `pending`: it restarts when the cause has passed. `cancelled`: the user or a fault
- * keeps it down. `abandoned`: the cause does not pass by itself, or too many restarts have failed.
+ * Whether a broker that failed while running is restarted automatically:
+ * - `pending`: it restarts once the cause has cleared
+ * - `cancelled`: the user or an injected fault keeps it down
+ * - `abandoned`: the cause will not clear by itself, or too many restarts have failed
  */
 export type RestartState = 'pending' | 'cancelled' | 'abandoned'
 
@@ -12,7 +16,7 @@ export type RestartState = 'pending' | 'cancelled' | 'abandoned'
 export interface LocalClusterView {
   readonly state: 'stopped' | 'starting' | 'running' | 'stopping' | 'failed'
   readonly bootstrap: string
-  /** Set while the plaintext listener is closed to applications: the address to use instead. */
+  /** The bootstrap address of the secured listener. Only set while the plaintext listener is closed to applications. */
   readonly onlySecured?: string
   /** The address of the listener with TLS and SASL, once the cluster is secured. */
   readonly secured?: string
@@ -32,10 +36,13 @@ export interface LocalSecurity {
   readonly bootstrap: string
   /** The folder with trust stores and settings for clients. */
   readonly clientFolder: string
+  /** The name of the user for applications. */
   readonly application: string
+  /** The name of the user that may do everything. */
   readonly administrator: string
   /** Names and addresses in the certificate of the brokers. */
   readonly names: readonly string[]
+  /** Whether the plaintext listener is closed to applications. */
   readonly isPlainClosed: boolean
   /** Set for a test cluster with SASL_PLAINTEXT. */
   readonly isUnencrypted?: true
@@ -66,6 +73,7 @@ export interface LocalPermissions {
   readonly learning: readonly string[]
   /** False if the brokers' limit on recorded permissions was reached. */
   readonly isComplete: boolean
+  /** The permissions that the recorded requests have used. */
   readonly used: readonly PermissionView[]
   /** The minimal set of permissions with which the same requests succeed. */
   readonly smallest: readonly PermissionView[]
@@ -87,7 +95,7 @@ export interface ClientView {
   readonly user: string
   readonly connections: number
   readonly lastSignInMs: number | null
-  /** For a client that was connected when the last fault was injected: when it first authenticated again. */
+  /** When the client first authenticated again after the last fault was injected. Only for clients that were connected at that time. */
   readonly backAtMs: number | null
   /** The most recent rejection, with the total count. */
   readonly refusal: {
@@ -100,13 +108,14 @@ export interface ClientView {
   } | null
 }
 
-/** A security failure as it happens in production. The resource `*` matches all names. */
+/** A fault that simulates a security failure in production. In a permission, the resource `*` matches all names. */
 export type SecurityFaultView<Permission = PermissionView> =
   | { readonly kind: 'expired-certificate' | 'wrong-host-name' }
   | { readonly kind: 'changed-password'; readonly user: string }
   | { readonly kind: 'removed-permission'; readonly permission: Permission }
 
 export interface InjectedFaultView {
+  /** The fault that was injected. */
   readonly mishap: SecurityFaultView
   readonly sinceMs: number
   /** Null while the fault is active. */
@@ -122,7 +131,10 @@ export interface LocalProperties {
 export interface ServerPropertyView extends ConfigDefinition {
   /** The value that brokers start with; null if it is not set. */
   readonly value: string | null
-  /** `app`: depends on the number of brokers. Values from the command line cannot be changed in the settings. */
+  /**
+   * Where the value comes from. `app` is a value that the app derives from the number of brokers. Values from the command line cannot be
+   * changed in the settings.
+   */
   readonly source: 'command-line' | 'settings' | 'app' | 'default'
 }
 
@@ -130,12 +142,14 @@ export interface LocalBrokerView {
   readonly brokerId: number
   readonly host: string
   readonly port: number
-  /** A voter of the metadata quorum: it can be stopped and emptied, but not retired. */
+  /** Whether the broker is a voter of the metadata quorum. A voter can be stopped and emptied, but not removed from the cluster. */
   readonly isVoter: boolean
   readonly state: LocalBrokerState
   /** It was killed, and has not been started since. */
   readonly wasKilled?: boolean
-  /** Set from the failure of a running broker until it is running again. A failed broker without it did not start. */
+  /**
+   * Set from the failure of a running broker until it is running again. If a `failed` broker lacks this field, it failed during startup.
+   */
   readonly restart?: RestartState | undefined
   readonly startedAtMs: number | null
   readonly failure: string | null
@@ -172,7 +186,7 @@ export interface RecoveryView {
   readonly partition: string
 }
 
-/** The progress of retiring a broker. The phases come in this order, and only `moving` can be cancelled. */
+/** The progress of removing a broker from the cluster. The phases come in this order, and only `moving` can be cancelled. */
 export interface RetireProgress {
   readonly brokerId: number
   readonly phase: 'planning' | 'moving' | 'stopping' | 'unregistering' | 'done'

@@ -1,14 +1,20 @@
+// What the user reviews before masking a topic, which replaces private values with pseudonyms. A proposal lists the fields of sampled
+// records and says which look private. A preview shows sampled records before and after masking.
+// The comments refer to these masking options: a rule masks one field, `anonymize` masks all fields, and `keepSafe` exempts values that
+// look harmless, such as a `status` of `PAID`.
 export const pseudonymKinds = ['id', 'name', 'email', 'address', 'phone', 'number', 'date', 'text'] as const
 export type PseudonymKind = (typeof pseudonymKinds)[number]
 
+/** Whether a record that cannot be masked is skipped or replaced with a placeholder. */
 export const unmaskableChoices = ['skip', 'placeholder'] as const
+/** Whether timestamps are kept or shifted into the past. */
 export const timeChoices = ['keep', 'shift'] as const
 
 /** The values of one field that `keepSafe` guesses to be safe. */
 export interface SafeValues {
   readonly field: string
   readonly values: readonly string[]
-  /** Whether other values stay too. */
+  /** True if more values are kept than are listed. */
   readonly hasMore: boolean
 }
 
@@ -19,29 +25,37 @@ interface LeftOutRecords {
 }
 
 export interface SampledField {
-  /** As a rule names it: `value.items[].note`. */
+  /** The path of the field, as written in a rule: `value.items[].note`. */
   readonly field: string
   /** Up to three different values, cut to 200 characters. */
   readonly examples: readonly string[]
   /** How many of the sampled records have it. */
   readonly records: number
-  /** The pseudonym that suits it best, even if it does not look private. */
+  /** The kind of pseudonym that suits the field best. It is set even if the field does not look private. */
   readonly as: PseudonymKind
-  /** Completes "looks private because …". Null if it does not. */
+  /** Completes the sentence "looks private because …". Null if the field does not look private. */
   readonly privateBecause: string | null
-  /** Completes "looks safe to keep because …". Null if it does not. */
+  /** Completes the sentence "looks safe to keep because …". Null if the field does not look safe. */
   readonly safeBecause: string | null
 }
 
-/** Names in plain JSON that share a decision. Those that a schema, a rule or a confirmation names are in no group. */
+/**
+ * Property names in schemaless JSON that masking treats alike. A name can itself be private: in `{"visits": {"ada": 3}}`, `visits` is a
+ * field name, but `ada` is data. Names that occur in a schema, in a rule or in the list that the user has confirmed are in no group.
+ */
 export interface NameGroup {
-  /** `field` and `doubtful` names stay, but nothing shows the latter to be field names. `unconfirmed` ones would stay if confirmed. */
+  /**
+   * - `field`: kept, because they appear to be field names
+   * - `doubtful`: kept, although nothing shows that they are field names
+   * - `unconfirmed`: replaced, but only because the user has not confirmed them as field names
+   * - `data`: replaced, because they appear to be data
+   */
   readonly kind: 'field' | 'doubtful' | 'unconfirmed' | 'data'
   readonly isKept: boolean
-  /** The path of the first object that has them. Null for `field`, which has the names of all objects. */
+  /** The path of the first JSON object that has these names. Null for the kind `field`, whose group covers all objects. */
   readonly object: string | null
   readonly names: readonly string[]
-  /** Whether the names are only examples. */
+  /** True if the group has more names than are listed. */
   readonly hasMore: boolean
 }
 
@@ -54,7 +68,7 @@ export interface MaskProposal {
   readonly names: readonly NameGroup[]
   /** What `keepSafe` would keep in that sample. */
   readonly safeValues: readonly SafeValues[]
-  /** Sampled records of which a part could not be read. If a rule is about that part, they cannot be masked. */
+  /** Sampled records whose key, value or header could not be decoded. They cannot be masked if a rule applies to that part. */
   readonly unread: readonly LeftOutRecords[]
 }
 
@@ -62,7 +76,7 @@ export interface PreviewedField {
   readonly field: string
   /** Cut to 200 characters. */
   readonly before: string
-  /** Null if it is kept. */
+  /** The masked value. Null if the field is not masked. */
   readonly after: string | null
 }
 
@@ -75,7 +89,7 @@ interface PreviewedRecord {
 export interface MaskPreview {
   /** The number of records that were sampled. */
   readonly sampled: number
-  /** The newest of those that can be masked. */
+  /** The newest sampled records that can be masked. */
   readonly records: readonly PreviewedRecord[]
   /** The names in masked objects, from a sample of the whole topic. */
   readonly names: readonly NameGroup[]
@@ -83,10 +97,10 @@ export interface MaskPreview {
   readonly safeValues: readonly SafeValues[]
   /** The sampled records that are skipped. Placeholders are counted in `warnings`. */
   readonly leftOut: readonly LeftOutRecords[]
-  /** The fields of rules that no sampled record has. A slice or copy refuses these, unless they are optional. */
+  /** Fields that a rule names, but no sampled record has. A slice or copy rejects such a rule, unless it is optional. */
   readonly unmatched: readonly string[]
   /** Whole sentences, such as that masked keys will not hash to their partitions. */
   readonly warnings: readonly string[]
-  /** Fields that would be kept. The reason completes "looks private because …". */
+  /** Fields that look private, but would not be masked. The reason completes "looks private because …". */
   readonly looksPrivate: readonly { readonly field: string; readonly reason: string }[]
 }

@@ -1,3 +1,8 @@
+// The history of one record, which answers "what happened to my record?". The user selects the record by offset, key or filter.
+// An outcome is the conclusion, for the record itself and for each consumer group. Events are the observations that support it. A delivery
+// is a fetch response that brought the record to a consumer.
+// Example: a consumer of the group billing fetched a record and crashed before it committed, and another consumer fetched it again. The
+// record's outcome is `visible`. The group's outcome is `redelivered`, with the events `delivered`, `interrupted` and `delivered`.
 import type { Coverage } from '../coverage.ts'
 import type { PartitionPosition, Verdict } from './findings.ts'
 import type { RecordRow } from './records.ts'
@@ -15,11 +20,14 @@ export interface RecordHistory {
   readonly outcome: RecordOutcome
   /** The record's own events, in the order in which they happen to a record. */
   readonly events: readonly HistoryEvent[]
-  /** The groups that consume the topic, the most troubled first. Empty for `rejected` and `not-found`. */
+  /** The groups that consume the topic, those with the most serious outcome first. Empty for the outcomes `rejected` and `not-found`. */
   readonly groups: readonly GroupHistory[]
-  /** The consumers that fetched the partition for none of these groups, by client. Missing if the app is of an earlier release. */
+  /** The clients that fetched the partition outside these groups. Missing in a response from an app of an earlier release. */
   readonly consumers?: readonly ConsumerHistory[]
-  /** For a key or filter; null for an offset. `others` are the next newest matches, and `hasMore` is true if the search stopped there. */
+  /**
+   * Null if the record was selected by offset. For a key or filter, the history is about the newest match, and `others` lists older
+   * matches. `hasMore` is true if the search stopped at its limit of matches.
+   */
   readonly matches: { readonly others: readonly RecordRow[]; readonly hasMore: boolean; readonly coverage: Coverage } | null
   /** The replicas whose files have the record, even if it was lost. Missing unless the brokers run in this app. */
   readonly storedCopies?: readonly StoredCopy[]
@@ -68,7 +76,9 @@ export type RecordOutcome =
   | 'marker'
   /** A broker responded to the newest record with this key with an error, and that record is not in the log. */
   | 'rejected'
-  /** A leader had it, as its response or the caller's `leaderEpoch` shows, but the log of a later leader does not. */
+  /**
+   * A leader had the record, but a later leader's log does not. The evidence is the produce response, or the `leaderEpoch` in the request.
+   */
   | 'lost'
   /** The offset is between the start and the end of the log, but compaction has removed its record. */
   | 'compacted'
@@ -86,11 +96,11 @@ export interface GroupHistory {
   /** One sentence that starts with the group's name. */
   readonly summary: string
   readonly deliveries: DeliveryCount
-  /** For a share group, its start offset. Null if there is none, or if the outcome `unknown` applies to it. */
+  /** For a share group, its start offset. Null if the group has no committed offset, or if it is unknown or past the end of the log. */
   readonly committedOffset: number | null
   /** For `pending`: the estimated time until the group commits the record. Null if there is no estimate. */
   readonly etaMs: number | null
-  /** Oldest first; those without a time come last. Of more than 50 deliveries or commits, the first ones and the last are listed. */
+  /** Oldest first; events without a time come last. With more than 50 deliveries or commits, only the earliest and the last are listed. */
   readonly events: readonly HistoryEvent[]
 }
 
@@ -120,7 +130,7 @@ export interface DeliveryCount {
   readonly atMost: number | null
 }
 
-/** An outcome claims only what its comment says. `deliveries` and `committedOffset` apply in addition. */
+/** What happened to the record in one group. An outcome implies nothing beyond its comment: see `deliveries` and `committedOffset` too. */
 export type GroupOutcome =
   /** `deliveries.atLeast` is 1. */
   | 'delivered'
@@ -158,11 +168,11 @@ export type HistoryEventKind =
   | 'open-transaction'
   | 'behind-transaction'
   | 'aborted'
-  /** With another outcome than `rejected`, this is a rejected batch of the topic that may or may not have held the record. */
+  /** A broker rejected a batch. Unless the record's outcome is `rejected` too, that batch may or may not have contained the record. */
   | 'rejected'
-  /** With another outcome than `lost`, this is about an earlier record at the same offset. */
+  /** A record at this offset was lost. Unless the record's outcome is `lost` too, it was an earlier record at the same offset. */
   | 'lost'
-  /** Links to a newer record with the same key, if the key was given. */
+  /** Compaction removed the record. If the request gave the key, the event links to a newer record with that key. */
   | 'compacted'
   | 'deleted'
   // Events of a group.
@@ -172,7 +182,10 @@ export type HistoryEventKind =
   | 'possibly-delivered'
   /** Sent to a read_committed consumer, whose library drops it. */
   | 'filtered'
-  /** A client committed an offset past the record; without a member id, it may be a tool. Without a client, only the offset is known. */
+  /**
+   * An offset past the record was committed. If the event has no `memberId`, a tool may have committed it. If it has no `clientId` either,
+   * only the new offset was observed, not the request.
+   */
   | 'committed'
   /** The committed offset was moved past the record by a tool, or back to or before it by anyone. */
   | 'offset-reset'
@@ -180,9 +193,9 @@ export type HistoryEventKind =
   | 'started'
   /** A consumer that had been sent the record stopped, was evicted or went through a rebalance before it committed. */
   | 'interrupted'
-  /** The committed offset has not moved during this whole time. */
+  /** The committed offset did not move during the event's time range. */
   | 'stuck'
-  /** An event of the record if the headers name none of the groups. */
+  /** The record was sent to a dead-letter topic. If the headers there name none of the groups, this is listed as an event of the record. */
   | 'dead-lettered'
 
 export interface HistoryEvent {
