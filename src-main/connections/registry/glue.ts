@@ -7,7 +7,7 @@ import { loadAwsKeys, cacheUntilExpiry } from '../authentication/aws-keys.ts'
 import type { AwsCredentials, ClientSecurity } from '../authentication/credentials.ts'
 import { httpClient } from '../http/http-client.ts'
 import { HttpError, type HttpResponse } from '../http/http-error.ts'
-import { schemaStore } from './registry-schemas.ts'
+import { schemaStore } from './schema-store.ts'
 import { parseResponse } from './schema-reader.ts'
 
 /** How to reach the schema registry of AWS Glue. Plain data, so that it can be sent to worker processes. */

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { HttpError } from '../../../../src-main/connections/http/http-error.ts'
-import { schemaStore } from '../../../../src-main/connections/registry/registry-schemas.ts'
+import { schemaStore } from '../../../../src-main/connections/registry/schema-store.ts'
 import type { CustomDecoder } from '../../../../src-main/formats/decoders/custom/custom-decoder.ts'
 import { type ChosenDecoder, newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { LogHeader } from '../../../../src-main/formats/log-record.ts'
