@@ -84,7 +84,8 @@ const isolateKafka = suite => (suite.needs.includes('kafka') ? { ...suite, cores
 export const suitesByTier = {
   quick,
   extended,
-  all: [...full, ...extended, ...quick].map(isolateKafka),
+  // The browser tests come first, so that a broken page is reported within minutes. The short suites fill the gaps at the end.
+  all: [...extended, ...full, ...quick].map(isolateKafka),
   search: seededSuites(Number(process.env.SEARCH_SEED ?? Date.now() % 1_000_000)),
 }
 
