@@ -99,8 +99,7 @@ export class GroupIncidentTracker {
   readonly #members: Pick<MemberTracker, 'markEvicted'>
 
   /**
-   * `members` must observe each request before this tracker does, because `markEvicted` annotates the departure that it has just
-   * recorded.
+   * `members` must observe each request before this tracker does, because `markEvicted` annotates the departure that it has just recorded.
    */
   constructor(pauses: PauseDetector, members: Pick<MemberTracker, 'markEvicted'>) {
     this.#pauses = pauses
@@ -183,10 +182,7 @@ export class GroupIncidentTracker {
     this.#members.markEvicted(groupId, memberId, eviction)
   }
 
-  /**
-   * Called when a client joins. Counts its previous departure as an absence if that was suspect, and not just a quick
-   * resubscription.
-   */
+  /** Called when a client joins. Counts its previous departure as an absence if that was suspect, and not just a quick resubscription. */
   #countAbsenceIfSuspect(exchange: Exchange<GroupApi>, nowMs: number): void {
     const membership = this.#findMembership(exchange) ?? this.#departures.get(exchange.client)
     if (!membership?.end?.isSuspect || membership.groupId !== exchange.request.groupId) return

@@ -304,15 +304,13 @@ export class MemberTracker {
     if (rebalanceTimeoutMs >= 0) row.rebalanceTimeoutMs = rebalanceTimeoutMs
     if (assignor !== undefined) row.assignors = [truncateText(assignor)]
     if (topics !== undefined) this.#updateSubscription(row, topics, nowMs)
-    // Assignments of share groups are not recorded, because the code that reads them assumes one consumer per partition and
-    // group.
+    // Assignments of share groups are not recorded, because the code that reads them assumes one consumer per partition and group.
     if (assigned !== undefined && protocol !== 'share') this.#updateAssignment(row, assigned, nowMs)
     if (statuses !== undefined) this.#updateStatuses(row, statuses, nowMs)
   }
 
   #updateStatuses(row: MemberRow, statuses: NonNullable<Heartbeat['statuses']>, nowMs: number): void {
-    // Kafka Streams exits on some statuses. Keep the client's row as long as the member's, so that a finding can still name the
-    // client.
+    // Kafka Streams exits on some statuses. Keep the client's row as long as the member's, so that a finding can still name the client.
     const hasProblemStatus = statuses.some(it => it.statusCode !== streamsStatus.ASSIGNMENT_DELAYED)
     row.client.keptUntilMs = hasProblemStatus ? nowMs + leftRetentionMs : 0
     row.statuses = statuses.slice(0, statusesMax).map(({ statusCode, statusDetail }) => ({

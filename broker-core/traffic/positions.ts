@@ -362,10 +362,7 @@ export const codecNames = (codecs: CodecBits): CompressionName[] => compressionN
 const headersMax = 16
 const transactionalHeadersMax = 500
 const transactionsMax = 16
-/**
- * Where a transaction marker says "commit" or "abort": after five one-byte fields of its record, in the last of the key's four
- * bytes.
- */
+/** Where a transaction marker says "commit" or "abort": after five one-byte fields of its record, in the last of the key's four bytes. */
 const markerTypePosition = batchHeaderBytes + 8
 
 /** Inspects the headers of the batches that one consumer fetches from one partition. */
@@ -378,8 +375,7 @@ class DeliveredBatches {
   #openTransactions: Map<number, number> | undefined
 
   /**
-   * Updates `codecs` and `endOffset` from a response. Returns how many delivered records are now known to be aborted; it may
-   * undercount.
+   * Updates `codecs` and `endOffset` from a response. Returns how many delivered records are now known to be aborted; it may undercount.
    */
   inspect({ chunks }: Records, isReadCommitted: boolean): number {
     let abortedCount = 0

@@ -174,8 +174,7 @@ export class Traffic implements TrafficQueries {
 
   /**
    * Call this when a request has been handled. `response` is undefined if the protocol has none. `hasFailed` means that the
-   * connection is closed instead of a response being sent. `response` then has the errors that the client never sees, as with
-   * acks=0.
+   * connection is closed instead of a response being sent. `response` then has the errors that the client never sees, as with acks=0.
    */
   answered(exchange: Exchange, response: unknown, reply: ReplyChunks, hasFailed = false): void {
     const { api, client, connection } = exchange

@@ -170,8 +170,7 @@ async function checkOpenable(path: string, notices: Notices): Promise<void> {
 }
 
 /**
- * Opens the schema registry, which is loaded only if it is used. Its port is opened early, so that the UI knows the address
- * from the start.
+ * Opens the schema registry, which is loaded only if it is used. Its port is opened early, so that the UI knows the address from the start.
  */
 async function openRegistry(
   { registryPort, registryPorts = [], registryNetwork }: AppOptions,
@@ -260,8 +259,7 @@ export async function closeAll({ workbench, cluster }: ToClose): Promise<void> {
       return workbenchClosing
     })
     .catch(() => undefined)
-  // A workbench that is already loaded starts closing before the brokers do. If it is still loading, `setImmediate` wins this
-  // race.
+  // A workbench that is already loaded starts closing before the brokers do. If it is still loading, `setImmediate` wins this race.
   await Promise.race([loadedAndClosed, new Promise(resolve => setImmediate(resolve))])
   await Promise.all([workbenchClosing, cluster?.close()])
 }

@@ -51,8 +51,7 @@ export interface ClusterMembers {
   /** Throws a FailureError with the code NOT_FOUND. */
   broker(brokerId: number): LocalBroker
   /**
-   * Adds a broker to the cluster and resolves when it accepts requests. A broker that fails to start stays in the list, with the
-   * reason.
+   * Adds a broker to the cluster and resolves when it accepts requests. A broker that fails to start stays in the list, with the reason.
    */
   add(brokerId: number | null): Promise<LocalBrokerView>
   /** Removes a stopped broker and its files from the cluster. Voters cannot be removed. */

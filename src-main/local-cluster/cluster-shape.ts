@@ -1,6 +1,5 @@
 // The "shape" of the local cluster is its whole configuration. This file derives addresses and each node's `server.properties`
-// from it. Example: with ports [9092, 9093, 9094] and one added broker, nodes 1 to 3 are brokers and KRaft voters, and node 4 is
-// only a broker.
+// from it. Example: with ports [9092, 9093, 9094] and one added broker, nodes 1 to 3 are brokers and KRaft voters, and node 4 is only a broker.
 import { type HostedNodes, hostedNodesProperty } from '../../broker-core/broker/peers/hosted-nodes.ts'
 import type { ClusterSecurity } from './security/cluster-security.ts'
 import { type HostFault, securedBindHost, securedProperties } from './security/secured-properties.ts'
@@ -19,8 +18,7 @@ export interface ClusterShape {
   readonly ports: readonly number[]
   readonly controllerPorts: readonly number[]
   /**
-   * Directory ids that the voters were formatted with (kraft.version 1). Missing in clusters of older releases, which have static
-   * voters.
+   * Directory ids that the voters were formatted with (kraft.version 1). Missing in clusters of older releases, which have static voters.
    */
   readonly voterDirectoryIds?: readonly string[]
   /** In order of id. */

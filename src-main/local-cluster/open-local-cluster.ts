@@ -1,8 +1,6 @@
-// Opens the local cluster: locks its data directory, finishes an interrupted reset or restore, chooses ports, and formats the
-// voters.
+// Opens the local cluster: locks its data directory, finishes an interrupted reset or restore, chooses ports, and formats the voters.
 // The "shape" is the cluster's whole configuration. Voters are its original nodes, which are both brokers and KRaft controllers;
-// "added" brokers are brokers only. `directory.file` is what the last run saved about the cluster, and `directory.remember`
-// updates it.
+// "added" brokers are brokers only. `directory.file` is what the last run saved about the cluster, and `directory.remember` updates it.
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -157,8 +155,7 @@ async function openSnapshotStore(directory: DataDirectory, isFree: IsPortFree, {
 
 /**
  * Returns the callback that a broker calls before it changes feature levels, or undefined if the directory's format already
- * allows all levels. It upgrades the format first, so that a crash cannot leave new levels in a directory that older releases
- * accept.
+ * allows all levels. It upgrades the format first, so that a crash cannot leave new levels in a directory that older releases accept.
  */
 function createFormatGuard(directory: DataDirectory): Parameters<RunBroker>[3] {
   if (directory.file.version !== firstFormat) return undefined

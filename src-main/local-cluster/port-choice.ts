@@ -6,8 +6,7 @@ import { isFreeOnIpv6, loopback } from '../../broker-core/kafka/env/node/network
 export const defaultPort = 9092
 const portMax = 65_535
 /**
- * The first port that controllers use: above Kafka's usual ports, and below the range from which systems choose ports for
- * outgoing connections.
+ * The first port that controllers use: above Kafka's usual ports, and below the range from which systems choose ports for outgoing connections.
  */
 const firstControllerPort = 29_092
 
@@ -59,10 +58,7 @@ export async function anyFreePorts(host: string, count: number, isFree: IsPortFr
   return await nextFreePorts(host, randomInt(anyPorts.from, anyPorts.to), count, isFree)
 }
 
-/**
- * The number of ports at which the search for controller ports can start. It is a prime, so that 9092 and 19092 get different
- * ones.
- */
+/** The number of ports at which the search for controller ports can start. It is a prime, so that 9092 and 19092 get different ones. */
 const controllerStarts = 907
 /** The distance between those ports, which leaves room for the controllers of a cluster. */
 const usualControllerCount = 3
@@ -83,8 +79,7 @@ export async function chooseControllerPorts(
 
 /**
  * Chooses a client port for each broker that was added to the cluster. `lastPorts` has one entry per broker: its port in the last
- * run, if any. That port is kept if it is free. Otherwise the broker gets the next free port above `fixedPorts` and earlier
- * choices.
+ * run, if any. That port is kept if it is free. Otherwise the broker gets the next free port above `fixedPorts` and earlier choices.
  */
 export async function chooseAddedPorts(
   host: string,

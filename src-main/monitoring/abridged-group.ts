@@ -1,5 +1,4 @@
-// Reduces ("abridges") the views of a group with thousands of partitions to those with the highest lag, so that its page stays
-// fast.
+// Reduces ("abridges") the views of a group with thousands of partitions to those with the highest lag, so that its page stays fast.
 // Example: of a group with 10,000 partitions, the page lists 500, but its totals still cover all 10,000.
 import { partitionName, type TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { takeHighest } from '../base/take-highest.ts'
@@ -112,10 +111,7 @@ export async function* abridgeLagItems(
   }
 }
 
-/**
- * The partitions that the chart shows, as indexes into a sample's `lags`, and the time of the sample that they were selected
- * from.
- */
+/** The partitions that the chart shows, as indexes into a sample's `lags`, and the time of the sample that they were selected from. */
 interface Selection {
   readonly indexes: readonly number[]
   readonly atMs: number

@@ -148,8 +148,7 @@ class GroupChanges {
   #readInputs(group: ListedSampledGroup): RowInputs {
     const { monitor, findings } = this.#sources
     const diagnosis = findings.latest.value
-    // In a small cluster, a group is diagnosed within a second of being read. It counts as checked right away, so that the UI
-    // does not flicker.
+    // In a small cluster, a group is diagnosed within a second of being read. It counts as checked right away, so that the UI does not flicker.
     const isCheckedPromptly = !monitor.sampler.budget.isLimited && diagnosis?.uncheckedGroups === undefined
     return {
       revision: group.revision,

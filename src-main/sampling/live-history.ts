@@ -1,5 +1,4 @@
-// Keeps the recent lag samples of one group in memory. A sample has the group's total lag, and the lag of each partition
-// (`lags`).
+// Keeps the recent lag samples of one group in memory. A sample has the group's total lag, and the lag of each partition (`lags`).
 // A sample expires when it is older than `liveHistoryMs`, and is then normally dropped. If fewer than 8 samples would remain,
 // expired ones are kept, but without their `lags`. So a group that is only sampled every few minutes still has a trend.
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
@@ -38,10 +37,7 @@ export class LiveHistory {
     return this.#samples
   }
 
-  /**
-   * `isThinned` saves memory: the sample then replaces the latest one if that is less than `thinnedStepMs` after its
-   * predecessor.
-   */
+  /** `isThinned` saves memory: the sample then replaces the latest one if that is less than `thinnedStepMs` after its predecessor. */
   add(sample: LagSample, isThinned: boolean): void {
     const isReplacing = isThinned && this.#canReplaceLatest(sample)
     const earlierSamples = isReplacing ? this.#samples.slice(0, -1) : this.#samples

@@ -1,7 +1,5 @@
-// Remembers when the partitions of a topic reached which end offset. This gives the approximate age of a record without reading
-// it.
-// Example: the end offset was 100 at 12:00:00, and 200 at 12:00:10. Then the record at offset 149 was appended at about
-// 12:00:05.
+// Remembers when the partitions of a topic reached which end offset. This gives the approximate age of a record without reading it.
+// Example: the end offset was 100 at 12:00:00, and 200 at 12:00:10. Then the record at offset 149 was appended at about 12:00:05.
 // Older samples are thinned: more and more of them are dropped as they age.
 
 /** All samples up to this age are kept. */

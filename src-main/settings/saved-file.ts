@@ -75,9 +75,7 @@ export class SavedFile {
     this.#reload()
   }
 
-  /**
-   * Switches to a valid file, or to the default one for null. With `create`, a missing file starts as a copy of the current one.
-   */
+  /** Switches to a valid file, or to the default one for null. With `create`, a missing file starts as a copy of the current one. */
   async use(chosenPath: string | null, create: boolean): Promise<void> {
     const path = chosenPath !== null && tryStat(chosenPath)?.isDirectory() ? join(chosenPath, 'brokerbench.yaml') : chosenPath
     if (path !== null) {

@@ -1,7 +1,6 @@
 // Reads and edits the YAML file of saved records and views. The file has a format number and up to three lists of named
 // entries: `records` to produce, `views` of a topic, and `searches`, which are views that consist only of a query. For example:
-// `{ format: 1, records: [{ name: New order, topic: orders, value: hello }], searches: [{ name: Failed, query: status:FAILED }]
-// }`
+// `{ format: 1, records: [{ name: New order, topic: orders, value: hello }], searches: [{ name: Failed, query: status:FAILED }] }`
 // A part is the key or the value of a record or header. An edit keeps the comments and the other entries as they were written.
 import { isDeepStrictEqual } from 'node:util'
 import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLMap, YAMLSeq } from 'yaml'

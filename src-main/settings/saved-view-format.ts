@@ -14,9 +14,7 @@ const viewFields = Object.keys(savedView.shape)
 const listItemsMax = 10_000
 /** An error message quotes at most this much of an invalid value. */
 const quotedCharsMax = 60
-/**
- * Relative times such as `-30d` are only validated here, so the current time does not matter, as long as they stay after 1970.
- */
+/** Relative times such as `-30d` are only validated here, so the current time does not matter, as long as they stay after 1970. */
 const anyMoment = { timeZone: 'UTC', nowMs: Date.UTC(2030, 0) }
 
 export function readView(entry: YamlFields, name: string): SavedView {
@@ -48,8 +46,7 @@ export function readView(entry: YamlFields, name: string): SavedView {
     keyDecoder: readDecoder('keyDecoder'),
     valueDecoder: readDecoder('valueDecoder'),
   }
-  // The UI could open a view that exceeds the limits of `savedView`, but its calls to rename or delete the view would be
-  // rejected.
+  // The UI could open a view that exceeds the limits of `savedView`, but its calls to rename or delete the view would be rejected.
   const [issue] = savedView.safeParse(view).error?.issues ?? []
   if (issue === undefined) return view
   const field = String(issue.path[0])

@@ -1,7 +1,6 @@
 // The settings of the app: preferences, saved connections, and the addresses of Kafka Connect and AWS Glue. Several running
 // instances may share the files. `window` is the UI's own state, as keys and text values. Its keys `tabs` and `tabs:N` hold the
-// open tabs, and are stored in a separate file, by `program`: a key for what an instance shows, such as 'cluster' for the local
-// cluster.
+// open tabs, and are stored in a separate file, by `program`: a key for what an instance shows, such as 'cluster' for the local cluster.
 import { readFileSync, unwatchFile, watchFile } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { connectSettings } from '../contract/calls/connect.ts'

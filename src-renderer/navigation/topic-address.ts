@@ -6,8 +6,7 @@ import type { Moment } from '../../src-main/contract/views/keys.ts'
 /**
  * Converts the state of a topic's page to and from the segments ("parts") of its URL. The first two are the topic and the view,
  * and the rest depend on the view. For example, `orders/messages/record/3/1200/query/timeout` opens the Messages view at offset
- * 1200 of partition 3, with the query `timeout`. Unrelated to these, a `StoragePart` is a partition, segment, batch or record on
- * disk.
+ * 1200 of partition 3, with the query `timeout`. Unrelated to these, a `StoragePart` is a partition, segment, batch or record on disk.
  */
 
 export const topicViews = ['messages', 'dead-letters', 'keys', 'partitions', 'consumers', 'storage', 'config'] as const

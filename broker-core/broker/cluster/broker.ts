@@ -1,6 +1,5 @@
 // Starts one broker: opens its log directories and listeners, joins the metadata quorum, and connects the components that handle
-// requests. `RunningBroker` is the handle with which the app, the CLI and tests control it. Ids such as REPL-19 refer to
-// docs/rules.
+// requests. `RunningBroker` is the handle with which the app, the CLI and tests control it. Ids such as REPL-19 refer to docs/rules.
 
 import type { ContinuedOffset } from '../replication/continued-offsets.ts'
 import type { ClusterSettings, SettingsResult } from '../controller/decisions/cluster-settings.ts'
@@ -252,10 +251,7 @@ const createTrafficMonitor = ({ clock, compression }: Env, layers: BrokerLayers)
     isNode: id => nodeClientId.test(id),
   })
 
-/**
- * Opens the listeners and the metadata log. This fails if a port is taken or the log is damaged, and then releases the log
- * directories.
- */
+/** Opens the listeners and the metadata log. This fails if a port is taken or the log is damaged, and then releases the log directories. */
 async function openNode(
   config: BrokerConfig,
   security: BrokerSecurity,

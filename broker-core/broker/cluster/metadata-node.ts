@@ -46,9 +46,7 @@ interface MetadataNodeOptions {
   bug(error: unknown): void
 }
 
-/**
- * The part of a broker that handles metadata: a member of the quorum, possibly its active controller, and registered as a broker.
- */
+/** The part of a broker that handles metadata: a member of the quorum, possibly its active controller, and registered as a broker. */
 export interface MetadataNode {
   readonly raft: RaftNode
   readonly metadata: MetadataLoader

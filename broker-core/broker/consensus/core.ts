@@ -1,7 +1,6 @@
 // The shared state of one KRaft node. The node has one role at a time, such as follower, candidate or leader. The behaviour of
 // each role is in its own file, and works on the `Core` defined here. Example: when a candidate wins an election, it calls
-// `become` with the leader role. That persists the election state, ends the candidate's timer and work, and starts those of the
-// leader.
+// `become` with the leader role. That persists the election state, ends the candidate's timer and work, and starts those of the leader.
 
 import type { CancelTimer, Clock, Random, Timers } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
@@ -19,10 +18,7 @@ export interface RaftOptions {
   /** The id of the directory that holds the metadata log. With the node id it identifies this replica of the log (KIP-853). */
   readonly directoryId: string
   readonly clusterId: string
-  /**
-   * `controller.quorum.voters`: they apply while the log names no voters (kraft.version 0). A node that is not a voter is an
-   * observer.
-   */
+  /** `controller.quorum.voters`: they apply while the log names no voters (kraft.version 0). A node that is not a voter is an observer. */
   readonly voters: ReadonlyMap<number, Endpoint>
   /** `controller.quorum.bootstrap.servers`: the nodes to ask for the leader. */
   readonly bootstrapServers?: readonly Endpoint[]
@@ -42,10 +38,7 @@ export interface RaftOptions {
   readonly random: Random
   readonly logger: Logger
   readonly timeouts?: Partial<RaftTimeouts>
-  /**
-   * Reports a broken invariant or a failed log in background work; the node must stop. Without it, the error is an unhandled
-   * rejection.
-   */
+  /** Reports a broken invariant or a failed log in background work; the node must stop. Without it, the error is an unhandled rejection. */
   bug?(error: unknown): void
 }
 

@@ -39,8 +39,7 @@ interface LeaderState {
 /**
  * Returns a retriable error while no change may start. The majorities of two voter sets are only sure to overlap if the sets
  * differ by one voter. So the previous change must be committed first. The leader must also have committed a record of its own
- * epoch, or else a former leader could have a different change in its log (the known flaw of Raft's original single-server
- * changes).
+ * epoch, or else a former leader could have a different change in its log (the known flaw of Raft's original single-server changes).
  */
 export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {
   const { highWatermark, membership } = state

@@ -5,10 +5,7 @@ import { keyText, voterKeys, type VoterSet } from './voter-set.ts'
 export interface QuorumMembership {
   readonly kraftVersion: number
   readonly voters: VoterSet
-  /**
-   * Offset of the record that named these voters; -1 for voters from the configuration, or from the snapshot of a formatted
-   * directory.
-   */
+  /** Offset of the record that named these voters; -1 for voters from the configuration, or from the snapshot of a formatted directory. */
   readonly votersOffset: number
 }
 

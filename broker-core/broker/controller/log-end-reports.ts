@@ -13,9 +13,7 @@ import { findUnknownTag, struct, withUnknownTag } from '../../kafka/protocol/sch
 export interface LogEndReport {
   readonly topicId: string
   readonly partition: number
-  /**
-   * The partition's current leader epoch. The report stays valid during this epoch, because a log without a leader cannot change.
-   */
+  /** The partition's current leader epoch. The report stays valid during this epoch, because a log without a leader cannot change. */
   readonly leaderEpoch: number
   /** The leader epoch of the record before `endOffset`; -1 if the log has none. */
   readonly lastEpoch: number

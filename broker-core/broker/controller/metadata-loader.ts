@@ -11,8 +11,7 @@ import { decodeMetadataRecord, encodeMetadataRecord } from './metadata-record-co
 
 /**
  * The committed metadata of this node. The loader applies records from the quorum to an image (an immutable view of all
- * metadata), reports each change to its subscribers, and writes snapshots so that the log stays small. Broker and controller
- * share one.
+ * metadata), reports each change to its subscribers, and writes snapshots so that the log stays small. Broker and controller share one.
  *
  * Usage: `raft.subscribe(metadata.listener)`, then `metadata.snapshotInto(raft)`, then `raft.start()`.
  */
@@ -137,8 +136,7 @@ class Loader implements MetadataLoader {
 }
 
 /**
- * A snapshot encodes this many records per turn of the event loop. Encoding a large image at once would block the broker for half
- * a second.
+ * A snapshot encodes this many records per turn of the event loop. Encoding a large image at once would block the broker for half a second.
  */
 const recordsPerStep = 500
 

@@ -1,6 +1,5 @@
 // Computes the PartitionChangeRecord for one partition, like Kafka's PartitionChangeBuilder. The ELR is the set of eligible
-// leader replicas (KIP-966): replicas that left the ISR when it fell below min.insync.replicas, and still have all committed
-// records.
+// leader replicas (KIP-966): replicas that left the ISR when it fell below min.insync.replicas, and still have all committed records.
 // Example: leader 1, ISR [1, 2], min.insync.replicas 2. Broker 1 is fenced, so the caller requests the ISR [2]. The record then
 // has leader 2, ISR [2] and ELR [1]. Ids such as LEAD-04 refer to docs/rules.
 
@@ -16,9 +15,7 @@ export type Election = 'preferred' | 'online' | 'unclean'
 
 export interface ChangeContext {
   readonly topicId: string
-  /**
-   * The broker is not fenced, not in controlled shutdown (even by the present decision), and has the directory of its replica.
-   */
+  /** The broker is not fenced, not in controlled shutdown (even by the present decision), and has the directory of its replica. */
   isAcceptableLeader(brokerId: number, directoryId: string | undefined): boolean
   /** The topic's minimum. When the ISR falls below it, replicas move into the ELR (LEAD-04). */
   readonly minInsyncReplicas: number
@@ -107,8 +104,7 @@ export function findLastLeader({ isr, lastKnownElr }: PartitionImage): number | 
 }
 
 /**
- * LEAD-09: a reassignment is complete when every added replica is in sync and, if the number of replicas shrinks, every remaining
- * one is.
+ * LEAD-09: a reassignment is complete when every added replica is in sync and, if the number of replicas shrinks, every remaining one is.
  */
 function completeReassignment(target: TargetState): void {
   if (target.adding.length === 0 && target.removing.length === 0) return

@@ -10,8 +10,7 @@ export const hostedNodesProperty = 'hosted.nodes'
 
 /**
  * Where the nodes of a local cluster listen in this run. An address from an earlier run may now belong to a cluster that was
- * started from a copy of the data directory, and that has the same ids. So neither a node nor a client may ever get an old
- * address.
+ * started from a copy of the data directory, and that has the same ids. So neither a node nor a client may ever get an old address.
  */
 export interface HostedNodes {
   /** Random, and the same for all nodes. The incarnation ids of their registrations end with it. */

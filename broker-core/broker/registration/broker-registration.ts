@@ -26,10 +26,7 @@ export interface RunningRegistration {
   brokerEpoch(): number
   /** Resolves when the controller has unfenced this broker for the first time; rejects when registration is refused for good. */
   readonly ready: Promise<void>
-  /**
-   * REPL-19: asks the controller to move leadership elsewhere. Resolves when the controller allows the stop, or after
-   * `timeoutMs`.
-   */
+  /** REPL-19: asks the controller to move leadership elsewhere. Resolves when the controller allows the stop, or after `timeoutMs`. */
   controlledShutdown(timeoutMs: number): Promise<'allowed' | 'timed-out'>
   /** Registers again with other listeners; epoch and partitions stay. Rejects when the controller does not take them. */
   announce(listeners: BrokerRegistrationOptions['listeners']): Promise<void>
@@ -62,9 +59,7 @@ interface BrokerRegistrationOptions {
   /** KIP-966: undefined after an unclean stop. */
   readonly previousBrokerEpoch: number | undefined
   readonly channel: ControllerChannel
-  /**
-   * The metadata that this broker has applied. Heartbeats report its offset, which tells the controller whether it has caught up.
-   */
+  /** The metadata that this broker has applied. Heartbeats report its offset, which tells the controller whether it has caught up. */
   readonly metadata: MetadataView
   readonly env: Pick<Env, 'clock' | 'timers' | 'logger'>
   /** broker.heartbeat.interval.ms, broker.session.timeout.ms */
@@ -181,8 +176,7 @@ class Registration implements RunningRegistration {
         this.#brokerEpoch = response.brokerEpoch
         this.#state = 'recovery'
         env.logger.write('info', 'broker.registered', { broker: nodeId, epoch: this.#brokerEpoch })
-        // The broker epoch is the offset of the registration record. A heartbeat can unfence the broker only after it has applied
-        // that record.
+        // The broker epoch is the offset of the registration record. A heartbeat can unfence the broker only after it has applied that record.
         await metadata.whenAtLeast(this.#brokerEpoch + 1, timeoutMs)
         return this.#sendHeartbeat()
       }

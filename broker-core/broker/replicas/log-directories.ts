@@ -248,10 +248,7 @@ export class LogDirectories {
   }
 }
 
-/**
- * Kafka reserves the first hundred ids for states such as "unassigned". In base64, only their last 2 of 22 characters are not
- * zero.
- */
+/** Kafka reserves the first hundred ids for states such as "unassigned". In base64, only their last 2 of 22 characters are not zero. */
 const isReservedDirectoryId = (directoryId: string): boolean => directoryId.startsWith(zeroUuid.slice(0, 20))
 
 const replicaSize = (log: PartitionLog, targetEndOffset: number, { isFuture }: { readonly isFuture: boolean }): ReplicaSize => ({

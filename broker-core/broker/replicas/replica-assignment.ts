@@ -107,10 +107,7 @@ export class ReplicaAssignment {
     this.#options.recovery.warnOfMissingRecords()
   }
 
-  /**
-   * DISK-42: records a loss for each replica whose log directory was replaced by an empty one. Only the metadata still lists
-   * them.
-   */
+  /** DISK-42: records a loss for each replica whose log directory was replaced by an empty one. Only the metadata still lists them. */
   #noteLostReplicas(image: MetadataImage): void {
     const { directories, nodeId, partitionPorts } = this.#options
     const partitionsInReplacedDirectory = partitionsWhere(image, ({ replicas, directories: directoryIds }) =>

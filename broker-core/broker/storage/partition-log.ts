@@ -26,8 +26,7 @@ export interface PartitionLog {
   readonly missing: readonly MissingRange[]
 
   /**
-   * For leaders: validates (PROD-01..06), detects duplicates (IDEM-03), writes offsets and epoch into the bytes, and appends them
-   * with one write.
+   * For leaders: validates (PROD-01..06), detects duplicates (IDEM-03), writes offsets and epoch into the bytes, and appends them with one write.
    */
   appendAsLeader(batches: Uint8Array, options: LeaderAppend): AppendResult
   /**

@@ -152,9 +152,7 @@ export interface ConfigChange {
   readonly value: string | null
 }
 
-/**
- * Changes single values. For each resource, either all changes are made or none. Settings of a broker are sent to that broker.
- */
+/** Changes single values. For each resource, either all changes are made or none. Settings of a broker are sent to that broker. */
 export async function alterConfigs(
   client: KafkaClient,
   resource: ConfigResource,

@@ -140,8 +140,7 @@ const describeStreams: Describe = async (client, groupId, options) => {
   const inputsBySubtopology = (group.topology?.subtopologies ?? []).map(listInputTopics)
   const subscribedTopics = [...new Set(inputsBySubtopology.flat())]
   // A subtopology has as many tasks as its largest input topic has partitions. With inputs of 6 and 3 partitions, task 5 reads
-  // only the first topic. So for subtopologies with several inputs, the partition counts are needed to leave out partitions that
-  // do not exist.
+  // only the first topic. So for subtopologies with several inputs, the partition counts are needed to leave out partitions that do not exist.
   const topicsInMultiInputTasks = new Set(inputsBySubtopology.filter(it => it.length > 1).flat())
   const cluster =
     topicsInMultiInputTasks.size > 0 && group.members.length > 0

@@ -138,10 +138,7 @@ export interface OffsetToStore extends TopicPartition {
   readonly metadata?: string
 }
 
-/**
- * The member that commits. Without it, the coordinator only accepts offsets for groups without members (otherwise
- * UNKNOWN_MEMBER_ID).
- */
+/** The member that commits. Without it, the coordinator only accepts offsets for groups without members (otherwise UNKNOWN_MEMBER_ID). */
 interface CommittingMember {
   readonly memberId: string
   readonly generationOrEpoch: number
@@ -234,10 +231,7 @@ type TopicResults = readonly {
   readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[]
 }[]
 
-/**
- * If the coordinator has moved or is still loading, it may report that for only some partitions. The whole request is then sent
- * again.
- */
+/** If the coordinator has moved or is still loading, it may report that for only some partitions. The whole request is then sent again. */
 function toOutcomes(topics: TopicResults, groupId: string): readonly (TopicPartition & Outcome)[] {
   for (const { partitions } of topics) for (const { errorCode } of partitions) throwIfCoordinatorMoved(errorCode, groupId)
   return topics.flatMap(({ name, partitions }) =>

@@ -14,9 +14,7 @@ import {
 /** An open transaction in one partition. */
 export interface OpenTransaction extends TopicPartition, ActiveProducer {}
 
-/**
- * Kafka's default for `transaction.max.timeout.ms`: after this time, the coordinator has ended every transaction that it knows.
- */
+/** Kafka's default for `transaction.max.timeout.ms`: after this time, the coordinator has ended every transaction that it knows. */
 export const longestTransactionMs = 900_000
 
 /**

@@ -29,10 +29,7 @@ interface LogDirOptions extends RetryOptions {
   readonly partitions?: readonly TopicPartition[]
 }
 
-/**
- * Describes the log directories of brokers and their replicas. Default: all running brokers. Leaves out brokers that cannot be
- * reached.
- */
+/** Describes the log directories of brokers and their replicas. Default: all running brokers. Leaves out brokers that cannot be reached. */
 export async function describeLogDirectories(
   client: KafkaClient,
   options: LogDirOptions = {},

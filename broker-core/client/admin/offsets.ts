@@ -15,9 +15,7 @@ import { signalOf } from './controller-call.ts'
 export type IsolationLevel = 'read_uncommitted' | 'read_committed'
 export const isolationCodes: Readonly<Record<IsolationLevel, number>> = { read_uncommitted: 0, read_committed: 1 }
 
-/**
- * `latest` is the high watermark, or the last stable offset with read_committed. A time means the first record at or after it.
- */
+/** `latest` is the high watermark, or the last stable offset with read_committed. A time means the first record at or after it. */
 export type OffsetSpec = 'earliest' | 'latest' | 'maxTimestamp' | 'earliestLocal' | { readonly timestampMs: number }
 
 export interface OffsetQuery extends TopicPartition {
@@ -148,8 +146,7 @@ async function queryLeaders(
 }
 
 /**
- * A request may contain each partition only once. Several queries for a partition, as for a histogram, are spread over several
- * requests.
+ * A request may contain each partition only once. Several queries for a partition, as for a histogram, are spread over several requests.
  */
 function splitRepeatedPartitions(queries: readonly QueryWithEpoch[]): readonly (readonly QueryWithEpoch[])[] {
   const batches: QueryWithEpoch[][] = []

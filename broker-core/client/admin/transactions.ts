@@ -168,8 +168,7 @@ export async function describeProducers(
 }
 
 /**
- * The active producers of many partitions that one broker leads, with a single request. Partitions that it does not lead any more are
- * missing.
+ * The active producers of many partitions that one broker leads, with a single request. Partitions that it does not lead any more are missing.
  */
 export async function describeProducersOn(
   client: KafkaClient,
@@ -205,9 +204,7 @@ const toActiveProducer = (producer: DescribedProducer): ActiveProducer => ({
   transactionStartOffset: producer.currentTxnStartOffset,
 })
 
-/**
- * Aborts a hanging transaction in one partition by writing an ABORT marker (KIP-664), because its coordinator no longer knows it.
- */
+/** Aborts a hanging transaction in one partition by writing an ABORT marker (KIP-664), because its coordinator no longer knows it. */
 export async function abortHangingTransaction(
   client: KafkaClient,
   { topic, partition }: TopicPartition,

@@ -147,10 +147,7 @@ export class BrokerPool {
     this.#settings.onThrottle(throttleTimeMs)
   }
 
-  /**
-   * The client waits before sending, because the broker would not read the request earlier, while its timeout would already be
-   * running.
-   */
+  /** The client waits before sending, because the broker would not read the request earlier, while its timeout would already be running. */
   async #waitForThrottle(slot: Slot): Promise<void> {
     const waitMs = slot.sendAfterMs - this.#env.clock.monotonicMs()
     if (waitMs > 0) await pause(this.#env.timers, waitMs)

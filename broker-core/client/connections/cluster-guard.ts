@@ -89,10 +89,7 @@ export class ClusterGuard {
     }
   }
 
-  /**
-   * Takes the expected cluster id from the pin before the first connection. Later changes are adopted only with
-   * `pin.movesClients`.
-   */
+  /** Takes the expected cluster id from the pin before the first connection. Later changes are adopted only with `pin.movesClients`. */
   #followPin(): void {
     const { pin } = this.#settings
     const previousCluster = this.#cluster

@@ -28,10 +28,7 @@ export interface PartitionMetadata {
   readonly error: KafkaErrorName
 }
 
-/**
- * Whether the partition is on another broker. This occurs when the app opens a single broker's log directory as if it were a
- * cluster.
- */
+/** Whether the partition is on another broker. This occurs when the app opens a single broker's log directory as if it were a cluster. */
 export const isElsewhere = ({ leaderId, error }: PartitionMetadata): boolean => leaderId < 0 && error === 'REPLICA_NOT_AVAILABLE'
 
 export interface TopicMetadata {
@@ -106,10 +103,7 @@ function mergeTopics(cachedTopics: Topics, repliedTopics: Topics, requestedTopic
 
 type InternIds = (brokerIds: readonly number[]) => readonly number[]
 
-/**
- * Returns a function that gives the same array for equal lists of broker ids. A large cluster has 300,000 lists, but few distinct
- * ones.
- */
+/** Returns a function that gives the same array for equal lists of broker ids. A large cluster has 300,000 lists, but few distinct ones. */
 function createIdInterner(): InternIds {
   /** A node of a trie, which has one level for each broker id in a list. */
   interface TrieNode {
@@ -172,8 +166,7 @@ const haveSameItems = <T>(left: readonly T[], right: readonly T[]): boolean =>
   left.length === right.length && left.every((item, index) => item === right[index])
 
 /**
- * Applies a leader that a Produce or Fetch response named (KIP-951). Returns `cluster` itself unless that leader is newer and has
- * an address.
+ * Applies a leader that a Produce or Fetch response named (KIP-951). Returns `cluster` itself unless that leader is newer and has an address.
  */
 export function withLeader(
   cluster: ClusterMetadata,

@@ -1,6 +1,5 @@
 // Caches the client's cluster metadata, and refreshes it. A refresh is *hedged*: if a broker is slow, the request also goes to
-// the next one, and the first response wins. The `forget…` methods only mark data as stale; it stays readable until it is
-// replaced.
+// the next one, and the first response wins. The `forget…` methods only mark data as stale; it stays readable until it is replaced.
 
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'

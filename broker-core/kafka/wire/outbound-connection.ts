@@ -53,9 +53,7 @@ export interface OutboundConnection {
    * with WireFormatError for a request that cannot be encoded.
    */
   call<A extends Api>(api: A, version: number, request: RequestOf<A>, options?: CallOptions): Promise<ResponseOf<A>>
-  /**
-   * For requests without a response: Produce with acks=0 (WIRE-13). Throws ConnectionLost when closed, ConnectionBusy when full.
-   */
+  /** For requests without a response: Produce with acks=0 (WIRE-13). Throws ConnectionLost when closed, ConnectionBusy when full. */
   send<A extends Api>(api: A, version: number, request: RequestOf<A>): void
   /** The highest version that both sides know, at most `versionMax`; undefined when the peer does not serve this API. */
   negotiatedVersion(api: Api, versionMax?: number): number | undefined

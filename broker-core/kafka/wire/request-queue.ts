@@ -65,8 +65,7 @@ interface Received {
 }
 
 /**
- * The lowest rate that counts as progress, so that a trickle cannot keep a request waiting forever. Many connections may share a
- * slow link.
+ * The lowest rate that counts as progress, so that a trickle cannot keep a request waiting forever. Many connections may share a slow link.
  */
 const progressBytesPerMs = 0.25
 
@@ -178,8 +177,7 @@ function startTimeout(
   let receivedAtStart = { ...receivedTotals }
   let cancel = timers.after(request.timeoutMs, expire)
   function expire(): void {
-    // Responses to earlier requests count as progress too, because on a slow broker they can take longer than this request's
-    // timeout.
+    // Responses to earlier requests count as progress too, because on a slow broker they can take longer than this request's timeout.
     const hasOtherResponses = receivedTotals.responses > receivedAtStart.responses
     const isArriving = receivedTotals.bytes - receivedAtStart.bytes >= progressBytesPerMs * request.timeoutMs
     if (request.waitsWhileReceiving === true && (hasOtherResponses || isArriving)) {

@@ -1,8 +1,7 @@
 // Collects what has happened to records, so that the app can show one record's history: who produced it, who fetched it, which
 // groups committed past it, and who deleted it. Events are stored as *runs*: ranges of consecutive offsets in one partition with
 // the same `source`. A run's *spans* give the approximate times within it. Example: one run says that a producer appended offsets
-// 0 to 999, and `selectHistory` for offset 500 keeps that run. `topicKey` is the topic id in a broker, and the topic name in a
-// proxy.
+// 0 to 999, and `selectHistory` for offset 500 keeps that run. `topicKey` is the topic id in a broker, and the topic name in a proxy.
 
 import type { Compression } from '../../kafka/env/codec.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'

@@ -86,8 +86,7 @@ export class OffsetMoveTracker {
   }
 
   /**
-   * Records only the first lookup after each assignment, which is where a consumer starts. Repeated ones, as from a lag monitor,
-   * add nothing.
+   * Records only the first lookup after each assignment, which is where a consumer starts. Repeated ones, as from a lag monitor, add nothing.
    */
   #addLookup(key: PartitionKey, groupId: string, offset: number, { client, connection }: Exchange, atMs: number): void {
     const { id: connectionId, assignments } = connection

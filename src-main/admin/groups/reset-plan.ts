@@ -65,9 +65,7 @@ export function planResetRows(partitions: readonly ResetPartition[], target: Tar
   })
 }
 
-/**
- * The new offset of a partition, limited to the offsets that it contains. `note` explains a difference from the requested offset.
- */
+/** The new offset of a partition, limited to the offsets that it contains. `note` explains a difference from the requested offset. */
 export function planResetRow(partition: ResetPartition, target: Target): ResetRow | undefined {
   const requested = requestedOffset(partition, target)
   if (requested === undefined) return undefined

@@ -109,8 +109,7 @@ export async function listTopicConsumers(
 type Figures = Omit<ConsumerRow, 'group' | 'state' | 'type' | 'asOfMs'>
 
 /**
- * Caches the figures per sample. The page of a topic requests the figures of all its groups every few seconds, but few of them have a new
- * sample.
+ * Caches the figures per sample. The page of a topic requests the figures of all its groups every few seconds, but few of them have a new sample.
  */
 const lastFigures = new WeakMap<GroupLag, { readonly topic: string; readonly figures: Figures }>()
 

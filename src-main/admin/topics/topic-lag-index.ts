@@ -11,8 +11,7 @@ export interface TopicLagChanges {
 }
 
 /**
- * Keeps the lag of each group on each of its topics, so that an update only recomputes the groups that have been polled since the last
- * one.
+ * Keeps the lag of each group on each of its topics, so that an update only recomputes the groups that have been polled since the last one.
  */
 export class TopicLagIndex {
   /** The sample of each group from which `#lags` was computed. A new poll of a group yields a new object. */

@@ -359,8 +359,7 @@ const hasRecords = (batch: AnswerBatch): boolean =>
   isDamaged(batch) || (!batchIsControl(batch.bytes, 0) && batch.outcome !== 'aborted')
 
 /**
- * Returns false if only markers and aborted records lie between the offset and `end`, and undefined if `readBytesMax` is not enough to
- * decide.
+ * Returns false if only markers and aborted records lie between the offset and `end`, and undefined if `readBytesMax` is not enough to decide.
  */
 export async function hasRecordsFrom(
   client: KafkaClient,

@@ -93,8 +93,7 @@ export function serveWorker(parent: ParentPort): void {
 const heartbeatEveryMs = 500
 
 /**
- * This process cannot respond to pings while it waits for a custom decoder, so it sends pongs on its own. The decoder has its own
- * timeout.
+ * This process cannot respond to pings while it waits for a custom decoder, so it sends pongs on its own. The decoder has its own timeout.
  */
 function createHeartbeat(send: (message: FromWorker) => void): () => void {
   let sentAtMs = 0

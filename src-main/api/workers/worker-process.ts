@@ -23,8 +23,7 @@ export type StartWorker = (entryPath: string) => WorkerProcess
 
 const heapMegabytesMax = 1_024
 /**
- * The initial size of the heap. V8 also counts data from sockets, and with a smaller heap would run a full collection after every
- * 10 MB.
+ * The initial size of the heap. V8 also counts data from sockets, and with a smaller heap would run a full collection after every 10 MB.
  */
 const heapFloorMegabytes = 64
 

@@ -60,8 +60,7 @@ export interface Feed<T> {
   /** The number of items ever pushed. `items` contains the last of them. */
   readonly pushed: number
   /**
-   * Yields the kept items immediately, then each new one, until the signal aborts. With `from`, the first `from` items ever
-   * pushed are left out.
+   * Yields the kept items immediately, then each new one, until the signal aborts. With `from`, the first `from` items ever pushed are left out.
    */
   read(signal: AbortSignal, from?: number): AsyncGenerator<T, void>
 }

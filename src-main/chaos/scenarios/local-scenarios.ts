@@ -43,8 +43,7 @@ export function findShopObstacle({ state, isReading, ordersPerSecond }: Shop): s
 }
 
 /**
- * Builds the shop's scenario, with the shop's names in this cluster and limits that suit its rate. It assumes Kafka's default broker
- * properties.
+ * Builds the shop's scenario, with the shop's names in this cluster and limits that suit its rate. It assumes Kafka's default broker properties.
  */
 export function createShopScenario({ topics, groups, ordersPerSecond }: Shop): string {
   // The shop prefixes a name that is already taken.

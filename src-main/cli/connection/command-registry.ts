@@ -13,8 +13,7 @@ type Context = Pick<CommandContext<Options>, 'io' | 'route' | 'loadWriteGuard'> 
 }
 
 /**
- * The registry at `url`, or else the saved connection's. The CLI cannot read the keychain, so secrets come from the URL or the properties
- * file.
+ * The registry at `url`, or else the saved connection's. The CLI cannot read the keychain, so secrets come from the URL or the properties file.
  */
 export async function commandRegistry(
   context: Context,

@@ -86,10 +86,7 @@ function waitForFailure({ view }: ClusterHost): Promise<string> {
   })
 }
 
-/**
- * In a checkout, `npm run serve` starts a shell between npm and this process. It does not pass SIGTERM on, so watch the parent
- * instead.
- */
+/** In a checkout, `npm run serve` starts a shell between npm and this process. It does not pass SIGTERM on, so watch the parent instead. */
 const isOwnNpmScript = process.env['npm_package_name'] === 'brokerbench' && process.env['npm_lifecycle_event'] === 'serve'
 
 /** Port 0 makes the operating system choose a free port. */

@@ -1,6 +1,5 @@
 // Declares command-line options, and parses arguments against them. Example: with the options `{ topic: text('TOPIC', '…'), json:
-// flag('…') }`, the arguments `describe --topic orders` result in `{ given: { topic: 'orders', json: false }, rest: ['describe']
-// }`.
+// flag('…') }`, the arguments `describe --topic orders` result in `{ given: { topic: 'orders', json: false }, rest: ['describe'] }`.
 import { closest } from '../../../broker-core/kafka/base/closest-name.ts'
 import { UsageFailure } from './failure.ts'
 import { parseSafeInteger } from '../../shared/text/typed-number.ts'

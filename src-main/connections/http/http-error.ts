@@ -19,8 +19,7 @@ export interface ErrorResponse {
 export class HttpError extends Error {
   override readonly name = 'HttpError'
   /**
-   * `missing`: the resource does not exist. `refused`: this request failed, but others may succeed. `outage`: no request can
-   * succeed for now.
+   * `missing`: the resource does not exist. `refused`: this request failed, but others may succeed. `outage`: no request can succeed for now.
    */
   readonly kind: 'missing' | 'refused' | 'outage'
   /** The response of the service, if there was one. */

@@ -84,10 +84,7 @@ function toWorkerError(response: HttpResponse, url: string, hasCredentials: bool
   return new HttpError('refused', `the worker refused it (${status})`, errorOptions)
 }
 
-/**
- * Parses a JSON response, and throws HttpError if it has another shape. The error never quotes the response, which may have
- * secrets.
- */
+/** Parses a JSON response, and throws HttpError if it has another shape. The error never quotes the response, which may have secrets. */
 export function parseConnectResponse<S extends z.ZodType>(text: string, schema: S): z.output<S> {
   const parsed = schema.safeParse(tryParseJson(text))
   if (parsed.success) return parsed.data

@@ -22,10 +22,7 @@ type Path = readonly string[]
 interface LocatedSetting {
   readonly setting: Setting
   readonly path: Path
-  /**
-   * The end of the name that Kafka's clients know, such as `bootstrap.servers`. Undefined if the setting is unknown or has no
-   * effect.
-   */
+  /** The end of the name that Kafka's clients know, such as `bootstrap.servers`. Undefined if the setting is unknown or has no effect. */
   readonly knownName: string | undefined
   readonly isAddress: boolean
   readonly belongsToKafka: boolean
@@ -38,9 +35,7 @@ interface Cluster {
   readonly members: readonly LocatedSetting[]
 }
 
-/**
- * Separates the settings of several clusters, so that a password is never sent to the wrong one. Returns at least one cluster.
- */
+/** Separates the settings of several clusters, so that a password is never sent to the wrong one. Returns at least one cluster. */
 export function splitByCluster(settings: readonly Setting[]): readonly PastedClusterSettings[] {
   const singleCluster = [{ name: '', settings }]
   const locatedSettings = settings.map(locateSetting)
@@ -161,8 +156,7 @@ function selectInherited(commonSettings: readonly LocatedSetting[], members: rea
 
 /**
  * Handles two files that were pasted one below the other, so that the same address setting occurs twice. Gives the settings of
- * each file a section that is named after its address, such as `[a:9092]`. Otherwise the second cluster would get the password of
- * the first.
+ * each file a section that is named after its address, such as `[a:9092]`. Otherwise the second cluster would get the password of the first.
  */
 export function separateRepeatedAddresses(settings: readonly Setting[]): readonly Setting[] {
   const addresses = findRepeatedAddresses(settings)

@@ -1,6 +1,5 @@
 // The types that the import of pasted client settings works with. The reader of a format turns the text into a list of `Setting`.
-// For each known setting, a `SettingHandler` then writes the value into the `ConnectionDraft`, from which the connection is
-// built.
+// For each known setting, a `SettingHandler` then writes the value into the `ConnectionDraft`, from which the connection is built.
 // Example: the line `sasl.username=alice` becomes `{ name: 'sasl.username', value: 'alice' }`, and sets
 // `draft.security.username`.
 import type { AwsSettings, ConnectionSecurity, KerberosSettings, OauthSettings } from '../../contract/views/app.ts'
@@ -24,10 +23,7 @@ export interface Setting {
   readonly section?: string
   /** True if the section is the environment of a container, which other containers do not see. */
   readonly isContainer?: boolean
-  /**
-   * The title of an ini section that groups settings instead of naming a cluster, such as `sasl`. It acts as a prefix of the
-   * name.
-   */
+  /** The title of an ini section that groups settings instead of naming a cluster, such as `sasl`. It acts as a prefix of the name. */
   readonly subject?: string
   /** Only in properties and variables: an empty object that is shared by settings with no empty line or comment between them. */
   readonly paragraph?: object
@@ -91,9 +87,7 @@ export interface ConnectionDraft {
     /** JAAS ignores a keytab unless this is true. */
     usesKeytab?: boolean
   }
-  /**
-   * True if `client.dns.lookup` asks for canonical host names. It is kept apart from `kerberos`, where any field implies GSSAPI.
-   */
+  /** True if `client.dns.lookup` asks for canonical host names. It is kept apart from `kerberos`, where any field implies GSSAPI. */
   resolvesAliases?: boolean
   /** The path of a JAAS file. It is read only if there is neither a `jaasSection` nor a login module. */
   jaasFile?: string

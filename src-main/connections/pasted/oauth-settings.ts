@@ -1,8 +1,7 @@
 // Collects the OAuth settings of Kafka, Strimzi, librdkafka and Azure, and derives from them how to get a token. This takes two
 // steps, because the meaning of an option depends on the others:
 // 1. The handlers in `oauthSettings` only store each pasted option in `draft.oauthOptions`.
-// 2. `resolveOauth` reads those options. It and its helpers write their results into the draft, and add errors to
-// `draft.problems`.
+// 2. `resolveOauth` reads those options. It and its helpers write their results into the draft, and add errors to `draft.problems`.
 // Example: Strimzi's `oauth.token.endpoint.uri` and `oauth.refresh.token` result in the mechanism OAUTHBEARER, `oauth.tokenUrl`,
 // and the method `refresh-token`. An undefined `oauth.method` means the default, which is client credentials.
 import { toFailure } from '../../base/failures.ts'

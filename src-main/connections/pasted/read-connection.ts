@@ -140,9 +140,7 @@ export async function readConnection(
   }
 }
 
-/**
- * Applies the usable settings to the draft, and adds a problem for each of the others. Returns where the applied ones came from.
- */
+/** Applies the usable settings to the draft, and adds a problem for each of the others. Returns where the applied ones came from. */
 function applySettings(
   settings: readonly KnownSetting[],
   draft: ConnectionDraft,

@@ -1,6 +1,5 @@
 // Derives the security protocol where a pasted text names none, and makes sure that a login is never unencrypted by accident.
-// - A switch is a setting that some clients have instead of a protocol, such as `ssl: true`. It sets `draft.isTls` or
-//   `draft.isSasl`.
+// - A switch is a setting that some clients have instead of a protocol, such as `ssl: true`. It sets `draft.isTls` or `draft.isSasl`.
 // - A hint is any setting that suggests TLS, such as `TLS_ENABLED=true`, whether or not it was applied.
 // Example: `ssl: true` and a user name result in the protocol `sasl-tls`.
 import type { ConnectionDraft, Setting } from './connection-draft.ts'

@@ -49,8 +49,7 @@ export function splitName(name: string): readonly string[] {
 
 /**
  * Splits a setting's name into words, after those of its subject, which is the title of its ini section: `username` below
- * `[sasl]` results in `sasl`, `username`. The subject is dropped if both are about security, as with `ssl.ca.location` below
- * `[ssl]`.
+ * `[sasl]` results in `sasl`, `username`. The subject is dropped if both are about security, as with `ssl.ca.location` below `[ssl]`.
  */
 export function splitSettingName({ name, subject }: Setting): readonly string[] {
   const isRedundant = /^(?:security|sasl|ssl|tls) (?:security|sasl|ssl|tls)[._]/i.test(`${subject} ${name}`)

@@ -1,8 +1,7 @@
 // An application's configuration also has the passwords and TLS switches of its database, its mail server and so on. This module
 // decides which pasted settings are in scope, which means that they are meant for Kafka.
 // - A setting is known if its name ends with one that Kafka's clients use. That ending is its `knownName`.
-// - A known setting is in scope if its prefix and section match those of an anchor. Normally, the anchors are the Kafka
-//   addresses.
+// - A known setting is in scope if its prefix and section match those of an anchor. Normally, the anchors are the Kafka addresses.
 // Example: with the anchor `events.bootstrap.servers`, `events.password` is in scope, `mail.password` is out of scope, and
 // `events.color` is unknown.
 import type { Setting } from './connection-draft.ts'

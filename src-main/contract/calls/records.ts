@@ -48,8 +48,7 @@ const customChoice = z.custom<CustomChoice>(
 
 /**
  * Steps that convert the bytes before the last decoder: `base64>gunzip>json`, `skip-5>zstd>schema:shop.Order`. At most 8 steps.
- * `skip-N` drops the first N bytes, `unhex` reads hex digits, `unquote` reads a JSON string. The output of each step is limited
- * to 64 MiB.
+ * `skip-N` drops the first N bytes, `unhex` reads hex digits, `unquote` reads a JSON string. The output of each step is limited to 64 MiB.
  */
 export type DecoderChain = `${string}>${string}`
 const chain = z.custom<DecoderChain>(
@@ -256,8 +255,7 @@ const produceMany = produceOne.omit({ timestampMs: true, fillPlaceholders: true 
     .max(2)
     .default([]),
   /**
-   * Creates one record for each line that is not empty. `{{line}}` is the text of the line. An absolute path, or a name in the
-   * exports folder.
+   * Creates one record for each line that is not empty. `{{line}}` is the text of the line. An absolute path, or a name in the exports folder.
    */
   file: z.string().min(1).max(4_096).nullable().default(null),
   /** Sends all records in one transaction. `ask` leaves it open until `records.endProduce`. Cancelling aborts it. */
@@ -325,8 +323,7 @@ export const recordsCalls = {
    */
   'records.partitionOfKey': call<number | null>()(onTopic.extend({ key: partText }), { writes: false }),
   /**
-   * The subjects that the topic's records use, found by the topic's name or by its newest records. Null if the connection has no
-   * registry.
+   * The subjects that the topic's records use, found by the topic's name or by its newest records. Null if the connection has no registry.
    */
   'records.topicSchemas': call<TopicSchemas | null>()(onTopic, { writes: false }),
   /** An example value for the newest schema of a subject, as JSON for the user to edit and produce. */

@@ -11,8 +11,7 @@ import { filter } from './search.ts'
 import { viewColumns, viewOrder } from './view-layout.ts'
 
 /**
- * `jsonl`: one record per line, with decoded key and value. `csv`: the same as a table. `raw`: JSON lines with Base64, for an
- * exact import.
+ * `jsonl`: one record per line, with decoded key and value. `csv`: the same as a table. `raw`: JSON lines with Base64, for an exact import.
  */
 const format = z.enum(['jsonl', 'csv', 'raw'])
 

@@ -201,8 +201,7 @@ export interface GroupLagLine {
 }
 
 /**
- * A period in which a partition had lag but its committed offset did not advance, for at least 10 s and twice the group's usual commit
- * interval.
+ * A period in which a partition had lag but its committed offset did not advance, for at least 10 s and twice the group's usual commit interval.
  */
 export interface Stall {
   readonly group: string
@@ -216,10 +215,7 @@ export interface Stall {
   readonly omittedBefore?: number
 }
 
-/**
- * `groups.lag` first sends the history, then each new sample. When the list of partitions changes, it sends the whole history
- * again.
- */
+/** `groups.lag` first sends the history, then each new sample. When the list of partitions changes, it sends the whole history again. */
 export type LagItem =
   | { readonly kind: 'history'; readonly history: LagHistory }
   | { readonly kind: 'sample'; readonly sample: LagSample }

@@ -82,9 +82,7 @@ export function shortestFloat32(widened: number): number {
   return isCommonMagnitude ? shortenByRounding(widened, magnitude) : shortenByFormatting(widened)
 }
 
-/**
- * Tries more and more decimal places. This is ten times faster than formatting, which matters for vectors of thousands of floats.
- */
+/** Tries more and more decimal places. This is ten times faster than formatting, which matters for vectors of thousands of floats. */
 function shortenByRounding(widened: number, magnitude: number): number {
   for (let power = 1; power <= 1e12; power *= 10) {
     const candidate = Math.round(magnitude * power) / power

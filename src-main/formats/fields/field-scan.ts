@@ -122,10 +122,7 @@ export class FieldScan {
     this.foundNeedles |= this.needles.findIn(String(token), needles)
   }
 
-  /**
-   * Looks for needles in the escaped form of a string. A string without control characters needs no check: its bytes are its
-   * text.
-   */
+  /** Looks for needles in the escaped form of a string. A string without control characters needs no check: its bytes are its text. */
   searchEscapes(from: number, to: number, needles: number): void {
     if (hasControls(this.bytes, from, to)) this.search(JSON.stringify(this.readText(from, to)), needles)
   }

@@ -101,9 +101,7 @@ function skipValue({ bytes, view, to }: FieldScan, from: number): number {
   return end === failed ? afterMember(bytes, from) : end
 }
 
-/**
- * Skips JSON as serializers write it: without white space and escapes. Returns `failed` for any other JSON, even if it is valid.
- */
+/** Skips JSON as serializers write it: without white space and escapes. Returns `failed` for any other JSON, even if it is valid. */
 function skipCompactValue(bytes: Uint8Array, view: DataView, from: number, to: number): number {
   // One bit per open bracket, after a leading 1: set for an object, clear for an array. Inside `{"a":[`, it is 0b110.
   let bracketStack = emptyBracketStack

@@ -36,9 +36,7 @@ export class FieldPlan {
   path: PathTree | undefined = undefined
   /** Whether the plain decoder reads the field for the paths. */
   isDecoded = false
-  /**
-   * The bit by which the walk marks the field, or its oneof, as seen. 0 if none is needed, or if the message has run out of bits.
-   */
+  /** The bit by which the walk marks the field, or its oneof, as seen. 0 if none is needed, or if the message has run out of bits. */
   bit = 0
   /** Set if no bit was left for the field. The walk then rules out a duplicate by requiring ascending field numbers. */
   needsOrder = false

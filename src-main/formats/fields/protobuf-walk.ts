@@ -3,8 +3,7 @@
 // - The walk reports needles that the decoded JSON may contain although the bytes don't, as in field names or numbers.
 // - A field is quiet if no path or needle concerns it, so that it is only skipped.
 // - For a damaged or unusual message, the walk gives up by returning false, or the position `unsure`, which is beyond every
-//   value. The caller then uses the plain decoder, which builds the whole text. It also gives up if that text would exceed
-//   `scan.charsLeft`.
+//   value. The caller then uses the plain decoder, which builds the whole text. It also gives up if that text would exceed `scan.charsLeft`.
 // Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, it reads field 1 and skips field 2.
 import type { MessageType } from '../decoders/protobuf/proto-types.ts'
 import { ProtobufBytes } from '../decoders/protobuf/protobuf-bytes.ts'
@@ -123,10 +122,7 @@ function skipQuietFields(scan: FieldScan, { quiet, quietChars }: MessagePlan, fr
   return at
 }
 
-/**
- * Returns true if the message has only quiet fields. Leaves `scan.at` unchanged, so that the caller can fall back to
- * `walkMessage`.
- */
+/** Returns true if the message has only quiet fields. Leaves `scan.at` unchanged, so that the caller can fall back to `walkMessage`. */
 function skipQuietMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   if (!plan.isQuiet || depth > walkDepthMax || skipQuietFields(scan, plan, from, to, depth) !== to) return false
   scan.foundNeedles |= plan.fixedNeedles

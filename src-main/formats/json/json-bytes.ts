@@ -64,8 +64,7 @@ export function afterMember(bytes: Uint8Array, from: number): number {
 }
 
 /**
- * Whether these bytes are a JSON object or array on one line without unnecessary spaces. Also false if it is nested too deeply to
- * check.
+ * Whether these bytes are a JSON object or array on one line without unnecessary spaces. Also false if it is nested too deeply to check.
  */
 export function isCompactJson(bytes: Uint8Array): boolean {
   if (bytes[0] !== openBrace && bytes[0] !== openBracket) return false
@@ -74,8 +73,7 @@ export function isCompactJson(bytes: Uint8Array): boolean {
 }
 
 /**
- * Whether these UTF-8 bytes are one JSON object or array, without parsing it into values. Also false if it is nested too deeply
- * to check.
+ * Whether these UTF-8 bytes are one JSON object or array, without parsing it into values. Also false if it is nested too deeply to check.
  */
 export function isJsonText(bytes: Uint8Array): boolean {
   const from = afterSpace(bytes, 0)
@@ -186,8 +184,7 @@ const isDigit = (byte: number | undefined): boolean => byte !== undefined && byt
 const isObjectAtDepth = new Uint8Array(depthMax)
 
 /**
- * Skips any value, however nested. The kinds of the open brackets are kept in a stack of fixed size. Not re-entrant, and never
- * called that way.
+ * Skips any value, however nested. The kinds of the open brackets are kept in a stack of fixed size. Not re-entrant, and never called that way.
  */
 export function afterValue(bytes: Uint8Array, from: number): number {
   let at = from

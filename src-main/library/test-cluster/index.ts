@@ -1,5 +1,4 @@
-// The public test API: `startCluster` and its types. The cluster runs in a worker thread, and each method is a call to that
-// thread.
+// The public test API: `startCluster` and its types. The cluster runs in a worker thread, and each method is a call to that thread.
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'

@@ -1,5 +1,4 @@
-// Restarts a local broker automatically after a transient failure, such as a full disk, with exponential backoff (1 s, 2 s, … 30
-// s).
+// Restarts a local broker automatically after a transient failure, such as a full disk, with exponential backoff (1 s, 2 s, … 30 s).
 // The restart state is `pending` while attempts continue, `cancelled` if the user or an injected fault keeps the broker down, and
 // `abandoned` if the failure is not transient or the attempts are used up. It is undefined if no restart is in question.
 import { statfsSync } from 'node:fs'
@@ -122,10 +121,7 @@ export class BrokerRestarter {
     this.#state = undefined
   }
 
-  /**
-   * Schedules a restart if the failure allows one. A failed first start is not retried: whoever started the broker gets the
-   * error.
-   */
+  /** Schedules a restart if the failure allows one. A failed first start is not retried: whoever started the broker gets the error. */
   onFailed(cause: FailureCause | undefined): void {
     const { nowMs, onEvent } = this.#options
     const ranForMs = this.#runningSinceMs === undefined ? undefined : nowMs() - this.#runningSinceMs

@@ -24,10 +24,7 @@ export interface BrokerCalls
 export interface BrokerHandle extends Remote<BrokerCalls & HoldCalls & FaultCalls> {
   /** Resolves when the broker is ready, with the metadata offset that it has reached. Rejects if it exits before that. */
   readonly ready: Promise<number>
-  /**
-   * A starting broker delays client requests until this has been called and its metadata has reached the offset, for at most 10
-   * s.
-   */
+  /** A starting broker delays client requests until this has been called and its metadata has reached the offset, for at most 10 s. */
   admitClients(metadataOffset: number): void
   /** Resolves when the broker has exited. Never rejects. */
   readonly ended: Promise<BrokerExit>

@@ -1,6 +1,5 @@
 // Runs each local broker in a worker thread. This file is the host's side: it starts the thread, forwards calls to it, and
-// watches for its exit. The thread's side is `broker-worker.ts`. Both talk through RPC: `call` waits for a result, and `notify`
-// doesn't.
+// watches for its exit. The thread's side is `broker-worker.ts`. Both talk through RPC: `call` waits for a result, and `notify` doesn't.
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import type { RecoveryProgress } from '../../../broker-core/broker/cluster/broker.ts'
 import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/codecs/fallback-warning.ts'

@@ -42,9 +42,7 @@ export interface LocalBroker {
   measureDelay(): Promise<void>
   /** Rolls, cleans up or compacts one replica now. Throws FailureError if the broker is not running, or exits during the call. */
   maintain(request: MaintenanceRequest): Promise<MaintenanceResult>
-  /**
-   * Removes group members whose connection has closed. Returns the transactional ids of connected producers; none if not running.
-   */
+  /** Removes group members whose connection has closed. Returns the transactional ids of connected producers; none if not running. */
   releaseLostClients(): Promise<readonly string[]>
   /** Sets the offsets at which topics continue after the reset of a test cluster. Does nothing if the broker is not running. */
   continueOffsets(offsets: readonly ContinuedOffset[]): Promise<void>
@@ -175,10 +173,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
   }
 }
 
-/**
- * Calls `run`, and reports an exception as an exit. `run` throws if the start is rejected before there is a thread that could
- * exit.
- */
+/** Calls `run`, and reports an exception as an exit. `run` throws if the start is rejected before there is a thread that could exit. */
 function launch(run: () => BrokerHandle, onExit: (exit: BrokerExit) => void): BrokerHandle {
   try {
     return run()

@@ -1,6 +1,5 @@
 // Creates and stores what a secured local cluster needs, in the folder `security` of its data directory: the settings and
-// passwords (security.json), a certificate authority (authority.pem), the brokers' key and certificate (brokers.pem), and files
-// for clients.
+// passwords (security.json), a certificate authority (authority.pem), the brokers' key and certificate (brokers.pem), and files for clients.
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -194,8 +194,7 @@ const attemptsWithinMs = 10_000
  * Node clients just close the connection when they distrust a certificate, but healthy clients close spare connections too. So a
  * handshake counts only if no client from its address got past TLS (`reached`) on any broker at about the same time.
  * If one got past TLS later, only a series of attempts counts, because several applications on one machine share their address.
- * Example: a handshake is abandoned at 12:00:00. It is ignored if that address authenticates at 12:00:01, and counts if it never
- * does.
+ * Example: a handshake is abandoned at 12:00:00. It is ignored if that address authenticates at 12:00:01, and counts if it never does.
  */
 export function handshakeRefusals({ abandoned, clients, reached }: AccessActivity, nowMs: number): ClientAccess[] {
   const hasPassedTls = (host: string, fromMs: number, untilMs: number) => {

@@ -1,7 +1,6 @@
 // Saves and restores snapshots of the local cluster. A snapshot is a folder with a copy of all brokers' files and a description.
 // A restore has two steps: `stage` copies the snapshot's files aside while the brokers are running, and the function that it
-// returns swaps them in once the brokers have stopped. The replaced files become an automatic snapshot, such as "Before restore
-// 3".
+// returns swaps them in once the brokers have stopped. The replaced files become an automatic snapshot, such as "Before restore 3".
 // The "shape" is the cluster's configuration, and `directory.file` is the part of it that is stored in the data directory.
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -190,10 +189,7 @@ export class SnapshotStore {
     })
   }
 
-  /**
-   * Returns the validated name, or throws if a snapshot has it. `ownName`, of the snapshot being renamed or replaced, counts as
-   * free.
-   */
+  /** Returns the validated name, or throws if a snapshot has it. `ownName`, of the snapshot being renamed or replaced, counts as free. */
   #requireFreeName(requestedName: string, ownName: string | undefined): string {
     const name = validateSnapshotName(requestedName)
     const otherNames = this.list().flatMap(view => (view.name === ownName ? [] : view.name))

@@ -15,10 +15,7 @@ export interface SnippetTarget {
 /** Placeholders for secrets, which snippets on the screen never contain. The user replaces them. */
 export const passwordPlaceholder = 'YOUR_PASSWORD'
 export const tokenPlaceholder = 'YOUR_TOKEN'
-/**
- * Files that the user has to create from the certificates and keys of the connection. `both` has the client's certificate and
- * key.
- */
+/** Files that the user has to create from the certificates and keys of the connection. `both` has the client's certificate and key. */
 export const securityFiles = { ca: 'ca.pem', certificate: 'client.crt', key: 'client.key', both: 'client.pem' } as const
 
 const securityPackage = 'org.apache.kafka.common.security'

@@ -99,10 +99,7 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
     startImage = evolveImage(startImage, evicted, { offset: last.offset + 1, epoch: last.epoch })
   }
 
-  /**
-   * Reads the rest of a segment. Returns false if the file is gone or has shrunk, or if its batches don't continue from
-   * `endOffset`.
-   */
+  /** Reads the rest of a segment. Returns false if the file is gone or has shrunk, or if its batches don't continue from `endOffset`. */
   function readSegment(path: string): boolean {
     const size = statSync(path, { throwIfNoEntry: false })?.size
     if (size === undefined || size < bytePosition) return false

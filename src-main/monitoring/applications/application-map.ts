@@ -1,8 +1,7 @@
 // Builds the application map: which applications produce to and consume from which topics. An application is a consumer group, or
 // a client without a group. A "use" is one edge of the map, such as "billing reads orders at 40 records/s with a lag of 12".
 // Consumer groups are known from their committed offsets. Producers and other consumers are only known for the local cluster,
-// whose brokers observe the traffic. A row of that traffic names its client by a key, which stands for all connections with one
-// identity.
+// whose brokers observe the traffic. A row of that traffic names its client by a key, which stands for all connections with one identity.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import { perRecentSecond, recentMs } from '../../../broker-core/traffic/tally.ts'

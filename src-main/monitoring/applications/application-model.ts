@@ -1,6 +1,5 @@
 // Works out which clients belong to which consumer group, from the requests that the brokers have observed. A group and its
-// clients form an application. A client is named by its key, which stands for all connections with one identity (client id, host
-// and so on).
+// clients form an application. A client is named by its key, which stands for all connections with one identity (client id, host and so on).
 // Example: "shop-StreamThread-1-consumer" has joined the group shop, so it gets a link with the evidence `member`.
 // "shop-StreamThread-1-producer" never joins, but gets a `sibling` link to shop, because its id names the same Streams instance.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'

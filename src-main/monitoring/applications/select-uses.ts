@@ -1,5 +1,4 @@
-// Limits the application map of a large cluster. A use is one edge of the map: an application that produces to or consumes a
-// topic.
+// Limits the application map of a large cluster. A use is one edge of the map: an application that produces to or consumes a topic.
 // Example: with 1,000 groups that consume one topic each and `usesMax` 100, the map shows the 100 groups with the highest lag,
 // and `whole` has the totals, including the 900 omitted uses.
 import type { GroupTopicProgress } from '../../admin/topics/topic-consumers.ts'

@@ -1,6 +1,5 @@
 // Ranks and merges the drafts that checks return, and words them as the findings that users see. A finding has a level (problem,
-// risk or hint), a headline (`sentence`), `evidence` and a fix (`cure`). A "verdict" is a finding or a status as a page's
-// headline.
+// risk or hint), a headline (`sentence`), `evidence` and a fix (`cure`). A "verdict" is a finding or a status as a page's headline.
 // A draft also has a role, which decides whether it explains another draft about the same "subject" (a client or a group).
 // Example: "billing polls too late" (role `cause`) hides "billing keeps retrying offset 42" (role `redelivery`) at the same time.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
@@ -90,9 +89,7 @@ export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
   return [...groupedBy(ranked, toDraftKey).values()].map(mergeDrafts)
 }
 
-/**
- * Returns the subjects that have effects in more than one group. These are client ids that several groups use, such as "rdkafka".
- */
+/** Returns the subjects that have effects in more than one group. These are client ids that several groups use, such as "rdkafka". */
 function findSharedClients(drafts: readonly Draft[]): Set<string> {
   const firstGroups = new Map<string, string>()
   const sharedSubjects = new Set<string>()

@@ -147,8 +147,7 @@ const transactionTimeoutMs = 900_000
 const sliceMs = 5
 
 /**
- * Returns a function that creates the records of a run. Throws BAD_INPUT for invalid templates immediately, and for invalid
- * results later.
+ * Returns a function that creates the records of a run. Throws BAD_INPUT for invalid templates immediately, and for invalid results later.
  */
 export function createRecordFactory(
   request: Pick<ProduceManyRequest, 'topic' | 'partition' | 'key' | 'value' | 'headers'> &

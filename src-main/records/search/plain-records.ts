@@ -153,10 +153,7 @@ const letterU = 0x75
 /** A value that starts with a bracket and this many text characters can't be in any auto-detected binary format. */
 const startBytes = 16
 
-/**
- * A faster test for values that start like JSON. They are shown as text or in hex, so only their start and their escapes need
- * checking.
- */
+/** A faster test for values that start like JSON. They are shown as text or in hex, so only their start and their escapes need checking. */
 function createPlainJsonTest(bytes: Uint8Array, isPlain: IsPlain, needleText: string): IsPlain {
   const needleHasSlash = needleText.includes('/')
   // Much faster than the same method of the Uint8Array.

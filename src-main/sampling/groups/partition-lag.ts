@@ -1,7 +1,6 @@
 // Computes a group's lag in one partition, in records (`lag`) and as the age of the next unconsumed record (`lagMs`).
 // Example: the committed offset is 100, the log starts at 120 and ends at 150. Then 20 records were `removed` unread, the next
-// offset to consume is 120, and the lag is 30. If offsets 120 to 149 are all transaction markers, `isBehind` is false and
-// `lagMs` is 0.
+// offset to consume is 120, and the lag is 30. If offsets 120 to 149 are all transaction markers, `isBehind` is false and `lagMs` is 0.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { type Lag, sumLags, toLag, unknownLag } from '../../contract/lag.ts'
 import type { PastEnd } from '../../contract/views/groups.ts'

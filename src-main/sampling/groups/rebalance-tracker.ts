@@ -1,6 +1,5 @@
 // Detects rebalances by comparing consecutive descriptions of a group (its state, members and assignments). Describing all
-// groups in every poll would cost too much, so the tracker also chooses the groups to describe in each round, that is, in each
-// call of `due`.
+// groups in every poll would cost too much, so the tracker also chooses the groups to describe in each round, that is, in each call of `due`.
 // Example: a group was stable with the members a and b, and is now stable with a, b and c. The result is one event, with the
 // partitions that moved and the reason "c joined (2 → 3 members)".
 import type { RebalanceEvent, RebalanceMember } from '../../contract/views/groups.ts'
@@ -60,8 +59,7 @@ interface DueOptions<Group = GroupToDescribe> {
 export interface RebalanceTracker {
   /**
    * Starts a round, and returns the groups to describe in it: those that have waited longest. A group that is rebalancing, or
-   * was passed to `describeSoon`, counts as having waited longer. Groups that have become empty need no request, so they are all
-   * included.
+   * was passed to `describeSoon`, counts as having waited longer. Groups that have become empty need no request, so they are all included.
    */
   due<Group extends GroupToDescribe>(groups: readonly Group[], options?: DueOptions<Group>): readonly Group[]
   /** Stores a description, and emits an event if it shows that a rebalance has finished. */

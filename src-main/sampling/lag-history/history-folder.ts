@@ -1,5 +1,4 @@
-// Stores the lag history of one connection as segments, each of which covers an hour or a day. A segment has one of four file
-// types:
+// Stores the lag history of one connection as segments, each of which covers an hour or a day. A segment has one of four file types:
 // - `journal`: the current hour, appended after each poll, as in `2026-11-21T12.7.journal`.
 // - `samples`: a finished hour. `2026-11-21T12.7.samples` replaces that journal.
 // - `peaks`: an older day, downsampled. `2026-11-21.18.peaks` replaces the day's `samples` files up to number 18.

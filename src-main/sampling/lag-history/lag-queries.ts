@@ -147,10 +147,7 @@ export interface StallsRequest extends LagTimeRange {
   readonly ongoing: readonly Stall[]
 }
 
-/**
- * Returns the newest stalls that overlap the range, in the order of their end. The first one says how many older ones were
- * omitted.
- */
+/** Returns the newest stalls that overlap the range, in the order of their end. The first one says how many older ones were omitted. */
 export async function readStalls(history: LagSegments, { group, ongoing, fromMs, toMs }: StallsRequest): Promise<Stall[]> {
   let matchingStalls: Stall[] = []
   let matchCount = 0

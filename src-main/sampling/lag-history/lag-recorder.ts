@@ -84,10 +84,7 @@ export function createLagRecorder(): LagRecorder {
   }
 }
 
-/**
- * Returns the time of the last stored sample if the new one continues it, that is, unless there was a gap or the clock has gone
- * back.
- */
+/** Returns the time of the last stored sample if the new one continues it, that is, unless there was a gap or the clock has gone back. */
 const findContinuedMs = (lastStoredMs: number | undefined, atMs: number, gapSinceMs: number | undefined): number | undefined =>
   lastStoredMs !== undefined && lastStoredMs <= atMs && gapSinceMs === undefined ? lastStoredMs : undefined
 

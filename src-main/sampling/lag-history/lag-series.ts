@@ -1,8 +1,7 @@
 // Prepares the lag samples of one group, or of the cluster, for a chart, whether they come from memory or from disk.
 // A gap is a period without sampling, for example while the app was closed; the sample after it has `gapSinceMs`. A break is a
 // gap, or a change between a known and an unknown lag. A chart must not draw a line across a break.
-// Example: samples at 0 s, 15 s and 600 s, the last with a gap, become a line with a fourth point of unknown lag just after 15
-// s.
+// Example: samples at 0 s, 15 s and 600 s, the last with a gap, become a line with a fourth point of unknown lag just after 15 s.
 import { type Lag, knownRecords, unknownLag } from '../../contract/lag.ts'
 import type { GroupLagLine } from '../../contract/views/groups.ts'
 import type { StoredSample } from './series-codec.ts'

@@ -14,10 +14,7 @@ import { createLagRecorder } from './lag-recorder.ts'
 import { buildLine, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
 import { createTopGroups } from './top-groups.ts'
 
-/**
- * The lag history of one connection. The total lag of every group is stored, but the lags of a large group's partitions less
- * often.
- */
+/** The lag history of one connection. The total lag of every group is stored, but the lags of a large group's partitions less often. */
 export interface LagStore {
   /** Called after each poll, with the groups that it has sampled and those that no longer exist. */
   add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>, total: Lag, removed: readonly string[]): void

@@ -1,11 +1,9 @@
 // Imports the lag history in format 1, which releases up to 0.3.0 wrote: one file of JSON lines per day. A line has a sample of
 // one group, a group's list of partitions, a stall, a start of the app, or the cluster's total in one poll. For example,
-// `{"t":1795262400000,"g":"billing","l":[0,7],"a":900,"c":12,"e":12}` is a sample with a lag of 7 in billing's second
-// partition.
+// `{"t":1795262400000,"g":"billing","l":[0,7],"a":900,"c":12,"e":12}` is a sample with a lag of 7 in billing's second partition.
 // Format 1 skipped zeros: of a group's consecutive samples without lag, it stored only the first of each day. So a long
 // interval after a zero means that the group stayed caught up, while a long interval after a lag is a gap in the sampling. The
-// current format instead links each sample to the one that it continues (`previousMs`). The import adds those links and the
-// missing zeros.
+// current format instead links each sample to the one that it continues (`previousMs`). The import adds those links and the missing zeros.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'

@@ -58,10 +58,7 @@ export function findCurrent<T extends SegmentName>(names: readonly T[]): T[] {
   return [...days.values()].flatMap(filesOfDay => filesOfDay.filter(name => !filesOfDay.some(other => replaces(other, name))))
 }
 
-/**
- * Returns the days to delete. Days after today mean that the clock was wrong, either then or now, so they have a limit of their
- * own.
- */
+/** Returns the days to delete. Days after today mean that the clock was wrong, either then or now, so they have a limit of their own. */
 export function findExpiredDays(periods: readonly string[], today: string): ReadonlySet<string> {
   const days = [...new Set(periods.map(toDay))].sort()
   const pastDays = days.filter(day => day <= today)

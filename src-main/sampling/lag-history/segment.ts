@@ -13,9 +13,7 @@ export type YieldPoint = () => Promise<void>
 export interface Ranked {
   /** The name of a group, or `clusterKey`. */
   readonly key: string
-  /**
-   * The value by which a series is ranked: the highest lag in a series of samples, or the latest end time in a series of stalls.
-   */
+  /** The value by which a series is ranked: the highest lag in a series of samples, or the latest end time in a series of stalls. */
   readonly peak: number
 }
 

@@ -103,10 +103,7 @@ export function encodeSample(sample: StoredSample, lastMs: number | undefined): 
   })
 }
 
-/**
- * If the group's series of partitions is given, its records are attached, in order, to the samples with the flag
- * `hasPartitions`.
- */
+/** If the group's series of partitions is given, its records are attached, in order, to the samples with the flag `hasPartitions`. */
 export function decodeSamples(series: Uint8Array, partitionSeries?: Uint8Array): StoredSample[] {
   const reader = new Reader(series)
   const partitions = partitionSeries === undefined ? undefined : decodePartitionSeries(partitionSeries)
@@ -209,10 +206,7 @@ export function decodePartitionLags(encoded: Uint8Array, partitionCount: number)
   return lags
 }
 
-/**
- * Encodes stalls of one group as one record. Each has its topic, partition, offset, end (relative to the previous end) and
- * duration.
- */
+/** Encodes stalls of one group as one record. Each has its topic, partition, offset, end (relative to the previous end) and duration. */
 export function encodeStalls(stalls: readonly Stall[]): Uint8Array {
   return encode(writer => {
     writer.unsignedVarint(stalls.length)

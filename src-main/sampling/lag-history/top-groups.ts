@@ -3,9 +3,7 @@ import { compareRanks, type Ranked } from './segment.ts'
 
 /** Selects the groups with the highest lag, without sorting all of them. */
 export interface TopGroups {
-  /**
-   * Whether this group's peak lag is high enough to change the result. If not, no group with a lower rank can change it either.
-   */
+  /** Whether this group's peak lag is high enough to change the result. If not, no group with a lower rank can change it either. */
   accepts(group: Ranked): boolean
   /** A group may be offered repeatedly; its highest peak counts. */
   offer(group: Ranked): void

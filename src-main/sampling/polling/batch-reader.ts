@@ -1,11 +1,9 @@
 // Samples a batch of groups and topics: first the committed offsets, then the end offsets, then the start offsets that the lag
-// depends on. A lookup is one round of ListOffsets requests, for about 8,000 partitions at most. A coordinator is silent if it
-// does not respond.
+// depends on. A lookup is one round of ListOffsets requests, for about 8,000 partitions at most. A coordinator is silent if it does not respond.
 // The lag is only right if the end offsets are read soon after the committed offsets, within the pairing window. In a long
 // batch, topics whose end offsets miss that window are late, and their groups are left for a later batch.
 // Example: a batch needs three lookups, and the window closes after the second. The groups that consume a topic of the third
-// lookup get no sample. An oversized group, whose topics alone fill a lookup, gets one anyway, because a later batch would be
-// no faster.
+// lookup get no sample. An oversized group, whose topics alone fill a lookup, gets one anyway, because a later batch would be no faster.
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { comparePartitions, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Time } from '../../base/scheduling/time.ts'

@@ -33,16 +33,14 @@ export interface CircuitBreaker {
   /** Whether this broker is not responding to group requests. */
   isCoordinatorSilent(brokerId: number): boolean
   /**
-   * Shortens the retry period after a broker was unresponsive. Leaders and coordinators are moving then, and the next poll retries
-   * anyway.
+   * Shortens the retry period after a broker was unresponsive. Leaders and coordinators are moving then, and the next poll retries anyway.
    */
   retryForMs(client: KafkaClient, usualMs: number): number
   readonly receivedBytes: number
 }
 
 /**
- * A request times out after the base timeout plus twice the broker's last response time, so that a slow broker does not count as
- * silent.
+ * A request times out after the base timeout plus twice the broker's last response time, so that a slow broker does not count as silent.
  */
 export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBreaker {
   const statesByConnection = new Map<string, BrokerState>()

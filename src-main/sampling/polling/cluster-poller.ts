@@ -1,9 +1,7 @@
 // Polls a cluster for its topics, groups and offsets, and publishes the results. In a small cluster, each poll reads
 // everything. A large cluster (`budget.isLimited`) has a traffic budget, so the work is split:
-// - A poll reads only the groups and topics on screen. One is "open" if the user is on its page, and not just seeing it in a
-// list.
-// - A survey is a poll that also reads the groups with the worst lag, and recomputes the totals. In a small cluster, every poll
-// is one.
+// - A poll reads only the groups and topics on screen. One is "open" if the user is on its page, and not just seeing it in a list.
+// - A survey is a poll that also reads the groups with the worst lag, and recomputes the totals. In a small cluster, every poll is one.
 // - A turn is a batch of the other groups and topics, which is read in the background.
 // A standstill timeout only expires if next to nothing is transferred, so that a large response can cross a slow link.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
@@ -42,8 +40,7 @@ import { UnreadRecords } from '../groups/unread-records.ts'
 
 const eventsMax = 1_000
 /**
- * A memory limit for the recent lag samples of all groups, counted in numbers. Above it, groups that are not on screen keep
- * fewer samples.
+ * A memory limit for the recent lag samples of all groups, counted in numbers. Above it, groups that are not on screen keep fewer samples.
  */
 const liveHistoryNumbersMax = 4_000_000
 /** The memory that a sample needs besides one number for each partition, in the same unit. */
@@ -151,8 +148,7 @@ export class ClusterPoller {
 
   async readStarts(partitions: readonly TopicPartition[]): Promise<void> {
     const { probe } = this.#options
-    // The probe charges all offset requests to the budget for turns. These are for the topic details, so their cost is moved
-    // there.
+    // The probe charges all offset requests to the budget for turns. These are for the topic details, so their cost is moved there.
     this.#schedule.moveCharge('details', partitions.length * listedOffsetBytes)
     await this.#reader.readStarts(partitions, {
       probe: this.budget.isLimited ? probe.inBackground : probe,

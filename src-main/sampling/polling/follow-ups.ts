@@ -78,8 +78,7 @@ export class FollowUps {
     const { probe, budget, groups, onScreen, rebalances, timers, stopped } = this.#sources
     const availableBytes = budget.available('members')
     if (availableBytes < 0) return
-    // An open group is described in every poll, unless it has thousands of partitions, which would use up the budget of all
-    // others.
+    // An open group is described in every poll, unless it has thousands of partitions, which would use up the budget of all others.
     const isOpen = (group: string) =>
       onScreen.groups.isOpen(group) && (groups.get(group)?.committedCount ?? 0) <= foregroundOffsetsMax
     const dueGroups = rebalances.due(groups.all, { isUrgentOnly: availableBytes < membersReserveBytes, isOpen, candidates })

@@ -6,9 +6,7 @@ import type { PollingBudget } from './polling-budget.ts'
 import type { ListedGroups, Probe } from './probe.ts'
 import type { TrackedGroups } from '../groups/tracked-groups.ts'
 
-/**
- * While no listing has included all brokers, many groups are missing. So up to this many retries may ignore the traffic budget.
- */
+/** While no listing has included all brokers, many groups are missing. So up to this many retries may ignore the traffic budget. */
 const unbudgetedRetriesMax = 3
 
 /** Keeps the list of groups up to date, and knows why it may not be. */

@@ -1,6 +1,5 @@
 // A lag is an end offset minus a committed offset. If the end offset is read much later, the lag wrongly includes everything
-// that was produced in between. So a batch of groups only uses the end offsets that arrive within a window after it requested
-// the committed ones.
+// that was produced in between. So a batch of groups only uses the end offsets that arrive within a window after it requested the committed ones.
 // A large batch reads its end offsets in several lookups (rounds of ListOffsets requests). Example: the first lookup ends after
 // 2 s, so a second one may start. That one ends after 4 s and is still in time, but less than half of the window is left, so
 // there is no room for a third.

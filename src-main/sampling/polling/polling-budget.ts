@@ -1,5 +1,4 @@
-// A token bucket for each purpose of the monitoring traffic. It only applies to a cluster that is too large to be read in each
-// poll.
+// A token bucket for each purpose of the monitoring traffic. It only applies to a cluster that is too large to be read in each poll.
 // Example: 'members' earns 6,000 bytes per second, and can save up 60,000. If it has 10,000 and a response takes 40,000, its
 // balance is -30,000, and no further group is described for 5 s.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'

@@ -60,10 +60,7 @@ const turnBytesMin = 500_000
 const turnItemsMax = 3_000
 /** The size of a turn while the schedule is measuring. */
 const measuringBytes = 1_500_000
-/**
- * If this many groups appear at once, for example because a broker missed the first listing, the schedule starts measuring
- * again.
- */
+/** If this many groups appear at once, for example because a broker missed the first listing, the schedule starts measuring again. */
 const manyNewGroups = 500
 /**
  * A group gets its turn this many times as often if its last sample failed, if a finding (a diagnosed problem) is waiting for
@@ -103,10 +100,7 @@ export class Schedule {
     this.#sources = sources
   }
 
-  /**
-   * True until every item of a large cluster has two samples. The budget is ignored meanwhile, because the user is waiting for
-   * them.
-   */
+  /** True until every item of a large cluster has two samples. The budget is ignored meanwhile, because the user is waiting for them. */
   get isMeasuring(): boolean {
     return this.#unmeasuredItems.length > 0
   }
@@ -184,8 +178,7 @@ export class Schedule {
   }
 
   /**
-   * Returns the items on screen that are due. The most overdue come first, so that each is read even if the budget is too small
-   * for all.
+   * Returns the items on screen that are due. The most overdue come first, so that each is read even if the budget is too small for all.
    */
   #listShown(): Item[] {
     const { groups, offsets, onScreen } = this.#sources
@@ -219,8 +212,7 @@ export class Schedule {
 
   /**
    * Returns the items without any sample, and once there are none, those whose second sample is due. Groups come first, because
-   * reading a group also reads its topics. For the second sample, groups with the same topic are put together, so that they
-   * share its requests.
+   * reading a group also reads its topics. For the second sample, groups with the same topic are put together, so that they share its requests.
    */
   #listUnmeasured(): Item[] {
     const unsampledItems = this.#unmeasuredItems.filter(item => item.sampleCount === 0)

@@ -17,9 +17,7 @@ import {
 } from './topic-details.ts'
 import type { TransactionalTopics } from './transactional-topics.ts'
 
-/**
- * Values are cached for at least 19 times as long as their requests took, so that requests are running at most 5% of the time.
- */
+/** Values are cached for at least 19 times as long as their requests took, so that requests are running at most 5% of the time. */
 const pauseFactor = 19
 const requestTimeoutMs = 5_000
 

@@ -23,9 +23,7 @@ export interface DetailsSources extends CompleteDetailsSources {
   readonly sampler: ClusterSampler
 }
 
-/**
- * The traffic budget that pays for a request: 'shown' for the topics on screen, and 'details' for those read in the background.
- */
+/** The traffic budget that pays for a request: 'shown' for the topics on screen, and 'details' for those read in the background. */
 type Purpose = 'shown' | 'details'
 
 /** What is known about a topic of a large cluster. Its start offsets are in the sampler. */

@@ -72,8 +72,6 @@ export function createTransactionalTopics(): TransactionalTopics {
   }
 }
 
-/**
- * A leader learns a producer's coordinator epoch from its first transaction marker. The start offset shows an open transaction.
- */
+/** A leader learns a producer's coordinator epoch from its first transaction marker. The start offset shows an open transaction. */
 const wroteTransactions = ({ coordinatorEpoch, transactionStartOffset }: ActiveProducer): boolean =>
   coordinatorEpoch >= 0 || transactionStartOffset >= 0

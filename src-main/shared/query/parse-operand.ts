@@ -1,7 +1,5 @@
-// Parses the operand of a search condition, which is what follows the field and the operator, into a test for the field's
-// values:
-// - `status:NEW,PAID` is a list of two items. Each item is split into pieces at its wildcards, so `a*b` has the pieces `a` and
-// `b`.
+// Parses the operand of a search condition, which is what follows the field and the operator, into a test for the field's values:
+// - `status:NEW,PAID` is a list of two items. Each item is split into pieces at its wildcards, so `a*b` has the pieces `a` and `b`.
 // - `total:10..20` and `total:[10 TO 20]` are ranges, `id:/^A-/` is a regular expression, and `total>100` is a comparison.
 // A comma is ambiguous. It may separate items, group the digits of a number (`1,000`), or be part of a value (`Smith,John`).
 // Where several readings are plausible, the test accepts all of them. `source` is always the operand as it was typed.
@@ -28,10 +26,7 @@ const timeAgo = /(?:\d+(?:\.\d+)? ?|an? )[a-z]+ ago/iy
 export const spacedTime = new RegExp(`${dateAndTime.source}|${timeAgo.source}`, 'iy')
 /** We display these fields with thousands separators, and they are always numbers. */
 const groupedNumberFields = ['offset', 'size', 'producerId', 'timestamp']
-/**
- * As in `1,000` or `12,050`. Such a comma groups the digits of one number, because nobody would write `000` as an item of a
- * list.
- */
+/** As in `1,000` or `12,050`. Such a comma groups the digits of one number, because nobody would write `000` as an item of a list. */
 const zeroPaddedGroup = /,0\d\d/
 
 /** Only the format of a time is checked here, so any current time will do. */

@@ -2,10 +2,8 @@
 // three terms: the word "timeout", an OR of two conditions on `status`, and the negated condition `total>100`.
 // A term is a word, a phrase, a regular expression, a condition, or a group in parentheses. A condition has a subject, which is
 // its field and operator (`status:`), and an operand (`NEW`). Inside a group of values, the functions get the `subject` of that
-// group; elsewhere it is null. Text that is not valid syntax counts as plain words, so that a pasted log line can be searched
-// for.
-// Functions named `peek…` consume nothing. Those named `take…` and `parse…` advance the cursor, and record tokens for
-// highlighting.
+// group; elsewhere it is null. Text that is not valid syntax counts as plain words, so that a pasted log line can be searched for.
+// Functions named `peek…` consume nothing. Those named `take…` and `parse…` advance the cursor, and record tokens for highlighting.
 import { tryParsePath } from '../fields/field-path.ts'
 import { type RecordField, resolveField } from '../fields/record-field.ts'
 import { splitWords } from '../text/text-search.ts'

@@ -1,7 +1,6 @@
 // Parses the SQL operators IN, IS NULL, LIKE and BETWEEN after a field of a search query. These are also English words, so they
 // only count in a complete condition. In lowercase, they only count if the operand is unmistakable, that is, if nobody would
-// write it in a sentence. So `status IN (NEW)` and `status in (NEW, PAID)` are conditions, but `failed in (main)` is plain
-// text.
+// write it in a sentence. So `status IN (NEW)` and `status in (NEW, PAID)` are conditions, but `failed in (main)` is plain text.
 // The `peek…` functions only look ahead, and consume nothing.
 import type { RecordField } from '../fields/record-field.ts'
 import { createComparison, createRange, readQuoted, spacedTime } from './parse-operand.ts'
@@ -42,8 +41,7 @@ export const sqlKeyword = /^(?:IN|IS|I?LIKE|BETWEEN)$/
 export function peekSqlCondition(cursor: QueryCursor, field: RecordField, fieldEnd: number): SqlCondition | undefined {
   const condition = peekNullCheck(cursor, fieldEnd) ?? peekOperation(cursor, field, fieldEnd)
   const end = condition?.tokens.at(-1)?.to ?? 0
-  // A closing parenthesis ends the condition too. When the parser looks ahead, as in `or (a IS NULL)`, it has not opened that
-  // group yet.
+  // A closing parenthesis ends the condition too. When the parser looks ahead, as in `or (a IS NULL)`, it has not opened that group yet.
   return cursor.isBoundary(end) || cursor.text[end] === ')' ? condition : undefined
 }
 

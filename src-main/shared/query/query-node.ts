@@ -4,14 +4,10 @@ import type { RecordField } from '../fields/record-field.ts'
 export type QueryNode =
   | { readonly kind: 'and' | 'or'; readonly children: readonly QueryNode[] }
   | { readonly kind: 'not'; readonly child: QueryNode }
-  /**
-   * Each word or phrase must occur somewhere in the record. Neighboring words stay in one node, because they may form one label.
-   */
+  /** Each word or phrase must occur somewhere in the record. Neighboring words stay in one node, because they may form one label. */
   | { readonly kind: 'words'; readonly words: readonly string[] }
   | { readonly kind: 'regex'; readonly pattern: string }
-  /**
-   * `is:poison` finds records that break their topic's format. It also keeps its meaning as a condition on a field named `is`.
-   */
+  /** `is:poison` finds records that break their topic's format. It also keeps its meaning as a condition on a field named `is`. */
   | { readonly kind: 'poison'; readonly condition: Condition }
   | Condition
 

@@ -111,8 +111,7 @@ const isoPattern = new RegExp(`^(?<sign>[+-]?)P${isoDatePart}(?:T${isoTimePart})
 const isoUnitsMs = { weeks: 7 * dayMs, days: dayMs, hours: hourMs, minutes: minuteMs, seconds: 1_000 }
 
 /**
- * Parses an ISO 8601 duration such as `P1DT2H30M`, as used by Java and Kafka's tools. It may be negative. Returns undefined for other
- * text.
+ * Parses an ISO 8601 duration such as `P1DT2H30M`, as used by Java and Kafka's tools. It may be negative. Returns undefined for other text.
  */
 export function parseIsoDurationMs(text: string): number | undefined {
   const groups = isoPattern.exec(text.trim())?.groups ?? {}

@@ -1,6 +1,5 @@
 // Parses the times that users type or that files contain. A date and time without its zone is first computed as if it were in
-// UTC (`asUtc`), and the zone is applied afterwards. For example, `13.08.2024 11:42 CEST` first becomes 11:42 UTC, and then
-// 09:42 UTC.
+// UTC (`asUtc`), and the zone is applied afterwards. For example, `13.08.2024 11:42 CEST` first becomes 11:42 UTC, and then 09:42 UTC.
 import { dayMs, hourMs, minuteMs } from './time-units.ts'
 import { parseDurationMs } from '../text/amounts.ts'
 import { parseCalendarDate, type DateOrder } from './parse-date.ts'
@@ -32,8 +31,7 @@ const examples = '2026-11-20 14:03:00, 20.11.2026 14:03'
 /**
  * Parses a time in any common format: ISO 8601 and variants, `13.08.2024 11:42`, `8/13/2024 11:42 AM`, `13 Aug 2024 11:42`, the
  * output of JavaScript, Java and web servers, a number since 1970, or a relative time such as `-15m`, `1 hour ago` or `yesterday 13:30`. Ambiguous dates are
- * rejected. A local time that a clock change skips is moved forward by the length of the gap. If it occurs twice, the first one is
- * used.
+ * rejected. A local time that a clock change skips is moved forward by the length of the gap. If it occurs twice, the first one is used.
  */
 export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
   const cleanedText = resolveDayName(stripRedundantParts(text), options)

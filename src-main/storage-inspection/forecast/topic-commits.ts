@@ -10,8 +10,7 @@ const requestedPartitionsMax = 40
 
 /**
  * Returns the offsets that groups have committed in a topic. They come from the sampler, which polls the cluster in the
- * background. Groups that it has not sampled yet are queried directly, so that the forecast misses no group that would lose
- * records.
+ * background. Groups that it has not sampled yet are queried directly, so that the forecast misses no group that would lose records.
  */
 export async function listTopicCommits(
   { client, sampler }: { readonly client: KafkaClient; readonly sampler: ClusterSampler },

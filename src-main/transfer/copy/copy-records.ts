@@ -2,8 +2,7 @@
 // The records are read and written in rounds of up to a few thousand. The position is everything that is needed to resume: the
 // `ranges` of source offsets that remain, the records of the current round that are in flight (`sending`), and those of them
 // that are known to have `arrived`. An unfinished copy reports it as `rest`, and the next run gets it as `continueFrom`.
-// Example: a copy fails while offsets 100 to 199 are in flight. The next run finds that 100 to 149 have arrived, and skips
-// them.
+// Example: a copy fails while offsets 100 to 199 are in flight. The next run finds that 100 to 149 have arrived, and skips them.
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { isOtherTopic } from '../../../broker-core/client/reading/read-partition.ts'

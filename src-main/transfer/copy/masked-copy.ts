@@ -76,8 +76,7 @@ function chooseTreatment(masking: Masking, { keepTimestamp, continueFrom }: Copy
     return { unmaskable: earlierState.unmaskable, times: earlierState.times }
   // Release 0.3.0 stored no treatment, and always used these values.
   if (earlierState?.fields !== undefined) return { unmaskable: 'placeholder', times: isAnonymized ? 'shift' : 'keep' }
-  // If the copy gets new timestamps, the times inside the records can be shifted, because no original timestamp reveals the
-  // shift.
+  // If the copy gets new timestamps, the times inside the records can be shifted, because no original timestamp reveals the shift.
   const { unmaskable = 'skip', times = isAnonymized && !keepTimestamp ? 'shift' : 'keep' } = masking
   return { unmaskable, times }
 }

@@ -88,8 +88,7 @@ export interface FoundDeadLetter extends DeadLetter {
 const utf8 = new TextEncoder()
 
 /**
- * The id includes a checksum of timestamp, content and origin, because an offset may hold a different record after a snapshot is
- * restored.
+ * The id includes a checksum of timestamp, content and origin, because an offset may hold a different record after a snapshot is restored.
  */
 export function deadLetterId({ env }: KafkaClient, partition: number, record: LogRecord, { origin }: DeadLetter): string {
   const timeAndOrigin = utf8.encode(`${record.timestampMs} ${origin.topic} ${origin.partition} ${origin.offset}`)

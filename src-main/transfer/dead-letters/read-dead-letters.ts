@@ -157,9 +157,7 @@ class DeadLetterCollector {
     })
   }
 
-  /**
-   * Sets `replayOf` for the records of share groups. Those don't copy headers, so only the original shows that it was a replay.
-   */
+  /** Sets `replayOf` for the records of share groups. Those don't copy headers, so only the original shows that it was a replay. */
   async checkOriginals(): Promise<void> {
     const replayedIds = new Map<string, string>()
     for (const deadLetters of this.#possibleReplays.values())
@@ -274,8 +272,7 @@ const repeatedEllipsisPattern = /…(?:[\s,-]*…)+/g
 const variesBetweenRecords = (word: string): boolean => /\d|\w@\w/.test(word)
 
 /**
- * Returns the first line of a message without the parts that vary between records. Quoted field names are kept, because they distinguish
- * causes.
+ * Returns the first line of a message without the parts that vary between records. Quoted field names are kept, because they distinguish causes.
  */
 export const normalizeMessage = (message: string): string =>
   (message.slice(0, causeCharsMax).split('\n')[0] ?? '')

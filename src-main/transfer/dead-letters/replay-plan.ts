@@ -3,8 +3,7 @@
 // A replayed record loses its error headers, and gets a header that identifies the dead-letter record. That header and the
 // local journal of replays prevent duplicates. Example: of 10 selected records, 2 are in the journal and 1 is found in the
 // target, replayed by a colleague. The plan then has 7 records, and `leftOut` is `{ sent: 2, elsewhere: 1 }`.
-// A share group's dead-letter record lacks the headers, so its original, the record that failed, is replayed instead if it
-// still exists.
+// A share group's dead-letter record lacks the headers, so its original, the record that failed, is replayed instead if it still exists.
 import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { badInput, notFound, reasonOf } from '../../base/failures.ts'
@@ -91,10 +90,7 @@ export class ReplayPlanner {
     return new Map([...targets].filter(([, ids]) => ids.length > 0))
   }
 
-  /**
-   * Builds the records to produce to the topic of `check`. Throws if one cannot be encoded, or would bypass a rule of the
-   * schema.
-   */
+  /** Builds the records to produce to the topic of `check`. Throws if one cannot be encoded, or would bypass a rule of the schema. */
   async *records(ids: readonly string[], check: WriteCheck): AsyncGenerator<ReplayRecord> {
     const { edited, encode } = this.#selection
     this.#editedRecord = edited === null ? undefined : encodeTypedRecord(edited, await check.loadEncoders(edited))

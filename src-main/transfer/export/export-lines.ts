@@ -36,8 +36,7 @@ export function createExportLines(request: ExportRequest, decoding: Decoding): E
 const formatRow = (cells: readonly Cell[]): string => `${cells.map(csvCell).join(',') || '""'}\n`
 
 /**
- * Matches the decoders whose text is not what the envelope's schema encodes: a chain such as `base64>json`, `custom:NAME` and
- * `connect`.
+ * Matches the decoders whose text is not what the envelope's schema encodes: a chain such as `base64>json`, `custom:NAME` and `connect`.
  */
 const transformingDecoder = />|^custom:|^connect$/
 

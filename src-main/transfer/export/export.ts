@@ -1,6 +1,5 @@
 // Exports the selected records of a topic to a file. Fetched chunks are turned into lines, which go either straight to the file
-// or, if an order was requested, through a sorter first. The file is written as `NAME.part`, and only renamed to `NAME` once it
-// is complete.
+// or, if an order was requested, through a sorter first. The file is written as `NAME.part`, and only renamed to `NAME` once it is complete.
 import { createWriteStream, existsSync, mkdirSync, openSync, type WriteStream } from 'node:fs'
 import { dirname } from 'node:path'
 import { finished } from 'node:stream/promises'

@@ -72,9 +72,7 @@ function writeJsonLine(out: LineBuffer, partition: number, record: LogRecord, de
   out.text(`,"headers":[${headerPairs.join(',')}]}\n`)
 }
 
-/**
- * Writes nothing for plain text, which has no envelope, or for bytes that cannot be decoded, which are exported whole in Base64.
- */
+/** Writes nothing for plain text, which has no envelope, or for bytes that cannot be decoded, which are exported whole in Base64. */
 function writeEnvelope(out: LineBuffer, part: 'key' | 'value', record: LogRecord, decoding: Decoding): void {
   const bytes = record[part]
   if (bytes === null || !decoding.isBinary(part, bytes, record)) return

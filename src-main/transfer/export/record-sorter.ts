@@ -87,10 +87,7 @@ export class RecordSorter {
         : (a, b) => compareSortKeys(a.key, b.key, descending) || compareByTime(a, b)
   }
 
-  /**
-   * The caller must not reuse `line`. It must add the records of a partition in offset order, and call `spillIfFull` after every
-   * few.
-   */
+  /** The caller must not reuse `line`. It must add the records of a partition in offset order, and call `spillIfFull` after every few. */
   add(partition: number, record: LogRecord, line: Buffer): void {
     const key = detachKey(toSortKey(this.#sortCells?.preview(partition, record)[0] ?? null))
     const entry = { key, timestampMs: record.timestampMs, partition, offset: record.offset, line }

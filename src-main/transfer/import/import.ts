@@ -1,9 +1,7 @@
-// Imports a file of records into a topic, in two passes: the first validates the whole file, and the second produces the
-// records.
+// Imports a file of records into a topic, in two passes: the first validates the whole file, and the second produces the records.
 // A failed import can be resumed from its position (`continueFrom`), which has the number of acknowledged records and their
 // checksum for each partition. Example: 500 records of partition 0 were acknowledged, and the broker turns out to have 520. The
-// first pass then verifies the checksum of the file's first 500 records for that partition, and the second pass skips the first
-// 520.
+// first pass then verifies the checksum of the file's first 500 records for that partition, and the second pass skips the first 520.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { Crc32c } from '../../../broker-core/kafka/env/codec.ts'
 import { badInput, refused, toFailure } from '../../base/failures.ts'

@@ -2,8 +2,7 @@
 // `{"key":"A-1","value":{"total":5}}`, or is itself the whole value of a record, such as `{"total":5}`. Exports of kcat and
 // Redpanda Console are understood too.
 // `fields` says which member holds the key, the value and so on. Unless the user has set it in `reading` (the parse options),
-// it is detected from the first values. If that is not certain, `unclear` has the reason, and the import waits for the user's
-// choice.
+// it is detected from the first values. If that is not certain, `unclear` has the reason, and the import waits for the user's choice.
 // Members are kept as their JSON text, so that no digit of a number is lost.
 import { minifyJson, splitChildren } from '../../shared/json/json-scanner.ts'
 import { isObject } from '../../shared/json/is-object.ts'

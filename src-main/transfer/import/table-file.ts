@@ -1,6 +1,5 @@
 // Reads the records to import from a CSV file. `fields` says which column holds the key, the value and so on. Options that the
-// user has not set in `reading` are detected from the start of the file: with the header `key,value,timestamp`, each row is one
-// record.
+// user has not set in `reading` are detected from the start of the file: with the header `key,value,timestamp`, each row is one record.
 // If a guess is not certain, `unclear` has the reason, and the import waits for the user's choice. Two such cases come from
 // spreadsheets: a last row such as `Total,1500` may be a sum rather than a record, and the apostrophe in `'=1+1` may only be
 // there to disable a formula.

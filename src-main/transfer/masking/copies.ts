@@ -1,6 +1,5 @@
 // Finds and replaces copies: masked values that a record repeats in a field that is kept. For example, if `name` is masked from
-// "Ada" to "Kim", the kept field `error`, "no account for Ada", becomes "no account for Kim". The replacement is called a
-// pseudonym.
+// "Ada" to "Kim", the kept field `error`, "no account for Ada", becomes "no account for Kim". The replacement is called a pseudonym.
 // The input is one outcome for each value of the record, which says whether it was masked or kept. A `node` is the value's
 // field, and a 'choice' is a boolean or an enum. Most records have no copies, so a cheap test comes first: a masked value can
 // only occur in the kept text if all its trigrams (sequences of three bytes) do.

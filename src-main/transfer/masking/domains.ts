@@ -2,8 +2,7 @@
 // so that guessing the originals of one field, such as a counter, reveals nothing about another. Fields that hold the same
 // identifiers are joined, and then share one domain.
 // Example: `value.customerId` of the topic orders has the values of the key of the topic customers. Its own domain would be
-// `orders:value.customerid`, but both fields get `customers:key`. A rule may also declare a domain by name, which gives `domain
-// NAME`.
+// `orders:value.customerid`, but both fields get `customers:key`. A rule may also declare a domain by name, which gives `domain NAME`.
 // A survey is the first pass over a topic, which collects statistics for each field (`node`). The kind of a domain is the type
 // of its pseudonyms, such as 'id', 'phone' or 'date'.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
@@ -71,8 +70,7 @@ export class Domains {
       isBounded: nodes.some(node => node.stats.isBounded),
       isHex: this.hexDomains.has(name),
       range,
-      // Times inside the records are only shifted together with the timestamps. Otherwise, comparing them would reveal the
-      // shift.
+      // Times inside the records are only shifted together with the timestamps. Otherwise, comparing them would reveal the shift.
       eventTimes: this.#shiftsTimes ? chooseEventTimeDetection(nodes) : undefined,
     }
   }
@@ -96,8 +94,7 @@ function hasMostlyUniqueValues(nodes: readonly FieldNode[]): boolean {
 
 /**
  * Decides which values of these fields count as event times, which are shifted instead of replaced: all times ('by name', as in
- * `createdAt`), times near the record's timestamp ('by value'), only those that a schema declares ('by schema'), or none, as for
- * a date of birth.
+ * `createdAt`), times near the record's timestamp ('by value'), only those that a schema declares ('by schema'), or none, as for a date of birth.
  */
 function chooseEventTimeDetection(nodes: readonly FieldNode[]): Domain['eventTimes'] {
   if (nodes.some(node => node.rule?.kind === 'date' || hasBirthName(node.path))) return undefined

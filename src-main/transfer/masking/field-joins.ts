@@ -41,13 +41,9 @@ function mayRepeatByChance(node: FieldNode, other: FieldNode): boolean {
   return isMostlyCommonplace(node.stats) && node.stats.distinct.count < variedValuesMin
 }
 
-/**
- * Sets `isMasked` on each field that repeats a masked one, because it would reveal it. If a rule keeps the field, it gets a
- * warning.
- */
+/** Sets `isMasked` on each field that repeats a masked one, because it would reveal it. If a rule keeps the field, it gets a warning. */
 export function maskRepetitions(pairs: readonly FieldPair[]): void {
-  // If a, b and c are equal, the pairs are (a, b) and (a, c). So masking b reaches a in the first round, and c at the latest in
-  // the second.
+  // If a, b and c are equal, the pairs are (a, b) and (a, c). So masking b reaches a in the first round, and c at the latest in the second.
   for (let round = 0; round < 2; round += 1)
     for (const [left, right] of pairs) {
       maskRepetition(left, right)

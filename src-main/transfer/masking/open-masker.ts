@@ -154,8 +154,7 @@ async function surveyOtherTopics(
   const surveys: TopicSurvey[] = []
   for (const [name, rules] of groupedBy([...masking.rules, ...(masking.keep ?? [])], rule => rule.topic)) {
     if (name === null || maskedTopics.includes(name)) continue
-    // In a rules file of version 1, any rule may affect the keys, because a key without a rule is masked if it repeats a masked
-    // field.
+    // In a rules file of version 1, any rule may affect the keys, because a key without a rule is masked if it repeats a masked field.
     const mayMaskKeys = masking.version === 1 || rules.some(rule => isMaskRule(rule) && rule.field.startsWith('key'))
     try {
       if (mayMaskKeys) surveys.push(await surveyTopic(source, name, { masking, scan: scanNewest(source), budget }))

@@ -70,9 +70,7 @@ export class TopicMasker implements FieldVisitor {
   #removedFields = 0
   #hasPlainText = false
   #timestampMs = noTimestamp
-  /**
-   * Why parts of the current record became placeholders. It is undefined unless a first attempt to mask the record has failed.
-   */
+  /** Why parts of the current record became placeholders. It is undefined unless a first attempt to mask the record has failed. */
   #placeholderReasons: Unmaskable[] | undefined
   #tally = new TopicTally()
 

@@ -1,8 +1,7 @@
 // A part is the key, the value or a header of a record. Walking a part means decoding it, passing each of its values to the
 // current visitor of the field tree, and returning the part with the visitor's replacements.
 // Both passes of masking use the same code: the survey's visitor replaces nothing, so the `mask…` functions then only read.
-// A part that cannot be decoded throws `Unmaskable`. It can then be replaced by a placeholder, which is filler of the same
-// length.
+// A part that cannot be decoded throws `Unmaskable`. It can then be replaced by a placeholder, which is filler of the same length.
 import { findEnvelopePart } from '../../contract/envelope.ts'
 import { detectDecoder } from '../../formats/decoders/decode.ts'
 import { DecodeError, type Decoder, type ValueLayout } from '../../formats/decoders/decoder.ts'
@@ -64,10 +63,7 @@ export class TopicParts {
     this.decoding = newDecoding({ ...this.#decodingChoice, key: 'hex', value: 'hex' })
   }
 
-  /**
-   * Detects whether the keys are integers as Kafka's serializers write them. This includes all keys that the app shows as
-   * integers.
-   */
+  /** Detects whether the keys are integers as Kafka's serializers write them. This includes all keys that the app shows as integers. */
   learnKeys(records: readonly RecordParts[]): void {
     const keys = records.flatMap(({ key }) => (key === null ? [] : [toBuffer(withoutWindow(key))]))
     this.#integerKeyBytes ??= integerSizes.find(size => this.#areMostlyIntegers(keys, size))

@@ -36,10 +36,7 @@ export async function readGroups(
   return groups
 }
 
-/**
- * Tries the name as a consumer group, and then as a share group. This avoids ListGroups, which the user may not be authorized to
- * call.
- */
+/** Tries the name as a consumer group, and then as a share group. This avoids ListGroups, which the user may not be authorized to call. */
 async function readNamedGroup(context: SliceContext, name: string): Promise<SlicedGroup> {
   const ignoreOtherGroupType = (error: unknown) => {
     if (error instanceof KafkaClientError && ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'].includes(error.code)) return undefined

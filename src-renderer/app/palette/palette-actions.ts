@@ -196,8 +196,7 @@ function readLabel(button: HTMLButtonElement): string {
 }
 
 /**
- * Presses a button once the palette has closed and returned the focus. Menus get a key press, because they do not open on a click
- * event.
+ * Presses a button once the palette has closed and returned the focus. Menus get a key press, because they do not open on a click event.
  */
 function press(button: HTMLButtonElement): void {
   setTimeout(() => {

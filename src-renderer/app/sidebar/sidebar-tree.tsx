@@ -206,9 +206,7 @@ function useNameParts(items: readonly TreeItem[]): ReadonlyMap<string, NameParts
   return useMemo(() => compareNames(JSON.parse(names) as string[]), [names])
 }
 
-/**
- * The `aria-level`: 1 for headings and fixed entries, 2 for the rows of a section, and 3 for the topics of a Streams application.
- */
+/** The `aria-level`: 1 for headings and fixed entries, 2 for the rows of a section, and 3 for the topics of a Streams application. */
 function findLevel(item: TreeItem): number {
   if (item.kind === 'heading' || item.kind === 'entry') return 1
   return item.application === undefined ? 2 : 3

@@ -1,8 +1,7 @@
 // Builds the rows of the sidebar as a flat list. From top to bottom, with the kind of each item:
 // - Fixed links such as Overview (`entry`).
 // - The Topics `heading`, then the topics (`topic`). The changelog and repartition topics of a Streams application are nested
-// under one row (`application`). Then come a count of the topics beyond the limit (`more`), and a switch for internal topics
-// (`internal`).
+// under one row (`application`). Then come a count of the topics beyond the limit (`more`), and a switch for internal topics (`internal`).
 // - The Groups `heading`, then the groups (`group`), and again `more`.
 // Each item has a unique key, such as `topic orders` or `group billing`.
 import { type LucideIcon, ChevronDown, ChevronRight, Ellipsis, Eye, EyeOff, Sheet, Split } from 'lucide-react'

@@ -12,8 +12,7 @@ import styles from './narrowing-query.module.css'
 
 /**
  * The query of a list that is expensive to load. Typing only narrows the rows that are loaded, and Enter loads the list again
- * with the query. If the user submits `status:PAID` and then types ` lyon`, `submitted` is `status:PAID` and `narrowing` is
- * `lyon`.
+ * with the query. If the user submits `status:PAID` and then types ` lyon`, `submitted` is `status:PAID` and `narrowing` is `lyon`.
  */
 export interface NarrowingQuery {
   /** What the box contains. */

@@ -192,10 +192,7 @@ const Dropdown = ({ id, suggestions: { options, activeIndex }, problem, onAccept
   </Popover.Portal>
 )
 
-/**
- * The count and the buttons. A click beside them puts the caret at the end of the query, since that space looks like part of the
- * input.
- */
+/** The count and the buttons. A click beside them puts the caret at the end of the query, since that space looks like part of the input. */
 function BoxTools({
   value,
   onChange,

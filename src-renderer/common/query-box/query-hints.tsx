@@ -15,9 +15,7 @@ interface QueryHintsProps {
   readonly explanation: QueryExplanation | undefined
   /** True while the explanation is still that of the previous query. */
   readonly isOutdated?: boolean
-  /**
-   * True if the query was only applied to the loaded rows. Routine hints, such as that a term has no matches, are then hidden.
-   */
+  /** True if the query was only applied to the loaded rows. Routine hints, such as that a term has no matches, are then hidden. */
   readonly isOfLoadedRows?: boolean
   /** Says which records the percentages of matches refer to, if that is not obvious. */
   readonly scope?: string | undefined

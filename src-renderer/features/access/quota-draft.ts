@@ -36,9 +36,7 @@ export const createQuotaDraft = (quota: QuotaView | undefined): QuotaDraft => ({
 
 export const isInBytes = (name: LimitName): boolean => name.endsWith('byte_rate')
 
-/**
- * Parses a limit such as `10 MB/s`. The value is null for an empty field, which means no limit, and undefined for invalid input.
- */
+/** Parses a limit such as `10 MB/s`. The value is null for an empty field, which means no limit, and undefined for invalid input. */
 export function parseLimit(name: LimitName, text = ''): ParsedNumber<number | null> {
   if (text.trim() === '') return { value: null }
   const limit = parseAmount(name, text.trim().replace(/\/s$/, ''))

@@ -166,9 +166,7 @@ interface FieldProps {
   readonly onChange: (changed: FaultDraft) => void
 }
 
-/**
- * The options of a select, where an empty string means all. Undefined for a free-text field, such as a topic that does not exist yet.
- */
+/** The options of a select, where an empty string means all. Undefined for a free-text field, such as a topic that does not exist yet. */
 function listChoices({ name, form, draft, suggestions: { apis, broker = [] } }: FieldProps): readonly string[] | undefined {
   if (name === 'broker') return needsBroker(form) ? broker : ['', ...broker]
   if (name === 'error') return apis.find(({ api }) => api === draft.api)?.errors ?? []

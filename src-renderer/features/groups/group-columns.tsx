@@ -32,10 +32,7 @@ const currentAgeMaxMs = 10_000
 
 const findAlarmTone = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
 
-/**
- * The recent lag of each group, for the sparklines. It is a context, because new columns would make the table filter all rows
- * again.
- */
+/** The recent lag of each group, for the sparklines. It is a context, because new columns would make the table filter all rows again. */
 export const RecentLines = createContext<readonly GroupLagLine[] | undefined>(undefined)
 
 interface ColumnOptions {

@@ -25,9 +25,7 @@ const otherFindingsMax = 3
 interface GroupHeadProps {
   readonly connection: string
   readonly group: string
-  /**
-   * The summary of the group's health: a headline (`main`), the details (`rest`), and the finding that it is based on, if any.
-   */
+  /** The summary of the group's health: a headline (`main`), the details (`rest`), and the finding that it is based on, if any. */
   readonly verdict: Verdict
   /** The verdict is based on the first finding. */
   readonly findings: readonly Finding[]

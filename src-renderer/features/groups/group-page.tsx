@@ -1,7 +1,6 @@
 // The page of one consumer group or share group.
 // For a group with very many partitions, the polled detail is abridged: it has the totals, but only the partitions with the
-// highest lag. Views that need all partitions load them with `WholeDetail`. The `flight` view shows a share group's in-flight
-// records.
+// highest lag. Views that need all partitions load them with `WholeDetail`. The `flight` view shows a share group's in-flight records.
 import { useState } from 'react'
 import { Ellipsis, RefreshCw } from 'lucide-react'
 import type { GroupDetail, PastEnd } from '../../../src-main/contract/views/groups.ts'

@@ -18,10 +18,7 @@ export function formatLagTrend(
   return { arrow: '', text: trend === 'caught-up' ? texts.trend.caughtUp : unknownText }
 }
 
-/**
- * What decides the text in a "Catches up in" column. `isPastEnd` means that the committed offset is beyond the end of the
- * partition.
- */
+/** What decides the text in a "Catches up in" column. `isPastEnd` means that the committed offset is beyond the end of the partition. */
 export interface CatchUp {
   readonly lag: Lag
   readonly isPastEnd: boolean

@@ -1,6 +1,5 @@
 // For a group with very many partitions, the polled detail is abridged: it has the totals, but only the partitions with the
-// highest lag. This file loads the whole detail for the views that need it, and has the banners that say which of the two is
-// shown.
+// highest lag. This file loads the whole detail for the views that need it, and has the banners that say which of the two is shown.
 import type { ReactNode } from 'react'
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
 import type { GroupDetail } from '../../../src-main/contract/views/groups.ts'

@@ -1,7 +1,5 @@
-// The model of the inspector's tree. It scans JSON text one level at a time, so numbers keep their digits and large values stay
-// cheap.
-// A node with more than 100 children gets ranges as its children: an array of 250 items has `0 … 99`, `100 … 199` and `200 …
-// 249`.
+// The model of the inspector's tree. It scans JSON text one level at a time, so numbers keep their digits and large values stay cheap.
+// A node with more than 100 children gets ranges as its children: an array of 250 items has `0 … 99`, `100 … 199` and `200 … 249`.
 // A node is cut if only the start of a large value was loaded, and its JSON ends early, as in `{"name": "Ad`.
 import { everyElement, type PathStep } from '../../../src-main/shared/fields/field-path.ts'
 import { forEachChild, isJson, parseString, skipWhitespace, valueEnd } from '../../../src-main/shared/json/json-scanner.ts'
@@ -186,8 +184,7 @@ export function listTreeRows(roots: readonly FieldTreeNode[], expanded: Readonly
 /** Returns a string without its quotes, and any other value as it was written. */
 export function readNodeText({ json, isCut }: FieldTreeNode): string {
   if (!json.startsWith('"')) return json
-  // The cut may be inside an escape such as `\u00e9`. So up to five characters are dropped, until a closing quote makes valid
-  // JSON.
+  // The cut may be inside an escape such as `\u00e9`. So up to five characters are dropped, until a closing quote makes valid JSON.
   const candidates = isCut ? [0, 1, 2, 3, 4, 5].map(count => `${json.slice(0, json.length - count)}"`) : [json]
   for (const candidate of candidates) if (isJson(candidate)) return parseString(candidate) ?? ''
   return ''

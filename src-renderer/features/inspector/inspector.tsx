@@ -168,10 +168,7 @@ function Content({ connection, detail, tab, choices, options, onStats }: Content
   )
 }
 
-/**
- * A key or value is poison if it breaks its topic's format. Both are reported on both tabs, because the inspector opens on the
- * value.
- */
+/** A key or value is poison if it breaks its topic's format. Both are reported on both tabs, because the inspector opens on the value. */
 const PoisonBanners = ({ detail }: { readonly detail: RecordDetail }) =>
   (['key', 'value'] as const).map(part => {
     const poison = detail[part]?.poison
@@ -208,10 +205,7 @@ function FactsPane({ detail, connection }: { readonly detail: RecordDetail; read
   )
 }
 
-/**
- * Lists names and values, one pair per line. A value may have a tooltip, a link to a page, and a button that resets a group's
- * offset.
- */
+/** Lists names and values, one pair per line. A value may have a tooltip, a link to a page, and a button that resets a group's offset. */
 const FactsList = ({ facts }: { readonly facts: readonly Fact[] }) => (
   <Facts
     facts={facts.map(fact => [

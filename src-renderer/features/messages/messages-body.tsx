@@ -204,8 +204,7 @@ function headerMenu(column: string, { sortBy }: RowOrder, onStats: ShowStats): M
 
 /**
  * Returns the index of the first row. When this index decreases, the grid knows that rows were added in front, and keeps its
- * scroll position. A search from the newest record adds its matches in front, so their indexes count backwards: with 3 matches,
- * it is -3.
+ * scroll position. A search from the newest record adds its matches in front, so their indexes count backwards: with 3 matches, it is -3.
  */
 function findFirstIndex({ context, isReading, session, live, rows }: Messages, isFiltered: boolean): number {
   if (isReading && !isFiltered) return session.window.firstIndex

@@ -173,10 +173,7 @@ function useCodeNotice(shown: MessagesShown | undefined): void {
 
 const typingPauseMs = 400
 
-/**
- * Writes the view state to the URL at once, so that a copied link is current. While the user is typing a search, it waits for a
- * pause.
- */
+/** Writes the view state to the URL at once, so that a copied link is current. While the user is typing a search, it waits for a pause. */
 function useUrlSync(urlState: MessagesShown | undefined, search: object, props: MessagesViewProps): void {
   // `useDebounced` returns null until the value has stopped changing.
   const isTyping = useDebounced(search, typingPauseMs) === null

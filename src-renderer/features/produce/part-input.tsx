@@ -178,8 +178,7 @@ function PartFrame(
 }
 
 /**
- * Configures the value's code editor once it has loaded: disables auto-closing and suggestions, and highlights the line of a type
- * mismatch.
+ * Configures the value's code editor once it has loaded: disables auto-closing and suggestions, and highlights the line of a type mismatch.
  */
 function useValueEditor(text: string, mismatch: TypeMismatch | undefined) {
   const [editor, setEditor] = useState<CodeEditor | undefined>(undefined)
@@ -215,8 +214,7 @@ function useValueEditor(text: string, mismatch: TypeMismatch | undefined) {
 }
 
 /**
- * Requires Shift+Enter for line breaks in keys and headers, where they are rarely intended. A single-line input would strip existing
- * ones.
+ * Requires Shift+Enter for line breaks in keys and headers, where they are rarely intended. A single-line input would strip existing ones.
  */
 export function preventLineBreak(event: KeyboardEvent): void {
   if (event.key === 'Enter' && !event.shiftKey) event.preventDefault()

@@ -257,10 +257,7 @@ export function validateForm(form: ProduceForm, timeZone: string): FormProblems 
   }
 }
 
-/**
- * Returns why the part cannot be sent. With `isFilledLater`, the text still has placeholders, so only the schema choice is
- * checked.
- */
+/** Returns why the part cannot be sent. With `isFilledLater`, the text still has placeholders, so only the schema choice is checked. */
 export function partProblem(part: PartField, isFilledLater = false): string | undefined {
   const { encoding, text, isNull, schema, subject } = part
   if (isNull || isUnchanged(part)) return undefined

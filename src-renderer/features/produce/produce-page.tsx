@@ -77,8 +77,7 @@ function useSending({ connection, topic, mode, form }: Pick<ComposerProps, 'conn
   const problems = mode === 'one' ? validateForm(form, timeZone) : {}
   const formProblem = readOnlyReason ?? Object.values(problems)[0]
   const input = { ...produceInput(connection, topic, form, timeZone), ...(mode === 'many' && { fillPlaceholders: true }) }
-  // The main process checks the record too. `confirm` repeats that check, and is false if it finds anything that is not yet
-  // shown.
+  // The main process checks the record too. `confirm` repeats that check, and is false if it finds anything that is not yet shown.
   const { verdict, confirm, forget: forgetVerdict } = useWriteCheck(formProblem === undefined ? input : null)
   const disabledReason = formProblem ?? verdict?.problem ?? undefined
   const usualTypes = useCall('records.usualTypes', { connection, topic, records: formatSampleRecords }).data

@@ -46,8 +46,7 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
   const records = data?.records ?? []
   const problem = data?.problem ?? failure?.message
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
-  // The saved record as it was when the form loaded it. If the file has changed since, for example by `git pull`, saving over it
-  // is rejected.
+  // The saved record as it was when the form loaded it. If the file has changed since, for example by `git pull`, saving over it is rejected.
   const [loadedRecord, setLoadedRecord] = useState<SavedRecord | null>(null)
   const close = () => setDialog(null)
   const findRecord = (name: string) => records.find(record => record.name === name)

@@ -3,8 +3,7 @@ import type { TimeRange } from '../../charts/series.ts'
 
 /**
  * Interprets the history of one record: when it was produced, which groups have committed it, and whether it was removed. The
- * history and each of its groups have an `outcome`, such as `visible` or `pending`. The layout is the time range of the history's
- * chart.
+ * history and each of its groups have an `outcome`, such as `visible` or `pending`. The layout is the time range of the history's chart.
  */
 
 /** Whether the group has yet to commit a record that it can still get. */

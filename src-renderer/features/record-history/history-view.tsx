@@ -63,8 +63,7 @@ export function RecordHistoryLoader({ connection, target }: { readonly connectio
 
 /**
  * Shows what happened to a record: a headline, a chart, and the events of the record and of each consumer. The `basis` says which
- * data the history is built from. `position` is null if the record has no offset, and `row` is null if it cannot be read from the
- * log.
+ * data the history is built from. `position` is null if the record has no offset, and `row` is null if it cannot be read from the log.
  */
 export function HistoryView({ connection, history }: { readonly connection: string; readonly history: RecordHistory }) {
   const { topic, position, row, headline, basis } = history

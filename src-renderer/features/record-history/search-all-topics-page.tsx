@@ -39,8 +39,7 @@ import { QueryHints } from '../../common/query-box/query-hints.tsx'
 
 /**
  * The page that searches all topics. Its query box takes either a query, whose matches are listed in time order, or a position
- * such as `orders-3 @ 512`, which opens the history of that record. The route can carry either of them too, as `search` or
- * `record`.
+ * such as `orders-3 @ 512`, which opens the history of that record. The route can carry either of them too, as `search` or `record`.
  */
 
 const timeRanges: readonly SearchTimeRange[] = ['quarter', 'hour', 'day', 'week', 'all']

@@ -122,10 +122,7 @@ export function parsePosition(text: string): HistoryTarget | undefined {
   return { topic, partition: Number(parts?.['partition']), offset }
 }
 
-/**
- * Returns the key if the query is only a condition for one whole key, as in `key:A-1`. Rejected records are only known by their
- * keys.
- */
+/** Returns the key if the query is only a condition for one whole key, as in `key:A-1`. Rejected records are only known by their keys. */
 export function findQueryKey(text: string): string | undefined {
   const { root, script } = parseQuery(text)
   if (script !== null || root?.kind !== 'condition') return undefined

@@ -26,8 +26,7 @@ export function StepList(props: {
   const totalMs = (steps.at(-1)?.record.row.timestampMs ?? 0) - startMs
   const topics = [...new Set(steps.map(step => step.record.topic))]
   const slowestStep = findSlowestStep(steps)
-  // The newest match is selected by default, but only after the search: it keeps changing until then, and each history costs
-  // requests.
+  // The newest match is selected by default, but only after the search: it keeps changing until then, and each history costs requests.
   const selectedStep = steps.find(step => step.key === chosenKey) ?? (props.isSearching ? undefined : steps.at(-1))
   const historyTarget = selectedStep && {
     topic: selectedStep.record.topic,

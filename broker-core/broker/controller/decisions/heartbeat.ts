@@ -48,8 +48,7 @@ export function nextControlState(state: ControllerState, broker: BrokerRegistrat
   switch (getControlState(broker)) {
     case 'fenced':
       if (request.wantShutDown) return 'shutdown-now'
-      // REPL-19: the broker's session expired during its controlled shutdown. It is about to stop, so a late heartbeat must not
-      // unfence it.
+      // REPL-19: the broker's session expired during its controlled shutdown. It is about to stop, so a late heartbeat must not unfence it.
       if (broker.inControlledShutdown) return 'fenced'
       return request.wantFence || !isCaughtUp(broker, request) ? 'fenced' : 'unfenced'
     case 'unfenced':

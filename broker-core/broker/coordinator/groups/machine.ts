@@ -1,8 +1,7 @@
 // The state machine for one partition of `__consumer_offsets`. A *command* is a request or an expired timer. `decide` routes it
 // to the code for its type of group, and returns a *decision*: responses, timers and *facts* (state changes, most of which are
 // written to the log). `evolve` applies a fact to the state, also while the log is being loaded. Example: a `commit-offsets`
-// command yields one `offset` fact per partition, and a response for the request's `ticket`. Ids such as SH-08 refer to
-// docs/rules.
+// command yields one `offset` fact per partition, and a response for the request's `ticket`. Ids such as SH-08 refer to docs/rules.
 
 import { unreachable } from '../../../kafka/base/assert.ts'
 import { answer, type Machine, nothing, replyTo } from '../runtime/machine.ts'

@@ -165,9 +165,7 @@ export function isLimited(replica: Partition, { limit, replicaId }: FetchReader)
   return limit?.covers(replica.topic, replica.partition) === true && !replica.isr.includes(replicaId)
 }
 
-/**
- * Allows one whole batch as long as any budget is left. Otherwise a throttle rate below the batch size would stop replication.
- */
+/** Allows one whole batch as long as any budget is left. Otherwise a throttle rate below the batch size would stop replication. */
 const applyThrottle = ({ maxBytes, limitedBytes }: ReadBudget): ReadBudget => ({
   maxBytes: Math.min(maxBytes, limitedBytes),
   atLeastOneBatch: maxBytes > 0 && limitedBytes > 0,

@@ -231,9 +231,7 @@ export class DirectoryFiles {
     for (const path of [...this.#openFiles.keys()]) if (path.startsWith(`${directory}/`)) this.close(path)
   }
 
-  /**
-   * Closes all files for good. Background syncs that are still waiting are skipped, and failed background removals are ignored.
-   */
+  /** Closes all files for good. Background syncs that are still waiting are skipped, and failed background removals are ignored. */
   closeAll(): void {
     this.#isReleased = true
     for (const path of [...this.#openFiles.keys()]) this.close(path)

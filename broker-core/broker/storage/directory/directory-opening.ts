@@ -140,9 +140,7 @@ export function loadLogs(opening: DirectoryBeingOpened, onLoaded: (log: Log, par
   }
 }
 
-/**
- * DISK-42: returns the highest offset that the log is known to have reached. `found` gives the values that were read at startup.
- */
+/** DISK-42: returns the highest offset that the log is known to have reached. `found` gives the values that were read at startup. */
 function findExpectedEnd({ checkpoints, context }: DirectoryBeingOpened, name: string): number {
   const { recoveryPoint = 0, highWatermark = 0 } = checkpoints.found(name)
   return Math.max(recoveryPoint, highWatermark, context.journal.found.get(name) ?? 0)
@@ -164,8 +162,7 @@ function noteMissingDirectories(opening: DirectoryBeingOpened): void {
       .filter(({ suffix }) => isAccountedFor(suffix))
       .map(({ topic, partition }) => partitionDirectoryName(topic, partition)),
   )
-  // Case twins, such as `orders-0` and `Orders-0`, share a directory on a case-insensitive file system, which was renamed to
-  // `-stray`.
+  // Case twins, such as `orders-0` and `Orders-0`, share a directory on a case-insensitive file system, which was renamed to `-stray`.
   const caseTwins = checkpoints.findCaseTwins()
   for (const name of new Set([...checkpoints.foundNames(), ...journal.found.keys()])) {
     // The journal records a removed log as offset 0.

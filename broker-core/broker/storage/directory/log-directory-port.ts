@@ -65,8 +65,7 @@ export interface LogDirectoryOptions {
   /** Called once when an I/O error takes the directory offline (DISK-38). */
   onFailure?(failure: StorageFailure): void
   /**
-   * While it opens after an unclean stop: at the beginning, a few times a second, and at the end. Not called when nothing must be
-   * scanned.
+   * While it opens after an unclean stop: at the beginning, a few times a second, and at the end. Not called when nothing must be scanned.
    */
   onRecoveryProgress?(progress: RecoveryProgress): void
 }
@@ -89,9 +88,7 @@ export interface LogDirectory {
   readonly ignoresCase: boolean
   /** Defined once the directory is offline: its logs throw StorageFailure. */
   readonly failure: StorageFailure | undefined
-  /**
-   * The offsets that its logs have lost (DISK-42). Includes partitions whose whole directory is gone, and that have no log yet.
-   */
+  /** The offsets that its logs have lost (DISK-42). Includes partitions whose whole directory is gone, and that have no log yet. */
   readonly missingRecords: Pick<MissingRecords, 'all' | 'get' | 'set' | 'flush'>
   logs(): Iterable<PartitionLog>
   log(topic: string, partition: number): PartitionLog | undefined
@@ -117,8 +114,7 @@ export interface LogDirectory {
   flushFutureAhead(topic: string, partition: number): void
   /**
    * Turns the copy into this directory's log of the partition, with its name durable when this returns. `current` still exists,
-   * and the caller deletes it. Without `current` the copy is all that is left, after a crash or the loss of a disk. Throws
-   * DirectoryTaken.
+   * and the caller deletes it. Without `current` the copy is all that is left, after a crash or the loss of a disk. Throws DirectoryTaken.
    */
   promoteFuture(spec: { topic: string; partition: number; config: LogConfigInput; current?: PartitionLog }): PartitionLog
   /** Gives up the move: the copy is renamed to `…-delete` and removed soon. Without a copy, does nothing. */
@@ -145,9 +141,7 @@ export interface LogDirectory {
   readyForCopy(brokerEpoch: number): StopFiles
   /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */
   close(brokerEpoch: number, onProgress?: () => void): void
-  /**
-   * Like `close`, but also waits briefly for postponed changes, so that other programs find the files under their final names.
-   */
+  /** Like `close`, but also waits briefly for postponed changes, so that other programs find the files under their final names. */
   settleAndClose(brokerEpoch: number, onProgress?: () => void): Promise<void>
   /** Releases files and lock without the marker, like a crash. */
   abandon(): void

@@ -1,5 +1,4 @@
-// Implements one entry of `log.dirs`: it owns the lock, the checkpoints and the logs. log-directory-port.ts documents the
-// methods.
+// Implements one entry of `log.dirs`: it owns the lock, the checkpoints and the logs. log-directory-port.ts documents the methods.
 // - A *future log* is the copy that is built while a replica moves here from another directory.
 // - To *set aside* a log is to rename its directory to `…-delete` (removed later) or `…-stray` (kept for the user).
 // - *Case twins* are partitions such as `orders-0` and `Orders-0`, which collide on a case-insensitive file system.

@@ -1,8 +1,7 @@
 // Everything that removes records from a log: truncation, retention, and the replacement of segments after compaction. To *keep
 // records aside* is to move them to a `-stray` directory instead of deleting them. Example: a follower with high watermark 120
 // must truncate to 100. Offsets 100 to 119 were committed, so the removed records are kept aside, and an error is logged.
-// `log.generation` counts removals, so that a long-running reader can tell that it must start again. Ids such as DISK-44 refer to
-// docs/rules.
+// `log.generation` counts removals, so that a long-running reader can tell that it must start again. Ids such as DISK-44 refer to docs/rules.
 
 import { isDiskFull } from '../../../kafka/env/disk.ts'
 import { cleanedSuffix, deletedSuffix, swapSuffix } from '../../../kafka/model/file-names.ts'
@@ -56,8 +55,7 @@ function openFilesForReload(log: LogState, offset: number): void {
 function removeFrom(log: LogState, offset: number): void {
   assertOpen(log)
   if (offset >= log.logEndOffset) {
-    // Remove an epoch without records at the log end. The leader may have another one there, and would ask for this truncation
-    // again and again.
+    // Remove an epoch without records at the log end. The leader may have another one there, and would ask for this truncation again and again.
     log.epochs.truncateFromEnd(offset)
     return
   }
@@ -145,8 +143,7 @@ function storeLogStartInEpochs({ context, durability, logEndOffset }: LogState):
  * segment inherits the modification time of the last old one (CLEAN-07).
  */
 export function replaceSegments(log: LogState, oldSegments: readonly Segment[], cleanedSegment: Segment): void {
-  // Recovery treats a gap above the recovery point as lost records. Compaction creates gaps, so move the recovery point past them
-  // first.
+  // Recovery treats a gap above the recovery point as lost records. Compaction creates gaps, so move the recovery point past them first.
   const endOffset = log.segments.endOf(oldSegments[oldSegments.length - 1]!, log.logEndOffset)
   if (log.durability.recoveryPoint < endOffset) log.durability.flush(log.logEndOffset)
   log.context.writeRecoveryPoints()
@@ -193,8 +190,7 @@ function deleteSegments(log: LogState, segments: readonly Segment[]): void {
 
 /**
  * DISK-37: renames the new files from `.cleaned` to `.swap`, the old ones to `.deleted`, and then the new ones to their final
- * names. After a crash, loading the log finishes or undoes these steps, so that either the old or the new state is complete
- * (DISK-30).
+ * names. After a crash, loading the log finishes or undoes these steps, so that either the old or the new state is complete (DISK-30).
  */
 function replaceSegmentFiles(
   context: LogContext,

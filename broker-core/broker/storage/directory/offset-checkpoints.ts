@@ -64,16 +64,13 @@ export class DirectoryCheckpoints {
   }
 
   /**
-   * Whether recovery points and high watermarks were both found, as after a clean shutdown. Otherwise a shortened log might go
-   * unnoticed.
+   * Whether recovery points and high watermarks were both found, as after a clean shutdown. Otherwise a shortened log might go unnoticed.
    */
   get hasFoundLogEnds(): boolean {
     return this.#recoveryPoints.wasFound && this.#highWatermarks.wasFound
   }
 
-  /**
-   * Returns the lower-case names of partitions that one checkpoint lists in several spellings, such as `orders-0` and `Orders-0`.
-   */
+  /** Returns the lower-case names of partitions that one checkpoint lists in several spellings, such as `orders-0` and `Orders-0`. */
   findCaseTwins(): Set<string> {
     const groups = this.#all.flatMap(({ offsets }) => [...groupedBy(offsets.keys(), name => name.toLowerCase())])
     return new Set(groups.filter(([, spellings]) => spellings.length > 1).map(([name]) => name))

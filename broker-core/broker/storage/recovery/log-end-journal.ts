@@ -58,9 +58,7 @@ export class LogEndJournal {
     this.#append(name, offset, { isDurable: true })
   }
 
-  /**
-   * Records that a log was removed. The checkpoints list it until they are next written, which would otherwise look like a loss.
-   */
+  /** Records that a log was removed. The checkpoints list it until they are next written, which would otherwise look like a loss. */
   noteRemoved(name: string): void {
     const hadEntry = this.#endOffsets.delete(name)
     this.#append(name, 0, { isDurable: hadEntry })

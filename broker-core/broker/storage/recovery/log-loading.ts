@@ -4,8 +4,7 @@
 // 3. Check every batch of the *unflushed* segments, and truncate the log at the first damage.
 // 4. Record the offsets that the log once had and now lacks, and rebuild the producer state.
 // Example: the checkpoints prove that the log had reached offset 500, but batch 400 is corrupt. The log is truncated to 400, the
-// removed bytes are saved in a `-stray` directory, and the offsets from 400 on are recorded as missing. Ids such as DISK-31 refer
-// to docs/rules.
+// removed bytes are saved in a `-stray` directory, and the offsets from 400 on are recorded as missing. Ids such as DISK-31 refer to docs/rules.
 
 import {
   cleanedSuffix,

@@ -222,9 +222,7 @@ export class Segment {
     this.findMaxTimestamp()
   }
 
-  /**
-   * Called after loading or truncating an active segment: batches after the last time index entry may have a larger timestamp.
-   */
+  /** Called after loading or truncating an active segment: batches after the last time index entry may have a larger timestamp. */
   findMaxTimestamp(): void {
     this.#maxTimestampMs = this.timeIndex.lastTimestampMs
     this.#offsetOfMaxTimestamp = this.timeIndex.lastOffset()

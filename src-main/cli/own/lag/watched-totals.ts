@@ -6,8 +6,7 @@ import type { LagTotal } from '../../../monitoring/diagnosis/groups/lag-points.t
 const totalsMin = 8
 
 /**
- * The history of a group's total lag and commit rate, as the CLI samples it. It is as long as the app's, so that both judge the same
- * trend.
+ * The history of a group's total lag and commit rate, as the CLI samples it. It is as long as the app's, so that both judge the same trend.
  */
 export class WatchedTotals {
   #totals: LagTotal[] = []

@@ -31,8 +31,7 @@ export const schemaOptions = inGroup('decoding', {
 type SchemaChoice = { readonly [Name in keyof typeof schemaOptions]?: string | undefined }
 
 /**
- * Matches the path of a JavaScript file or an Avro schema at the end of a decoder choice, such as `./order.avsc` in
- * `base64>./order.avsc`.
+ * Matches the path of a JavaScript file or an Avro schema at the end of a decoder choice, such as `./order.avsc` in `base64>./order.avsc`.
  */
 export const decoderFilePattern = /(?<=^|>)(?!custom:|schema:)[^>]+\.(?:[cm]?[jt]s|avsc)$/i
 

@@ -3,8 +3,7 @@
 // - A container's variable: `env.0.name=KAFKA_USER` and `env.0.value=alice` become `KAFKA_USER=alice`.
 // - An entry of a Secret or ConfigMap: `data.password=czNjcmV0` in a Secret becomes `password=s3cret`.
 // - An embedded file: `data.application.properties` is replaced with the settings in its value.
-// Each container, resource and file gets its own `section`, a unique label that keeps its settings apart from those of the
-// others.
+// Each container, resource and file gets its own `section`, a unique label that keeps its settings apart from those of the others.
 import { isInProfile, type Setting, type SettingsText } from '../connection-draft.ts'
 import { unresolvedValue } from './yaml-text.ts'
 

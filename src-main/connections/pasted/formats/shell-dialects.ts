@@ -33,8 +33,7 @@ const dialectPatterns: readonly { readonly pattern: RegExp; readonly dialect: Sh
   { pattern: / \\$/m, dialect: bash },
   { pattern: / `$|^PS [A-Z]:\\|\$env:\w/m, dialect: powerShell },
   { pattern: / \^$|^[A-Z]:\\[^>\n]*>|^(?:set|SET) "?\w+=/m, dialect: cmd },
-  // A Windows program may be run from cmd or PowerShell, so no escape character is assumed. A semicolon before a space suggests
-  // PowerShell.
+  // A Windows program may be run from cmd or PowerShell, so no escape character is assumed. A semicolon before a space suggests PowerShell.
   { pattern: /^\S*\.(?:exe|bat|cmd) .*; /m, dialect: { ...powerShell, escape: undefined } },
   { pattern: /^\S*\.(?:exe|bat|cmd) /m, dialect: { ...cmd, escape: undefined } },
 ]

@@ -142,9 +142,7 @@ class Wrapping {
     return part === 'value' && this.#hasJoinValues ? splitJoinValues(bytes) : undefined
   }
 
-  /**
-   * Returns the records with their inner keys and values. The value of an outer join is a list, which gives one record per entry.
-   */
+  /** Returns the records with their inner keys and values. The value of an outer join is a list, which gives one record per entry. */
   unwrapRecords(records: readonly RecordToDecode[]): readonly RecordToDecode[] {
     if (this.#layout === undefined && !this.#hasJoinValues) return records
     return records.flatMap(({ key, value, headers }) => {

@@ -140,8 +140,7 @@ const noCount: Count = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
 
 /**
  * Adds up the counters of several rows. `seconds` is the number of distinct seconds with activity. Short-lived clients that
- * follow each other have few such seconds each, so the result has at least as many as there are distinct seconds in which a row
- * began.
+ * follow each other have few such seconds each, so the result has at least as many as there are distinct seconds in which a row began.
  */
 export function sumCounts<Row>(rows: readonly Row[], selectCount: (row: Row) => Count): Count {
   const counts = rows.map(selectCount).filter(it => it.total > 0)

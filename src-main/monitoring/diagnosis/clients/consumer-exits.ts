@@ -1,7 +1,6 @@
 // Finds consumers that disconnected soon after receiving a record, and so may have crashed on it. Such a disconnect is an "exit".
 // It is only reported if a record at that position is "odd": in another format than its neighbours, or at odds with its schema.
-// Example: billing committed offset 40, received offsets 40 to 44 and disconnected. Offset 42 is malformed JSON, so it is
-// reported.
+// Example: billing committed offset 40, received offsets 40 to 44 and disconnected. Offset 42 is malformed JSON, so it is reported.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { clientName, identifyLibrary, isTool } from '../libraries.ts'
@@ -36,8 +35,7 @@ export const findExits = (context: ClientContext): Exit[] =>
 
 /**
  * Returns the exits at one fetch position. Consumers with the same client id share a position, even if they are in different
- * groups. So this considers the group that was active last, and the groups that were still connected when its consumer began to
- * receive records.
+ * groups. So this considers the group that was active last, and the groups that were still connected when its consumer began to receive records.
  */
 function listExits(context: ClientContext, consumed: ConsumedTopic, position: Position): Exit[] {
   if (position.isConnected) return []
@@ -48,10 +46,7 @@ function listExits(context: ClientContext, consumed: ConsumedTopic, position: Po
   return [latestCommit, ...concurrentCommits].flatMap(ownCommit => findExit(context, consumed, position, ownCommit) ?? [])
 }
 
-/**
- * Returns undefined if nothing suggests that the consumer failed on a record. `ownCommit` is the offset as this client last saw
- * it.
- */
+/** Returns undefined if nothing suggests that the consumer failed on a record. `ownCommit` is the offset as this client last saw it. */
 function findExit(
   context: ClientContext,
   consumed: ConsumedTopic,

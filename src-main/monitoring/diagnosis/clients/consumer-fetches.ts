@@ -20,8 +20,7 @@ import {
 } from './client-context.ts'
 
 /**
- * On a codec that it lacks, kafka-python throws once and then stops fetching. A slow handler looks the same, so this long a pause
- * is required.
+ * On a codec that it lacks, kafka-python throws once and then stops fetching. A slow handler looks the same, so this long a pause is required.
  */
 const codecDoubtMs = 5_000
 
@@ -52,10 +51,7 @@ export const abortedRecordsRead: Check = context =>
     })
   })
 
-/**
- * Reports jumps: offset resets after OFFSET_OUT_OF_RANGE, as from offset 100, which retention has deleted, to the log start at
- * 500.
- */
+/** Reports jumps: offset resets after OFFSET_OUT_OF_RANGE, as from offset 100, which retention has deleted, to the log start at 500. */
 export const positionLost: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     if (consumed.counts.jumps.total === 0) return []
@@ -113,8 +109,7 @@ export const missingCodec: Check = context =>
 
 /**
  * Finds a position at which the consumer received a batch in a codec that its library needs an extra package for, and that it has
- * never read past. `hasStopped` is true if it behaves as that library does without the package, and false if that is only
- * possible.
+ * never read past. `hasStopped` is true if it behaves as that library does without the package, and false if that is only possible.
  */
 function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {
   const library = identifyLibrary(context.clientOf(consumed))?.library

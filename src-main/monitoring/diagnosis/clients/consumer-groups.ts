@@ -1,9 +1,7 @@
 // Checks the members of consumer groups: differing subscriptions, late polls and missed heartbeats. Each check turns the activity
-// that the brokers have observed into drafts of findings. A draft with `harm` becomes a problem; without it, it is at most a
-// risk.
+// that the brokers have observed into drafts of findings. A draft with `harm` becomes a problem; without it, it is at most a risk.
 // Example: two members of one group start together, one subscribed to orders and one to payments. That is reported after 3 s. If
-// the second starts later and subscribes to both, it may be a new version in a rolling deployment, and is reported only after 2
-// minutes.
+// the second starts later and subscribes to both, it may be a new version in a rolling deployment, and is reported only after 2 minutes.
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
@@ -114,8 +112,7 @@ function describeMismatch(
 }
 
 /**
- * Returns the topic of each partition that is assigned to no subscriber. Empty if a rebalance may be incomplete, or members may be
- * hidden.
+ * Returns the topic of each partition that is assigned to no subscriber. Empty if a rebalance may be incomplete, or members may be hidden.
  */
 function findUnassigned({ seesAllClients, topics }: ClientContext, members: readonly Subscriber[]): { readonly topic: string }[] {
   if (!seesAllClients) return []

@@ -184,9 +184,7 @@ function isWaitingConsumer(error: ClientError, { activity, clientOf }: ClientCon
   return isSubscribed || (hasUsed('FindCoordinator') && rowsOfClient(activity.transactionalIds, error.client).length === 0)
 }
 
-/**
- * Detects SASL on a listener without it. A client with a user is excluded: it gets this error if it authenticates again too soon.
- */
+/** Detects SASL on a listener without it. A client with a user is excluded: it gets this error if it authenticates again too soon. */
 const refineSaslState: Refinement = ({ api, identity }) => {
   if (api !== 'SaslHandshake' || identity.user !== '') return undefined
   return {
@@ -371,10 +369,7 @@ const refinements: Partial<Readonly<Record<KafkaErrorName, Refinement>>> = {
   INVALID_TXN_STATE: refineFencedProducer,
 }
 
-/**
- * Reports the injected faults that have failed requests. They are at most a risk: the user injected them, and the application may
- * cope.
- */
+/** Reports the injected faults that have failed requests. They are at most a risk: the user injected them, and the application may cope. */
 export const injectedFaults: Check = ({ activity, clientOf }) => {
   const failedRequests = activity.faultHits.filter(it => it.replacesResponse && it.count.total > 0)
   return [...groupedBy(failedRequests, it => it.description)].map(([description, hits]) => {

@@ -117,9 +117,7 @@ export const noIdempotence: Check = context => {
     })
 }
 
-/**
- * Reports batches whose timestamps were already older than the topic's retention when they arrived (`ageMs` at the time `atMs`).
- */
+/** Reports batches whose timestamps were already older than the topic's retention when they arrived (`ageMs` at the time `atMs`). */
 export const expiredTimestamps: Check = ({ activity, clientOf, topics }) =>
   activity.produced.flatMap(row => {
     const { oldestBatch: batch, topic } = row

@@ -1,8 +1,7 @@
 // Hints about producers that work correctly but wastefully. Each check turns the activity that the brokers have observed into
 // drafts of findings. A counter in that activity has a `total`, and the number of distinct `seconds` in which it was incremented;
 // rates are per such second. A draft's `cost` compares the current rate (`now`) with the expected rate after the fix (`cured`).
-// Example: 900 requests a second with one record each, every one sent right after the previous response, gives "sends one record
-// at a time".
+// Example: 900 requests a second with one record each, every one sent right after the previous response, gives "sends one record at a time".
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ProducerActivity, RequestTimes } from '../../../../broker-core/traffic/producers.ts'
 import { type Count, perActiveSecond } from '../../../../broker-core/traffic/tally.ts'

@@ -1,5 +1,4 @@
-// Checks how producers map keys to partitions, from the keys that the brokers have sampled. Each check returns drafts of
-// findings.
+// Checks how producers map keys to partitions, from the keys that the brokers have sampled. Each check returns drafts of findings.
 // A sampled key has its partition and its hash for each known partitioner. A partitioner "fits" a producer if it explains the
 // partition of every key. A key is "split" if two producers have sent it to different partitions.
 // Example: with 6 partitions, two keys that are both where murmur2 puts them identify murmur2 for a Java producer, because the
@@ -176,10 +175,7 @@ function estimateCommonKeys(row: ProducedTopic) {
   })
 }
 
-/**
- * Reports a key that most records of a topic have. All producers count together, because each may rightly have one key of its
- * own.
- */
+/** Reports a key that most records of a topic have. All producers count together, because each may rightly have one key of its own. */
 export const hotKey: Check = ({ clientOf, topics, activity }) =>
   [...groupedBy(activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
     const partitions = topics.get(topic)?.partitions ?? 1

@@ -1,7 +1,6 @@
 // Finds groups that receive the same record again and again, as they do when the application fails on it (a poison pill).
 // - A repeat is what the brokers observe: one client id fetched the same offset several times. A Fetch request names no group.
-// - A redelivery is a repeat that has been attributed to a group, by comparing it with the committed offsets of the client's
-//   groups.
+// - A redelivery is a repeat that has been attributed to a group, by comparing it with the committed offsets of the client's groups.
 // - A loop is the sum of a group's redeliveries of one offset, over all its members.
 // Example: billing has committed offset 42 of orders-0, and its consumer has restarted and fetched offset 42 five more times.
 // That gives the finding "billing keeps retrying offset 42 of orders-0."
@@ -98,9 +97,7 @@ function mergeRedeliveries(context: ClientContext, redeliveries: readonly Redeli
   }
 }
 
-/**
- * Reports one loop for each group and topic, preferably one whose draft has `harm`, which makes it a problem rather than a risk.
- */
+/** Reports one loop for each group and topic, preferably one whose draft has `harm`, which makes it a problem rather than a risk. */
 export const checkPoisonRecords: Check = context =>
   [...groupedBy(findLoops(context), it => JSON.stringify([it.groupId, it.topic])).values()].flatMap(loops => {
     const oldestFirst = loops.toSorted((one, other) => one.lastMs - other.lastMs)

@@ -1,6 +1,5 @@
 // Finds problems of the cluster as a whole: outages, a lost quorum, lost records, failed connectors. Each is returned as a draft
-// of a finding, with a headline (`sentence`), `evidence` and a fix (`cure`). `local` is null unless it is Brokerbench's own
-// cluster.
+// of a finding, with a headline (`sentence`), `evidence` and a fix (`cure`). `local` is null unless it is Brokerbench's own cluster.
 import { checkAccess } from './access.ts'
 import { type ClusterState, type LocalState } from './cluster-state.ts'
 import { findLostRecords } from './lost-records.ts'
@@ -51,10 +50,7 @@ export function detectOutage(cluster: ClusterState): Draft | undefined {
   }
 }
 
-/**
- * If a failed voter is waiting for its automatic restart, replaces the advice to start it, which cannot help until the cause is
- * gone.
- */
+/** If a failed voter is waiting for its automatic restart, replaces the advice to start it, which cannot help until the cause is gone. */
 function withPendingRestart(finding: Draft, { brokers, failure }: LocalState): Draft {
   if (failure === null || !brokers.some(it => it.isVoter && it.restart === 'pending')) return finding
   return { ...finding, evidence: `${finding.evidence} ${asSentence(failure)}`, cure: restartAdvice }

@@ -1,5 +1,4 @@
-// Runs the diagnosis of one connection: collects the cluster's state, runs the checks of clients and groups, and caches the
-// result.
+// Runs the diagnosis of one connection: collects the cluster's state, runs the checks of clients and groups, and caches the result.
 // Checks return drafts, which are then ranked and worded as findings. Client activity is only known for the local cluster
 // (`host`) or behind Brokerbench's proxy. Its scope is `recent` for the UI, or `all` (since the last reset) for tests.
 // The monitor's `sampler` polls metadata and offsets in the background; each poll gives one sample.
@@ -251,10 +250,7 @@ export class ConnectionFindings {
     return this.#cumulative
   }
 
-  /**
-   * Describes the topics from the last sample. Fetches new metadata if a topic that is being produced to is not in the sample
-   * yet.
-   */
+  /** Describes the topics from the last sample. Fetches new metadata if a topic that is being produced to is not in the sample yet. */
   async #describeTopics({ produced, consumed }: ClientActivity): Promise<ReadonlyMap<string, TopicShape>> {
     const { client, facts: details, sampler } = this.#sources.monitor
     const sampledCluster = sampler.now.value.cluster

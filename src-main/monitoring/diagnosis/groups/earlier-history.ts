@@ -1,6 +1,5 @@
 // Reconstructs a group's history from before its first sample, using the client activity that the local brokers have observed.
-// Sampling starts only with the first diagnosis, and a single call at the end of a test must find what continuous sampling would
-// have found.
+// Sampling starts only with the first diagnosis, and a single call at the end of a test must find what continuous sampling would have found.
 // Example: the first sample shows a lag. The brokers saw the last commit 60 s ago, and the oldest waiting record 50 s ago, so the
 // partition has already been waiting for 50 s rather than 0.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'

@@ -1,7 +1,6 @@
 // Turns the raw inputs of a group's diagnosis into the state of each partition and member, which all checks share.
 // The inputs are the latest sample (`detail`), the history of its committed offsets (`progress`) and, only for the local cluster,
-// the client activity that the brokers have observed. A "wait" is the time from when records were first seen uncommitted until
-// the next commit.
+// the client activity that the brokers have observed. A "wait" is the time from when records were first seen uncommitted until the next commit.
 // Example: a partition is committed at 90 and ends at 100, and has had lag without a commit for 40 s. It gets `nextOffset` 90,
 // `waiting` 10 and `stalledMs` 40,000. Whether that is overdue depends on its owner's `commitIntervalMs`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -267,8 +266,7 @@ function findLastRebalanceMs(rebalances: readonly Rebalance[], untilMs: number):
  * Chooses the best source for each rate:
  * - Right after sampling has begun, both are the averages from the client activity.
  * - The produce rate is the sampler's, which notices the end of a burst sooner than the rate from commit to commit.
- * - The consume rate is measured from commit to commit. A share group uses the sampler's, because it consumes past its start
- *   offset.
+ * - The consume rate is measured from commit to commit. A share group uses the sampler's, because it consumes past its start offset.
  */
 function chooseRates(
   { detail, clientActivity }: GroupInput,

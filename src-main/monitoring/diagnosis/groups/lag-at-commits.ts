@@ -2,8 +2,7 @@
 // Lag forms a sawtooth: it rises between commits and falls with each one. The lag right after a commit is free of that pattern. A
 // sample only shows that a commit happened since the previous sample, so it gives that lag as a range (an error bar).
 // Example: a sample shows that the lag fell to 120, and about 100 records arrived since the previous sample. So the lag at the
-// commit was between about 20 (`low`) and 120 (`high`). The result is the range of slopes of all lines that pass through such
-// bars.
+// commit was between about 20 (`low`) and 120 (`high`). The result is the range of slopes of all lines that pass through such bars.
 import { commitIntervalMaxMs, type LagPoint } from './lag-points.ts'
 import { computeMidpoint, type ErrorBar, findSlopeRange, measureNoise, type SlopeRange } from './slope-range.ts'
 

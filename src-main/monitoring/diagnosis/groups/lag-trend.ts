@@ -117,9 +117,7 @@ export function listTrendTotals(tracker: TotalsSource | undefined): readonly Lag
 
 type ListedTrend = Pick<ListedGroup, 'trend' | 'trendPerSecond' | 'secondsToCatchUp'>
 
-/**
- * Returns the mutable cache entry of a sample. Thousands of groups are listed every few seconds, but most are sampled less often.
- */
+/** Returns the mutable cache entry of a sample. Thousands of groups are listed every few seconds, but most are sampled less often. */
 const getCachedVerdict = oncePer((_sample: LagTotal): { verdict?: TrendVerdict } => ({}))
 
 /** The trend for the list of groups: that of the group's diagnosis, or else that of its latest sample. */

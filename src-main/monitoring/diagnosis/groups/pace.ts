@@ -1,7 +1,6 @@
 // Judges whether a group keeps up with its producers, and words the verdict (the page's headline) of a group without findings.
 // `waiting` is lag without transaction markers, and `stalledMs` is how long it has gone without a commit. An "owner" is whoever
-// commits a set of partitions: a member, or a consumer outside the group. `progress.movedMs` is the time of a partition's last
-// commit.
+// commits a set of partitions: a member, or a consumer outside the group. `progress.movedMs` is the time of a partition's last commit.
 // Example: 100 records arrive per second, and 400 are waiting. That is less than 5 s of traffic, so "The group is keeping up."
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatSlowRate, plural } from '../../../shared/text/numbers.ts'
@@ -174,9 +173,7 @@ function commitsOnSchedule({ partitions, commitIntervalMs }: Owner): boolean {
   })
 }
 
-/**
- * A group keeps up if its lag is small, is no more than one commit interval of traffic, or is awaiting a rare but regular commit.
- */
+/** A group keeps up if its lag is small, is no more than one commit interval of traffic, or is awaiting a rare but regular commit. */
 function judgeKeepingUp(context: GroupContext): Verdict | undefined {
   const { partitions, waiting } = context
   const produceRate = context.produceRate ?? 0

@@ -2,10 +2,7 @@
 import { shortestFloat32 } from '../../../formats/decoders/value-text.ts'
 import type { FieldNode } from '../survey/field-node.ts'
 
-/**
- * A varint has seven bits in each byte, the lowest first. The eighth bit (0x80) says that more follow. A negative number takes
- * 64 bits.
- */
+/** A varint has seven bits in each byte, the lowest first. The eighth bit (0x80) says that more follow. A negative number takes 64 bits. */
 export function encodeVarint(value: number | bigint): Uint8Array {
   if (typeof value === 'number' && value < 0x80) return Uint8Array.of(value)
   const bytes: number[] = []
@@ -17,10 +14,7 @@ export function encodeVarint(value: number | bigint): Uint8Array {
 /** Zigzag encoding maps 0, -1, 1, -2 and so on to 0, 1, 2, 3, so that small negative numbers stay short. */
 export const encodeZigzag = (value: bigint): Uint8Array => encodeVarint((value << 1n) ^ (value >> 63n))
 
-/**
- * Masks a little-endian float of four or eight bytes, as Avro and Protobuf write them. Returns undefined if its field (`node`)
- * is kept.
- */
+/** Masks a little-endian float of four or eight bytes, as Avro and Protobuf write them. Returns undefined if its field (`node`) is kept. */
 export function maskFloat(bytes: Buffer, node: FieldNode): Buffer | undefined {
   const isFloat32 = bytes.length === 4
   const number = isFloat32 ? shortestFloat32(bytes.readFloatLE()) : bytes.readDoubleLE()

@@ -1,8 +1,7 @@
 // Masks Avro data in its binary form: only the bytes of masked values are replaced, and everything else is copied.
 // Each value is reported to its `node` in the topic's tree of fields, such as `value.customer.name`. `node.visitValue` returns
 // the pseudonym, or undefined to keep the value. `node.visitChoice` does the same for a boolean or an enum, which is masked by
-// resetting it to `false` or to its first symbol. For example, the string "Ada" (06 41 64 61) may become "Lena" (08 4c 65 6e
-// 61).
+// resetting it to `false` or to its first symbol. For example, the string "Ada" (06 41 64 61) may become "Lena" (08 4c 65 6e 61).
 import { dashedUuid } from '../../../base/hex.ts'
 import { AvroCursor, type AvroReader, type AvroStep, type AvroVisitor } from '../../../formats/decoders/avro/avro-cursor.ts'
 import { encodeDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
@@ -186,8 +185,7 @@ function maskInteger(text: string, type: IntegerType, node: FieldNode): Uint8Arr
 type BytesType = AvroType & { kind: 'bytes' | 'fixed' }
 
 /**
- * Whether the type is a decimal, and the bytes are a valid one. `logical.show` converts them to text, and `logical.parse`
- * converts back.
+ * Whether the type is a decimal, and the bytes are a valid one. `logical.show` converts them to text, and `logical.parse` converts back.
  */
 const isDecimal = (type: BytesType, bytes: Buffer): boolean =>
   /^(?:big-)?decimal$/.test(String(type.attributes['logicalType'])) && type.logical?.show(bytes) !== undefined

@@ -1,6 +1,5 @@
 // Masks data inside of another encoding: gzip, HL7's MLLP, Latin-1, UTF-16, MessagePack and CBOR. The data is decoded to UTF-8,
-// masked by the caller's function, and encoded again. For example, MessagePack is converted to JSON, masked as JSON, and
-// converted back.
+// masked by the caller's function, and encoded again. For example, MessagePack is converted to JSON, masked as JSON, and converted back.
 import { isUtf8 } from 'node:buffer'
 import { isDeepStrictEqual } from 'node:util'
 import { gzipSync } from 'node:zlib'

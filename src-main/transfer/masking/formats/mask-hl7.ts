@@ -1,7 +1,6 @@
 // Masks messages of HL7 v2. A message has one segment per line, which is a name followed by fields, as in
 // `PID|1||4711||Doe^Jane`. A field is named after its segment and position, so `Doe^Jane` is `PID-5`. Its components, `Doe` and
-// `Jane`, are masked separately, and all separators stay. `node.member` returns the node of a field, which decides whether its
-// values are masked.
+// `Jane`, are masked separately, and all separators stay. `node.member` returns the node of a field, which decides whether its values are masked.
 import type { FieldNode } from '../survey/field-node.ts'
 import { maskText } from './mask-json.ts'
 

@@ -110,8 +110,7 @@ export function beginsLikeJson(bytes: Buffer): boolean {
 const base64JsonPattern = /^(?:ey[IJ]|W3[st]|Wy[IJ])[A-Za-z\d+/]+={0,2}$/
 
 /**
- * Returns the pseudonym of a text, or undefined to keep it. JSON inside of it, also in Base64, is masked field by field. Throws
- * Unmaskable.
+ * Returns the pseudonym of a text, or undefined to keep it. JSON inside of it, also in Base64, is masked field by field. Throws Unmaskable.
  */
 export function maskText(text: string, node: FieldNode, depth: number, constraint?: Constraint): string | undefined {
   if (!mayHoldJson(text.charCodeAt(0), text.charCodeAt(1))) return node.visitValue(text, 'text', constraint)

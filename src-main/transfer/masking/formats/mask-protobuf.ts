@@ -1,5 +1,4 @@
-// Masks Protobuf messages in their binary form: only the bytes of masked values are replaced, and the enclosing lengths are
-// corrected.
+// Masks Protobuf messages in their binary form: only the bytes of masked values are replaced, and the enclosing lengths are corrected.
 // Each value is reported to its `node` in the topic's tree of fields, such as `value.customer.name`. `node.visitValue` returns
 // the pseudonym, or undefined to keep the value. `node.visitChoice` does the same for a boolean or an enum, which is masked by
 // resetting it. For example, "Ada" in field 1 (0a 03 41 64 61) may become "Lena" (0a 04 4c 65 6e 61).

@@ -60,10 +60,7 @@ function maskUnreadable(bytes: Buffer, node: FieldNode): Uint8Array {
   return maskEncoded(bytes, decoded => maskWithoutSchema(decoded, node)) ?? maskSeparated(bytes, node) ?? maskBinary(bytes, node)
 }
 
-/**
- * Whether the bytes are an integer or a UUID. A record's value of 16 bytes may also be a short document, so it must look like a
- * UUID.
- */
+/** Whether the bytes are an integer or a UUID. A record's value of 16 bytes may also be a short document, so it must look like a UUID. */
 function isScalar(bytes: Buffer, node: FieldNode): boolean {
   const isWholeValue = true
   if (bytes.length === uuidBytes && isRecordValue(node)) return uuidDecoder.recognise(bytes, isWholeValue) !== undefined
@@ -146,10 +143,7 @@ export function maskBinary(bytes: Buffer, node: FieldNode): Uint8Array {
   return long.subarray(int64Bytes - bytes.length)
 }
 
-/**
- * Avro with a schema id can have the size of a UUID. It starts with two zero bytes if the id is small, which a UUID hardly ever
- * does.
- */
+/** Avro with a schema id can have the size of a UUID. It starts with two zero bytes if the id is small, which a UUID hardly ever does. */
 const looksLikeShortAvro = (bytes: Buffer): boolean =>
   bytes.length === uuidBytes && bytes[0] === confluentMagicByte && bytes[1] === 0
 

@@ -175,9 +175,7 @@ function maskName(localName: string, parent: FieldNode): string {
 /** Namespace prefixes such as `ns1`, `xsi` and `soapenv`, which are never masked. */
 const usualPrefix = /^(?:[a-z]{1,2}\d{0,2}|xml|xmlns|xs[id]|tns|env|soap(?:-?env|12)?|ws(?:a|u|se)|c[ab]c)$/i
 
-/**
- * Any other prefix may be data. It must get the same pseudonym throughout the document, so all prefixes are masked as one field.
- */
+/** Any other prefix may be data. It must get the same pseudonym throughout the document, so all prefixes are masked as one field. */
 function maskPrefix(prefix: string, { tree }: FieldNode): string {
   if (usualPrefix.test(prefix)) return prefix
   const allPrefixes = tree.root.member('value').member('xmlns').entryKey()

@@ -24,8 +24,7 @@ const loopCopyBytesMax = 100
 export class Splices {
   readonly #bytes: Buffer
   /**
-   * The buffer with the result, which is between `#start` and `#end`, and may grow up to `#limit`. Undefined until the first
-   * replacement.
+   * The buffer with the result, which is between `#start` and `#end`, and may grow up to `#limit`. Undefined until the first replacement.
    */
   #output: Buffer | undefined
   #start = 0

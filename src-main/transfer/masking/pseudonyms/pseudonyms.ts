@@ -42,9 +42,7 @@ export class Pseudonyms {
   readonly #keyring: Keyring
   readonly #targets: PartitionTargets
   readonly #domains = new Map<Domain, DomainPseudonyms>()
-  /**
-   * The domains of record keys have their own budget. Their pseudonyms are expensive, and must not be evicted by cheaper ones.
-   */
+  /** The domains of record keys have their own budget. Their pseudonyms are expensive, and must not be evicted by cheaper ones. */
   readonly #cachedBytes = { keys: 0, others: 0 }
 
   constructor(secret: string, targets: PartitionTargets) {

@@ -1,12 +1,9 @@
-// The tree of a topic's fields. Masking walks the records twice: the survey builds the tree, and the second pass masks the
-// values.
+// The tree of a topic's fields. Masking walks the records twice: the survey builds the tree, and the second pass masks the values.
 // A node has these kinds of children, shown for `{"items": [7], "visits": {"ada": 3}}`:
 // - A member is a named field of an object: `value.items`. An element stands for all items of an array: `value.items[]`.
-// - An entry stands for all values of a map (`value.visits.*`), and an entry key for all its keys (`ada`), which are masked as
-// data.
+// - An entry stands for all values of a map (`value.visits.*`), and an entry key for all its keys (`ada`), which are masked as data.
 // Plain JSON, which has no schema, doesn't say whether a property name is a field name or a map key. A name is reviewed if it
-// comes from a schema, is written in a rule, or was confirmed by the user. For the unreviewed names, `decideNames` guesses after
-// the survey.
+// comes from a schema, is written in a rule, or was confirmed by the user. For the unreviewed names, `decideNames` guesses after the survey.
 // A rule is pending at a node if the start of its path has matched so far: `value.user.email` is pending at `value.user`.
 import { detachString } from '../detach-string.ts'
 import type { Splices } from '../formats/splices.ts'
@@ -86,9 +83,7 @@ export class FieldTree {
   readonly confirmedNames: ReadonlySet<string> | undefined
   /** While true, names in JSON are only counted. `decideNames` then decides which of them are map keys. */
   isSurveying = true
-  /**
-   * True while the survey reads extra records of the topic, which only help to classify names and values, and are not written.
-   */
+  /** True while the survey reads extra records of the topic, which only help to classify names and values, and are not written. */
   isSampling = false
   /** While it is set, the walkers add the unreviewed names of the current record. */
   recordNames: Set<string> | undefined
@@ -177,10 +172,7 @@ export class FieldNode {
   readonly mapKeyCounts = new Map<string, number>()
   /** The map keys that stay because most objects have them, as with status codes. Their values are still entries of a map. */
   readonly sharedMapKeys = new Set<string>()
-  /**
-   * Lets the JSON walker predict the next name: the member that came first in this object last time, and the one after this
-   * member.
-   */
+  /** Lets the JSON walker predict the next name: the member that came first in this object last time, and the one after this member. */
   firstMember: FieldNode | undefined
   nextMember: FieldNode | undefined
   /** What the second pass has written. */
@@ -214,9 +206,7 @@ export class FieldNode {
     return this.hasMaskRuleInside && !this.isMasked
   }
 
-  /**
-   * Returns the member for a name that a schema declares, or that is known not to be data. Creates it, and marks it as reviewed.
-   */
+  /** Returns the member for a name that a schema declares, or that is known not to be data. Creates it, and marks it as reviewed. */
   member(name: string): FieldNode {
     const existingMember = this.members.get(name)
     if (existingMember !== undefined) {
@@ -297,9 +287,7 @@ export class FieldNode {
     return this.inner.element
   }
 
-  /**
-   * Returns the node for the `payload` in Kafka Connect's JSON envelope. A rule may name its fields with or without `payload.`.
-   */
+  /** Returns the node for the `payload` in Kafka Connect's JSON envelope. A rule may name its fields with or without `payload.`. */
   payload(): FieldNode {
     this.inner.payload ??= this.#createChild('payload', this.path, this.#pendingRules)
     return this.inner.payload

@@ -64,9 +64,7 @@ export class SurveyedFieldStats {
   values = 0
   /** The number of booleans and enums. */
   choices = 0
-  /**
-   * The number of values that unrelated fields may well have in common: small numbers, decimals, times and one or two letters.
-   */
+  /** The number of values that unrelated fields may well have in common: small numbers, decimals, times and one or two letters. */
   commonplace = 0
   /** Whether a schema limits the values, so that their pseudonyms must not be longer. */
   isBounded = false

@@ -3,8 +3,7 @@
 // No statistic can prove this, so the result is only a proposal. The names that the user confirms take its place. Terms:
 // - A member is the node for one name in an object. It is unreviewed if no schema, rule or confirmation mentions its name.
 // - A name is shared if most records have it. A shared name is taken to be a field name, and the others are judged by their form.
-// - A field word is the last word of a name that every object has: `customerId` makes `id` one, so `orderId` looks like a field
-// too.
+// - A field word is the last word of a name that every object has: `customerId` makes `id` one, so `orderId` looks like a field too.
 // - A compound name has a dot, a space or the like, as in `http.method` and `Ada Lovelace`.
 import type { NameGroup } from '../../../contract/views/masking.ts'
 import type { FieldNode } from './field-node.ts'
@@ -248,8 +247,7 @@ const findScript = (name: string): RegExp | undefined => scripts.find(script => 
 const isUnusualCompound = (name: string): boolean => isCompoundName(name) && !isQualifiedName(name)
 
 /**
- * Whether a name equals a masked value of its record, is in another script than the field names around it, or has the form of
- * `Ada Lovelace`.
+ * Whether a name equals a masked value of its record, is in another script than the field names around it, or has the form of `Ada Lovelace`.
  */
 function looksPersonal(name: string, node: FieldNode, nearbyFieldNames: string): boolean {
   if (node.tree.repeatedNames.has(name)) return true

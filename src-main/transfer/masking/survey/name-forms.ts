@@ -23,15 +23,13 @@ export function isPrivateName(name: string): boolean {
 }
 
 const dataNamePatterns = [
-  // Handles and channels (`@ada`, `#general`), but not the keywords of JSON-LD, OData, Logstash, Serilog and converted XML
-  // (`@type`).
+  // Handles and channels (`@ada`, `#general`), but not the keywords of JSON-LD, OData, Logstash, Serilog and converted XML (`@type`).
   /^[@#](?!(?:id|type|context|graph|value|language|class|timestamp|version|metadata|odata\.\w+|xmlns|text|[tmlx]|mt)$)/,
   // Handles with a dollar sign (`$ada`), but not the keywords of MongoDB, JSON Schema, Json.NET and analytics (`$oid`, `$ref`).
   /^\$(?!(?:(?:\w+_)?(?:o?id|uuid|type|date|time|timestamp|url|name|version)|number[A-Z]\w+|binary|regex|regularExpression|options|m(?:in|ax)Key|code|db|v|(?:un)?set|inc|push|pull|and|or|in|eq|ne|[gl]te?|ref|schema|defs|comment|values?)$)./,
   // Paths, URLs and files.
   /[/\\]|\.(?:pem|crt|key|pub|txt|log|md|csv|json|xml|ya?ml|html?|pdf|docx?|xlsx?|png|jpe?g|gif|mp[34]|zip|gz)$/i,
-  // Ids: three digits (`user123`) unless they name a standard (`sha256`), letters between digits (`a1b2`), or a phone prefix
-  // (`+44`).
+  // Ids: three digits (`user123`) unless they name a standard (`sha256`), letters between digits (`a1b2`), or a phone prefix (`+44`).
   /(?<!\d|(?:sha|aes|iso|rfc)[-_]?|(?:^|[^a-z])x(?=509))\d{3}|\d[a-z]+\d|^\+\d\d/i,
 ]
 
@@ -59,9 +57,7 @@ const commonLastWords = new Set(
   string int long float double boolean bytes array map items metadata enabled created updated modified changes`.split(/\s+/),
 )
 
-/**
- * Whether a name ends like many field names do (`orderId`), is a MongoDB wrapper (`$oid`), or names something private (`email`).
- */
+/** Whether a name ends like many field names do (`orderId`), is a MongoDB wrapper (`$oid`), or names something private (`email`). */
 export const isCommonName = (name: string): boolean =>
   commonLastWords.has(findLastWord(name)) || /^\$[a-z]\w+$/.test(name) || findSignInName(`value.${name}`) !== undefined
 

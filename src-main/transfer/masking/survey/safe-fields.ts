@@ -13,9 +13,7 @@ import { findSignInValue } from './private-values.ts'
 /** Statistics cannot tell an enum from a person's name that repeats, so the name of the field has to suggest one. */
 const enumName =
   /\b(?:(?:status|state|type|kind|op|operation|action|level|severity|priority|currency|method|mode|phase|version|xmlns)(?: code)?|event(?: name)?)$/
-/**
- * The harmless names of booleans and schema enums. It is an allowlist, because no list of the personal ones would be complete.
- */
+/** The harmless names of booleans and schema enums. It is an allowlist, because no list of the personal ones would be complete. */
 const choiceNames =
   `active|enabled|deleted|archived|valid|verified|test|live ?mode|debug|dry run|retry|retryable|success|successful|ok|
 failed|error|done|completed?|finished|final|last|more|new|default|primary|required|optional|public|private|visible|hidden|draft|locked|
@@ -79,9 +77,7 @@ export class EnumColumns {
     this.#counts.set(node, counts)
   }
 
-  /**
-   * Whether a column looks like an enum. One rare value rules it out: that may be a name which a stray delimiter has moved there.
-   */
+  /** Whether a column looks like an enum. One rare value rules it out: that may be a name which a stray delimiter has moved there. */
   has(node: FieldNode): boolean {
     if (!/^value\.column\d+$/.test(node.path)) return false
     const counts = [...(this.#counts.get(node) ?? [])]

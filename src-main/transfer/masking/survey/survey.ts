@@ -1,7 +1,6 @@
 // The survey is the first of masking's two passes over a topic. It builds the tree of fields, and collects statistics for each.
 // The selection is the records that will be masked; they are passed to `add`. If it is small, `addSample` adds other records of
-// the topic. These only help to tell field names from data, and to find safe values, which are values such as enums that can be
-// kept.
+// the topic. These only help to tell field names from data, and to find safe values, which are values such as enums that can be kept.
 // The first records of the selection are examined in detail. For example, if `key` and `value.customerId` are equal in them,
 // `equalCounts` shows that, so that both fields can get the same pseudonyms.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../../contract/masking.ts'
@@ -58,10 +57,7 @@ export class TopicSurvey implements FieldVisitor {
   readonly #fieldByValue = new Map<string, FieldNode>()
   /** The masked texts of the current record in lower case, with their fields. */
   #maskedTexts: (readonly [string, FieldNode])[] = []
-  /**
-   * Whether the survey itself decides which fields to mask. It then checks every value for being private, not only the first
-   * ones.
-   */
+  /** Whether the survey itself decides which fields to mask. It then checks every value for being private, not only the first ones. */
   readonly #masksPrivateFields: boolean
   /** The partitions and offsets of the first records, so that the sample does not count them again. */
   readonly #selectedPositions = new Set<string>()
@@ -222,9 +218,7 @@ export class TopicSurvey implements FieldVisitor {
 
   visitOpaque(): void {}
 
-  /**
-   * Adds an example, and counts the current record once for the field. Returns true for the field's first value in this record.
-   */
+  /** Adds an example, and counts the current record once for the field. Returns true for the field's first value in this record. */
   #countRecord({ stats }: FieldNode, text: string): boolean {
     stats.addExample(text)
     if (stats.lastRecord === this.records) return false

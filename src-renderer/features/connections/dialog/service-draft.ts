@@ -142,10 +142,7 @@ export function buildServiceSettings(service: Service, draft: AllServicesDraft):
 
 type StoredSecrets = ConnectionView['secretsKept'] | undefined
 
-/**
- * Whether the connection has this secret stored. A private key is listed as `registryKey`, although its field is
- * `registryKeyPem`.
- */
+/** Whether the connection has this secret stored. A private key is listed as `registryKey`, although its field is `registryKeyPem`. */
 export const isStored = (storedSecrets: StoredSecrets, service: Service, part: SecretPart): boolean =>
   storedSecrets?.[`${service}${part === 'KeyPem' ? 'Key' : part}`] === true
 

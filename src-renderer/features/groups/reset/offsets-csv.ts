@@ -37,8 +37,7 @@ export type ParsedOffsets =
 
 /**
  * Parses a table of topics, partitions and offsets, as written by Kafka's tools or a spreadsheet. Columns are identified by their
- * headers, or else assumed to be in that order. If there is a group column, only the rows for `group` are used. Errors include the line
- * number.
+ * headers, or else assumed to be in that order. If there is a group column, only the rows for `group` are used. Errors include the line number.
  */
 export function parseOffsetsCsv(text: string, group: string): ParsedOffsets {
   try {

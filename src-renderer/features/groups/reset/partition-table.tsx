@@ -8,8 +8,7 @@ const fittedRowsMax = 8
 /** The partitions of a reset's plan or outcome. */
 export function PartitionTable<Row>(props: Omit<DataTableProps<Row>, 'rowNoun' | 'isFitted'>) {
   const isFitted = props.rows.length <= fittedRowsMax
-  // A short table has no column picker. It stores its settings separately, so that it doesn't inherit columns hidden in a long
-  // table.
+  // A short table has no column picker. It stores its settings separately, so that it doesn't inherit columns hidden in a long table.
   const storageKey = isFitted ? `${props.storageKey}-short` : props.storageKey
   return (
     <div className={styles.grid} data-fitted={isFitted}>

@@ -38,8 +38,7 @@ function OpenDialog({ request }: { readonly request: RecordReset }) {
   const isPreviousRecordKnown = !needsPreviousRecord || previousRecord.data !== undefined || previousRecord.failure !== undefined
   const resetContext = { ...request, transaction: record.data?.transaction, followsMarker: Boolean(previousRecord.data?.control) }
   const [group, setGroup] = useState(request.group)
-  // If the request names no group, one is inferred from the topic's consumers. It is stored, so that a later response cannot
-  // replace it.
+  // If the request names no group, one is inferred from the topic's consumers. It is stored, so that a later response cannot replace it.
   const canInfer = group === undefined && groups !== undefined && incompleteReason === undefined && isPreviousRecordKnown
   const inferredGroup = canInfer ? inferGroup(resetContext, groups) : undefined
   if (inferredGroup !== undefined) setGroup(inferredGroup)

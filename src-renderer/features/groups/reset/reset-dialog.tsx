@@ -1,6 +1,5 @@
 // The dialog that resets a group's offsets. The user's choices are sent to the main process, which returns a plan: the current
-// and the new offset of each partition. The rows that change are the moves. Applying them returns a result, with the moves that
-// undo it.
+// and the new offset of each partition. The rows that change are the moves. Applying them returns a result, with the moves that undo it.
 // For a group with very many partitions, the polled detail is abridged: it lists only some of them.
 import { type ReactNode, useEffect, useMemo, useState } from 'react'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'

@@ -1,5 +1,4 @@
-// Draws the in-flight records of a share group. Each partition gets a strip: a row of cells, each for one or more consecutive
-// offsets.
+// Draws the in-flight records of a share group. Each partition gets a strip: a row of cells, each for one or more consecutive offsets.
 // A partition's `flight` is the state of those records, as its leader reports it. A record is `held` (acquired by a member),
 // `waiting` (available), `done` (acknowledged) or `dropped` (archived). It "comes back" if it is delivered again and again.
 import { useState } from 'react'

@@ -1,5 +1,4 @@
-// Derives what the drawing of a Streams topology says about its topics and subtopologies: rates, lags, and the one problem to
-// highlight.
+// Derives what the drawing of a Streams topology says about its topics and subtopologies: rates, lags, and the one problem to highlight.
 // With the classic group protocol, the brokers report no topology, so it is inferred (`isInferred`). A topic is `unattributed` if
 // it is not known which subtopology produces to it; its `candidates` are those that might.
 import { sumLags, toPartitionLag, type Lag } from '../../../../src-main/contract/lag.ts'
@@ -27,8 +26,7 @@ export function indexTopics(
 
 /**
  * Returns the second line of the box for a topic, or for a store with this changelog topic, such as `12/s · lag 40`. While the
- * application has no tasks, an input shows its partition count instead of its rate, because unequal counts keep a join from
- * starting.
+ * application has no tasks, an input shows its partition count instead of its rate, because unequal counts keep a join from starting.
  */
 export function describeTopic(topology: StreamsTopology, state: TopologyTopicState | undefined, store?: StateStore): string {
   if (state === undefined) return texts.rate(null)

@@ -14,8 +14,7 @@ import { Marked } from './highlight.tsx'
 import { PoisonMark, previewText, ValueCell } from './value-cell.tsx'
 
 /**
- * Defines the columns of the message table. Fields of the record get three kinds of columns, which differ in the prefix of their
- * id:
+ * Defines the columns of the message table. Fields of the record get three kinds of columns, which differ in the prefix of their id:
  * - `field PATH`: a stored column, which the user has added for this topic.
  * - `query PATH`: a temporary column for a field that the submitted query names.
  * - `first NAME`: an automatic column for one of the first fields of the JSON value.

@@ -50,8 +50,7 @@ export function remainingFields(
 /**
  * Lists the scalar values of a JSON object, which may be cut off. Each is labelled with the names and brackets since the previous
  * value. Numbers stay as they were written.
- * For example, `{"id":7,"to":{"city":"Lyon"}}` has the labels `id`, `to {city` and `}`, with the texts `7`, `Lyon` and an empty
- * one.
+ * For example, `{"id":7,"to":{"city":"Lyon"}}` has the labels `id`, `to {city` and `}`, with the texts `7`, `Lyon` and an empty one.
  */
 function flattenFields(json: string, isLeftOut: (name: string) => boolean): ShownField[] {
   const tokens = tokenize(json)

@@ -16,8 +16,7 @@ import { isAfterStart } from './shown-rows.ts'
  * Filters the rows that are already loaded while the user types a query. A row only has a preview of its record: the beginning of
  * the key, value and headers. Whatever the previews can't decide is decided by a scan, in which the search worker reads the same
  * offsets again. The scan also returns an explanation of how the query was understood.
- * Example: `timeout` at once matches the rows that show this word. Rows that have it further into a long value follow after the
- * scan.
+ * Example: `timeout` at once matches the rows that show this word. Rows that have it further into a long value follow after the scan.
  */
 
 const debounceMs = 300

@@ -9,8 +9,7 @@ import styles from './histogram.module.css'
 /**
  * The bars of the vertical histogram beside the message list. Each bar is a bucket, which counts the records of one time
  * interval. Bucket 0 is the oldest, and edge N is the start of bucket N. The "brush" is the range of buckets that the user is
- * selecting: dragging from bucket 7 to bucket 4 gives `[7, 4]`, which selects the time from the start of bucket 4 to the end of
- * bucket 7.
+ * selecting: dragging from bucket 7 to bucket 4 gives `[7, 4]`, which selects the time from the start of bucket 4 to the end of bucket 7.
  */
 
 export interface HistogramBarsProps {

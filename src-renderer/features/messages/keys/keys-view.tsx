@@ -37,8 +37,7 @@ import { useKeyList } from './use-key-list.ts'
 /**
  * The Keys view. Its "moments" are points in time: `at` shows the keys as they were then, and `since` compares them with an
  * earlier time. The query limits the keys in two ways: its `narrowing` is text that filters the keys already read, and its
- * `filter` applies while the topic is read. A `removal` means that compaction or retention may have deleted records that an
- * earlier moment needs.
+ * `filter` applies while the topic is read. A `removal` means that compaction or retention may have deleted records that an earlier moment needs.
  */
 
 /** The record that the inspector shows, and an earlier one to compare it with. */

@@ -9,8 +9,7 @@ import { type Coverage, fullCoverage, type Gap, isFailedRead, toCoverage } from 
 /**
  * Loads the rows of the Messages view page by page. The main process reads the topic in a "session". The loaded rows form the
  * "window", which grows in both directions from where reading started. A position in the topic is a `Cut`: one offset per
- * partition, such as `[120, 98, 143]`. The coverage lists the "gaps": whatever could not be read, such as an unreachable
- * partition.
+ * partition, such as `[120, 98, 143]`. The coverage lists the "gaps": whatever could not be read, such as an unreachable partition.
  */
 
 /** If the first page has fewer rows than this, earlier ones are loaded too. */

@@ -104,8 +104,7 @@ function readStoredEntries(): [string, Entry][] {
 
 /** Must be a function declaration, because `tabStates` calls it while this module is being loaded. */
 function isEntry({ start, view }: Entry): boolean {
-  // Earlier releases stored the search draft with a `kind`. Such an entry is ignored, and its search is restored from the URL
-  // instead.
+  // Earlier releases stored the search draft with a `kind`. Such an entry is ignored, and its search is restored from the URL instead.
   const hasCurrentDraftFormat = typeof view.search.draft.text === 'string' && !('kind' in view.search.draft)
   return typeof start === 'string' && isStartKind(view.choice.kind) && hasCurrentDraftFormat
 }

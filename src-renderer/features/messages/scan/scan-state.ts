@@ -64,9 +64,7 @@ export interface ScanState {
   readonly before: ScanCounts
   /** The counts of the current run. */
   readonly now: ScanCounts
-  /**
-   * What could not be searched: `before` has the gaps of earlier runs that won't be retried, and `now` those of the current run.
-   */
+  /** What could not be searched: `before` has the gaps of earlier runs that won't be retried, and `now` those of the current run. */
   readonly gaps: { readonly before: readonly Gap[]; readonly now: readonly Gap[] }
 }
 

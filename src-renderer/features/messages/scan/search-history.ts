@@ -8,8 +8,7 @@ import { readReleasedDraft } from './released-drafts.ts'
 
 /**
  * The user's recent searches, which are stored in the preferences, and the migration of the searches that earlier releases
- * stored. A `topic` here is the result of `scanKey`, so it includes the connection. The field names are part of the stored
- * format.
+ * stored. A `topic` here is the result of `scanKey`, so it includes the connection. The field names are part of the stored format.
  */
 
 interface StoredQuery {

@@ -80,8 +80,7 @@ function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps
 }
 
 /**
- * Returns the range to export. A list that starts at the newest record pages back through all older ones, so its export starts at
- * the oldest.
+ * Returns the range to export. A list that starts at the newest record pages back through all older ones, so its export starts at the oldest.
  */
 function exportRange({ partitions, start, untilMs, ...reading }: ReadContext, part: Part): ExportRequest {
   if (part === 'all') return { ...reading, partitions: null, start: { kind: 'oldest' }, untilMs: null }

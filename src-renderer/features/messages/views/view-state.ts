@@ -106,9 +106,7 @@ function toColumnId(column: string): string {
   return 'path' in source ? `field ${source.path}` : builtInColumns[source.builtIn].id
 }
 
-/**
- * Shows exactly the view's columns. The other built-in columns are hidden, as are the temporary columns for the query's fields.
- */
+/** Shows exactly the view's columns. The other built-in columns are hidden, as are the temporary columns for the query's fields. */
 function toLayout(columns: readonly string[], fields: readonly string[], query: string): ColumnLayout {
   const chosenIds = columns.map(toColumnId)
   const builtInIds = Object.values(builtInColumns).map(({ id }) => id)

@@ -23,8 +23,7 @@ import byteStyles from './bytes.module.css'
 
 /**
  * Shows one record batch of a log segment: its header as a hex dump with the fields marked, the list of its records, and the
- * bytes of the selected record. `position` is the batch's byte position in the segment, and `record` is an index within the
- * batch.
+ * bytes of the selected record. `position` is the batch's byte position in the segment, and `record` is an index within the batch.
  */
 
 const bytesPerRow = 16

@@ -21,8 +21,7 @@ import { type ObservedClients, ClientLinks, producersColumn } from '../topic-cli
 
 /**
  * The columns of the topic list. A row's `readers` are the consumer groups with the highest lag, highest first, and only the
- * first `namedMax` of them are shown by name. A column's `spare` number makes it optional: a narrow table drops the lowest
- * numbers first.
+ * first `namedMax` of them are shown by name. A column's `spare` number makes it optional: a narrow table drops the lowest numbers first.
  */
 
 const words = texts.list

@@ -55,8 +55,7 @@ export function summarizeTopicSpace(topics: readonly SizedTopic[], isSampledInTu
 }
 
 /**
- * Has a fixed height, so that rows don't move under the pointer. Screen readers skip the bar, because the list has the same sizes and
- * links.
+ * Has a fixed height, so that rows don't move under the pointer. Screen readers skip the bar, because the list has the same sizes and links.
  */
 export function TopicSpace({ connection, topics }: { readonly connection: string; readonly topics: readonly SizedTopic[] }) {
   const { main, rest, parts } = summarizeTopicSpace(topics, useIsSampledInTurns(connection))

@@ -42,10 +42,7 @@ export interface ConsumerGroup {
   /** Soft state: the metadata version that the hash was last compared with; -1 for never. */
   readonly seenVersion: number
   readonly targetEpoch: number
-  /**
-   * When the target assignment was computed. For an empty group, when its last member left, which starts offset retention
-   * (OFF-05).
-   */
+  /** When the target assignment was computed. For an empty group, when its last member left, which starts offset retention (OFF-05). */
   readonly targetSinceMs: number
   /** Soft state: classic members that were asked to join again, or have not synced yet. */
   readonly awaited: ReadonlySet<string>

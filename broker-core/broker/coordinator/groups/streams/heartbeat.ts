@@ -1,7 +1,6 @@
 // Handles StreamsGroupHeartbeat (KIP-1071) without side effects. The steps record their changes in a *draft*, a working copy of
 // the group. The result is a *decision*: the records to write, the timers to set, and the response for the request's `ticket`.
-// `draft.emit` records a change, and `draft.remember` sets a field that is kept only in memory. Ids such as STR-01 refer to
-// docs/rules.
+// `draft.emit` records a change, and `draft.remember` sets a field that is kept only in memory. Ids such as STR-01 refer to docs/rules.
 
 import { encodeRecordValue } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import { streamsGroupTopologyRecord } from '../../../../kafka/protocol/persisted/group/streams-group.ts'

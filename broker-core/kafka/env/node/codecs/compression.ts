@@ -83,9 +83,7 @@ function requireWithinLimit(bytes: Uint8Array, maxBytes: number): Uint8Array {
   return bytes
 }
 
-/**
- * Kafka wraps snappy in the "xerial" framing: a header, then blocks with an int32 length. This is the Java client's block size.
- */
+/** Kafka wraps snappy in the "xerial" framing: a header, then blocks with an int32 length. This is the Java client's block size. */
 const xerialBlockBytes = 32 * 1024
 
 function xerialCompress(snappy: Codecs['snappy'], bytes: Uint8Array): Uint8Array {
