@@ -1,4 +1,7 @@
-// Decodes values of AWS Glue's serializers: a header with the id of a schema version, then a payload that may be compressed.
+// Decodes values of AWS Glue's serializers: an 18-byte header, then the payload (Avro, JSON or Protobuf), which may be compressed.
+//   03 | 00 (uncompressed) or 05 (zlib) | the UUID of a schema version | payload
+// If Glue has returned that schema, the payload is decoded with it. Otherwise the user's schema folder is tried, or the format is detected.
+// A "layout" is an Avro or Protobuf type and the position at which its data starts. A "row" is a line in the table of records.
 import { oncePer } from '../../base/once.ts'
 import { dashedUuid } from '../../base/hex.ts'
 import { findDecoderInfo, glueHeaderBytes, hasGlueHeader, type DecoderName } from '../../contract/decoders.ts'
@@ -24,14 +27,19 @@ import { registeredMessages } from './protobuf/protobuf-typed.ts'
 import { structuredDecoder } from './structured.ts'
 import { createJsonCheck } from './schemas/json-validator.ts'
 
+const compressionAt = 1
+const versionIdAt = 2
+
+const isCompressed = (bytes: Uint8Array): boolean => bytes[compressionAt] === glueZlib
+
 /** Reads the decompressed payload after the AWS Glue header. */
 interface PayloadDecoder extends Decoder {
-  /** Throws DecodeError. */
+  /** Only Avro and Protobuf have a layout. Throws DecodeError. */
   readonly findLayout?: (payload: Uint8Array) => SharedLayout
 }
 
-/** Throws for an invalid schema. */
-const glueSchemaDecoder = oncePer(createPayloadDecoder)
+/** Creates one decoder per schema, and caches it. Throws for an invalid schema. */
+const getPayloadDecoder = oncePer(createPayloadDecoder)
 
 function createPayloadDecoder(registered: RegisteredSchema): PayloadDecoder {
   if (registered.type === 'JSON') {
@@ -49,26 +57,30 @@ function createAvroLookup(registered: RegisteredSchema): () => SharedLayout {
   return () => layout
 }
 
-/** A value starts with a varint: the index of its message among the sorted full names of all messages in the schema. */
+/** A payload starts with a varint: the index of its message among the sorted full names of all messages in the schema. */
 function createProtobufLookup({ schema }: RegisteredSchema): (payload: Uint8Array) => SharedLayout {
   const messages = registeredMessages(schema, [])
   const names = listGlueMessages(schema)
   return payload => {
-    const front = new ProtobufBytes(payload)
-    const index = Number(front.unsigned())
+    const reader = new ProtobufBytes(payload)
+    const index = Number(reader.unsigned())
     const name = names[index]
     if (name === undefined) throw new DecodeError(`the schema has no message with the index ${index}`)
-    return { format: 'protobuf', type: messages.named({ name }).type, start: front.at }
+    return { format: 'protobuf', type: messages.named({ name }).type, start: reader.at }
   }
 }
 
-/** The output limit for a row. */
+/** For a row, a payload may be decompressed to at most this size. */
 const rowBytesMax = 1_048_576
+
+/** Decoders are told whether they get a whole value or only its start. Here they always get the whole payload. */
+const isWholePayload = true
 
 const isJson = (name: DecoderName): boolean => findDecoderInfo(name)?.isJson === true
 const textFormats: ReadonlySet<DecoderName> = new Set<DecoderName>(['json', 'xml', 'text'])
 
-interface Payload {
+/** The bytes to decode when Glue's schema is not available, and the decoder to use for them. */
+interface DetectedPayload {
   readonly value: Uint8Array
   readonly choice: DecoderChoice
   /** Why the format was chosen, shown to the user. Set only if the format was detected here. */
@@ -77,95 +89,101 @@ interface Payload {
 
 /** The id of the schema version, if the bytes have the header of AWS Glue. */
 export const readGlueVersion = (bytes: Uint8Array): string | undefined =>
-  hasGlueHeader(bytes) ? dashedUuid(bytes.subarray(2, glueHeaderBytes)) : undefined
+  hasGlueHeader(bytes) ? dashedUuid(bytes.subarray(versionIdAt, glueHeaderBytes)) : undefined
 
 /**
- * Creates a decoder for this one value, if it has the AWS Glue header. Unless `glue` has the schema, the value is decoded with a schema
- * from the schema folder (`own`), or without one.
+ * Creates a decoder for this one value, if it has the AWS Glue header. Unless `glue` has the schema, the value is decoded with
+ * `localDecoder`, which uses a schema from the schema folder, or else without a schema.
  */
 export function glueDecoder(
   bytes: Uint8Array,
   topic: string,
   glue: Schemas | undefined,
-  own: Decoder | undefined,
+  localDecoder: Decoder | undefined,
 ): Decoder | undefined {
   const version = readGlueVersion(bytes)
   if (version === undefined) return undefined
-  const withoutSchema = (why: string) => schemalessDecoder(bytes, own, `AWS Glue, schema version ${version} (${why})`)
+  const withoutSchema = (why: string) =>
+    createSchemalessDecoder(bytes, localDecoder, `AWS Glue, schema version ${version} (${why})`)
   if (glue === undefined) return withoutSchema('to fetch it, name the region of Glue')
-  const found = glue.get(glueKey(version, topic))
-  if (!isSchema(found)) return withoutSchema(explainMissing(found))
+  const lookup = glue.get(glueKey(version, topic))
+  if (!isSchema(lookup)) return withoutSchema(explainMissing(lookup))
   try {
-    return withSchema(bytes, found, version)
+    return createSchemaDecoder(bytes, lookup, version)
   } catch (error) {
     return withoutSchema(`the schema is invalid: ${(error as Error).message}`)
   }
 }
 
-function explainMissing(found: Exclude<SchemaLookup, RegisteredSchema>): string {
-  if (found === undefined) return 'not fetched yet'
-  return found === 'missing'
+function explainMissing(lookup: Exclude<SchemaLookup, RegisteredSchema>): string {
+  if (lookup === undefined) return 'not fetched yet'
+  return lookup === 'missing'
     ? 'Glue does not have it: check the region and the account'
-    : `could not be fetched: ${found.problem}`
+    : `could not be fetched: ${lookup.problem}`
 }
 
-function withSchema(bytes: Uint8Array, schema: RegisteredSchema, version: string): Decoder {
-  const inner = glueSchemaDecoder(schema)
-  const { registeredAs: named } = schema
-  const reason = `AWS Glue, ${named === undefined ? `schema version ${version}` : `${named.subject} version ${named.version}`}`
+function createSchemaDecoder(bytes: Uint8Array, schema: RegisteredSchema, version: string): Decoder {
+  const payloadDecoder = getPayloadDecoder(schema)
+  const { registeredAs } = schema
+  const schemaName =
+    registeredAs === undefined ? `schema version ${version}` : `${registeredAs.subject} version ${registeredAs.version}`
+  const reason = `AWS Glue, ${schemaName}`
   return {
-    name: inner.name,
+    name: payloadDecoder.name,
     language: 'json',
     recognise: () => reason,
+    // Lets other values with the same header reuse this layout. Compressed values have none, since they cannot be read in place.
     share() {
-      const found = bytes[1] === glueZlib ? undefined : inner.findLayout?.(extractPayload(bytes))
-      if (found === undefined) return undefined
-      const layout = { ...found, start: glueHeaderBytes + found.start }
+      const payloadLayout = isCompressed(bytes) ? undefined : payloadDecoder.findLayout?.(extractPayload(bytes))
+      if (payloadLayout === undefined) return undefined
+      const layout = { ...payloadLayout, start: glueHeaderBytes + payloadLayout.start }
       return { layout, decoder: createSharedDecoder(layout, reason) }
     },
-    decode: () => inner.decode(extractPayload(bytes)),
-    compact: () => inner.compact?.(extractPayload(bytes)) ?? utf8.decode(extractPayload(bytes)),
-    envelope: () => ({ ...readEnvelope(bytes), format: schema.type, ...named, ...readMessage(bytes, schema) }),
-    check: () => inner.check?.(extractPayload(bytes)),
-    preview: () => inner.preview(extractPayload(bytes, rowBytesMax), true),
+    decode: () => payloadDecoder.decode(extractPayload(bytes)),
+    compact: () => payloadDecoder.compact?.(extractPayload(bytes)) ?? utf8.decode(extractPayload(bytes)),
+    envelope: () => ({ ...readEnvelope(bytes), format: schema.type, ...registeredAs, ...readMessage(bytes, schema) }),
+    check: () => payloadDecoder.check?.(extractPayload(bytes)),
+    preview: () => payloadDecoder.preview(extractPayload(bytes, rowBytesMax), isWholePayload),
   }
 }
 
 const createSharedDecoder = (layout: SharedLayout, reason: string): Decoder =>
   structuredDecoder({ name: layout.format, recognise: () => reason, read: bytes => readByLayout(layout, bytes) })
 
+/** Describes the header, for display and for writing the value again. */
 const readEnvelope = (bytes: Uint8Array): Envelope => ({
   framing: 'glue',
   id: { kind: 'glue-version', value: readGlueVersion(bytes) ?? '' },
-  ...(bytes[1] === glueZlib && { compression: 'zlib' }),
+  ...(isCompressed(bytes) && { compression: 'zlib' }),
 })
 
+/** Returns the name of the Protobuf message that the payload's index selects. Returns no fields for other formats. */
 function readMessage(bytes: Uint8Array, { type, schema }: RegisteredSchema): Pick<Envelope, 'message' | 'messageNaming'> {
   if (type !== 'PROTOBUF') return {}
   const name = listGlueMessages(schema)[Number(new ProtobufBytes(extractPayload(bytes)).unsigned())]
   return name === undefined ? {} : { message: { name }, messageNaming: 'position' }
 }
 
-function schemalessDecoder(bytes: Uint8Array, own: Decoder | undefined, about: string): Decoder {
-  const extra = own === undefined ? [] : [own]
-  const payload = (bytesMax?: number): Payload => detectPayload(extractPayload(bytes, bytesMax), own)
+function createSchemalessDecoder(bytes: Uint8Array, localDecoder: Decoder | undefined, headerDescription: string): Decoder {
+  const localDecoders = localDecoder === undefined ? [] : [localDecoder]
+  const readPayload = (bytesMax?: number): DetectedPayload => detectPayload(extractPayload(bytes, bytesMax), localDecoder)
   const createPreview = () => {
-    const { value, choice, reason } = payload(rowBytesMax)
-    const preview = decodePreview(value, choice, extra)
+    const { value, choice, reason } = readPayload(rowBytesMax)
+    const preview = decodePreview(value, choice, localDecoders)
     return reason === undefined ? preview : { ...preview, reason }
   }
   const name = readNameOrHex(() => createPreview().decoder)
   return {
     name,
     language: isJson(name) ? 'json' : 'plaintext',
-    recognise: () => `${about}; content: ${readReason(createPreview)}`,
+    recognise: () => `${headerDescription}; content: ${readReason(createPreview)}`,
     decode() {
-      const { value, choice } = payload()
-      return decodeFormatted(value, choice, extra)
+      const { value, choice } = readPayload()
+      return decodeFormatted(value, choice, localDecoders)
     },
     compact() {
-      const { value, choice } = payload()
-      return textFormats.has(name) ? utf8.decode(value) : decodeCompact(value, choice, extra)
+      const { value, choice } = readPayload()
+      return textFormats.has(name) ? utf8.decode(value) : decodeCompact(value, choice, localDecoders)
     },
     preview: () => createPreview().text,
     envelope: () => readEnvelope(bytes),
@@ -174,22 +192,28 @@ function schemalessDecoder(bytes: Uint8Array, own: Decoder | undefined, about: s
 
 const utf8 = new TextDecoder('utf-8')
 
+/** Removes the header, and decompresses the rest if necessary. Throws DecodeError. */
 const extractPayload = (bytes: Uint8Array, bytesMax?: number): Uint8Array =>
-  runChain(bytes, bytes[1] === glueZlib ? [`skip-${glueHeaderBytes}`, 'inflate'] : [`skip-${glueHeaderBytes}`], bytesMax)
+  runChain(bytes, isCompressed(bytes) ? [`skip-${glueHeaderBytes}`, 'inflate'] : [`skip-${glueHeaderBytes}`], bytesMax)
 
-/** Skips the message index before a Protobuf message, which is useless without a schema. */
-function detectPayload(value: Uint8Array, own: Decoder | undefined): Payload {
-  const message = value.length > 1 && (value[0] as number) < 0x80 ? value.subarray(1) : value
-  if (own !== undefined) return { value: own.name === 'protobuf' ? message : value, choice: 'auto' }
+/** A varint below this value takes a single byte. */
+const oneByteVarintLimit = 0x80
+
+/** Chooses a decoder for a payload. For Protobuf, it also drops the leading message index, which is useless without Glue's schema. */
+function detectPayload(value: Uint8Array, localDecoder: Decoder | undefined): DetectedPayload {
+  const mayStartWithIndex = value.length > 1 && (value[0] as number) < oneByteVarintLimit
+  const protobufMessage = mayStartWithIndex ? value.subarray(1) : value
+  if (localDecoder !== undefined) return { value: localDecoder.name === 'protobuf' ? protobufMessage : value, choice: 'auto' }
   const name = detectDecoder(value)
   if (isJson(name) || textFormats.has(name)) return { value, choice: 'auto' }
-  // Schemas are not registered for plain numbers, so short values are not of this format.
-  const reason = protobufTree.recognise(message, true)
+  // Any other detected format, such as int32, is a coincidence. The payload is Protobuf, or else Avro, which needs its schema.
+  const reason = protobufTree.recognise(protobufMessage, isWholePayload)
   return reason === undefined
     ? { value, choice: 'hex', reason: 'binary data that needs its schema' }
-    : { value: message, choice: protobufTree, reason }
+    : { value: protobufMessage, choice: protobufTree, reason }
 }
 
+/** Falls back to hex if the payload cannot be read, for example because its compressed data is corrupt. */
 function readNameOrHex(read: () => DecoderName): DecoderName {
   try {
     return read()
@@ -198,7 +222,7 @@ function readNameOrHex(read: () => DecoderName): DecoderName {
   }
 }
 
-/** Returns the error message instead if the compressed value is corrupt. */
+/** Returns why the payload's format was chosen, or the error message if the compressed data is corrupt. */
 function readReason(createPreview: () => { readonly reason: string }): string {
   try {
     return createPreview().reason

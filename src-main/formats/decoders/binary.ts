@@ -1,3 +1,5 @@
+// Decoders for binary values without a schema: the hex dump, UUIDs, and big-endian numbers as Kafka's serializers write them.
+// `recognise` returns why the bytes look like the format, or undefined if they don't.
 import { dashedUuid, hexOf } from '../../base/hex.ts'
 import { DecodeError, checkShownChars, type Decoder } from './decoder.ts'
 import { hasControlBytes } from './text.ts'
@@ -6,9 +8,11 @@ import { shortestFloat32 } from './value-text.ts'
 const bytesPerLine = 16
 /** The layout of a line: offset, two spaces, the bytes separated by spaces, two spaces, the characters and a line break. */
 const offsetChars = 8
-const bytesAt = 10
-const asciiAt = 59
+const hexColumn = 10
+const asciiColumn = 59
 const lineChars = 76
+/** Two digits and a space. */
+const charsPerByte = 3
 
 /** A hex dump: offset, sixteen bytes and their ASCII characters on each line. */
 export const hex: Decoder = {
@@ -25,13 +29,14 @@ export const hex: Decoder = {
 export const extractHex = (dump: string): string =>
   dump
     .split('\n')
-    .map(line => line.slice(bytesAt, asciiAt).replaceAll(' ', ''))
+    .map(line => line.slice(hexColumn, asciiColumn).replaceAll(' ', ''))
     .join('')
 
 export const uuidDecoder: Decoder = {
   name: 'uuid',
   language: 'plaintext',
   recognise(bytes) {
+    // RFC 9562: the high four bits of byte 6 are the version, and the high two bits of byte 8 are the variant, binary 10.
     const version = (bytes[6] ?? 0) >> 4
     const hasVariant = ((bytes[8] ?? 0) & 0xc0) === 0x80
     return bytes.length === 16 && hasVariant && version >= 1 && version <= 8 ? `16 bytes, UUID version ${version}` : undefined
@@ -43,20 +48,25 @@ export const uuidDecoder: Decoder = {
   preview: bytes => uuidDecoder.decode(bytes),
 }
 
-/** Two bytes say too little on their own, so only a topic's sample chooses this. */
-export const int16Decoder: Decoder = { ...fixedNumber('int16', 2, view => String(view.getInt16(0))), recognise: () => undefined }
-export const int32Decoder = fixedNumber('int32', 4, view => String(view.getInt32(0)))
-export const int64Decoder = fixedNumber('int64', 8, view => String(view.getBigInt64(0)))
+/** Any two bytes could be an int16, so it is never detected from one value. It can only be guessed from a sample of the topic. */
+export const int16Decoder: Decoder = {
+  ...createNumberDecoder('int16', 2, view => String(view.getInt16(0))),
+  recognise: () => undefined,
+}
+export const int32Decoder = createNumberDecoder('int32', 4, view => String(view.getInt32(0)))
+export const int64Decoder = createNumberDecoder('int64', 8, view => String(view.getBigInt64(0)))
 export const float32: Decoder = {
-  ...fixedNumber('float32', 4, view => floatText(shortestFloat32(view.getFloat32(0)))),
-  recognise: bytes => (bytes.length === 4 && isFloat32(toDataView(bytes)) ? '4 bytes, a short number as a float' : undefined),
+  ...createNumberDecoder('float32', 4, view => floatText(shortestFloat32(view.getFloat32(0)))),
+  recognise: bytes =>
+    bytes.length === 4 && looksLikeFloat32(toDataView(bytes)) ? '4 bytes, a short number as a float' : undefined,
 }
 export const float64Decoder: Decoder = {
-  ...fixedNumber('float64', 8, view => floatText(view.getFloat64(0))),
-  recognise: bytes => (bytes.length === 8 && isFloat64(toDataView(bytes)) ? '8 bytes, a common number as a float' : undefined),
+  ...createNumberDecoder('float64', 8, view => floatText(view.getFloat64(0))),
+  recognise: bytes =>
+    bytes.length === 8 && looksLikeFloat64(toDataView(bytes)) ? '8 bytes, a common number as a float' : undefined,
 }
 
-function fixedNumber(name: Decoder['name'], size: number, read: (view: DataView) => string): Decoder {
+function createNumberDecoder(name: Decoder['name'], size: number, read: (view: DataView) => string): Decoder {
   const decode = (bytes: Uint8Array) => {
     if (bytes.length !== size) throw new DecodeError(`${name} has ${size} bytes, not ${bytes.length}`)
     return read(toDataView(bytes))
@@ -74,63 +84,73 @@ const toDataView = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, b
 const floatText = (value: number): string => (Object.is(value, -0) ? '-0' : String(value))
 
 /**
- * Read as an integer, a typical float has 9 or 10 digits, as many ids do. Read as a float, however, most ids have more than the six
- * significant digits that people write.
+ * Tells a float from an int32. Read as an integer, a typical float has 9 or 10 digits, as many ids do. Read as a float, however, most ids
+ * have more than the six significant digits that people write. For example, 3f c0 00 00 is the float 1.5 rather than the id 1069547520.
  */
-function isFloat32(view: DataView): boolean {
+function looksLikeFloat32(view: DataView): boolean {
   const value = shortestFloat32(view.getFloat32(0))
-  return Math.abs(view.getInt32(0)) >= 1e8 && isWithin(value, 1e-5, 1e8) && countSignificantDigits(value) <= 6
+  const isLargeAsInteger = Math.abs(view.getInt32(0)) >= 1e8
+  return isLargeAsInteger && hasMagnitude(value, 1e-5, 1e8) && countSignificantDigits(value) <= 6
 }
 
+/** The bits of Java's `Double.NaN`. Other NaN patterns are more likely integers. */
+const javaNaNBits = 0x7ff8000000000000n
+
 /**
- * Read as an integer, a typical double has 19 digits. So do random ids, but only one in fifty of them is a double of ordinary magnitude.
- * Timestamps, counters and time-based ids never are.
+ * Tells a double from an int64. Read as an integer, a typical double has 19 digits: 1.5 is 4609434218613702656. So do random ids, but only
+ * one in fifty of them is a double of ordinary magnitude. Timestamps, counters and time-based ids never are.
  */
-function isFloat64(view: DataView): boolean {
+function looksLikeFloat64(view: DataView): boolean {
   const value = view.getFloat64(0)
-  if (Math.abs(Number(view.getBigInt64(0))) < 1e17) return false
-  // Only the NaN that Java writes counts.
-  if (Number.isNaN(value)) return view.getBigUint64(0) === 0x7ff8000000000000n
-  if (!Number.isFinite(value) || value === 0) return !Object.is(value, -0)
+  const isSmallAsInteger = Math.abs(Number(view.getBigInt64(0))) < 1e17
+  if (isSmallAsInteger) return false
+  if (Number.isNaN(value)) return view.getBigUint64(0) === javaNaNBits
+  if (!Number.isFinite(value)) return true
+  // This is -0, whose bits are those of Java's `Long.MIN_VALUE`. The bits of +0 are a small integer.
+  if (value === 0) return false
+  // The more unusual the magnitude is, the fewer digits the number may have.
   return (
-    isWithin(value, 1e-3, 1e9) ||
-    (isWithin(value, 1e-12, 1e18) && countSignificantDigits(value) <= 15) ||
+    hasMagnitude(value, 1e-3, 1e9) ||
+    (hasMagnitude(value, 1e-12, 1e18) && countSignificantDigits(value) <= 15) ||
     countSignificantDigits(value) <= 6
   )
 }
 
-const isWithin = (value: number, from: number, to: number): boolean => Math.abs(value) >= from && Math.abs(value) < to
+const hasMagnitude = (value: number, from: number, to: number): boolean => Math.abs(value) >= from && Math.abs(value) < to
 
-/** Counts the significant digits. */
+/** Ignores the sign, the exponent, and leading and trailing zeros: 0.0120 and 1200 both have 2. */
 export const countSignificantDigits = (value: number): number =>
   String(value)
     .replace(/e.*$|[-.]/g, '')
     .replace(/^0+|0+$/g, '').length
 
-const digits = new TextEncoder().encode('0123456789abcdef')
-const blank = 0x20
+const hexDigits = new TextEncoder().encode('0123456789abcdef')
+const space = 0x20
 const lineBreak = 0x0a
 const dot = 0x2e
+const deleteCharacter = 0x7f
 
 /** Writes into a buffer, which is a hundred times faster than joining strings. */
 function hexDump(bytes: Uint8Array): string {
   if (bytes.length === 0) return ''
   const lastLine = Math.floor((bytes.length - 1) / bytesPerLine)
-  const chars = lastLine * lineChars + asciiAt + bytes.length - lastLine * bytesPerLine
+  const chars = lastLine * lineChars + asciiColumn + bytes.length - lastLine * bytesPerLine
   checkShownChars(chars)
-  const out = Buffer.alloc(chars, blank)
+  const out = Buffer.alloc(chars, space)
   for (let line = 0; line <= lastLine; line += 1) {
-    const start = line * lineChars
-    for (let at = 0, rest = line * bytesPerLine; at < offsetChars; at += 1, rest = Math.floor(rest / 16))
-      out[start + offsetChars - 1 - at] = digits[rest % 16] as number
-    if (line > 0) out[start - 1] = lineBreak
-    const from = line * bytesPerLine
-    const count = Math.min(bytesPerLine, bytes.length - from)
+    const lineStart = line * lineChars
+    // The offset is written from its last digit to its first.
+    for (let at = 0, offset = line * bytesPerLine; at < offsetChars; at += 1, offset = Math.floor(offset / 16))
+      out[lineStart + offsetChars - 1 - at] = hexDigits[offset % 16] as number
+    if (line > 0) out[lineStart - 1] = lineBreak
+    const firstByte = line * bytesPerLine
+    const count = Math.min(bytesPerLine, bytes.length - firstByte)
     for (let at = 0; at < count; at += 1) {
-      const byte = bytes[from + at] as number
-      out[start + bytesAt + at * 3] = digits[byte >> 4] as number
-      out[start + bytesAt + at * 3 + 1] = digits[byte & 15] as number
-      out[start + asciiAt + at] = byte >= 0x20 && byte < 0x7f ? byte : dot
+      const byte = bytes[firstByte + at] as number
+      out[lineStart + hexColumn + at * charsPerByte] = hexDigits[byte >> 4] as number
+      out[lineStart + hexColumn + at * charsPerByte + 1] = hexDigits[byte & 0x0f] as number
+      const isPrintable = byte >= space && byte < deleteCharacter
+      out[lineStart + asciiColumn + at] = isPrintable ? byte : dot
     }
   }
   return out.toString('latin1')

@@ -1,9 +1,10 @@
 import { DecodeError } from './decoder.ts'
 import { StringQuoter, toBuffer } from './value-text.ts'
 
-/** Reads bytes one after another. Throws DecodeError at their end. */
+/** Reads bytes one after another. Throws DecodeError on an attempt to read past their end. */
 export class ByteReader {
   readonly bytes: Uint8Array
+  /** The position of the next byte to read. */
   at: number
   #view: DataView | undefined
   #quoter: StringQuoter | undefined
@@ -52,7 +53,7 @@ export class ByteReader {
     return Number(this.view.getBigUint64(from))
   }
 
-  /** Seven bits a byte, the lowest first. */
+  /** Reads an unsigned varint of up to ten bytes. Each byte holds seven bits, lowest first; its top bit is set if another byte follows. */
   varint(): bigint {
     let value = 0n
     for (let shift = 0n; shift < 70n; shift += 7n) {
@@ -63,6 +64,7 @@ export class ByteReader {
     throw new DecodeError('a number longer than ten bytes')
   }
 
+  /** Reads a signed varint in zigzag encoding, in which 0, 1, 2, 3 stand for 0, -1, 1, -2. */
   zigzag(): number {
     const number = this.varint()
     return Number((number >> 1n) ^ -(number & 1n))

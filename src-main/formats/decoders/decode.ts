@@ -1,3 +1,6 @@
+// Turns the bytes of one key, value or header into text, with the chosen decoder or with the first one that recognises the bytes.
+// There are several forms of output: a one-line preview for a row of the records table, the detail view, and the full text.
+// `topicDecoders` are decoders for this topic only, such as those of its schemas. They are tried before the general ones.
 import { detailCharsMax, previewCharsMax } from '../../contract/limits.ts'
 import { findDecoderInfo, decoders, type DecoderName } from '../../contract/decoders.ts'
 import { otherEncodings, type TextEncoding } from '../../shared/text/decode-text.ts'
@@ -38,50 +41,55 @@ const formats: Readonly<Record<Exclude<DecoderName, 'empty' | 'internal' | 'stre
   connect: connectDecoder,
   hex,
 }
-const byName: ReadonlyMap<string, Decoder> = new Map([
+const decodersByName: ReadonlyMap<string, Decoder> = new Map([
   ...Object.entries(formats),
   ...otherEncodings.map(name => [name, encodedText(name)] as const),
 ])
 
-/** The first decoder that recognises the bytes is used; hex recognises all bytes. */
+/** The first decoder that recognises the bytes is used. Hex recognises all bytes, so `separatedText` is inserted just before it. */
 const detectionOrder: readonly Decoder[] = decoders.flatMap(({ name }) =>
-  name === 'hex' ? [separatedText, hex] : (byName.get(name) ?? []),
+  name === 'hex' ? [separatedText, hex] : (decodersByName.get(name) ?? []),
 )
 
 /** A row decodes this many bytes: enough to detect the format, and to fill the cell even in hex. */
 const previewBytes = 2_048
 /** Binary formats can only be decoded whole, which a row does up to this size. */
 const wholePreviewBytes = 65_536
+/** The `isWhole` argument for bytes that are the entire value. */
+const wholeValue = true
 
-/** `extra` has decoders for this topic only, which are tried before the others. */
-export function decodePreview(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): Preview {
+/** Decodes the value, or only its start, into one line for a row. */
+export function decodePreview(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): Preview {
   if (bytes.length === 0) return { text: '', truncated: false, decoder: 'empty', reason: 'no bytes', sizeBytes: 0 }
-  const { head, isWhole, decoder, reason } = chooseForRow(bytes, choice, extra)
-  const { text, shown, problem } = previewText(decoder, head, isWhole)
+  const { head, isWhole, decoder, reason } = chooseForRow(bytes, choice, topicDecoders)
+  const { text, usedDecoder, problem } = previewOrHex(decoder, head, isWhole)
   const truncated = !isWhole || text.length > previewCharsMax
   return {
     text: truncate(text, previewCharsMax),
     truncated,
-    decoder: shown.name,
+    decoder: usedDecoder.name,
     reason: problem ?? reason,
     sizeBytes: bytes.length,
   }
 }
 
-/** The first bytes are enough to recognise text formats; all others need the whole value. */
-function chooseForRow(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[]) {
+/**
+ * Returns a row's decoder, and the bytes to pass to it (`head`). The first bytes are enough to recognise text formats. All other
+ * formats need the whole value, so the choice is repeated with all bytes unless there are too many.
+ */
+function chooseForRow(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[]) {
   const isSmall = bytes.length <= previewBytes
   const start = isSmall ? bytes : bytes.subarray(0, previewBytes)
-  const first = { head: start, isWhole: isSmall, ...choose(start, isSmall, choice, extra) }
-  const isText = ['json', 'xml', 'text'].includes(first.decoder.name)
-  if (isSmall || isText || bytes.length > wholePreviewBytes) return first
-  return { head: bytes, isWhole: true, ...choose(bytes, true, choice, extra) }
+  const choiceFromStart = { head: start, isWhole: isSmall, ...choose(start, isSmall, choice, topicDecoders) }
+  const isText = ['json', 'xml', 'text'].includes(choiceFromStart.decoder.name)
+  if (isSmall || isText || bytes.length > wholePreviewBytes) return choiceFromStart
+  return { head: bytes, isWhole: true, ...choose(bytes, wholeValue, choice, topicDecoders) }
 }
 
 /** Decodes the whole value, formatted for reading. `text` is cut to `detailCharsMax`; `decodeFormatted` returns all of it. */
-export function decodePart(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): DecodedPart {
+export function decodePart(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): DecodedPart {
   const sizeBytes = bytes.length
-  const alternatives = listAlternatives(bytes, extra)
+  const alternatives = listAlternatives(bytes, topicDecoders)
   if (sizeBytes === 0)
     return {
       decoder: 'empty',
@@ -93,7 +101,7 @@ export function decodePart(bytes: Uint8Array, choice: DecoderChoice, extra: read
       failure: null,
       alternatives,
     }
-  const { decoder, reason } = choose(bytes, true, choice, extra)
+  const { decoder, reason } = choose(bytes, wholeValue, choice, topicDecoders)
   const summary = {
     decoder: decoder.name,
     reason,
@@ -121,7 +129,7 @@ export function decodePart(bytes: Uint8Array, choice: DecoderChoice, extra: read
   }
 }
 
-/** Leaves out what a malformed value does not reveal. Decoding then reports the error. */
+/** Describes the value's framing, and any doubt about its schema. Returns nothing for a malformed value; decoding reports that error. */
 function describeSchemaUse(decoder: Decoder, bytes: Uint8Array): Pick<DecodedPart, 'envelope' | 'schemaGuess'> {
   try {
     const envelope = decoder.envelope?.(bytes)
@@ -133,24 +141,24 @@ function describeSchemaUse(decoder: Decoder, bytes: Uint8Array): Pick<DecodedPar
 }
 
 /** The whole text, formatted for reading. Throws DecodeError. */
-export function decodeFormatted(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): string {
+export function decodeFormatted(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''
-  const { decoder } = choose(bytes, true, choice, extra)
+  const { decoder } = choose(bytes, wholeValue, choice, topicDecoders)
   return guardDecoder(decoder, () => decoder.decode(bytes))
 }
 
 /** The whole text in compact form. Throws DecodeError. */
-export function decodeCompact(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): string {
+export function decodeCompact(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''
-  const { decoder } = choose(bytes, true, choice, extra)
+  const { decoder } = choose(bytes, wholeValue, choice, topicDecoders)
   return guardDecoder(decoder, () => (decoder.compact ?? decoder.decode)(bytes))
 }
 
 /** Where each field is in the text and in the bytes, or the reason why this is not known. Throws DecodeError. */
-export function partSpans(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): PartSpans | string {
+export function partSpans(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): PartSpans | string {
   if (bytes.length === 0) return 'it is empty'
   if (bytes.length > locatedBytesMax) return `fields are only located in values of up to ${locatedBytesMax / 1_048_576} MiB`
-  const { decoder } = choose(bytes, true, choice, extra)
+  const { decoder } = choose(bytes, wholeValue, choice, topicDecoders)
   const byteSpans = guardDecoder(decoder, () => decoder.spans?.(bytes))
   if (byteSpans !== undefined) {
     const text = guardDecoder(decoder, () => decoder.decode(bytes))
@@ -161,18 +169,20 @@ export function partSpans(bytes: Uint8Array, choice: DecoderChoice, extra: reado
 }
 
 /** The decoder that is chosen automatically. */
-export const detectDecoder = (bytes: Uint8Array, extra: readonly Decoder[] = []): DecoderName =>
-  bytes.length === 0 ? 'empty' : chooseForRow(bytes, 'auto', extra).decoder.name
+export const detectDecoder = (bytes: Uint8Array, topicDecoders: readonly Decoder[] = []): DecoderName =>
+  bytes.length === 0 ? 'empty' : chooseForRow(bytes, 'auto', topicDecoders).decoder.name
 
+/** Resolves the choice to a decoder, or detects one. `isWhole` is false if the bytes are only the start of the value. */
 function choose(
   bytes: Uint8Array,
   isWhole: boolean,
   choice: DecoderChoice,
-  extra: readonly Decoder[],
+  topicDecoders: readonly Decoder[],
 ): { decoder: Decoder; reason: string } {
-  const chosen = typeof choice === 'object' ? choice : (extra.find(decoder => decoder.name === choice) ?? byName.get(choice))
+  const chosen =
+    typeof choice === 'object' ? choice : (topicDecoders.find(decoder => decoder.name === choice) ?? decodersByName.get(choice))
   if (chosen !== undefined) return { decoder: chosen, reason: 'chosen for this topic' }
-  for (const decoder of [...extra, ...detectionOrder]) {
+  for (const decoder of [...topicDecoders, ...detectionOrder]) {
     const reason = tryRecognise(decoder, bytes, isWhole)
     if (reason !== undefined) return { decoder, reason }
   }
@@ -202,29 +212,30 @@ function tryRecognise(decoder: Decoder, bytes: Uint8Array, isWhole: boolean): st
 
 interface PreviewText {
   readonly text: string
-  readonly shown: Decoder
+  readonly usedDecoder: Decoder
   readonly problem: string | undefined
 }
 
 /** If the decoder fails, the bytes are shown in hex, so that a row always shows something. */
-function previewText(decoder: Decoder, head: Uint8Array, isWhole: boolean): PreviewText {
+function previewOrHex(decoder: Decoder, head: Uint8Array, isWhole: boolean): PreviewText {
   try {
-    return { text: decoder.preview(head, isWhole), shown: decoder, problem: undefined }
+    return { text: decoder.preview(head, isWhole), usedDecoder: decoder, problem: undefined }
   } catch (error) {
     const problem = error instanceof DecodeError ? 'does not match the chosen format' : describeFailure(decoder, error)
-    return { text: hex.preview(head, isWhole), shown: hex, problem }
+    return { text: hex.preview(head, isWhole), usedDecoder: hex, problem }
   }
 }
 
-/** The topic's own decoders come first. */
-function listAlternatives(bytes: Uint8Array, extra: readonly Decoder[]): DecoderName[] {
-  const suited = detectionOrder.filter(({ name }) => (findDecoderInfo(name)?.sizeBytes ?? bytes.length) === bytes.length)
-  return [...new Set([...extra, ...suited].map(({ name }) => name))]
+/** Lists the decoders that the user may switch to, the topic's own first. Those for another fixed size, such as int32, are left out. */
+function listAlternatives(bytes: Uint8Array, topicDecoders: readonly Decoder[]): DecoderName[] {
+  const decodersForSize = detectionOrder.filter(({ name }) => (findDecoderInfo(name)?.sizeBytes ?? bytes.length) === bytes.length)
+  return [...new Set([...topicDecoders, ...decodersForSize].map(({ name }) => name))]
 }
 
 /** Never splits a surrogate pair. */
 function truncate(text: string, charsMax: number): string {
   if (text.length <= charsMax) return text
   const last = text.charCodeAt(charsMax - 1)
-  return text.slice(0, last >= 0xd800 && last <= 0xdbff ? charsMax - 1 : charsMax)
+  const endsWithHighSurrogate = last >= 0xd800 && last <= 0xdbff
+  return text.slice(0, endsWithHighSurrogate ? charsMax - 1 : charsMax)
 }

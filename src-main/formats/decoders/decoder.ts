@@ -1,3 +1,6 @@
+// The interface of all decoders, and their errors and limits.
+// The "envelope" or "framing" of a value is what a serializer adds around the data. For example, a value in Confluent's wire format
+// starts with 00 00 00 00 07 for schema id 7. Its "layout" is then the Avro type of schema 7, and the position 5 at which the data starts.
 import type { ResolvedJsonSchema } from './schemas/resolve-json-schema.ts'
 import type { DecoderName } from '../../contract/decoders.ts'
 import type { Envelope, ProtobufMessage } from '../../contract/envelope.ts'
@@ -6,12 +9,12 @@ import type { AvroType } from './avro/avro-type.ts'
 import type { MessageType } from './protobuf/proto-types.ts'
 import type { SpanTree } from './spans/span-tree.ts'
 
-/** A value may also have this many elements that take no bytes, such as Avro's nulls and empty records. */
+/** The extra allowance for formats in which an element can take no bytes, such as Avro with its nulls and empty records. */
 const emptyElementsMax = 65_536
 
 /**
- * Limits the elements of one value. Every element takes at least one byte, so a value of N bytes has at most N elements, however its arrays
- * and maps are nested. Decoders check this before they allocate memory, because a few bytes can claim millions of elements.
+ * Limits the elements of one value. An element normally takes at least one byte, so a value of N bytes has at most N elements, however its
+ * arrays and maps are nested. Decoders check this before they allocate memory, because a few bytes can claim millions of elements.
  */
 export interface DecodeBudget {
   /** Takes the declared size of an array, map or block. Throws DecodeError if the value is too short to hold that many elements. */
@@ -19,12 +22,12 @@ export interface DecodeBudget {
 }
 
 export function decodeBudget(sizeBytes: number, options: { readonly hasEmptyElements?: boolean } = {}): DecodeBudget {
-  let left = sizeBytes + (options.hasEmptyElements === true ? emptyElementsMax : 0)
+  let elementsLeft = sizeBytes + (options.hasEmptyElements === true ? emptyElementsMax : 0)
   return {
     claim(count) {
-      if (!(count >= 0 && count <= left))
+      if (!(count >= 0 && count <= elementsLeft))
         throw new DecodeError(`claims ${count} elements, more than its ${sizeBytes} bytes can hold`)
-      left -= Number(count)
+      elementsLeft -= Number(count)
     },
   }
 }
@@ -49,15 +52,21 @@ export interface Decoder {
   spans?(bytes: Uint8Array): SpanTree | undefined
   /** Returns the format and start of the value, for rewriting it in place. Undefined if it is not of this schema. Throws DecodeError. */
   layout?(bytes: Uint8Array): ValueLayout | undefined
-  /** Returns how to read every value with this one's envelope. Undefined if the envelope alone doesn't decide that. Throws DecodeError. */
+  /**
+   * Returns a layout and a decoder that can be reused for all values with the same envelope as this one. Undefined if the envelope is
+   * not enough to know how to read them, as with compressed values. Throws DecodeError.
+   */
   share?(bytes: Uint8Array): SharedDecoding | undefined
   /** The registered schema that the decoder uses, if known. */
   readonly schema?: SubjectVersion | undefined
   /** Returns the value's Protobuf message type. */
   message?(bytes: Uint8Array): ProtobufMessage
-  /** Returns what surrounds the value, without the headers beside its id. It is too slow for rows. Throws DecodeError. */
+  /**
+   * Describes the value's envelope. Record headers that accompany the schema id are not included; the caller adds them. This is too slow
+   * to call for each row of a table. Throws DecodeError.
+   */
   envelope?(bytes: Uint8Array): Envelope | undefined
-  /** Explains that another schema or message could also be the value's. Undefined if there is no doubt. */
+  /** Returns a warning if the schema or Protobuf message was guessed, and another could fit too. Undefined if there is no doubt. */
   describeGuess?(bytes: Uint8Array): string | undefined
   /** Validates a decodable value against its schema. */
   check?(bytes: Uint8Array): SchemaCheck
@@ -84,7 +93,7 @@ export interface SharedDecoding {
   readonly hasRival?: boolean
 }
 
-/** How a value violates its schema, or why it could not be validated. Undefined if it is valid. */
+/** How a value violates its schema (`misfit`), or why it could not be validated (`unchecked`). Undefined if it is valid. */
 export type SchemaCheck = { readonly misfit: string } | { readonly unchecked: string } | undefined
 
 export const detectLanguage = ({ language }: Decoder, bytes: Uint8Array): string =>
@@ -112,9 +121,10 @@ export class SchemaMismatch extends DecodeError {
   }
 }
 
-/** Adds a step to the path of an error, and returns the error to be thrown again. */
+/** Adds a field name or array index to the front of the error's path, and returns the same error to be thrown again. */
 export function prependStep(error: unknown, step: string | number, expected?: string): unknown {
   if (!(error instanceof DecodeError)) return error
+  // The first call comes from the innermost field, whose type is the one to report.
   if (error.path === undefined) error.expected = expected
   error.path ??= []
   error.path.unshift(step)

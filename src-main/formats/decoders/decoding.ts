@@ -1,39 +1,36 @@
-import { TextDecoder } from 'node:util'
+// Builds the `Decoding` of a topic. Callers first pass a batch of records to `prepare`, which loads their schemas and guesses the topic's
+// format from a sample. After that, they decode each key, value or header (a "part") synchronously. The layers, outermost first:
+// 1. The poison check reports parts that are not in the topic's usual format.
+// 2. The Kafka Streams layer handles what Streams adds to keys and values, such as windows.
+// 3. The inner decoding, in this file, has one reader for each part. The user chooses `auto`, a decoder, or a chain like `base64>json`.
+// An "envelope" or "framing" is how a part names its schema, such as the prefix 00 00 00 00 07 for schema id 7. "Shortcuts" skip format
+// detection for envelopes that were seen before. "Hints" are notes to the user about a doubtful format.
 import type { ParsedOf } from '../../contract/contract.ts'
-import { otherEncodings } from '../../shared/text/decode-text.ts'
 import type { DecodedPart, FormatHint, Preview } from '../../contract/views/records.ts'
-import { isChain, parseChain, formatSteps, runChain } from './chain.ts'
-import { decodeCompact, decodePart, decodeFormatted, detectDecoder, partSpans, decodePreview } from './decode.ts'
-import type { DecoderChoice } from './decode.ts'
-import { hex } from './binary.ts'
-import { withConnectTypes } from './connect-avro.ts'
-import { DecodeError, type Decoder } from './decoder.ts'
+import type { Decoder } from './decoder.ts'
 import { hasInternalDecoder } from './internal-topics.ts'
 import { hasShortcuts, loadSchemas } from './load-schemas.ts'
-import { openBrace, openBracket } from '../json/json-bytes.ts'
 import type { LogRecord, RecordContext } from '../log-record.ts'
 import type { LocalSchemas } from './schemas/local-schemas.ts'
 import type { PartSpans } from './spans/field-spans.ts'
 import type { FindCustomDecoder } from './custom/custom-decoder.ts'
-import { customReader } from './custom/custom-reader.ts'
 import { readGlueVersion } from './aws-glue.ts'
-import { extraDecoders, detectFraming, hasPlausibleId, isNamedInHeaders } from './schemas/find-decoders.ts'
-import { withTextHeaders } from './schemas/framings.ts'
+import { extraDecoders, detectFraming, hasPlausibleId } from './schemas/find-decoders.ts'
 import { KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { createShortcuts, noShortcuts, type PartShortcuts, withEnvelopes } from './shortcuts.ts'
 import { glueKey } from './schemas/schema-keys.ts'
 import { isSchema, type Schemas } from './schemas/schemas.ts'
 import { RegistryHints } from './registry-hints.ts'
 import { createStreamsDecoding } from './streams/streams-decoding.ts'
-import { declaredAvro, declaresAvro } from './topic-format/declared-avro.ts'
 import { addPoisonCheck, type PoisonCheck } from './topic-format/poison-check.ts'
-import { createTopicFormat, type SampledFormat, type TopicFormat } from './topic-format/topic-format.ts'
+import { createTopicFormat, type TopicFormat } from './topic-format/topic-format.ts'
 import type { RecordToDecode } from './topic-format/guess.ts'
+import { createPartReader } from './part-reader.ts'
 
 /** A part of a record. */
 export type Part = 'key' | 'value' | 'header'
 
-/** Decodes the records of one topic, with the decoders that the user chose. Otherwise, `prepare` learns their format from the records. */
+/** Decodes the records of one topic with the decoders that the user chose. For `auto`, `prepare` learns the format from the records. */
 export interface Decoding extends PoisonCheck {
   /** When false, `prepare` has nothing to load. */
   readonly needsSchemas: boolean
@@ -44,7 +41,9 @@ export interface Decoding extends PoisonCheck {
   prepare(records: Iterable<RecordToDecode>): Promise<boolean>
   /** Explains why the schema of a prepared key or value is not available. Undefined if it is, or if the part has none. */
   findSchemaProblem(part: 'key' | 'value', record: Pick<LogRecord, 'key' | 'value' | 'headers'>): string | undefined
+  /** One line for a row of the records table. */
   preview(part: Part, bytes: Uint8Array, context?: RecordContext): Preview
+  /** The text and its metadata, for the detail view. */
   whole(part: Part, bytes: Uint8Array, context?: RecordContext): DecodedPart
   /** The whole text, formatted for reading. Throws DecodeError. */
   text(part: Part, bytes: Uint8Array, context?: RecordContext): string
@@ -58,9 +57,12 @@ export interface Decoding extends PoisonCheck {
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** The ambiguities and suggestions about the format of the prepared records. */
   hints(): readonly FormatHint[]
-  /** A bit mask in which bit N is set if plain text of N bytes may be shown as a number. */
+  /** A bit mask in which bit N is set if N bytes that look like text may be shown as a number, because the sample had such numbers. */
   numberSizes(part: 'key' | 'value'): number
-  /** For a key of Kafka Streams, returns the inner key and the text of its row, by which users search for it. Throws DecodeError. */
+  /**
+   * Returns the two texts by which users may search for a key of Kafka Streams: the key without its additions, such as a window, and
+   * the key as its row shows it. Throws DecodeError.
+   */
   listKeyForms(bytes: Uint8Array, context?: RecordContext): readonly [inner: string, row: string] | undefined
 }
 
@@ -77,7 +79,7 @@ export interface DecodingChoice extends SchemaSources {
   readonly topic: string
   readonly key: ChosenDecoder
   readonly value: ChosenDecoder
-  /** Sampling runs decoders too, so it leaves out the keys and values that fail this test. Default: it takes all. */
+  /** Excludes keys and values from the sample, because sampling runs decoders on them too. By default, all are sampled. */
   readonly canSample?: ((part: 'key' | 'value', bytes: Uint8Array) => boolean) | undefined
   /** Turns off all shortcuts, so that every record passes through the methods that decode it in full. */
   readonly isPlain?: boolean
@@ -96,11 +98,6 @@ export interface SchemaSources {
   readonly topicFormat?: ((topic: string) => TopicFormat) | undefined
 }
 
-/** For a row, the steps of a decoder chain run only on values up to this size, and only up to this output. */
-const rowBytesMax = 262_144
-const rowOutputBytesMax = 1_048_576
-
-/** A decoding has three layers: the poison check, the formats of Kafka Streams, and a reader for each part of a record. */
 export const newDecoding = (choice: DecodingChoice): Decoding =>
   addPoisonCheck(choice, choice.topicFormat?.(choice.topic) ?? createTopicFormat(), createPartDecoding)
 
@@ -108,51 +105,62 @@ const createPartDecoding = (choice: DecodingChoice, format: TopicFormat): PartDe
   createStreamsDecoding(choice, format, createInnerDecoding)
 
 function createInnerDecoding(choice: DecodingChoice, format: TopicFormat): InnerDecoding {
-  const sampled = (['key', 'value'] as const).filter(part => choice[part] === 'auto' && !hasInternalDecoder(choice.topic))
-  const registry = {
+  // The parts whose format is guessed from a sample. Internal topics, such as __consumer_offsets, have a fixed format.
+  const sampledParts = (['key', 'value'] as const).filter(part => choice[part] === 'auto' && !hasInternalDecoder(choice.topic))
+  const registryHints = {
     key: new RegistryHints(choice.schemas, choice.topic, 'key'),
     value: new RegistryHints(choice.schemas, choice.topic, 'value'),
   }
   const envelopes = { key: new KnownEnvelopes('key'), value: new KnownEnvelopes('value') }
   const createReader = (part: 'key' | 'value') => {
-    const sample = sampled.includes(part) ? format[part] : undefined
-    const reader = partReader(choice, part, registry[part], sample)
+    const sample = sampledParts.includes(part) ? format[part] : undefined
+    const reader = createPartReader(choice, part, registryHints[part], sample)
     if (!hasShortcuts(choice, part)) return reader
-    return withEnvelopes(reader, envelopes[part], choice[part] === 'auto', () => registry[part].hint ?? sample?.hint)
+    const isDetected = choice[part] === 'auto'
+    return withEnvelopes(reader, envelopes[part], isDetected, () => registryHints[part].hint ?? sample?.hint)
   }
-  const readers = { key: createReader('key'), value: createReader('value'), header: partReader(choice, 'header', undefined) }
+  const readers = {
+    key: createReader('key'),
+    value: createReader('value'),
+    header: createPartReader(choice, 'header', undefined),
+  }
   const createPartShortcuts = (part: 'key' | 'value') => {
     if (!hasShortcuts(choice, part)) return noShortcuts
     const isDetected = () => choice[part] === 'auto' && choice.local?.ofTopic(choice.topic, part) === undefined
     return createShortcuts(envelopes[part], format[part], isDetected)
   }
-  const findHint = (part: 'key' | 'value') => registry[part].hint ?? (sampled.includes(part) ? format[part].hint : undefined)
+  const findHint = (part: 'key' | 'value') =>
+    registryHints[part].hint ?? (sampledParts.includes(part) ? format[part].hint : undefined)
   return {
     ...combineReaders(choice, readers),
     shortcuts: { key: createPartShortcuts('key'), value: createPartShortcuts('value') },
-    async prepare(given) {
-      const records = [...given]
-      const loaded = await loadSchemas(choice, readers, envelopes, records, registry)
-      for (const part of sampled) {
+    async prepare(recordsToPrepare) {
+      const records = [...recordsToPrepare]
+      const areSchemasLoaded = await loadSchemas(choice, readers, envelopes, records, registryHints)
+      for (const part of sampledParts) {
         const sample = selectSample(choice, part, records)
         const findSchema = (bytes: Uint8Array, record: RecordToDecode) => findSchemaDecoder(choice, part, bytes, record)
-        const needsOldest = format[part].learn(sample, findSchema, false)
-        if (needsOldest) format[part].learn(selectSample(choice, part, await format.readMore()), findSchema, true)
-        await registry[part].learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)
+        const learnFormat = (from: readonly RecordToDecode[], { areOldest }: { readonly areOldest: boolean }) =>
+          format[part].learn(from, findSchema, areOldest)
+        // If these records leave the format uncertain, the topic's oldest records are sampled too.
+        const isUncertain = learnFormat(sample, { areOldest: false })
+        if (isUncertain) learnFormat(selectSample(choice, part, await format.readMore()), { areOldest: true })
+        await registryHints[part].learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)
       }
       for (const part of ['key', 'value'] as const)
-        if (usesSubject(choice[part])) await registry[part].subject.load(listPayloads(readers[part], part, records))
-      return loaded
+        if (usesSubject(choice[part])) await registryHints[part].subject.load(listPayloads(readers[part], part, records))
+      return areSchemasLoaded
     },
-    guessesKeys: sampled.includes('key'),
+    guessesKeys: sampledParts.includes('key'),
     hints: () => (['key', 'value'] as const).flatMap(part => findHint(part) ?? []),
-    numberSizes: part => (sampled.includes(part) ? format[part].numberSizes : 0),
+    numberSizes: part => (sampledParts.includes(part) ? format[part].numberSizes : 0),
   }
 }
 
 const selectSample = ({ canSample }: DecodingChoice, part: 'key' | 'value', records: readonly RecordToDecode[]) =>
   canSample === undefined ? records : records.filter(({ [part]: bytes }) => bytes === null || canSample(part, bytes))
 
+/** The decoder `subject` reads Avro without a schema id, using the topic's subject in the registry. It may end a chain. */
 const usesSubject = (chosen: ChosenDecoder): boolean => /(?:^|>)subject$/.test(chosen)
 
 const listPayloads = (reader: PartReader, part: 'key' | 'value', records: readonly RecordToDecode[]): readonly Uint8Array[] =>
@@ -176,11 +184,13 @@ function combineReaders(
 }
 
 /** The decoders that are used when the registry doesn't have a schema. */
-const fallbackNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid'])
+const fallbackDecoderNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid'])
 
+/** Returns the first decoder that really uses a schema, rather than being a fallback. */
 const findSchemaDecoder = (choice: DecodingChoice, part: Part, bytes: Uint8Array, record: RecordToDecode): Decoder | undefined =>
-  extraDecoders(choice, part, bytes, record).find(({ name }) => !fallbackNames.has(name))
+  extraDecoders(choice, part, bytes, record).find(({ name }) => !fallbackDecoderNames.has(name))
 
+/** Explains why the schema that a key or value names is not available. Undefined if it is, or if the bytes probably name none. */
 function findSchemaProblem(
   choice: DecodingChoice,
   part: 'key' | 'value',
@@ -193,19 +203,22 @@ function findSchemaProblem(
   const framed = reader.framed(bytes, record)
   if (framed === undefined) return undefined
   const framing = detectFraming(choice, part, framed, record)
-  const version = glue === undefined ? undefined : readGlueVersion(framed)
+  const glueVersion = glue === undefined ? undefined : readGlueVersion(framed)
   // Numbers and other binary data may start like an id, above all in keys. So an unknown id counts only if nothing else explains the bytes.
   const looksFramed = () => part === 'value' && hasPlausibleId(framed) && reader.isUnreadable(bytes, record)
-  if (framing === undefined && version === undefined)
+  if (framing === undefined && glueVersion === undefined)
     return schemas === undefined && looksFramed() ? 'no schema registry is configured' : undefined
-  const found = version === undefined ? framing && schemas?.get(framing.schema) : glue?.get(glueKey(version, topic))
-  if (typeof found === 'object') return isSchema(found) ? undefined : found.problem
-  const isNamed = (framing?.isInHeaders === true || version !== undefined) && reader.isUnreadable(bytes, record)
-  if (!isNamed && !looksFramed()) return undefined
-  return found === 'missing' ? `the registry has no ${framing?.name ?? 'such schema'}` : 'too many earlier lookups have failed'
+  // A lookup gives the schema, an object with a `problem`, 'missing' if the registry lacks the schema, or undefined if it was not fetched.
+  const lookup = glueVersion === undefined ? framing && schemas?.get(framing.schema) : glue?.get(glueKey(glueVersion, topic))
+  if (typeof lookup === 'object') return isSchema(lookup) ? undefined : lookup.problem
+  // Unlike a leading schema id, a record header or Glue's header is unlikely to be a coincidence.
+  const hasExplicitId = framing?.isInHeaders === true || glueVersion !== undefined
+  const needsSchema = (hasExplicitId && reader.isUnreadable(bytes, record)) || looksFramed()
+  if (!needsSchema) return undefined
+  return lookup === 'missing' ? `the registry has no ${framing?.name ?? 'such schema'}` : 'too many earlier lookups have failed'
 }
 
-/** A part with a chosen decoder, such as `int64`, doesn't depend on a registry. */
+/** Whether the decoder, or the last one of a chain, may need a registry. Others, such as `int64`, never do. */
 const usesRegistry = (chosen: ChosenDecoder): boolean => /(?:^|>)(?:auto|avro|connect|protobuf|json|custom:[^>]+)$/.test(chosen)
 
 /** The methods of `Decoding` for one part of a record. */
@@ -219,184 +232,4 @@ export interface PartReader {
   compact(bytes: Uint8Array, context: RecordContext | undefined): string
   isBinary(bytes: Uint8Array, context: RecordContext | undefined): boolean
   isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean
-}
-
-function partReader(choice: DecodingChoice, part: Part, registry: RegistryHints | undefined, format?: SampledFormat): PartReader {
-  const chosen = part === 'header' ? 'auto' : choice[part]
-  if (format !== undefined) return plainReader(choice, part, 'auto', registry, format)
-  if (!isChain(chosen)) return lastReader(choice, part, chosen, registry)
-  const { steps, last } = parseChain<SingleDecoder>(chosen)
-  return chainedReader(lastReader(choice, part, last, registry), steps)
-}
-
-type SingleDecoder = Exclude<ChosenDecoder, `${string}>${string}`>
-
-const isCustom = (chosen: string): chosen is `custom:${string}` => chosen.startsWith('custom:')
-
-/** The reader for the last step of a chain, or for a choice without a chain. */
-const lastReader = (
-  choice: DecodingChoice,
-  part: Part,
-  chosen: SingleDecoder,
-  registry: RegistryHints | undefined,
-): PartReader =>
-  isCustom(chosen)
-    ? customReader(choice, part, chosen, plainReader(choice, part, 'auto', registry))
-    : plainReader(choice, part, chosen, registry)
-
-/** Reads with a single decoder, chosen or detected: neither a chain nor a custom decoder. */
-function plainReader(
-  choice: DecodingChoice,
-  part: Part,
-  chosen: Exclude<SingleDecoder, `custom:${string}`>,
-  registry: RegistryHints | undefined,
-  format?: SampledFormat,
-): PartReader {
-  const resolveChoice = (): DecoderChoice =>
-    isLocalSchema(chosen) ? namedSchema(choice.local, chosen.slice('schema:'.length)) : chosen
-  /** The decoders to try before the general ones: those of schemas, and those guessed from the topic's sample. */
-  const listExtra = (bytes: Uint8Array, context: RecordContext | undefined) => {
-    if (chosen === 'subject' && registry !== undefined) return [registry.subject.findDecoder(bytes)]
-    const ofSchemas = extraDecoders(choice, part, bytes, context)
-    if (chosen === 'auto' || chosen === ofSchemas[0]?.name) registry?.observe(ofSchemas[0], bytes)
-    if (chosen === 'connect') return ofSchemas.map(decoder => withConnectTypes(decoder, bytes))
-    if (part === 'value' && chosen === 'auto' && context !== undefined && declaresAvro(context.headers))
-      return [...ofSchemas, declaredAvro]
-    return format === undefined || format.decoders.length === 0 ? ofSchemas : [...ofSchemas, ...format.decoders]
-  }
-  const withHint = (preview: Preview): Preview => {
-    const hint = registry?.hint ?? format?.hint
-    return hint === undefined ? preview : { ...preview, hint }
-  }
-  const hasOwnSchema = () => part !== 'header' && choice.local?.ofTopic(choice.topic, part) !== undefined
-  const isInternal = hasInternalDecoder(choice.topic)
-  const isText = (bytes: Uint8Array, context: RecordContext | undefined) => {
-    if (isInternal) return false
-    const hasSchema = chosen === 'auto' && (hasOwnSchema() || isNamedInHeaders(choice, part, context))
-    if (hasSchema || format?.appliesTo(bytes) === true) return false
-    return isTextFormat(bytes, resolveChoice())
-  }
-  return {
-    framed: bytes => bytes,
-    preview: (bytes, context) => withHint(decodePreview(bytes, resolveChoice(), listExtra(bytes, context))),
-    whole(bytes, context) {
-      const decoded = decodePart(bytes, resolveChoice(), listExtra(bytes, context))
-      if (chosen === 'subject' && decoded.schema !== undefined)
-        return { ...decoded, envelope: { framing: 'bare', format: 'AVRO', ...decoded.schema } }
-      if (decoded.envelope === undefined || part === 'header') return decoded
-      return { ...decoded, envelope: withTextHeaders(decoded.envelope, part, context?.headers ?? noHeaders) }
-    },
-    text: (bytes, context) => decodeFormatted(bytes, resolveChoice(), listExtra(bytes, context)),
-    spans: (bytes, context) => partSpans(bytes, resolveChoice(), listExtra(bytes, context)),
-    compact: (bytes, context) =>
-      isText(bytes, context) ? utf8.decode(bytes) : decodeCompact(bytes, resolveChoice(), listExtra(bytes, context)),
-    isBinary: (bytes, context) => !isText(bytes, context),
-    isUnreadable(bytes, context) {
-      if (isText(bytes, context)) return false
-      if (format?.appliesTo(bytes) === true && isLossyGuess(bytes, listExtra(bytes, context))) return true
-      const decoder = resolveChoice()
-      return (decoder === 'auto' ? detectDecoder(bytes, listExtra(bytes, context)) : decoder) === 'hex'
-    },
-  }
-}
-
-/** Guessed formats whose bytes would be lost if their text were exported and imported. UTF-16 is no guess: it has a byte order mark. */
-const lossyGuesses: ReadonlySet<unknown> = new Set(['int16', ...otherEncodings.filter(name => !name.startsWith('utf-16'))])
-
-const isLossyGuess = (bytes: Uint8Array, decoders: readonly Decoder[]): boolean =>
-  lossyGuesses.has(decoders.find(decoder => decoder.recognise(bytes, true) !== undefined)?.name)
-
-/** Runs the steps of a chain and decodes the result. If a step fails, a row shows hex and names the step. */
-function chainedReader(inner: PartReader, steps: readonly string[]): PartReader {
-  const words = formatSteps(steps)
-  const annotate = <T extends { readonly reason: string }>(decoded: T, sizeBytes: number): T => ({
-    ...decoded,
-    reason: `${words} → ${decoded.reason}`,
-    sizeBytes,
-  })
-  return {
-    framed: (bytes, context) => tryChain(bytes, steps, rowOutputBytesMax, payload => inner.framed(payload, context)),
-    preview(bytes, context) {
-      try {
-        if (bytes.length > rowBytesMax) throw new DecodeError('too large to expand in the list')
-        return annotate(inner.preview(runChain(bytes, steps, rowOutputBytesMax), context), bytes.length)
-      } catch (error) {
-        if (!(error instanceof DecodeError)) throw error
-        return { ...decodePreview(bytes, 'hex'), reason: error.message }
-      }
-    },
-    whole(bytes, context) {
-      try {
-        return annotate(inner.whole(runChain(bytes, steps), context), bytes.length)
-      } catch (error) {
-        if (!(error instanceof DecodeError)) throw error
-        return {
-          ...decodePart(bytes, 'hex'),
-          reason: `${words}: incomplete`,
-          text: null,
-          truncated: false,
-          failure: error.message,
-        }
-      }
-    },
-    text: (bytes, context) => inner.text(runChain(bytes, steps), context),
-    spans(bytes, context) {
-      const packing = steps.find(step => !step.startsWith('skip-'))
-      if (packing !== undefined) return `its fields cannot be located because of the steps ${packing}`
-      const payload = runChain(bytes, steps)
-      const spans = inner.spans(payload, context)
-      return typeof spans === 'string' ? spans : { ...spans, skipped: bytes.length - payload.length }
-    },
-    compact: (bytes, context) => inner.compact(runChain(bytes, steps), context),
-    isBinary: () => true,
-    isUnreadable: (bytes, context) => tryChain(bytes, steps, undefined, payload => inner.isUnreadable(payload, context)) ?? true,
-  }
-}
-
-function tryChain<T>(
-  bytes: Uint8Array,
-  steps: readonly string[],
-  bytesMax: number | undefined,
-  then: (payload: Uint8Array) => T,
-): T | undefined {
-  try {
-    return then(runChain(bytes, steps, bytesMax))
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined
-    throw error
-  }
-}
-
-const isLocalSchema = (chosen: string): chosen is `schema:${string}` => chosen.startsWith('schema:')
-
-/** Finds a schema in the schema folder. If there is none, the returned decoder throws an error that says so. */
-function namedSchema(local: LocalSchemas | undefined, name: string): Decoder {
-  const found = local?.named(name)
-  if (found !== undefined) return found
-  const missing = () => {
-    throw new DecodeError(`the schema folder has no schema ${name}`)
-  }
-  return { name: 'hex', language: hex.language, recognise: () => undefined, decode: missing, preview: missing }
-}
-
-const noHeaders: RecordContext['headers'] = []
-
-/** Keeps a byte order mark, because it is part of the data. */
-const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
-
-const textDecoders: ReadonlySet<DecoderChoice> = new Set<DecoderChoice>(['text', 'json', 'xml', 'empty'])
-
-/** Most values are JSON objects, which can be told from binary formats by their first bytes. Other values are scanned in full. */
-function isTextFormat(bytes: Uint8Array, choice: DecoderChoice): boolean {
-  if (choice !== 'auto') return textDecoders.has(choice)
-  // No text starts like a schema id or the header of AWS Glue, and trying all formats on such a value is slow.
-  if (bytes[0] === 0 || bytes[0] === 3) return false
-  const isBracketed = bytes[0] === openBrace || bytes[0] === openBracket
-  const length = isBracketed ? Math.min(bytes.length, 16) : bytes.length
-  for (let at = 0; at < length; at += 1) {
-    const byte = bytes[at] as number
-    const isControl = byte < 0x20 && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d
-    if (byte >= 0x7f || isControl) return textDecoders.has(detectDecoder(bytes))
-  }
-  return true
 }

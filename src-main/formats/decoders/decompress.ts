@@ -20,27 +20,31 @@ type ReadStream = (bytes: Uint8Array, bytesMax: number) => { readonly content: U
 /** Each stream sets up a codec, which takes time even if the stream is empty. */
 const streamsMax = 10_000
 
-/** Zeros and line breaks hold no data. */
-const isPadding = (byte: number): boolean => byte === 0 || byte === 0x0a || byte === 0x0d
+const lineFeed = 0x0a
+const carriageReturn = 0x0d
 
+/** Zeros and line breaks after the last stream are ignored. */
+const isPadding = (byte: number): boolean => byte === 0 || byte === lineFeed || byte === carriageReturn
+
+/** Decompresses one stream after another, and joins their content. `bytesMax` limits the total output. */
 function readAllStreams(read: ReadStream, bytes: Uint8Array, bytesMax: number): Uint8Array {
   const dataEnd = bytes.findLastIndex(byte => !isPadding(byte)) + 1
   const parts: Uint8Array[] = []
-  let leftBytes = bytesMax
+  let allowedBytes = bytesMax
   let at = 0
   do {
     if (parts.length === streamsMax) throw new DecodeError(`has more than ${streamsMax} frames`)
     try {
-      const { content, end } = read(bytes.subarray(at), leftBytes)
+      const { content, end } = read(bytes.subarray(at), allowedBytes)
       if (end === 0 && at < dataEnd) throw new DecodeError('no compressed data')
       parts.push(content)
-      leftBytes -= content.length
+      allowedBytes -= content.length
       at += end
     } catch (error) {
       if (isLimitError(error)) throw createLimitError(bytesMax)
       throw at === 0 ? error : new DecodeError(`the data from byte ${at} on cannot be read: ${(error as Error).message}`)
     }
-    if (leftBytes < 0) throw createLimitError(bytesMax)
+    if (allowedBytes < 0) throw createLimitError(bytesMax)
   } while (at < dataEnd)
   return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts)
 }
@@ -53,6 +57,7 @@ const isLimitError = (error: unknown): boolean =>
 /** With `info`, zlib returns this instead of the buffer that its types declare. */
 interface ZlibResult {
   readonly buffer: Buffer
+  /** `bytesWritten` counts the input that zlib has consumed. */
   readonly engine: { readonly bytesWritten: number }
 }
 
@@ -61,10 +66,15 @@ function readZlib(unpack: typeof gunzipSync, bytes: Uint8Array, bytesMax: number
   return { content: buffer, end: engine.bytesWritten }
 }
 
+/** A skippable LZ4 frame has no content. It consists of a 4-byte magic number, a 4-byte length, and that many bytes. */
+const skippableHeaderBytes = 8
+const skippableLengthAt = 4
+const littleEndian = true
+
 const readLz4: ReadStream = (bytes, bytesMax) => {
   const view = viewOf(bytes)
-  const isSkippable = bytes.length >= 8 && isSkippableMagic(view.getUint32(0, true))
-  const end = isSkippable ? 8 + view.getUint32(4, true) : measureLz4Frame(bytes).end
+  const isSkippable = bytes.length >= skippableHeaderBytes && isSkippableMagic(view.getUint32(0, littleEndian))
+  const end = isSkippable ? skippableHeaderBytes + view.getUint32(skippableLengthAt, littleEndian) : measureLz4Frame(bytes).end
   if (end > bytes.length) throw new DecodeError('frame cut off')
   return { content: isSkippable ? new Uint8Array() : nodeCompression.decompress('lz4', bytes.subarray(0, end), bytesMax), end }
 }
@@ -74,15 +84,19 @@ const readZstd: ReadStream = (bytes, bytesMax) => {
   return { content: nodeCompression.decompress('zstd', bytes.subarray(0, end), bytesMax), end }
 }
 
+const xerialLengthBytes = 4
+
 /**
- * Raw Snappy takes up all the bytes. Xerial's format consists of headers, whose size is a multiple of the magic's, and of blocks with a
- * 4-byte length. Any remainder was not read.
+ * Snappy doesn't report where it stopped. Raw Snappy always uses all the bytes. The framing of Xerial (snappy-java) consists of headers
+ * and length-prefixed blocks. A header's size is a multiple of the magic's size, so what remains after subtracting the blocks and
+ * dividing by that size is trailing data, which the codec has not read.
  */
 const readSnappy: ReadStream = (bytes, bytesMax) => {
   const content = nodeCompression.decompress('snappy', bytes, bytesMax)
   if (!isXerial(bytes)) return { content, end: bytes.length }
-  const blockBytes = xerialBlocks(bytes).reduce((sum, block) => sum + 4 + block.length, 0)
-  return { content, end: bytes.length - ((bytes.length - blockBytes) % xerialMagic.length) }
+  const blockBytes = xerialBlocks(bytes).reduce((sum, block) => sum + xerialLengthBytes + block.length, 0)
+  const trailingBytes = (bytes.length - blockBytes) % xerialMagic.length
+  return { content, end: bytes.length - trailingBytes }
 }
 
 /** RFC 1950: the method is 8 (deflate), and the first two bytes are a multiple of 31. */

@@ -3,15 +3,18 @@ import { extractHex } from './binary.ts'
 import { writeEncodedText } from './encoded-text.ts'
 import { shortestFloat32 } from './value-text.ts'
 
-/** Returns the bytes that a serializer may have written for a key that a user has typed, other than its UTF-8. */
+/**
+ * Returns the bytes that a serializer may have written for a key that a user has typed, other than its UTF-8. For example, "7" gives
+ * 00 07, 00 00 00 07, and the bytes of 7 as a long, a float and a double; "0xcafe" gives ca fe, and that text in UTF-16.
+ */
 export function listKeyEncodings(text: string): Buffer[] {
-  const numbers = [...encodeInteger(text), ...encodeFloat(text)]
-  // The key "21" is also the short 12849, but among ids written as text it is clearly another id.
-  const plausible = numbers.filter(bytes => !/^\d+$/.test(bytes.toString('latin1')))
-  return [...plausible, ...encodeHex(text), ...(numbers.length > 0 ? [] : encodeText(text))]
+  const numberEncodings = [...encodeInteger(text), ...encodeFloat(text)]
+  // Encodings that consist of ASCII digits are dropped. As a short, 12849 has the bytes of the text "21", which is clearly another key.
+  const plausibleNumbers = numberEncodings.filter(bytes => !/^\d+$/.test(bytes.toString('latin1')))
+  return [...plausibleNumbers, ...encodeHex(text), ...(numberEncodings.length > 0 ? [] : encodeText(text))]
 }
 
-/** Big-endian, signed or unsigned. */
+/** Returns the integer as a big-endian short, int and long, leaving out the sizes that it fits neither signed nor unsigned. */
 function encodeInteger(text: string): Buffer[] {
   if (!/^(?:0|-?[1-9]\d{0,19})$/.test(text)) return []
   const value = BigInt(text)
@@ -21,17 +24,24 @@ function encodeInteger(text: string): Buffer[] {
     .map(bits => Buffer.from(toHex(bits).padStart(bits / 4, '0'), 'hex'))
 }
 
+/** A JSON number, `Infinity`, `-Infinity` or `NaN`. */
+const floatLiteral = /^(?:-?(?:(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|Infinity)|NaN)$/
+
+/** Returns the number as a double, and also as a float if it survives the lower precision. */
 function encodeFloat(text: string): Buffer[] {
-  if (!/^(?:-?(?:(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|Infinity)|NaN)$/.test(text)) return []
+  if (!floatLiteral.test(text)) return []
   const value = Number(text)
-  // A long id must not find the double to which it is rounded.
-  if (/^-?\d{16,}$/.test(text) && String(value) !== text) return []
+  // A search for the id 9007199254740993 must not match the double 9007199254740992.
+  const isRoundedInteger = /^-?\d{16,}$/.test(text) && String(value) !== text
+  if (isRoundedInteger) return []
   const double = Buffer.alloc(8)
   double.writeDoubleBE(value)
   const float = Buffer.alloc(4)
   float.writeFloatBE(value)
-  const widened = float.readFloatBE()
-  return Object.is(widened, value) || shortestFloat32(widened) === value ? [float, double] : [double]
+  const floatValue = float.readFloatBE()
+  // The float nearest to 0.1 is not exactly 0.1, but it is displayed as 0.1, so it matches too.
+  const fitsFloat = Object.is(floatValue, value) || shortestFloat32(floatValue) === value
+  return fitsFloat ? [float, double] : [double]
 }
 
 const prefixedHex = /^0x(?:[\da-f]{2})+$/i
@@ -50,6 +60,7 @@ function extractDigits(text: string): string {
   return text.startsWith(hexDumpStart) ? extractHex(text) : ''
 }
 
+/** Returns the text in encodings other than UTF-8. For ASCII text, only UTF-16 gives different bytes. */
 function encodeText(text: string): Buffer[] {
   const isAscii = /^\p{ASCII}*$/u.test(text)
   return otherEncodings

@@ -1,3 +1,6 @@
+// Fetches the schemas that a batch of records refers to, from the schema registry (`schemas`) or AWS Glue (`glue`), before it is decoded.
+// It also caches "envelopes": the prefix or headers by which a key or value names its schema. For example, after one value that starts
+// with 00 00 00 00 07 (schema id 7), later values with that prefix take a "shortcut": they are decoded without detecting their format.
 import { readGlueVersion } from './aws-glue.ts'
 import type { DecodingChoice, PartReader } from './decoding.ts'
 import { hasInternalDecoder } from './internal-topics.ts'
@@ -15,7 +18,7 @@ export const hasShortcuts = (choice: DecodingChoice, part: 'key' | 'value'): boo
 
 type ByPart<T> = Readonly<Record<'key' | 'value', T>>
 
-/** Some envelopes can never be cached, such as compressed ones. After this many attempts, a call skips the schema's other records. */
+/** Some envelopes, such as compressed ones, cannot be cached. After this many failures, a schema is skipped for the rest of the batch. */
 const failedAttemptsMax = 3
 
 /** Loads the schemas of records, and remembers their envelopes. Returns false if a schema could not be loaded. */
@@ -27,25 +30,26 @@ export async function loadSchemas(
   hints: ByPart<RegistryHints>,
 ): Promise<boolean> {
   const { schemas, glue } = choice
+  // Without a registry, nothing can be loaded. That counts as a failure only if a value seems to have a schema id.
   if (schemas === undefined && glue === undefined) return !records.some(({ value }) => value !== null && hasPlausibleId(value))
-  const { keys, newEnvelopes } = findNamedSchemas(choice, readers, envelopes, records)
+  const { keys, newEnvelopes } = findReferencedSchemas(choice, readers, envelopes, records)
   await Promise.all([schemas?.load(keys.schemas), glue?.load(keys.glue)])
-  addEnvelopes(choice, newEnvelopes, envelopes, hints)
+  cacheEnvelopes(choice, newEnvelopes, envelopes, hints)
   return areLoaded(schemas, keys.schemas) && areLoaded(glue, keys.glue)
 }
 
-interface NamedSchemas {
+interface ReferencedSchemas {
   /** The schemas to load from each registry. Keys may repeat, and the most frequent are loaded first. */
   readonly keys: Readonly<Record<KnownEnvelope['registry'], readonly SchemaKey[]>>
   readonly newEnvelopes: readonly NewEnvelope[]
 }
 
-function findNamedSchemas(
+function findReferencedSchemas(
   choice: DecodingChoice,
   readers: ByPart<PartReader>,
   envelopes: ByPart<KnownEnvelopes>,
   records: readonly RecordToDecode[],
-): NamedSchemas {
+): ReferencedSchemas {
   const keys = { schemas: [] as SchemaKey[], glue: [] as SchemaKey[] }
   const knownEnvelopes = new Set<KnownEnvelope>()
   const newEnvelopes: NewEnvelope[] = []
@@ -58,6 +62,7 @@ function findNamedSchemas(
         knownEnvelopes.add(envelope)
         continue
       }
+      // These are the bytes that may start with a schema id, after any steps that the user chose, such as Base64.
       const framed = readers[part].framed(bytes, record)
       if (framed === undefined) continue
       const framing = detectFraming(choice, part, framed, record)
@@ -84,25 +89,26 @@ interface NewEnvelope {
   readonly source: Pick<KnownEnvelope, 'registry' | 'schema' | 'isInHeaders'>
 }
 
-function addEnvelopes(
+/** Adds to `envelopes` each candidate whose schema is loaded, and whose decoder can be reused for other records. */
+function cacheEnvelopes(
   choice: DecodingChoice,
   candidates: readonly NewEnvelope[],
   envelopes: ByPart<KnownEnvelopes>,
   hints: ByPart<RegistryHints>,
 ): void {
-  const failures = new Map<SchemaKey, number>()
+  const failureCounts = new Map<SchemaKey, number>()
   for (const { part, record, bytes, source } of candidates) {
-    const failed = failures.get(source.schema) ?? 0
-    const isKnown = () => envelopes[part].find(bytes, record.headers) !== undefined
-    if (failed >= failedAttemptsMax || isKnown()) continue
+    const failureCount = failureCounts.get(source.schema) ?? 0
+    const isCached = () => envelopes[part].find(bytes, record.headers) !== undefined
+    if (failureCount >= failedAttemptsMax || isCached()) continue
     const isLoaded = isSchema(choice[source.registry]?.get(source.schema))
-    const shared = isLoaded ? tryToShare(extraDecoders(choice, part, bytes, record)[0], bytes) : undefined
-    const isChosen = choice[part] === 'auto' || choice[part] === shared?.layout.format
-    // Until the user has been warned that the schema is a guess, each value must still be tried with the rival schema.
-    const needsRivalCheck = shared?.hasRival === true && !hints[part].hasAmbiguity
-    if (shared !== undefined && isChosen && !needsRivalCheck)
-      envelopes[part].add(bytes, record.headers, { ...source, layout: shared.layout, decoder: shared.decoder })
-    if (!isKnown()) failures.set(source.schema, failed + 1)
+    const sharedDecoding = isLoaded ? tryToShare(extraDecoders(choice, part, bytes, record)[0], bytes) : undefined
+    const matchesChosenFormat = choice[part] === 'auto' || choice[part] === sharedDecoding?.layout.format
+    // An id may mean two schemas; the second is the "rival". Until the user has been warned of that, each value is tried with both.
+    const needsRivalCheck = sharedDecoding?.hasRival === true && !hints[part].hasAmbiguity
+    if (sharedDecoding !== undefined && matchesChosenFormat && !needsRivalCheck)
+      envelopes[part].add(bytes, record.headers, { ...source, layout: sharedDecoding.layout, decoder: sharedDecoding.decoder })
+    if (!isCached()) failureCounts.set(source.schema, failureCount + 1)
   }
 }
 

@@ -1,3 +1,6 @@
+// Runs decoders that users supply as files. A JavaScript file exports `decode`, and optionally `encode`; it runs in a worker thread, while
+// this thread blocks until the response arrives. Three things protect the app from code that hangs: each call has a timeout, after which
+// the worker is terminated ("stopped"); the value that caused this is not tried again; and a decoder that is often slow is paused.
 import { createHash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { basename } from 'node:path'
@@ -24,8 +27,8 @@ export interface CustomResult {
 }
 
 /**
- * A decoder in a user's JavaScript file or Avro schema. It is loaded on first use and reloaded when the file changes. Every method may throw
- * DecodeError.
+ * A decoder in a user's JavaScript file or Avro schema. It is loaded on first use and reloaded when the file changes. Every method
+ * may throw DecodeError.
  */
 export interface CustomDecoder {
   readonly fileName: string
@@ -42,25 +45,31 @@ export interface CustomOptions {
   /** Called often while the decoder runs, since this process cannot respond to anything else meanwhile. */
   readonly onWait?: () => void
   readonly nowMs?: () => number
+  /** The timeout of one call to `decode` or `encode`. */
   readonly callWithinMs?: number
 }
 
 const loadTimeoutMs = 10_000
-/** Larger values get this much more time. */
+const defaultCallTimeoutMs = 2_000
+/** The timeout of a call grows by this much for each MiB of the value. */
 const msPerMebibyte = 500
+/** The file is checked for changes at most this often. */
 const statIntervalMs = 250
+/** How many values are remembered on which the decoder was stopped. */
 const stoppedValuesMax = 1_000
+/** How long a decoder is not used after it was too slow, or was stopped while loading. */
+const pauseMs = 30_000
 
 export function customDecoder(path: string, options: CustomOptions = {}): CustomDecoder {
   const { nowMs = () => performance.now() } = options
   let current: { readonly stamp: string; readonly decoder: CustomDecoder } | undefined
   let checkedAtMs = 0
-  const newest = (): CustomDecoder => {
+  const getCurrentDecoder = (): CustomDecoder => {
     if (current !== undefined && nowMs() - checkedAtMs < statIntervalMs) return current.decoder
     const stamp = readFileStamp(path)
     if (current?.stamp !== stamp) {
       current?.decoder.close()
-      const settings = { onWait: () => undefined, callWithinMs: 2_000, ...options, nowMs }
+      const settings = { onWait: () => undefined, callWithinMs: defaultCallTimeoutMs, ...options, nowMs }
       current = { stamp, decoder: /\.avsc$/i.test(path) ? openAvroFile(path) : openDecoderVersion(path, settings) }
     }
     checkedAtMs = nowMs()
@@ -68,10 +77,10 @@ export function customDecoder(path: string, options: CustomOptions = {}): Custom
   }
   return {
     fileName: basename(path),
-    load: () => newest().load(),
-    decode: (bytes, context) => newest().decode(bytes, context),
-    envelope: bytes => newest().envelope?.(bytes),
-    encode: (json, context, schema) => newest().encode(json, context, schema),
+    load: () => getCurrentDecoder().load(),
+    decode: (bytes, context) => getCurrentDecoder().decode(bytes, context),
+    envelope: bytes => getCurrentDecoder().envelope?.(bytes),
+    encode: (json, context, schema) => getCurrentDecoder().encode(json, context, schema),
     close: () => current?.decoder.close(),
   }
 }
@@ -91,23 +100,25 @@ function readFileStamp(path: string): string {
 /** Runs the current version of the file. A value on which the decoder had to be terminated is not retried. */
 function openDecoderVersion(path: string, options: Required<CustomOptions>): CustomDecoder {
   const fileName = basename(path)
-  const thread = lazyThread(path, options)
+  const thread = createLazyThread(path, options)
   const breaker = createCircuitBreaker(fileName, options)
-  const stoppedValues = new Map<string, string>()
+  const problemsByValueHash = new Map<string, string>()
   const call = (request: ThreadRequest, input: Uint8Array): CustomResult => {
     const hashValue = () => createHash('sha256').update(request.kind).update(input).digest('base64')
-    const known = stoppedValues.size === 0 ? undefined : stoppedValues.get(hashValue())
-    if (known !== undefined) throw new DecodeError(known)
-    breaker.check()
+    const earlierProblem = problemsByValueHash.size === 0 ? undefined : problemsByValueHash.get(hashValue())
+    if (earlierProblem !== undefined) throw new DecodeError(earlierProblem)
+    breaker.throwIfPaused()
     const { send } = thread.load()
     const startMs = options.nowMs()
-    const extraMs = (input.length / 1_048_576) * msPerMebibyte
-    const response = send(request, options.callWithinMs + extraMs)
-    breaker.spend(response.kind === 'stopped' ? options.callWithinMs : options.nowMs() - startMs - extraMs)
+    const sizeAllowanceMs = (input.length / 1_048_576) * msPerMebibyte
+    const response = send(request, options.callWithinMs + sizeAllowanceMs)
+    // The time allowed for the value's size is not counted, so that large values don't make a decoder seem slow.
+    const tookMs = response.kind === 'stopped' ? options.callWithinMs : options.nowMs() - startMs - sizeAllowanceMs
+    breaker.recordCall(tookMs)
     if (response.kind !== 'stopped') return toResult(response, fileName)
     thread.end()
     const problem = `${fileName}: ${request.kind} ${response.why}, and was stopped`
-    setNewest(stoppedValues, hashValue(), problem, stoppedValuesMax)
+    setNewest(problemsByValueHash, hashValue(), problem, stoppedValuesMax)
     throw new DecodeError(problem)
   }
   return {
@@ -115,7 +126,7 @@ function openDecoderVersion(path: string, options: Required<CustomOptions>): Cus
     load: thread.load,
     close: thread.end,
     decode(bytes, { headers = [], ...context }) {
-      // Posting a view would copy the whole fetch response that backs it.
+      // The bytes are views into a fetch response. Sending a view to the worker would copy that whole response, so they are copied first.
       const copies = headers.map(({ name, value }) => ({ name, value: value && new Uint8Array(value) }))
       return call({ kind: 'decode', bytes: new Uint8Array(bytes), context: { ...context, headers: copies } }, bytes)
     },
@@ -136,7 +147,7 @@ function toResult(response: ThreadResponse, fileName: string): CustomResult {
 const retryLoadAfterMs = 5_000
 
 /** Starts the thread and loads the file on first use, and again after the thread was ended. */
-function lazyThread(path: string, { onWait, nowMs }: Required<CustomOptions>) {
+function createLazyThread(path: string, { onWait, nowMs }: Required<CustomOptions>) {
   let running: (DecoderThread & { readonly canEncode: boolean }) | undefined
   let failure: { readonly problem: string; readonly untilMs: number } | undefined
   return {
@@ -152,7 +163,7 @@ function lazyThread(path: string, { onWait, nowMs }: Required<CustomOptions>) {
       thread.end()
       const name = basename(path)
       const problem =
-        response.kind === 'stopped' ? `${name}: loading it ${response.why}` : formatFailure(response as Failed, name)
+        response.kind === 'stopped' ? `${name}: loading it ${response.why}` : formatFailure(response as FailedResponse, name)
       failure = { problem, untilMs: nowMs() + (response.kind === 'stopped' ? pauseMs : retryLoadAfterMs) }
       throw new DecodeError(problem)
     },
@@ -163,40 +174,43 @@ function lazyThread(path: string, { onWait, nowMs }: Required<CustomOptions>) {
   }
 }
 
-const pauseMs = 30_000
-
 /**
  * A decoder that hangs on every value must not make a page take minutes. If its slow calls add up to three timeouts within 30 s, it is
  * paused for 30 s.
  */
 function createCircuitBreaker(fileName: string, { nowMs, callWithinMs }: Required<CustomOptions>) {
+  const slowCallMs = callWithinMs / 8
   let slowCalls: { readonly atMs: number; readonly tookMs: number }[] = []
   let pausedUntilMs = Number.NEGATIVE_INFINITY
   return {
-    check() {
+    throwIfPaused() {
       if (nowMs() >= pausedUntilMs) return
       throw new DecodeError(
         `${fileName} was too slow for several values, and is paused for ${pauseMs / 1_000} s or until you save it`,
       )
     },
-    spend(tookMs: number) {
-      if (tookMs < callWithinMs / 8) return
+    recordCall(tookMs: number) {
+      if (tookMs < slowCallMs) return
       const atMs = nowMs()
       slowCalls = [...slowCalls.filter(call => atMs - call.atMs < pauseMs), { atMs, tookMs }]
-      if (slowCalls.reduce((sum, call) => sum + call.tookMs, 0) >= 3 * callWithinMs) pausedUntilMs = atMs + pauseMs
+      const totalMs = slowCalls.reduce((sum, call) => sum + call.tookMs, 0)
+      if (totalMs >= 3 * callWithinMs) pausedUntilMs = atMs + pauseMs
     },
   }
 }
 
-type Failed = Extract<ThreadResponse, { kind: 'failed' }>
+type FailedResponse = Extract<ThreadResponse, { kind: 'failed' }>
 
 const messageCharsMax = 500
-/** Matches a path or file URL with a line number, in a stack frame or in the first line of a syntax error's stack. */
+/**
+ * Matches a path or file URL with a line number, in a stack frame (`    at decode (file:///app/orders.js:3:9)`) or in the first line of
+ * a syntax error's stack (`/app/orders.js:3`). Frames of `eval` are left out.
+ */
 const stackLocation =
   /^(?!.*\(eval at )(?:\s+at (?:async )?(?:.*? \()?)?(?<file>(?:file:\/\/|\/|[A-Za-z]:\\|\\\\).*?):(?<line>\d+)(?::\d+\)?)?$/gm
 
 /** Formats an error like `orders.js, line 3: the message`. Prefers the innermost frame in the user's own files to one in a package. */
-function formatFailure({ message, stack }: Failed, fileName: string): string {
+function formatFailure({ message, stack }: FailedResponse, fileName: string): string {
   const locations = [...stack.matchAll(stackLocation)].map(match => match.groups as Record<'file' | 'line', string>)
   const location = locations.find(({ file }) => !file.includes('node_modules')) ?? locations[0]
   const where = location === undefined ? fileName : `${nameInStack(location.file)}, line ${location.line}`
@@ -208,22 +222,23 @@ const nameInStack = (file: string): string => (file.startsWith('file:') ? unesca
 /** Looks up a configured decoder by name. Throws DecodeError for an unknown name. */
 export type FindCustomDecoder = (name: string) => CustomDecoder
 
+const threadsMax = 16
+
 /** Creates this process's cache of decoders. Only the 16 most recently used keep their threads. */
 export function customDecoders(options: CustomOptions = {}): (path: string) => CustomDecoder {
-  const open = new Map<string, CustomDecoder>()
+  const decodersByPath = new Map<string, CustomDecoder>()
   return path => {
-    const decoder = open.get(path) ?? customDecoder(path, options)
-    open.delete(path)
-    open.set(path, decoder)
-    for (const [oldPath, old] of [...open].slice(0, -threadsMax)) {
-      old.close()
-      open.delete(oldPath)
+    const decoder = decodersByPath.get(path) ?? customDecoder(path, options)
+    // Inserting the entry again moves it to the end of the map, which is thus ordered by last use.
+    decodersByPath.delete(path)
+    decodersByPath.set(path, decoder)
+    for (const [oldPath, oldDecoder] of [...decodersByPath].slice(0, -threadsMax)) {
+      oldDecoder.close()
+      decodersByPath.delete(oldPath)
     }
     return decoder
   }
 }
-
-const threadsMax = 16
 
 export function createDecoderLookup(
   files: readonly CustomDecoderFile[],

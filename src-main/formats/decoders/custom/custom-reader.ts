@@ -1,3 +1,5 @@
+// Shows keys or values through a user's custom decoder, chosen as `custom:NAME`. That decoder returns JSON, text or bytes. Bytes are
+// decoded further with automatic detection: for example, the user's code decrypts a value, and the result is Avro with a schema id.
 import { customNameOf } from '../../../contract/decoders.ts'
 import type { DecodedPart } from '../../../contract/views/records.ts'
 import { decodePart, decodeFormatted, decodePreview } from '../decode.ts'
@@ -6,28 +8,29 @@ import type { DecodingChoice, Part, PartReader } from '../decoding.ts'
 import type { RecordContext } from '../../log-record.ts'
 import { type CustomDecoder, type CustomResult, createDecoderLookup, customDecoders } from './custom-decoder.ts'
 
-const noDecoders = createDecoderLookup([], customDecoders())
+const emptyDecoderLookup = createDecoderLookup([], customDecoders())
 
-/** Decodes keys or values with a custom decoder. If it fails, the row shows hex and the reason. `auto` reads the bytes that it returns. */
+/** Decodes keys or values with a custom decoder. If the decoder fails, the row shows hex and the reason. */
 export function customReader(
-  { topic, custom = noDecoders }: DecodingChoice,
+  { topic, custom = emptyDecoderLookup }: DecodingChoice,
   part: Part,
   chosen: string,
-  auto: PartReader,
+  autoReader: PartReader,
 ): PartReader {
   const name = customNameOf(chosen) ?? ''
-  let found: CustomDecoder | undefined
-  const decoder = () => (found ??= custom(name))
-  const { outcome, decodeAhead } = cacheOutcomes((bytes, context) =>
-    decoder().decode(bytes, { topic, part, headers: context?.headers ?? [] }),
+  let loadedDecoder: CustomDecoder | undefined
+  const getDecoder = () => (loadedDecoder ??= custom(name))
+  const { getOutcome, decodeAhead } = cacheOutcomes((bytes, context) =>
+    getDecoder().decode(bytes, { topic, part, headers: context?.headers ?? [] }),
   )
-  const result = (bytes: Uint8Array, context: RecordContext | undefined): CustomResult => {
-    const decoded = outcome(bytes, context)
+  const decodeOrThrow = (bytes: Uint8Array, context: RecordContext | undefined): CustomResult => {
+    const decoded = getOutcome(bytes, context)
     if (decoded instanceof DecodeError) throw decoded
     return decoded
   }
-  const about = (bytes: Uint8Array) => ({ reason: `decoded by ${decoder().fileName}`, sizeBytes: bytes.length })
+  const describeSource = (bytes: Uint8Array) => ({ reason: `decoded by ${getDecoder().fileName}`, sizeBytes: bytes.length })
   return {
+    // Returns the bytes in which the caller looks for a schema id.
     framed(bytes, context) {
       const decoded = decodeAhead(bytes, context)
       return decoded instanceof DecodeError || decoded.kind !== 'bytes' ? undefined : decoded.bytes
@@ -35,39 +38,41 @@ export function customReader(
     spans: () => 'its fields cannot be located because a custom decoder reads it',
     isBinary: () => true,
     preview(bytes, context) {
-      const decoded = outcome(bytes, context)
+      const decoded = getOutcome(bytes, context)
       if (decoded instanceof DecodeError) return { ...decodePreview(bytes, 'hex'), reason: decoded.message }
-      const shown = decoded.kind === 'bytes' ? auto.preview(decoded.bytes, context) : decodePreview(decoded.bytes, decoded.kind)
-      return { ...shown, ...about(bytes) }
+      const preview =
+        decoded.kind === 'bytes' ? autoReader.preview(decoded.bytes, context) : decodePreview(decoded.bytes, decoded.kind)
+      return { ...preview, ...describeSource(bytes) }
     },
     whole(bytes, context): DecodedPart {
-      const decoded = outcome(bytes, context)
+      const decoded = getOutcome(bytes, context)
       if (decoded instanceof DecodeError)
         return { ...decodePart(bytes, 'hex'), reason: decoded.message, text: null, truncated: false, failure: decoded.message }
-      // The envelope inside the returned bytes is not the value's own.
-      const { envelope: _innerEnvelope, ...inner } =
-        decoded.kind === 'bytes' ? auto.whole(decoded.bytes, context) : decodePart(decoded.bytes, decoded.kind)
-      const shown = { ...inner, ...about(bytes), alternatives: [] }
-      const envelope = bytes.length === 0 ? undefined : decoder().envelope?.(bytes)
-      // `encode` gets what `decode` returned, and bytes cannot be typed as JSON.
-      return decoded.kind !== 'bytes' && canEncode(decoder()) ? { ...shown, encoder: name, ...(envelope && { envelope }) } : shown
+      // An envelope (such as a schema id) in the decoder's output doesn't describe the stored value, so it is dropped.
+      const { envelope: _innerEnvelope, ...content } =
+        decoded.kind === 'bytes' ? autoReader.whole(decoded.bytes, context) : decodePart(decoded.bytes, decoded.kind)
+      const decodedPart = { ...content, ...describeSource(bytes), alternatives: [] }
+      const envelope = bytes.length === 0 ? undefined : getDecoder().envelope?.(bytes)
+      // `encode` expects what `decode` returned. Users edit JSON or text, so they cannot provide that if `decode` returned bytes.
+      const isEditable = decoded.kind !== 'bytes' && canEncode(getDecoder())
+      return isEditable ? { ...decodedPart, encoder: name, ...(envelope && { envelope }) } : decodedPart
     },
     text(bytes, context) {
-      const decoded = result(bytes, context)
-      return decoded.kind === 'bytes' ? auto.text(decoded.bytes, context) : decodeFormatted(decoded.bytes, decoded.kind)
+      const decoded = decodeOrThrow(bytes, context)
+      return decoded.kind === 'bytes' ? autoReader.text(decoded.bytes, context) : decodeFormatted(decoded.bytes, decoded.kind)
     },
     compact(bytes, context) {
-      const decoded = result(bytes, context)
-      return decoded.kind === 'bytes' ? auto.compact(decoded.bytes, context) : Buffer.from(decoded.bytes).toString('utf8')
+      const decoded = decodeOrThrow(bytes, context)
+      return decoded.kind === 'bytes' ? autoReader.compact(decoded.bytes, context) : Buffer.from(decoded.bytes).toString('utf8')
     },
     isUnreadable(bytes, context) {
-      const decoded = outcome(bytes, context)
-      return decoded instanceof DecodeError || (decoded.kind === 'bytes' && auto.isUnreadable(decoded.bytes, context))
+      const decoded = getOutcome(bytes, context)
+      return decoded instanceof DecodeError || (decoded.kind === 'bytes' && autoReader.isUnreadable(decoded.bytes, context))
     },
   }
 }
 
-/** Also false if the file no longer loads. */
+/** Whether the decoder can encode values. False if its file no longer loads. */
 function canEncode(decoder: CustomDecoder): boolean {
   try {
     return decoder.load().canEncode
@@ -79,11 +84,12 @@ function canEncode(decoder: CustomDecoder): boolean {
 type Outcome = CustomResult | DecodeError
 
 /**
- * Runs the decoder once for each value. A row, its columns and a search decode the same value in turn, and before that, all values of a
- * batch are decoded ahead to find their schema ids. As in every format, empty values are not decoded.
+ * Avoids running the decoder twice for a value. Empty values are not decoded, as in every format. There are two caches:
+ * - `decodedAhead`: all values of a batch are first decoded to find their schema ids. Each outcome is kept until its next use.
+ * - `last`: a row, its columns and a search then request the same value one after another.
  */
 function cacheOutcomes(decode: (bytes: Uint8Array, context: RecordContext | undefined) => CustomResult) {
-  const ahead = new WeakMap<Uint8Array, Outcome>()
+  const decodedAhead = new WeakMap<Uint8Array, Outcome>()
   let last: { readonly bytes: Uint8Array; readonly outcome: Outcome } | undefined
   const run = (bytes: Uint8Array, context: RecordContext | undefined): Outcome => {
     try {
@@ -93,15 +99,15 @@ function cacheOutcomes(decode: (bytes: Uint8Array, context: RecordContext | unde
       throw error
     }
   }
-  const outcome = (bytes: Uint8Array, context: RecordContext | undefined): Outcome => {
-    if (last?.bytes !== bytes) last = { bytes, outcome: ahead.get(bytes) ?? run(bytes, context) }
-    ahead.delete(bytes)
+  const getOutcome = (bytes: Uint8Array, context: RecordContext | undefined): Outcome => {
+    if (last?.bytes !== bytes) last = { bytes, outcome: decodedAhead.get(bytes) ?? run(bytes, context) }
+    decodedAhead.delete(bytes)
     return last.outcome
   }
   const decodeAhead = (bytes: Uint8Array, context: RecordContext | undefined): Outcome => {
-    const found = outcome(bytes, context)
-    ahead.set(bytes, found)
-    return found
+    const outcome = getOutcome(bytes, context)
+    decodedAhead.set(bytes, outcome)
+    return outcome
   }
-  return { outcome, decodeAhead }
+  return { getOutcome, decodeAhead }
 }

@@ -1,3 +1,6 @@
+// A recursive-descent parser for .proto files. The functions at the top parse options and literals; `DocumentParser` parses the rest.
+// Of the token methods, `peek` returns the next token (empty at the end), `take` consumes it, `skip(x)` consumes it only if it is x and
+// returns whether it did, and `expect(x)` throws unless it is x. Arguments such as 'a field' are used in error messages.
 import { ProtoTokens } from './proto-tokens.ts'
 import {
   parseDottedName,
@@ -14,6 +17,8 @@ import {
   type OptionValue,
   type Visibility,
 } from './proto-document.ts'
+
+const depthMax = 64
 
 /** Reads `[a = 1, (b) = {c: 2}]`, which may be missing. */
 function parseFieldOptions(tokens: ProtoTokens): readonly ProtoOption[] {
@@ -62,21 +67,25 @@ function parseNumber(tokens: ProtoTokens): string {
   const point = tokens.skip('.') ? '.' : ''
   const text = tokens.take()
   if (!/^\w/.test(text)) tokens.fail(`${JSON.stringify(text)} is not a value`)
-  if (!/^\d[\d.]*e$/i.test(text)) return `${sign}${point}${text}`
+  // The tokenizer splits `1e-5` into `1e`, `-` and `5`.
+  const continuesWithExponent = /^\d[\d.]*e$/i.test(text)
+  if (!continuesWithExponent) return `${sign}${point}${text}`
   const exponentSign = tokens.skip('-') ? '-' : ''
   tokens.skip('+')
   return `${sign}${point}${text}${exponentSign}${tokens.take()}`
 }
 
+/** Reads `{a: 1, b {c: 2}}` or `<a: 1>`. The values of a member that is repeated are collected into a list. */
 function parseMessageLiteral(tokens: ProtoTokens, depth: number): OptionValue {
   const end = tokens.take() === '{' ? '}' : '>'
   const members = new Map<string, OptionValue>()
   while (!tokens.skip(end)) {
     const name = parseMemberName(tokens)
+    // The colon is optional before a message or a list.
     if (!tokens.skip(':') && !/^[{<[]$/.test(tokens.peek())) tokens.fail(`expected a value for ${name}`)
     const value = parseValue(tokens, depth + 1)
-    const before = members.get(name)
-    members.set(name, before === undefined ? value : { kind: 'list', items: [...toItems(before), ...toItems(value)] })
+    const earlierValue = members.get(name)
+    members.set(name, earlierValue === undefined ? value : { kind: 'list', items: [...toItems(earlierValue), ...toItems(value)] })
     if (!tokens.skip(',')) tokens.skip(';')
   }
   return { kind: 'members', members }
@@ -84,7 +93,7 @@ function parseMessageLiteral(tokens: ProtoTokens, depth: number): OptionValue {
 
 const toItems = (value: OptionValue): readonly OptionValue[] => (value.kind === 'list' ? value.items : [value])
 
-/** `[shop.hint]` names an extension. */
+/** Reads a plain name, an extension (`[shop.hint]`) or the type URL of an Any (`[type.googleapis.com/shop.Order]`). */
 function parseMemberName(tokens: ProtoTokens): string {
   if (!tokens.skip('[')) return tokens.word('a member')
   let name = parseDottedName(tokens, 'an extension')
@@ -117,21 +126,21 @@ function decodeEscape(body: string): string {
 }
 
 /** Parses a .proto file into a full syntax tree, for decoders, the registry and the Schemas page. Throws an Error that names the line. */
-export const parseDocument = (text: string): ProtoDocument => new DocumentParser(new ProtoTokens(text)).file()
+export const parseDocument = (text: string): ProtoDocument => new DocumentParser(new ProtoTokens(text)).parseFile()
 
 const labels: ReadonlySet<string> = new Set(['optional', 'required', 'repeated'])
-const depthMax = 64
 
 type WithoutRange<T> = Omit<T, 'range'>
 
-interface OpenScope {
+/** The definitions of a file or message, which are added as they are parsed. */
+interface ScopeContent {
   readonly options: ProtoOption[]
   readonly messages: DocumentMessage[]
   readonly enums: DocumentEnum[]
   readonly extends: DocumentExtend[]
 }
 
-const emptyScope = (): OpenScope => ({ options: [], messages: [], enums: [], extends: [] })
+const emptyScope = (): ScopeContent => ({ options: [], messages: [], enums: [], extends: [] })
 
 class DocumentParser {
   readonly #tokens: ProtoTokens
@@ -141,28 +150,29 @@ class DocumentParser {
     this.#tokens = tokens
   }
 
-  file(): ProtoDocument {
+  parseFile(): ProtoDocument {
     const tokens = this.#tokens
     const file = emptyScope()
     const imports = [] as ProtoDocument['imports'][number][]
     const services = [] as DocumentService[]
-    let name: string | undefined
+    let packageName: string | undefined
     while (tokens.peek() !== '') {
       const word = tokens.peek()
-      if (word === 'syntax' || word === 'edition') this.#syntax = [tokens.take(), this.#setting()]
+      if (word === 'syntax' || word === 'edition') this.#syntax = [tokens.take(), this.#parseSyntaxVersion()]
       else if (tokens.skip('package')) {
-        name = parseDottedName(tokens, 'a package')
+        packageName = parseDottedName(tokens, 'a package')
         tokens.expect(';')
       } else if (tokens.skip('import')) {
+        // The path may follow a modifier, as in `import public "a.proto"`.
         imports.push({ kind: /^\w/.test(tokens.peek()) ? tokens.take() : '', path: parseStringLiteral(tokens) })
         tokens.expect(';')
-      } else if (tokens.skip('service')) services.push(this.#service())
-      else if (!this.#definition(file, 0)) tokens.fail(`${JSON.stringify(word)} is not expected in a .proto file`)
+      } else if (tokens.skip('service')) services.push(this.#parseService())
+      else if (!this.#tryParseDefinition(file, 0)) tokens.fail(`${JSON.stringify(word)} is not expected in a .proto file`)
     }
-    return { ...file, syntax: this.#syntax, package: name, imports, services }
+    return { ...file, syntax: this.#syntax, package: packageName, imports, services }
   }
 
-  #setting(): string {
+  #parseSyntaxVersion(): string {
     this.#tokens.expect('=')
     const value = parseStringLiteral(this.#tokens)
     this.#tokens.expect(';')
@@ -170,83 +180,94 @@ class DocumentParser {
   }
 
   /** Parses a definition that is allowed both in a file and in a message, and adds it to the scope. Returns false if none starts here. */
-  #definition(scope: OpenScope, depth: number, visibility?: Visibility): boolean {
+  #tryParseDefinition(scope: ScopeContent, depth: number, visibility?: Visibility): boolean {
     const tokens = this.#tokens
     if (tokens.skip(';')) return true
-    if (tokens.skip('option')) scope.options.push(this.#option())
+    if (tokens.skip('option')) scope.options.push(this.#parseOptionStatement())
     else if (tokens.peek() === 'message')
-      scope.messages.push({ ...tokens.withRange(() => this.#message(this.#named('a message'), depth)), visibility })
+      scope.messages.push({
+        ...tokens.withRange(() => this.#parseMessage(this.#parseKeywordAndName('a message'), depth)),
+        visibility,
+      })
     else if (tokens.peek() === 'enum')
-      scope.enums.push({ ...tokens.withRange(() => this.#enum(this.#named('an enum'))), visibility })
-    else if (tokens.skip('extend')) scope.extends.push({ of: parseDottedName(tokens, 'a message'), fields: this.#fields(depth) })
-    else if (this.#syntax?.[0] === 'edition' && visibility === undefined && /^(?:export|local)$/.test(tokens.peek()))
-      return this.#definition(scope, depth, tokens.take() as Visibility)
+      scope.enums.push({ ...tokens.withRange(() => this.#parseEnum(this.#parseKeywordAndName('an enum'))), visibility })
+    else if (tokens.skip('extend'))
+      scope.extends.push({ of: parseDottedName(tokens, 'a message'), fields: this.#parseExtendBody(depth) })
+    else if (visibility === undefined && this.#isAtVisibilityKeyword())
+      return this.#tryParseDefinition(scope, depth, tokens.take() as Visibility)
     else return false
     return true
   }
 
-  /** The name that follows a keyword. */
-  #named(what: string): string {
+  /** Only files that declare an edition can write `export message …` or `local enum …`. */
+  #isAtVisibilityKeyword(): boolean {
+    const [syntaxKeyword] = this.#syntax ?? []
+    return syntaxKeyword === 'edition' && /^(?:export|local)$/.test(this.#tokens.peek())
+  }
+
+  /** Consumes a keyword such as `message`, and returns the name that follows it. */
+  #parseKeywordAndName(what: string): string {
     this.#tokens.take()
     return this.#tokens.word(what)
   }
 
-  #option(): ProtoOption {
+  #parseOptionStatement(): ProtoOption {
     const option = parseOption(this.#tokens)
     this.#tokens.expect(';')
     return option
   }
 
-  #message(name: string, depth: number): WithoutRange<DocumentMessage> {
+  #parseMessage(name: string, depth: number): WithoutRange<DocumentMessage> {
     const tokens = this.#tokens
     if (depth > depthMax) tokens.fail('messages are nested too deeply')
     const reserved: (readonly Reserved[])[] = []
     const extensions: DocumentMessage['extensions'][number][] = []
-    const own = emptyScope()
+    const scope = emptyScope()
     const fields = [] as DocumentField[]
     const oneofs = [] as DocumentOneof[]
     tokens.expect('{')
     while (!tokens.skip('}'))
-      if (tokens.skip('reserved')) reserved.push(this.#reserved())
-      else if (tokens.skip('extensions')) extensions.push(this.#extensions())
-      else if (tokens.peek() === 'oneof') oneofs.push(tokens.withRange(() => this.#oneof(this.#named('a oneof'), depth)))
-      else if (!this.#definition(own, depth + 1)) fields.push(this.#field(depth))
-    return { ...own, name, reserved, fields, oneofs, extensions }
+      if (tokens.skip('reserved')) reserved.push(this.#parseReserved())
+      else if (tokens.skip('extensions')) extensions.push(this.#parseExtensions())
+      else if (tokens.peek() === 'oneof')
+        oneofs.push(tokens.withRange(() => this.#parseOneof(this.#parseKeywordAndName('a oneof'), depth)))
+      else if (!this.#tryParseDefinition(scope, depth + 1)) fields.push(this.#parseField(depth))
+    return { ...scope, name, reserved, fields, oneofs, extensions }
   }
 
-  #oneof(name: string, depth: number): WithoutRange<DocumentOneof> {
+  #parseOneof(name: string, depth: number): WithoutRange<DocumentOneof> {
     const options = [] as ProtoOption[]
     const fields = [] as DocumentField[]
     this.#tokens.expect('{')
     while (!this.#tokens.skip('}'))
-      if (this.#tokens.skip('option')) options.push(this.#option())
-      else if (!this.#tokens.skip(';')) fields.push(this.#field(depth))
+      if (this.#tokens.skip('option')) options.push(this.#parseOptionStatement())
+      else if (!this.#tokens.skip(';')) fields.push(this.#parseField(depth))
     return { name, options, fields }
   }
 
-  #fields(depth: number): readonly DocumentField[] {
+  #parseExtendBody(depth: number): readonly DocumentField[] {
     const fields: DocumentField[] = []
     this.#tokens.expect('{')
-    while (!this.#tokens.skip('}')) if (!this.#tokens.skip(';')) fields.push(this.#field(depth))
+    while (!this.#tokens.skip('}')) if (!this.#tokens.skip(';')) fields.push(this.#parseField(depth))
     return fields
   }
 
-  #field(depth: number): DocumentField {
+  #parseField(depth: number): DocumentField {
     const tokens = this.#tokens
     return tokens.withRange(() => {
       const label = labels.has(tokens.peek()) ? (tokens.take() as DocumentField['label']) : undefined
-      const types = this.#types()
+      const types = this.#parseFieldType()
       const name = tokens.word('a field')
       tokens.expect('=')
-      const field = { label, ...types, name, number: this.#number(), options: parseFieldOptions(tokens) }
+      const field = { label, ...types, name, number: this.#parseInteger(), options: parseFieldOptions(tokens) }
       if (field.type === 'group' && tokens.peek() === '{')
-        return { ...field, body: tokens.withRange(() => this.#message(name, depth + 1)) }
+        return { ...field, body: tokens.withRange(() => this.#parseMessage(name, depth + 1)) }
       tokens.expect(';')
       return field
     })
   }
 
-  #types(): Pick<DocumentField, 'type' | 'keyType'> {
+  #parseFieldType(): Pick<DocumentField, 'type' | 'keyType'> {
     const first = parseDottedName(this.#tokens, 'a type')
     if (first !== 'map' || !this.#tokens.skip('<')) return { type: first, keyType: undefined }
     const keyType = parseDottedName(this.#tokens, 'a type')
@@ -256,93 +277,95 @@ class DocumentParser {
     return { type, keyType }
   }
 
-  #signedNumber(): number {
-    return this.#tokens.skip('-') ? 0 - this.#number() : this.#number()
+  #parseSignedInteger(): number {
+    // Subtracting from 0 turns `-0` into 0, whereas negating would not.
+    return this.#tokens.skip('-') ? 0 - this.#parseInteger() : this.#parseInteger()
   }
 
   /** A leading zero means octal, as in C. */
-  #number(): number {
+  #parseInteger(): number {
     const token = this.#tokens.take()
     const number = /^0\d+$/.test(token) ? Number.parseInt(token, 8) : Number(token)
     if (!/^\d/.test(token) || !Number.isInteger(number)) this.#tokens.fail(`${JSON.stringify(token)} is not a number`)
     return number
   }
 
-  #reserved(): readonly Reserved[] {
-    const reserved = this.#ranges()
+  #parseReserved(): readonly Reserved[] {
+    const reserved = this.#parseRanges()
     this.#tokens.expect(';')
     return reserved
   }
 
-  #extensions(): DocumentMessage['extensions'][number] {
-    const extensions = { numbers: this.#ranges(), options: parseFieldOptions(this.#tokens) }
+  #parseExtensions(): DocumentMessage['extensions'][number] {
+    const extensions = { numbers: this.#parseRanges(), options: parseFieldOptions(this.#tokens) }
     this.#tokens.expect(';')
     return extensions
   }
 
-  #ranges(): readonly Reserved[] {
+  #parseRanges(): readonly Reserved[] {
     const list: Reserved[] = []
-    do list.push(this.#range())
+    do list.push(this.#parseRangeOrName())
     while (this.#tokens.skip(','))
     return list
   }
 
-  #range(): Reserved {
+  /** Reads `5`, `9 to 11`, `100 to max`, or a field name with or without quotes. */
+  #parseRangeOrName(): Reserved {
     const next = this.#tokens.peek()
     if (/^["']/.test(next)) return parseStringLiteral(this.#tokens)
     if (/^[A-Za-z_]/.test(next)) return this.#tokens.take()
-    const from = this.#signedNumber()
+    const from = this.#parseSignedInteger()
     if (!this.#tokens.skip('to')) return from
-    return [from, this.#tokens.skip('max') ? numberMax : this.#signedNumber()]
+    return [from, this.#tokens.skip('max') ? numberMax : this.#parseSignedInteger()]
   }
 
-  #enum(name: string): WithoutRange<DocumentEnum> {
+  #parseEnum(name: string): WithoutRange<DocumentEnum> {
     const tokens = this.#tokens
     const values: DocumentEnum['values'][number][] = []
     const options = [] as ProtoOption[]
     const reserved = [] as (readonly Reserved[])[]
     tokens.expect('{')
     while (!tokens.skip('}'))
-      if (tokens.skip('option')) options.push(this.#option())
-      else if (tokens.skip('reserved')) reserved.push(this.#reserved())
+      if (tokens.skip('option')) options.push(this.#parseOptionStatement())
+      else if (tokens.skip('reserved')) reserved.push(this.#parseReserved())
       else if (!tokens.skip(';')) {
         const value = tokens.word('a value')
         tokens.expect('=')
-        values.push({ name: value, number: this.#signedNumber(), options: parseFieldOptions(tokens) })
+        values.push({ name: value, number: this.#parseSignedInteger(), options: parseFieldOptions(tokens) })
         tokens.expect(';')
       }
     return { name, options, reserved, values }
   }
 
-  #service(): DocumentService {
+  #parseService(): DocumentService {
     const name = this.#tokens.word('a service')
     const options = [] as ProtoOption[]
     const methods = [] as DocumentService['methods'][number][]
     this.#tokens.expect('{')
     while (!this.#tokens.skip('}'))
-      if (this.#tokens.skip('option')) options.push(this.#option())
-      else if (this.#tokens.skip('rpc')) methods.push(this.#method())
+      if (this.#tokens.skip('option')) options.push(this.#parseOptionStatement())
+      else if (this.#tokens.skip('rpc')) methods.push(this.#parseMethod())
       else this.#tokens.expect(';')
     return { name, options, methods }
   }
 
-  #method(): DocumentService['methods'][number] {
+  #parseMethod(): DocumentService['methods'][number] {
     const name = this.#tokens.word('a method')
     const options = [] as ProtoOption[]
-    const request = this.#messageType()
+    const request = this.#parseMethodType()
     this.#tokens.expect('returns')
-    const types = [request, this.#messageType()]
+    const types = [request, this.#parseMethodType()]
     if (this.#tokens.skip('{')) {
       while (!this.#tokens.skip('}')) {
         if (this.#tokens.skip(';')) continue
         this.#tokens.expect('option')
-        options.push(this.#option())
+        options.push(this.#parseOptionStatement())
       }
     } else this.#tokens.expect(';')
     return { name, options, types }
   }
 
-  #messageType(): { readonly isStream: boolean; readonly type: string } {
+  #parseMethodType(): { readonly isStream: boolean; readonly type: string } {
     this.#tokens.expect('(')
     const isStream = this.#tokens.skip('stream')
     const type = parseDottedName(this.#tokens, 'a message')

@@ -1,8 +1,11 @@
+// Turns a compiled .proto file (a `FileDescriptorProto` in Base64) back into source text. The descriptor is decoded to JSON, whose types
+// are at the end of this file, and each `…Lines` function returns the source lines of one part. For example, in proto3 the field
+// `{ name: 'id', number: 1, label: 'LABEL_OPTIONAL', type: 'TYPE_INT64' }` becomes `int64 id = 1;`.
 import { type MessageType, ProtoTypes } from './proto-types.ts'
 import { readProtobuf } from './protobuf-typed.ts'
 
-const types = new ProtoTypes([])
-const typeNamed = (name: string) => types.message(`google.protobuf.${name}`) as MessageType
+const builtInTypes = new ProtoTypes([])
+const findBuiltInMessage = (name: string) => builtInTypes.message(`google.protobuf.${name}`) as MessageType
 
 /** A .proto file has spaces and punctuation, which Base64 does not. */
 export const isCompiledProto = (schema: string): boolean => /^[A-Za-z0-9+/]{8,}={0,2}$/.test(schema)
@@ -14,7 +17,9 @@ export const isCompiledProto = (schema: string): boolean => /^[A-Za-z0-9+/]{8,}=
 export function decompileProto(schema: string): string {
   if (!isCompiledProto(schema)) return schema
   try {
-    const file = JSON.parse(readProtobuf(typeNamed('FileDescriptorProto'), Buffer.from(schema, 'base64'))) as FileDescriptor
+    const file = JSON.parse(
+      readProtobuf(findBuiltInMessage('FileDescriptorProto'), Buffer.from(schema, 'base64')),
+    ) as FileDescriptor
     return `${fileLines(file).join('\n')}\n`
   } catch {
     // A single word is not a .proto file either. The parser will report the error.
@@ -57,31 +62,36 @@ function formatVisibility({ visibility }: Pick<MessageDescriptor, 'visibility'>)
 const isMapEntry = (message: MessageDescriptor | undefined): boolean => message?.options?.['map_entry'] === true
 
 /**
- * Message indexes count the entry messages of maps. Beside other nested messages, entries therefore stay messages, as in Confluent's
- * registry: every client then counts alike, wherever the fields are moved.
+ * Returns the lines between the braces of a message.
+ *
+ * In a descriptor, a map is a repeated field plus a nested "entry" message. A record identifies a nested message by its index, and entry
+ * messages count towards that index. So `map<…>` is written only if all nested messages are entries. Otherwise the entries stay explicit
+ * messages, as in Confluent's registry, so that all clients compute the same indexes.
  */
 function bodyLines(message: MessageDescriptor, file: FileDescriptor): readonly string[] {
-  const { name, field: fields = [], nested_type: nested = [], oneof_decl: oneofs = [] } = message
-  const findNestedType = (field: FieldDescriptor) => nested.find(it => field.type_name?.endsWith(`${name}.${it.name}`))
+  const { name, field: fields = [], nested_type: nestedMessages = [], oneof_decl: oneofs = [] } = message
+  const findNestedType = (field: FieldDescriptor) => nestedMessages.find(it => field.type_name?.endsWith(`${name}.${it.name}`))
   const isMapOrGroup = (field: FieldDescriptor) => isMapEntry(findNestedType(field)) || isGroup(field, file)
-  const plain = fields.filter(field => !isMapOrGroup(field))
-  const keepsEntries = !nested.every(isMapEntry)
+  const plainFields = fields.filter(field => !isMapOrGroup(field))
+  const keepsEntryMessages = !nestedMessages.every(isMapEntry)
+  // The compiler wraps each `optional` field of proto3 in a oneof of its own, which the source doesn't have.
   const isOutsideOneof = (field: FieldDescriptor) => field.oneof_index === undefined || field.proto3_optional === true
   return [
     ...optionLines('MessageOptions', message.options),
-    ...reservedLines(message, 1),
-    ...(message.extension_range ?? []).map(range => `extensions ${rangeText(range, 1)};`),
-    ...nested.flatMap(inner => {
-      const field = fields.find(other => isMapOrGroup(other) && findNestedType(other) === inner)
-      if (field === undefined) return messageLines(inner, file)
-      if (isGroup(field, file)) return groupLines(field, inner, file)
-      return keepsEntries ? [fieldLine(field, file), ...messageLines(inner, file)] : [mapLine(field, inner)]
+    ...reservedLines(message, 'exclusive'),
+    ...(message.extension_range ?? []).map(range => `extensions ${rangeText(range, 'exclusive')};`),
+    // A map or group field is written at the position of its nested message.
+    ...nestedMessages.flatMap(nestedMessage => {
+      const field = fields.find(other => isMapOrGroup(other) && findNestedType(other) === nestedMessage)
+      if (field === undefined) return messageLines(nestedMessage, file)
+      if (isGroup(field, file)) return groupLines(field, nestedMessage, file)
+      return keepsEntryMessages ? [fieldLine(field, file), ...messageLines(nestedMessage, file)] : [mapLine(field, nestedMessage)]
     }),
     ...(message.enum_type ?? []).flatMap(enumLines),
-    ...plain.filter(isOutsideOneof).map(field => fieldLine(field, file)),
+    ...plainFields.filter(isOutsideOneof).map(field => fieldLine(field, file)),
     ...oneofs.flatMap((oneof, index) => {
-      const own = plain.filter(field => !isOutsideOneof(field) && field.oneof_index === index)
-      return own.length === 0 ? [] : block(`oneof ${oneof.name}`, own.map(unlabelledLine))
+      const oneofFields = plainFields.filter(field => !isOutsideOneof(field) && field.oneof_index === index)
+      return oneofFields.length === 0 ? [] : block(`oneof ${oneof.name}`, oneofFields.map(unlabelledLine))
     }),
     ...extensionLines(message.extension, file),
   ]
@@ -100,37 +110,42 @@ const unlabelledLine = (field: FieldDescriptor): string =>
 
 function fieldLine(field: FieldDescriptor, { syntax, edition }: FileDescriptor): string {
   const label = formatLabel(field)
-  const isImplied = label === 'optional' && (edition !== undefined || (syntax === 'proto3' && field.proto3_optional !== true))
-  return `${isImplied ? '' : `${label} `}${unlabelledLine(field)}`
+  const isLabelImplied =
+    label === 'optional' && (edition !== undefined || (syntax === 'proto3' && field.proto3_optional !== true))
+  return `${isLabelImplied ? '' : `${label} `}${unlabelledLine(field)}`
 }
 
-function mapLine(field: FieldDescriptor, { field: parts = [] }: MessageDescriptor): string {
-  const formatPartType = (number: number) => parts.filter(it => it.number === number).map(typeText)[0] ?? 'string'
-  return `map<${formatPartType(1)}, ${formatPartType(2)}> ${field.name} = ${field.number}${fieldOptions(field)};`
+const mapKeyFieldNumber = 1
+const mapValueFieldNumber = 2
+
+function mapLine(field: FieldDescriptor, { field: entryFields = [] }: MessageDescriptor): string {
+  const formatEntryType = (number: number) => entryFields.filter(it => it.number === number).map(typeText)[0] ?? 'string'
+  const mapType = `map<${formatEntryType(mapKeyFieldNumber)}, ${formatEntryType(mapValueFieldNumber)}>`
+  return `${mapType} ${field.name} = ${field.number}${fieldOptions(field)};`
 }
 
 function fieldOptions(field: FieldDescriptor): string {
-  const { name, json_name: json, default_value: value, type = '' } = field
-  const usualJson = name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
+  const { name, json_name: jsonName, default_value: value, type = '' } = field
+  const defaultJsonName = name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
   const parts = [
-    ...(value === undefined ? [] : [`default = ${/STRING|BYTES/.test(type) ? quoted(value, type) : value}`]),
-    ...(json === undefined || json === usualJson ? [] : [`json_name = ${JSON.stringify(json)}`]),
+    ...(value === undefined ? [] : [`default = ${/STRING|BYTES/.test(type) ? quoteDefault(value, type) : value}`]),
+    ...(jsonName === undefined || jsonName === defaultJsonName ? [] : [`json_name = ${JSON.stringify(jsonName)}`]),
     ...optionTexts('FieldOptions', field.options),
   ]
   return parts.length === 0 ? '' : ` [${parts.join(', ')}]`
 }
 
-/** Bytes are already escaped. */
-const quoted = (value: string, type: string): string => (type === 'TYPE_BYTES' ? `"${value}"` : JSON.stringify(value))
+/** The descriptor stores the default of a bytes field already escaped, and that of a string field unescaped. */
+const quoteDefault = (value: string, type: string): string => (type === 'TYPE_BYTES' ? `"${value}"` : JSON.stringify(value))
 
-function enumLines(of: EnumDescriptor): readonly string[] {
-  const values = (of.value ?? []).map(({ name, number = 0, options }) => {
+function enumLines(enumType: EnumDescriptor): readonly string[] {
+  const values = (enumType.value ?? []).map(({ name, number = 0, options }) => {
     const parts = optionTexts('EnumValueOptions', options)
     return `${name} = ${number}${parts.length === 0 ? '' : ` [${parts.join(', ')}]`};`
   })
-  return block(`${formatVisibility(of)}enum ${of.name}`, [
-    ...optionLines('EnumOptions', of.options),
-    ...reservedLines(of, 0),
+  return block(`${formatVisibility(enumType)}enum ${enumType.name}`, [
+    ...optionLines('EnumOptions', enumType.options),
+    ...reservedLines(enumType, 'inclusive'),
     ...values,
   ])
 }
@@ -149,33 +164,43 @@ const serviceLines = ({ name, method = [] }: ServiceDescriptor): readonly string
     }),
   )
 
-/** `endOffset` is 1 if the end of a range is exclusive, and 0 if it is inclusive. */
-function reservedLines(of: Pick<MessageDescriptor, 'reserved_range' | 'reserved_name'>, endOffset: number): readonly string[] {
-  const ranges = of.reserved_range ?? []
-  const names = of.reserved_name ?? []
+/** In a descriptor, the ranges of messages exclude their end, and those of enums include it. In source text, all include it. */
+type RangeEnd = 'exclusive' | 'inclusive'
+
+const fieldNumberMax = 536_870_911
+
+function reservedLines(
+  owner: Pick<MessageDescriptor, 'reserved_range' | 'reserved_name'>,
+  rangeEnd: RangeEnd,
+): readonly string[] {
+  const ranges = owner.reserved_range ?? []
+  const names = owner.reserved_name ?? []
   return [
-    ...(ranges.length === 0 ? [] : [`reserved ${ranges.map(range => rangeText(range, endOffset)).join(', ')};`]),
+    ...(ranges.length === 0 ? [] : [`reserved ${ranges.map(range => rangeText(range, rangeEnd)).join(', ')};`]),
     ...(names.length === 0 ? [] : [`reserved ${names.map(name => JSON.stringify(name)).join(', ')};`]),
   ]
 }
 
-function rangeText({ start = 0, end = 0 }: NumberRange, endOffset: number): string {
-  const last = end - endOffset
-  return last === start ? String(start) : `${start} to ${last >= 536_870_911 ? 'max' : last}`
+function rangeText({ start = 0, end = 0 }: NumberRange, rangeEnd: RangeEnd): string {
+  const last = rangeEnd === 'exclusive' ? end - 1 : end
+  return last === start ? String(start) : `${start} to ${last >= fieldNumberMax ? 'max' : last}`
 }
 
 const optionLines = (type: string, options: Options | undefined): readonly string[] =>
   optionTexts(type, options).map(text => `option ${text};`)
 
-/** Strings and enum names look the same in JSON, but not in a .proto file. */
-function optionTexts(type: string, options: Options = {}, before = ''): readonly string[] {
-  const message = typeNamed(type)
+/**
+ * Formats each option as `name = value`, and nested ones as `features.field_presence = IMPLICIT`. Strings need quotes and enum names don't,
+ * but both are strings in JSON. So each option's type is looked up in the built-in message, such as `FieldOptions`.
+ */
+function optionTexts(optionsMessageName: string, options: Options = {}, namePrefix = ''): readonly string[] {
+  const message = findBuiltInMessage(optionsMessageName)
   return Object.entries(options).flatMap(([name, value]) => {
-    const of = message.named(name)?.type
-    if (of === undefined || Array.isArray(value)) return []
-    if (typeof of === 'object' && of.kind === 'message')
-      return optionTexts(of.fullName.replace('google.protobuf.', ''), value as Options, `${before}${name}.`)
-    return [`${before}${name} = ${of === 'string' ? JSON.stringify(value) : String(value)}`]
+    const optionType = message.named(name)?.type
+    if (optionType === undefined || Array.isArray(value)) return []
+    if (typeof optionType === 'object' && optionType.kind === 'message')
+      return optionTexts(optionType.fullName.replace('google.protobuf.', ''), value as Options, `${namePrefix}${name}.`)
+    return [`${namePrefix}${name} = ${optionType === 'string' ? JSON.stringify(value) : String(value)}`]
   })
 }
 

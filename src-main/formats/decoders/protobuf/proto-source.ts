@@ -1,3 +1,7 @@
+// Reduces the syntax tree of a .proto file (the `Document…` types) to what is needed to read values (the `Proto…` types).
+// Each message also gets its index among its siblings, because Confluent's wire format identifies a message by a path of such indexes.
+// Clients count differently: in `message A { map<string, int32> m = 1; message B {} }`, B has index 0 for Java clients, but index 1 for
+// clients that use Google's compiler, which generates an entry message for the map.
 import { foldMapEntries } from './map-entries.ts'
 import { parseDocument } from './parse-document.ts'
 import {
@@ -27,7 +31,7 @@ export type ScalarType =
   | 'string'
   | 'bytes'
 
-/** Protobuf's wire types: varint, eight bytes, length and bytes, group, end of group, four bytes. */
+/** Protobuf's wire types: 0 is a varint, 1 is eight bytes, 2 is length-delimited, 3 starts a group, and 5 is four bytes. */
 export type WireType = 0 | 1 | 2 | 3 | 5
 
 export const scalars: ReadonlyMap<string, WireType> = new Map<ScalarType, WireType>([
@@ -82,7 +86,7 @@ interface MessagePosition {
   readonly index: number
   /** Counts as Google's compiler does, which also generates a message for every `map<…>` field. */
   readonly compiledIndex: number
-  /** The range of indexes that producers may write. Registries move maps and groups up, so their original positions are unknown. */
+  /** The range of indexes that producers may write. Registries reorder maps and groups, so their original positions are unknown. */
   readonly indexMin: number
   readonly indexMax: number
 }
@@ -106,50 +110,67 @@ export function toProtoFile(document: ProtoDocument): ProtoFile {
   const [keyword, version] = document.syntax ?? []
   const scope = { fullName: document.package ?? '', outer: undefined, options: flattenOptions(document.options) }
   const classicSyntax = version === 'proto3' ? 'proto3' : 'proto2'
-  const found: Found = { enums: [], extensions: [] }
+  const collected: CollectedDefinitions = { enums: [], extensions: [] }
   return {
     ...scope,
     syntax: keyword === 'edition' ? 'editions' : classicSyntax,
     edition: keyword === 'edition' ? version : undefined,
     imports: document.imports.flatMap(({ kind, path }) => (kind === 'option' ? [] : [path])),
-    messages: collectMessages(scope, document, [], document.messages, found),
-    ...found,
+    messages: collectMessages(scope, document, [], document.messages, collected),
+    ...collected,
   }
 }
 
 /** The enums and extensions collected from all scopes of a file. */
-interface Found {
+interface CollectedDefinitions {
   readonly enums: ProtoEnum[]
   readonly extensions: ProtoFile['extensions'][number][]
 }
 
-/** Also adds the enums and extensions of the scope to `found`. Declared messages that are not in `kept` only take up their index. */
+/** Adds the enums and extensions that one file or message declares to `collected`. */
+function collectEnumsAndExtensions(scope: ProtoScope, definitions: Definitions, collected: CollectedDefinitions): void {
+  for (const { name, values, visibility } of definitions.enums)
+    collected.enums.push({ fullName: qualify(scope, name), visibility, values: values.map(value => [value.name, value.number]) })
+  for (const { of, fields: extensionFields } of definitions.extends)
+    for (const field of extensionFields) collected.extensions.push({ of, field: toProtoField(field, scope, undefined) })
+}
+
+/**
+ * Converts the messages and groups of one file or message, and adds the enums and extensions in and below it to `collected`.
+ * `messagesToReturn` leaves out explicit entry messages of maps. Those are not returned, but they still count for the indexes.
+ */
 function collectMessages(
   scope: ProtoScope,
-  own: Definitions,
+  definitions: Definitions,
   fields: readonly DocumentField[],
-  kept: readonly DocumentMessage[],
-  found: Found,
+  messagesToReturn: readonly DocumentMessage[],
+  collected: CollectedDefinitions,
 ): readonly ProtoMessage[] {
-  for (const { name, values, visibility } of own.enums)
-    found.enums.push({ fullName: qualify(scope, name), visibility, values: values.map(value => [value.name, value.number]) })
-  for (const { of, fields: added } of own.extends)
-    for (const field of added) found.extensions.push({ of, field: toProtoField(field, scope, undefined) })
-  const all = [...fields, ...own.extends.flatMap(extend => extend.fields)]
-  const maps = all.filter(field => field.keyType !== undefined)
-  const groups = all.flatMap(field => field.body ?? [])
-  const listed = new Set([...kept, ...groups])
-  const compiled = inFileOrder([...own.messages, ...groups, ...maps])
-  const declared = compiled.flatMap((part, compiledIndex) => ('oneofs' in part ? [{ message: part, compiledIndex }] : []))
-  return declared.flatMap(({ message, compiledIndex }, index) => {
-    const position = { index, compiledIndex, indexMin: Math.max(0, index - groups.length), indexMax: index + maps.length }
-    return listed.has(message) ? [toProtoMessage(message, scope, position, found)] : []
+  collectEnumsAndExtensions(scope, definitions, collected)
+  const allFields = [...fields, ...definitions.extends.flatMap(extend => extend.fields)]
+  const mapFields = allFields.filter(field => field.keyType !== undefined)
+  const groups = allFields.flatMap(field => field.body ?? [])
+  const returnedMessages = new Set([...messagesToReturn, ...groups])
+  // Google's compiler generates one message for each of these parts. Of those, only messages and groups have `oneofs`.
+  const compiledOrder = inFileOrder([...definitions.messages, ...groups, ...mapFields])
+  const declaredMessages = compiledOrder.flatMap((part, compiledIndex) =>
+    'oneofs' in part ? [{ message: part, compiledIndex }] : [],
+  )
+  return declaredMessages.flatMap(({ message, compiledIndex }, index) => {
+    const position = { index, compiledIndex, indexMin: Math.max(0, index - groups.length), indexMax: index + mapFields.length }
+    return returnedMessages.has(message) ? [toProtoMessage(message, scope, position, collected)] : []
   })
 }
 
-function toProtoMessage(message: DocumentMessage, outer: ProtoScope, position: MessagePosition, found: Found): ProtoMessage {
+function toProtoMessage(
+  message: DocumentMessage,
+  outer: ProtoScope,
+  position: MessagePosition,
+  collected: CollectedDefinitions,
+): ProtoMessage {
   const scope = { fullName: qualify(outer, message.name), outer, options: flattenOptions(message.options) }
   const oneofNames = new Map(message.oneofs.flatMap(({ name, fields }) => fields.map(field => [field, name] as const)))
+  // Turns explicit entry messages back into `map<…>` fields.
   const folded = foldMapEntries(message)
   const fields = inFileOrder([...folded.fields, ...oneofNames.keys()])
   return {
@@ -157,24 +178,26 @@ function toProtoMessage(message: DocumentMessage, outer: ProtoScope, position: M
     ...position,
     visibility: message.visibility,
     fields: fields.map(field => toProtoField(field, scope, oneofNames.get(field))),
-    messages: collectMessages(scope, message, [...message.fields, ...oneofNames.keys()], folded.messages, found),
+    messages: collectMessages(scope, message, [...message.fields, ...oneofNames.keys()], folded.messages, collected),
   }
 }
 
 function toProtoField(field: DocumentField, scope: ProtoScope, oneof: string | undefined): ProtoField {
   const { name, type, number, keyType, label } = field
   const isGroup = field.body !== undefined
-  const own = isGroup ? { name: name.toLowerCase(), type: name } : { name, type }
-  return { ...own, number, keyType, label, isGroup, oneof, options: flattenOptions(field.options), scope }
+  // `group Result = 1 {…}` declares a field `result` of the type `Result`.
+  const nameAndType = isGroup ? { name: name.toLowerCase(), type: name } : { name, type }
+  return { ...nameAndType, number, keyType, label, isGroup, oneof, options: flattenOptions(field.options), scope }
 }
 
+/** Expands `features = { a: X }` into `features.a = X`, and drops all other options whose value is a message or a list. */
 function flattenOptions(options: readonly ProtoOption[]): ProtoOptions {
-  const single = options.flatMap(option =>
+  const expandedOptions = options.flatMap(option =>
     option.name === 'features' && option.value.kind === 'members'
       ? [...option.value.members].map(([name, value]) => ({ name: `features.${name}`, value }))
       : [option],
   )
-  return new Map(single.flatMap(({ name, value }) => ('text' in value ? [[name, value.text]] : [])))
+  return new Map(expandedOptions.flatMap(({ name, value }) => ('text' in value ? [[name, value.text]] : [])))
 }
 
 const qualify = ({ fullName }: ProtoScope, name: string): string => (fullName === '' ? name : `${fullName}.${name}`)

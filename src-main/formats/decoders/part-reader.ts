@@ -1,0 +1,241 @@
+// Creates the reader for the keys, values or headers (the "parts") of a topic's records, according to the user's choice:
+// - `auto`, a decoder such as `int64`, or `schema:NAME` from the schema folder: a single decoder reads the bytes.
+// - `custom:NAME`: the user's own code reads them.
+// - A chain such as `base64>gunzip>json`: the steps convert the bytes, and the last entry decodes the result.
+// A "row" is a line in the table of records. "Hints" are notes to the user about a doubtful format.
+import { TextDecoder } from 'node:util'
+import { otherEncodings } from '../../shared/text/decode-text.ts'
+import type { Preview } from '../../contract/views/records.ts'
+import { isChain, parseChain, formatSteps, runChain } from './chain.ts'
+import { decodeCompact, decodePart, decodeFormatted, detectDecoder, partSpans, decodePreview } from './decode.ts'
+import type { DecoderChoice } from './decode.ts'
+import { hex } from './binary.ts'
+import { withConnectTypes } from './connect-avro.ts'
+import { DecodeError, type Decoder } from './decoder.ts'
+import { hasInternalDecoder } from './internal-topics.ts'
+import { openBrace, openBracket } from '../json/json-bytes.ts'
+import type { RecordContext } from '../log-record.ts'
+import type { LocalSchemas } from './schemas/local-schemas.ts'
+import { customReader } from './custom/custom-reader.ts'
+import { extraDecoders, isNamedInHeaders } from './schemas/find-decoders.ts'
+import { withTextHeaders } from './schemas/framings.ts'
+import type { RegistryHints } from './registry-hints.ts'
+import { declaredAvro, declaresAvro } from './topic-format/declared-avro.ts'
+import type { SampledFormat } from './topic-format/topic-format.ts'
+import type { ChosenDecoder, DecodingChoice, Part, PartReader } from './decoding.ts'
+
+/** For a row, the steps of a decoder chain run only on values up to this size, and only up to this output. */
+const rowInputBytesMax = 262_144
+const rowOutputBytesMax = 1_048_576
+
+/** `format` is what a sample of the topic has shown. It is passed only if the user left the choice at `auto`. */
+export function createPartReader(
+  choice: DecodingChoice,
+  part: Part,
+  registryHints: RegistryHints | undefined,
+  format?: SampledFormat,
+): PartReader {
+  const chosen = part === 'header' ? 'auto' : choice[part]
+  if (format !== undefined) return createSingleReader(choice, part, 'auto', registryHints, format)
+  if (!isChain(chosen)) return createLastStepReader(choice, part, chosen, registryHints)
+  const { steps, last } = parseChain<SingleDecoder>(chosen)
+  return createChainReader(createLastStepReader(choice, part, last, registryHints), steps)
+}
+
+type SingleDecoder = Exclude<ChosenDecoder, `${string}>${string}`>
+
+const isCustom = (chosen: string): chosen is `custom:${string}` => chosen.startsWith('custom:')
+
+/** The reader for the last step of a chain, or for a choice without a chain. */
+const createLastStepReader = (
+  choice: DecodingChoice,
+  part: Part,
+  chosen: SingleDecoder,
+  registryHints: RegistryHints | undefined,
+): PartReader =>
+  isCustom(chosen)
+    ? customReader(choice, part, chosen, createSingleReader(choice, part, 'auto', registryHints))
+    : createSingleReader(choice, part, chosen, registryHints)
+
+/** Reads with a single decoder, chosen or detected: neither a chain nor a custom decoder. */
+function createSingleReader(
+  choice: DecodingChoice,
+  part: Part,
+  chosen: Exclude<SingleDecoder, `custom:${string}`>,
+  registryHints: RegistryHints | undefined,
+  format?: SampledFormat,
+): PartReader {
+  const resolveChoice = (): DecoderChoice =>
+    isLocalSchema(chosen) ? findLocalSchemaDecoder(choice.local, chosen.slice('schema:'.length)) : chosen
+  /** The decoders to try before the general ones: those of schemas, and those guessed from the topic's sample. */
+  const listTopicDecoders = (bytes: Uint8Array, context: RecordContext | undefined) => {
+    if (chosen === 'subject' && registryHints !== undefined) return [registryHints.subject.findDecoder(bytes)]
+    const schemaDecoders = extraDecoders(choice, part, bytes, context)
+    // The hints track which schemas are used, in order to warn the user about doubtful ones.
+    if (chosen === 'auto' || chosen === schemaDecoders[0]?.name) registryHints?.observe(schemaDecoders[0], bytes)
+    if (chosen === 'connect') return schemaDecoders.map(decoder => withConnectTypes(decoder, bytes))
+    if (part === 'value' && chosen === 'auto' && context !== undefined && declaresAvro(context.headers))
+      return [...schemaDecoders, declaredAvro]
+    return format === undefined || format.decoders.length === 0 ? schemaDecoders : [...schemaDecoders, ...format.decoders]
+  }
+  const withHint = (preview: Preview): Preview => {
+    const hint = registryHints?.hint ?? format?.hint
+    return hint === undefined ? preview : { ...preview, hint }
+  }
+  const hasLocalSchema = () => part !== 'header' && choice.local?.ofTopic(choice.topic, part) !== undefined
+  const isInternal = hasInternalDecoder(choice.topic)
+  /** Whether the bytes can be shown as UTF-8, without a decoder. */
+  const isText = (bytes: Uint8Array, context: RecordContext | undefined) => {
+    if (isInternal) return false
+    const hasSchema = chosen === 'auto' && (hasLocalSchema() || isNamedInHeaders(choice, part, context))
+    if (hasSchema || format?.appliesTo(bytes) === true) return false
+    return isTextFormat(bytes, resolveChoice())
+  }
+  return {
+    framed: bytes => bytes,
+    preview: (bytes, context) => withHint(decodePreview(bytes, resolveChoice(), listTopicDecoders(bytes, context))),
+    whole(bytes, context) {
+      const decoded = decodePart(bytes, resolveChoice(), listTopicDecoders(bytes, context))
+      // The decoder `subject` reads Avro that has no schema id in its bytes, which the envelope calls `bare`.
+      if (chosen === 'subject' && decoded.schema !== undefined)
+        return { ...decoded, envelope: { framing: 'bare', format: 'AVRO', ...decoded.schema } }
+      if (decoded.envelope === undefined || part === 'header') return decoded
+      return { ...decoded, envelope: withTextHeaders(decoded.envelope, part, context?.headers ?? noHeaders) }
+    },
+    text: (bytes, context) => decodeFormatted(bytes, resolveChoice(), listTopicDecoders(bytes, context)),
+    spans: (bytes, context) => partSpans(bytes, resolveChoice(), listTopicDecoders(bytes, context)),
+    compact: (bytes, context) =>
+      isText(bytes, context) ? utf8.decode(bytes) : decodeCompact(bytes, resolveChoice(), listTopicDecoders(bytes, context)),
+    isBinary: (bytes, context) => !isText(bytes, context),
+    isUnreadable(bytes, context) {
+      if (isText(bytes, context)) return false
+      if (format?.appliesTo(bytes) === true && isLossyGuess(bytes, listTopicDecoders(bytes, context))) return true
+      const decoder = resolveChoice()
+      return (decoder === 'auto' ? detectDecoder(bytes, listTopicDecoders(bytes, context)) : decoder) === 'hex'
+    },
+  }
+}
+
+/**
+ * Guessed formats whose original bytes would be lost if their text were exported and imported again. They count as unreadable, so that
+ * exports keep the bytes. UTF-16 is not among them, because its byte order mark identifies it for certain.
+ */
+const lossyGuesses: ReadonlySet<unknown> = new Set(['int16', ...otherEncodings.filter(name => !name.startsWith('utf-16'))])
+
+const wholeValue = true
+
+const isLossyGuess = (bytes: Uint8Array, decoders: readonly Decoder[]): boolean =>
+  lossyGuesses.has(decoders.find(decoder => decoder.recognise(bytes, wholeValue) !== undefined)?.name)
+
+/** Runs the steps of a chain and decodes the result. If a step fails, a row shows hex and names the step. */
+function createChainReader(inner: PartReader, steps: readonly string[]): PartReader {
+  const stepsText = formatSteps(steps)
+  const annotate = <T extends { readonly reason: string }>(decoded: T, sizeBytes: number): T => ({
+    ...decoded,
+    reason: `${stepsText} → ${decoded.reason}`,
+    sizeBytes,
+  })
+  return {
+    framed: (bytes, context) => tryChain(bytes, steps, rowOutputBytesMax, payload => inner.framed(payload, context)),
+    preview(bytes, context) {
+      try {
+        if (bytes.length > rowInputBytesMax) throw new DecodeError('too large to expand in the list')
+        return annotate(inner.preview(runChain(bytes, steps, rowOutputBytesMax), context), bytes.length)
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error
+        return { ...decodePreview(bytes, 'hex'), reason: error.message }
+      }
+    },
+    whole(bytes, context) {
+      try {
+        return annotate(inner.whole(runChain(bytes, steps), context), bytes.length)
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error
+        return {
+          ...decodePart(bytes, 'hex'),
+          reason: `${stepsText}: incomplete`,
+          text: null,
+          truncated: false,
+          failure: error.message,
+        }
+      }
+    },
+    text: (bytes, context) => inner.text(runChain(bytes, steps), context),
+    spans(bytes, context) {
+      // Positions can be mapped back to the stored bytes only if all steps just skip a prefix.
+      const convertingStep = steps.find(step => !step.startsWith('skip-'))
+      if (convertingStep !== undefined) return `its fields cannot be located because of the steps ${convertingStep}`
+      const payload = runChain(bytes, steps)
+      const spans = inner.spans(payload, context)
+      return typeof spans === 'string' ? spans : { ...spans, skipped: bytes.length - payload.length }
+    },
+    compact: (bytes, context) => inner.compact(runChain(bytes, steps), context),
+    isBinary: () => true,
+    isUnreadable: (bytes, context) => tryChain(bytes, steps, undefined, payload => inner.isUnreadable(payload, context)) ?? true,
+  }
+}
+
+/** Runs the steps and passes their output to `then`. Undefined if either throws DecodeError. Without `bytesMax`, the default applies. */
+function tryChain<T>(
+  bytes: Uint8Array,
+  steps: readonly string[],
+  bytesMax: number | undefined,
+  then: (payload: Uint8Array) => T,
+): T | undefined {
+  try {
+    return then(runChain(bytes, steps, bytesMax))
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined
+    throw error
+  }
+}
+
+const isLocalSchema = (chosen: string): chosen is `schema:${string}` => chosen.startsWith('schema:')
+
+/** Finds a schema in the schema folder. If there is none, the returned decoder throws an error that says so. */
+function findLocalSchemaDecoder(local: LocalSchemas | undefined, name: string): Decoder {
+  const decoder = local?.named(name)
+  if (decoder !== undefined) return decoder
+  const throwMissingSchema = () => {
+    throw new DecodeError(`the schema folder has no schema ${name}`)
+  }
+  return {
+    name: 'hex',
+    language: hex.language,
+    recognise: () => undefined,
+    decode: throwMissingSchema,
+    preview: throwMissingSchema,
+  }
+}
+
+const noHeaders: RecordContext['headers'] = []
+
+/** Keeps a byte order mark, because it is part of the data. */
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
+
+const textDecoders: ReadonlySet<DecoderChoice> = new Set<DecoderChoice>(['text', 'json', 'xml', 'empty'])
+
+const confluentMagicByte = 0
+const glueMagicByte = 3
+const jsonProbeBytes = 16
+const tab = 0x09
+const lineFeed = 0x0a
+const carriageReturn = 0x0d
+const space = 0x20
+const deleteCharacter = 0x7f
+
+/** Most values are JSON objects, which can be told from binary formats by their first bytes. Other values are scanned in full. */
+function isTextFormat(bytes: Uint8Array, choice: DecoderChoice): boolean {
+  if (choice !== 'auto') return textDecoders.has(choice)
+  // No text starts like a schema id or the header of AWS Glue, and trying all formats on such a value is slow.
+  if (bytes[0] === confluentMagicByte || bytes[0] === glueMagicByte) return false
+  const isBracketed = bytes[0] === openBrace || bytes[0] === openBracket
+  const length = isBracketed ? Math.min(bytes.length, jsonProbeBytes) : bytes.length
+  for (let at = 0; at < length; at += 1) {
+    const byte = bytes[at] as number
+    const isControl = byte < space && byte !== tab && byte !== lineFeed && byte !== carriageReturn
+    // Anything but printable ASCII needs the full detection.
+    if (byte >= deleteCharacter || isControl) return textDecoders.has(detectDecoder(bytes))
+  }
+  return true
+}
