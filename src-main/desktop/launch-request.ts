@@ -1,11 +1,17 @@
+// Decides from the desktop app's command line whether to open a window, run a command without one, or print help. The arguments are split
+// into *options* of the window and *words* (positional arguments). Unknown options are skipped, because they may be meant for Chromium.
+//
+//   brokerbench --brokers 1 kafka:9092  →  { kind: 'window', args: ['--brokers', '1'], open: 'kafka:9092' }
+//   brokerbench serve --brokers 1       →  { kind: 'command', name: 'serve', args: ['--brokers', '1'] }
 import { ownCommands, serverOnlyFlags, windowCommand } from '../setup/flags.mjs'
 import { commands as clusterCommands } from '../cli/commands.ts'
 import { UsageFailure } from '../cli/shell/failure.ts'
 import { closest } from '../../broker-core/kafka/base/closest-name.ts'
 
-/** Commands that run without a window. Each has a built entry of the same name. */
-const commands = ['serve', 'proxy', 'scenario', 'export', 'broker', 'format'] as const
-type EntryName = (typeof commands)[number] | 'kafka-commands'
+/** Commands that run without a window. Each has an entry script of the same name in the build, such as `serve.js`. */
+const entryCommands = ['serve', 'proxy', 'scenario', 'export', 'broker', 'format'] as const
+/** The script `kafka-commands` runs all of `clusterCommands`, such as `topics`. */
+type EntryName = (typeof entryCommands)[number] | 'kafka-commands'
 
 export interface WindowRequest {
   readonly kind: 'window'
@@ -18,6 +24,7 @@ export interface WindowRequest {
 }
 
 export type LaunchRequest =
+  /** `of` is the command to show help for. */
   | { readonly kind: 'help'; readonly of?: string | undefined }
   | { readonly kind: 'manual'; readonly words: readonly string[] }
   | { readonly kind: 'version' }
@@ -29,27 +36,27 @@ const windowFlags = new Map(Object.entries(windowCommand.flags).map(([name, flag
 const isAboutCluster = (option: string): boolean => option !== '--open' && Object.hasOwn(ownCommands.serve.flags, option.slice(2))
 
 interface LaunchContext {
-  /** In a checkout, the first word is the path of the app. */
+  /** True when run from source as `electron PATH …`, where the first word is the path of the app. */
   readonly hasAppPath: boolean
   readonly isFolder: (path: string) => boolean
 }
 
 const isCommand = (word: string): boolean =>
-  [...commands, 'open', 'help'].some(command => command === word) || Object.hasOwn(clusterCommands, word)
+  [...entryCommands, 'open', 'help'].some(command => command === word) || Object.hasOwn(clusterCommands, word)
 
 /** Whether a word looks like a link, an address with a port, or a path. */
 const isTarget = (word: string, isFolder: LaunchContext['isFolder']): boolean =>
   /^(kafka|file):|:\d+$|[/\\]|^[.~]/.test(word) || isFolder(word)
 
-/** Unknown options may be Chromium's. But an option that only `serve` has, or a near miss of one of ours, is an error. */
+/** Unknown options may be Chromium's. But an option that only `serve` has, or a likely typo of a window option, is an error. */
 function rejectMistypedOptions(args: readonly string[]): void {
   for (const argument of args) {
     const name = argument.split('=')[0] as string
     if (!name.startsWith('--') || windowFlags.has(name)) continue
     if (serverOnlyFlags.includes(name.slice(2)))
       throw new UsageFailure(`the window has no option ${name}: write brokerbench serve ${name}`)
-    const meant = closest(name, [...windowFlags.keys()])
-    if (meant !== undefined) throw new UsageFailure(`there is no option ${name}: did you mean ${meant}?`)
+    const suggestion = closest(name, [...windowFlags.keys()])
+    if (suggestion !== undefined) throw new UsageFailure(`there is no option ${name}: did you mean ${suggestion}?`)
   }
 }
 
@@ -59,43 +66,57 @@ function rejectMistypedOptions(args: readonly string[]): void {
  */
 export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFolder }: LaunchContext): LaunchRequest {
   if (isStartedByLink(args)) return parseLinkRequest(args.slice(args.indexOf('--') + 1))
-  const { words, options } = splitArguments(args)
-  if (hasAppPath) words.shift()
-  // `brokerbench DIR` and `brokerbench HOST:PORT` mean `brokerbench open …`, as do links and folders that a file manager passes.
-  if (words[0] !== undefined && !isCommand(words[0].text) && isTarget(words[0].text, isFolder))
-    words.unshift({ text: 'open', at: -1 })
-  const [first] = words
+  const { words: allWords, options } = splitArguments(args)
+  const words = addImpliedOpen(hasAppPath ? allWords.slice(1) : allWords, isFolder)
+  const [firstWord] = words
   // Everything after the name belongs to the command, including --help.
-  if (first !== undefined && Object.hasOwn(clusterCommands, first.text))
-    return { kind: 'command', name: 'kafka-commands', args: [first.text, ...argumentsAfter(args, first.at)] }
-  const name = commands.find(command => command === first?.text)
-  const own = name === 'scenario' ? withoutApplication(args, first?.at) : args
-  if (first?.text === 'help') return parseHelpRequest(words.slice(1).map(word => word.text))
-  if (own.some(argument => ['--help', '-h'].includes(argument)))
-    return { kind: 'help', of: first?.text === 'open' ? 'open' : name }
-  if (own.some(argument => ['--version', '-v'].includes(argument))) return { kind: 'version' }
-  if (first !== undefined && name !== undefined)
-    return { kind: 'command', name, args: [...argumentsAfter(own, first.at), ...args.slice(own.length)] }
-  // Check this first, because the value of a mistyped option looks like a command.
+  if (firstWord !== undefined && Object.hasOwn(clusterCommands, firstWord.text))
+    return { kind: 'command', name: 'kafka-commands', args: [firstWord.text, ...argumentsAfter(args, firstWord.at)] }
+  if (firstWord?.text === 'help') return parseHelpRequest(words.slice(1).map(word => word.text))
+
+  const entryName = entryCommands.find(command => command === firstWord?.text)
+  const brokerbenchArgs = entryName === 'scenario' ? dropApplicationArgs(args, firstWord?.at) : args
+  const applicationArgs = args.slice(brokerbenchArgs.length)
+  if (brokerbenchArgs.some(argument => ['--help', '-h'].includes(argument)))
+    return { kind: 'help', of: firstWord?.text === 'open' ? 'open' : entryName }
+  if (brokerbenchArgs.some(argument => ['--version', '-v'].includes(argument))) return { kind: 'version' }
+  if (firstWord !== undefined && entryName !== undefined)
+    return { kind: 'command', name: entryName, args: [...argumentsAfter(brokerbenchArgs, firstWord.at), ...applicationArgs] }
+
+  // Options are checked before words. Otherwise, `--brokres 1` would be reported as the unknown command `1`.
   rejectMistypedOptions(args)
   return parseWindowRequest(words, options)
 }
 
-/** What follows `--` belongs to the application of a scenario. The search starts at the command, because a launcher puts `--` before it. */
-function withoutApplication(args: readonly string[], commandIndex: number | undefined): readonly string[] {
+/** The index of a word that does not appear in the arguments. */
+const notInArguments = -1
+
+/** `brokerbench DIR` and `brokerbench HOST:PORT` mean `brokerbench open …`, as do links and folders that a file manager passes. */
+function addImpliedOpen(words: readonly Word[], isFolder: LaunchContext['isFolder']): readonly Word[] {
+  const [firstWord] = words
+  const startsWithTarget = firstWord !== undefined && !isCommand(firstWord.text) && isTarget(firstWord.text, isFolder)
+  return startsWithTarget ? [{ text: 'open', at: notInArguments }, ...words] : words
+}
+
+/**
+ * In `scenario FILE -- java -jar app.jar`, the arguments from `--` on start the application under test. The search for `--` begins at the
+ * command, because the Windows launcher puts another `--` before all arguments.
+ */
+function dropApplicationArgs(args: readonly string[], commandIndex: number | undefined): readonly string[] {
   const end = args.indexOf('--', commandIndex)
   return end === -1 ? args : args.slice(0, end)
 }
 
 /** The words are either none, or `open` and its target. */
-function parseWindowRequest([first, target, ...others]: readonly Word[], options: readonly Option[]): WindowRequest {
-  if (first !== undefined && first.text !== 'open') {
-    const isQuotable = /^[\w-]{1,40}$/.test(first.text)
-    throw new UsageFailure(`there is no ${isQuotable ? `command ${first.text}` : 'such command'}; --help lists the commands`)
+function parseWindowRequest([command, target, ...extraWords]: readonly Word[], options: readonly Option[]): WindowRequest {
+  if (command !== undefined && command.text !== 'open') {
+    // The message repeats the word only if it looks like the name of a command.
+    const isQuotable = /^[\w-]{1,40}$/.test(command.text)
+    throw new UsageFailure(`there is no ${isQuotable ? `command ${command.text}` : 'such command'}; --help lists the commands`)
   }
-  if (first !== undefined && target === undefined) throw new UsageFailure('open needs a DIR or HOST:PORT')
-  if (others[0] !== undefined)
-    throw new UsageFailure(`open takes one DIR or HOST:PORT; what is ${JSON.stringify(others[0].text)}?`)
+  if (command !== undefined && target === undefined) throw new UsageFailure('open needs a DIR or HOST:PORT')
+  if (extraWords[0] !== undefined)
+    throw new UsageFailure(`open takes one DIR or HOST:PORT; what is ${JSON.stringify(extraWords[0].text)}?`)
   return {
     kind: 'window',
     args: options.filter(({ name: option }) => isAboutCluster(option)).flatMap(({ written }) => written),
@@ -115,14 +136,17 @@ function parseHelpRequest(words: readonly string[]): LaunchRequest {
 export const isStartedByLink = (args: readonly string[]): boolean => args[0] === '--open-url'
 
 /** Any web page can supply a link, and quotes in it can add arguments. So nothing but a single link is accepted. */
-function parseLinkRequest([link = '', ...others]: readonly string[]): WindowRequest {
-  if (!isClusterLink(link) || others.length > 0) throw new UsageFailure('a link must look like kafka://HOST:PORT/TOPIC')
+function parseLinkRequest([link = '', ...extraArgs]: readonly string[]): WindowRequest {
+  if (!isClusterLink(link) || extraArgs.length > 0) throw new UsageFailure('a link must look like kafka://HOST:PORT/TOPIC')
   return { kind: 'window', args: [], open: link, connection: undefined }
 }
 
 export const isClusterLink = (text: string): boolean => /^kafka:\/\//i.test(text)
 
-/** On Windows, launchers put `--` before all arguments. Returns the switches, as names and values, that this has hidden from Chromium. */
+/**
+ * The Windows launcher puts `--` before all arguments, and Chromium ignores everything after it. Returns the switches that Chromium has
+ * missed for that reason: `-- --lang=de --brokers 1` gives `[['lang', 'de']]`, because `--brokers` is an option of the window.
+ */
 export function findHiddenSwitches(args: readonly string[]): (readonly [name: string, value: string])[] {
   if (isStartedByLink(args) || !args.includes('--')) return []
   return args.slice(args.indexOf('--')).flatMap(argument => {
@@ -131,7 +155,7 @@ export function findHiddenSwitches(args: readonly string[]): (readonly [name: st
   })
 }
 
-/** `--no-sandbox` is always meant for Chromium. */
+/** Returns the arguments after the index `at`, except for `--no-sandbox`, which is always meant for Chromium. */
 const argumentsAfter = (args: readonly string[], at: number): readonly string[] =>
   args.slice(at + 1).filter(argument => argument !== '--no-sandbox')
 
@@ -150,17 +174,18 @@ interface Word {
 }
 
 /** Returns the words, and the options of the window. Other options are skipped. */
-function splitArguments(args: readonly string[]): { readonly words: Word[]; readonly options: readonly Option[] } {
+function splitArguments(args: readonly string[]): { readonly words: readonly Word[]; readonly options: readonly Option[] } {
   const words: Word[] = []
   const options: Option[] = []
   for (let at = 0; at < args.length; at += 1) {
     const text = args[at] as string
-    const [name = '', ...inline] = text.split('=')
+    const [name = '', ...inlineValue] = text.split('=')
+    const takesValue = windowFlags.get(name)?.value !== undefined
     if (!text.startsWith('-')) words.push({ text, at })
     else if (!windowFlags.has(name)) continue
-    else if (inline.length > 0 || windowFlags.get(name)?.value === undefined)
-      options.push({ name, value: inline.join('='), written: [text] })
+    else if (inlineValue.length > 0 || !takesValue) options.push({ name, value: inlineValue.join('='), written: [text] })
     else {
+      // The value is the next argument, as in `--brokers 1`.
       options.push({ name, value: args[at + 1], written: args.slice(at, at + 2) })
       at += 1
     }

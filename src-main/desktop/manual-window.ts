@@ -10,7 +10,7 @@ export function showManual(url = manualAddress): void {
   if (manual.isMinimized()) manual.restore()
   manual.show()
   manual.loadURL(url).catch((error: NodeJS.ErrnoException) => {
-    // A second click has replaced this page.
+    // ERR_ABORTED only means that the user opened another page before this one had loaded.
     if (error.code !== 'ERR_ABORTED') printError(`manual: ${messageOf(error)}`)
   })
 }
@@ -45,7 +45,7 @@ function openManualWindow(): BrowserWindow {
   return window
 }
 
-/** The menu would send these keys to a tab of the UI. */
+/** Returns the action for a key that the manual handles itself. Otherwise, Ctrl+W would trigger the menu's Close Tab. */
 function findShortcut(window: BrowserWindow, { type, key, alt, control, meta }: Input): (() => void) | undefined {
   if (type !== 'keyDown') return undefined
   const history = window.webContents.navigationHistory

@@ -5,17 +5,18 @@ import type { Update } from './updates.ts'
 
 export interface MenuState {
   readonly platform: string
+  /** The recently used connections. */
   readonly recent: readonly { readonly id: string; readonly name: string }[]
   /** Undefined if this instance has no local cluster. */
   readonly cluster: { readonly canStart: boolean; readonly canStop: boolean } | undefined
   readonly onClose: DesktopState['onClose']
-  /** Undefined if there is no release page. */
+  /** Whether the daily update check is enabled. Undefined if this build has no release page, which hides all update items. */
   readonly looksForVersions: boolean | undefined
   readonly update: Update | undefined
 }
 
 export interface MenuActions {
-  /** Sends a key press to the window. `mod` stands for Ctrl, or Cmd on a Mac. */
+  /** Sends a key press to the window. If `mod` is true, Ctrl is held down, or Cmd on a Mac. */
   press(key: string, mod: boolean): void
   /** Shows a page of the current connection, or a global page. */
   show(page: 'overview' | 'topics' | 'groups' | 'connections' | 'settings'): void
@@ -44,6 +45,10 @@ export interface MenuActions {
 type Items = MenuItemConstructorOptions[]
 const separator = { type: 'separator' } as const
 
+/** Values for the `mod` argument of `MenuActions.press`. */
+const withCmdOrCtrl = true
+const withoutModifier = false
+
 /**
  * Menu items for UI actions (tabs, command palette) send the corresponding key press to the page, so that both always behave the same.
  * The page receives every key before the menu does.
@@ -67,7 +72,7 @@ export const emptyMenus = (platform: string): Items =>
     ? [{ role: 'appMenu' }]
     : ['&File', '&Edit', '&View', '&Cluster', '&Help'].map(label => ({ label, submenu: [] }))
 
-const settings = ({ show }: MenuActions): MenuItemConstructorOptions => ({
+const settingsItem = ({ show }: MenuActions): MenuItemConstructorOptions => ({
   label: 'Settings',
   accelerator: 'CmdOrCtrl+,',
   click: () => show('settings'),
@@ -78,7 +83,7 @@ const macAppMenu = (actions: MenuActions): MenuItemConstructorOptions => ({
   submenu: [
     { role: 'about' },
     separator,
-    settings(actions),
+    settingsItem(actions),
     separator,
     { role: 'services' } as const,
     separator,
@@ -109,7 +114,7 @@ function fileItems(state: MenuState, actions: MenuActions): Items {
       submenu: state.recent.map(({ id, name }) => ({ label: escapeMenuLabel(name), click: () => actions.showConnection(id) })),
     },
     separator,
-    { label: 'Close Tab', accelerator: 'CmdOrCtrl+W', click: () => actions.press('w', true) },
+    { label: 'Close Tab', accelerator: 'CmdOrCtrl+W', click: () => actions.press('w', withCmdOrCtrl) },
     { label: 'Close Window', accelerator: 'CmdOrCtrl+Shift+W', role: 'close' },
     {
       label: 'When the Window Closes',
@@ -120,7 +125,7 @@ function fileItems(state: MenuState, actions: MenuActions): Items {
         click: () => actions.chooseOnClose(choice),
       })),
     },
-    ...(isMac ? [] : [separator, settings(actions), separator, { role: 'quit', accelerator: 'Ctrl+Q' } as const]),
+    ...(isMac ? [] : [separator, settingsItem(actions), separator, { role: 'quit', accelerator: 'Ctrl+Q' } as const]),
   ]
 }
 
@@ -133,18 +138,18 @@ const editItems = ({ press }: MenuActions): Items => [
   { role: 'paste' } as const,
   { role: 'selectAll' } as const,
   separator,
-  { label: 'Find', accelerator: 'CmdOrCtrl+F', click: () => press('/', false) },
+  { label: 'Find', accelerator: 'CmdOrCtrl+F', click: () => press('/', withoutModifier) },
 ]
 
 const viewItems = ({ press, show }: MenuActions): Items => [
-  { label: 'Command Palette', accelerator: 'CmdOrCtrl+K', click: () => press('k', true) },
+  { label: 'Command Palette', accelerator: 'CmdOrCtrl+K', click: () => press('k', withCmdOrCtrl) },
   separator,
   { label: 'Overview', accelerator: 'CmdOrCtrl+1', click: () => show('overview') },
   { label: 'Topics', accelerator: 'CmdOrCtrl+2', click: () => show('topics') },
   { label: 'Groups', accelerator: 'CmdOrCtrl+3', click: () => show('groups') },
   separator,
-  { label: 'Next Tab', accelerator: 'Ctrl+Tab', click: () => press('PageDown', true) },
-  { label: 'Previous Tab', accelerator: 'Ctrl+Shift+Tab', click: () => press('PageUp', true) },
+  { label: 'Next Tab', accelerator: 'Ctrl+Tab', click: () => press('PageDown', withCmdOrCtrl) },
+  { label: 'Previous Tab', accelerator: 'Ctrl+Shift+Tab', click: () => press('PageUp', withCmdOrCtrl) },
   separator,
   { role: 'resetZoom' } as const,
   { role: 'zoomIn' } as const,
@@ -155,7 +160,7 @@ const viewItems = ({ press, show }: MenuActions): Items => [
   { role: 'toggleDevTools' } as const,
 ]
 
-/** Stopping also cancels a pending restart. */
+/** A broker that is waiting to be restarted can be stopped too, because stopping cancels the restart. */
 export const toClusterMenuState = (brokers: readonly Pick<LocalBrokerView, 'state' | 'restart'>[]): MenuState['cluster'] => ({
   canStart: brokers.some(({ state }) => state === 'stopped' || state === 'failed'),
   canStop: brokers.some(({ state, restart }) => state === 'running' || state === 'starting' || restart === 'pending'),
@@ -168,37 +173,43 @@ const clusterItems = ({ cluster }: MenuState, actions: MenuActions): Items => [
   { label: 'Copy Address', accelerator: 'CmdOrCtrl+Shift+C', enabled: cluster !== undefined, click: actions.copyAddress },
 ]
 
-const helpItems = ({ platform, looksForVersions: checksForUpdates, update }: MenuState, actions: MenuActions): Items => [
-  { label: 'Manual', click: actions.showManual },
-  { label: 'Keyboard Shortcuts', accelerator: 'F1', click: () => actions.press('?', false) },
-  separator,
-  { label: 'Show Logs', click: actions.showLogs },
-  ...(actions.reportIssue === undefined ? [] : [{ label: 'Report an Issue', click: actions.reportIssue }]),
-  ...(actions.installCommand === undefined
-    ? []
-    : [{ label: 'Install the “brokerbench” Command', click: actions.installCommand }]),
-  { label: 'Licences', click: actions.showLicences },
-  ...(checksForUpdates === undefined
-    ? []
-    : [
-        separator,
-        updateItem(update, actions),
-        {
-          label: 'Check for Updates Daily',
-          type: 'checkbox' as const,
-          checked: checksForUpdates,
-          click: () => actions.setUpdateCheck(!checksForUpdates),
-        },
-        { label: 'Releases', click: actions.openReleasePage },
-      ]),
-  ...(platform === 'darwin' ? [] : [separator, { label: 'About Brokerbench', click: actions.showAbout }]),
-]
+function helpItems(state: MenuState, actions: MenuActions): Items {
+  const { reportIssue, installCommand } = actions
+  const isMac = state.platform === 'darwin'
+  return [
+    { label: 'Manual', click: actions.showManual },
+    { label: 'Keyboard Shortcuts', accelerator: 'F1', click: () => actions.press('?', withoutModifier) },
+    separator,
+    { label: 'Show Logs', click: actions.showLogs },
+    ...(reportIssue === undefined ? [] : [{ label: 'Report an Issue', click: reportIssue }]),
+    ...(installCommand === undefined ? [] : [{ label: 'Install the “brokerbench” Command', click: installCommand }]),
+    { label: 'Licences', click: actions.showLicences },
+    ...releaseItems(state, actions),
+    ...(isMac ? [] : [separator, { label: 'About Brokerbench', click: actions.showAbout }]),
+  ]
+}
+
+function releaseItems({ looksForVersions: checksForUpdates, update }: MenuState, actions: MenuActions): Items {
+  if (checksForUpdates === undefined) return []
+  return [
+    separator,
+    updateItem(update, actions),
+    {
+      label: 'Check for Updates Daily',
+      type: 'checkbox',
+      checked: checksForUpdates,
+      click: () => actions.setUpdateCheck(!checksForUpdates),
+    },
+    { label: 'Releases', click: actions.openReleasePage },
+  ]
+}
 
 /** The menu item for the next step of the update. */
 function updateItem(update: Update | undefined, actions: MenuActions): MenuItemConstructorOptions {
   if (update === undefined) return { label: 'Check for Updates', click: actions.checkForUpdates }
   const version = `Version ${update.version}`
   return {
+    // The user has to download and install this update by hand.
     manual: { label: `${version} Is Available`, click: actions.openReleasePage },
     available: { label: `Download ${version}`, click: actions.downloadUpdate },
     downloading: { label: `Downloading ${version}…`, enabled: false },

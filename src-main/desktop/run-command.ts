@@ -13,24 +13,25 @@ import { messageOf, printError } from '../base/process/process-end.ts'
  * On Windows, Electron provides `process.stdin` as an already ended stream that cannot be replaced, so `console-producer` and `mcp` would
  * read nothing. This reinitializes the same object as a new stream that reads from `open()`.
  */
-export function reopenInput(input: Readable, open: () => Readable = standardInput): void {
+export function reopenInput(input: Readable, open: () => Readable = openStandardInput): void {
   let source: Readable | undefined
-  const end = () => input.push(null)
+  const endInput = () => input.push(null)
   const read = () => {
-    // Windows reports the end of a pipe as an error.
     source ??= open()
       .on('data', chunk => {
         const hasRoom = input.push(chunk)
         if (!hasRoom) source?.pause()
       })
-      .once('end', end)
-      .once('error', end)
+      .once('end', endInput)
+      // Windows reports the end of a pipe as an error.
+      .once('error', endInput)
     source.resume()
   }
+  // Runs the constructor of Readable again on the existing object, which resets its state and installs `read`.
   Reflect.apply(Readable, input, [{ read }])
 }
 
-function standardInput(): Readable {
+function openStandardInput(): Readable {
   try {
     return new Socket({ fd: 0, readable: true, writable: false })
   } catch {
@@ -41,27 +42,30 @@ function standardInput(): Readable {
 
 /** Runs a command that needs no window. Never resolves, so that Electron does not look for a display. */
 export async function runWithoutWindow(mainFolder: string, request: Exclude<LaunchRequest, { kind: 'window' }>): Promise<never> {
-  if (request.kind === 'help') return end(await formatRequestedHelp('desktop', request.of, process.stdout.columns))
+  if (request.kind === 'help') return printAndExit(await formatRequestedHelp('desktop', request.of, process.stdout.columns))
   if (request.kind === 'manual')
-    return openRequestedManual('desktop', mainFolder, request.words, process.stdout.isTTY).then(end, fail)
-  if (request.kind === 'version') return end(`${versionOf(mainFolder)}\n`)
-  // Worker processes run the same executable, so they need the switch as well.
+    return openRequestedManual('desktop', mainFolder, request.words, process.stdout.isTTY).then(printAndExit, exitWithError)
+  if (request.kind === 'version') return printAndExit(`${versionOf(mainFolder)}\n`)
+  // Worker processes run the same Electron executable. They inherit this variable, which has the effect of `--no-sandbox`.
   if (process.argv.includes('--no-sandbox')) process.env['ELECTRON_DISABLE_SANDBOX'] = '1'
   if (process.platform === 'win32') reopenInput(process.stdin)
+  // Importing the entry script runs the command, which reads its arguments from `process.argv`.
   const entry = join(mainFolder, `${request.name}.js`)
   process.argv = [process.execPath, entry, ...request.args]
   await import(/* @vite-ignore */ pathToFileURL(entry).href)
-  if (request.name === 'format' || request.name === 'export') return process.exit()
+  // These two commands are done once the import resolves. The others keep running, and end the process themselves.
+  const hasFinished = request.name === 'format' || request.name === 'export'
+  if (hasFinished) return process.exit()
   return await new Promise<never>(() => undefined)
 }
 
-function fail(error: unknown): never {
+function exitWithError(error: unknown): never {
   printError(messageOf(error))
   process.exit(1)
 }
 
 /** Exits after the text has been written, which takes a moment if the output is a pipe. */
-const end = (text: string): Promise<never> =>
+const printAndExit = (text: string): Promise<never> =>
   new Promise(() => {
     process.stdout.write(text, () => process.exit(0))
   })

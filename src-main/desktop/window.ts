@@ -9,8 +9,8 @@ import { openPositionStore, type PositionStore, type WindowName, openingArea, mi
 const background = { dark: '#0b0d11', light: '#f2f3f5' }
 
 /**
- * By default, the page's memory grows to several times what is in use before V8 collects garbage. The live view discards DOM nodes constantly,
- * which would cost over 100 MB.
+ * Makes V8 collect garbage sooner. By default, it lets the heap grow to several times the live data. That would waste over 100 MB in the
+ * live view of a topic, which constantly discards DOM nodes.
  */
 const smallHeapSwitch = '--js-flags=--optimize-for-size'
 
@@ -21,17 +21,19 @@ export interface WindowAssets {
 
 export interface WindowStart extends WindowName {
   readonly files: WindowAssets
+  /** The stored state of the desktop app, which includes the window positions. */
   readonly memory: DesktopStateStore
   /** The hash of the page to show first, for example `#/local/topics`. */
   readonly hash: string
 }
 
-export function openWindow({ files, memory, program, number, open, hash }: WindowStart): BrowserWindow {
-  const position = openPositionStore(memory, { program, number, open })
-  const { before } = position
+export function openWindow({ files, memory: stateStore, hash, ...windowName }: WindowStart): BrowserWindow {
+  const positionStore = openPositionStore(stateStore, windowName)
+  const savedPosition = positionStore.before
+  // The primary display must come first, because it is the fallback if the saved position is on none of the displays.
   const displays = [screen.getPrimaryDisplay(), ...screen.getAllDisplays()].map(display => display.workArea)
   const window = new BrowserWindow({
-    ...openingArea(before, displays),
+    ...openingArea(savedPosition, displays),
     minWidth: minimumSize.width,
     minHeight: minimumSize.height,
     show: false,
@@ -49,34 +51,38 @@ export function openWindow({ files, memory, program, number, open, hash }: Windo
       additionalArguments: [smallHeapSwitch],
     },
   })
-  if (before?.isMaximized) window.maximize()
-  if (before?.isFullScreen) window.setFullScreen(true)
+  if (savedPosition?.isMaximized) window.maximize()
+  if (savedPosition?.isFullScreen) window.setFullScreen(true)
   window.webContents.once('dom-ready', () => {
     if (!window.isDestroyed()) window.show()
   })
-  rememberPosition(window, position)
+  rememberPosition(window, positionStore)
   window.on('closed', closeManualIfAlone)
   window.webContents.on('render-process-gone', (_event, details) => {
-    // This happens when the app exits.
+    // A clean exit means that the app is quitting. After a crash, the page is reloaded.
     if (details.reason === 'clean-exit') return
     printError(`the window's process ended: ${details.reason}`)
     window.reload()
   })
-  window.loadURL(`${pageOfWindow(number)}${hash}`).catch((error: unknown) => printError(`page: ${messageOf(error)}`))
+  window.loadURL(`${pageOfWindow(windowName.number)}${hash}`).catch((error: unknown) => printError(`page: ${messageOf(error)}`))
   return window
 }
 
 const rememberAfterMs = 500
 
 /**
- * Saves the position when the window closes, and after it is shown, moved or resized. Those events are debounced, because dragging fires
- * one for every pixel. The next window cascades from a saved position.
+ * Saves the position at once when the window is closed or hidden. After it is shown, moved or resized, saving is debounced, because
+ * dragging fires an event for every pixel. The position is kept up to date so that a new window can open slightly offset from this one.
  */
-function rememberPosition(window: BrowserWindow, position: PositionStore): void {
+function rememberPosition(window: BrowserWindow, positionStore: PositionStore): void {
   let timer: NodeJS.Timeout | undefined
   const remember = () => {
     clearTimeout(timer)
-    position.remember({ ...window.getNormalBounds(), isMaximized: window.isMaximized(), isFullScreen: window.isFullScreen() })
+    positionStore.remember({
+      ...window.getNormalBounds(),
+      isMaximized: window.isMaximized(),
+      isFullScreen: window.isFullScreen(),
+    })
   }
   const rememberSoon = () => {
     clearTimeout(timer)
@@ -110,7 +116,7 @@ export function confinePages(): void {
       return { action: 'deny' }
     })
   })
-  const allowed = (permission: string) => permission === 'clipboard-sanitized-write'
-  session.defaultSession.setPermissionRequestHandler((_contents, permission, answer) => answer(allowed(permission)))
-  session.defaultSession.setPermissionCheckHandler((_contents, permission) => allowed(permission))
+  const isPermitted = (permission: string) => permission === 'clipboard-sanitized-write'
+  session.defaultSession.setPermissionRequestHandler((_contents, permission, respond) => respond(isPermitted(permission)))
+  session.defaultSession.setPermissionCheckHandler((_contents, permission) => isPermitted(permission))
 }

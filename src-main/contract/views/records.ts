@@ -1,3 +1,7 @@
+// The responses of the calls that browse, inspect and produce records. A *part* is a key, a value or a header value, and a *decoder* turns
+// its bytes into text. To browse a topic, a client opens a *session* with `records.open` and reads *pages* of rows with `records.page`.
+// Each page lies between two *cuts*, which have one offset per partition. For example, in a session on partitions 0 and 1, the page from
+// the cut [10, 40] to the cut [12, 41] has offsets 10 and 11 of partition 0, and offset 40 of partition 1.
 import type { DecoderInMenu, DecoderName, StreamsLayout } from '../decoders.ts'
 import type { TypedField } from '../../shared/fields/value-types.ts'
 import type { SubjectVersion } from './registry.ts'
@@ -15,14 +19,14 @@ export interface Preview {
   /** Why this decoder: `starts with {`, `16 bytes, UUID version 4`, `chosen for this topic`. */
   readonly reason: string
   readonly sizeBytes: number
-  /** The same for all keys, or all values, of the topic. */
+  /** Applies to all keys, or all values, of the topic, and not just to this one. */
   readonly hint?: FormatHint
-  /** The parts of a key of Kafka Streams. `text` has the same times in UTC. */
+  /** Set for a key that Kafka Streams has extended, for example with a window. `text` shows the same times, in UTC. */
   readonly streamsKey?: StreamsKeyView
   readonly poison?: Poison
 }
 
-/** How a key or value breaks its topic's format. */
+/** Describes a poison pill: a key or value that does not have its topic's format, such as invalid JSON in a topic of JSON values. */
 export interface Poison {
   /** A clause that follows "The value": `is not valid JSON at line 1, column 9: expected a value, found NaN`. */
   readonly problem: string
@@ -49,6 +53,7 @@ export interface StreamsKeyView {
 export interface FormatHint {
   readonly part: 'key' | 'value'
   readonly text: string
+  /** The decoder in use, or a chain of decoding steps such as `base64>gunzip>json`. */
   readonly current: DecoderInMenu | `${string}>${string}`
   /** The decoders to offer instead. */
   readonly choices: readonly (DecoderInMenu | `${string}>${string}`)[]
@@ -71,7 +76,7 @@ export interface RecordRow {
   readonly key: Preview | null
   /** Null for a tombstone. */
   readonly value: Preview | null
-  /** The first `headersShownMax`. */
+  /** Only the first few headers (`headersShownMax`). `headerCount` counts all of them. */
   readonly headers: readonly HeaderPreview[]
   readonly headerCount: number
   /** Key, value and headers, uncompressed. */
@@ -81,10 +86,11 @@ export interface RecordRow {
   /** Set for a transaction marker, which is only shown on request. */
   readonly control: 'commit' | 'abort' | 'other' | null
   /**
-   * In the order of the requested `fields`: at most `fieldCharsMax` characters, numbers as written. Null if the field is missing.
+   * The values of the fields that the request names in `fields`, in the same order; null for a field that the record lacks. Each has at
+   * most `fieldCharsMax` characters. Numbers keep the notation that they have in the record.
    */
   readonly fields: readonly (string | null)[]
-  /** Null unless `batchFacts` was requested. */
+  /** Null unless the request has set `batchFacts`. */
   readonly batch: RowBatch | null
   /** Set if the row represents unreadable records, starting at `offset`. `value` contains the reason. */
   readonly damage?: DamagedRecords
@@ -102,7 +108,7 @@ export interface DamagedRecords {
 
 /** Batch metadata that can be shown in columns. */
 export interface RowBatch {
-  /** Missing if the app is of an earlier release. */
+  /** Missing in responses from earlier releases of the app. */
   readonly baseOffset?: number
   readonly leaderEpoch: number
   /** -1 if there is none. */
@@ -114,8 +120,8 @@ export interface RowBatch {
 }
 
 /**
- * A cut through the chosen partitions: the offset of the next record at or after the cut, in the order of
- * `RecordSession.partitions`. Pages are between cuts, so that no record is lost or repeated in either direction.
+ * A position in several partitions at once: the next offset of each, in the order of `RecordSession.partitions`. Each page begins at the
+ * cut where the previous one ended, so that no record is lost or repeated in either direction.
  */
 export type Cut = readonly number[]
 
@@ -128,16 +134,16 @@ export interface RecordSession {
   readonly firstDirection: 'forward' | 'backward'
   readonly timestampType: 'create' | 'append' | 'unknown'
   /**
-   * A note for the header: `no records at or after this time; the last record is from …`, or which partitions do not contain the
+   * A note to show above the rows: `no records at or after this time; the last record is from …`, or which partitions do not contain the
    * requested offset.
    */
   readonly note: string | null
   /** The parsed start time. */
   readonly startedAtMs: number | null
-  /** The maximum number of records (the sum of end minus start offsets), for the scroll bar. It grows. */
+  /** An upper bound on the number of records, for the scroll bar: the sum of end minus start offsets. The topic may grow later. */
   readonly recordsAtMost: number
   /**
-   * The first page from `anchor`, if `firstRows` was given. Missing if it could not be read; `records.page` then returns the
+   * The first page from `anchor`, if the request has set `firstRows`. Missing if it could not be read; `records.page` then returns the
    * reason.
    */
   readonly firstPage?: RecordPage
@@ -166,24 +172,24 @@ export interface RecordPage {
   readonly atEnd: boolean
   /** The current end offsets, in the order of the session's partitions. */
   readonly endOffsets: Cut
-  /** Partitions that could not be read, as text. */
+  /** Descriptions of the partitions that could not be read. */
   readonly missing: readonly string[]
   /** What the session currently cannot read, and what the rows of this page lack. */
   readonly coverage: Coverage
-  /** The number of partitions without any row on this page yet. They come first on the next page in this direction. */
+  /** The number of partitions that have records but did not get a row on this page. The next page in this direction starts with them. */
   readonly partitionsToCome?: number
   readonly scannedRecords: number
   readonly tookMs: number
 }
 
-/** The fields that have the same type in all of the newest records that have them. */
+/** The types of the fields in a topic's newest records. A field is only listed if its type is the same wherever it occurs. */
 export interface UsualTypes {
   /** The number of records whose values could be read as JSON. */
   readonly records: number
   readonly fields: readonly TypedField[]
 }
 
-/** A value in the inspector. */
+/** A decoded key, value or header value, as the record inspector shows it. */
 export interface DecodedPart {
   readonly decoder: DecoderName
   readonly reason: string
@@ -197,15 +203,18 @@ export interface DecodedPart {
   readonly failure: string | null
   /** The registered schema that the value was read with, if the registry reports its subject. */
   readonly schema?: SubjectVersion
-  /** The message, if the schema is one of Protobuf in a registry. */
+  /** The Protobuf message type, if the value was read with a Protobuf schema from a registry. */
   readonly message?: ProtobufMessage
-  /** Missing if the bytes were not read with a schema. Pass it to `records.produce` to write the same kind of key or value. */
+  /**
+   * The schema and the framing of the bytes. Pass it to `records.produce` to encode a key or value in the same way. Missing if the bytes
+   * were not read with a schema.
+   */
   readonly envelope?: Envelope
   /** Says that the schema is a guess, and what else it could be. */
   readonly schemaGuess?: string
   /** Where the value does not match the schema, although it can be read: `total: expected integer, found "12"`. */
   readonly misfit?: string
-  /** Why it is not known whether the value matches the schema. */
+  /** Set if the value could not be validated against its schema. Contains the reason. */
   readonly unchecked?: string
   readonly poison?: Poison
   /** The custom decoder that produced the text, if it can also encode. */
@@ -266,13 +275,14 @@ export interface BytesChunk {
 export interface FieldLocation {
   /** For example `lines[0].price`. Empty for the whole value. */
   readonly path: string
-  /** Including its name. `to` is exclusive. */
+  /** The field's range in the text, including its name. */
   readonly chars: Span
-  /** Including its name, key or tag, if the format has one. */
+  /** The field's range in the bytes, including its name, key or tag if the format has one. */
   readonly bytes: Span
   readonly valueBytes: Span
 }
 
+/** `to` is exclusive. */
 export interface Span {
   readonly from: number
   readonly to: number
@@ -280,7 +290,7 @@ export interface Span {
 
 export interface FieldLookup {
   readonly field: FieldLocation | null
-  /** Why there is no field: the format has none, or they cannot be distinguished. Null if there is nothing at this position. */
+  /** Set if the format has no fields, or if they cannot be located. Null if the requested position just isn't inside a field. */
   readonly reason: string | null
 }
 
@@ -291,15 +301,15 @@ export interface TextChunk {
   readonly totalChars: number
 }
 
-/** How text is encoded: a key or value of `records.produce`, without its text. */
+/** The options with which `records.produce` encodes the text of a key or value. */
 export type PartEncoding = Omit<NonNullable<z.output<typeof produceOne>['key']>, 'text'>
 
 /** Says that a key or value does not fit the topic. */
 export interface WriteWarning {
   readonly part: 'key' | 'value'
-  /** A sentence. */
+  /** The warning, as a complete sentence. */
   readonly text: string
-  /** How the topic's records are encoded, if the part is text. `name` is for a label, such as `Avro`. */
+  /** An offer to encode a plain-text key or value like the topic's other records. `name` labels the encoding, such as `Avro`. */
   readonly offer?: { readonly name: string; readonly encoding: PartEncoding }
 }
 
@@ -320,16 +330,16 @@ export interface Produced {
   readonly warnings?: readonly string[]
 }
 
-/** Sent several times a second and at each change of `state`. */
+/** An item of the stream that reports on producing many records. Sent several times a second and at each change of `state`. */
 export interface ProduceProgress {
-  /** For `records.endProduce`. */
+  /** The id of this run, to pass to `records.endProduce`. */
   readonly run: string
   /** `waiting`: all records are sent, and the open transaction waits for the user's decision. `done`: the last item. */
   readonly state: 'sending' | 'waiting' | 'done'
   readonly sent: number
   /** Acknowledged by the cluster. */
   readonly acked: number
-  /** Null if the number depends on the lines of the file. */
+  /** The number of records to send. Null if they come from a file, whose number of lines is not known in advance. */
   readonly total: number | null
   readonly bytes: number
   readonly ratePerSecond: number

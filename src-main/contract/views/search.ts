@@ -1,8 +1,12 @@
+// The responses of the calls that search records. A *trace* looks for one text, such as a trace id, in all topics. A *scan* filters a
+// range of one topic, and its matching records are *hits*. A *tail* (the live view) delivers new records as they arrive. All three are
+// streams of *items*. A filter may be written as a *query*, whose conditions are its *terms*: a query for paid orders with a total above
+// 100 has two terms. An item's `coverage` says which records were left out, and why.
 import type { Cut, RecordRow } from './records.ts'
 import type { TraceSpan } from '../../shared/fields/trace-headers.ts'
 import type { Coverage } from '../coverage.ts'
 
-/** Starts with `started`. The results follow topic by topic. */
+/** An item of `trace.follow`. The first is `started`, with the number of topics. The results follow topic by topic. */
 export type TraceItem =
   | { readonly kind: 'started'; readonly topics: number }
   | { readonly kind: 'found'; readonly records: readonly TracedRecord[] }
@@ -18,7 +22,7 @@ export type TraceItem =
       readonly explanation: QueryExplanation
       readonly fieldHints?: readonly FieldHint[]
     }
-  /** The search ended because `recordsMax` records were found. There may be more. */
+  /** The search ended because it found as many records as the request allows. There may be more. */
   | { readonly kind: 'full' }
 
 export interface TracedRecord {
@@ -30,12 +34,13 @@ export interface TracedRecord {
 export type ScanEnd =
   /** Every record of the range was read. */
   | 'range-done'
+  /** The scan found as many hits as the request allows. */
   | 'hits-reached'
   /** The filter took too long or failed too often; see `message`. */
   | 'filter-failed'
   | 'cluster-failed'
 
-/** Progress is sent at least four times a second, and hits as soon as they are found, in the order of reading. */
+/** An item of `records.scan`. Progress is sent at least four times a second, and hits as soon as they are found, in reading order. */
 export type ScanItem =
   | { readonly kind: 'hits'; readonly rows: readonly RecordRow[] }
   | ScanProgress
@@ -46,62 +51,66 @@ export interface ScanProgress extends Explained {
   readonly partitions: readonly ScanRange[]
   /** The ranges not yet scanned. All hits outside them have been sent. Pass them as `ranges` to resume the scan. */
   readonly remaining: readonly OffsetRange[]
-  /** The number of offsets in all ranges: 100 %. */
+  /** The number of offsets in all ranges. The scan's progress is `offsetsDone / offsetsTotal`. */
   readonly offsetsTotal: number
   readonly offsetsDone: number
   readonly scanned: number
   readonly matched: number
   /** Records for which the filter failed, or whose value could not be decoded as required. */
   readonly undecodable: number
-  /** The reason for the first of them. */
+  /** The error of the first undecodable record. */
   readonly firstProblem: string | null
   /** Damaged records. The first ones are among the hits, as rows with `damage`. */
   readonly damaged?: DamageSummary
   readonly bytes: number
   readonly tookMs: number
-  /** What the search has missed so far. The last item also accounts for `remaining`. */
+  /** What the scan has missed so far. In the `done` item, this includes the ranges in `remaining`. */
   readonly coverage: Coverage
 }
 
 /** Part of every result that a filter has selected. */
 export interface Explained {
   readonly explanation: QueryExplanation
-  /** Set if a field is probably not the intended one. `explanation` has these hints too. */
+  /** Set if the filter names a field that the user probably did not mean. `explanation.hints` repeats these hints. */
   readonly fieldHints?: readonly FieldHint[]
 }
 
 /** How a query was understood, and what was probably not intended. Empty without a query. */
 export interface QueryExplanation {
-  /** From left to right. */
+  /** In the order in which they appear in the query. */
   readonly terms: readonly TermShare[]
   readonly hints: readonly QueryHint[]
 }
 
+/** One term of a query, with the fraction of the records that it matches. */
 export interface TermShare {
-  /** The operators and parentheses around the term, such as `and not (`. */
+  /** `before` and `after` are the operators and parentheses around the term, such as `and not (` and `)`. */
   readonly before: string
   readonly after: string
   /** Such as `status is PAID`. */
   readonly text: string
-  /** The share of the scanned records that it matches, from 0 to 1, before any `not`. Null without records. */
+  /** The fraction of the scanned records that the term matches, from 0 to 1, ignoring any `not` before it. Null without records. */
   readonly share: number | null
   /** Whether the share comes from a sample. */
   readonly isEstimate: boolean
-  /** Why it matches none or all of them. */
+  /** If the term matches no record or every record, this explains why. */
   readonly note: string | null
 }
 
 export interface QueryHint {
-  /** `syntax`: text that looks like another language. `term`: a term that matches none or all. See FieldHint for the others. */
+  /**
+   * `syntax`: the query seems to be written in another query language. `term`: a term matches no record or every record. The other kinds
+   * are described at `FieldHint`.
+   */
   readonly kind: FieldHint['kind'] | 'syntax' | 'term'
-  /** The field, text or term that it is about. */
+  /** The field, text or term that the hint is about. */
   readonly subject: string
   /** Whole sentences, which include the correction. */
   readonly message: string
-  /** Their beginning, which quotes no values from the records. */
+  /** The beginning of `message`. Unlike the rest, it quotes no values from the records. */
   readonly summary: string
   readonly fix: QueryFix | null
-  /** Set if it only explains an empty result, and the term may well be right. */
+  /** Set if the hint only explains an empty result, and the term may well be right. */
   readonly isRoutine?: true
   /** Set if a wider time range may have matches. */
   readonly widensRange?: true
@@ -117,12 +126,13 @@ export interface QueryFix {
 
 export interface FieldHint {
   /**
-   * `missing`: no scanned record has the field. `shadowed`: its name, such as `size`, is reserved, and the values have such a field too.
-   * `ambiguous`: a list of its values, such as `1,500`, also looks like one number.
+   * - `missing`: no scanned record has the field.
+   * - `shadowed`: the name is reserved in queries, such as `size`, but the record values have a field of that name too.
+   * - `ambiguous`: the query compares the field with a list, such as `1,500`, that could also be meant as one number.
    */
   readonly kind: 'missing' | 'shadowed' | 'ambiguous'
   readonly field: string
-  /** The nearest field that exists. */
+  /** The existing field with the most similar name. */
   readonly suggestion: string | null
   /** Whole sentences. */
   readonly message: string
@@ -131,9 +141,9 @@ export interface FieldHint {
 /** A summary of damaged batches. */
 export interface DamageSummary {
   readonly batches: number
-  /** The number of their offsets, which is the maximum number of missing records. */
+  /** The number of offsets in these batches, which is the maximum number of missing records. */
   readonly offsets: number
-  /** `partition 0, offsets 10 to 19: wrong checksum …`. */
+  /** Describes the first damaged batch: `partition 0, offsets 10 to 19: wrong checksum …`. */
   readonly first: string
 }
 
@@ -146,24 +156,28 @@ export interface OffsetRange {
 
 /** The whole range of one partition in the scan. */
 interface ScanRange extends OffsetRange {
-  /** Everything before this offset was read. When scanning newest first, this applies to the current chunk. */
+  /** Everything before this offset was read. A newest-first scan reads the range in pieces, and this refers to the current one. */
   readonly nextOffset: number
 }
 
+/** An item of `records.tail`. */
 export type TailItem =
   | { readonly kind: 'ready'; readonly partitions: readonly number[]; readonly from: Cut }
-  /** The latest rows. `seen` is the number of new records, of which `rows` are shown. It is 0 if only the other fields have changed. */
   | {
       readonly kind: 'rows'
+      /** The newest of the records that `seen` counts. */
       readonly rows: readonly RecordRow[]
+      /** The number of new records since the previous item. It is 0 if the item only updates other fields, such as `settled`. */
       readonly seen: number
+      /** The sum of `seen` since the live view started. */
       readonly seenTotal: number
+      /** The next offset to read in each partition. */
       readonly next: Cut
       /** The size of the records that this live view keeps in memory. */
       readonly heldBytes: number
       /** Earlier rows whose transaction was open, and has ended since. */
       readonly settled: readonly SettledRecord[]
-      /** Of the whole live view. */
+      /** What the live view has missed since it started. */
       readonly coverage: Coverage
       readonly explanation: QueryExplanation
       readonly fieldHints?: readonly FieldHint[]
@@ -172,7 +186,7 @@ export type TailItem =
 
 export type SettledRecord = Pick<RecordRow, 'partition' | 'offset' | 'transaction'>
 
-/** Computed from the time indexes (ListOffsets) and not by reading records, so it counts offsets. */
+/** A topic's traffic over time. It is computed with ListOffsets requests, so it counts offsets and not records. */
 export interface Histogram {
   readonly fromMs: number
   readonly toMs: number
@@ -180,12 +194,13 @@ export interface Histogram {
   /** The number of offsets per bucket. */
   readonly counts: readonly number[]
   readonly total: number
+  /** Describes what the counts leave out, such as `partition 2 (NOT_LEADER_OR_FOLLOWER)`. */
   readonly missing: readonly string[]
   /** Set if some partitions have out-of-order timestamps, so that their records were only sampled. */
   readonly isEstimate?: boolean
-  /** Set if the budget for automatic downloads did not cover all samples. Out-of-order records may then be in the wrong buckets. */
+  /** Set if sampling stopped at the limit on automatically fetched bytes. Out-of-order records may then be in the wrong buckets. */
   readonly isOverBudget?: boolean
-  /** With `withOffsets`: the offset at each bucket boundary, for each partition whose timestamps are in order. */
+  /** If the request has set `withOffsets`: the offset at each bucket boundary, for each partition whose timestamps are in order. */
   readonly offsets?: readonly { readonly partition: number; readonly edges: readonly number[] }[]
   /** Why there are no buckets although there are records. */
   readonly reason?: string

@@ -1,7 +1,14 @@
+// The responses of the calls about topics. Most figures come from the *sampler*, which polls the cluster in the background. In a *large
+// cluster*, each poll covers only some of the topics and groups, so a row has its own `asOfMs`.
+//
+// A list that stays up to date is streamed in *rounds*: the first round has all rows, and later ones only the changes. A long round is
+// split into *parts*. For example, a round of three parts has `isWhole` false, false and true.
+//
+// A field named `missing` describes the data that could not be fetched, with the reason: `offsets (…)`, `sizes (…)`.
 import type { Failure } from '../failure.ts'
 import type { Lag } from '../lag.ts'
 
-/** One partition of a plan: its current replicas, and the planned ones. */
+/** One partition of a reassignment plan. `from` and `to` are the broker ids of its current and its planned replicas. */
 export interface ReassignmentMove {
   readonly topic: string
   readonly partition: number
@@ -15,6 +22,7 @@ export interface ReassignmentPlan {
   /** Only partitions that change. */
   readonly moves: readonly ReassignmentMove[]
   readonly bytesToMove: number | null
+  /** The number of partitions that keep their replicas. */
   readonly unchanged: number
 }
 
@@ -48,7 +56,7 @@ export interface TopicSummary {
   readonly retentionMs: number | null
   readonly health: 'ok' | 'under-replicated' | 'offline'
   readonly errors: readonly string[]
-  /** When the oldest of the offsets and sizes behind these figures was read. Only set in a large cluster. */
+  /** The time of the oldest poll that these figures are based on. Only set in a large cluster. */
   readonly asOfMs?: number
 }
 
@@ -58,12 +66,12 @@ export interface TopicList {
   readonly missing: readonly string[]
 }
 
-/** The changes of the list since the last part. */
+/** The changes to the topic list since the previous part. */
 export interface TopicListPart {
   readonly asOfMs: number
   readonly changed: readonly TopicSummary[]
   readonly removed: readonly string[]
-  /** False if more parts of this round follow immediately. */
+  /** True in the last part of a round. If false, more parts follow immediately. */
   readonly isWhole: boolean
   readonly missing: readonly string[]
   /** Why this poll failed. The list is then from an earlier poll. */
@@ -136,7 +144,7 @@ export interface ConfigEntryView {
   readonly sensitive: boolean
   readonly type: ConfigType
   readonly documentation: string | null
-  /** The value after a reset, if the broker reports synonyms. */
+  /** The value that would apply if this override were deleted. Only known if the broker reports config synonyms. */
   readonly inherited: string | null
 }
 
@@ -152,20 +160,22 @@ export interface ConfigDefinition {
   readonly maximum: number | null
 }
 
+/** Extended by every response that lists consumer groups. */
 export interface MissingGroups {
   /** Says why groups may be missing, for example because a large cluster has not been read completely yet. */
   readonly incomplete?: string
 }
 
-/** The changes of a list since the last part. The first round has all rows. */
+/** One part of a streamed list: the changes since the previous part. */
 export interface ListChanges<Row> extends MissingGroups {
   readonly asOfMs: number
   readonly changed: readonly Row[]
   readonly removed: readonly string[]
-  /** False if more parts of this round follow immediately. */
+  /** True in the last part of a round. If false, more parts follow immediately. */
   readonly isWhole: boolean
 }
 
+/** The consumer groups of each of several topics. */
 export interface CheckedConsumers extends MissingGroups {
   /** The groups are sorted by name. */
   readonly topics: readonly { readonly topic: string; readonly groups: readonly string[] }[]
@@ -174,7 +184,7 @@ export interface CheckedConsumers extends MissingGroups {
 /** A `TopicConsumer` without its partitions, for a topic that thousands of groups may consume. */
 export interface ConsumerRow extends Omit<TopicConsumer, 'partitions' | 'totalLag'> {
   readonly partitionCount: number
-  /** The one with `worstLag`. */
+  /** The partition with the highest lag. */
   readonly worstPartition: number | null
 }
 
@@ -191,11 +201,12 @@ export interface TopicConsumer {
   readonly type: string
   /** For the partitions of this topic only. */
   readonly lag: Lag
-  /** @deprecated Does not tell a lower bound from an exact lag. */
+  /** @deprecated Does not show whether the lag is exact or only a lower bound. */
   readonly totalLag: number | null
+  /** The highest lag of a single partition. */
   readonly worstLag: number | null
   readonly lagMs: number | null
-  /** When the group was read. Only set in a large cluster. */
+  /** When the group's offsets were last polled. Only set in a large cluster. */
   readonly asOfMs?: number
   readonly partitions: readonly {
     readonly partition: number
@@ -206,7 +217,7 @@ export interface TopicConsumer {
   }[]
 }
 
-/** Columns of the topic list that are loaded later: groups and lag of all topics that are read. */
+/** The groups and the lag of every topic that has consumers. The topic list loads these columns after the others. */
 export interface TopicLags extends MissingGroups {
   readonly asOfMs: number
   readonly topics: readonly TopicLag[]
@@ -232,11 +243,11 @@ export interface GroupLagOnTopic {
   readonly group: string
   /** Its total lag on this topic. */
   readonly total: Lag
-  /** @deprecated Does not tell a lower bound from an exact lag. */
+  /** @deprecated Does not show whether the lag is exact or only a lower bound. */
   readonly lag: number | null
   /** The age of its oldest unread record. */
   readonly lagMs: number | null
-  /** When the group was read. Only set in a large cluster. */
+  /** When the group's offsets were last polled. Only set in a large cluster. */
   readonly asOfMs?: number
 }
 

@@ -1,17 +1,20 @@
+// Compiles a .proto file to a `FileDescriptorProto`, as protoc does. Each `describe…` function returns the JSON form of one message of
+// Google's descriptor.proto, which is why the keys are in snake case. For example, the field `string id = 1;` is described as
+// `{ name: 'id', number: 1, label: 'LABEL_OPTIONAL', type: 'TYPE_STRING' }`.
+//
+// Descriptors have no map type. `map<string, int32> stock = 1;` becomes a repeated field of a generated *entry message*, `StockEntry`,
+// which has the fields `key` and `value`.
 import { ProtoTypes, type FieldType, type MessageType } from '../../decoders/protobuf/proto-types.ts'
 import type { Visibility } from '../../decoders/protobuf/proto-document.ts'
 import type { ProtoField, ProtoFile, ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
 import { writeProtobuf } from '../../decoders/protobuf/protobuf-write.ts'
 import { type ProtoSchema, readProtoSchema } from './proto-schema.ts'
 
-/**
- * Compiles a .proto file to the format of Google's compiler (`FileDescriptorProto`, in Base64). It contains everything that the
- * encoding depends on, but no options for generated code.
- */
+/** Returns the descriptor in Base64. It contains everything that the encoding depends on, but no options for generated code. */
 export function compileProto(text: string, references: readonly { readonly name: string; readonly schema: string }[]): string {
-  const type = new ProtoTypes([]).message('google.protobuf.FileDescriptorProto') as MessageType
+  const descriptorType = new ProtoTypes([]).message('google.protobuf.FileDescriptorProto') as MessageType
   const json = JSON.stringify(describeFile(readProtoSchema(text, references)))
-  return Buffer.from(writeProtobuf(type, json)).toString('base64')
+  return Buffer.from(writeProtobuf(descriptorType, json)).toString('base64')
 }
 
 function describeFile(schema: ProtoSchema): object {
@@ -22,47 +25,52 @@ function describeFile(schema: ProtoSchema): object {
     dependency: file.imports,
     message_type: describeMessages(schema, file, []),
     enum_type: describeEnums(file, file.fullName),
-    extension: file.extensions.map(({ of, field }) => ({ ...describeField(file, field, field), extendee: of })),
+    extension: file.extensions.map(({ of: extendee, field }) => ({ ...describeField(file, field, field.type), extendee })),
     ...(file.syntax === 'proto2' ? {} : { syntax: file.syntax }),
     ...(file.edition === undefined ? {} : { edition: `EDITION_${file.edition}` }),
   }
 }
 
-/** A map's entry message takes the map's position, because message indexes count entry messages too. */
+/**
+ * Lists the messages of a file, or the nested messages of a message, in protoc's order: an entry message is listed where its map field is
+ * declared. The order matters because Confluent's wire format identifies a message by its index.
+ */
 function describeMessages(
   schema: ProtoSchema,
   { messages }: ProtoFile | ProtoMessage,
-  entries: readonly object[],
+  entryMessages: readonly object[],
 ): readonly object[] {
-  const list: object[] = []
-  for (const message of messages) list[message.compiledIndex] = describeMessage(schema, message)
-  const unusedEntries = [...entries]
-  // The entries fill the gaps between the declared messages.
-  return Array.from({ length: messages.length + entries.length }, (_, index) => list[index] ?? unusedEntries.shift() ?? {})
+  // This array has a hole at the index of each entry message.
+  const declaredByIndex: object[] = []
+  for (const message of messages) declaredByIndex[message.compiledIndex] = describeMessage(schema, message)
+  const unusedEntries = [...entryMessages]
+  const length = messages.length + entryMessages.length
+  return Array.from({ length }, (_, index) => declaredByIndex[index] ?? unusedEntries.shift() ?? {})
 }
 
 function describeMessage(schema: ProtoSchema, message: ProtoMessage): object {
   const { file } = schema.own
-  const { fields } = schema.types.messageOf(schema.own, message)
-  const isExplicit = ({ label }: ProtoField) => file.syntax === 'proto3' && label === 'optional'
-  const choices = [...new Set(message.fields.flatMap(field => field.oneof ?? []))]
-  // A proto3 `optional` field is the only member of a synthetic oneof.
-  const oneofs = [...choices, ...message.fields.filter(isExplicit).map(field => `_${field.name}`)]
-  const written = message.fields.map((field, index) => {
-    const oneof = field.oneof ?? (isExplicit(field) ? `_${field.name}` : undefined)
+  // The same fields as in `message.fields`, in the same order, but with type names resolved to their definitions.
+  const resolvedFields = schema.types.messageOf(schema.own, message).fields
+  const isProto3Optional = ({ label }: ProtoField) => file.syntax === 'proto3' && label === 'optional'
+  const declaredOneofs = [...new Set(message.fields.flatMap(field => field.oneof ?? []))]
+  // protoc wraps a proto3 field `optional string note` in a synthetic oneof `_note`, which is listed after the declared oneofs.
+  const oneofs = [...declaredOneofs, ...message.fields.filter(isProto3Optional).map(field => `_${field.name}`)]
+  const fieldDescriptors = message.fields.map((field, index) => {
+    const oneof = field.oneof ?? (isProto3Optional(field) ? `_${field.name}` : undefined)
     return {
-      ...describeField(file, field, fields[index] as FieldType, message),
+      ...describeField(file, field, (resolvedFields[index] as FieldType).type, message),
       ...(oneof === undefined ? {} : { oneof_index: oneofs.indexOf(oneof) }),
-      ...(isExplicit(field) ? { proto3_optional: true } : {}),
+      ...(isProto3Optional(field) ? { proto3_optional: true } : {}),
     }
   })
-  const maps = message.fields.flatMap((field, index) =>
-    field.keyType === undefined ? [] : [describeMapEntry(field, fields[index] as FieldType)],
+  const entryMessages = message.fields.flatMap((field, index) =>
+    field.keyType === undefined ? [] : [describeMapEntry(field, resolvedFields[index] as FieldType)],
   )
   return {
     name: lastName(message.fullName),
-    field: written,
-    nested_type: describeMessages(schema, message, maps),
+    field: fieldDescriptors,
+    nested_type: describeMessages(schema, message, entryMessages),
     enum_type: describeEnums(file, message.fullName),
     oneof_decl: oneofs.map(name => ({ name })),
     ...describeVisibility(message.visibility),
@@ -72,8 +80,8 @@ function describeMessage(schema: ProtoSchema, message: ProtoMessage): object {
 const describeVisibility = (visibility: Visibility | undefined): object =>
   visibility === undefined ? {} : { visibility: `VISIBILITY_${visibility.toUpperCase()}` }
 
-/** `of` supplies the field's type. For an extension field, only the type's name is known. */
-function describeField(file: ProtoFile, field: ProtoField, of: FieldType | ProtoField, message?: ProtoMessage): object {
+/** For an extension field, `type` is only the name as written, and there is no enclosing `message`. */
+function describeField(file: ProtoFile, field: ProtoField, type: FieldType['type'] | string, message?: ProtoMessage): object {
   const packed = field.options.get('packed')
   const isMap = field.keyType !== undefined
   const label = isMap ? 'repeated' : (field.label ?? 'optional')
@@ -83,21 +91,21 @@ function describeField(file: ProtoFile, field: ProtoField, of: FieldType | Proto
     label: `LABEL_${label.toUpperCase()}`,
     ...(isMap
       ? { type: 'TYPE_MESSAGE', type_name: `.${message?.fullName ?? file.fullName}.${entryName(field.name)}` }
-      : describeType(of.type, field.isGroup)),
+      : describeType(type, { isGroup: field.isGroup })),
     ...(packed === undefined ? {} : { options: { packed: packed === 'true' } }),
   }
 }
 
-function describeMapEntry(field: ProtoField, { type }: FieldType): object {
-  const part = (name: string, number: number, of: FieldType['type']) => ({
+function describeMapEntry(field: ProtoField, { type: valueType }: FieldType): object {
+  const describeEntryField = (name: string, number: number, type: FieldType['type']) => ({
     name,
     number,
     label: 'LABEL_OPTIONAL',
-    ...describeType(of, false),
+    ...describeType(type, { isGroup: false }),
   })
   return {
     name: entryName(field.name),
-    field: [part('key', 1, field.keyType as FieldType['type']), part('value', 2, type)],
+    field: [describeEntryField('key', 1, field.keyType as FieldType['type']), describeEntryField('value', 2, valueType)],
     options: { map_entry: true },
   }
 }
@@ -108,21 +116,28 @@ const entryName = (field: string): string =>
 
 const scalarNames = /^(double|float|int32|int64|uint32|uint64|sint32|sint64|fixed32|fixed64|sfixed32|sfixed64|bool|string|bytes)$/
 
-function describeType(type: FieldType['type'] | string, isGroup: boolean): object {
+function describeType(type: FieldType['type'] | string, { isGroup }: Pick<ProtoField, 'isGroup'>): object {
   if (typeof type === 'string') return scalarNames.test(type) ? { type: `TYPE_${type.toUpperCase()}` } : { type_name: type }
   if (type.kind === 'missing') return { type_name: type.name }
   const messageType = isGroup ? 'TYPE_GROUP' : 'TYPE_MESSAGE'
   return { type: type.kind === 'enum' ? 'TYPE_ENUM' : messageType, type_name: `.${type.fullName}` }
 }
 
+/** Describes the enums that are declared directly in `scope`, which is the full name of a package or a message. */
 const describeEnums = (file: ProtoFile, scope: string): readonly object[] =>
   file.enums
-    .filter(({ fullName }) => fullName.slice(0, Math.max(0, fullName.lastIndexOf('.'))) === scope)
+    .filter(({ fullName }) => parentName(fullName) === scope)
     .map(({ fullName, values, visibility }) => ({
       name: lastName(fullName),
       ...describeVisibility(visibility),
       value: values.map(([name, number]) => ({ name, number })),
-      ...(new Set(values.map(([, number]) => number)).size < values.length ? { options: { allow_alias: true } } : {}),
+      ...(hasDuplicates(values.map(([, number]) => number)) ? { options: { allow_alias: true } } : {}),
     }))
 
+const hasDuplicates = (numbers: readonly number[]): boolean => new Set(numbers).size < numbers.length
+
+/** `shop.Order.Status` gives `shop.Order`. A name without a dot gives the empty string. */
+const parentName = (fullName: string): string => fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))
+
+/** `shop.Order.Status` gives `Status`. */
 const lastName = (fullName: string): string => fullName.slice(fullName.lastIndexOf('.') + 1)

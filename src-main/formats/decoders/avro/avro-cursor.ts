@@ -1,37 +1,53 @@
+// Reads the primitives of Avro's binary encoding for the decoder that turns Avro into JSON text. The bytes are untrusted, so the cursor
+// limits the nesting depth, the number of elements and the length of the text.
+//
+// Integers, lengths and counts are zigzag varints. Each byte holds 7 bits, the lowest first, and its top bit says that another byte
+// follows. The lowest bit of the result is the sign. For example, the bytes 01, 02 and 80 01 are the numbers -1, 1 and 64.
 import type { AvroField, AvroType } from './avro-type.ts'
 import { decodeBudget, type DecodeBudget, DecodeError } from '../decoder.ts'
 import { StringQuoter, toBuffer } from '../value-text.ts'
 
 /** Deeper values are rejected, to avoid a stack overflow. */
 const depthMax = 500
-/** A few bytes can decode to long text if the schema has many fields, so the text limit grows with the size of the value. */
+/** The limit on the text starts at `initialCharsLimit`, and grows by `charsPerByteMax` for each byte of input, up to `charsMax`. */
+const initialCharsLimit = 1_048_576
 const charsPerByteMax = 1_000
-const charsMin = 1_048_576
 const charsMax = 268_435_456
 
-/** A long is read in two halves of 28 bits, because JavaScript's bit operators have only 32. */
-const highHalfFactor = 2 ** 28
+const payloadBits = 7
+const payloadMask = 0x7f
+const continuationBit = 0x80
+const varintBytesMax = 10
 
-/** Limits the text that comes from the schema instead of the bytes: names, and elements that take no bytes. */
+/** A long is read in two halves of 28 bits, because JavaScript's bit operators have only 32. */
+const halfBits = 28
+const highHalfFactor = 2 ** halfBits
+/** A number is exact up to 53 bits, which leaves 25 bits for the high half. */
+const highHalfLimit = 2 ** 25
+
+/**
+ * Limits the text that comes from the schema instead of the bytes, such as field names. Without a limit, a few bytes could decode to
+ * gigabytes: a null takes no bytes, so an array of nulls needs only its count.
+ */
 export class TextBudget {
-  #charsMax = charsMin
-  #chars = 0
+  #charsLimit = initialCharsLimit
+  #claimedChars = 0
 
   /** Raises the limit to account for `sizeBytes` more bytes of input. */
   allow(sizeBytes: number): void {
-    this.#charsMax = Math.min(charsMax, this.#charsMax + sizeBytes * charsPerByteMax)
+    this.#charsLimit = Math.min(charsMax, this.#charsLimit + sizeBytes * charsPerByteMax)
   }
 
   /** Must be called before the text is created. Throws DecodeError if the limit is exceeded. */
   claim(chars: number): void {
-    this.#chars += chars
-    if (this.#chars > this.#charsMax) throw new DecodeError('the decoded text would be too long')
+    this.#claimedChars += chars
+    if (this.#claimedChars > this.#charsLimit) throw new DecodeError('the decoded text would be too long')
   }
 
-  /** Claims room for optional text, which may use only half of the limit. Returns false if there is no room. */
+  /** Like `claim`, for text that can be left out. Instead of throwing, returns false if the total would exceed half of the limit. */
   spare(chars: number): boolean {
-    if (this.#chars + chars > this.#charsMax / 2) return false
-    this.#chars += chars
+    if (this.#claimedChars + chars > this.#charsLimit / 2) return false
+    this.#claimedChars += chars
     return true
   }
 }
@@ -39,12 +55,15 @@ export class TextBudget {
 /** Reads the next value as compact JSON. */
 export type AvroReader = (cursor: AvroCursor) => string
 
-/** A record's field, an array's index or a map's key. Undefined for a union's branch and for the root value. */
+/** How a value is reached from its parent: a record's field, an array's index or a map's key. Undefined for a union branch or the root. */
 export type AvroStep = AvroField | number | string | undefined
 
 /** Follows the decoder through a value, to locate or replace its parts. */
 export interface AvroVisitor {
-  /** Must consume the value, and returns its JSON. Calling `read` visits its children. `from` is the start of its map key, if any. */
+  /**
+   * Called for each value in place of `read`. It must move the cursor past the value and return its JSON, usually by calling `read`, which
+   * visits the children. `from` is the byte position of the value, or of its key if the value is in a map.
+   */
   value(type: AvroType, read: AvroReader, step: AvroStep, from: number): string
   /** Called after a branch that is shown with its name, as in `{"long": 5}`. */
   namedBranch?(name: string): void
@@ -55,20 +74,24 @@ export interface AvroVisitor {
 /** Reads Avro data from the first byte to the last. Checks every length and count before using it. Throws DecodeError. */
 export class AvroCursor {
   readonly bytes: Buffer
+  /** The position of the next byte to read. */
   at: number
-  /** The key of the last object that was read, if it has exactly one. */
+  /**
+   * The key of the last record or map that was read, if it has exactly one. The union reader needs it, because a map such as `{"long": 5}`
+   * could be mistaken for a value that is wrapped in the name of its branch.
+   */
   onlyKey: string | undefined
   visitor: AvroVisitor | undefined
   readonly text: TextBudget
-  readonly #elements: DecodeBudget
+  readonly #elementBudget: DecodeBudget
   #depth = 0
   #quoter: StringQuoter | undefined
 
-  /** All cursors over the same value share `text`. */
+  /** If one value is read with several cursors, pass the same `text` budget to all of them. */
   constructor(bytes: Uint8Array, from = 0, text = new TextBudget()) {
     this.bytes = toBuffer(bytes)
     this.at = from
-    this.#elements = decodeBudget(bytes.length, { hasEmptyElements: true })
+    this.#elementBudget = decodeBudget(bytes.length, { hasEmptyElements: true })
     this.text = text
     text.allow(bytes.length)
   }
@@ -81,7 +104,7 @@ export class AvroCursor {
     return from
   }
 
-  /** An integer of up to 64 bits; a bigint if a number would lose digits. */
+  /** Reads an `int` or `long`. Returns a bigint only if the varint has more than 53 bits. */
   long(): number | bigint {
     const { bytes } = this
     const from = this.at
@@ -89,35 +112,38 @@ export class AvroCursor {
     let low = 0
     let high = 0
     let byte = 0
-    for (let shift = 0; shift < 28; shift += 7) {
+    for (let shift = 0; shift < halfBits; shift += payloadBits) {
       byte = bytes[at++] ?? this.#throwTruncated()
-      low |= (byte & 0x7f) << shift
-      if (byte < 0x80) {
+      low |= (byte & payloadMask) << shift
+      if (byte < continuationBit) {
         this.at = at
+        // The common case: the number fits into the low half, so bit operators can undo the zigzag encoding.
         return (low >>> 1) ^ -(low & 1)
       }
     }
-    for (let shift = 0; shift < 28; shift += 7) {
+    for (let shift = 0; shift < halfBits; shift += payloadBits) {
       byte = bytes[at++] ?? this.#throwTruncated()
-      high |= (byte & 0x7f) << shift
-      if (byte < 0x80) break
+      high |= (byte & payloadMask) << shift
+      if (byte < continuationBit) break
     }
-    if (byte >= 0x80 || high >= 2 ** 25) return this.#wideLong(from)
+    if (byte >= continuationBit || high >= highHalfLimit) return this.#readBigLong(from)
     this.at = at
+    // Undoes the zigzag encoding with arithmetic, because the number may have more than 32 bits.
     const isNegative = (low & 1) === 1
-    const half = (high * highHalfFactor + low - (isNegative ? 1 : 0)) / 2
-    return isNegative ? -half - 1 : half
+    const withoutSignBit = (high * highHalfFactor + low - (isNegative ? 1 : 0)) / 2
+    return isNegative ? -withoutSignBit - 1 : withoutSignBit
   }
 
-  #wideLong(from: number): bigint {
+  /** The slow path of `long`: reads the varint again from its first byte, as a bigint. */
+  #readBigLong(from: number): bigint {
     let value = 0n
-    for (let index = 0; index < 10; index += 1) {
+    for (let index = 0; index < varintBytesMax; index += 1) {
       const byte = this.bytes[from + index] ?? this.#throwTruncated()
-      value |= BigInt(byte & 0x7f) << BigInt(index * 7)
-      if (byte >= 0x80) continue
+      value |= BigInt(byte & payloadMask) << BigInt(index * payloadBits)
+      if (byte >= continuationBit) continue
       this.at = from + index + 1
-      const number = BigInt.asUintN(64, value)
-      return (number >> 1n) ^ -(number & 1n)
+      const zigzag = BigInt.asUintN(64, value)
+      return (zigzag >> 1n) ^ -(zigzag & 1n)
     }
     throw new DecodeError('a number is longer than ten bytes')
   }
@@ -136,7 +162,7 @@ export class AvroCursor {
     return this.bytes.toString('utf8', from, this.at)
   }
 
-  /** Reads a string as JSON. */
+  /** Reads a string, and returns it quoted and escaped for JSON. */
   quoted(): string {
     const from = this.sized()
     this.#quoter ??= new StringQuoter(this.bytes)
@@ -150,17 +176,18 @@ export class AvroCursor {
     return index
   }
 
-  /** The number of elements in the next block of an array or map; 0 after the last block. */
+  /** Avro writes arrays and maps in blocks. Reads the next block's header, and returns its number of elements; 0 marks the end. */
   block(): number {
     const from = this.at
-    const count = Number(this.long())
-    // A negative count is followed by the size in bytes, for readers that skip the block.
-    if (count < 0) this.long()
-    const size = Math.abs(count)
-    this.#elements.claim(size)
-    this.text.claim(size)
-    if (size > 0) this.visitor?.block?.(from, size)
-    return size
+    const signedCount = Number(this.long())
+    // A negative count is followed by the block's size in bytes, which is not needed here.
+    if (signedCount < 0) this.long()
+    const count = Math.abs(signedCount)
+    this.#elementBudget.claim(count)
+    // Each element produces at least one character.
+    this.text.claim(count)
+    if (count > 0) this.visitor?.block?.(from, count)
+    return count
   }
 
   /** Called before reading a record, array or map, to limit the depth. */

@@ -1,3 +1,5 @@
+// Avro's logical types, which give a meaning to an underlying number or bytes. Each has `show`, which converts the underlying value to
+// JSON text, and `parse`, which converts it back. For example, the logical type `date` shows the int 1 as `"1970-01-02"`.
 import { dashedUuid } from '../../../base/hex.ts'
 import { DecodeError } from '../decoder.ts'
 import { AvroCursor } from './avro-cursor.ts'
@@ -8,9 +10,12 @@ import * as times from './avro-times.ts'
 
 /** A logical type on top of a number. */
 export interface NumberLogical {
-  /** Returns JSON text, or undefined for a number that is out of range and is shown unconverted. */
+  /** Returns JSON text. Returns undefined if the number is out of range, and the caller then shows the plain number. */
   show(value: number | bigint): string | undefined
-  /** Parses what `show` returns and what users may type; undefined for other forms. Error messages are phrased to follow the value. */
+  /**
+   * Returns undefined for JSON of the wrong type, and throws for an invalid value. The caller puts the value in front of the error message,
+   * so a message has no subject: "is out of range".
+   */
   parse(json: ExactJson): number | bigint | undefined
 }
 
@@ -20,8 +25,10 @@ export interface BytesLogical {
   parse(json: ExactJson): Buffer | undefined
 }
 
+/** The properties of a type in the schema, such as `logicalType` and `scale`. */
 type Attributes = Readonly<Record<string, unknown>>
 
+/** Creates a logical type whose numbers are shown as JSON strings. `show` and `parse` deal with the text without its quotes. */
 const textLogical = (
   show: (value: number | bigint) => string | undefined,
   parse: (text: string) => number | bigint,
@@ -32,6 +39,19 @@ const textLogical = (
   },
   parse: json => (typeof json === 'string' ? parse(json) : undefined),
 })
+
+/** The units of the time types, in ticks per second. */
+const millis = 1_000
+const micros = 1_000_000
+const nanos = 1_000_000_000
+
+/** Values for the `isLocal` argument of `parseTimestamp`. */
+const notLocalTimestamp = false
+const localTimestamp = true
+
+const uuidBytes = 16
+/** A duration is three unsigned 32-bit little-endian integers: months, days and milliseconds. */
+const durationBytes = 12
 
 export const timeOfDay = (perSecond: times.PerSecond): NumberLogical =>
   textLogical(
@@ -44,33 +64,33 @@ const instant = (perSecond: times.PerSecond): NumberLogical =>
       const text = times.timestampText(value, perSecond)
       return text === undefined ? undefined : `${text}Z`
     },
-    text => times.parseTimestamp(text, perSecond, false),
+    text => times.parseTimestamp(text, perSecond, notLocalTimestamp),
   )
 const localTime = (perSecond: times.PerSecond): NumberLogical =>
   textLogical(
     value => times.timestampText(value, perSecond),
-    text => times.parseTimestamp(text, perSecond, true),
+    text => times.parseTimestamp(text, perSecond, localTimestamp),
   )
 
 const intTypes: ReadonlyMap<unknown, NumberLogical> = new Map([
   ['date', textLogical(days => times.dateText(Number(days)), times.parseDate)],
-  ['time-millis', timeOfDay(1_000)],
+  ['time-millis', timeOfDay(millis)],
 ])
 const longTypes: ReadonlyMap<unknown, NumberLogical> = new Map([
-  ['time-micros', timeOfDay(1_000_000)],
-  ['timestamp-millis', instant(1_000)],
-  ['timestamp-micros', instant(1_000_000)],
-  ['timestamp-nanos', instant(1_000_000_000)],
-  ['local-timestamp-millis', localTime(1_000)],
-  ['local-timestamp-micros', localTime(1_000_000)],
-  ['local-timestamp-nanos', localTime(1_000_000_000)],
+  ['time-micros', timeOfDay(micros)],
+  ['timestamp-millis', instant(millis)],
+  ['timestamp-micros', instant(micros)],
+  ['timestamp-nanos', instant(nanos)],
+  ['local-timestamp-millis', localTime(millis)],
+  ['local-timestamp-micros', localTime(micros)],
+  ['local-timestamp-nanos', localTime(nanos)],
 ])
 
 /** Undefined when the schema has no logical type, an unknown one, or one that does not fit the type. */
 export const numberLogical = (kind: 'int' | 'long', { logicalType }: Attributes): NumberLogical | undefined =>
   (kind === 'int' ? intTypes : longTypes).get(logicalType)
 
-/** `sizeBytes` is the size of a fixed type. */
+/** Like `numberLogical`, for the types `fixed` and `bytes`. `sizeBytes` is the size of a `fixed`, and undefined for `bytes`. */
 export function bytesLogical(sizeBytes: number | undefined, attributes: Attributes): BytesLogical | undefined {
   switch (attributes['logicalType']) {
     case 'decimal':
@@ -78,25 +98,30 @@ export function bytesLogical(sizeBytes: number | undefined, attributes: Attribut
     case 'big-decimal':
       return sizeBytes === undefined ? bigDecimal : undefined
     case 'uuid':
-      return sizeBytes === 16 ? uuid : undefined
+      return sizeBytes === uuidBytes ? uuid : undefined
     case 'duration':
-      return sizeBytes === 12 ? duration : undefined
+      return sizeBytes === durationBytes ? duration : undefined
     default:
       return undefined
   }
 }
 
-/** Decimals are JSON numbers, which can have any number of digits. If the definition is invalid, bytes are shown, as the specification requires. */
+/**
+ * A decimal is shown as a JSON number with all of its digits. Returns undefined for an invalid precision or scale, because the Avro
+ * specification requires readers to ignore an invalid logical type.
+ */
 function decimal(sizeBytes: number | undefined, { precision, scale = 0 }: Attributes): BytesLogical | undefined {
   if (!Number.isInteger(precision) || !Number.isInteger(scale)) return undefined
-  const digits = precision as number
+  const totalDigits = precision as number
   const fractionDigits = scale as number
-  if (fractionDigits < 0 || fractionDigits > digits) return undefined
+  if (fractionDigits < 0 || fractionDigits > totalDigits) return undefined
   return {
-    show: bytes => formatAvroDecimal(bytes, fractionDigits, digits),
+    show: bytes => formatAvroDecimal(bytes, fractionDigits, totalDigits),
     parse(json) {
-      const written = parseDecimalDigits(json)
-      return written === undefined ? undefined : encodeDecimal(rescale(written, fractionDigits, digits), sizeBytes)
+      const parsedDecimal = parseDecimalDigits(json)
+      return parsedDecimal === undefined
+        ? undefined
+        : encodeDecimal(rescale(parsedDecimal, fractionDigits, totalDigits), sizeBytes)
     },
   }
 }
@@ -109,9 +134,10 @@ const bigDecimal: BytesLogical = {
       const from = cursor.sized()
       const unscaled = bytes.subarray(from, cursor.at)
       const scale = Number(cursor.long())
-      if (cursor.at < bytes.length || !isShownScale(scale)) return undefined
+      const hasTrailingBytes = cursor.at < bytes.length
+      if (hasTrailingBytes || !isShownScale(scale)) return undefined
       const text = formatAvroDecimal(unscaled, Math.max(0, scale), Number.POSITIVE_INFINITY)
-      // An exponent keeps a negative scale, so that the value is written back unchanged.
+      // A negative scale is shown as an exponent: 12 at scale -2 is `12E+2`. Plain `1200` would be encoded back as different bytes.
       return text === undefined || scale >= 0 ? text : `${text}E+${-scale}`
     } catch (error) {
       if (error instanceof DecodeError) return undefined
@@ -119,13 +145,13 @@ const bigDecimal: BytesLogical = {
     }
   },
   parse(json) {
-    const written = parseDecimalDigits(json)
-    if (written === undefined) return undefined
-    const unscaled = encodeDecimal(written.digits)
+    const parsedDecimal = parseDecimalDigits(json)
+    if (parsedDecimal === undefined) return undefined
+    const unscaled = encodeDecimal(parsedDecimal.digits)
     const out = new AvroOutput()
     out.long(unscaled.length)
     out.bytes(unscaled)
-    out.long(written.scale)
+    out.long(parsedDecimal.scale)
     return Buffer.from(out.written())
   },
 }
@@ -141,7 +167,7 @@ const duration: BytesLogical = {
   show: bytes => `"${times.avroDurationText([bytes.readUInt32LE(0), bytes.readUInt32LE(4), bytes.readUInt32LE(8)])}"`,
   parse(json) {
     if (typeof json !== 'string') return undefined
-    const bytes = Buffer.alloc(12)
+    const bytes = Buffer.alloc(durationBytes)
     for (const [index, part] of times.parseDuration(json).entries()) bytes.writeUInt32LE(part, index * 4)
     return bytes
   },

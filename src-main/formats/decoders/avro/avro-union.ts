@@ -1,60 +1,79 @@
+// Avro's own JSON encoding wraps every non-null union value in the name of its branch, as in `{"long": 5}`. We show such a *named* value
+// only where the bare value would be ambiguous, so that the JSON is easy to read and still encodes back to the same bytes.
+//
+//   ["null", "string"]   "a" is shown bare, because only one branch accepts it.
+//   ["int", "long"]      The int 5 is shown bare. The long 5 is shown as {"long": 5}, because a bare 5 would be encoded as an int.
+//   [Cat, Dog]           Two records are *lookalikes*: both are JSON objects. In a union with lookalikes, every non-null value is named.
 import { parseExactJson, type ExactJson } from '../../json/exact-json.ts'
 import { parsePlainScalar, parseLogicalScalar } from './avro-scalars.ts'
 import { branchName, type AvroType, type AvroUnion } from './avro-type.ts'
 
 /** Decides whether a value is shown with the name of its branch, as in `{"long": 5}`. */
 export interface BranchNaming {
-  /** `text` is the value as JSON; `onlyKey` is the key of an object that has just one. */
+  /** `index` is the value's branch, and `text` its JSON. `onlyKey` is set if the value is an object with exactly one key. */
   isNamed(index: number, text: string, onlyKey: string | undefined): boolean
-  /** What `isNamed` returns for the values of a branch. */
+  /** Tells from the schema alone whether `isNamed` is true for the values of a branch. */
   readonly predict: (index: number) => 'always' | 'never' | 'sometimes'
 }
 
-/**
- * A value is shown with the name of its branch only if it could otherwise be written back as another branch. Types that look the same in
- * JSON, such as two records, always have the name, so that all rows of a topic look alike.
- */
+/** The JSON type of a scalar. `text` is a JSON string. */
+type Form = 'text' | 'number' | 'boolean'
+
 export function createBranchNaming({ branches }: AvroUnion): BranchNaming {
-  const names = new Set(branches.map(branchName))
-  const groups = branches.map(findLookalikeGroup)
-  const hasLookalikes = new Set(groups).size < groups.length
-  const countBranches = (form: Form) => branches.filter(type => listJsonForms(type).includes(form)).length
-  const isShared = { text: countBranches('text') > 1, number: countBranches('number') > 1, boolean: countBranches('boolean') > 1 }
+  const branchNames = new Set(branches.map(branchName))
+  const lookalikeGroups = branches.map(findLookalikeGroup)
+  const hasLookalikes = new Set(lookalikeGroups).size < lookalikeGroups.length
+  const fitsSeveralBranches = (form: Form) => branches.filter(type => listJsonForms(type).includes(form)).length > 1
+  const isAmbiguousForm = {
+    text: fitsSeveralBranches('text'),
+    number: fitsSeveralBranches('number'),
+    boolean: fitsSeveralBranches('boolean'),
+  }
   const predict: BranchNaming['predict'] = index => {
     const branch = branches[index] as AvroType
     if (branch.kind === 'null') return 'never'
+    // Naming all values, and not just the ambiguous ones, gives all records of a topic the same shape.
     if (hasLookalikes) return 'always'
-    // A record whose only field is named like a branch could be mistaken for that branch.
-    if (branch.kind === 'record') return branch.fields.length === 1 && names.has(branch.fields[0]!.name) ? 'always' : 'never'
-    const varies = branch.kind === 'map' || branch.kind === 'union' || listJsonForms(branch).some(form => isShared[form])
-    return varies ? 'sometimes' : 'never'
+    if (branch.kind === 'record') {
+      // A record whose only field is called `long` would be mistaken for a named value of the branch `long`.
+      const looksLikeNamedValue = branch.fields.length === 1 && branchNames.has(branch.fields[0]!.name)
+      return looksLikeNamedValue ? 'always' : 'never'
+    }
+    const dependsOnValue =
+      branch.kind === 'map' || branch.kind === 'union' || listJsonForms(branch).some(form => isAmbiguousForm[form])
+    return dependsOnValue ? 'sometimes' : 'never'
   }
-  const isNever = branches.map((_, index) => predict(index) === 'never')
+  const isNeverNamed = branches.map((_, index) => predict(index) === 'never')
   return {
     predict,
     isNamed(index, text, onlyKey) {
       if (branches[index]?.kind === 'null') return false
       if (hasLookalikes) return true
-      // Reading a character would copy the pieces of the text into one string.
-      if (isNever[index] === true) return false
-      const first = text[0] as string
-      if (first === '{') return onlyKey !== undefined && names.has(onlyKey)
-      if (first === '[') return false
-      if (!isShared[detectForm(first)]) return false
+      // This shortcut is for speed: `text` was built by concatenation, and reading `text[0]` makes V8 copy it into one flat string.
+      if (isNeverNamed[index] === true) return false
+      const firstChar = text[0] as string
+      // A bare object is ambiguous only if it looks like a named value. An array never is.
+      if (firstChar === '{') return onlyKey !== undefined && branchNames.has(onlyKey)
+      if (firstChar === '[') return false
+      if (!isAmbiguousForm[detectForm(firstChar)]) return false
+      // A scalar is named if the encoder would choose another branch for the bare value.
       return findScalarBranch(branches, parseExactJson(text)) !== index
     },
   }
 }
 
-/** Finds the branch of a string, number or boolean that is written without the branch's name. The plain form of a type is tried first. */
+/**
+ * Returns the index of the branch that a bare scalar is encoded as. A branch that accepts the value as it is wins over one that accepts it
+ * through a logical type. For example, "2024-08-13" is encoded as a string if the union has both a `date` and a `string`.
+ */
 export function findScalarBranch(branches: readonly AvroType[], json: ExactJson): number | undefined {
-  const plain = branches.findIndex(type => parsePlainScalar(type, json) !== undefined)
-  if (plain >= 0) return plain
-  const readable = branches.findIndex(type => isReadable(type, json))
-  return readable >= 0 ? readable : undefined
+  const plainIndex = branches.findIndex(type => parsePlainScalar(type, json) !== undefined)
+  if (plainIndex >= 0) return plainIndex
+  const logicalIndex = branches.findIndex(type => fitsLogicalType(type, json))
+  return logicalIndex >= 0 ? logicalIndex : undefined
 }
 
-function isReadable(type: AvroType, json: ExactJson): boolean {
+function fitsLogicalType(type: AvroType, json: ExactJson): boolean {
   try {
     return parseLogicalScalar(type, json) !== undefined
   } catch {
@@ -62,7 +81,7 @@ function isReadable(type: AvroType, json: ExactJson): boolean {
   }
 }
 
-/** Types of the same group look the same in JSON. */
+/** Two branches are lookalikes if they are in the same group. `long` has its own group, so its values are named only where needed. */
 function findLookalikeGroup({ kind }: AvroType): string {
   switch (kind) {
     case 'int':
@@ -80,15 +99,13 @@ function findLookalikeGroup({ kind }: AvroType): string {
   }
 }
 
-type Form = 'text' | 'number' | 'boolean'
-
 /** Tells the type of a JSON scalar from its first character. */
-function detectForm(first: string): Form {
-  if (first === '"') return 'text'
-  return first === 't' || first === 'f' ? 'boolean' : 'number'
+function detectForm(firstChar: string): Form {
+  if (firstChar === '"') return 'text'
+  return firstChar === 't' || firstChar === 'f' ? 'boolean' : 'number'
 }
 
-/** The JSON types that a value of the type may have. */
+/** Lists the forms that a scalar of this type may have. A logical type can change the form: a date is a string, a decimal a number. */
 function listJsonForms(type: AvroType): readonly Form[] {
   switch (type.kind) {
     case 'boolean':

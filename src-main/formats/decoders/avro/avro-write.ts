@@ -1,3 +1,8 @@
+// Encodes JSON text in Avro's binary encoding. For a record with the fields `id: long` and `note: ["null", "string"]`, the text
+// `{"id": 1, "note": "a"}` gives the bytes 02 (the id), 02 (the second branch of the union) and 02 61 (the string).
+//
+// A union value need not name its branch. If an object or array could belong to several branches, the encoder tries them in order, and
+// rolls the output back after each one that does not fit.
 import { convertDefault } from './avro-default.ts'
 import { parseExactJson, abbreviateJson, type ExactJson } from '../../json/exact-json.ts'
 import { uuidPattern } from './avro-logical.ts'
@@ -8,21 +13,30 @@ import { findScalarBranch } from './avro-union.ts'
 import { formatErrorPath, SchemaMismatch } from '../decoder.ts'
 
 const depthMax = 500
-/** Bounds the work for one JSON text. Trying union branches and filling in nested defaults can write far more values than the text has. */
-const writesMin = 100_000
+/**
+ * Trying union branches and filling in nested defaults can take exponential time. So the calls of `write` for one JSON text are limited to
+ * `baseWritesMax`, plus `writesPerCharMax` for each character of the text.
+ */
+const baseWritesMax = 100_000
 const writesPerCharMax = 10
 /** Trying a branch that does not fit counts as this many writes, because creating its error takes time. */
 const failedBranchWrites = 100
 
-/** Encodes JSON in the form that `readAvro` returns; logical types may also have plain values. Throws DecodeError that names the field. */
-export const writeAvro = (type: AvroType, text: string): Uint8Array => writeText(type, text).out.written()
+/**
+ * Accepts JSON in the form that `readAvro` returns. A logical type may also be given as its underlying value, such as a timestamp as a
+ * number. Throws SchemaMismatch, whose message names the field.
+ */
+export const writeAvro = (type: AvroType, text: string): Uint8Array => encodeJsonText(type, text).out.written()
 
-/** Describes the first string of the logical type `uuid` that is not one. Such strings can be encoded. Throws like `writeAvro`. */
-export const findInvalidUuid = (type: AvroType, text: string): string | undefined => writeText(type, text).invalidUuid
+/**
+ * Returns a message about the first `uuid` field whose string is not a valid UUID. `writeAvro` accepts such a string, because it can be
+ * encoded like any other. Throws the same errors as `writeAvro`.
+ */
+export const findInvalidUuid = (type: AvroType, text: string): string | undefined => encodeJsonText(type, text).invalidUuid
 
-function writeText(type: AvroType, text: string): Writer {
+function encodeJsonText(type: AvroType, text: string): Writer {
   try {
-    const writer: Writer = { out: new AvroOutput(), path: [], writesLeft: writesMin + text.length * writesPerCharMax }
+    const writer: Writer = { out: new AvroOutput(), path: [], writesLeft: baseWritesMax + text.length * writesPerCharMax }
     write(type, parseExactJson(text), writer)
     return writer
   } catch (error) {
@@ -30,13 +44,21 @@ function writeText(type: AvroType, text: string): Writer {
   }
 }
 
+/** The state of encoding one JSON text. The `write…` functions append to `out` and update the other fields. */
 interface Writer {
   readonly out: AvroOutput
   /** The path to the current value, as names and indexes. */
   readonly path: (string | number)[]
   writesLeft: number
+  /** The message that `findInvalidUuid` returns. */
   invalidUuid?: string | undefined
 }
+
+/** Thrown when a value does not fit its type. Within a union, the next branch is then tried. */
+class TypeMismatch extends Error {}
+
+/** Aborts the whole encoding. No other branch is tried. */
+class LimitExceeded extends Error {}
 
 function write(type: AvroType, json: ExactJson, writer: Writer): void {
   writer.writesLeft -= 1
@@ -58,22 +80,20 @@ function write(type: AvroType, json: ExactJson, writer: Writer): void {
   }
 }
 
-/** Aborts the encoding, instead of trying another branch. */
-class LimitExceeded extends Error {}
-
+/** Parses a value of the underlying type, or else one in the notation of the logical type. Notes an invalid UUID in `writer`. */
 function parseScalar(type: AvroType, json: ExactJson, writer: Writer): AvroScalar {
-  const plain = parsePlainScalar(type, json)
+  const plainValue = parsePlainScalar(type, json)
   const isUuidType = type.kind === 'string' && type.attributes['logicalType'] === 'uuid'
-  if (isUuidType && typeof plain === 'string' && !uuidPattern.test(plain)) {
+  if (isUuidType && typeof plainValue === 'string' && !uuidPattern.test(plainValue)) {
     const text = `${abbreviateJson(json)} is not a UUID such as 3f2504e0-4f89-41d3-9a0c-0305e82c3301`
-    writer.invalidUuid ??= problem(text, writer).message
+    writer.invalidUuid ??= mismatchAtPath(text, writer).message
   }
-  if (plain !== undefined) return plain
+  if (plainValue !== undefined) return plainValue
   try {
-    const readable = parseLogicalScalar(type, json)
-    if (readable !== undefined) return readable
+    const logicalValue = parseLogicalScalar(type, json)
+    if (logicalValue !== undefined) return logicalValue
   } catch (error) {
-    throw problem(`${abbreviateJson(json)} ${(error as Error).message}`, writer)
+    throw mismatchAtPath(`${abbreviateJson(json)} ${(error as Error).message}`, writer)
   }
   throw typeMismatch(json, type, writer)
 }
@@ -98,35 +118,38 @@ function writeScalar(type: AvroType, value: AvroScalar, out: AvroOutput): void {
     case 'fixed':
       return out.bytes(value as Buffer)
     default:
+    // A null takes no bytes.
   }
 }
 
 function writeRecord({ name, fields }: AvroRecord, json: ExactJson, writer: Writer): void {
-  if (!(json instanceof Map)) throw problem(`${abbreviateJson(json)} does not fit the type ${name}`, writer)
-  // A field that the schema does not have would be lost silently.
-  if (fields.filter(field => json.has(field.name)).length < json.size) {
-    const unknown = [...json.keys()].find(key => !fields.some(field => field.name === key))
-    if (unknown !== undefined) throw problem(`there is no field ${JSON.stringify(unknown)}`, writer)
+  if (!(json instanceof Map)) throw mismatchAtPath(`${abbreviateJson(json)} does not fit the type ${name}`, writer)
+  // A key that is not a field of the schema is rejected, because its value would be lost silently.
+  const knownKeyCount = fields.filter(field => json.has(field.name)).length
+  if (knownKeyCount < json.size) {
+    const unknownKey = [...json.keys()].find(key => !fields.some(field => field.name === key))
+    if (unknownKey !== undefined) throw mismatchAtPath(`there is no field ${JSON.stringify(unknownKey)}`, writer)
   }
   for (const field of fields) {
     writer.path.push(field.name)
-    const given = json.get(field.name)
-    if (given === undefined) writeDefault(field, writer)
-    else write(field.type, given, writer)
+    const fieldValue = json.get(field.name)
+    if (fieldValue === undefined) writeDefault(field, writer)
+    else write(field.type, fieldValue, writer)
     writer.path.pop()
   }
 }
 
-function writeDefault({ type, fallback }: AvroField, writer: Writer): void {
-  if (fallback === undefined) throw new TypeMismatch(`field ${formatErrorPath(writer.path)} is missing`)
-  const json = convertDefault(type, fallback)
+function writeDefault({ type, fallback: defaultValue }: AvroField, writer: Writer): void {
+  if (defaultValue === undefined) throw new TypeMismatch(`field ${formatErrorPath(writer.path)} is missing`)
+  const json = convertDefault(type, defaultValue)
   if (json === undefined)
     throw new TypeMismatch(
-      `field ${formatErrorPath(writer.path)} is missing, and its default ${JSON.stringify(fallback)} has the wrong type`,
+      `field ${formatErrorPath(writer.path)} is missing, and its default ${JSON.stringify(defaultValue)} has the wrong type`,
     )
   write(type, json, writer)
 }
 
+/** Writes an array (whose keys are indexes) or a map (whose keys are strings) as one block: the count, the items, and a closing 0. */
 function writeItems(items: Iterable<readonly [string | number, ExactJson]>, count: number, type: AvroType, writer: Writer): void {
   if (count > 0) writer.out.long(count)
   for (const [key, value] of items) {
@@ -139,9 +162,11 @@ function writeItems(items: Iterable<readonly [string | number, ExactJson]>, coun
 }
 
 function writeUnion({ branches }: AvroUnion, json: ExactJson, writer: Writer): void {
-  if (!Array.isArray(json) && !(json instanceof Map)) {
-    const index = findScalarBranch(branches, json) ?? onlyBranch(branches)
-    if (index === undefined) throw noBranch(branches, json, writer)
+  const isScalar = !Array.isArray(json) && !(json instanceof Map)
+  if (isScalar) {
+    // If no branch fits, a union such as ["null", "long"] still tries its one non-null branch, whose error message is more specific.
+    const index = findScalarBranch(branches, json) ?? findOnlyNonNullBranch(branches)
+    if (index === undefined) throw unionMismatch(branches, json, writer)
     return writeBranch(branches, index, json, writer)
   }
   if (tryWriteNamedBranch(branches, json, writer)) return
@@ -149,10 +174,11 @@ function writeUnion({ branches }: AvroUnion, json: ExactJson, writer: Writer): v
   const candidates = branches.flatMap((branch, index) => (kinds.includes(branch.kind) ? [index] : []))
   // If only one branch is possible, its own error message is the most specific.
   if (candidates.length === 1) return writeBranch(branches, candidates[0] as number, json, writer)
-  if (!candidates.some(index => tryWriteBranch(branches, index, json, writer))) throw noBranch(branches, json, writer)
+  for (const index of candidates) if (tryWriteBranch(branches, index, json, writer)) return
+  throw unionMismatch(branches, json, writer)
 }
 
-/** A value may have the name of its branch, as in Avro's own JSON: `{"long": 5}`. Returns false if it has none, or does not fit. */
+/** Writes a value that names its branch, as in `{"long": 5}`. Returns false if it names no branch, or does not fit that branch. */
 function tryWriteNamedBranch(branches: readonly AvroType[], json: ExactJson, writer: Writer): boolean {
   if (!(json instanceof Map) || json.size !== 1) return false
   const [name, value] = [...json][0] as [string, ExactJson]
@@ -161,9 +187,9 @@ function tryWriteNamedBranch(branches: readonly AvroType[], json: ExactJson, wri
 }
 
 /** Returns the index of the only non-null branch, if there is exactly one. */
-function onlyBranch(branches: readonly AvroType[]): number | undefined {
-  const others = branches.flatMap((branch, index) => (branch.kind === 'null' ? [] : [index]))
-  return others.length === 1 ? others[0] : undefined
+function findOnlyNonNullBranch(branches: readonly AvroType[]): number | undefined {
+  const nonNullIndexes = branches.flatMap((branch, index) => (branch.kind === 'null' ? [] : [index]))
+  return nonNullIndexes.length === 1 ? nonNullIndexes[0] : undefined
 }
 
 function writeBranch(branches: readonly AvroType[], index: number, json: ExactJson, writer: Writer): void {
@@ -189,14 +215,12 @@ function tryWriteBranch(branches: readonly AvroType[], index: number, json: Exac
   }
 }
 
-/** Thrown when a value does not fit its type. */
-class TypeMismatch extends Error {}
-
 const typeMismatch = (json: ExactJson, type: AvroType, writer: Writer): TypeMismatch =>
-  problem(`${abbreviateJson(json)} does not fit the type ${branchName(type)}`, writer)
+  mismatchAtPath(`${abbreviateJson(json)} does not fit the type ${branchName(type)}`, writer)
 
-const noBranch = (branches: readonly AvroType[], json: ExactJson, writer: Writer): TypeMismatch =>
-  problem(`${abbreviateJson(json)} fits none of the types ${branches.map(branchName).join(', ')}`, writer)
+const unionMismatch = (branches: readonly AvroType[], json: ExactJson, writer: Writer): TypeMismatch =>
+  mismatchAtPath(`${abbreviateJson(json)} fits none of the types ${branches.map(branchName).join(', ')}`, writer)
 
-const problem = (text: string, { path }: Writer): TypeMismatch =>
+/** Creates an error whose message starts with the path of the current field. */
+const mismatchAtPath = (text: string, { path }: Writer): TypeMismatch =>
   new TypeMismatch(path.length === 0 ? text : `field ${formatErrorPath(path)}: ${text}`)

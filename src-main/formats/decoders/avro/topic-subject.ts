@@ -1,4 +1,6 @@
-// Bare Avro names no schema. Its topic often has a subject anyway, because another tool has registered the schema.
+// Decodes *bare* Avro: bytes without the schema id that Confluent's serializers put in front. The schema is often in the registry anyway,
+// under the subject that is named after the topic. For example, the values of `orders` are tried with the versions of `orders-value`.
+// If enough sampled values can be decoded that way, a *hint* offers the user the decoder `subject` instead of a hex dump.
 import { oncePer } from '../../../base/once.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
 import { DecodeError, type Decoder } from '../decoder.ts'
@@ -9,86 +11,98 @@ import { locateAvroFields, readAvro } from './avro.ts'
 
 /** How many of a subject's newest versions are tried. */
 const versionsMax = 20
-/** The subject is offered on the evidence of this many values. */
+/** At most this many values are sampled to decide whether to show the hint. */
 const sampleMax = 16
 
-/** The subject that is named after a topic's keys or values. */
+/** The subject `TOPIC-key` or `TOPIC-value`. In this class, a "value" is the bytes of a key or of a value, depending on `part`. */
 export class TopicSubject {
+  /** The cache of the registry's schemas. Undefined if no registry is configured. */
   readonly #schemas: Schemas | undefined
   readonly #part: 'key' | 'value'
-  readonly #name: string
-  #sampled = 0
-  #readable = 0
+  readonly #subjectName: string
+  #sampledCount = 0
+  #decodedCount = 0
   #hint: FormatHint | undefined
 
   constructor(schemas: Schemas | undefined, topic: string, part: 'key' | 'value') {
     this.#schemas = schemas
     this.#part = part
-    this.#name = `${topic}-${part}`
+    this.#subjectName = `${topic}-${part}`
   }
 
-  /** Offers the subject, if it reads most of the sampled values. */
+  /** Set if the subject's schemas can decode at least half of the sampled values. */
   get hint(): FormatHint | undefined {
     return this.#hint
   }
 
   get isSampling(): boolean {
-    return this.#schemas !== undefined && this.#sampled < sampleMax
+    return this.#schemas !== undefined && this.#sampledCount < sampleMax
   }
 
-  /** Takes values that no other format explains. */
+  /** Adds values to the sample and updates `hint`. The caller passes only values whose format was not recognised. */
   async sample(values: readonly Uint8Array[]): Promise<void> {
-    const taken = values.slice(0, sampleMax - this.#sampled)
-    if (taken.length === 0) return
-    this.#sampled += taken.length
-    await this.load(taken)
-    this.#readable += taken.filter(bytes => canRead(this.findDecoder(bytes), bytes)).length
-    const text = `The ${this.#part}s have no schema id, but match the Avro subject ${this.#name}.`
-    const readsMost = this.#readable * 2 >= this.#sampled
-    this.#hint = readsMost ? { part: this.#part, text, current: 'hex', choices: ['subject'] } : undefined
+    const newSamples = values.slice(0, sampleMax - this.#sampledCount)
+    if (newSamples.length === 0) return
+    this.#sampledCount += newSamples.length
+    await this.load(newSamples)
+    this.#decodedCount += newSamples.filter(bytes => canDecode(this.findDecoder(bytes), bytes)).length
+    const text = `The ${this.#part}s have no schema id, but match the Avro subject ${this.#subjectName}.`
+    const decodesAtLeastHalf = this.#decodedCount * 2 >= this.#sampledCount
+    this.#hint = decodesAtLeastHalf ? { part: this.#part, text, current: 'hex', choices: ['subject'] } : undefined
   }
 
-  /** Loads the latest version, and earlier ones only if a value needs them. */
+  /** Fetches the schemas that `findDecoder` needs: the latest version, and earlier ones only if the latest cannot decode all values. */
   async load(values: readonly Uint8Array[]): Promise<void> {
     if (values.length === 0) return
-    await this.#schemas?.load([versionKey(this.#name, 'latest')])
-    const latest = this.#schemas?.get(versionKey(this.#name, 'latest'))
+    await this.#schemas?.load([versionKey(this.#subjectName, 'latest')])
+    const latest = this.#schemas?.get(versionKey(this.#subjectName, 'latest'))
     if (!isSchema(latest) || latest.type !== 'AVRO') return
-    const earlier = this.#listEarlierKeys(latest)
-    if (earlier.length > 0 && !values.every(bytes => canRead(toDecoder(latest), bytes))) await this.#schemas?.load(earlier)
+    const earlierKeys = this.#listEarlierKeys(latest)
+    if (earlierKeys.length === 0) return
+    const latestDecodesAll = values.every(bytes => canDecode(getDecoder(latest), bytes))
+    if (!latestDecodesAll) await this.#schemas?.load(earlierKeys)
   }
 
-  /** The newest version that reads all bytes of the value. Without one, the decoder fails with the reason. */
+  /**
+   * Returns the decoder of the newest loaded version that can decode the whole value. If there is none, the returned decoder throws a
+   * DecodeError with the reason when it is used.
+   */
   findDecoder(bytes: Uint8Array): Decoder {
     if (this.#schemas === undefined) return createFailingDecoder('no schema registry is configured')
-    const latest = this.#schemas.get(versionKey(this.#name, 'latest'))
-    if (latest === 'missing') return createFailingDecoder(`the registry has no subject ${this.#name}`)
+    const latest = this.#schemas.get(versionKey(this.#subjectName, 'latest'))
+    if (latest === 'missing') return createFailingDecoder(`the registry has no subject ${this.#subjectName}`)
     if (!isSchema(latest))
-      return createFailingDecoder(`${this.#name} could not be fetched: ${latest?.problem ?? 'try again later'}`)
-    if (latest.type !== 'AVRO') return createFailingDecoder(`${this.#name} is not an Avro subject`)
-    const newest = toDecoder(latest)
-    if (latest.registeredAs?.version === 1 || canRead(newest, bytes)) return newest
-    const earlier = this.#listEarlierKeys(latest).map(key => this.#schemas?.get(key))
-    const earlierDecoders = earlier.filter(isSchema).map(toDecoder)
-    return earlierDecoders.find(decoder => canRead(decoder, bytes)) ?? newest
+      return createFailingDecoder(`${this.#subjectName} could not be fetched: ${latest?.problem ?? 'try again later'}`)
+    if (latest.type !== 'AVRO') return createFailingDecoder(`${this.#subjectName} is not an Avro subject`)
+    const latestDecoder = getDecoder(latest)
+    const isOnlyVersion = latest.registeredAs?.version === 1
+    if (isOnlyVersion || canDecode(latestDecoder, bytes)) return latestDecoder
+    const earlierSchemas = this.#listEarlierKeys(latest).map(key => this.#schemas?.get(key))
+    const earlierDecoders = earlierSchemas.filter(isSchema).map(getDecoder)
+    return earlierDecoders.find(decoder => canDecode(decoder, bytes)) ?? latestDecoder
   }
 
+  /** Returns the cache keys of the versions before the given one, newest first: for version 4, those of versions 3, 2 and 1. */
   #listEarlierKeys({ registeredAs }: RegisteredSchema): readonly string[] {
-    const latest = registeredAs?.version ?? 1
-    return Array.from({ length: Math.min(latest, versionsMax) - 1 }, (_, index) => versionKey(this.#name, latest - 1 - index))
+    const latestVersion = registeredAs?.version ?? 1
+    const earlierCount = Math.min(latestVersion, versionsMax) - 1
+    return Array.from({ length: earlierCount }, (_, index) => versionKey(this.#subjectName, latestVersion - 1 - index))
   }
 }
 
-const toDecoder = oncePer(createDecoder)
+/** Caches the decoder of each schema. */
+const getDecoder = oncePer(createDecoder)
 
 function createDecoder(registered: RegisteredSchema): Decoder {
   try {
     const type = parseRegisteredAvro(registered)
+    const headerBytes = 0
     const decoder = structuredDecoder({
       name: 'subject',
+      // Bare Avro has no signature, so this decoder is never chosen automatically.
       recognise: () => undefined,
       read: bytes => readAvro(type, bytes),
-      spans: bytes => locateAvroFields(type, bytes, 0),
+      spans: bytes => locateAvroFields(type, bytes, headerBytes),
     })
     const schema = registered.registeredAs
     return { ...decoder, schema, envelope: () => ({ framing: 'bare', format: 'AVRO', ...schema }) }
@@ -106,9 +120,10 @@ const createFailingDecoder = (problem: string): Decoder =>
     },
   })
 
-function canRead(decoder: Decoder, bytes: Uint8Array): boolean {
+function canDecode(decoder: Decoder, bytes: Uint8Array): boolean {
+  const isWholeValue = true
   try {
-    decoder.preview(bytes, true)
+    decoder.preview(bytes, isWholeValue)
     return true
   } catch (error) {
     if (error instanceof DecodeError) return false
