@@ -11,7 +11,7 @@ import { addressInUrl, type RegistryClient, registryClient } from '../../connect
 import { latestSchema } from '../../connections/registry/registry-schemas.ts'
 import { schemaVersion } from '../../connections/registry/subjects.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
-import { framedEncoder } from '../../formats/decoders/schemas/schemas.ts'
+import { framedEncoder } from '../../formats/decoders/schemas/schema-encoders.ts'
 import { createNumberedSamples } from '../../records/produce/samples/numbered-samples.ts'
 import { createSampleGenerator } from '../../records/produce/samples/schema-sample.ts'
 import { emptyParseOptions, openRecordFile } from '../../transfer/import/open-record-file.ts'

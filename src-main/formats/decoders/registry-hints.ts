@@ -1,3 +1,6 @@
+// Creates the hints about a topic's format that need the schema registry. There are two:
+// - Bare Avro: the values have no schema id, but match the subject that is named after the topic, such as `orders-value`.
+// - Ambiguity: a value was decoded with one schema or Protobuf message, but another one would fit as well.
 import type { DecoderInMenu } from '../../contract/decoders.ts'
 import type { FormatHint } from '../../contract/views/records.ts'
 import { TopicSubject } from './avro/topic-subject.ts'
@@ -10,7 +13,7 @@ import { isSelfDescribing, type RecordToDecode } from './topic-format/guess.ts'
 /** Only the first records are checked for bare Avro, so that a scan does not pay for it. */
 const checkedRecordsMax = 200
 
-/** Hints about a topic's keys or values that depend on the registry. Its schemas may change, so decodings don't share these hints. */
+/** The hints for either the keys or the values of a topic. The registry's schemas may change, so each decoding has its own instance. */
 export class RegistryHints {
   readonly subject: TopicSubject
   readonly #part: 'key' | 'value'
@@ -31,15 +34,15 @@ export class RegistryHints {
     return this.#ambiguity !== undefined
   }
 
-  /** Tries the topic's subject on binary values that have no schema. */
+  /** Checks whether binary values without a schema are bare Avro, by decoding them with the topic's subject. */
   async learn(
     records: readonly RecordToDecode[],
     hasSchema: (bytes: Uint8Array, record: RecordToDecode) => boolean,
   ): Promise<void> {
     if (!this.subject.isSampling) return
-    const checked = records.slice(0, checkedRecordsMax - this.#checkedRecords)
-    this.#checkedRecords += checked.length
-    const candidates = checked.flatMap(record => {
+    const recordsToCheck = records.slice(0, checkedRecordsMax - this.#checkedRecords)
+    this.#checkedRecords += recordsToCheck.length
+    const candidates = recordsToCheck.flatMap(record => {
       const bytes = record[this.#part]
       if (bytes === null || bytes.length === 0) return []
       return this.#mayBeAvro(bytes, record) && !hasSchema(bytes, record) ? [bytes] : []
@@ -47,7 +50,7 @@ export class RegistryHints {
     await this.subject.sample(candidates)
   }
 
-  /** Must see every value that is decoded with a schema, so that none is shown with the wrong one without a warning. */
+  /** Checks the value for ambiguity. Call it for every value that is decoded with a schema, so that no guess goes without a warning. */
   observe(decoder: Decoder | undefined, bytes: Uint8Array): void {
     if (decoder?.describeGuess === undefined || this.#ambiguity !== undefined) return
     try {
@@ -59,10 +62,11 @@ export class RegistryHints {
     }
   }
 
-  /** Keys are often plain numbers, which should not cause a request. */
   #mayBeAvro(bytes: Uint8Array, { headers }: RecordToDecode): boolean {
     const format = detectDecoder(bytes)
+    // Keys are often plain numbers, which should not cause a request to the registry. `hex` means that no format was detected.
     if (this.#part === 'key') return format === 'hex'
+    // Avro that consists of strings can look like plain text, so text counts too if a content-type header declares Avro.
     return !isSelfDescribing(format) || (format === 'text' && declaresAvro(headers))
   }
 }

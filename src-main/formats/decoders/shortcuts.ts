@@ -1,4 +1,6 @@
 // Fast paths for scans: most records have the same envelope as an earlier one, or are plain text, so their format need not be detected.
+// An "envelope" is the prefix or the headers that name a schema, such as Confluent's zero byte and id. Before records are decoded, the
+// decoding's `prepare` step loads their schemas, caches one decoder per envelope, and samples values to guess the topic's format.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import type { FormatHint } from '../../contract/views/records.ts'
 import { openBrace } from '../json/json-bytes.ts'
@@ -10,12 +12,12 @@ import type { KnownEnvelope, KnownEnvelopes } from './schemas/known-envelopes.ts
 import { isUtf8Range } from './text.ts'
 import type { SampledFormat } from './topic-format/topic-format.ts'
 
-/** Tells the format of a key or value from what `prepare` has learned, without detecting it again. */
+/** Tells the format of either keys or values from the cached envelopes and the sample, without detecting it again. */
 export interface PartShortcuts {
   findEnvelope(bytes: Uint8Array, headers: readonly LogHeader[]): KnownEnvelope | undefined
-  /** Takes the range of the part of the record at the cursor. Throws CorruptRecords. */
+  /** For a record that is still in its batch. `from` and `to` delimit its key or value. Throws CorruptRecords. */
   findEnvelopeInBatch(cursor: RecordCursor, from: number, to: number): KnownEnvelope | undefined
-  /** True only for text that `prepare` could learn nothing from. Throws CorruptRecords. */
+  /** True only if the bytes are certainly shown as text and are not needed for the sample. Throws CorruptRecords. */
   isTextInBatch(cursor: RecordCursor, from: number, to: number): boolean
 }
 
@@ -25,35 +27,46 @@ export const noShortcuts: PartShortcuts = {
   isTextInBatch: () => false,
 }
 
-/** `isDetected` is false if the user has chosen a decoder, or the schema folder has one for the topic. */
-export function createShortcuts(envelopes: KnownEnvelopes, format: SampledFormat, isDetected: () => boolean): PartShortcuts {
-  let batch: { readonly bytes: Uint8Array; readonly view: DataView; readonly isDetected: boolean } | undefined
+/** `usesDetection` returns false if the user has chosen a decoder, or if the schema folder has one for the topic. */
+export function createShortcuts(envelopes: KnownEnvelopes, format: SampledFormat, usesDetection: () => boolean): PartShortcuts {
+  // What is computed once per batch, and reused for each of its records.
+  let batch: { readonly bytes: Uint8Array; readonly view: DataView; readonly usesDetection: boolean } | undefined
   return {
     findEnvelope: (bytes, headers) => envelopes.find(bytes, headers),
     findEnvelopeInBatch: (cursor, from, to) => envelopes.findInBatch(cursor, from, to),
     isTextInBatch(cursor, from, to) {
       const { bytes } = cursor
       if (batch?.bytes !== bytes)
-        batch = { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), isDetected: isDetected() }
-      if (!batch.isDetected || !format.ignoresText(to - from) || envelopes.hasHeaders(cursor)) return false
-      return bytes[from] === openBrace ? isUtf8Range(batch.view, bytes, from, to) : isPrintable(bytes, from, to)
+        batch = { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), usesDetection: usesDetection() }
+      if (!batch.usesDetection || !format.ignoresText(to - from) || envelopes.hasHeaders(cursor)) return false
+      const looksLikeJsonObject = bytes[from] === openBrace
+      return looksLikeJsonObject ? isUtf8Range(batch.view, bytes, from, to) : isPrintableAscii(bytes, from, to)
     },
   }
 }
 
-function isPrintable(bytes: Uint8Array, from: number, to: number): boolean {
-  for (let at = from; at < to; at += 1) if ((bytes[at] as number) < 0x20 || (bytes[at] as number) > 0x7e) return false
+const printableAsciiMin = 0x20
+const printableAsciiMax = 0x7e
+
+function isPrintableAscii(bytes: Uint8Array, from: number, to: number): boolean {
+  for (let at = from; at < to; at += 1) {
+    const byte = bytes[at] as number
+    if (byte < printableAsciiMin || byte > printableAsciiMax) return false
+  }
   return true
 }
 
-/** Turns the shortcuts off while the bytes are wrapped in something else. */
+/** Turns the shortcuts off while `isWrapped` says that Kafka Streams has added bytes of its own, as it does to windowed keys. */
 export const unlessWrapped = (shortcuts: PartShortcuts, isWrapped: () => boolean): PartShortcuts => ({
   findEnvelope: (bytes, headers) => (isWrapped() ? undefined : shortcuts.findEnvelope(bytes, headers)),
   findEnvelopeInBatch: (cursor, from, to) => (isWrapped() ? undefined : shortcuts.findEnvelopeInBatch(cursor, from, to)),
   isTextInBatch: (cursor, from, to) => !isWrapped() && shortcuts.isTextInBatch(cursor, from, to),
 })
 
-/** Returns how to read all values with this one's envelope. Undefined if there is no such way, or if the value is malformed. */
+/**
+ * Returns a decoder that all values with the same envelope as `bytes` can share. Undefined if the envelope alone does not determine how
+ * to decode them, or if the value is malformed.
+ */
 export function tryToShare(decoder: Decoder | undefined, bytes: Uint8Array): SharedDecoding | undefined {
   try {
     return decoder?.share?.(bytes)
@@ -63,24 +76,27 @@ export function tryToShare(decoder: Decoder | undefined, bytes: Uint8Array): Sha
   }
 }
 
-/** A row shows only the start of larger values, and detects their format anew. */
+/** The preview of a larger value does not use the shared decoder, because a table row detects its format from its first bytes. */
 const sharedPreviewBytesMax = 2_048
+const int64Bytes = 8
+const uuidBytes = 16
 const noHeaders: readonly LogHeader[] = []
 
 /** Decodes the text of values in known envelopes without resolving their framing, schema and message again. */
 export function withEnvelopes(
   reader: PartReader,
   envelopes: KnownEnvelopes,
-  isDetected: boolean,
+  usesDetection: boolean,
   findHint: () => FormatHint | undefined,
 ): PartReader {
-  const find = (bytes: Uint8Array, context: RecordContext | undefined) => envelopes.find(bytes, context?.headers ?? noHeaders)
-  // If a value of a number's size doesn't match its schema, it is shown as that number.
+  const findEnvelope = (bytes: Uint8Array, context: RecordContext | undefined) =>
+    envelopes.find(bytes, context?.headers ?? noHeaders)
+  // An int64 or a UUID may start like a known envelope by chance. Values of these sizes take the slow path, which can tell them apart.
   const findDecoder = (bytes: Uint8Array, context: RecordContext | undefined) =>
-    bytes.length === 8 || bytes.length === 16 ? undefined : find(bytes, context)?.decoder
+    bytes.length === int64Bytes || bytes.length === uuidBytes ? undefined : findEnvelope(bytes, context)?.decoder
   return {
     ...reader,
-    isBinary: (bytes, context) => find(bytes, context) !== undefined || reader.isBinary(bytes, context),
+    isBinary: (bytes, context) => findEnvelope(bytes, context) !== undefined || reader.isBinary(bytes, context),
     isUnreadable(bytes, context) {
       const hasKnownDecoder = bytes.length <= sharedPreviewBytesMax && findDecoder(bytes, context) !== undefined
       return !hasKnownDecoder && reader.isUnreadable(bytes, context)
@@ -96,7 +112,7 @@ export function withEnvelopes(
     preview(bytes, context) {
       const decoder = bytes.length > sharedPreviewBytesMax ? undefined : findDecoder(bytes, context)
       if (decoder === undefined) return reader.preview(bytes, context)
-      const preview = decodePreview(bytes, isDetected ? 'auto' : decoder, [decoder])
+      const preview = decodePreview(bytes, usesDetection ? 'auto' : decoder, [decoder])
       const hint = findHint()
       return hint === undefined ? preview : { ...preview, hint }
     },

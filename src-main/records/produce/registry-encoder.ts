@@ -11,14 +11,8 @@ import { schemaReader, type VersionedSchema } from '../../connections/registry/s
 import { type Envelope, envelopeHeaders, type EnvelopeId } from '../../contract/envelope.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { globalIdKey, glueKey, guidKey, idKey, versionKey } from '../../formats/decoders/schemas/schema-keys.ts'
-import {
-  createSchemaEncoder,
-  isSchema,
-  type PartEncoder,
-  registeredMessage,
-  type RegisteredSchema,
-  type Schemas,
-} from '../../formats/decoders/schemas/schemas.ts'
+import { createSchemaEncoder, type PartEncoder, registeredMessage } from '../../formats/decoders/schemas/schema-encoders.ts'
+import { isSchema, type RegisteredSchema, type Schemas } from '../../formats/decoders/schemas/schemas.ts'
 import { toSimpleName } from '../../formats/decoders/schemas/write-envelope.ts'
 import type { TypedPart } from './encode-record.ts'
 

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { decodeText } from '../../../shared/text/decode-text.ts'
 import { DecodeError } from '../decoder.ts'
-import { fingerprintBytes, readSchemas } from '../schemas/local-schemas.ts'
+import { fingerprintBytes } from '../schemas/local-decoder.ts'
+import { readSchemas } from '../schemas/local-schemas.ts'
 import type { CustomDecoder } from './custom-decoder.ts'
 
 /** Decodes with the schema in an `.avsc` file: bare values, the single-object encoding, or values after a schema id. Throws DecodeError. */

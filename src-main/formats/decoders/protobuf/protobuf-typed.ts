@@ -1,3 +1,8 @@
+// Reads Protobuf values whose schema is known, and finds out which message of a registered schema a value is.
+//
+// In the Confluent wire format, "message indexes" between the schema id and the message say which message it is: `[1, 0]` is the first
+// message nested in the second message of the file. Indexes can be ambiguous, because some serializers also count the message that
+// Google's compiler generates for each `map<…>` field, and Java's serializer does not.
 import { DecodeError, describeDecodeError, SchemaMismatch, formatErrorPath } from '../decoder.ts'
 import { parseProto, type ProtoFile, type ProtoMessage } from './proto-source.ts'
 import { ProtoTypes, type KnownProto, type MessageType, fieldTypeName } from './proto-types.ts'
@@ -8,7 +13,8 @@ import type { ReferencedSchema } from '../schemas/schema-references.ts'
 import type { ProtobufMessage } from '../../../contract/envelope.ts'
 
 const depthMax = 50
-const wireTypes: ReadonlyMap<number, string> = new Map([
+const lengthDelimitedWireType = 2
+const wireTypeDescriptions: ReadonlyMap<number, string> = new Map([
   [0, 'a whole number'],
   [1, 'eight bytes'],
   [2, 'a text, bytes or a message'],
@@ -23,21 +29,24 @@ const wireTypes: ReadonlyMap<number, string> = new Map([
 export function findWireTypeMismatch(type: MessageType, bytes: Uint8Array): string | undefined {
   const reader = new ProtobufBytes(bytes)
   let mismatch: string | undefined
-  const check = (message: MessageType, to: number, parentPath: readonly string[]): void =>
+  const checkMessage = (message: MessageType, to: number, parentPath: readonly string[]): void =>
     reader.forEachField(to, tag => {
       const field = message.numbered(tag.number)
-      const inner = typeof field?.type === 'object' ? field.type : undefined
-      if (field === undefined || inner?.kind === 'missing' || mismatch !== undefined) return
+      if (field === undefined || mismatch !== undefined) return
+      const namedType = typeof field.type === 'object' ? field.type : undefined
+      if (namedType?.kind === 'missing') return
       const encoding = classifyEncoding(field, tag.wireType)
-      if (encoding !== 'mismatch' && inner?.kind !== 'message') return
-      const path = [...parentPath, field.name]
       if (encoding === 'mismatch') {
-        const found = wireTypes.get(tag.wireType) ?? 'something else'
-        mismatch = `${formatErrorPath(path)}: expected ${fieldTypeName(field)}, found ${found}`
-      } else if (encoding === 'single' && inner?.kind === 'message' && tag.wireType === 2 && path.length < depthMax)
-        reader.within(tag, end => check(inner, end, path))
+        const actualType = wireTypeDescriptions.get(tag.wireType) ?? 'something else'
+        mismatch = `${formatErrorPath([...parentPath, field.name])}: expected ${fieldTypeName(field)}, found ${actualType}`
+        return
+      }
+      if (namedType?.kind !== 'message') return
+      const path = [...parentPath, field.name]
+      const isNestedMessage = encoding === 'single' && tag.wireType === lengthDelimitedWireType
+      if (isNestedMessage && path.length < depthMax) reader.within(tag, end => checkMessage(namedType, end, path))
     })
-  check(type, bytes.length, [])
+  checkMessage(type, bytes.length, [])
   return mismatch
 }
 
@@ -58,55 +67,57 @@ export type FindMessage = (fullName: string) => MessageType | undefined
 /** The messages of a registered schema. */
 export interface RegisteredMessages {
   /** Finds a message by its indexes. If they can mean several, `value` rules out those that lack its fields. Throws DecodeError. */
-  at(path: readonly number[], value?: Uint8Array): MessageType
+  at(indexes: readonly number[], value?: Uint8Array): MessageType
   /** Says which messages a value may be, if `at` cannot know. Throws DecodeError. */
-  describeAmbiguity(path: readonly number[], value: Uint8Array): string | undefined
+  describeAmbiguity(indexes: readonly number[], value: Uint8Array): string | undefined
   /** Whether the indexes can mean several messages. */
-  isAmbiguous(path: readonly number[]): boolean
+  isAmbiguous(indexes: readonly number[]): boolean
   /** False if `describeAmbiguity` never returns anything. */
   readonly hasAmbiguousIndexes: boolean
-  /** Finds a message by name, along with the indexes that Java clients write for it. Throws DecodeError. */
+  /** Finds a message by name. `path` is the given indexes if they can mean it, or else those of Java clients. Throws DecodeError. */
   named(message: ProtobufMessage): { readonly type: MessageType; readonly path: readonly number[] }
 }
 
-/** Message indexes refer to `source`, which may import the references. Throws DecodeError. */
+/** Parses a registered schema and its references. Message indexes count only the messages of `source`. Throws DecodeError. */
 export function registeredMessages(
   source: string,
   references: readonly ReferencedSchema[],
-  elsewhere?: FindMessage,
+  findExternalMessage?: FindMessage,
 ): RegisteredMessages {
-  const own: KnownProto = { path: '', file: parseOrThrow(source, 'not a Protobuf schema') }
-  const imported = references.map(({ name, schema }) => ({
+  const mainProto: KnownProto = { path: '', file: parseOrThrow(source, 'not a Protobuf schema') }
+  const importedProtos = references.map(({ name, schema }) => ({
     path: name,
     file: parseOrThrow(schema, `reference ${JSON.stringify(name)}`),
   }))
-  const types = new ProtoTypes([own, ...imported], elsewhere)
-  const listCandidates = (path: readonly number[], value: Uint8Array | undefined): readonly MessageType[] => {
-    const all = messagesAt(own.file, path).map(message => types.messageOf(own, message))
-    const fitting = value === undefined || all.length < 2 ? all : all.filter(type => hasOnlyKnownFields(type, value))
-    return fitting.length === 0 ? all : fitting
+  const types = new ProtoTypes([mainProto, ...importedProtos], findExternalMessage)
+  /** Lists the messages that the indexes can mean. Among several, it prefers those that define all fields of the value. */
+  const listCandidates = (indexes: readonly number[], value: Uint8Array | undefined): readonly MessageType[] => {
+    const candidates = messagesAt(mainProto.file, indexes).map(message => types.messageOf(mainProto, message))
+    const fittingCandidates =
+      value === undefined || candidates.length < 2 ? candidates : candidates.filter(type => hasOnlyKnownFields(type, value))
+    return fittingCandidates.length === 0 ? candidates : fittingCandidates
   }
   return {
-    hasAmbiguousIndexes: listMessages(own.file).some(({ message }) => message.indexMin < message.indexMax),
-    isAmbiguous: path => messagesAt(own.file, path).length > 1,
-    at(path, value) {
-      const [first] = listCandidates(path, value)
+    hasAmbiguousIndexes: listMessages(mainProto.file).some(({ message }) => message.indexMin < message.indexMax),
+    isAmbiguous: indexes => messagesAt(mainProto.file, indexes).length > 1,
+    at(indexes, value) {
+      const [first] = listCandidates(indexes, value)
       if (first !== undefined) return first
-      // No serializer writes a negative index, so these bytes are already the message.
-      if (path.some(index => index < 0))
+      // No serializer writes a negative index, so the bytes that were read as indexes are probably the start of the message.
+      if (indexes.some(index => index < 0))
         throw new DecodeError('the message indexes after the schema id are invalid; the producer may have left them out')
-      throw new DecodeError(`the schema has no message with the index ${path.join('.')}`)
+      throw new DecodeError(`the schema has no message with the index ${indexes.join('.')}`)
     },
-    describeAmbiguity(path, value) {
-      const [shown, ...others] = listCandidates(path, value).map(({ fullName }) => fullName)
-      if (others.length === 0) return undefined
-      return `A message is shown as ${shown} but may be ${others.join(' or ')}, because serializers number nested messages differently.`
+    describeAmbiguity(indexes, value) {
+      const [shownName, ...otherNames] = listCandidates(indexes, value).map(({ fullName }) => fullName)
+      if (otherNames.length === 0) return undefined
+      return `A message is shown as ${shownName} but may be ${otherNames.join(' or ')}, because serializers number nested messages differently.`
     },
     named({ name, indexes }) {
-      const found = listMessages(own.file).find(({ message }) => message.fullName === name)
-      if (found === undefined) throw new DecodeError(`the schema has no message ${name}`)
-      const isSame = indexes !== undefined && messagesAt(own.file, indexes).includes(found.message)
-      return { type: types.messageOf(own, found.message), path: isSame ? indexes : found.path }
+      const match = listMessages(mainProto.file).find(({ message }) => message.fullName === name)
+      if (match === undefined) throw new DecodeError(`the schema has no message ${name}`)
+      const areIndexesValid = indexes !== undefined && messagesAt(mainProto.file, indexes).includes(match.message)
+      return { type: types.messageOf(mainProto, match.message), path: areIndexesValid ? indexes : match.path }
     },
   }
 }
@@ -120,9 +131,12 @@ interface IndexedMessage {
   readonly path: readonly number[]
 }
 
-const listMessages = ({ messages }: Pick<ProtoMessage, 'messages'>, above: readonly number[] = []): readonly IndexedMessage[] =>
+const listMessages = (
+  { messages }: Pick<ProtoMessage, 'messages'>,
+  parentPath: readonly number[] = [],
+): readonly IndexedMessage[] =>
   messages.flatMap(message => {
-    const path = [...above, message.index]
+    const path = [...parentPath, message.index]
     return [{ message, path }, ...listMessages(message, path)]
   })
 
@@ -140,16 +154,16 @@ function parseOrThrow(source: string, what: string): ProtoFile {
  */
 export function messagesAt(file: ProtoFile, path: readonly number[]): readonly ProtoMessage[] {
   let parents: readonly Pick<ProtoMessage, 'messages'>[] = [file]
-  let found: readonly ProtoMessage[] = []
+  let matches: readonly ProtoMessage[] = []
   for (const index of path) {
-    found = parents.flatMap(({ messages }) =>
+    matches = parents.flatMap(({ messages }) =>
       messages
         .filter(({ indexMin, indexMax }) => indexMin <= index && index <= indexMax)
         .sort((a, b) => Math.abs(a.index - index) - Math.abs(b.index - index)),
     )
-    parents = found
+    parents = matches
   }
-  return found
+  return matches
 }
 
 /** The indexes before a message, and the position at which the message begins. */
@@ -165,6 +179,7 @@ export function readMessageIndexes(bytes: Uint8Array): MessageIndexes {
   const reader = new ProtobufBytes(bytes)
   const readNumber = () => {
     const zigzag = Number(reader.unsigned())
+    // Zigzag encodes negative numbers as odd ones. All of them are invalid here, so -1 stands for any of them.
     return zigzag % 2 === 0 ? zigzag / 2 : -1
   }
   const count = readNumber()
@@ -176,8 +191,10 @@ export function readMessageIndexes(bytes: Uint8Array): MessageIndexes {
 /** Encodes message indexes for the Confluent wire format. */
 export function indexBytes(path: readonly number[]): Uint8Array {
   const out = new ProtobufOutput()
-  const isFirst = path.length === 1 && path[0] === 0
-  for (const number of isFirst ? [0] : [path.length, ...path]) out.varint(number * 2)
+  const isFirstMessage = path.length === 1 && path[0] === 0
+  const numbers = isFirstMessage ? [0] : [path.length, ...path]
+  // Zigzag encoding doubles a number that is not negative.
+  for (const number of numbers) out.varint(number * 2)
   return out.written()
 }
 
@@ -197,7 +214,9 @@ function hasOnlyKnownFields(type: MessageType, bytes: Uint8Array): boolean {
   while (!reader.isAtEnd()) {
     const tag = reader.tag()
     const field = type.numbered(tag.number)
-    if (field === undefined || (tag.wireType !== 2 && tag.wireType !== field.wireType)) return false
+    if (field === undefined) return false
+    // A length-delimited value is accepted for any field, because maps and packed lists are encoded that way.
+    if (tag.wireType !== lengthDelimitedWireType && tag.wireType !== field.wireType) return false
     reader.pass(tag)
   }
   return true

@@ -1,3 +1,7 @@
+// Encodes JSON text as a Protobuf message. Besides the fields of the schema, it accepts what the decoder shows for other fields:
+// - A field that the schema lacks is named by its number and has a "raw" value, whose form tells the wire type: `"7": 150` (varint),
+//   `"7": "0x0102"` (length-delimited), `"7": {"$fixed32": 5}`, `"7": {"$fixed64": 5}` or `"7": {"$group": "0x0801"}`.
+// - A field whose type no file defines is `{"$missing": "shop.Address", "value": <raw value>}`.
 import { parseExactJson, abbreviateJson, type ExactJson, LongNumber } from '../../json/exact-json.ts'
 import { DecodeError, SchemaMismatch } from '../decoder.ts'
 import { expandWellKnown } from './well-known-write.ts'
@@ -7,11 +11,14 @@ import { scalarWireType, type ScalarType } from './proto-source.ts'
 import type { EnumType, FieldType, MessageType } from './proto-types.ts'
 
 const depthMax = 100
+const wireTypes = { varint: 0, fixed64: 1, lengthDelimited: 2, startGroup: 3, endGroup: 4, fixed32: 5 } as const
+/** A map is encoded as repeated entry messages with these two field numbers. */
+const entryFieldNumbers = { key: 1, value: 2 } as const
 
 /**
- * Encodes JSON in the form of the decoder or of Protobuf's JSON mapping: fields may have either name, 64-bit integers keep all digits, and bytes
- * may also be written as `"0x…"`. The bytes are those of Protobuf's own serializers: fields by number, unknown ones last. Throws DecodeError that
- * names the field.
+ * Fields may have their name from the .proto file or from Protobuf's JSON mapping, 64-bit integers keep all digits, and bytes may be
+ * Base64 or `"0x…"`. Like Protobuf's own serializers, it writes the fields in the order of their numbers, and unknown fields last.
+ * Throws a DecodeError that names the field.
  */
 export function writeProtobuf(type: MessageType, text: string): Uint8Array {
   const out = new ProtobufOutput()
@@ -20,6 +27,7 @@ export function writeProtobuf(type: MessageType, text: string): Uint8Array {
 }
 
 interface FieldContext {
+  /** Names the field in errors, such as `lines[2].price`. Empty for the top-level message. */
   readonly path: string
   readonly depth: number
 }
@@ -41,38 +49,43 @@ const fail = (path: string, problem: string): never =>
 
 function writeMessage(out: ProtobufOutput, type: MessageType, json: ExactJson, { path, depth }: FieldContext): void {
   if (depth > depthMax) fail(path, 'nested too deeply')
-  const writeInner = (inner: MessageType, value: ExactJson) => messageBytes(inner, value, { path, depth: depth + 1 })
-  const fields = withFieldPath(path, () => expandWellKnown(type, json, writeInner))
+  const encodeNested = (nestedType: MessageType, value: ExactJson) => messageBytes(nestedType, value, { path, depth: depth + 1 })
+  // Well-known types have JSON forms of their own. For example, a Timestamp is a string, which expands to `seconds` and `nanos`.
+  const fields = withFieldPath(path, () => expandWellKnown(type, json, encodeNested))
   if (!(fields instanceof Map)) return fail(path, `${abbreviateJson(json)} is not an object`)
-  const given = new Set<FieldType>()
-  const findNumber = ([name]: readonly [string, ExactJson]) => type.named(name)?.number ?? Number.POSITIVE_INFINITY
-  const inOrder = [...(fields as ReadonlyMap<string, ExactJson>)].sort((left, right) =>
-    byNumber(findNumber(left), findNumber(right)),
-  )
-  for (const [name, value] of inOrder) {
+  const writtenFields = new Set<FieldType>()
+  for (const [name, value] of sortByFieldNumber(type, fields as ReadonlyMap<string, ExactJson>)) {
     const field = type.named(name)
-    const where = { path: path === '' ? name : `${path}.${name}`, depth }
-    if (field === undefined) writeUnknown(out, type, name, value, where.path)
+    const context = { path: joinPath(path, name), depth }
+    if (field === undefined) writeUnknown(out, type, name, value, context.path)
     else if (value !== null || takesNull(field)) {
-      checkOneof(given, field, where.path)
-      given.add(field)
-      writeField(out, field, value, where)
+      checkOneof(writtenFields, field, context.path)
+      writtenFields.add(field)
+      writeField(out, field, value, context)
     }
   }
-  const missing = type.fields.find(field => field.isRequired && !given.has(field))
-  if (missing !== undefined) fail(path === '' ? missing.name : `${path}.${missing.name}`, 'required, but missing')
+  const missingField = type.fields.find(field => field.isRequired && !writtenFields.has(field))
+  if (missingField !== undefined) fail(joinPath(path, missingField.name), 'required, but missing')
 }
 
-/** Compares two numbers. Equal ones are tested first, because the difference of two infinities is NaN. */
-const byNumber = (left: number, right: number): number => (left === right ? 0 : left - right)
+const joinPath = (path: string, name: string): string => (path === '' ? name : `${path}.${name}`)
 
-function messageBytes(type: MessageType, json: ExactJson, where: FieldContext): Uint8Array {
-  const inner = new ProtobufOutput()
-  writeMessage(inner, type, json, where)
-  return inner.written()
+/** Fields that the schema lacks come last, and keep their order. */
+function sortByFieldNumber(type: MessageType, fields: ReadonlyMap<string, ExactJson>): [string, ExactJson][] {
+  const findNumber = (name: string) => type.named(name)?.number ?? Number.POSITIVE_INFINITY
+  return [...fields].sort(([leftName], [rightName]) => compareNumbers(findNumber(leftName), findNumber(rightName)))
 }
 
-/** For all other types, null means that the field is unset. */
+/** Equal numbers are tested first, because the difference of two infinities is NaN. */
+const compareNumbers = (left: number, right: number): number => (left === right ? 0 : left - right)
+
+function messageBytes(type: MessageType, json: ExactJson, context: FieldContext): Uint8Array {
+  const out = new ProtobufOutput()
+  writeMessage(out, type, json, context)
+  return out.written()
+}
+
+/** Whether JSON's null is a value of the field, as for `NullValue` and `Value`. For all other fields, null means that they are unset. */
 const takesNull = ({ type, isRepeated, keyType }: FieldType): boolean =>
   typeof type === 'object' &&
   'fullName' in type &&
@@ -81,49 +94,53 @@ const takesNull = ({ type, isRepeated, keyType }: FieldType): boolean =>
   (type.fullName === nullValueName || type.fullName === 'google.protobuf.Value')
 
 /** Rejects two fields of the same oneof, because a reader would keep only the last. */
-function checkOneof(given: ReadonlySet<FieldType>, field: FieldType, path: string): void {
+function checkOneof(writtenFields: ReadonlySet<FieldType>, field: FieldType, path: string): void {
   if (field.oneof === undefined) return
-  const other = [...given].find(it => it.oneof === field.oneof)
-  if (other !== undefined) fail(path, `only one field of "${field.oneof}" can be set, and ${other.name} already is`)
+  const conflictingField = [...writtenFields].find(it => it.oneof === field.oneof)
+  if (conflictingField !== undefined)
+    fail(path, `only one field of "${field.oneof}" can be set, and ${conflictingField.name} already is`)
 }
 
-/** Unknown fields are named by their number. */
+/** Writes a field that the schema lacks. Its name in the JSON must be a field number. */
 function writeUnknown(out: ProtobufOutput, type: MessageType, name: string, json: ExactJson, path: string): void {
   if (!/^[1-9]\d{0,8}$/.test(name)) return fail(path, `${type.fullName.split('.').at(-1)} has no such field`)
   return withFieldPath(path, () => writeRaw(out, Number(name), json))
 }
 
-function writeField(out: ProtobufOutput, field: FieldType, json: ExactJson, where: FieldContext): void {
-  if (field.keyType !== undefined) writeEntries(out, field, field.keyType, json, where)
-  else if (field.implied !== undefined && !field.isRepeated) writeUnlessDefault(out, field, json, where)
-  else if (!field.isRepeated) writeValue(out, field, json, where)
-  else if (!Array.isArray(json)) fail(where.path, `${abbreviateJson(json)} is not a list`)
-  else if (field.isPacked) writePacked(out, field, json as readonly ExactJson[], where)
-  else for (const [index, item] of (json as readonly ExactJson[]).entries()) writeValue(out, field, item, element(where, index))
+function writeField(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
+  if (field.keyType !== undefined) return writeMapEntries(out, field, field.keyType, json, context)
+  if (!field.isRepeated) {
+    const hasPresence = field.implied === undefined
+    return hasPresence ? writeValue(out, field, json, context) : writeUnlessDefault(out, field, json, context)
+  }
+  if (!Array.isArray(json)) return fail(context.path, `${abbreviateJson(json)} is not a list`)
+  const items = json as readonly ExactJson[]
+  if (field.isPacked) return writePacked(out, field, items, context)
+  for (const [index, item] of items.entries()) writeValue(out, field, item, elementContext(context, index))
 }
 
 /** A field without presence is omitted if it has its default value, which readers fill in. */
-function writeUnlessDefault(out: ProtobufOutput, field: FieldType, json: ExactJson, where: FieldContext): void {
+function writeUnlessDefault(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
   const value = new ProtobufOutput()
-  writeUntagged(value, field, json, where)
+  writeUntagged(value, field, json, context)
   const bytes = value.written()
-  // Zero and the empty string are encoded as zero bytes.
+  // Every default value (0, false, the empty string) is encoded as bytes that are all 0x00.
   if (bytes.every(byte => byte === 0)) return
   out.tag(field.number, field.wireType)
   out.raw(bytes)
 }
 
-const element = ({ path, depth }: FieldContext, index: number): FieldContext => ({ path: `${path}[${index}]`, depth })
+const elementContext = ({ path, depth }: FieldContext, index: number): FieldContext => ({ path: `${path}[${index}]`, depth })
 
-function writePacked(out: ProtobufOutput, field: FieldType, json: readonly ExactJson[], where: FieldContext): void {
+function writePacked(out: ProtobufOutput, field: FieldType, json: readonly ExactJson[], context: FieldContext): void {
   if (json.length === 0) return
   const packed = new ProtobufOutput()
-  for (const [index, item] of json.entries()) writeUntagged(packed, field, item, element(where, index))
-  out.tag(field.number, 2)
+  for (const [index, item] of json.entries()) writeUntagged(packed, field, item, elementContext(context, index))
+  out.tag(field.number, wireTypes.lengthDelimited)
   out.sized(packed.written())
 }
 
-function writeEntries(
+function writeMapEntries(
   out: ProtobufOutput,
   field: FieldType,
   keyType: ScalarType,
@@ -132,11 +149,11 @@ function writeEntries(
 ): void {
   for (const [key, value] of listEntries(json, path)) {
     const entry = new ProtobufOutput()
-    const where = { path: `${path}[${abbreviateJson(key)}]`, depth }
-    entry.tag(1, scalarWireType(keyType))
-    withFieldPath(where.path, () => writeScalar(entry, keyType, keyType === 'bool' ? parseBoolKey(key) : key))
-    writeValue(entry, { ...field, number: 2 }, value, where)
-    out.tag(field.number, 2)
+    const context = { path: `${path}[${abbreviateJson(key)}]`, depth }
+    entry.tag(entryFieldNumbers.key, scalarWireType(keyType))
+    withFieldPath(context.path, () => writeScalar(entry, keyType, keyType === 'bool' ? parseBoolKey(key) : key))
+    writeValue(entry, { ...field, number: entryFieldNumbers.value }, value, context)
+    out.tag(field.number, wireTypes.lengthDelimited)
     out.sized(entry.written())
   }
 }
@@ -152,12 +169,13 @@ function listEntries(json: ExactJson, path: string): Iterable<readonly [key: Exa
 const parseBoolKey = (key: ExactJson): ExactJson => (key === 'true' || key === 'false' ? key === 'true' : key)
 
 /** Writes a field with its tag. */
-function writeValue(out: ProtobufOutput, field: FieldType, json: ExactJson, where: FieldContext): void {
+function writeValue(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
   const { type, number, wireType } = field
-  if (typeof type === 'object' && type.kind === 'missing') return writeMissing(out, number, type.name, json, where.path)
+  if (typeof type === 'object' && type.kind === 'missing')
+    return writeFieldOfMissingType(out, number, type.name, json, context.path)
   out.tag(number, wireType)
-  writeUntagged(out, field, json, where)
-  if (wireType === 3) out.tag(number, 4)
+  writeUntagged(out, field, json, context)
+  if (wireType === wireTypes.startGroup) out.tag(number, wireTypes.endGroup)
 }
 
 function writeUntagged(out: ProtobufOutput, { type, wireType }: FieldType, json: ExactJson, { path, depth }: FieldContext): void {
@@ -165,11 +183,11 @@ function writeUntagged(out: ProtobufOutput, { type, wireType }: FieldType, json:
   if (type.kind === 'enum') return withFieldPath(path, () => out.varint(BigInt.asUintN(64, BigInt(enumNumber(type, json)))))
   if (type.kind === 'missing') return fail(path, `no file defines its type ${type.name}`)
   const bytes = messageBytes(type, json, { path, depth: depth + 1 })
-  return wireType === 3 ? out.raw(bytes) : out.sized(bytes)
+  return wireType === wireTypes.startGroup ? out.raw(bytes) : out.sized(bytes)
 }
 
-/** Accepts only the form in which such a message is shown, because its schema is not known. */
-function writeMissing(out: ProtobufOutput, number: number, name: string, json: ExactJson, path: string): void {
+/** Accepts only `{"$missing": …, "value": …}`, because nothing else can be encoded without the definition of the type. */
+function writeFieldOfMissingType(out: ProtobufOutput, number: number, name: string, json: ExactJson, path: string): void {
   const value = json instanceof Map && json.has('$missing') ? (json as ReadonlyMap<string, ExactJson>).get('value') : undefined
   if (value === undefined) return fail(path, `no file defines its type ${name}`)
   return withFieldPath(path, () => writeRaw(out, number, value))
@@ -196,9 +214,11 @@ function writeScalar(out: ProtobufOutput, type: ScalarType, json: ExactJson): vo
 
 function writeInteger(out: ProtobufOutput, type: ScalarType, value: bigint): void {
   if (type.includes('fixed')) out.fixed(value, type.endsWith('32') ? 4 : 8)
-  else if (type.startsWith('sint')) out.varint(value < 0n ? -value * 2n - 1n : value * 2n)
+  else if (type.startsWith('sint')) out.varint(toZigzag(value))
   else out.varint(BigInt.asUintN(64, value))
 }
+
+const toZigzag = (value: bigint): bigint => (value < 0n ? -value * 2n - 1n : value * 2n)
 
 function parseInteger(type: ScalarType, json: ExactJson): bigint {
   const number = toInteger(json)
@@ -219,9 +239,10 @@ function findNumberText(json: ExactJson): string | undefined {
 
 /** Accepts `5.0` and `1e3` too. */
 function toInteger(json: ExactJson): bigint | undefined {
-  const text = findNumberText(json) ?? ''
+  const text = findNumberText(json)
+  if (text === undefined) return undefined
   if (/^-?\d{1,30}$/.test(text)) return BigInt(text)
-  const number = Number(text || Number.NaN)
+  const number = Number(text)
   return Number.isSafeInteger(number) ? BigInt(number) : undefined
 }
 
@@ -229,6 +250,7 @@ function toFloat(json: ExactJson, type: 'float' | 'double'): number {
   if (json === 'NaN' || json === 'Infinity' || json === '-Infinity') return Number(json)
   const text = findNumberText(json)
   if (text === undefined) throw new Error(`${abbreviateJson(json)} is not a number`)
+  // The text of -0 is "0", which would lose the sign.
   const number = Object.is(json, -0) ? -0 : Number(text)
   if (!Number.isFinite(type === 'float' ? Math.fround(number) : number)) throw new Error(`${text} does not fit into ${type}`)
   return number
@@ -245,30 +267,30 @@ function enumNumber({ numbers, fullName }: EnumType, json: ExactJson): number {
   if (json === null && fullName === nullValueName) return 0
   const number = typeof json === 'string' ? numbers.get(json) : json
   if (typeof number === 'number' && Number.isInteger(number) && number >= -(2 ** 31) && number < 2 ** 31) return number
-  const some = [...numbers.keys()].slice(0, 10).join(', ')
-  throw new Error(`${abbreviateJson(json)} is not a value of ${fullName.split('.').at(-1)}: ${some}`)
+  const exampleNames = [...numbers.keys()].slice(0, 10).join(', ')
+  throw new Error(`${abbreviateJson(json)} is not a value of ${fullName.split('.').at(-1)}: ${exampleNames}`)
 }
 
-/** Takes apart `{"$fixed32": 5}`. A value that is not an object with one member has no form. */
-function unwrapRaw(json: ExactJson): { readonly form?: string; readonly inner: ExactJson } {
-  if (!(json instanceof Map) || json.size !== 1) return { inner: json }
-  const [form, inner] = [...json][0] as [string, ExactJson]
-  return { form, inner }
+/** Splits `{"$fixed32": 5}` into the marker `$fixed32` and the content 5. Only an object with exactly one member has a marker. */
+function unwrapRaw(json: ExactJson): { readonly marker?: string; readonly content: ExactJson } {
+  if (!(json instanceof Map) || json.size !== 1) return { content: json }
+  const [marker, content] = [...json][0] as [string, ExactJson]
+  return { marker, content }
 }
 
-/** Writes unknown fields with their tags, from the form in which they are shown. A list is a field that occurs several times. */
+/** Writes a raw value with its tag. A list stands for a field that occurs several times. */
 function writeRaw(out: ProtobufOutput, number: number, json: ExactJson): void {
   for (const value of Array.isArray(json) ? (json as readonly ExactJson[]) : [json]) {
-    const { form, inner } = unwrapRaw(value)
-    if (form === '$fixed64' || form === '$fixed32') {
-      out.tag(number, form === '$fixed64' ? 1 : 5)
-      writeScalar(out, form === '$fixed64' ? 'fixed64' : 'fixed32', inner)
-    } else if (form === '$group') {
-      out.tag(number, 3)
-      out.raw(parseBytes(inner))
-      out.tag(number, 4)
+    const { marker, content } = unwrapRaw(value)
+    if (marker === '$fixed64' || marker === '$fixed32') {
+      out.tag(number, marker === '$fixed64' ? wireTypes.fixed64 : wireTypes.fixed32)
+      writeScalar(out, marker === '$fixed64' ? 'fixed64' : 'fixed32', content)
+    } else if (marker === '$group') {
+      out.tag(number, wireTypes.startGroup)
+      out.raw(parseBytes(content))
+      out.tag(number, wireTypes.endGroup)
     } else {
-      out.tag(number, typeof value === 'string' ? 2 : 0)
+      out.tag(number, typeof value === 'string' ? wireTypes.lengthDelimited : wireTypes.varint)
       writeScalar(out, typeof value === 'string' ? 'bytes' : 'uint64', value)
     }
   }

@@ -1,4 +1,5 @@
 // Finds the schemas of a key or value. Showing, loading and checking a record share these rules, so they all use the same schema.
+// A "framing" is how a key or value refers to a schema in a registry, such as Confluent's prefix of a zero byte and a 4-byte id.
 import type { RecordContext } from '../../log-record.ts'
 import { glueDecoder } from '../aws-glue.ts'
 import type { Decoder } from '../decoder.ts'
@@ -12,12 +13,15 @@ import { readSpringFraming } from './spring-header.ts'
 /** A topic, and the sources that may have the schemas of its records. */
 export interface TopicSchemas {
   readonly topic: string
+  /** The schema registry. */
   readonly schemas?: Schemas | undefined
+  /** The AWS Glue Schema Registry. */
   readonly glue?: Schemas | undefined
+  /** The user's folder of schema files. */
   readonly local?: LocalSchemas | undefined
 }
 
-const none: readonly Decoder[] = []
+const noDecoders: readonly Decoder[] = []
 const noHeaders: RecordContext['headers'] = []
 
 /** The decoders of the schemas that may describe a part, the likeliest first. */
@@ -28,20 +32,26 @@ export function extraDecoders(
   context: RecordContext | undefined,
 ): readonly Decoder[] {
   const { topic, schemas, local } = sources
-  if (part === 'header') return none
-  if (hasInternalDecoder(topic)) {
-    const key = context?.key ?? null
-    const decoder = part === 'value' && key === null ? undefined : internalDecoder(topic, part === 'key' ? null : key)
-    return decoder === undefined ? none : [decoder]
-  }
+  if (part === 'header') return noDecoders
+  if (hasInternalDecoder(topic)) return findInternalDecoders(topic, part, context?.key ?? null)
   const framing = detectFraming(sources, part, bytes, context)
-  const found = framing === undefined ? undefined : schemas?.get(framing.schema)
-  const framed = framing === undefined ? undefined : framedDecoderOrReason(framing, found, bytes, local?.message)
-  const own = local?.ofFingerprint(bytes) ?? local?.ofTopic(topic, part)
-  const glue = glueDecoder(bytes, topic, sources.glue, own)
-  if (glue !== undefined) return [glue]
-  if (framed === undefined && own === undefined) return none
-  return (isSchema(found) ? [framed, own] : [own, framed]).filter(decoder => decoder !== undefined)
+  const lookup = framing === undefined ? undefined : schemas?.get(framing.schema)
+  const registryDecoder = framing === undefined ? undefined : framedDecoderOrReason(framing, lookup, bytes, local?.message)
+  const localDecoder = local?.ofFingerprint(bytes) ?? local?.ofTopic(topic, part)
+  const awsGlueDecoder = glueDecoder(bytes, topic, sources.glue, localDecoder)
+  if (awsGlueDecoder !== undefined) return [awsGlueDecoder]
+  if (registryDecoder === undefined && localDecoder === undefined) return noDecoders
+  // Without its schema, the registry's decoder is only a fallback, so a local schema comes first.
+  const decoders = isSchema(lookup) ? [registryDecoder, localDecoder] : [localDecoder, registryDecoder]
+  return decoders.filter(decoder => decoder !== undefined)
+}
+
+/** In internal topics such as `__consumer_offsets`, the key determines the format of the value. */
+function findInternalDecoders(topic: string, part: 'key' | 'value', key: Uint8Array | null): readonly Decoder[] {
+  if (part === 'value' && key === null) return noDecoders
+  const keyOfValue = part === 'value' ? key : null
+  const decoder = internalDecoder(topic, keyOfValue)
+  return decoder === undefined ? noDecoders : [decoder]
 }
 
 /** Assumes that subjects are named after the topic, which is the default of producers. */
@@ -65,26 +75,25 @@ export function isNamedInHeaders(
 ): boolean {
   if (schemas === undefined || part === 'header' || context === undefined || context.headers.length === 0) return false
   const { headers } = context
-  return (
-    (readSpringFraming(part, headers) ?? readHeaderFraming(part, headers, topic, schemas.hasGlobalIds === true)) !== undefined
-  )
+  const framing = readSpringFraming(part, headers) ?? readHeaderFraming(part, headers, topic, schemas.hasGlobalIds === true)
+  return framing !== undefined
 }
 
-/** An invalid schema is shown as the reason why a value cannot be decoded, like a missing schema. */
+/** If the schema is invalid, returns a decoder that shows hex and gives the error as the reason. */
 function framedDecoderOrReason(
   framing: Framing,
-  found: SchemaLookup,
+  lookup: SchemaLookup,
   bytes: Uint8Array,
-  elsewhere: FindMessage | undefined,
+  findExternalMessage: FindMessage | undefined,
 ): Decoder {
   try {
-    return framedDecoder(framing, found, bytes, elsewhere)
+    return framedDecoder(framing, lookup, bytes, findExternalMessage)
   } catch (error) {
     return framedDecoder(framing, { problem: (error as Error).message, isRegistered: true }, bytes)
   }
 }
 
-/** Registries count their ids from 1, or from 100,001. */
+/** Registries count their ids from 1, or from 100,001, so a far larger number is unlikely to be an id. */
 const plausibleIdMax = 10_000_000
 
 export function hasPlausibleId(bytes: Uint8Array): boolean {

@@ -1,10 +1,16 @@
+// Reads a "framing": the way in which a key or value refers to its schema in a registry. The reference is a prefix or a header:
+// - Confluent's prefix is a zero byte and a 4-byte id. `00 00 00 00 05 …` refers to schema 5, and the payload starts at position 5.
+// - Apicurio's prefix is the same, or has an 8-byte id. Apicurio has two kinds of ids: content ids and global ids.
+// - Confluent's header `__value_schema_id` holds an id or a GUID. Apicurio has headers such as `apicurio.value.globalId`.
+// An "envelope" is the framing plus what only the schema can tell, such as the format and the subject.
+// The parameter `hasGlobalIds` is true if the registry is Apicurio.
 import { dashedUuid } from '../../../base/hex.ts'
 import { glueHeaderBytes, hasGlueHeader } from '../../../contract/decoders.ts'
 import { type Envelope, envelopeHeaders, type EnvelopeId, findEnvelopePart } from '../../../contract/envelope.ts'
 import { eitherIdKey, globalIdKey, guidKey, idKey, type SchemaKey } from './schema-keys.ts'
 import type { LogHeader } from '../../log-record.ts'
 
-/** How a key or value refers to its schema in a registry: as much of its envelope as is known without the schema. */
+/** How a key or value refers to its schema in a registry. */
 export interface Framing {
   readonly kind: 'confluent' | 'confluent-header' | 'apicurio' | 'apicurio-headers' | 'spring'
   /** Apicurio's prefix doesn't say which kind of id it has, so this is the default kind. `RegisteredSchema.idKind` is the actual one. */
@@ -27,6 +33,16 @@ export const prefixBytes = 5
 /** A zero byte and eight bytes of id. */
 const longPrefixBytes = 9
 const idMax = 2_147_483_647
+/** In Confluent's header, this first byte means that the 16 bytes of a GUID follow. */
+export const guidMagicByte = 1
+const guidPrefixBytes = 17
+/** A Protobuf message starts with a tag, and the smallest tag is that of field 1 with wire type 0. */
+export const protobufTagMin = 8
+/** The tag of field 1 with the length-delimited wire type. It is the second byte of Apicurio's message name (see `readMessageName`). */
+export const messageNameTag = 0x0a
+/** In Apicurio's message name, the tag and the length of the name take one byte each. */
+export const tagAndLengthBytes = 2
+const oneByteVarintMax = 127
 
 const readUint32 = (bytes: Uint8Array, at: number): number =>
   (bytes[at] as number) * 0x1_00_00_00 +
@@ -49,7 +65,8 @@ export function readFraming(
   topic: string,
   hasGlobalIds: boolean,
 ): Framing | undefined {
-  if (bytes[0] !== 0 && !hasEnvelopeHeader(part, headers)) return undefined
+  const mayHavePrefix = bytes[0] === 0
+  if (!mayHavePrefix && !hasEnvelopeHeader(part, headers)) return undefined
   const subject = `${topic}-${part}`
   return readHeaderFraming(part, headers, subject, hasGlobalIds) ?? readPrefixFraming(bytes, subject, hasGlobalIds)
 }
@@ -71,7 +88,8 @@ export function readPrefixFraming(bytes: Uint8Array, subject: string, hasGlobalI
       isInHeaders: false,
       start: prefixBytes,
     }
-  const longId = hasGlobalIds && id === 0 && bytes.length > longPrefixBytes ? readUint64(bytes, 1) : 0
+  if (!mayHaveLongId(bytes, id, hasGlobalIds)) return undefined
+  const longId = readUint64(bytes, 1)
   if (longId === 0) return undefined
   return {
     kind: 'apicurio',
@@ -83,12 +101,19 @@ export function readPrefixFraming(bytes: Uint8Array, subject: string, hasGlobalI
   }
 }
 
-/** The size of what looks like the prefix of a registry, or 0. It is for values whose schema is unknown, so it expects a small id. */
+/** The first half of an 8-byte id is zero in practice, so it reads as the 4-byte id 0. */
+const mayHaveLongId = (bytes: Uint8Array, shortId: number, hasGlobalIds: boolean): boolean =>
+  hasGlobalIds && shortId === 0 && bytes.length > longPrefixBytes
+
+/**
+ * Returns the size of what looks like the prefix of a registry, or 0. No schema confirms the prefix here, so the id must be below 2^24:
+ * of its last four bytes, the first must be zero.
+ */
 export function measurePrefix(bytes: Uint8Array, hasGlobalIds: boolean): number {
   if (hasGlueHeader(bytes)) return glueHeaderBytes
   const id = framedSchemaId(bytes)
   if (id === undefined || bytes[1] !== 0) return 0
-  const hasLongId = hasGlobalIds && id === 0 && bytes.length > longPrefixBytes && bytes[5] === 0
+  const hasLongId = mayHaveLongId(bytes, id, hasGlobalIds) && bytes[prefixBytes] === 0
   return hasLongId ? longPrefixBytes : prefixBytes
 }
 
@@ -97,6 +122,7 @@ export function hasEnvelopeHeader(part: 'key' | 'value', headers: readonly LogHe
   return false
 }
 
+/** Returns the value of the last header with this name. */
 function findHeader(headers: readonly LogHeader[], name: string): Uint8Array | undefined {
   for (let at = headers.length - 1; at >= 0; at -= 1) if (headers[at]?.name === name) return headers[at]?.value ?? undefined
   return undefined
@@ -117,18 +143,21 @@ export function readHeaderFraming(
   hasGlobalIds: boolean,
 ): Framing | undefined {
   if (!hasEnvelopeHeader(part, headers)) return undefined
-  const confluent = findHeader(headers, envelopeHeaders[part].confluentId)
-  return (confluent && readConfluentHeader(confluent, subject)) ?? readApicurioHeaders(part, headers, subject, hasGlobalIds)
+  const confluentHeader = findHeader(headers, envelopeHeaders[part].confluentId)
+  return (
+    (confluentHeader && readConfluentHeader(confluentHeader, subject)) ??
+    readApicurioHeaders(part, headers, subject, hasGlobalIds)
+  )
 }
 
 export const isApicurioHeader = ({ kind }: Framing): boolean => kind === 'apicurio-headers'
 
 /** A 1 and the 16 bytes of a GUID, or a 0 and four bytes of id. For Protobuf, the message indexes follow. */
 function readConfluentHeader(header: Uint8Array, subject: string): Framing | undefined {
-  const isGuid = header[0] === 1 && header.length >= 17
+  const isGuid = header[0] === guidMagicByte && header.length >= guidPrefixBytes
   const id = framedSchemaId(header) ?? 0
   if (!isGuid && !isId(id)) return undefined
-  const value = isGuid ? dashedUuid(header.subarray(1, 17)) : String(id)
+  const value = isGuid ? dashedUuid(header.subarray(1, guidPrefixBytes)) : String(id)
   return {
     kind: 'confluent-header',
     id: { kind: isGuid ? 'guid' : 'id', value },
@@ -136,7 +165,7 @@ function readConfluentHeader(header: Uint8Array, subject: string): Framing | und
     name: `schema ${value}`,
     isInHeaders: true,
     start: 0,
-    messageIndexes: header.subarray(isGuid ? 17 : prefixBytes),
+    messageIndexes: header.subarray(isGuid ? guidPrefixBytes : prefixBytes),
   }
 }
 
@@ -146,7 +175,7 @@ function readIdHeader(header: Uint8Array | undefined): number {
   return header?.length === 4 ? readUint32(header, 0) : 0
 }
 
-/** Avro in its JSON encoding needs no schema. */
+/** Prefers the content id to the global id. */
 function readApicurioHeaders(
   part: 'key' | 'value',
   headers: readonly LogHeader[],
@@ -154,10 +183,13 @@ function readApicurioHeaders(
   hasGlobalIds: boolean,
 ): Framing | undefined {
   const names = envelopeHeaders[part]
+  // Avro in its JSON encoding can be read without a schema.
   if (readTextHeader(headers, names.avroEncoding) === 'JSON') return undefined
   const isContentId = isId(readIdHeader(findHeader(headers, names.contentId)))
+  // Only Apicurio's own API can look up a global id.
+  if (!isContentId && !hasGlobalIds) return undefined
   const header = findHeader(headers, isContentId ? names.contentId : names.globalId)
-  const id = isContentId || hasGlobalIds ? readIdHeader(header) : 0
+  const id = readIdHeader(header)
   if (id === 0) return undefined
   return {
     kind: 'apicurio-headers',
@@ -174,18 +206,23 @@ function readApicurioHeaders(
 export function withTextHeaders(envelope: Envelope, part: 'key' | 'value', headers: readonly LogHeader[]): Envelope {
   if (envelope.framing !== 'apicurio-headers') return envelope
   const { avroEncoding, javaClass, message } = envelopeHeaders[part]
-  const found = [avroEncoding, javaClass, message].flatMap(name => {
+  const textHeaders = [avroEncoding, javaClass, message].flatMap(name => {
     const text = readTextHeader(headers, name)
     return text === undefined ? [] : [{ name, text }]
   })
-  return { ...envelope, headers: found }
+  return { ...envelope, headers: textHeaders }
 }
 
-/** Apicurio puts a Protobuf message before the value, with the name as its only field: length, tag, length of the name, name. */
-export function readMessageName(bytes: Uint8Array): { readonly name: string; readonly rest: Uint8Array } | undefined {
+/**
+ * Reads the message name that Apicurio puts before a Protobuf value. It is a small message of its own, preceded by its length. For `Order`,
+ * the bytes are `07` (length of what follows), `0a` (tag), `05` (length of the name) and the five letters.
+ */
+export function readMessageName(bytes: Uint8Array): { readonly name: string; readonly messageBytes: Uint8Array } | undefined {
   const length = bytes[0] ?? 0
-  const isLengthValid = length >= 3 && length <= 127 && length < bytes.length
-  const isOnlyName = bytes[1] === 0x0a && bytes[2] === length - 2
-  if (!isLengthValid || !isOnlyName) return undefined
-  return { name: utf8.decode(bytes.subarray(3, 1 + length)), rest: bytes.subarray(1 + length) }
+  const nameLength = length - tagAndLengthBytes
+  const isLengthValid = nameLength > 0 && length <= oneByteVarintMax && length < bytes.length
+  const hasOnlyNameField = bytes[1] === messageNameTag && bytes[2] === nameLength
+  if (!isLengthValid || !hasOnlyNameField) return undefined
+  const nameEnd = 1 + length
+  return { name: utf8.decode(bytes.subarray(nameEnd - nameLength, nameEnd)), messageBytes: bytes.subarray(nameEnd) }
 }

@@ -5,7 +5,9 @@ export const listGlueMessages = (schema: string): string[] => parseProto(schema)
 
 /** Amazon's serializer also counts the message that Google's compiler generates for each map: `UnitPricesEntry` for `unit_prices`. */
 function namesWithin({ fullName, fields, messages }: ProtoMessage): string[] {
-  const maps = fields.filter(({ keyType }) => keyType !== undefined)
-  const entries = maps.map(({ name }) => name.replace(/(?:^_*|_+)(.?)/g, (_, letter: string) => letter.toUpperCase()))
-  return [fullName, ...entries.map(entry => `${fullName}.${entry}Entry`), ...messages.flatMap(namesWithin)]
+  const mapFields = fields.filter(({ keyType }) => keyType !== undefined)
+  const entryNames = mapFields.map(({ name }) => `${fullName}.${toPascalCase(name)}Entry`)
+  return [fullName, ...entryNames, ...messages.flatMap(namesWithin)]
 }
+
+const toPascalCase = (name: string): string => name.replace(/(?:^_*|_+)(.?)/g, (_, letter: string) => letter.toUpperCase())

@@ -1,3 +1,6 @@
+// Prepares a JSON Schema from a registry for validation. It removes what the schema's draft does not define, such as `const` in draft 4,
+// and indexes the schema and its references by URI, so that `{"$ref": "address.json"}` finds the reference named `address.json`.
+// The library's `dereference` builds the index. It also adds `__absolute_uri__` to each subschema, and `__absolute_ref__` to each `$ref`.
 import { dereference, type Schema, type SchemaDraft } from '@cfworker/json-schema'
 import type { ReferencedSchema } from './schema-references.ts'
 
@@ -22,47 +25,55 @@ export function resolveJsonSchema(
 ): ResolvedJsonSchema {
   const restrict = (document: JsonSchemaNode, dialect: Dialect) =>
     restrictToDialect(document, keepsAllFormats ? { ...dialect, formats: undefined } : dialect) as JsonSchemaNode
-  const read = JSON.parse(schema) as JsonSchemaNode
-  const dialect = findDialect(read)
-  const root = restrict(read, dialect)
+  const parsedRoot = JSON.parse(schema) as JsonSchemaNode
+  const dialect = findDialect(parsedRoot)
+  const root = restrict(parsedRoot, dialect)
   const parts = dereference(root)
-  const referenced = references.map(({ name, schema: text }): Referenced => {
+  const referencedDocuments = references.map(({ name, schema: text }): ReferencedDocument => {
     const document = JSON.parse(text) as JsonSchemaNode
-    return { name, document: restrict(document, findDialect(document, read)) }
+    return { name, document: restrict(document, findDialect(document, parsedRoot)) }
   })
-  for (const { document } of referenced) if (typeof document === 'object' && readId(document) !== undefined) add(parts, document)
-  addNamed(parts, referenced, readBaseUri(root))
+  // A document with an id of its own is indexed under that id, in addition to its reference name.
+  for (const { document } of referencedDocuments)
+    if (typeof document === 'object' && readId(document) !== undefined) addDocument(parts, document)
+  addReferencesByName(parts, referencedDocuments, readBaseUri(root))
   return { root, draft: dialect.draft, parts }
 }
 
-interface Referenced {
+interface ReferencedDocument {
   readonly name: string
   readonly document: JsonSchemaNode
 }
 
 /**
- * Registers each referenced schema under the URIs that others use for it. As in Confluent's clients, a reference's name is relative to
- * the schema that contains the `$ref`, just like the `$ref` itself.
+ * For each `$ref` whose target is not in `parts` yet, adds the matching reference to `parts` under that URI. As in Confluent's clients,
+ * a reference's name is relative to the schema that contains the `$ref`, just like the `$ref` itself.
  */
-function addNamed(parts: ResolvedJsonSchema['parts'], referenced: readonly Referenced[], base: string): void {
+function addReferencesByName(
+  parts: ResolvedJsonSchema['parts'],
+  referencedDocuments: readonly ReferencedDocument[],
+  baseUri: string,
+): void {
   // An added document may have references of its own, so this repeats until nothing is added.
-  for (let count = 0; count < urisMax; ) {
-    const before = count
+  for (let addedCount = 0; addedCount < urisMax; ) {
+    const countBeforePass = addedCount
     for (const node of Object.values(parts)) {
-      const target = typeof node === 'object' ? node.__absolute_ref__?.replace(/#.*$/, '') : undefined
-      if (target === undefined || parts[target] !== undefined) continue
-      const written = (node as Schema).$ref?.replace(/#.*$/, '')
-      const found = referenced.find(({ name }) => name === written || name === target || resolveUri(name, base) === target)
-      if (found === undefined || typeof found.document !== 'object') continue
-      add(parts, { ...structuredClone(found.document), $id: target })
-      count += 1
+      const targetUri = typeof node === 'object' ? stripFragment(node.__absolute_ref__) : undefined
+      if (targetUri === undefined || parts[targetUri] !== undefined) continue
+      const refAsWritten = stripFragment((node as Schema).$ref)
+      const reference = referencedDocuments.find(
+        ({ name }) => name === refAsWritten || name === targetUri || resolveUri(name, baseUri) === targetUri,
+      )
+      if (reference === undefined || typeof reference.document !== 'object') continue
+      addDocument(parts, { ...structuredClone(reference.document), $id: targetUri })
+      addedCount += 1
     }
-    if (count === before) return
+    if (addedCount === countBeforePass) return
   }
 }
 
-/** Ignores a document whose URI is already taken. */
-function add(parts: ResolvedJsonSchema['parts'], document: Schema): void {
+/** Adds the document and its subschemas to `parts`. Ignores a document whose URI is already taken. */
+function addDocument(parts: ResolvedJsonSchema['parts'], document: Schema): void {
   try {
     dereference(document, parts)
   } catch {
@@ -70,22 +81,23 @@ function add(parts: ResolvedJsonSchema['parts'], document: Schema): void {
   }
 }
 
+const stripFragment = (uri: string | undefined): string | undefined => uri?.replace(/#.*$/, '')
 const readId = (node: Schema & { readonly id?: unknown }): unknown => node.$id ?? node.id
 const readBaseUri = (root: JsonSchemaNode): string => (typeof root === 'object' ? (root.__absolute_uri__ ?? '') : '')
 
-function resolveUri(name: string, base: string): string | undefined {
-  return URL.canParse(name, base) ? new URL(name, base).href : undefined
+function resolveUri(name: string, baseUri: string): string | undefined {
+  return URL.canParse(name, baseUri) ? new URL(name, baseUri).href : undefined
 }
 
-const firstFormats = ['date-time', 'email', 'hostname', 'ipv4', 'ipv6', 'uri']
-const draft6Formats = [...firstFormats, 'uri-reference', 'uri-template', 'json-pointer']
+const draft4Formats = ['date-time', 'email', 'hostname', 'ipv4', 'ipv6', 'uri']
+const draft6Formats = [...draft4Formats, 'uri-reference', 'uri-template', 'json-pointer']
 const draft7Formats = [...draft6Formats, 'date', 'time', 'regex', 'relative-json-pointer']
-const newFormats = [...draft7Formats, 'duration', 'uuid']
+const draft2019Formats = [...draft7Formats, 'duration', 'uuid']
 
 /** The keywords that were introduced in each draft or later. */
-const since2020 = ['prefixItems']
-const since2019 = [
-  ...since2020,
+const keywordsSince2020 = ['prefixItems']
+const keywordsSince2019 = [
+  ...keywordsSince2020,
   'dependentRequired',
   'dependentSchemas',
   'unevaluatedItems',
@@ -93,43 +105,49 @@ const since2019 = [
   'minContains',
   'maxContains',
 ]
-const since7 = [...since2019, 'if']
-const since6 = [...since7, 'const', 'contains', 'propertyNames']
+const keywordsSinceDraft7 = [...keywordsSince2019, 'if']
+const keywordsSinceDraft6 = [...keywordsSinceDraft7, 'const', 'contains', 'propertyNames']
 
 /** A draft: the formats that it defines, and the keywords that only later ones have. */
 interface Dialect {
   readonly draft: SchemaDraft
   /** Undefined keeps every format. */
   readonly formats: readonly string[] | undefined
-  readonly later: readonly string[]
+  readonly unknownKeywords: readonly string[]
 }
 
-const draft7: Dialect = { draft: '7', formats: draft7Formats, later: since2019 }
+const draft7: Dialect = { draft: '7', formats: draft7Formats, unknownKeywords: keywordsSince2019 }
+
+/** If a schema names no known draft, keywords of newer drafts still apply, as they do in the validators for Python and JavaScript. */
+const defaultDialect: Dialect = { ...draft7, unknownKeywords: [] }
 
 /** Keyed by a substring of the draft's URI. */
 const drafts: Readonly<Record<string, Dialect>> = {
-  'draft-04': { draft: '4', formats: firstFormats, later: since6 },
-  'draft-06': { draft: '7', formats: draft6Formats, later: since7 },
+  'draft-04': { draft: '4', formats: draft4Formats, unknownKeywords: keywordsSinceDraft6 },
+  // The library has no mode for draft 6.
+  'draft-06': { draft: '7', formats: draft6Formats, unknownKeywords: keywordsSinceDraft7 },
   'draft-07': draft7,
-  '2019-09': { draft: '2019-09', formats: newFormats, later: since2020 },
-  '2020-12': { draft: '2020-12', formats: newFormats, later: [] },
+  '2019-09': { draft: '2019-09', formats: draft2019Formats, unknownKeywords: keywordsSince2020 },
+  '2020-12': { draft: '2020-12', formats: draft2019Formats, unknownKeywords: [] },
 }
 
 /** Without `$schema`, falls back to the referring schema's draft or to Confluent's default, draft 7. Throws for drafts before 4. */
-function findDialect(root: JsonSchemaNode, referring?: JsonSchemaNode): Dialect {
+function findDialect(root: JsonSchemaNode, referringSchema?: JsonSchemaNode): Dialect {
   const uri: unknown = typeof root === 'object' && root !== null ? root.$schema : undefined
-  // If a schema names no draft, keywords of newer drafts still apply, as they do in the validators for Python and JavaScript.
-  if (typeof uri !== 'string') return referring === undefined ? { ...draft7, later: [] } : findDialect(referring)
+  if (typeof uri !== 'string') return referringSchema === undefined ? defaultDialect : findDialect(referringSchema)
   if (/draft-0[0-3]/.test(uri)) throw new Error('its draft is older than draft 4')
-  return Object.entries(drafts).find(([name]) => uri.includes(name))?.[1] ?? { ...draft7, later: [] }
+  return Object.entries(drafts).find(([name]) => uri.includes(name))?.[1] ?? defaultDialect
 }
 
-/** Keywords whose members are schemas, whatever their names. */
+/** Keywords that map names to schemas. These names are not keywords, so a property that is named `const` must be kept. */
 const schemaMapKeywords = new Set(['$defs', 'definitions', 'properties', 'patternProperties', 'dependentSchemas', 'dependencies'])
-/** Keywords that contain values. */
+/** Keywords that contain data instead of schemas, and are therefore copied unchanged. */
 const valueKeywords = new Set(['const', 'enum', 'default', 'examples'])
 
-/** Java and Python allow escaping any punctuation, as in `\_`. With the `u` flag, JavaScript allows only some. */
+/**
+ * Java and Python allow escaping any punctuation, as in `\_`. The validator compiles patterns with JavaScript's `u` flag, which rejects
+ * most of these escapes, so they are rewritten as hex escapes: `\x5f`.
+ */
 const adaptToUnicodeFlag = (pattern: string): string =>
   pattern.replace(/\\[^]/g, escape => (/[ !"#%&',:;<=>@_`~-]/.test(escape) ? `\\x${escape.charCodeAt(1).toString(16)}` : escape))
 
@@ -138,12 +156,12 @@ function restrictToDialect(node: unknown, dialect: Dialect): unknown {
   if (Array.isArray(node)) return node.map(part => restrictToDialect(part, dialect))
   if (typeof node !== 'object' || node === null) return node
   const members = Object.entries(node).flatMap(([key, value]: [string, unknown]): [string, unknown][] => {
-    if (key === 'format' && typeof value === 'string' && dialect.formats?.includes(value) === false) return []
-    if (dialect.later.includes(key)) return []
+    const isUnknownFormat = key === 'format' && typeof value === 'string' && dialect.formats?.includes(value) === false
+    if (isUnknownFormat || dialect.unknownKeywords.includes(key)) return []
     if (key === 'pattern' && typeof value === 'string') return [[key, adaptToUnicodeFlag(value)]]
     if (valueKeywords.has(key)) return [[key, value]]
-    if (!schemaMapKeywords.has(key) || typeof value !== 'object' || value === null)
-      return [[key, restrictToDialect(value, dialect)]]
+    const isSchemaMap = schemaMapKeywords.has(key) && typeof value === 'object' && value !== null
+    if (!isSchemaMap) return [[key, restrictToDialect(value, dialect)]]
     const schemas = Object.entries(value).map(([name, schema]) => [name, restrictToDialect(schema, dialect)])
     return [[key, Object.fromEntries(schemas)]]
   })

@@ -5,12 +5,12 @@ import type { Framing } from './framings.ts'
 import { versionKey } from './schema-keys.ts'
 
 export const springHeaderName = 'contentType'
-/** Older header mappers put it in quotes. */
-const contentType = /^"?application\/vnd\.(?<subject>[^\s"/]+)\.v(?<version>\d{1,9})\+avro"?$/
+/** Older versions of Spring's header mapper put the content type in quotes. */
+const contentTypePattern = /^"?application\/vnd\.(?<subject>[^\s"/]+)\.v(?<version>\d{1,9})\+avro"?$/
 const utf8 = new TextDecoder()
 
 const matchHeader = ({ name, value }: LogHeader): RegExpExecArray | null =>
-  name === springHeaderName && value !== null ? contentType.exec(utf8.decode(value)) : null
+  name === springHeaderName && value !== null ? contentTypePattern.exec(utf8.decode(value)) : null
 
 export const isSpringSchemaHeader = (header: LogHeader): boolean => matchHeader(header) !== null
 
@@ -37,12 +37,15 @@ export const writeSpringHeader = (subject: string, version: number): LogHeader =
   value: Buffer.from(`application/vnd.${subject}.v${version}+avro`),
 })
 
-/** Lists the Java type of each header, as JSON. */
+/** The header in which Spring lists the Java type of each other header, as JSON: `{"contentType":"java.lang.String"}`. */
 export const springTypesHeader = 'spring_json_header_types'
 
-/** Spring's mapper leaves a header as bytes unless its type is listed, and the converter then rejects the record. */
+/**
+ * Returns the value of `springTypesHeader` with `contentType` added as a string. Spring's header mapper leaves a header as bytes unless
+ * its type is listed, and the Avro converter then rejects the record.
+ */
 export function declareContentType(types: Uint8Array | null | undefined): Uint8Array {
   const text = utf8.decode(types ?? undefined)
-  const others: unknown = text.startsWith('{') && isJson(text) ? JSON.parse(text) : {}
-  return Buffer.from(JSON.stringify({ ...(others as object), [springHeaderName]: 'java.lang.String' }))
+  const declaredTypes: unknown = text.startsWith('{') && isJson(text) ? JSON.parse(text) : {}
+  return Buffer.from(JSON.stringify({ ...(declaredTypes as object), [springHeaderName]: 'java.lang.String' }))
 }

@@ -1,9 +1,13 @@
+// Writes an "envelope": the prefix or the headers by which a key or value names its schema. The "framing" is the kind of envelope.
+// For example, the framing `confluent` with the id 5 puts `00 00 00 00 05` before an Avro payload. For Protobuf, an envelope also says
+// which message of the schema the payload is.
 import { deflateSync } from 'node:zlib'
 import { type Envelope, envelopeHeaders, type EnvelopeId } from '../../../contract/envelope.ts'
 import type { LogHeader } from '../../log-record.ts'
 import { DecodeError } from '../decoder.ts'
 import { ProtobufOutput } from '../protobuf/protobuf-output.ts'
 import { indexBytes } from '../protobuf/protobuf-typed.ts'
+import { guidMagicByte, messageNameTag } from './framings.ts'
 import { writeSpringHeader } from './spring-header.ts'
 
 /** Puts encoded keys or values into one envelope. */
@@ -13,43 +17,58 @@ export interface EnvelopeWriter {
   readonly headers: readonly LogHeader[] | undefined
 }
 
-/** The second byte of the header of AWS Glue, if the value is compressed. */
+/** The first byte of the header of AWS Glue. */
+export const glueVersionByte = 3
+/** The second byte of the header of AWS Glue is one of these two. */
+export const glueUncompressed = 0
 export const glueZlib = 5
 
+/** The first bytes of Avro's single-object encoding. The schema's fingerprint follows, in little-endian order. */
+const singleObjectMarker = Buffer.of(0xc3, 0x01)
+const fingerprintSizeBytes = 8
+const idMagicByte = 0
 const noBytes = Buffer.of()
 
 /** Throws DecodeError if the envelope lacks something that its framing needs. */
 export function createEnvelopeWriter(envelope: Envelope, part: 'key' | 'value'): EnvelopeWriter {
-  const message = writeMessageReference(envelope)
-  const prefixWith = (...front: readonly Uint8Array[]) => {
-    const prefix = Buffer.concat(front)
+  const messageReference = writeMessageReference(envelope)
+  const prefixWith = (...pieces: readonly Uint8Array[]) => {
+    const prefix = Buffer.concat(pieces)
     return (payload: Uint8Array) => join(prefix, payload)
   }
+  const withoutPrefix = prefixWith(noBytes)
   switch (envelope.framing) {
     case 'confluent':
     case 'apicurio':
-      return { wrap: prefixWith(writeSchemaId(requireId(envelope)), message), headers: [] }
+      return { wrap: prefixWith(writeSchemaId(requireId(envelope)), messageReference), headers: [] }
     case 'confluent-header': {
-      const value = join(writeSchemaId(requireId(envelope)), message)
-      return { wrap: prefixWith(), headers: [{ name: envelopeHeaders[part].confluentId, value }] }
+      const value = join(writeSchemaId(requireId(envelope)), messageReference)
+      return { wrap: withoutPrefix, headers: [{ name: envelopeHeaders[part].confluentId, value }] }
     }
     case 'apicurio-headers':
-      return { wrap: prefixWith(message), headers: writeApicurioHeaders(envelope, part) }
+      return { wrap: prefixWith(messageReference), headers: writeApicurioHeaders(envelope, part) }
     case 'glue': {
       const isCompressed = envelope.compression === 'zlib'
-      const wrap = prefixWith(Buffer.of(3, isCompressed ? glueZlib : 0), writeUuid(requireId(envelope)))
-      return { wrap: payload => wrap(isCompressed ? deflateSync(join(message, payload)) : join(message, payload)), headers: [] }
+      const compressionByte = isCompressed ? glueZlib : glueUncompressed
+      const addGlueHeader = prefixWith(Buffer.of(glueVersionByte, compressionByte), writeUuid(requireId(envelope)))
+      const wrap = (payload: Uint8Array) => {
+        const body = join(messageReference, payload)
+        return addGlueHeader(isCompressed ? deflateSync(body) : body)
+      }
+      return { wrap, headers: [] }
     }
     case 'spring': {
       const { subject, version, format } = envelope
       if (subject === undefined || version === undefined || format !== 'AVRO' || part === 'key')
         throw new DecodeError('Spring’s contentType header can only name a version of an Avro subject, for a value')
-      return { wrap: prefixWith(), headers: [writeSpringHeader(subject, version)] }
+      return { wrap: withoutPrefix, headers: [writeSpringHeader(subject, version)] }
     }
-    case 'single-object':
-      return { wrap: prefixWith(Buffer.of(0xc3, 0x01), writeNumber(requireId(envelope), 8).reverse()), headers: undefined }
+    case 'single-object': {
+      const fingerprint = writeNumber(requireId(envelope), fingerprintSizeBytes).reverse()
+      return { wrap: prefixWith(singleObjectMarker, fingerprint), headers: undefined }
+    }
     case 'bare':
-      return { wrap: prefixWith(), headers: undefined }
+      return { wrap: withoutPrefix, headers: undefined }
   }
 }
 
@@ -65,9 +84,11 @@ function requireId({ id, framing }: Envelope): EnvelopeId {
   return id
 }
 
-/** A zero and the id, or a 1 and a GUID. */
+/** Writes a magic byte, followed by the numeric id or the GUID. */
 export const writeSchemaId = (id: EnvelopeId): Uint8Array =>
-  id.kind === 'guid' ? join(Buffer.of(1), writeUuid(id)) : join(Buffer.of(0), writeNumber(id, id.sizeBytes ?? 4))
+  id.kind === 'guid'
+    ? join(Buffer.of(guidMagicByte), writeUuid(id))
+    : join(Buffer.of(idMagicByte), writeNumber(id, id.sizeBytes ?? 4))
 
 function writeUuid({ value }: EnvelopeId): Buffer {
   const bytes = Buffer.from(value.replaceAll('-', ''), 'hex')
@@ -76,8 +97,8 @@ function writeUuid({ value }: EnvelopeId): Buffer {
 }
 
 function writeNumber({ value }: EnvelopeId, sizeBytes: 4 | 8): Buffer {
-  if (!/^\d+$/.test(value) || BigInt(value) >> BigInt(sizeBytes * 8) !== 0n)
-    throw new DecodeError(`the schema id ${value} is not a number of ${sizeBytes} bytes`)
+  const fitsSize = /^\d+$/.test(value) && BigInt(value) < 2n ** BigInt(sizeBytes * 8)
+  if (!fitsSize) throw new DecodeError(`the schema id ${value} is not a number of ${sizeBytes} bytes`)
   const bytes = Buffer.alloc(8)
   bytes.writeBigUInt64BE(BigInt(value))
   return bytes.subarray(8 - sizeBytes)
@@ -85,7 +106,7 @@ function writeNumber({ value }: EnvelopeId, sizeBytes: 4 | 8): Buffer {
 
 export const toSimpleName = (fullName: string): string => fullName.slice(fullName.lastIndexOf('.') + 1)
 
-/** The bytes that say which Protobuf message follows. */
+/** Writes the bytes that say which Protobuf message follows: Confluent's indexes, AWS Glue's position, or Apicurio's name. */
 function writeMessageReference({ message, messageNaming }: Envelope): Uint8Array {
   if (message === undefined) return noBytes
   const indexes = message.indexes ?? [0]
@@ -93,7 +114,8 @@ function writeMessageReference({ message, messageNaming }: Envelope): Uint8Array
   if (messageNaming === 'position') return writeVarint(indexes[0] ?? 0)
   if (messageNaming !== 'name' && messageNaming !== 'full-name') return noBytes
   const name = Buffer.from(messageNaming === 'name' ? toSimpleName(message.name) : message.name)
-  const field = Buffer.concat([Buffer.of(0x0a), writeVarint(name.length), name])
+  // Apicurio writes the name as the only field of a small message, preceded by that message's length.
+  const field = Buffer.concat([Buffer.of(messageNameTag), writeVarint(name.length), name])
   return join(writeVarint(field.length), field)
 }
 
@@ -107,13 +129,13 @@ function writeApicurioHeaders(envelope: Envelope, part: 'key' | 'value'): LogHea
   const { message, messageNaming, headers = [] } = envelope
   const names = envelopeHeaders[part]
   const id = requireId(envelope)
-  const texts = new Map(headers.map(({ name, text }) => [name, text]))
-  const namesMessage = messageNaming === 'header' || texts.has(names.message)
+  const textsByHeader = new Map(headers.map(({ name, text }) => [name, text]))
+  const needsMessageHeader = messageNaming === 'header' || textsByHeader.has(names.message)
   // A header that already has the message's full name is kept.
-  if (message !== undefined && namesMessage && texts.get(names.message) !== message.name)
-    texts.set(names.message, toSimpleName(message.name))
+  if (message !== undefined && needsMessageHeader && textsByHeader.get(names.message) !== message.name)
+    textsByHeader.set(names.message, toSimpleName(message.name))
   return [
     { name: id.kind === 'global-id' ? names.globalId : names.contentId, value: writeNumber(id, id.sizeBytes ?? 8) },
-    ...Array.from(texts, ([name, text]) => ({ name, value: Buffer.from(text) })),
+    ...Array.from(textsByHeader, ([name, text]) => ({ name, value: Buffer.from(text) })),
   ]
 }

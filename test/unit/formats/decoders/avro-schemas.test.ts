@@ -6,7 +6,7 @@ import { writeAvro } from '../../../../src-main/formats/decoders/avro/avro-write
 import { readAvro } from '../../../../src-main/formats/decoders/avro/avro.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { ReferencedSchema } from '../../../../src-main/formats/decoders/schemas/schema-references.ts'
-import { framedEncoder } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
+import { framedEncoder } from '../../../../src-main/formats/decoders/schemas/schema-encoders.ts'
 
 const record = (name: string, fields: readonly object[], more: object = {}) => ({ type: 'record', name, fields, ...more })
 const field = (name: string, type: unknown, more: object = {}) => ({ name, type, ...more })

@@ -6,7 +6,7 @@ import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { decompileProto } from '../../../../src-main/formats/decoders/protobuf/proto-descriptor.ts'
 import { messageNames } from '../../../../src-main/formats/decoders/protobuf/protobuf-typed.ts'
 import { readSchema } from '../../../../src-main/schema-registry/read-schema.ts'
-import { framedEncoder } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
+import { framedEncoder } from '../../../../src-main/formats/decoders/schemas/schema-encoders.ts'
 import type { RegisteredSchema } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
 
 interface Recorded {

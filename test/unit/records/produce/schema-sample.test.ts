@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createJsonCheck } from '../../../../src-main/formats/decoders/schemas/json-validator.ts'
-import { framedEncoder } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
+import { framedEncoder } from '../../../../src-main/formats/decoders/schemas/schema-encoders.ts'
 import type { RegisteredSchema } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
 import { createSchemaSample } from '../../../../src-main/records/produce/samples/schema-sample.ts'
 

@@ -1,0 +1,111 @@
+// Creates the encoders for keys and values whose schema is in a registry. An encoder turns JSON text into the payload (Avro, Protobuf or
+// JSON), and then adds the "envelope": the prefix or the headers that name the schema, such as Confluent's zero byte and 4-byte id.
+import type { Envelope, ProtobufMessage } from '../../../contract/envelope.ts'
+import { minifyJson } from '../../../shared/json/json-scanner.ts'
+import { AvroCursor } from '../avro/avro-cursor.ts'
+import { writeAvro } from '../avro/avro-write.ts'
+import { SchemaMismatch } from '../decoder.ts'
+import { registeredMessages, type RegisteredMessages } from '../protobuf/protobuf-typed.ts'
+import { writeProtobuf } from '../protobuf/protobuf-write.ts'
+import { listGlueMessages } from './glue-messages.ts'
+import { createJsonCheck } from './json-validator.ts'
+import { rejectForRules } from './schema-rules.ts'
+import { type MessageInEnvelope, parseRegisteredAvro, type RegisteredSchema } from './schemas.ts'
+import { createEnvelopeWriter, type EnvelopeWriter } from './write-envelope.ts'
+
+/** The chosen message, or the first of the file, which is what producers usually send. Throws DecodeError. */
+export function registeredMessage(
+  { schema, references }: RegisteredSchema,
+  chosenMessage?: ProtobufMessage,
+): ReturnType<RegisteredMessages['named']> {
+  const messages = registeredMessages(schema, references)
+  return chosenMessage === undefined ? { type: messages.at([0]), path: [0] } : messages.named(chosenMessage)
+}
+
+/** Encodes JSON text as a key or value. */
+export interface PartEncoder {
+  /** Throws DecodeError. */
+  readonly encode: (text: string) => Uint8Array
+  readonly headers?: EnvelopeWriter['headers']
+  readonly envelope?: Envelope | undefined
+}
+
+/** Throws DecodeError. Throws REFUSED if the schema has data contract rules, such as encryption, because we cannot apply them. */
+export function createSchemaEncoder(
+  requestedEnvelope: Envelope,
+  registered: RegisteredSchema,
+  part: 'key' | 'value',
+): PartEncoder {
+  if (registered.rules !== undefined)
+    throw rejectForRules(registered.rules, requestedEnvelope.subject ?? registered.registeredAs?.subject)
+  const { write, ...messageFields } = createPayloadWriter(requestedEnvelope, registered)
+  // The requested message fields are dropped. For Protobuf, the payload writer supplies the actual ones.
+  const envelope = {
+    ...requestedEnvelope,
+    format: registered.type,
+    message: undefined,
+    messageNaming: undefined,
+    ...messageFields,
+  }
+  const { wrap, headers } = createEnvelopeWriter(envelope, part)
+  return { encode: text => wrap(write(text)), headers, envelope }
+}
+
+/** Encodes JSON in the Confluent wire format. Throws like `createSchemaEncoder`. */
+export const framedEncoder = (id: number, registered: RegisteredSchema, message?: ProtobufMessage): PartEncoder['encode'] =>
+  createSchemaEncoder({ framing: 'confluent', id: { kind: 'id', value: String(id) }, message }, registered, 'value').encode
+
+/** Encodes a value without its envelope. For Protobuf, it also says which message it writes. */
+type PayloadWriter = MessageInEnvelope & { readonly write: PartEncoder['encode'] }
+
+function createPayloadWriter(envelope: Envelope, registered: RegisteredSchema): PayloadWriter {
+  if (registered.type === 'PROTOBUF') return createProtobufWriter(envelope, registered)
+  return { write: registered.type === 'AVRO' ? createAvroWriter(envelope, registered) : createJsonWriter(registered) }
+}
+
+function createJsonWriter({ schema, references }: RegisteredSchema): PartEncoder['encode'] {
+  const check = createJsonCheck(schema, references)
+  return text => {
+    const checkResult = check(text)
+    if (checkResult !== undefined && 'misfit' in checkResult) throw new SchemaMismatch('JSON', checkResult.misfit)
+    // Serializers write JSON without whitespace.
+    return new TextEncoder().encode(minifyJson(text))
+  }
+}
+
+function createAvroWriter({ framing }: Envelope, registered: RegisteredSchema): PartEncoder['encode'] {
+  const type = parseRegisteredAvro(registered)
+  // If the whole schema is `"bytes"`, all serializers except that of AWS Glue omit Avro's length before the bytes.
+  const omitsLength = type.kind === 'bytes' && framing !== 'glue'
+  return omitsLength ? text => withoutLength(writeAvro(type, text)) : text => writeAvro(type, text)
+}
+
+function withoutLength(bytes: Uint8Array): Uint8Array {
+  const cursor = new AvroCursor(bytes)
+  const contentStart = cursor.sized()
+  return bytes.subarray(contentStart)
+}
+
+/** How the serializers of each framing say which Protobuf message a value is. */
+const defaultNamings: Readonly<Record<Envelope['framing'], Envelope['messageNaming']>> = {
+  confluent: 'indexes',
+  'confluent-header': 'indexes',
+  apicurio: 'name',
+  'apicurio-headers': 'header',
+  glue: 'position',
+  spring: 'none',
+  'single-object': 'none',
+  bare: 'none',
+}
+
+function createProtobufWriter({ framing, message, messageNaming }: Envelope, registered: RegisteredSchema): PayloadWriter {
+  const { type, path } = registeredMessage(registered, message)
+  const name = type.fullName
+  const isFirstMessage = path.join() === '0'
+  // A value that does not name its message is read as the first one, so `none` cannot be used for any other message.
+  const canUseRequestedNaming = messageNaming !== undefined && (messageNaming !== 'none' || isFirstMessage)
+  const naming = canUseRequestedNaming ? messageNaming : defaultNamings[framing]
+  // AWS Glue identifies a message by its position among the sorted names of all messages.
+  const indexes = naming === 'position' ? [listGlueMessages(registered.schema).indexOf(name)] : path
+  return { write: (text: string) => writeProtobuf(type, text), message: { name, indexes }, messageNaming: naming }
+}
