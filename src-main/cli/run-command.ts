@@ -22,7 +22,9 @@ export async function runCommand([name = '', ...words]: readonly string[], io: C
   const loadCommand = Object.hasOwn(commands, name) ? commands[name] : undefined
   if (loadCommand === undefined) {
     const similarName = closest(name, allCommandNames)
-    io.printError(`brokerbench: no command ${JSON.stringify(name)}${similarName === undefined ? '' : `: did you mean ${similarName}?`}`)
+    io.printError(
+      `brokerbench: no command ${JSON.stringify(name)}${similarName === undefined ? '' : `: did you mean ${similarName}?`}`,
+    )
     return 1
   }
   const resources: OpenResources = { clients: [] }
@@ -44,7 +46,13 @@ interface OpenResources {
 }
 
 /** Handles `--help` and `--version`, or else runs the command. Adds the clients and tunnels that it opens to `resources`. */
-async function runLoadedCommand(name: string, command: Command, words: readonly string[], processIo: CommandIo, resources: OpenResources) {
+async function runLoadedCommand(
+  name: string,
+  command: Command,
+  words: readonly string[],
+  processIo: CommandIo,
+  resources: OpenResources,
+) {
   const options = listOptions(name, command)
   const parsesArguments = command.takesWords !== true
   // If the arguments belong to another command line, `--help` is meant for this command only as the first one.

@@ -48,7 +48,8 @@ export async function serveWorkbench(
     const isBundleWithoutDirectory = importBundle !== undefined && requestedOptions.dataDirectory === undefined
     if (requestedOptions.isEphemeral || isBundleWithoutDirectory) temporaryDirectory = temporaryData()
     if (requestedOptions.isEphemeral) watchParent(() => shutdown.end(0), process.stdin)
-    const options = temporaryDirectory === undefined ? requestedOptions : withTemporaryDirectory(requestedOptions, temporaryDirectory.folder)
+    const options =
+      temporaryDirectory === undefined ? requestedOptions : withTemporaryDirectory(requestedOptions, temporaryDirectory.folder)
     const runtime = `Node ${process.versions.node}`
     const version = versionOf(mainFolder)
     const program = { door: 'browser', version, runtime, mainFolder, secrets: sessionSecrets(), threads } as const

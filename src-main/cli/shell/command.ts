@@ -98,7 +98,10 @@ export function chosenAction<Name extends string>(
   given: Readonly<Record<NoInfer<Name>, unknown>>,
   actionList: string,
 ): Name {
-  const [action, ...furtherActions] = (Object.keys(actions) as Name[]).filter(name => given[name] !== undefined && given[name] !== false)
-  if (action === undefined || furtherActions.length > 0) throw new UsageFailure(`Command must include exactly one action: ${actionList}`)
+  const [action, ...furtherActions] = (Object.keys(actions) as Name[]).filter(
+    name => given[name] !== undefined && given[name] !== false,
+  )
+  if (action === undefined || furtherActions.length > 0)
+    throw new UsageFailure(`Command must include exactly one action: ${actionList}`)
   return action
 }

@@ -95,7 +95,11 @@ export function parseConnectResponse<S extends z.ZodType>(text: string, schema: 
  * Runs a request, and converts its HttpError into a failure for the UI with the message "cannot ACTION: …". The worker's own
  * message goes into the failure's hint, which the audit log does not store. `redact` removes secrets from that message first.
  */
-export async function orConnectFailure<T>(action: string, request: () => Promise<T>, redact = (text: string) => text): Promise<T> {
+export async function orConnectFailure<T>(
+  action: string,
+  request: () => Promise<T>,
+  redact = (text: string) => text,
+): Promise<T> {
   try {
     return await request()
   } catch (error) {

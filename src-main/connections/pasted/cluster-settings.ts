@@ -147,7 +147,10 @@ function haveSameValues(one: Cluster, other: Cluster): boolean {
 }
 
 /** A cluster inherits the common settings that it does not override, unless they are in another section. */
-function selectInherited(commonSettings: readonly LocatedSetting[], members: readonly LocatedSetting[]): readonly LocatedSetting[] {
+function selectInherited(
+  commonSettings: readonly LocatedSetting[],
+  members: readonly LocatedSetting[],
+): readonly LocatedSetting[] {
   const addressSections = new Set(members.filter(it => it.isAddress).map(it => it.setting.section))
   const overriddenNames = new Set(members.filter(it => it.belongsToKafka).map(it => it.knownName))
   const isVisible = ({ section }: Setting): boolean => section === undefined || addressSections.has(section)

@@ -158,7 +158,8 @@ async function resolveAssertion({ oauth, secrets, oauthOptions: options, problem
   const passphrase = getOption('private.key.passphrase')
   const isJwtBearerGrant = /jwt.?bearer/i.test(findGrantType(options))
   if (file === undefined && keyPem === undefined) {
-    if (isJwtBearerGrant) problems.push(`The jwt-bearer grant needs ${assertionPrefix}private.key.file or ${assertionPrefix}file.`)
+    if (isJwtBearerGrant)
+      problems.push(`The jwt-bearer grant needs ${assertionPrefix}private.key.file or ${assertionPrefix}file.`)
     return
   }
   oauth.method = isJwtBearerGrant ? 'jwt-bearer' : 'client-assertion'

@@ -29,7 +29,8 @@ export function removeConflicts(
   problems: string[],
 ): readonly KnownSetting[] {
   const javaProperties = settings.filter(it => followsJavaRules(it.setting))
-  const isOverridden = (knownSetting: KnownSetting): boolean => javaProperties.some(property => isConflict(knownSetting, property))
+  const isOverridden = (knownSetting: KnownSetting): boolean =>
+    javaProperties.some(property => isConflict(knownSetting, property))
   const otherSettings = settings.filter(it => !followsJavaRules(it.setting) && !isOverridden(it))
   // `apply` is a setting's handler. Synonyms share a handler, so comparing with the first setting of each handler is enough.
   const firstByHandler = new Map<SettingHandler, KnownSetting>()

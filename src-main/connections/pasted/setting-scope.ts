@@ -72,7 +72,9 @@ function createContext(
     kafkaAnchors,
     registryAnchors: findRegistryAnchors(knownSettings),
     hasAddress,
-    usesStrimzi: knownSettings.some(it => it.knownName === 'oauth.token.endpoint.uri' || it.setting.value.includes('io.strimzi.')),
+    usesStrimzi: knownSettings.some(
+      it => it.knownName === 'oauth.token.endpoint.uri' || it.setting.value.includes('io.strimzi.'),
+    ),
     ambiguousSettings: new Set(hasAddress ? findAmbiguousSettings(knownSettings, kafkaAnchors) : []),
     followsJavaRules,
   }

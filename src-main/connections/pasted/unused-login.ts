@@ -35,7 +35,8 @@ export function reportUnusedLogin(draft: ConnectionDraft, evidence: LoginEvidenc
       if (part === undefined || isApplied) continue
       // An `adjacent` setting is right next to the Kafka address. A `nested` one, such as `events.db.password` beside
       // `events.brokers`, may be another service's, so it only matters if Kafka's login lacks that part.
-      if (reason === 'adjacent' || missingParts.includes(part)) draft.warnings.push(`${subject} ${notUnderstood}: check the ${part}.`)
+      if (reason === 'adjacent' || missingParts.includes(part))
+        draft.warnings.push(`${subject} ${notUnderstood}: check the ${part}.`)
     }
   }
   for (const part of missingParts) {

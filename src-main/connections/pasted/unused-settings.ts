@@ -4,7 +4,14 @@
 import type { Setting } from './connection-draft.ts'
 import { findLoginPart } from './login-names.ts'
 import type { Anchors } from './setting-anchors.ts'
-import { asKafkaSpecific, belongsTo, isKafkaSetting, isNestedIn, locateByPrefix, type SettingLocation } from './setting-location.ts'
+import {
+  asKafkaSpecific,
+  belongsTo,
+  isKafkaSetting,
+  isNestedIn,
+  locateByPrefix,
+  type SettingLocation,
+} from './setting-location.ts'
 import { type KnownSetting, lookUpSetting, splitSettingName } from './setting-names.ts'
 import { isBlank, isHostOrPort, isTlsSwitch } from './setting-predicates.ts'
 

@@ -109,13 +109,16 @@ function selectVisible(definitions: readonly Setting[], { section }: Setting): r
 }
 
 /** Creates a pattern that must match a whole value, or the whole value of an option in JAAS. */
-const matchWholeValue = (pattern: string): RegExp => new RegExp(String.raw`(?:^\s*|=\s*["']?)(?:${pattern})(?:\s*$|["';]|\s+\w+=)`)
+const matchWholeValue = (pattern: string): RegExp =>
+  new RegExp(String.raw`(?:^\s*|=\s*["']?)(?:${pattern})(?:\s*$|["';]|\s+\w+=)`)
 
 const templatePatterns = [
   // Shells, Spring, Kubernetes, Helm, Jinja, Ruby and ERB, anywhere in the value.
   /\$\{.*\}|\$\(.+\)|\{\{.*\}\}|\{%.*%\}|#\{.+\}|<%.*%>/,
   // Variables of shells and Windows, tokens of build tools, format strings, and encrypted values.
-  matchWholeValue(String.raw`\$[A-Z_][A-Z0-9_]*|\$env:\w+|%\w+%|@[\w.-]+@|__\w+__|%s|%\(\w+\)s|%env\(.*\)%|ENC[([].*[)\]]|\{cipher\}.*`),
+  matchWholeValue(
+    String.raw`\$[A-Z_][A-Z0-9_]*|\$env:\w+|%\w+%|@[\w.-]+@|__\w+__|%s|%\(\w+\)s|%env\(.*\)%|ENC[([].*[)\]]|\{cipher\}.*`,
+  ),
 ]
 /** `$name` as a whole value, except for the user name of Event Hubs, and `$SOME_NAME` anywhere in a value. */
 const shellVariablePatterns = [matchWholeValue(String.raw`\$(?!ConnectionString\b)[A-Za-z_]\w*`), /\$[A-Z][A-Z0-9]*_[A-Z0-9_]+/]

@@ -90,7 +90,11 @@ export function schemaReader(client: RegistryClient): SchemaReader {
   const withReferences = async ({ type, schema, references, subject }: SubjectSchema): Promise<RegisteredSchema> => {
     const signal = AbortSignal.timeout(referencesTimeoutMs)
     const qualifiedReferences = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
-    return { type, schema, references: await resolveReferences(qualifiedReferences, (name, versionNumber) => readVersion(name, versionNumber, signal)) }
+    return {
+      type,
+      schema,
+      references: await resolveReferences(qualifiedReferences, (name, versionNumber) => readVersion(name, versionNumber, signal)),
+    }
   }
   const toRegisteredSchema = async (response: z.output<typeof schemaResponse>) => {
     const { schemaType, schema, references, subject, version: versionNumber } = response
@@ -112,7 +116,11 @@ export function schemaReader(client: RegistryClient): SchemaReader {
     async version(subject, versionNumber, signal) {
       const path = `/subjects/${encodeURIComponent(subject)}/versions/${versionNumber}`
       const response = parseResponse(await client.request(path, signal && { signal }), versionResponse)
-      return { id: response.id, ...(response.guid && { guid: response.guid }), ...(await toRegisteredSchema({ ...response, subject })) }
+      return {
+        id: response.id,
+        ...(response.guid && { guid: response.guid }),
+        ...(await toRegisteredSchema({ ...response, subject })),
+      }
     },
   }
 }

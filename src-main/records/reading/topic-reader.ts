@@ -192,8 +192,8 @@ export class TopicReader implements PartitionSource {
     while (pendingPositions.length > 0) {
       const { partition, offset } = pendingPositions.at(-1) as Position
       const { batches, nextOffset } = await this.readBatches(partition, offset, limits)
+      // Each record settles the positions up to its offset. Those before it have no record.
       for (const batch of batches)
-        // Each record settles the positions up to its offset. Those before it have no record.
         for (const records of recordsOfBatch(batch, { compression, from: offset, atOnce }))
           for (const record of records)
             while (isNextBefore(partition, record.offset + 1)) {

@@ -20,7 +20,11 @@ type TargetCluster = Readonly<Record<'bootstrap' | 'configFile' | 'saved', strin
 
 /** Returns undefined if the target is in the source cluster. */
 export function findTargetCluster(given: Context['given']): TargetCluster | undefined {
-  const target = { bootstrap: given['to-bootstrap-server'], configFile: given['to-command-config'], saved: given['to-connection'] }
+  const target = {
+    bootstrap: given['to-bootstrap-server'],
+    configFile: given['to-command-config'],
+    saved: given['to-connection'],
+  }
   const isSpecified = Object.values(target).some(value => value !== undefined)
   return isSpecified ? target : undefined
 }

@@ -177,7 +177,9 @@ async function importIntoLocalCluster(
   const existingTopics = await cluster.call('topics.names', { connection: 'local' })
   const conflictingTopic = topics.map(topic => localNames.get(topic) ?? topic).find(name => existingTopics.includes(name))
   if (conflictingTopic !== undefined)
-    throw new CommandFailure(`the local cluster already has a topic ${conflictingTopic}: delete it, or choose another name with --as`)
+    throw new CommandFailure(
+      `the local cluster already has a topic ${conflictingTopic}: delete it, or choose another name with --as`,
+    )
   await removeAbandonedStaging(dataDirectory)
   const folder = newStagingFolder(dataDirectory)
   try {

@@ -135,7 +135,9 @@ function readProgram(text: string): Promise<readonly Setting[]> {
 /** Returns no settings if the text is not YAML or is only a plain string. */
 async function readYaml(text: string): Promise<readonly Setting[]> {
   const documents = (await readYamlDocuments(text)) ?? []
-  const settingsByDocument = await Promise.all(documents.map((settings, index) => readManifest(settings, index + 1, readSettingsText)))
+  const settingsByDocument = await Promise.all(
+    documents.map((settings, index) => readManifest(settings, index + 1, readSettingsText)),
+  )
   // YAML has no section titles, but a document may belong to a Spring profile.
   const noTitle = ''
   return settingsByDocument.flatMap(settings => assignSection(settings, noTitle))

@@ -65,6 +65,7 @@ function decodeEscape(escape: string): Buffer {
   if (/\d/.test(kind)) return Buffer.of(Number.parseInt(kind + argument, 8))
   if (kind === 'x') return Buffer.of(Number.parseInt(argument, 16))
   if (kind === 'c') return Buffer.of(argument.charCodeAt(0) & controlCharacterMask)
-  if (kind === 'u' || kind === 'U') return Buffer.from(String.fromCodePoint(Math.min(Number.parseInt(argument, 16), codePointMax)))
+  if (kind === 'u' || kind === 'U')
+    return Buffer.from(String.fromCodePoint(Math.min(Number.parseInt(argument, 16), codePointMax)))
   return Buffer.of(controlCodes[kind] ?? kind.charCodeAt(0))
 }

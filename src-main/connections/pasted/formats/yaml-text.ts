@@ -81,7 +81,9 @@ class YamlFlattener {
     const ownSettings = items
       .filter(pair => readKey(pair) !== mergeKey)
       .flatMap(pair => this.flatten(pair.value, this.#locateChild(position, readKey(pair), pair.key)))
-    const mergedMappings = items.filter(pair => readKey(pair) === mergeKey).flatMap(({ value }) => (isSeq(value) ? value.items : [value]))
+    const mergedMappings = items
+      .filter(pair => readKey(pair) === mergeKey)
+      .flatMap(({ value }) => (isSeq(value) ? value.items : [value]))
     // The merge key is not part of the inherited names.
     const noKey = ''
     const inheritedSettings = mergedMappings.flatMap(base => this.flatten(base, this.#locateChild(position, noKey, base)))
