@@ -1,3 +1,7 @@
+// Checks with the transaction coordinator that a partition belongs to a producer's transaction, before its leader appends a batch.
+// A *pass* is the confirmation for one producer in one partition, pending or granted. In the `mode` `verify`, the coordinator only checks
+// the partition; otherwise it adds the partition to the transaction (KIP-890). Ids such as TXN-20 refer to docs/rules.
+
 import { partitionName } from '../../kafka/model/ids.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { AskCoordinator, TransactionClaim } from './transaction-claims.ts'
@@ -35,10 +39,16 @@ interface Pass {
   readonly leaderEpoch: number
   isConfirmed: boolean
   /** The response for all requests that arrive while the coordinator is being asked. */
-  answer: Promise<KafkaErrorName>
+  response: Promise<KafkaErrorName>
 }
 
-const unanswered: Promise<KafkaErrorName> = Promise.resolve('UNKNOWN_SERVER_ERROR')
+interface PassLookup {
+  readonly pass: Pass
+  readonly isNew: boolean
+}
+
+/** A new pass has this until `enter` has sent its request. */
+const placeholderResponse: Promise<KafkaErrorName> = Promise.resolve('UNKNOWN_SERVER_ERROR')
 
 /**
  * There are as many passes as open transactions in partitions led here. Passes of earlier leader epochs are removed when the next
@@ -46,40 +56,40 @@ const unanswered: Promise<KafkaErrorName> = Promise.resolve('UNKNOWN_SERVER_ERRO
  * from before KIP-890 pass unchecked, and a client that did not add its partition leaves a hanging transaction.
  */
 export function transactionGate(ask: AskCoordinator, verifies: () => boolean = () => true): TransactionGate {
+  /** By partition name and producer id. */
   const passes = new Map<string, Map<number, Pass>>()
   const awaited = new AwaitedBatches()
 
-  function passesAt({ topic, partition, leaderEpoch }: GatePartition): Map<number, Pass> {
+  /** Returns a partition's passes by producer id, after dropping those of other leader epochs. */
+  function getCurrentPasses({ topic, partition, leaderEpoch }: GatePartition): Map<number, Pass> {
     const name = partitionName(topic, partition)
-    let present = passes.get(name)
-    if (present === undefined) passes.set(name, (present = new Map()))
-    for (const [producerId, pass] of present) if (pass.leaderEpoch !== leaderEpoch) present.delete(producerId)
-    return present
+    let passesByProducer = passes.get(name)
+    if (passesByProducer === undefined) passes.set(name, (passesByProducer = new Map()))
+    for (const [producerId, pass] of passesByProducer) if (pass.leaderEpoch !== leaderEpoch) passesByProducer.delete(producerId)
+    return passesByProducer
   }
   function remove(topic: string, partition: number, producerId: number): void {
     const name = partitionName(topic, partition)
-    const present = passes.get(name)
-    present?.delete(producerId)
-    if (present?.size === 0) passes.delete(name)
+    const passesByProducer = passes.get(name)
+    passesByProducer?.delete(producerId)
+    if (passesByProducer?.size === 0) passes.delete(name)
   }
   /** The existing pass, or a new one that the coordinator has yet to confirm. */
-  function passFor(
-    target: GatePartition,
-    { producerEpoch, producerId }: GateRequest,
-  ): { readonly pass: Pass; readonly isNew: boolean } {
-    const present = passesAt(target)
-    const found = present.get(producerId)
+  function getOrCreatePass(target: GatePartition, { producerEpoch, producerId }: GateRequest): PassLookup {
+    const passesByProducer = getCurrentPasses(target)
+    const found = passesByProducer.get(producerId)
     if (found?.producerEpoch === producerEpoch) return { pass: found, isNew: false }
-    const pass: Pass = { producerEpoch, leaderEpoch: target.leaderEpoch, isConfirmed: false, answer: unanswered }
-    present.set(producerId, pass)
+    const pass: Pass = { producerEpoch, leaderEpoch: target.leaderEpoch, isConfirmed: false, response: placeholderResponse }
+    passesByProducer.set(producerId, pass)
     return { pass, isNew: true }
   }
-  /** A marker was written meanwhile, so the client must try again. */
-  function unlessVoid(target: GatePartition, producerId: number, pass: Pass, error: KafkaErrorName): KafkaErrorName {
+  /** A pass is void if it was removed or replaced meanwhile, for example by a marker. The client must then try again. */
+  function rejectIfVoid(target: GatePartition, producerId: number, pass: Pass, error: KafkaErrorName): KafkaErrorName {
     const isVoid = passes.get(partitionName(target.topic, target.partition))?.get(producerId) !== pass
     return isVoid && error === 'NONE' ? 'CONCURRENT_TRANSACTIONS' : error
   }
-  function settled(target: GatePartition, producerId: number, pass: Pass, error: KafkaErrorName): KafkaErrorName {
+  /** Confirms the pass, or removes it after an error, unless it is void. Returns `error` unchanged. */
+  function applyResponse(target: GatePartition, producerId: number, pass: Pass, error: KafkaErrorName): KafkaErrorName {
     if (passes.get(partitionName(target.topic, target.partition))?.get(producerId) === pass) {
       if (error === 'NONE') pass.isConfirmed = true
       else remove(target.topic, target.partition, producerId)
@@ -87,40 +97,46 @@ export function transactionGate(ask: AskCoordinator, verifies: () => boolean = (
     return error
   }
 
-  const passesUnverified = (mode: GateRequest['mode']): boolean => mode === 'verify' && !verifies()
+  const skipsVerification = (mode: GateRequest['mode']): boolean => mode === 'verify' && !verifies()
   return {
     isOpen: ({ producerId, producerEpoch, targets, mode }) =>
       targets.every(target => {
         const pass = passes.get(partitionName(target.topic, target.partition))?.get(producerId)
         if (pass?.isConfirmed !== true || pass.producerEpoch !== producerEpoch) return false
-        return pass.leaderEpoch === target.leaderEpoch && !awaited.concerns(comingTo(target, { producerId, producerEpoch }))
-      }) || passesUnverified(mode),
+        if (pass.leaderEpoch !== target.leaderEpoch) return false
+        return !awaited.isAwaitingProducer(toIncomingBatch(target, { producerId, producerEpoch }))
+      }) || skipsVerification(mode),
     async enter(request) {
       const { targets, ...claim } = request
-      if (passesUnverified(claim.mode)) return targets.map(() => 'NONE')
-      const tried = targets.map(target => ({ target, ...passFor(target, request) }))
-      const fresh = tried.filter(({ isNew }) => isNew)
-      if (fresh.length > 0) {
-        const confirmed = ask({ ...claim, partitions: fresh.map(({ target }) => target) })
-        for (const [index, { pass, target }] of fresh.entries()) {
-          pass.answer = confirmed.then(errors => settled(target, claim.producerId, pass, errors[index] ?? 'UNKNOWN_SERVER_ERROR'))
+      if (skipsVerification(claim.mode)) return targets.map(() => 'NONE')
+      const targetPasses = targets.map(target => ({ target, ...getOrCreatePass(target, request) }))
+      const newPasses = targetPasses.filter(({ isNew }) => isNew)
+      if (newPasses.length > 0) {
+        const coordinatorResponse = ask({ ...claim, partitions: newPasses.map(({ target }) => target) })
+        for (const [index, { pass, target }] of newPasses.entries()) {
+          pass.response = coordinatorResponse.then(errors =>
+            applyResponse(target, claim.producerId, pass, errors[index] ?? 'UNKNOWN_SERVER_ERROR'),
+          )
         }
       }
-      const answers = await Promise.all(tried.map(({ pass }) => pass.answer))
+      const errors = await Promise.all(targetPasses.map(({ pass }) => pass.response))
       // Check every pass again: the last response may arrive long after the first, and markers may have been written in between.
-      return tried.map(({ pass, target }, index) => {
-        const answer = unlessVoid(target, claim.producerId, pass, answers[index] ?? 'UNKNOWN_SERVER_ERROR')
-        return awaited.answerFor(comingTo(target, claim), answer)
+      return targetPasses.map(({ pass, target }, index) => {
+        const error = rejectIfVoid(target, claim.producerId, pass, errors[index] ?? 'UNKNOWN_SERVER_ERROR')
+        return awaited.resolveError(toIncomingBatch(target, claim), error)
       })
     },
     shut(topic, partition, producerId) {
       remove(topic, partition, producerId)
-      awaited.ended(topic, partition, producerId)
+      awaited.forget(topic, partition, producerId)
     },
   }
 }
 
-const comingTo = (target: GatePartition, { producerEpoch, producerId }: Pick<GateRequest, 'producerId' | 'producerEpoch'>) => ({
+const toIncomingBatch = (
+  target: GatePartition,
+  { producerEpoch, producerId }: Pick<GateRequest, 'producerId' | 'producerEpoch'>,
+) => ({
   ...target,
   firstSequence: target.firstSequence,
   producerId,
@@ -128,7 +144,7 @@ const comingTo = (target: GatePartition, { producerEpoch, producerId }: Pick<Gat
 })
 
 /** A producer's batch for a partition, with the present epochs. */
-interface ComingBatch {
+interface IncomingBatch {
   readonly topic: string
   readonly partition: number
   readonly leaderEpoch: number
@@ -138,7 +154,7 @@ interface ComingBatch {
   readonly firstSequence: number | undefined
 }
 
-interface Awaited {
+interface AwaitedBatch {
   readonly leaderEpoch: number
   readonly producerEpoch: number
   readonly firstSequence: number
@@ -147,7 +163,7 @@ interface Awaited {
 /** Beyond this number the oldest entry is dropped. A later batch may then arrive first, and the producer has to abort. */
 const awaitedMax = 10_000
 
-const retriable: ReadonlySet<KafkaErrorName> = new Set([
+const retriableErrors: ReadonlySet<KafkaErrorName> = new Set([
   'CONCURRENT_TRANSACTIONS',
   'COORDINATOR_LOAD_IN_PROGRESS',
   'COORDINATOR_NOT_AVAILABLE',
@@ -159,46 +175,47 @@ const retriable: ReadonlySet<KafkaErrorName> = new Set([
  * partition that does not know the producer would accept any of them as its first (IDEM-07).
  */
 class AwaitedBatches {
-  readonly #awaited = new Map<string, Awaited>()
+  readonly #awaited = new Map<string, AwaitedBatch>()
 
-  /** The error for the producer when the coordinator answered `error`. */
-  answerFor(batch: ComingBatch, error: KafkaErrorName): KafkaErrorName {
+  /** Returns the error for the producer, given the coordinator's `error`. Starts or stops awaiting the batch accordingly. */
+  resolveError(batch: IncomingBatch, error: KafkaErrorName): KafkaErrorName {
     const { firstSequence } = batch
     if (firstSequence === undefined) return error
-    const present = this.#of(batch)
+    const awaitedBatch = this.#find(batch)
     if (error !== 'NONE') {
-      if (retriable.has(error) && firstSequence < (present?.firstSequence ?? Infinity)) this.#note(batch, firstSequence)
+      if (retriableErrors.has(error) && firstSequence < (awaitedBatch?.firstSequence ?? Infinity))
+        this.#remember(batch, firstSequence)
       return error
     }
-    if (present === undefined) return error
-    if (firstSequence > present.firstSequence) return 'OUT_OF_ORDER_SEQUENCE_NUMBER'
-    this.#awaited.delete(keyOf(batch))
+    if (awaitedBatch === undefined) return error
+    if (firstSequence > awaitedBatch.firstSequence) return 'OUT_OF_ORDER_SEQUENCE_NUMBER'
+    this.#awaited.delete(toBatchKey(batch))
     return error
   }
 
   /** Whether this batch is awaited, or must wait for another one. */
-  concerns(batch: ComingBatch): boolean {
-    return batch.firstSequence !== undefined && this.#of(batch) !== undefined
+  isAwaitingProducer(batch: IncomingBatch): boolean {
+    return batch.firstSequence !== undefined && this.#find(batch) !== undefined
   }
 
-  /** The transaction ended. */
-  ended(topic: string, partition: number, producerId: number): void {
-    this.#awaited.delete(keyOf({ topic, partition, producerId }))
+  /** Called when the transaction has ended. */
+  forget(topic: string, partition: number, producerId: number): void {
+    this.#awaited.delete(toBatchKey({ topic, partition, producerId }))
   }
 
-  #note(batch: ComingBatch, firstSequence: number): void {
+  #remember(batch: IncomingBatch, firstSequence: number): void {
     const { leaderEpoch, producerEpoch } = batch
-    setNewest(this.#awaited, keyOf(batch), { firstSequence, leaderEpoch, producerEpoch }, awaitedMax)
+    setNewest(this.#awaited, toBatchKey(batch), { firstSequence, leaderEpoch, producerEpoch }, awaitedMax)
   }
 
   /** Entries of an earlier epoch no longer count. */
-  #of(batch: ComingBatch): Awaited | undefined {
+  #find(batch: IncomingBatch): AwaitedBatch | undefined {
     if (this.#awaited.size === 0) return undefined
-    const found = this.#awaited.get(keyOf(batch))
-    const isSame = found?.leaderEpoch === batch.leaderEpoch && found.producerEpoch === batch.producerEpoch
-    return isSame ? found : undefined
+    const found = this.#awaited.get(toBatchKey(batch))
+    const hasSameEpochs = found?.leaderEpoch === batch.leaderEpoch && found.producerEpoch === batch.producerEpoch
+    return hasSameEpochs ? found : undefined
   }
 }
 
-const keyOf = ({ partition, producerId, topic }: Pick<ComingBatch, 'topic' | 'partition' | 'producerId'>): string =>
+const toBatchKey = ({ partition, producerId, topic }: Pick<IncomingBatch, 'topic' | 'partition' | 'producerId'>): string =>
   `${topic}-${partition}:${producerId}`

@@ -1,3 +1,6 @@
+// Keeps the *tail* of each log, its newest batches, in memory, so that consumers that are caught up need no file read. A tail is a list of
+// *pieces*. Each piece has one buffer, its *slab*, that holds consecutive appends.
+
 import { batchBaseOffset, batchLastOffset } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 
@@ -38,6 +41,7 @@ export class TailBudget {
     return this.#usedBytes
   }
 
+  /** Counts a new piece, and drops the oldest pieces until the total is within the limit. */
   take(piece: TailPiece): void {
     this.#pieces.add(piece)
     this.#usedBytes += piece.slab.length
@@ -59,6 +63,7 @@ export class TailBudget {
 export class TailCache {
   readonly #budget: TailBudget
   #pieces: TailPiece[] = []
+  /** The index of the oldest piece that has not been dropped. */
   #head = 0
 
   constructor(budget: TailBudget) {
@@ -70,7 +75,7 @@ export class TailCache {
     return this.#pieces[this.#head]?.baseOffset ?? Number.POSITIVE_INFINITY
   }
 
-  /** `bytes` are whole batches as written to the file. */
+  /** `bytes` are whole batches as written to the file. If they are too large to cache, all is dropped, because a tail has no gaps. */
   add(bytes: Uint8Array, baseOffset: number, lastOffset: number): void {
     if (bytes.length > Math.min(appendBytesMax, this.#budget.bytesMax)) return this.clear()
     const last = this.#pieces.length > this.#head ? this.#pieces[this.#pieces.length - 1] : undefined
@@ -84,8 +89,8 @@ export class TailCache {
 
   /** Buffers grow with the traffic, so that an idle partition uses little memory. */
   #newPiece(last: TailPiece | undefined, bytesMin: number, baseOffset: number): TailPiece {
-    const wanted = Math.min(slabBytesMax, this.#budget.bytesMax, Math.max(slabBytesMin, (last?.slab.length ?? 0) * 2))
-    const slab = new Uint8Array(Math.max(wanted, bytesMin))
+    const preferredBytes = Math.min(slabBytesMax, this.#budget.bytesMax, Math.max(slabBytesMin, (last?.slab.length ?? 0) * 2))
+    const slab = new Uint8Array(Math.max(preferredBytes, bytesMin))
     const piece: TailPiece = { owner: this, slab, usedBytes: 0, starts: [], baseOffset, lastOffset: -1 }
     this.#pieces.push(piece)
     this.#budget.take(piece)
@@ -96,6 +101,7 @@ export class TailCache {
     const piece = this.#pieces[this.#head]!
     this.#budget.release(piece)
     this.#head++
+    // Shortens the list once most of its pieces have been dropped.
     if (this.#head * 2 > this.#pieces.length) {
       this.#pieces = this.#pieces.slice(this.#head)
       this.#head = 0
@@ -133,11 +139,11 @@ export class TailCache {
       firstBatchBaseOffset: -1,
       nextOffset: query.fromOffset,
     }
-    for (let i = this.#pieceOf(query.fromOffset); i < this.#pieces.length; i++) {
+    for (let i = this.#findPieceIndex(query.fromOffset); i < this.#pieces.length; i++) {
       const piece = this.#pieces[i]!
       const { slab, usedBytes } = piece
-      const start = result.sizeBytes === 0 ? positionOf(piece, query.fromOffset) : 0
-      const end = endWithin(piece, start, query, result.sizeBytes)
+      const start = result.sizeBytes === 0 ? findBatchPosition(piece, query.fromOffset) : 0
+      const end = findReadEnd(piece, start, query, result.sizeBytes)
       if (end === start) break
       if (result.sizeBytes === 0) result.firstBatchBaseOffset = batchBaseOffset(slab, start)
       result.chunks.push(slab.subarray(start, end))
@@ -148,7 +154,8 @@ export class TailCache {
     return result
   }
 
-  #pieceOf(offset: number): number {
+  /** Returns the index of the first piece that contains or follows `offset`. */
+  #findPieceIndex(offset: number): number {
     let low = this.#head
     let high = this.#pieces.length
     while (low < high) {
@@ -168,7 +175,7 @@ interface TailRead {
 }
 
 /** The position of the first batch that contains or follows `offset`. Readers are nearly always at the newest appends. */
-function positionOf({ slab, usedBytes, starts }: TailPiece, offset: number): number {
+function findBatchPosition({ slab, usedBytes, starts }: TailPiece, offset: number): number {
   let index = starts.length - 1
   while (index > 0 && batchBaseOffset(slab, starts[index]!) > offset) index--
   let at = starts[index]!
@@ -176,13 +183,15 @@ function positionOf({ slab, usedBytes, starts }: TailPiece, offset: number): num
   return at
 }
 
-function endWithin(
+/** Returns the position after the last batch from `start` on that the query allows. `takenBytes` were read from earlier pieces. */
+function findReadEnd(
   { slab: bytes, usedBytes }: TailPiece,
   start: number,
   query: { belowOffset: number; maxBytes: number; atLeastOneBatch: boolean },
   takenBytes: number,
 ): number {
   let at = start
+  // `batchEnd` returns -1 if no whole batch follows.
   for (let end = batchEnd(bytes, at, usedBytes); end !== -1; end = batchEnd(bytes, at, usedBytes)) {
     if (batchLastOffset(bytes, at) >= query.belowOffset) break
     const isFirst = takenBytes === 0 && at === start

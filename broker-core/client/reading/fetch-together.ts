@@ -13,43 +13,45 @@ export type FetchTogether = (
   signal: CancelSignal | undefined,
 ) => Promise<FetchedPartition | undefined>
 
-interface Waiting {
+interface PendingFetch {
   readonly position: FetchPosition
   readonly resolve: (fetched: FetchedPartition | undefined) => void
 }
 
 /** A broker returns a batch beyond the size limit only for the first partition of a request. So a few partitions are faster one by one. */
 const partitionsMin = 8
-const answerBytesMax = 8_388_608
+const responseBytesMax = 8_388_608
 
 /** Joins the fetches from one topic that begin at the same time into few requests, since a broker answers those of a connection one after the other. */
 export function fetchTogether(client: KafkaClient): FetchTogether {
-  const gathering = new Map<CancelSignal | undefined, Map<number, Waiting[]>>()
-  const sendAll = async (signal: CancelSignal | undefined, byLeader: ReadonlyMap<number, readonly Waiting[]>) => {
-    // Callers that began together take the same steps, so all of them have arrived after this one.
+  const pendingBySignal = new Map<CancelSignal | undefined, Map<number, PendingFetch[]>>()
+  const sendAll = async (signal: CancelSignal | undefined, byLeader: ReadonlyMap<number, readonly PendingFetch[]>) => {
+    // Callers that began together take the same steps, so all of them have added their fetch after one microtask.
     await Promise.resolve()
-    gathering.delete(signal)
-    for (const [leaderId, waiting] of byLeader) for (const some of requestsOf(waiting)) void send(client, leaderId, some, signal)
+    pendingBySignal.delete(signal)
+    for (const [leaderId, fetches] of byLeader)
+      for (const requestFetches of splitIntoRequests(fetches)) void send(client, leaderId, requestFetches, signal)
   }
   return (leaderId, position, signal) =>
     new Promise(resolve => {
-      const byLeader = gathering.get(signal) ?? new Map<number, Waiting[]>()
+      const byLeader = pendingBySignal.get(signal) ?? new Map<number, PendingFetch[]>()
+      // The first fetch schedules the requests.
       if (byLeader.size === 0) void sendAll(signal, byLeader)
-      gathering.set(signal, byLeader)
-      const waiting = byLeader.get(leaderId) ?? []
-      byLeader.set(leaderId, waiting)
-      waiting.push({ position, resolve })
+      pendingBySignal.set(signal, byLeader)
+      const fetches = byLeader.get(leaderId) ?? []
+      byLeader.set(leaderId, fetches)
+      fetches.push({ position, resolve })
     })
 }
 
 /** A request has a partition only once, and room for the limits of all its partitions. */
-function requestsOf(waiting: readonly Waiting[]): (readonly Waiting[])[] {
-  const requests: { readonly partitions: Map<number, Waiting>; bytes: number }[] = []
-  for (const one of waiting) {
-    const { partition, bytesMax } = one.position
-    let request = requests.find(it => !it.partitions.has(partition) && it.bytes + bytesMax <= answerBytesMax)
+function splitIntoRequests(fetches: readonly PendingFetch[]): (readonly PendingFetch[])[] {
+  const requests: { readonly partitions: Map<number, PendingFetch>; bytes: number }[] = []
+  for (const pendingFetch of fetches) {
+    const { partition, bytesMax } = pendingFetch.position
+    let request = requests.find(it => !it.partitions.has(partition) && it.bytes + bytesMax <= responseBytesMax)
     if (request === undefined) requests.push((request = { partitions: new Map(), bytes: 0 }))
-    request.partitions.set(partition, one)
+    request.partitions.set(partition, pendingFetch)
     request.bytes += bytesMax
   }
   return requests.map(({ partitions }) => [...partitions.values()])
@@ -58,25 +60,26 @@ function requestsOf(waiting: readonly Waiting[]): (readonly Waiting[])[] {
 async function send(
   client: KafkaClient,
   leaderId: number,
-  waiting: readonly Waiting[],
+  fetches: readonly PendingFetch[],
   signal: CancelSignal | undefined,
 ): Promise<void> {
   const options = {
     isolation: 'read_committed',
     waitMs: 0,
-    bytesMax: answerBytesMax,
+    bytesMax: responseBytesMax,
     ...(signal === undefined ? {} : { signal }),
   } as const
-  const positions = waiting.map(({ position }) => position)
-  const answers =
-    waiting.length < partitionsMin ? [] : await fetchPartitions(client, leaderId, positions, options).catch(() => [])
-  const byPartition = new Map(answers.map(answer => [answer.partition, answer]))
-  for (const { position, resolve } of waiting) {
+  const positions = fetches.map(({ position }) => position)
+  // With too few partitions, or after an error, there are no responses, so each caller sends its own request.
+  const responses =
+    fetches.length < partitionsMin ? [] : await fetchPartitions(client, leaderId, positions, options).catch(() => [])
+  const byPartition = new Map(responses.map(response => [response.partition, response]))
+  for (const { position, resolve } of fetches) {
     const fetched = byPartition.get(position.partition)
     resolve(fetched !== undefined && isComplete(fetched, position) ? fetched : undefined)
   }
 }
 
-/** Whether it is what a request for this partition alone would have returned. */
+/** Whether a request for this partition alone would have returned the same: at least one whole batch, or nothing at the end. */
 const isComplete = ({ error, records, lastStableOffset }: FetchedPartition, { offset }: FetchPosition): boolean =>
   error === 'NONE' && (records.length === 0 ? offset >= lastStableOffset : batchEnd(records, 0) !== -1)

@@ -7,5 +7,7 @@ export interface TopicPartition {
 export const partitionName = (topic: string, partition: number): string => `${topic}-${partition}`
 
 /** Orders by topic, and then by partition. */
-export const comparePartitions = (a: TopicPartition, b: TopicPartition): number =>
-  a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
+export function comparePartitions(a: TopicPartition, b: TopicPartition): number {
+  if (a.topic === b.topic) return a.partition - b.partition
+  return a.topic < b.topic ? -1 : 1
+}

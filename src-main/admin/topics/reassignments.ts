@@ -20,25 +20,29 @@ export async function planReassignment(
   signal: AbortSignal,
 ): Promise<ReassignmentPlan> {
   await client.refresh(request.topics, { signal })
-  const [topics, cluster, sizes] = await Promise.all([
+  const [topics, cluster, findSize] = await Promise.all([
     Promise.all(request.topics.map(name => client.topic(name, { signal }))),
     describeCluster(client, { signal }),
     fetchReplicaSizes(client, request.topics, signal),
   ])
-  const up = cluster.brokers.filter(broker => !broker.isFenced).map(({ nodeId, rack }) => ({ brokerId: nodeId, rack }))
-  const brokers = up.filter(broker => request.brokers === null || request.brokers.includes(broker.brokerId))
+  const liveBrokers = cluster.brokers.filter(broker => !broker.isFenced).map(({ nodeId, rack }) => ({ brokerId: nodeId, rack }))
+  const brokers = liveBrokers.filter(broker => request.brokers === null || request.brokers.includes(broker.brokerId))
   const partitions = topics.flatMap(topic =>
     topic.partitions.map(({ partition, replicas }) => ({ topic: topic.name, partition, replicas })),
   )
-  const layouts = layoutOf(partitions, brokers, request.replicationFactor)
-  const all = partitions.map((it, index) => moveOf(it, layouts[index] as number[], sizes))
-  const moves = all.filter(move => String(move.from) !== String(move.to))
-  const bytes = moves.map(move => move.bytesToMove)
-  const bytesToMove = bytes.includes(null) ? null : bytes.reduce<number>((sum, one) => sum + (one ?? 0), 0)
-  return { moves, bytesToMove, unchanged: all.length - moves.length }
+  const newReplicaLists = balanceOrReject(partitions, brokers, request.replicationFactor)
+  const allMoves = partitions.map((it, index) => planMove(it, newReplicaLists[index] as number[], findSize))
+  const moves = allMoves.filter(move => String(move.from) !== String(move.to))
+  const moveSizes = moves.map(move => move.bytesToMove)
+  const bytesToMove = sumIfAllKnown(moveSizes)
+  return { moves, bytesToMove, unchanged: allMoves.length - moves.length }
 }
 
-function layoutOf(...input: Parameters<typeof balanceReplicas>): ReturnType<typeof balanceReplicas> {
+const sumIfAllKnown = (sizes: readonly (number | null)[]): number | null =>
+  sizes.includes(null) ? null : sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0)
+
+/** Returns the new replicas of each partition. An impossible request is reported as bad input. */
+function balanceOrReject(...input: Parameters<typeof balanceReplicas>): ReturnType<typeof balanceReplicas> {
   try {
     return balanceReplicas(...input)
   } catch (error) {
@@ -64,19 +68,20 @@ export async function fetchReplicaSizes(
   return (topic, partition, brokerId) => sizes.get(`${topic} ${partition} ${brokerId}`) ?? null
 }
 
-function moveOf(
-  it: { topic: string; partition: number; replicas: readonly number[] },
+function planMove(
+  current: { topic: string; partition: number; replicas: readonly number[] },
   to: readonly number[],
-  sizes: ReplicaSizes,
+  findSize: ReplicaSizes,
 ): ReassignmentMove {
-  const size = sizes(it.topic, it.partition, it.replicas[0])
-  const adding = to.filter(brokerId => !it.replicas.includes(brokerId)).length
+  const size = findSize(current.topic, current.partition, current.replicas[0])
+  const addedCount = to.filter(brokerId => !current.replicas.includes(brokerId)).length
+  const copiedBytes = size === null ? null : size * addedCount
   return {
-    topic: it.topic,
-    partition: it.partition,
-    from: it.replicas,
+    topic: current.topic,
+    partition: current.partition,
+    from: current.replicas,
     to,
-    bytesToMove: adding === 0 ? 0 : size === null ? null : size * adding,
+    bytesToMove: addedCount === 0 ? 0 : copiedBytes,
   }
 }
 
@@ -89,7 +94,7 @@ export async function reassign(
 ): Promise<null> {
   const { connection, throttleBytesPerSecond } = request
   if (throttleBytesPerSecond !== null)
-    await throttles.set(connection, await movingPartitions(client, request.moves, signal), throttleBytesPerSecond, signal)
+    await throttles.set(connection, await fetchMovingPartitions(client, request.moves, signal), throttleBytesPerSecond, signal)
   try {
     const outcomes = await alterReassignments(client, request.moves, { signal })
     const failed = outcomes.find(it => it.error !== 'NONE')
@@ -102,7 +107,7 @@ export async function reassign(
   return null
 }
 
-async function movingPartitions(
+async function fetchMovingPartitions(
   client: KafkaClient,
   moves: ParsedOf<'topics.reassign'>['moves'],
   signal: AbortSignal,
@@ -139,25 +144,28 @@ export async function* watchReassignments(
 ): AsyncGenerator<readonly ReassignmentView[], void> {
   while (!signal.aborted) {
     const ongoing = await listReassignments(client, { signal })
-    const sizes =
+    const findSize =
       ongoing.length === 0 ? () => null : await fetchReplicaSizes(client, [...new Set(ongoing.map(it => it.topic))], signal)
-    yield ongoing.map(it => reassignmentView(it, sizes))
+    yield ongoing.map(it => toReassignmentView(it, findSize))
     await pauseUnlessAborted(client.env.timers, pollIntervalMs, signal)
   }
 }
 
-function reassignmentView(it: Awaited<ReturnType<typeof listReassignments>>[number], sizes: ReplicaSizes): ReassignmentView {
-  const done = it.addingReplicas.map(brokerId => sizes(it.topic, it.partition, brokerId))
-  const staying = it.replicas.find(brokerId => !it.addingReplicas.includes(brokerId))
-  const size = sizes(it.topic, it.partition, staying)
+function toReassignmentView(
+  reassignment: Awaited<ReturnType<typeof listReassignments>>[number],
+  findSize: ReplicaSizes,
+): ReassignmentView {
+  const copiedSizes = reassignment.addingReplicas.map(brokerId => findSize(reassignment.topic, reassignment.partition, brokerId))
+  const existingBrokerId = reassignment.replicas.find(brokerId => !reassignment.addingReplicas.includes(brokerId))
+  const size = findSize(reassignment.topic, reassignment.partition, existingBrokerId)
   return {
-    topic: it.topic,
-    partition: it.partition,
-    replicas: it.replicas,
-    adding: it.addingReplicas,
-    removing: it.removingReplicas,
-    doneBytes: done.includes(null) ? null : done.reduce<number>((sum, bytes) => sum + (bytes ?? 0), 0),
-    totalBytes: size === null ? null : size * it.addingReplicas.length,
+    topic: reassignment.topic,
+    partition: reassignment.partition,
+    replicas: reassignment.replicas,
+    adding: reassignment.addingReplicas,
+    removing: reassignment.removingReplicas,
+    doneBytes: sumIfAllKnown(copiedSizes),
+    totalBytes: size === null ? null : size * reassignment.addingReplicas.length,
   }
 }
 

@@ -31,7 +31,10 @@ type SearchHandlers = HandlersOf<'transfer'> &
 /** The number of stream items that may be buffered (`credits`) if a slow UI should get the newest item instead of a backlog. */
 const oneItemAtATime = 1
 
-/** Handlers that read many records or run a filter. Each has its own worker process. */
+/**
+ * Handlers for searching and transferring records. Each job that decodes records or runs a filter gets its own worker process. The
+ * histogram, the scan cache, uploads and downloads run in the main process.
+ */
 export function searchHandlers(workbench: Workbench): SearchHandlers {
   const { connections, monitors } = workbench
   const { workers, pathOf, scanOptions } = getWorkerPool(workbench)

@@ -1,3 +1,5 @@
+// Parses and writes the JSON text of schemas exactly as the Java libraries of a schema registry do. Java and JavaScript differ in how
+// they write numbers and escapes: for example, JavaScript turns the default value `1.0` into `1`.
 import { minifyJson } from '../../shared/json/json-scanner.ts'
 import { parseKeepingNumbers } from '../json/exact-json.ts'
 
@@ -10,67 +12,77 @@ class WrittenNumber {
   }
 }
 
-/** Parses JSON so that `writeJson` reproduces its numbers, as formatted by `numberText`. Throws SyntaxError. */
-export function parseJson(text: string, numberText: (token: string) => string = formatAsDouble): unknown {
-  const wouldChange = (token: string) => String(Number(token)) !== numberText(token)
-  return parseKeepingNumbers(text, wouldChange, token => new WrittenNumber(numberText(token)))
+/** Parses JSON so that `writeJson` reproduces its numbers, as formatted by `formatNumber`. Throws SyntaxError. */
+export function parseJson(text: string, formatNumber: (token: string) => string = formatAsDouble): unknown {
+  const wouldChange = (token: string) => String(Number(token)) !== formatNumber(token)
+  return parseKeepingNumbers(text, wouldChange, token => new WrittenNumber(formatNumber(token)))
 }
 
 /** Formats a number like Java's `double`, as in the text of an Avro schema: `2.5` for `2.50`, `1.0E10` for `1e10`. */
 function formatAsDouble(token: string): string {
   if (/^-?\d+$/.test(token)) return token
   const value = Number(token)
-  const size = Math.abs(value)
-  if (value === 0 || (size >= 1e-3 && size < 1e7)) return Number.isInteger(value) ? `${value}.0` : String(value)
+  const magnitude = Math.abs(value)
+  if (value === 0 || (magnitude >= 1e-3 && magnitude < 1e7)) return Number.isInteger(value) ? `${value}.0` : String(value)
   const [digits = '', exponent = ''] = value.toExponential().split('e')
   return `${digits.includes('.') ? digits : `${digits}.0`}E${exponent.replace('+', '')}`
 }
 
+const numberParts = /^(?<sign>-?)(?<whole>\d+)(?:\.(?<fraction>\d+))?(?:[eE](?<exponent>[+-]?\d+))?$/
+/** `BigDecimal` writes a number with a lower power of ten in scientific notation. */
+const plainPowerMin = -6
+
 /** Formats a number like Java's `BigDecimal`, as in the text of a JSON schema: `2.50` as it is, `1E+10` for `1e10`. */
 export function formatAsDecimal(token: string): string {
-  const [, sign = '', whole = '', fraction = '', exponent = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? []
+  const { sign = '', whole = '', fraction = '', exponent = '0' } = numberParts.exec(token)?.groups ?? {}
   const digits = `${whole}${fraction}`.replace(/^0+(?=\d)/, '')
+  // The value is `digits` × 10^-`scale`. `power` is its exponent in scientific notation. Zero has no sign.
   const scale = fraction.length - Number(exponent)
   const minus = /[1-9]/.test(digits) ? sign : ''
   const power = digits.length - 1 - scale
   if (scale === 0) return `${minus}${digits}`
-  if (scale > 0 && power >= -6) {
+  if (scale > 0 && power >= plainPowerMin) {
     const padded = digits.padStart(scale + 1, '0')
     return `${minus}${padded.slice(0, -scale)}.${padded.slice(-scale)}`
   }
   const mantissa = digits.length > 1 ? `${digits[0]}.${digits.slice(1)}` : digits
-  return `${minus}${mantissa}${power === 0 ? '' : `E${power > 0 ? '+' : ''}${power}`}`
+  if (power === 0) return `${minus}${mantissa}`
+  return `${minus}${mantissa}E${power > 0 ? '+' : ''}${power}`
 }
 
 /** The text of a parsed number, and undefined for everything else. */
-export const numberTextOf = (value: unknown): string | undefined =>
-  typeof value === 'number' ? String(value) : value instanceof WrittenNumber ? value.text : undefined
+export function numberTextOf(value: unknown): string | undefined {
+  if (typeof value === 'number') return String(value)
+  return value instanceof WrittenNumber ? value.text : undefined
+}
 
 /** Writes JSON without spaces, as registries store schemas. Undefined members are left out. */
 export function writeJson(value: unknown, isSorted = false): string {
   if (value instanceof WrittenNumber) return value.text
   if (Array.isArray(value)) return `[${value.map(item => writeJson(item, isSorted)).join(',')}]`
-  if (typeof value === 'string') return stringText(value)
+  if (typeof value === 'string') return quoteString(value)
   if (typeof value !== 'object' || value === null) return JSON.stringify(value)
   const members = Object.entries(value).filter(([, member]) => member !== undefined)
   if (isSorted) members.sort(([a], [b]) => (a < b ? -1 : 1))
-  return `{${members.map(([name, member]) => `${stringText(name)}:${writeJson(member, isSorted)}`).join(',')}}`
+  return `{${members.map(([name, member]) => `${quoteString(name)}:${writeJson(member, isSorted)}`).join(',')}}`
 }
 
 /**
  * Writes the text of a JSON schema as Confluent's registry stores it: without spaces and needless escapes. Members keep their order,
  * which they would lose in an object if their names are numbers.
  */
-export const formatStoredJson = (json: string): string =>
-  minifyJson(json, Number.POSITIVE_INFINITY, token =>
-    token[0] === '"' ? stringText(JSON.parse(token) as string) : /^-?\d/.test(token) ? formatAsDecimal(token) : token,
-  )
+export const formatStoredJson = (json: string): string => minifyJson(json, Number.POSITIVE_INFINITY, formatStoredToken)
 
-/** Java writes the hex digits of escaped control characters in upper case. */
-const stringText = (value: string): string =>
+function formatStoredToken(token: string): string {
+  if (token[0] === '"') return quoteString(JSON.parse(token) as string)
+  return /^-?\d/.test(token) ? formatAsDecimal(token) : token
+}
+
+/** Java writes the hex digits of escaped control characters in upper case. Two-character escapes such as `\n` stay. */
+const quoteString = (value: string): string =>
   JSON.stringify(value).replace(/\\(?:u00[01][a-f]|.)/g, code => (code.length === 2 ? code : `\\u${code.slice(2).toUpperCase()}`))
 
-/** Removes comments, which Avro's own parser allows. */
+/** Removes comments, which Avro's own parser allows. Strings are matched too, so that a `//` inside one is kept. */
 export const stripComments = (json: string): string =>
   json.replace(/("(?:[^"\\]|\\.)*")|\/\*[^]*?\*\/|\/\/[^\n]*/g, (_all, quoted: string | undefined) => quoted ?? ' ')
 

@@ -115,6 +115,7 @@ export class SnapshotStore {
   /** Prepares a restore while the brokers may still be running. Call `unstage` if it fails without having changed anything. */
   async stage(name: string, shape: ClusterShape): Promise<StagedRestore> {
     const snapshot = findSnapshot(this.#path, name)
+    // `brokers` counts the initial brokers, which are also the controllers. Those that came later are in `added`.
     const { brokers: voterCount, ...cluster } = descriptionOf(snapshot).cluster
     const paths = restorePaths(this.#path)
     await removePath(paths.folder, { recursive: true })
@@ -140,6 +141,7 @@ export class SnapshotStore {
       const olderAutomatic = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== automaticName)
       // Removes the oldest automatic snapshots. If one is locked by another program, the next restore removes it.
       for (const { folder } of olderAutomatic.slice(automaticMax - 1)) await this.#discardSnapshot(folder).catch(() => undefined)
+      // The shape calls the broker properties that the user has set `chosen`.
       const { clusterId, voterDirectoryIds, added, properties: chosen } = restoredFile
       return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen }, replaced: automaticName }
     }
@@ -149,10 +151,10 @@ export class SnapshotStore {
     await discardPath(restorePaths(this.#path).folder, { recursive: true })
   }
 
-  #listRestorableFiles(folder: string, name: string, voters: number): BrokerFile[] {
+  #listRestorableFiles(folder: string, name: string, voterCount: number): BrokerFile[] {
     try {
-      if (voters !== this.#directory.file.brokers)
-        throw new Error(`it has ${voters} controllers, but this cluster has ${this.#directory.file.brokers}`)
+      if (voterCount !== this.#directory.file.brokers)
+        throw new Error(`it has ${voterCount} controllers, but this cluster has ${this.#directory.file.brokers}`)
       const files = verifySnapshotFiles(folder, this.#volume)
       // Throws for feature levels of a newer release.
       brokersFitFirstFormat(brokersFolderOf(folder))

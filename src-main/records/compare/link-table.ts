@@ -1,11 +1,14 @@
+// Matches the records of two topics for a comparison. A record's *link* is the value that identifies it in both topics, such as its key.
+// A *position* is a partition and an offset in one number. A *delay* is the difference between the timestamps of two matched records.
 import type { OffsetRange } from '../../contract/views/search.ts'
 import type { LinkHash } from './link-hash.ts'
 
 /** Numbers the offsets of all partitions consecutively from 1, so that the position of a record fits in 32 bits. */
 export class PositionEncoder {
   readonly #ranges: readonly OffsetRange[]
+  /** The position of the first offset of each range. */
   readonly #starts: number[] = []
-  /** By partition: what turns an offset into a position. */
+  /** By partition: the number to add to an offset to get its position. */
   readonly #shifts: number[] = []
 
   constructor(ranges: readonly OffsetRange[]) {
@@ -38,7 +41,13 @@ export class PositionEncoder {
   }
 }
 
-/** `paired`: the counterpart is certain. `ordered`: if it has a counterpart, this record or a later one has certainly arrived. */
+/**
+ * The bits of `LinkTable.flags`. A record's counterpart is the matching record in the second topic.
+ * - `head`: the first entry with its link
+ * - `selected`: it was added with `isSelected`; only such entries count in the delays
+ * - `paired`: the counterpart is certain (set by the caller)
+ * - `ordered`: if it has a counterpart, this record or a later one has certainly arrived (set by the caller)
+ */
 export const entryFlags = { head: 1, selected: 2, paired: 4, ordered: 8 } as const
 const delaySamplesMax = 1_000_000
 
@@ -50,13 +59,15 @@ export class LinkTable {
   count = 0
   linkCount = 0
   readonly flags: Uint8Array
-  /** 0 ends a chain. */
+  /** The next entry in the chain, or 0 at its end. */
   readonly next: Int32Array
+  /** The position in the first topic. */
   readonly sources: Uint32Array
   /** The position in the second topic, or 0. */
   readonly targets: Uint32Array
   /** Of a head: the entry that was last added or assigned. Once the chain is used up, the negated number of further records. */
   readonly #cursors: Int32Array
+  /** The low and the high half of the hash of each head. */
   readonly #hashes: Int32Array
   /** The heads, by open addressing with linear probing. */
   readonly #slots: Int32Array
@@ -83,6 +94,7 @@ export class LinkTable {
     if (this.count + 1 === this.flags.length) return false
     const entry = ++this.count
     const slot = this.#findSlot(hash)
+    // An empty slot is 0. The link is then new, and this entry becomes its head.
     const head = this.#slots[slot] || entry
     if (head === entry) {
       this.linkCount += 1
@@ -102,9 +114,13 @@ export class LinkTable {
     const head = this.#slots[this.#findSlot(hash)]!
     if (head === 0) return false
     const cursor = this.#cursors[head]!
-    const entry = this.targets[head] === 0 ? head : cursor < 0 ? 0 : this.next[cursor]!
-    this.#cursors[head] = entry === 0 ? Math.min(cursor, 0) - 1 : entry
-    if (entry === 0) return true
+    const entry = this.#findUnassigned(head, cursor)
+    if (entry === 0) {
+      // The cursor now counts the surplus records: -1, -2 and so on.
+      this.#cursors[head] = Math.min(cursor, 0) - 1
+      return true
+    }
+    this.#cursors[head] = entry
     this.targets[entry] = position
     const sample = entry / this.#stride
     if (entry % this.#stride === 0) this.#times[sample] = timestampMs < 0 ? Number.NaN : timestampMs - this.#times[sample]!
@@ -129,6 +145,12 @@ export class LinkTable {
         this.#times[count++] = delayMs
     }
     return this.#times.subarray(0, count).sort()
+  }
+
+  /** Returns the first entry of a chain that has no counterpart yet, or 0 if the chain is used up. */
+  #findUnassigned(head: number, cursor: number): number {
+    if (this.targets[head] === 0) return head
+    return cursor < 0 ? 0 : this.next[cursor]!
   }
 
   #findSlot({ low, high }: LinkHash): number {

@@ -98,7 +98,7 @@ const wrapExpression = (expression: string, fields: readonly string[]): string =
   const parse = JSON.parse
   const mark = '\u0000${randomBytes(12).toString('hex')}:'
   // Long integers pass through JSON.parse as marked strings, and then become BigInts.
-  const exactly = text => {
+  const parseExactly = text => {
     parse(text)
     const marked = text.replace(
       /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/gs,
@@ -108,35 +108,35 @@ const wrapExpression = (expression: string, fields: readonly string[]): string =
       typeof value === 'string' && value.startsWith(mark) ? BigInt(value.slice(mark.length)) : value)
   }
   // Only a number with 16 digits or more can exceed 2^53.
-  const isLong = /\d{16}/
+  const longDigits = /\d{16}/
   // Parses a key or value that starts with { (123) or [ (91).
-  const read = raw => {
+  const parsePart = raw => {
     if (raw === undefined) return null
     const text = raw.trimStart()
     const first = text.charCodeAt(0)
     if (first === 123 || first === 91) {
       try {
-        return isLong.test(text) ? exactly(text) : parse(text)
+        return longDigits.test(text) ? parseExactly(text) : parse(text)
       } catch {}
     }
     return raw
   }
   // Parses one field. Strings start with a quote (34), and numbers with a minus (45) or a digit (48 to 57).
-  const one = text => {
+  const parseField = text => {
     if (typeof text !== 'string') return text
     const first = text.charCodeAt(0)
     if (first === 34) return text.includes('\\') ? parse(text) : text.slice(1, -1)
-    if (isLong.test(text)) return exactly(text)
+    if (longDigits.test(text)) return parseExactly(text)
     return first === 45 || (first >= 48 && first <= 57) ? +text : parse(text)
   }
   // Builds an object with only the fields that the expression uses.
-  const some = fields => ({ ${fields.map((name, index) => `${JSON.stringify(name)}: one(fields[${index}])`).join(', ')} })
+  const buildPartialValue = fields => ({ ${fields.map((name, index) => `${JSON.stringify(name)}: parseField(fields[${index}])`).join(', ')} })
   ${exactHelpers}
   const filter = (key, value, headers, offset, partition, timestamp) => ${makeExact(expression)}
   return (key, value, fields, headers, offset, partition, timestamp) =>
     !!filter(
-      read(key),
-      fields === undefined ? read(value) : some(fields),
+      parsePart(key),
+      fields === undefined ? parsePart(value) : buildPartialValue(fields),
       headers === '' ? {} : Object.fromEntries(parse(headers)),
       offset,
       partition,

@@ -35,7 +35,7 @@ export interface GroupTotals {
   readonly stepMs: number
   /** True if the sampler was serving other groups during that time, so that it is no gap. */
   readonly wasQueued: boolean
-  /** The other partitions of its topics, unless they are empty. Their lag is unknown. */
+  /** The non-empty partitions of its topics that have no committed offset. Their lag is unknown. */
   readonly uncommitted: readonly TopicPartition[]
   readonly lag: Lag
   /** True if the group could not be read the last time. `lags` then has the last known committed offsets. */
@@ -217,7 +217,7 @@ export class GroupLagTracker {
       this.#resetDistance += reset.forward - reset.back
       this.#rates.restartFrom(counter.firstTopic)
     }
-    const offsetsByTopic = sumPositionsByTopic(lags)
+    const offsetsByTopic = sumConsumedOffsetsByTopic(lags)
     const appended = sum(lags.map(it => it.endOffset ?? it.offset))
     const committed = sum(offsetsByTopic) - this.#resetDistance
     // In the order of `counter`.
@@ -280,7 +280,7 @@ const findConsumedOffset = ({ offset, shareLag, endOffset }: PartitionLag): numb
   shareLag === undefined || endOffset === null ? offset : Math.max(offset, endOffset - shareLag)
 
 /** Returns one sum for each topic. `lags` is sorted by topic. */
-function sumPositionsByTopic(lags: readonly PartitionLag[]): number[] {
+function sumConsumedOffsetsByTopic(lags: readonly PartitionLag[]): number[] {
   const sums: number[] = []
   let topic: string | undefined
   for (const lag of lags) {

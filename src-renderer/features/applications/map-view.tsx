@@ -1,3 +1,5 @@
+// Draws the application map in three columns, or *sides*: producers (`writers`), topics and consumers (`readers`). A node's `members` are
+// the topics or applications that it stands for. A node with several is collapsed, and its name is their common prefix.
 import { useMemo, useState } from 'react'
 import type { Application, ApplicationMap } from '../../../src-main/contract/views/applications.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
@@ -15,6 +17,7 @@ import { texts } from './texts.ts'
 interface MapViewProps {
   readonly connection: string
   readonly map: ApplicationMap
+  /** The nodes and arrows to draw, after similar names have been collapsed. */
   readonly folded: CollapsedMap
   readonly widthPx: number
   /** All findings, most severe first. `findingsByApp` has the same findings by application id. */
@@ -31,16 +34,16 @@ interface Columns {
   readonly straightPx: number
 }
 
-function buildColumns(widthPx: number, hasWriters: boolean): Columns {
-  const nodePx = Math.round(Math.min(hasWriters ? 220 : 320, widthPx * (hasWriters ? 0.19 : 0.3)))
-  const readers = widthPx - nodePx
+function buildColumns(widthPx: number, showsProducers: boolean): Columns {
+  const nodePx = Math.round(Math.min(showsProducers ? 220 : 320, widthPx * (showsProducers ? 0.19 : 0.3)))
+  const readersLeftPx = widthPx - nodePx
   // Consumer arrows have longer labels, so they get more room.
-  const topics = hasWriters ? Math.round(nodePx + (readers - 2 * nodePx) * 0.44) : 0
-  return { leftPx: { writers: 0, topics, readers }, nodePx, straightPx: 132 }
+  const topicsLeftPx = showsProducers ? Math.round(nodePx + (readersLeftPx - 2 * nodePx) * 0.44) : 0
+  return { leftPx: { writers: 0, topics: topicsLeftPx, readers: readersLeftPx }, nodePx, straightPx: 132 }
 }
 
 /** Whether both are the same node, or the same application on the producer and the consumer side. */
-const isSame = (one: MapNode, other: MapNode): boolean =>
+const isSameNodeOrApplication = (one: MapNode, other: MapNode): boolean =>
   one.id === other.id || (one.side !== 'topics' && other.side !== 'topics' && one.members.join() === other.members.join())
 
 /** Records flow from left to right. Hovering over or focusing a node fades all arrows but its own. */
@@ -50,10 +53,12 @@ export function MapView(props: MapViewProps) {
   const [activeId, setActiveId] = useState<string | null>(null)
   const activeNode = folded.nodes.find(node => node.id === activeId)
   const isHighlighted = ({ application, topic }: MapArrow) =>
-    activeNode === undefined || isSame(activeNode, application) || activeNode === topic
-  const highlighted = new Set(folded.arrows.filter(isHighlighted).flatMap(arrow => [arrow.application, arrow.topic]))
-  const sides = (['writers', 'topics', 'readers'] as const).slice(map.watchedSinceMs === null ? 1 : 0)
-  const columns = buildColumns(widthPx, sides.length === 3)
+    activeNode === undefined || isSameNodeOrApplication(activeNode, application) || activeNode === topic
+  const highlightedNodes = new Set(folded.arrows.filter(isHighlighted).flatMap(arrow => [arrow.application, arrow.topic]))
+  // Producers are known only if the traffic is being observed.
+  const showsProducers = map.watchedSinceMs !== null
+  const sides: readonly MapSide[] = showsProducers ? ['writers', 'topics', 'readers'] : ['topics', 'readers']
+  const columns = buildColumns(widthPx, showsProducers)
   return (
     <div className={styles.map} data-chart style={{ height: layout.heightPx, width: widthPx }}>
       <Arrows arrows={layout.arrows} columns={columns} isHighlighted={isHighlighted} nowMs={map.asOfMs} />
@@ -67,7 +72,7 @@ export function MapView(props: MapViewProps) {
                 key={positioned.node.id}
                 {...props}
                 positioned={positioned}
-                isHighlighted={highlighted.has(positioned.node)}
+                isHighlighted={highlightedNodes.has(positioned.node)}
                 onActivate={setActiveId}
               />
             ))}
@@ -91,7 +96,7 @@ function Arrows({ arrows, columns, isHighlighted, nowMs }: ArrowsProps) {
     return {
       key: `${arrow.topic.id} ${arrow.application.id}`,
       does,
-      path: pathOf(positioned, columns),
+      path: buildArrowPath(positioned, columns),
       isDashed: !perSecond,
       isFaded: !isHighlighted(arrow),
       label: (
@@ -105,7 +110,11 @@ function Arrows({ arrows, columns, isHighlighted, nowMs }: ArrowsProps) {
   return <FlowArrows arrows={arrows.map(toFlowArrow)} />
 }
 
-function pathOf({ arrow, atApplicationPx: y, atTopicPx }: PositionedArrow, { leftPx, nodePx, straightPx }: Columns): string {
+/** Returns an SVG path that is straight next to the application, and curved next to the topic. */
+function buildArrowPath(
+  { arrow, atApplicationPx: y, atTopicPx }: PositionedArrow,
+  { leftPx, nodePx, straightPx }: Columns,
+): string {
   if (arrow.does === 'writes') {
     const bendX = nodePx + straightPx / 2
     return `M${nodePx} ${y}H${bendX}${curve(bendX, y, leftPx.topics - headPx - 4, atTopicPx)}h4`
@@ -124,7 +133,7 @@ function Box({ connection, map, folded, findings, findingsByApp, onExpand, posit
   const { node, topPx, heightPx } = positioned
   const isCollapsed = node.members.length > 1
   const application = node.side === 'topics' ? undefined : map.applications.find(({ id }) => id === node.members[0])
-  const own = new Set(node.side === 'topics' ? [] : node.members.flatMap(id => findingsByApp.get(id) ?? []))
+  const nodeFindings = new Set(node.side === 'topics' ? [] : node.members.flatMap(id => findingsByApp.get(id) ?? []))
   const note = isCollapsed ? texts.folded(node.side, node.members.length) : describeNode(node, application, map)
   const open = () => {
     if (isCollapsed) onExpand(node.name)
@@ -144,7 +153,7 @@ function Box({ connection, map, folded, findings, findingsByApp, onExpand, posit
       onOpen={open}
       onActivate={isActive => onActivate(isActive ? node.id : null)}
     >
-      <FindingBadge connection={connection} name={nodeName(node)} findings={findings.filter(it => own.has(it))} />
+      <FindingBadge connection={connection} name={nodeName(node)} findings={findings.filter(it => nodeFindings.has(it))} />
     </FlowBox>
   )
 }
@@ -161,11 +170,12 @@ function describeNode(
   { uses, watchedSinceMs }: ApplicationMap,
 ): string {
   if (side === 'topics' || application === undefined) {
-    const lacks = (['writes', 'reads'] as const).find(does => !uses.some(use => use.topic === name && use.does === does))
-    return lacks === undefined || watchedSinceMs === null ? '' : texts.noUse[lacks]
+    const missingUse = (['writes', 'reads'] as const).find(does => !uses.some(use => use.topic === name && use.does === does))
+    return missingUse === undefined || watchedSinceMs === null ? '' : texts.noUse[missingUse]
   }
   const doesBoth = new Set(uses.filter(use => use.application === application.id).map(use => use.does)).size > 1
-  const kind = application.isGroup ? [texts.group] : side === 'readers' ? [texts.noGroup] : []
+  const kindWithoutGroup = side === 'readers' ? [texts.noGroup] : []
+  const kind = application.isGroup ? [texts.group] : kindWithoutGroup
   return [...kind, ...(doesBoth ? [texts.also[side]] : [])].join(', ')
 }
 
@@ -174,7 +184,7 @@ const describeArrows = (node: MapNode, { arrows }: CollapsedMap, nowMs: number):
   arrows
     .filter(({ application, topic }) => application === node || topic === node)
     .map(arrow => {
-      const behind = arrow.total !== null && !isCaughtUp(arrow.total) ? `, ${texts.behind(arrow.total)}` : ''
-      return `${nodeName(arrow.application)} ${arrow.does} ${nodeName(arrow.topic)}, ${texts.rate(arrow, nowMs)}${behind}`
+      const lagSuffix = arrow.total !== null && !isCaughtUp(arrow.total) ? `, ${texts.behind(arrow.total)}` : ''
+      return `${nodeName(arrow.application)} ${arrow.does} ${nodeName(arrow.topic)}, ${texts.rate(arrow, nowMs)}${lagSuffix}`
     })
     .join('. ')

@@ -132,7 +132,7 @@ export function ReplayDialog({ connection, topic, selection, Editor, onClose }: 
         {plan.data === undefined && plan.failure === undefined && <p className="muted">{dialogTexts.checking}</p>}
       </div>
       <EncodeChoice encodeAs={plan.data?.encodeAs} checked={encode} onChange={setEncode} />
-      <ResendOptions leftOut={plan.data?.leftOut ?? {}} again={statesToResend} onChange={setStatesToResend} />
+      <ResendOptions leftOut={plan.data?.leftOut ?? {}} statesToResend={statesToResend} onChange={setStatesToResend} />
     </Dialog>
   )
 }
@@ -189,12 +189,12 @@ const PlanText = ({ plan: { targets, leftOut, withoutHeaders, unchecked, warning
 
 interface ResendOptionsProps {
   readonly leftOut: ReplayPlan['leftOut']
-  readonly again: readonly ReplayState[]
-  readonly onChange: (again: readonly ReplayState[]) => void
+  readonly statesToResend: readonly ReplayState[]
+  readonly onChange: (statesToResend: readonly ReplayState[]) => void
 }
 
 /** Offers to include records that would be skipped because they were, or may have been, replayed before. */
-function ResendOptions({ leftOut, again: statesToResend, onChange }: ResendOptionsProps) {
+function ResendOptions({ leftOut, statesToResend, onChange }: ResendOptionsProps) {
   const hasSkipped = {
     perhaps: 'perhaps' in leftOut,
     sent: 'sent' in leftOut || 'elsewhere' in leftOut,

@@ -62,27 +62,28 @@ const noFields: string[] = []
 export function useMessages(props: MessagesViewProps, initialState: TabState) {
   const [openView] = useOpenView()
   const source = useSource(props, initialState)
-  const { reading, context, searching, session, isReading, live, loaded, filter, scan } = source
+  const { reading, context, searching, session, isReading, live, loaded, filter: typedText, scan } = source
   const { caseSensitive } = searching.search.draft
   const timeZone = useTimeZone()
   const typedFilter = useMemo(
-    () => draftToFilter({ text: filter, caseSensitive }, { timeZone }),
-    [filter, caseSensitive, timeZone],
+    () => draftToFilter({ text: typedText, caseSensitive }, { timeZone }),
+    [typedText, caseSensitive, timeZone],
   )
   const matching = useMatchingRows(context, loaded, typedFilter, live !== null)
   const { rows } = matching
   /** Everything that selects the rows, for exports and copies. */
   const rowFilter = combineFilters([searching.filter, typedFilter])
-  const explanation = matching.explanation ?? (scan === null ? live?.buffer.explanation : totals(scan.state).explanation)
+  const findSearchExplanation = () => (scan === null ? live?.buffer.explanation : totals(scan.state).explanation)
+  const explanation = matching.explanation ?? findSearchExplanation()
   useCodeNotice(props.shown)
-  const canFollowNewRecords = isReading && context.start.kind === 'newest' && filter.trim() === ''
+  const canFollowNewRecords = isReading && context.start.kind === 'newest' && typedText.trim() === ''
   const following = useFollowing(session, canFollowNewRecords)
   const formats = useFormats(loaded)
   const filterToHighlight = typedFilter ?? searching.filter
   const highlight = useMemo(() => filterToHighlight && buildHighlight(filterToHighlight), [filterToHighlight])
   const { selected, select } = useSelection(props, initialState, source)
-  const { addTerm, isMatch } = useSelectedMatch(searching, selected, rows)
-  useInspectorReset(props, combineFilters([scan?.request.filter ?? null, typedFilter]), isMatch)
+  const { addTerm, isSelectedMatch } = useSelectedMatch(searching, selected, rows)
+  useInspectorReset(props, combineFilters([scan?.request.filter ?? null, typedFilter]), isSelectedMatch)
   const { choice, partitions, isolation, showControl, sorting } = reading
   const { search, fieldFilters } = searching
   const userChoices = { choice, partitions, isolation, showControl, sorting, search, fieldFilters, openView }
@@ -117,7 +118,10 @@ export function useMessages(props: MessagesViewProps, initialState: TabState) {
   }
 }
 
-/** The loaded rows come from one of three sources: a search, the live view, or else a session that reads pages. */
+/**
+ * Loads the rows from a scan, the live view, or else a session. `reading` has the user's choice of where to start and what to include,
+ * `searching` has the query and its scan, and `fields` are the paths of the columns that the user has added.
+ */
 function useSource({ connection, topic }: MessagesViewProps, initialState: TabState) {
   const [fields, setFields] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
   const reading = useReading(connection, topic, initialState)
@@ -195,26 +199,26 @@ function useUrlSync(urlState: MessagesShown | undefined, search: object, props: 
  */
 function useSelectedMatch(searching: Searching, selected: RecordRow | null, rows: readonly RecordRow[]) {
   const knownMatch = useRef<{ readonly query: string; readonly row: RecordRow | null } | null>(null)
-  const isMatch = () => {
+  const isSelectedMatch = () => {
     if (selected === null) return false
     const isKnownMatch = knownMatch.current?.row === selected && knownMatch.current.query === searching.search.draft.text
     return isKnownMatch || rows.some(row => rowKey(row) === rowKey(selected))
   }
   const addTerm = (term: string) => {
     const isExclusion = term.startsWith('-')
-    const staysMatch = isMatch() && !isExclusion
+    const staysMatch = isSelectedMatch() && !isExclusion
     const query = extendSearch(searching, term)
     knownMatch.current = staysMatch ? { query, row: selected } : null
   }
-  return { addTerm, isMatch }
+  return { addTerm, isSelectedMatch }
 }
 
 /** Closes the inspector when a new search leaves its record out of the list. Otherwise it would seem to belong to another match. */
-function useInspectorReset({ onInspect }: MessagesViewProps, filter: ScanFilter | null, isListed: () => boolean): void {
+function useInspectorReset({ onInspect }: MessagesViewProps, filter: ScanFilter | null, isSelectedMatch: () => boolean): void {
   const filterJson = JSON.stringify(filter)
   const previousFilterJson = useRef(filterJson)
   useEffect(() => {
-    if (filterJson !== previousFilterJson.current && filter !== null && !isListed()) onInspect(null)
+    if (filterJson !== previousFilterJson.current && filter !== null && !isSelectedMatch()) onInspect(null)
     previousFilterJson.current = filterJson
   })
 }
@@ -231,13 +235,13 @@ function useFormats(rows: readonly RecordRow[]): RowFormats {
  */
 function useTabState(
   { connection, topic, at }: ViewOwner,
-  snapshot: (topRow: RecordRow | undefined) => TabState,
+  buildState: (topRow: RecordRow | undefined) => TabState,
 ): (topRow: RecordRow | undefined) => void {
   const topRow = useRef<RecordRow | undefined>(undefined)
-  const latest = useLatestValue(snapshot)
+  const latestBuildState = useLatestValue(buildState)
   useEffect(
-    () => autoSaveTabState({ connection, topic, at }, () => latest.current(topRow.current)),
-    [connection, topic, at, latest],
+    () => autoSaveTabState({ connection, topic, at }, () => latestBuildState.current(topRow.current)),
+    [connection, topic, at, latestBuildState],
   )
   return useCallback(row => {
     topRow.current = row

@@ -24,7 +24,7 @@ const cardsMax = 30
 
 interface ClientFindingsProps {
   readonly connection: string
-  /** Undefined for all applications. */
+  /** The keys of the selected clients. Undefined for all applications. */
   readonly keys: readonly string[] | undefined
   /** The selected clients, or undefined while loading. */
   readonly clients: readonly ObservedClientView[] | undefined
@@ -32,44 +32,52 @@ interface ClientFindingsProps {
 
 /** Shows the selected clients' current findings as cards, and their earlier findings in a collapsed section. */
 export function ClientFindings({ connection, keys, clients }: ClientFindingsProps) {
-  const current = useAllFindings(connection)
+  const clusterFindings = useAllFindings(connection)
   const isLocal = useConnection(connection)?.kind === 'local'
-  const all = useCall('findings.all', { connection }, { refreshMs: earlierFindingsRefreshMs }).data ?? []
-  const isAboutSelection = ({ about, clients: ids }: Finding): boolean => {
+  const findingHistory = useCall('findings.all', { connection }, { refreshMs: earlierFindingsRefreshMs }).data ?? []
+  const isAboutSelection = ({ about, clients: clientIds }: Finding): boolean => {
     if (about.kind === 'clients') return keys === undefined || about.keys.some(key => keys.includes(key))
-    return clients?.some(it => ids.includes(it.clientId)) ?? false
+    return clients?.some(it => clientIds.includes(it.clientId)) ?? false
   }
-  const now = current?.filter(isAboutSelection)
-  const earlier = all.filter(it => isAboutSelection(it) && now?.every(({ key }) => key !== it.key))
-  const sentence = now && clients && buildHeadline(now, clients, keys === undefined, isLocal)
+  const currentFindings = clusterFindings?.filter(isAboutSelection)
+  const earlierFindings = findingHistory.filter(it => isAboutSelection(it) && currentFindings?.every(({ key }) => key !== it.key))
+  // While loading, there is no headline, and a non-breaking space keeps the height of its line.
+  const headline = currentFindings && clients && buildHeadline(currentFindings, clients, keys === undefined, isLocal)
   return (
     <section className={styles.doctor} aria-label={words.label} tabIndex={0}>
-      <Headline tone="muted" main={'\u00a0'} rest="" {...sentence} />
-      <Cards findings={now ?? []} connection={connection} />
-      {earlier.length > 0 && (
+      <Headline tone="muted" main={'\u00a0'} rest="" {...headline} />
+      <Cards findings={currentFindings ?? []} connection={connection} />
+      {earlierFindings.length > 0 && (
         <details className={styles.earlier}>
-          <summary>{words.earlier(earlier.length)}</summary>
-          <Cards findings={earlier} />
+          <summary>{words.earlier(earlierFindings.length)}</summary>
+          <Cards findings={earlierFindings} />
         </details>
       )}
     </section>
   )
 }
 
-const list = new Intl.ListFormat('en-GB')
+const listFormat = new Intl.ListFormat('en-GB')
 
-function buildHeadline(findings: readonly Finding[], clients: readonly ObservedClientView[], isAll: boolean, isLocal: boolean) {
-  const who = isAll ? undefined : (findCommonName(clients) ?? (clients.length === 0 ? 'this client' : 'these clients'))
+/** Counts the findings, which are sorted most severe first. Without any, says whether the clients are active. */
+function buildHeadline(
+  findings: readonly Finding[],
+  clients: readonly ObservedClientView[],
+  isAllSelected: boolean,
+  isLocal: boolean,
+) {
+  const nameSelection = (fallback: string) => (isAllSelected ? undefined : (findCommonName(clients) ?? fallback))
+  const selectionName = nameSelection(clients.length === 0 ? 'this client' : 'these clients')
   const [worst] = findings
   if (worst !== undefined) {
     const counts = Object.keys(tones).map(level => [level, findings.filter(it => it.level === level).length] as const)
-    const what = list.format(counts.filter(([, count]) => count > 0).map(([level, count]) => plural(count, level)))
-    return { tone: tones[worst.level], main: words.found(what, who) }
+    const countsText = listFormat.format(counts.filter(([, count]) => count > 0).map(([level, count]) => plural(count, level)))
+    return { tone: tones[worst.level], main: words.found(countsText, selectionName) }
   }
-  const { nobody, notConnected, well } = isLocal ? words : words.ofProxy
-  if (isAll && clients.length === 0) return { main: nobody, rest: words.nobodyRest }
+  const { nobody: noClientsText, notConnected: describeInactive, well: describeHealthy } = isLocal ? words : words.ofProxy
+  if (isAllSelected && clients.length === 0) return { main: noClientsText, rest: words.nobodyRest }
   const isActive = clients.some(it => it.connections > 0 || (it.requestsPerSecond ?? 0) > 0)
-  return { main: isActive ? well(who) : notConnected(isAll ? undefined : (findCommonName(clients) ?? 'The client')) }
+  return { main: isActive ? describeHealthy(selectionName) : describeInactive(nameSelection('The client')) }
 }
 
 /** Only current findings get a `connection`, which enables their actions. */
@@ -84,7 +92,7 @@ const Cards = ({ findings, connection }: { readonly findings: readonly Finding[]
 
 function FindingCard({ finding, connection }: { readonly finding: Finding; readonly connection: string | undefined }) {
   const { cost, cure, evidence, level, lines, sentence } = finding
-  // `cure` ends with these config lines for the benefit of text-only output. Here they are rendered separately.
+  // `cure` is the suggested fix. It ends with the config `lines` for the benefit of text-only output. Here they are shown separately.
   const advice = lines.reduce((text, line) => text.replace(`\nWith ${line.library}: ${line.text}`, ''), cure)
   return (
     <article className={styles.card} aria-label={sentence}>
@@ -114,21 +122,22 @@ function FindingCard({ finding, connection }: { readonly finding: Finding; reado
   )
 }
 
+/** Compares the current cost of a finding with its cost after the fix (`cured`). */
 function CostBars({ cost: { now, cured, unit } }: { readonly cost: Cost }) {
-  const most = Math.max(now, cured ?? 0) || 1
-  const bar = (name: string, amount: number, colour: string) => (
+  const highestCost = Math.max(now, cured ?? 0) || 1
+  const renderBar = (name: string, amount: number, colour: string) => (
     <>
       <dt>{name}</dt>
       <dd className={styles.meter} aria-hidden>
-        <i style={{ width: `${(100 * amount) / most}%`, background: `var(--${colour})` }} />
+        <i style={{ width: `${(100 * amount) / highestCost}%`, background: `var(--${colour})` }} />
       </dd>
       <dd>{unit === 'bytes/s' ? `${formatBytes(Math.round(amount))}/s` : formatRate(amount).replace('/s', ` ${unit}`)}</dd>
     </>
   )
   return (
     <dl className={styles.cost}>
-      {bar(words.now, now, 'others')}
-      {cured !== null && bar(words.cured, cured, 'good')}
+      {renderBar(words.now, now, 'others')}
+      {cured !== null && renderBar(words.cured, cured, 'good')}
     </dl>
   )
 }

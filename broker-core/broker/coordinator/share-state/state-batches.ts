@@ -1,3 +1,7 @@
+// Merges the state batches of a share partition. A batch gives a range of offsets one delivery state and one delivery count.
+// A *run* is a list of batches in offset order and without overlaps.
+// Example: 0–9 with count 1, merged with 5–14 with count 2, gives 0–4 with count 1 and 5–14 with count 2.
+
 import type { StateBatch } from './store.ts'
 
 /**
@@ -10,60 +14,71 @@ export function combinedBatches(
   startOffset: number,
 ): readonly StateBatch[] {
   let combined = stored
-  for (const run of orderedRuns(added)) combined = overlaid(combined, run, startOffset)
-  if (added.length === 0) combined = overlaid(stored, [], startOffset)
+  for (const run of splitIntoRuns(added)) combined = mergeRuns(combined, run, startOffset)
+  // Even without new batches, the offsets below `startOffset` must be dropped.
+  if (added.length === 0) combined = mergeRuns(stored, [], startOffset)
   return combined.length === 0 ? noBatches : combined
 }
 
 /** Most share partitions have none, and they share this list. */
 export const noBatches: readonly StateBatch[] = []
 
-/** Lists in order and without overlaps. Leaders send one such list. */
-function orderedRuns(batches: readonly StateBatch[]): StateBatch[][] {
+/** Distributes batches that may overlap over runs. The batches that a leader sends form a single run. */
+function splitIntoRuns(batches: readonly StateBatch[]): StateBatch[][] {
   const runs: StateBatch[][] = []
   for (const batch of batches.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
-    const run = runs.find(one => (one.at(-1)?.lastOffset ?? -1) < batch.firstOffset)
+    const run = runs.find(candidate => (candidate.at(-1)?.lastOffset ?? -1) < batch.firstOffset)
     if (run === undefined) runs.push([batch])
     else run.push(batch)
   }
   return runs
 }
 
-/** Walks through two ordered lists, from each offset at which a batch begins or ends to the next. */
-function overlaid(left: readonly StateBatch[], right: readonly StateBatch[], startOffset: number): StateBatch[] {
+/** Walks through two runs, from each offset at which a batch begins or ends to the next. */
+function mergeRuns(left: readonly StateBatch[], right: readonly StateBatch[], startOffset: number): StateBatch[] {
   const result: StateBatch[] = []
-  let inLeft = 0
-  let inRight = 0
+  let leftIndex = 0
+  let rightIndex = 0
   let offset = startOffset
   for (;;) {
-    while ((left[inLeft]?.lastOffset ?? Infinity) < offset) inLeft++
-    while ((right[inRight]?.lastOffset ?? Infinity) < offset) inRight++
-    const one = left[inLeft]
-    const other = right[inRight]
-    const next = Math.min(edgeAfter(offset, one), edgeAfter(offset, other))
+    while ((left[leftIndex]?.lastOffset ?? Infinity) < offset) leftIndex++
+    while ((right[rightIndex]?.lastOffset ?? Infinity) < offset) rightIndex++
+    const leftBatch = left[leftIndex]
+    const rightBatch = right[rightIndex]
+    const nextBoundary = Math.min(findNextBoundary(offset, leftBatch), findNextBoundary(offset, rightBatch))
     // Beyond 2^53 an offset has no successor.
-    if (next === Infinity || next <= offset) return result
-    const winner = stronger(covering(offset, one), covering(offset, other))
-    if (winner !== undefined) extend(result, winner, offset, next - 1)
-    offset = next
+    if (nextBoundary === Infinity || nextBoundary <= offset) return result
+    const winner = pickWinner(keepIfStarted(offset, leftBatch), keepIfStarted(offset, rightBatch))
+    if (winner !== undefined) appendRange(result, winner, offset, nextBoundary - 1)
+    offset = nextBoundary
   }
 }
 
-function edgeAfter(offset: number, batch: StateBatch | undefined): number {
+/** Returns the start of the batch if it lies after `offset`, and otherwise the offset after its end. */
+function findNextBoundary(offset: number, batch: StateBatch | undefined): number {
   if (batch === undefined) return Infinity
   return batch.firstOffset > offset ? batch.firstOffset : batch.lastOffset + 1
 }
 
-const covering = (offset: number, batch: StateBatch | undefined) => (batch && batch.firstOffset <= offset ? batch : undefined)
+const keepIfStarted = (offset: number, batch: StateBatch | undefined) =>
+  batch && batch.firstOffset <= offset ? batch : undefined
 
-function stronger(one: StateBatch | undefined, other: StateBatch | undefined): StateBatch | undefined {
-  if (one === undefined || other === undefined) return one ?? other
-  return (one.deliveryCount - other.deliveryCount || one.deliveryState - other.deliveryState) > 0 ? one : other
+function pickWinner(leftBatch: StateBatch | undefined, rightBatch: StateBatch | undefined): StateBatch | undefined {
+  if (leftBatch === undefined || rightBatch === undefined) return leftBatch ?? rightBatch
+  const order = leftBatch.deliveryCount - rightBatch.deliveryCount || leftBatch.deliveryState - rightBatch.deliveryState
+  return order > 0 ? leftBatch : rightBatch
 }
 
-function extend(batches: StateBatch[], { deliveryCount, deliveryState }: StateBatch, from: number, lastOffset: number): void {
+/** Appends a range of offsets, or extends the last batch if it is adjacent and has the same state and count. */
+function appendRange(
+  batches: StateBatch[],
+  { deliveryCount, deliveryState }: StateBatch,
+  firstOffset: number,
+  lastOffset: number,
+): void {
   const last = batches.at(-1)
-  const continues = last?.lastOffset === from - 1 && last.deliveryState === deliveryState && last.deliveryCount === deliveryCount
-  if (continues) batches.pop()
-  batches.push({ firstOffset: continues ? last.firstOffset : from, lastOffset, deliveryState, deliveryCount })
+  const continuesLast =
+    last?.lastOffset === firstOffset - 1 && last.deliveryState === deliveryState && last.deliveryCount === deliveryCount
+  if (continuesLast) batches.pop()
+  batches.push({ firstOffset: continuesLast ? last.firstOffset : firstOffset, lastOffset, deliveryState, deliveryCount })
 }

@@ -41,7 +41,7 @@ export const browse = command({
   async run(context) {
     const { given, io } = context
     const savedView = await openRequestedView(context)
-    const { selection, isCapped: usesDefaultLimit } = selectRecords(context, savedView)
+    const { selection, usesDefaultLimit } = selectRecords(context, savedView)
     const { topic } = selection
     const registry = await findBrowseRegistry(context)
     const decoders = commandDecoders(given, io, registry, savedView?.schemas)
@@ -54,7 +54,7 @@ export const browse = command({
     const output =
       savedView === undefined
         ? openOutput(context, format)
-        : await openViewOutput(context, { saved: savedView, selection, decoding }, format)
+        : await openViewOutput(context, { savedView, selection, decoding }, format)
     const uncommittedRecords = new UncommittedRecords()
     const progressPrinter = createProgressPrinter(context)
     const onProgress = (scanned: number, offsetCount: number) =>
@@ -102,7 +102,7 @@ function selectRecords(context: Context, savedView: BrowsedView | undefined) {
     { newestMin: 0 },
   )
   const viewSelection = savedView === undefined ? {} : { ...savedView.range, isolation: savedView.view.isolation }
-  return { selection: { topic, ...parsedSelection, ...viewSelection }, isCapped: usesDefaultLimit }
+  return { selection: { topic, ...parsedSelection, ...viewSelection }, usesDefaultLimit }
 }
 
 /** Where the records go. A saved view sorts them, and therefore prints them only in `finish`. */
@@ -128,7 +128,7 @@ function openOutput({ io }: Context, format: Format): Output {
 }
 
 interface ViewSource {
-  readonly saved: BrowsedView
+  readonly savedView: BrowsedView
   readonly selection: ReturnType<typeof selectRecords>['selection']
   readonly decoding: Decoding
 }
@@ -136,7 +136,7 @@ interface ViewSource {
 /** Prints in the view's order, and its columns unless a flag asks for another format. */
 async function openViewOutput(
   { given, io }: Context,
-  { saved: savedView, selection, decoding }: ViewSource,
+  { savedView, selection, decoding }: ViewSource,
   format: Format,
 ): Promise<Output> {
   const { createSortedOutput, createTable } = await import('./browse-view.ts')

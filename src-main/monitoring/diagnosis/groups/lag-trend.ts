@@ -13,7 +13,7 @@ import { assumedCommitIntervalMs, computeSpanMs, type LagPoint, type LagTotal, t
 /** Most clients commit every 5 s, so younger records are merely awaiting the next commit. */
 const normalLagMs = 5_500
 /** Rates within this factor count as equal. */
-const sameRate = 1.05
+const sameRateFactor = 1.05
 
 /** The one judgement that a group's headline, arrow, rate and time to catch up are derived from. */
 export interface TrendVerdict {
@@ -39,9 +39,12 @@ const unknownTrend: TrendVerdict = { trend: 'unknown', trendPerSecond: null }
 
 export const isAwaitingCommit = ({ lagMs }: Pick<GroupSummary, 'lagMs'>): boolean => lagMs !== null && lagMs < normalLagMs
 
-export const isClearlyFaster = (rate: number, other: number): boolean => rate > other * sameRate
+export const isClearlyFaster = (rate: number, other: number): boolean => rate > other * sameRateFactor
 
-/** A lag that is only a lower bound has no trend, because the missing partitions may have the opposite one. */
+/**
+ * A lag that is only a lower bound has no trend, because the missing partitions may have the opposite one. `change` is the growth of
+ * the lag in records per second, or null if it cannot be measured.
+ */
 export function judgeTrend(group: CurrentLag, totals: readonly LagTotal[], clues: TrendClues = {}): TrendVerdict {
   if (group.lag.kind !== 'exact') return unknownTrend
   if (group.lag.records === 0) return { trend: 'caught-up', trendPerSecond: 0 }

@@ -49,10 +49,11 @@ export const isNotReady = (state: string): boolean => state === 'NotReady'
 
 /** Tracks a group's progress across samples. Time in which it was not sampled, or could not consume, does not count. */
 export class GroupProgress {
-  #partitions = noRows
+  /** The progress of each partition, one row each. */
+  #rows = noRows
   /** The totals at each commit of the last 30 s, or at the last three commits. */
   #totals: Totals[] = []
-  #last: Omit<OffsetSample, 'partitions'> | undefined
+  #lastSample: Omit<OffsetSample, 'partitions'> | undefined
   /** The interval between the last two samples. */
   #stepMs = Number.POSITIVE_INFINITY
   /** The time of the first sample. */
@@ -65,33 +66,33 @@ export class GroupProgress {
   commits = 0
 
   get lastMs(): number | undefined {
-    return this.#last?.atMs
+    return this.#lastSample?.atMs
   }
 
   get state(): string | undefined {
-    return this.#last?.state
+    return this.#lastSample?.state
   }
 
   of(partition: TopicPartition): Readonly<PartitionProgress> | undefined {
-    return this.#partitions.find(partition)
+    return this.#rows.find(partition)
   }
 
   add({ partitions, sortedList, ...sample }: OffsetSample): void {
     const { atMs } = sample
     this.startedMs ??= atMs
-    const previousMs = this.#last?.atMs ?? atMs
+    const previousMs = this.#lastSample?.atMs ?? atMs
     const isInterrupted = this.#beginSample(sample)
-    const previousRows = this.#partitions
+    const previousRows = this.#rows
     const sortedPartitions = sortedList === undefined ? partitions.toSorted(comparePartitions) : partitions
-    this.#partitions = new ProgressRows(sortedList ?? sortedPartitions)
+    this.#rows = new ProgressRows(sortedList ?? sortedPartitions)
     const totals = { atMs, committed: 0, end: 0 }
     let hasCommitted = false
     // Rates can be computed only between totals that cover the same partitions, all with known end offsets.
     let areTotalsComparable = !isInterrupted && previousRows.size === partitions.length
-    for (const [row, at] of sortedPartitions.entries()) {
-      const { offset, lag } = at
-      const previousProgress = previousRows.find(at, row)
-      // After a reset to an earlier offset, only the commit intervals remain valid.
+    for (const [row, partition] of sortedPartitions.entries()) {
+      const { offset, lag } = partition
+      const previousProgress = previousRows.find(partition, row)
+      // After a reset to an earlier offset, only the recorded waits remain valid.
       const isContinuous = previousProgress !== undefined && !isInterrupted && offset >= previousProgress.offset
       // While the lag is unknown, the end offset is assumed not to have moved.
       const end = lag === null ? Math.max(offset, isContinuous ? previousProgress.end : 0) : offset + lag
@@ -105,7 +106,7 @@ export class GroupProgress {
       progress.isEndKnown ||= lag !== null
       hasCommitted ||= offset > progress.offset
       advance(progress, offset, end, { atMs, previousMs, wasQueued: sample.wasQueued === true })
-      this.#partitions.write(row, progress)
+      this.#rows.write(row, progress)
       totals.committed += offset
       totals.end += end
     }
@@ -115,14 +116,12 @@ export class GroupProgress {
 
   /** Restarts the partition's wait, because the group could not have consumed from it until now. */
   excuse(partition: TopicPartition, atMs: number): void {
-    this.#partitions.update(partition, it =>
-      it.waitingSinceMs === null ? it : { ...it, waitingSinceMs: atMs, wasExcused: true },
-    )
+    this.#rows.update(partition, it => (it.waitingSinceMs === null ? it : { ...it, waitingSinceMs: atMs, wasExcused: true }))
   }
 
   /** Notes that the committed offset is known to be followed by a record, and not only by a transaction marker. */
   confirmRecord(partition: TopicPartition): void {
-    this.#partitions.update(partition, it => ({ ...it, isRecord: true }))
+    this.#rows.update(partition, it => ({ ...it, isRecord: true }))
   }
 
   /** Records per second from commit to commit; undefined before the first. */
@@ -136,11 +135,11 @@ export class GroupProgress {
 
   /** Makes this the last sample. Returns true if the waits must start again: after a gap, a reset or a change of state, or in a rebalance. */
   #beginSample(sample: Omit<OffsetSample, 'partitions'>): boolean {
-    const previousSample = this.#last
+    const previousSample = this.#lastSample
     const stepMs = sample.atMs - (previousSample?.atMs ?? Number.NEGATIVE_INFINITY)
     const isLate = sample.wasQueued !== true && stepMs > Math.max(gapMinMs, 3 * this.#stepMs)
     const isGap = previousSample?.coordinatorId !== sample.coordinatorId || stepMs < 0 || isLate
-    this.#last = sample
+    this.#lastSample = sample
     this.#stepMs = stepMs
     if (isGap) this.watchedSinceMs = sample.atMs
     const isSettled = !isGap && sample.isReset !== true && previousSample.state === sample.state
@@ -175,6 +174,7 @@ const initialProgress = (offset: number, end: number, waits: readonly Wait[]): P
   workedOffMs: null,
 })
 
+/** The interval between two samples. */
 interface Step {
   readonly atMs: number
   readonly previousMs: number

@@ -24,19 +24,19 @@ import { type ObservedClients, ClientLinks, producersColumn } from '../topic-cli
  * first `namedMax` of them are shown by name. A column's `spare` number makes it optional: a narrow table drops the lowest numbers first.
  */
 
-const words = texts.list
-const titles = words.columns
+const listTexts = texts.list
+const titles = listTexts.columns
 
 const healthDisplay: Readonly<Record<TopicSummary['health'], { readonly word: string; readonly tone: Tone }>> = {
-  ok: { word: words.healths.ok, tone: 'good' },
-  'under-replicated': { word: words.healths['under-replicated'], tone: 'warn' },
-  offline: { word: words.healths.offline, tone: 'bad' },
+  ok: { word: listTexts.healths.ok, tone: 'good' },
+  'under-replicated': { word: listTexts.healths['under-replicated'], tone: 'warn' },
+  offline: { word: listTexts.healths.offline, tone: 'bad' },
 }
 
 function retentionText({ cleanupPolicy, retentionMs }: TopicSummary): string {
   if (retentionMs === null) return unknownText
-  if (cleanupPolicy !== null && !cleanupPolicy.includes('delete')) return words.byKey
-  return retentionMs < 0 ? words.forever : readableDuration(retentionMs)
+  if (cleanupPolicy !== null && !cleanupPolicy.includes('delete')) return listTexts.byKey
+  return retentionMs < 0 ? listTexts.forever : readableDuration(retentionMs)
 }
 
 /** With more replicas than this, a number is easier to read than dots. */
@@ -47,10 +47,10 @@ function ReplicaDots({ topic }: { readonly topic: TopicSummary }) {
   const { replicationFactor, health } = topic
   if (replicationFactor > dotsMax) return formatCount(replicationFactor)
   return (
-    <span title={words.copies(replicationFactor)} className={styles.copies} data-health={health}>
+    <span title={listTexts.copies(replicationFactor)} className={styles.copies} data-health={health}>
       <span className="visually-hidden">{formatCount(replicationFactor)}</span>
-      {Array.from({ length: replicationFactor }, (_, copy) => (
-        <i key={`${copy}`} aria-hidden />
+      {Array.from({ length: replicationFactor }, (_, index) => (
+        <i key={`${index}`} aria-hidden />
       ))}
     </span>
   )
@@ -65,7 +65,7 @@ function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
   return {
     id: 'recent',
     title: titles.recent,
-    hint: words.rateHint,
+    hint: listTexts.rateHint,
     widthPx: 120,
     spare: 5,
     value: () => null,
@@ -84,7 +84,7 @@ const findWorstLag = ({ readers }: TopicRow): number | null => (readers[0] === u
 
 const lagColumn = (connection: string): Column<TopicRow> => ({
   ...numberColumn('lag', titles.lag, 78, findWorstLag, formatCount),
-  hint: words.lagHint,
+  hint: listTexts.lagHint,
   render: ({ readers: [slowestGroup] }) =>
     slowestGroup === undefined ? (
       unknownText
@@ -104,7 +104,7 @@ const ConsumerLink = ({ connection, group, total }: GroupLagOnTopic & { readonly
     </span>
     {(knownRecords(total) ?? 0) > 0 && (
       <GroupTone connection={connection} group={group} className={classes('muted', styles.usualLag)}>
-        {words.behind(total)}
+        {listTexts.behind(total)}
       </GroupTone>
     )}
   </span>
@@ -115,8 +115,8 @@ const listNamedGroups = (readers: readonly GroupLagOnTopic[]) =>
   readers.slice(0, namedMax).sort((a, b) => (a.group < b.group ? -1 : 1))
 
 function chooseConsumersHint(mayBeLimited: boolean, clients: ObservedClients | undefined): string {
-  if (mayBeLimited) return words.visibleGroupsHint
-  return clients === undefined ? words.groupsHint : clientTexts.readersHint
+  if (mayBeLimited) return listTexts.visibleGroupsHint
+  return clients === undefined ? listTexts.groupsHint : clientTexts.readersHint
 }
 
 const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: TopicColumnOptions): Column<TopicRow> => ({
@@ -131,10 +131,11 @@ const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: Top
     return names.join(', ') || null
   },
   render({ topic, groupCount, readers }) {
-    if (groupCount === null) return sampledAtMs === undefined ? unknownText : <span className="faint">{words.notChecked}</span>
+    if (groupCount === null)
+      return sampledAtMs === undefined ? unknownText : <span className="faint">{listTexts.notChecked}</span>
     const consumersWithoutGroup = clients?.consumersWithoutGroup.get(topic.name) ?? []
     if (groupCount === 0 && consumersWithoutGroup.length === 0)
-      return <span className="muted">{mayBeLimited ? words.noVisibleReader : words.noReader}</span>
+      return <span className="muted">{mayBeLimited ? listTexts.noVisibleReader : listTexts.noReader}</span>
     const consumerCount = groupCount + consumersWithoutGroup.length
     // Groups are named first. Consumers without a group get the remaining names.
     const remainingNames = Math.max(0, namedMax - groupCount)
@@ -152,7 +153,7 @@ const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: Top
         ))}
         {consumerCount > namedMax && (
           <PageLink route={{ kind: 'topic', connection, topic: topic.name, view: 'consumers' }}>
-            {words.moreReaders(consumerCount - namedMax)}
+            {listTexts.moreReaders(consumerCount - namedMax)}
           </PageLink>
         )}
       </span>
@@ -163,7 +164,7 @@ const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: Top
 const sizeColumn = (largestBytes: number): Column<TopicRow> => ({
   id: 'size',
   title: titles.size,
-  hint: words.sizeHint,
+  hint: listTexts.sizeHint,
   widthPx: 146,
   mono: true,
   value: row => row.topic.sizeBytes,
@@ -238,7 +239,11 @@ export function topicColumns(options: TopicColumnOptions): readonly Column<Topic
     nameColumn(connection, marks.favourites),
     ...(marks.notes.size === 0 ? [] : [noteColumn(marks.notes)]),
     recentColumn(rates),
-    { ...numberColumn('rate', titles.rate, 76, row => row.topic.recordsInPerSecond, formatRate), hint: words.rateHint, spare: 8 },
+    {
+      ...numberColumn('rate', titles.rate, 76, row => row.topic.recordsInPerSecond, formatRate),
+      hint: listTexts.rateHint,
+      spare: 8,
+    },
     sizeColumn(largestBytes),
     {
       id: 'retention',
@@ -264,7 +269,7 @@ const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [
   },
   {
     ...numberColumn('records', titles.records, 100, row => row.topic.records, formatCount),
-    hint: words.recordsHint,
+    hint: listTexts.recordsHint,
     render: row => recordsCell(row.topic),
   },
   { id: 'cleanup', title: titles.cleanup, widthPx: 124, value: row => row.topic.cleanupPolicy },
@@ -275,7 +280,7 @@ const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [
     value: row => healthDisplay[row.topic.health].word,
     render: row => <Health health={row.topic.health} />,
   },
-  { ...numberColumn('groups', titles.groups, 72, row => row.groupCount, formatCount), hint: words.groupsHint },
+  { ...numberColumn('groups', titles.groups, 72, row => row.groupCount, formatCount), hint: listTexts.groupsHint },
   lagColumn(connection),
 ]
 

@@ -21,12 +21,12 @@ type ByTopic<T> = Map<string, ByPartition<T>>
  */
 interface PendingTransaction {
   readonly producerEpoch: number
-  /** The position in the order of commits, which distinguishes a later plain commit from an earlier pending one. */
   readonly groups: Map<string, ByTopic<PendingOffset>>
 }
 
 interface PendingOffset {
   readonly stored: StoredOffset
+  /** The position in the order of commits, which distinguishes a later plain commit from an earlier pending one. */
   readonly order: number
 }
 
@@ -35,7 +35,9 @@ interface PendingOffset {
  * the marker commits or removes them (TXN-08).
  */
 export class OffsetStore {
+  /** By group id. `order` is as in `PendingOffset`. */
   readonly #committed = new Map<string, ByTopic<StoredOffset & { readonly order: number }>>()
+  /** By producer id. */
   readonly #pending = new Map<number, PendingTransaction>()
   #order = 0
 
@@ -90,7 +92,7 @@ export class OffsetStore {
   }
 
   commit(groupId: string, topic: string, partition: number, stored: StoredOffset): void {
-    inner(inner(this.#committed, groupId), topic).set(partition, { ...stored, order: ++this.#order })
+    getOrCreateMap(getOrCreateMap(this.#committed, groupId), topic).set(partition, { ...stored, order: ++this.#order })
   }
 
   remove(groupId: string, topic: string, partition: number): void {
@@ -102,10 +104,11 @@ export class OffsetStore {
     const { producerId, producerEpoch } = producer
     let transaction = this.#pending.get(producerId)
     if (transaction === undefined || transaction.producerEpoch !== producerEpoch) {
+      // A new epoch keeps the offsets that are already pending.
       transaction = { producerEpoch, groups: transaction?.groups ?? new Map<string, ByTopic<PendingOffset>>() }
       this.#pending.set(producerId, transaction)
     }
-    inner(inner(transaction.groups, groupId), topic).set(partition, { stored, order: ++this.#order })
+    getOrCreateMap(getOrCreateMap(transaction.groups, groupId), topic).set(partition, { stored, order: ++this.#order })
   }
 
   /** Applies the marker of a transaction. An offset that was committed after the pending one stays. */
@@ -115,19 +118,19 @@ export class OffsetStore {
     if (transaction === undefined || !committed) return
     for (const [groupId, topics] of transaction.groups) {
       for (const [topic, partitions] of topics) {
-        const present = inner(inner(this.#committed, groupId), topic)
+        const committedOffsets = getOrCreateMap(getOrCreateMap(this.#committed, groupId), topic)
         for (const [partition, { stored, order }] of partitions) {
-          if ((present.get(partition)?.order ?? -1) < order) present.set(partition, { ...stored, order })
+          if ((committedOffsets.get(partition)?.order ?? -1) < order) committedOffsets.set(partition, { ...stored, order })
         }
       }
     }
   }
 }
 
-function inner<K, V extends Map<unknown, unknown>>(outer: Map<K, V>, key: K): V {
-  let found = outer.get(key)
-  if (found === undefined) outer.set(key, (found = new Map() as unknown as V))
-  return found
+function getOrCreateMap<K, V extends Map<unknown, unknown>>(outerMap: Map<K, V>, key: K): V {
+  let innerMap = outerMap.get(key)
+  if (innerMap === undefined) outerMap.set(key, (innerMap = new Map() as unknown as V))
+  return innerMap
 }
 
 function removeFrom<T>(groups: Map<string, ByTopic<T>>, groupId: string, topic: string, partition: number): void {
