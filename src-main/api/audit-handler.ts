@@ -25,9 +25,9 @@ export const isAudited = ({ name, connection }: WriteOperation): boolean =>
 export function auditHandler(handler: AnyHandler, write: WriteOperation, options: AuditOptions): AnyHandler {
   const { log, connectionName, nowMs, beginOperation } = options
   const { name, connection } = write
-  const target = targets[name] === null ? undefined : (targets[name] ?? (() => name))(write.input as never)
+  const target = describeTarget(write)
   const atMs = nowMs()
-  const record = (outcome: AuditEntry['outcome'], problem?: Problem) => {
+  const addLogEntry = (outcome: AuditEntry['outcome'], problem?: Problem) => {
     if (target === undefined) return
     const details = { message: problem?.message ?? null, kafkaError: problem?.kafkaError ?? null }
     log.add({ atMs, connection, connectionName, call: name, target, outcome, ...details, tookMs: Math.max(0, nowMs() - atMs) })
@@ -38,15 +38,16 @@ export function auditHandler(handler: AnyHandler, write: WriteOperation, options
       try {
         const result = await handler(input, context)
         const problem = findPartialFailure(result)
-        record(problem === undefined ? 'done' : 'failed', problem)
+        addLogEntry(problem === undefined ? 'done' : 'failed', problem)
         return result
       } catch (error) {
-        record(context.signal.aborted ? 'cancelled' : 'failed', toFailure(error))
+        addLogEntry(context.signal.aborted ? 'cancelled' : 'failed', toFailure(error))
         throw error
       } finally {
         endOperation()
       }
     }
+  // Otherwise the write is a stream, which counts as cancelled unless it runs to its end or fails.
   return async function* (input, context) {
     let outcome: AuditEntry['outcome'] = 'cancelled'
     let failure: Failure | undefined
@@ -60,9 +61,16 @@ export function auditHandler(handler: AnyHandler, write: WriteOperation, options
       throw error
     } finally {
       endOperation()
-      record(outcome, failure)
+      addLogEntry(outcome, failure)
     }
   }
+}
+
+/** Says what the write changes. Undefined if it changes nothing, in which case it is not logged. */
+function describeTarget({ name, input }: WriteOperation): string | undefined {
+  const describe = targetDescribers[name]
+  if (describe === null) return undefined
+  return describe === undefined ? name : describe(input as never)
 }
 
 /** A response about several resources has a result for each. If one of them was rejected, the whole call counts as failed. */
@@ -70,18 +78,18 @@ function findPartialFailure(result: unknown): Problem | undefined {
   const rows: unknown = Array.isArray(result) ? result : (result as { readonly rows?: unknown } | null)?.rows
   if (!Array.isArray(rows)) return undefined
   const errors = rows.map(row => (row as { readonly error?: unknown } | null)?.error).filter(error => typeof error === 'string')
-  const [first] = errors
-  return first === undefined ? undefined : { message: `${errors.length} of ${rows.length} failed`, kafkaError: first }
+  const [firstError] = errors
+  return firstError === undefined ? undefined : { message: `${errors.length} of ${rows.length} failed`, kafkaError: firstError }
 }
 
-type Targets = { readonly [N in CallName | StreamName]?: ((input: ParsedOf<N>) => string | undefined) | null }
+type TargetDescribers = { readonly [N in CallName | StreamName]?: ((input: ParsedOf<N>) => string | undefined) | null }
 
-const partitionNames = (list: readonly { readonly topic: string; readonly partition: number }[]): string =>
+const formatPartitions = (list: readonly { readonly topic: string; readonly partition: number }[]): string =>
   formatList([...new Set(list.map(it => `${it.topic}-${it.partition}`))])
 
-const configs = (names: readonly string[]): string => (names.length === 0 ? '' : `: ${formatList(names)}`)
+const formatConfigSuffix = (names: readonly string[]): string => (names.length === 0 ? '' : `: ${formatList(names)}`)
 
-const aclList = (acls: ParsedOf<'access.changeRules'>['add']): string =>
+const formatAcls = (acls: ParsedOf<'access.changeRules'>['add']): string =>
   formatList(
     acls.map(
       it =>
@@ -93,7 +101,7 @@ const aclList = (acls: ParsedOf<'access.changeRules'>['add']): string =>
  * Describes what each write changes. Returning undefined means that this input changes nothing, and null marks operations that need
  * write permission but never change anything. A write that is not listed here is logged under its name.
  */
-const targets: Targets = {
+const targetDescribers: TargetDescribers = {
   'access.tokenSecret': null,
   'connect.validate': null,
   'transfer.previewCopy': null,
@@ -102,31 +110,33 @@ const targets: Targets = {
   'topics.addPartitions': input => (input.validateOnly ? undefined : `topic ${input.topic}: ${input.total} partitions`),
   'topics.empty': input => `all records of topic ${input.topic}`,
   'topics.alterConfig': input =>
-    input.validateOnly ? undefined : `topic ${input.topic}${configs([...Object.keys(input.set), ...input.reset])}`,
+    input.validateOnly ? undefined : `topic ${input.topic}${formatConfigSuffix([...Object.keys(input.set), ...input.reset])}`,
   'topics.electLeaders': input => (input.topics === null ? 'all topics' : `topics ${formatList(input.topics)}`),
-  'topics.reassign': input => `replicas of ${partitionNames(input.moves)}`,
+  'topics.reassign': input => `replicas of ${formatPartitions(input.moves)}`,
   'topics.cancelReassignment': input =>
-    input.partitions === null ? 'all reassignments' : `reassignments of ${partitionNames(input.partitions)}`,
-  'groups.applyReset': input => `group ${input.group}: offsets of ${partitionNames(input.moves)}`,
+    input.partitions === null ? 'all reassignments' : `reassignments of ${formatPartitions(input.partitions)}`,
+  'groups.applyReset': input => `group ${input.group}: offsets of ${formatPartitions(input.moves)}`,
   'groups.deleteOffsets': input => `group ${input.group}: offsets of topic ${input.topic} deleted`,
-  'groups.changeSetting': input => `group ${input.group}${configs([input.name])}`,
+  'groups.changeSetting': input => `group ${input.group}${formatConfigSuffix([input.name])}`,
   'groups.delete': input => `group ${input.group}`,
   'transactions.abort': input => `open transaction of ${input.transactionalId} aborted`,
   'transactions.abortHanging': input => `hanging transaction in ${input.topic}-${input.partition} aborted`,
-  'access.changeRules': ({ add, remove }) =>
-    [...(add.length === 0 ? [] : [`added ${aclList(add)}`]), ...(remove.length === 0 ? [] : [`removed ${aclList(remove)}`])].join(
-      '; ',
-    ) || undefined,
+  'access.changeRules': ({ add, remove }) => {
+    const changes: string[] = []
+    if (add.length > 0) changes.push(`added ${formatAcls(add)}`)
+    if (remove.length > 0) changes.push(`removed ${formatAcls(remove)}`)
+    return changes.length === 0 ? undefined : changes.join('; ')
+  },
   'access.setPassword': input => `password of user ${input.user}`,
   'access.removeUser': input => `user ${input.user} deleted`,
   'access.setQuota': ({ entity, limits }) =>
-    `quota of ${entity.map(({ name, type }) => `${type} ${name ?? '(default)'}`).join(', ')}${configs(Object.keys(limits))}`,
+    `quota of ${entity.map(({ name, type }) => `${type} ${name ?? '(default)'}`).join(', ')}${formatConfigSuffix(Object.keys(limits))}`,
   'access.createToken': input => `delegation token${input.owner === null ? '' : ` for ${input.owner}`}`,
   'access.renewToken': input => `delegation token ${input.tokenId} renewed`,
   'access.expireToken': input => `delegation token ${input.tokenId} deleted`,
   'records.produce': input => `one record to topic ${input.topic}`,
-  'records.produceMany': input =>
-    `${input.count ?? (input.file === null ? 'one' : 'all')} records ${input.file === null ? '' : `of ${input.file} `}to topic ${input.topic}`,
+  'records.produceMany': ({ count, file, topic }) =>
+    file === null ? `${count ?? 'one'} records to topic ${topic}` : `${count ?? 'all'} records of ${file} to topic ${topic}`,
   'transfer.import': input => `records of ${input.path} to topic ${input.topic}`,
   'transfer.copy': input => `records of topic ${input.topic} to ${input.createsTopic ? 'new ' : ''}topic ${input.to.topic}`,
   'deadLetters.send': ({ letters: records, topic, to, edited }) =>

@@ -215,20 +215,20 @@ export function historyName({ id, kind, name, bootstrap }: Pick<ConnectionView, 
 }
 
 /** Opens the settings, the connections in them and their clients. All three pick up changes that other running instances save. */
-function openClients(options: ApiContext, directoryEnv: ClientEnv | undefined) {
-  const { host, dataDirectory, open: openTarget, reportProblem } = options
-  const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, appName(openTarget))
-  const localAddresses = { localBootstrap: host?.bootstrap, localRegistry: options.registryUrl }
-  const connections = openConnections({ settings, store: options.secrets, opened: openTarget, ...localAddresses })
+function openClients(context: ApiContext, directoryEnv: ClientEnv | undefined) {
+  const { host, dataDirectory, open: openTarget, reportProblem } = context
+  const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, nameTabStore(openTarget))
+  const localAddresses = { localBootstrap: host?.bootstrap, localRegistry: context.registryUrl }
+  const connections = openConnections({ settings, store: context.secrets, opened: openTarget, ...localAddresses })
   const securityOf = createSecurityLookup(connections, host)
   const tunnels = connectionTunnels(connections)
   const storedClusterIds = openClusterIds(dataDirectory, reportProblem)
   // A pin is the cluster id that a connection must stay on.
   const pins = connectionPins({ connections, stored: storedClusterIds, localClusterId: () => host?.shape.clusterId })
-  const writeGuards = createWriteGuards(connections, { add: entry => void options.auditLog().then(log => log.add(entry)) })
+  const writeGuards = createWriteGuards(connections, { add: entry => void context.auditLog().then(log => log.add(entry)) })
   const clusters = openClusters(
     connections,
-    createClientEnvLookup(options.env, directoryEnv, tunnels),
+    createClientEnvLookup(context.env, directoryEnv, tunnels),
     securityOf,
     pins,
     writeGuards.get,
@@ -271,7 +271,7 @@ function createClientEnvLookup(
 }
 
 /** Instances of the app that show different targets store their tabs separately. */
-function appName(openTarget: OpenTarget | undefined): string {
+function nameTabStore(openTarget: OpenTarget | undefined): string {
   if (openTarget === undefined) return 'cluster'
   return openTarget.kind === 'directory' ? `folder ${resolve(openTarget.path)}` : 'other clusters'
 }

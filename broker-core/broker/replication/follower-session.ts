@@ -2,10 +2,16 @@ import { ByPartition } from '../../kafka/model/by-partition.ts'
 import type { Partition } from './partition.ts'
 import type { FollowerFetch, FollowerLoopOptions, FollowerPosition } from './ports.ts'
 
+/** The session id of a full fetch, which lists all partitions. */
+const noSession = 0
+/** After the highest int32, the session epoch starts again at 1. */
+const sessionEpochMax = 2_147_483_647
+
+/** A partition that this follower replicates. */
 export interface Followed {
   readonly partition: Partition
   readonly leaderEpoch: number
-  /** The session has learned of it. A response counts only then, not for a partition that replaced the requested one meanwhile. */
+  /** Whether a fetch has named it. A response counts only then, not for a partition that replaced the requested one meanwhile. */
   isRequested: boolean
   /** Failures in a row; the pauses between attempts grow. */
   failures: number
@@ -14,6 +20,7 @@ export interface Followed {
 /** The partitions that a follower fetches from one leader, and what the leader's fetch session knows of them (KIP-227). */
 export class FollowerSession {
   readonly #followed = new ByPartition<Followed>()
+  /** The partitions that the next fetch removes from the leader's session. */
   readonly #forgotten = new Map<string, Partition>()
   /** The partitions whose present position the fetch session does not know yet. */
   readonly #moved = new Set<Followed>()
@@ -48,8 +55,9 @@ export class FollowerSession {
     for (const partitions of [this.#followed, this.#active, this.#moved]) partitions.clear()
   }
 
+  /** Builds the next fetch. Within a session, it lists only the partitions whose position has changed. */
   request(options: FollowerLoopOptions, positionOf: (followed: Followed) => FollowerPosition): FollowerFetch {
-    const isFull = this.#sessionId === 0
+    const isFull = this.#sessionId === noSession
     const positions: FollowerPosition[] = []
     for (const followed of isFull ? this.#active : this.#moved) {
       followed.isRequested = true
@@ -72,7 +80,8 @@ export class FollowerSession {
   /** The leader has answered, with this session or with 0 for none. */
   continuesAs(sessionId: number): void {
     this.#sessionId = sessionId
-    this.#sessionEpoch = sessionId === 0 ? 0 : this.#sessionEpoch >= 2147483647 ? 1 : this.#sessionEpoch + 1
+    const nextEpoch = this.#sessionEpoch >= sessionEpochMax ? 1 : this.#sessionEpoch + 1
+    this.#sessionEpoch = sessionId === noSession ? 0 : nextEpoch
   }
 
   /** The partition that a part of a response is about; undefined if it was left out or replaced since the request. */
@@ -85,6 +94,7 @@ export class FollowerSession {
     if (this.#active.has(followed)) this.#moved.add(followed)
   }
 
+  /** Leaves a partition out of the fetches until `comesBack` is called. */
   leaveOut(followed: Followed): void {
     const { partition } = followed
     this.#active.delete(followed)
@@ -92,7 +102,7 @@ export class FollowerSession {
     this.#forgotten.set(keyOf(partition.topicId, partition.partition), partition)
   }
 
-  /** Puts a suspended partition back into the session. Returns false when it is no longer followed, or was replaced. */
+  /** Puts a partition that was left out back into the session. Returns false when it is no longer followed, or was replaced. */
   comesBack(followed: Followed): boolean {
     const { topicId, partition } = followed.partition
     if (this.#followed.get(topicId, partition) !== followed) return false

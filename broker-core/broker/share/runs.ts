@@ -1,15 +1,17 @@
+// Stores the delivery state of a share partition's in-flight records (KIP-932) as *runs*: ranges of offsets that have the same state.
+// Ids such as SH-02 refer to docs/rules.
 import type { RecordState } from '../../kafka/model/records-in-flight.ts'
 import type { GivenUp } from './dead-letter-port.ts'
 
-/** The lock on the records that one fetch has acquired. It runs only from the moment at which they are sent. */
+/** The lock on the records that one fetch has acquired. Its timeout starts only when they are sent. */
 export interface Lock {
   readonly memberId: string
   sinceMs: number
-  /** Infinity until it runs. */
+  /** Infinity until the timeout has started. */
   endMs: number
 }
 
-/** Consecutive records of which the same is true. */
+/** Consecutive records with the same state, delivery count, lock and cause. */
 export interface Run {
   firstOffset: number
   lastOffset: number
@@ -17,7 +19,7 @@ export interface Run {
   deliveryCount: number
   /** Only while acquired. */
   lock: Lock | undefined
-  /** Only while archiving. */
+  /** Why the records were given up. Only while archiving. */
   cause: GivenUp['cause'] | undefined
 }
 
@@ -98,7 +100,7 @@ export class Runs {
     const from = this.#cutAt(firstOffset)
     const to = this.#cutAt(lastOffset + 1)
     for (let index = from; index < to; index++) change(this.#runs[index]!)
-    this.#join(Math.max(from - 1, 0), Math.min(to + 1, this.#runs.length))
+    this.#mergeAlike(Math.max(from - 1, 0), Math.min(to + 1, this.#runs.length))
   }
 
   /** SH-02: moves the start offset past the records at the front that are done. */
@@ -120,14 +122,18 @@ export class Runs {
     return index + 1
   }
 
-  #join(from: number, to: number): void {
-    let kept = from
+  /** Merges neighbouring runs that are alike, from index `from` up to but excluding `to`. */
+  #mergeAlike(from: number, to: number): void {
+    let lastKeptIndex = from
     for (let index = from + 1; index < to; index++) {
-      const last = this.#runs[kept]!
+      const last = this.#runs[lastKeptIndex]!
       const run = this.#runs[index]!
       if (areAlike(last, run)) last.lastOffset = run.lastOffset
-      else this.#runs[++kept] = run
+      else {
+        lastKeptIndex += 1
+        this.#runs[lastKeptIndex] = run
+      }
     }
-    if (kept + 1 < to) this.#runs.splice(kept + 1, to - kept - 1)
+    if (lastKeptIndex + 1 < to) this.#runs.splice(lastKeptIndex + 1, to - lastKeptIndex - 1)
   }
 }

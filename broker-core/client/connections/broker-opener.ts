@@ -5,7 +5,8 @@ import { type ConnectionOptions, openConnection, type OutboundConnection } from 
 import type { ClientEnv, ClientOptions } from '../client-options.ts'
 
 /**
- * Versions to try one after the other. Azure Event Hubs closes the connection if it does not know the version of ApiVersions,
+ * The versions to try in turn for a connection's first request, ApiVersions.
+ * Azure Event Hubs closes the connection if it does not know the version of ApiVersions,
  * while other brokers answer with the version that they support.
  */
 const firstVersions = [newestFirstVersion, 3, 0]
@@ -20,27 +21,29 @@ type OpenerOptions = Omit<ConnectionOptions, 'tls' | 'sasl'> & {
 
 /** Opens connections to the brokers of one cluster, and remembers which version of ApiVersions they accept. */
 export function brokerOpener(
-  { tls, sasl, ...rest }: OpenerOptions,
+  { tls, sasl, ...commonOptions }: OpenerOptions,
   env: ClientEnv,
 ): (endpoint: Endpoint) => Promise<OutboundConnection> {
-  let known = { version: newestFirstVersion, untilMs: Number.POSITIVE_INFINITY }
+  let accepted = { version: newestFirstVersion, untilMs: Number.POSITIVE_INFINITY }
   return async endpoint => {
     const credentials = typeof sasl === 'function' ? sasl() : sasl
-    const plain = credentials === undefined ? rest : { ...rest, sasl: credentials }
-    const options = tls === undefined ? plain : { ...plain, tls: typeof tls === 'function' ? await tls() : tls }
-    if (env.clock.monotonicMs() > known.untilMs) known = { version: newestFirstVersion, untilMs: Number.POSITIVE_INFINITY }
-    const highest = known.version
-    let hungUp: unknown
-    for (const firstVersion of firstVersions.filter(version => version <= highest)) {
+    const optionsWithSasl = credentials === undefined ? commonOptions : { ...commonOptions, sasl: credentials }
+    const options =
+      tls === undefined ? optionsWithSasl : { ...optionsWithSasl, tls: typeof tls === 'function' ? await tls() : tls }
+    if (env.clock.monotonicMs() > accepted.untilMs) accepted = { version: newestFirstVersion, untilMs: Number.POSITIVE_INFINITY }
+    const highestVersion = accepted.version
+    let firstError: unknown
+    for (const firstVersion of firstVersions.filter(version => version <= highestVersion)) {
       try {
         const connection = await openConnection(endpoint, { ...options, firstVersion }, env)
-        if (firstVersion < highest) known = { version: firstVersion, untilMs: env.clock.monotonicMs() + retryNewestAfterMs }
+        if (firstVersion < highestVersion)
+          accepted = { version: firstVersion, untilMs: env.clock.monotonicMs() + retryNewestAfterMs }
         return connection
       } catch (error) {
         if (!(error instanceof ClosedAtFirstRequest)) throw error
-        hungUp ??= error
+        firstError ??= error
       }
     }
-    throw hungUp
+    throw firstError
   }
 }

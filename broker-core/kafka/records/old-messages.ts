@@ -77,23 +77,26 @@ interface ConvertedMessages {
 /** Converts the consecutive messages in old formats from `at` on to batches of the current format. Their offsets and times stay. */
 export function convertOldMessages(bytes: Uint8Array, at: number, codecs: BatchCodecs): ConvertedMessages {
   const batches: (Uint8Array | UnreadMessages)[] = []
-  let plain: OldMessage[] = []
+  // Uncompressed messages that will share the next batch.
+  let pendingMessages: OldMessage[] = []
   let end = at
-  let next = -1
+  let nextOffset = -1
   const flush = () => {
-    if (plain.length > 0) batches.push(batchOf(plain, codecs))
-    plain = []
+    if (pendingMessages.length > 0) batches.push(toBatch(pendingMessages, codecs))
+    pendingMessages = []
   }
-  for (let header = wholeMessage(bytes, end); header !== undefined; header = wholeMessage(bytes, end)) {
-    const whole = bytes.subarray(end, end + header.sizeBytes)
-    const read = readMessage(whole, header, codecs)
-    if (typeof read === 'string' || Array.isArray(read) || !isAlike(plain[0], read)) flush()
-    if (typeof read === 'string') {
-      const firstOffset = header.codec === 'none' || next < 0 ? header.offset : Math.min(next, header.offset)
-      batches.push({ firstOffset, lastOffset: header.offset, damage: read, bytes: whole })
-    } else if (Array.isArray(read)) batches.push(batchOf(read, codecs, header))
-    else plain.push(read)
-    next = header.offset + 1
+  for (let header = readHeaderIfComplete(bytes, end); header !== undefined; header = readHeaderIfComplete(bytes, end)) {
+    const messageBytes = bytes.subarray(end, end + header.sizeBytes)
+    const result = readMessage(messageBytes, header, codecs)
+    // The result is a string for a damaged message, and an array for a compressed one.
+    if (typeof result === 'string' || Array.isArray(result) || !canShareBatch(pendingMessages[0], result)) flush()
+    if (typeof result === 'string') {
+      // A compressed message has only the last offset of its content, so the damage is taken to start after the previous message.
+      const firstOffset = header.codec === 'none' || nextOffset < 0 ? header.offset : Math.min(nextOffset, header.offset)
+      batches.push({ firstOffset, lastOffset: header.offset, damage: result, bytes: messageBytes })
+    } else if (Array.isArray(result)) batches.push(toBatch(result, codecs, header))
+    else pendingMessages.push(result)
+    nextOffset = header.offset + 1
     end += header.sizeBytes
   }
   flush()
@@ -107,26 +110,30 @@ export function openOldMessages(
 ): { readonly messages: readonly OldMessage[]; readonly problem: string | null } {
   const messages: OldMessage[] = []
   let at = 0
-  for (let header = wholeMessage(bytes, at); header !== undefined; header = wholeMessage(bytes, at)) {
-    const read = readMessage(bytes.subarray(at, at + header.sizeBytes), header, codecs)
-    if (typeof read === 'string') return { messages, problem: read }
-    if (Array.isArray(read)) messages.push(...read)
-    else messages.push(read)
+  for (let header = readHeaderIfComplete(bytes, at); header !== undefined; header = readHeaderIfComplete(bytes, at)) {
+    const result = readMessage(bytes.subarray(at, at + header.sizeBytes), header, codecs)
+    if (typeof result === 'string') return { messages, problem: result }
+    if (Array.isArray(result)) messages.push(...result)
+    else messages.push(result)
     at += header.sizeBytes
   }
   return { messages, problem: null }
 }
 
-function wholeMessage(bytes: Uint8Array, at: number): OldMessageHeader | undefined {
+function readHeaderIfComplete(bytes: Uint8Array, at: number): OldMessageHeader | undefined {
   const header = oldMessageHeader(bytes, at)
   return header !== undefined && at + header.sizeBytes <= bytes.length ? header : undefined
 }
 
 /** The message, those inside of a compressed one, or why it cannot be read. */
-function readMessage(whole: Uint8Array, header: OldMessageHeader, codecs: BatchCodecs): OldMessage | OldMessage[] | string {
-  if (crc32(whole, crcCoversFrom, whole.length) !== getUint32(whole, crcAt)) return 'wrong checksum'
+function readMessage(
+  messageBytes: Uint8Array,
+  header: OldMessageHeader,
+  codecs: BatchCodecs,
+): OldMessage | OldMessage[] | string {
+  if (crc32(messageBytes, crcCoversFrom, messageBytes.length) !== getUint32(messageBytes, crcAt)) return 'wrong checksum'
   try {
-    const message = withContent(whole, header)
+    const message = withContent(messageBytes, header)
     return header.codec === 'none' ? message : messagesInside(message, codecs)
   } catch (error) {
     if (error instanceof CorruptRecords || error instanceof CompressionError) return error.message
@@ -134,18 +141,19 @@ function readMessage(whole: Uint8Array, header: OldMessageHeader, codecs: BatchC
   }
 }
 
-function withContent(whole: Uint8Array, header: OldMessageHeader): OldMessage {
+function withContent(messageBytes: Uint8Array, header: OldMessageHeader): OldMessage {
   const at = keyAt[header.magic]
-  const key = partAt(whole, at)
-  const value = partAt(whole, at + 4 + (key?.length ?? 0))
-  return { ...header, bytes: whole, key, value }
+  const key = readKeyOrValue(messageBytes, at)
+  const value = readKeyOrValue(messageBytes, at + 4 + (key?.length ?? 0))
+  return { ...header, bytes: messageBytes, key, value }
 }
 
-function partAt(whole: Uint8Array, at: number): Uint8Array | null {
-  const length = at + 4 > whole.length ? Number.POSITIVE_INFINITY : getInt32(whole, at)
+/** Reads a 4-byte length, which is negative for null, and that many bytes. */
+function readKeyOrValue(messageBytes: Uint8Array, at: number): Uint8Array | null {
+  const length = at + 4 > messageBytes.length ? Number.POSITIVE_INFINITY : getInt32(messageBytes, at)
   if (length < 0) return null
-  if (at + 4 + length > whole.length) throw new CorruptRecords('key or value exceeds its message')
-  return whole.subarray(at + 4, at + 4 + length)
+  if (at + 4 + length > messageBytes.length) throw new CorruptRecords('key or value exceeds its message')
+  return messageBytes.subarray(at + 4, at + 4 + length)
 }
 
 /** In format 1, the offsets inside begin at 0, and the compressed message has that of the last one. In format 0, they are final. */
@@ -157,7 +165,7 @@ function messagesInside(wrapper: OldMessage, { compression }: BatchCodecs): OldM
   const block = compression.decompress(codec, compressed, decompressedBytesMax)
   const inside: OldMessage[] = []
   for (let at = 0; at < block.length; at += inside.at(-1)!.sizeBytes) {
-    const header = wholeMessage(block, at)
+    const header = readHeaderIfComplete(block, at)
     if (header === undefined || header.codec !== 'none') throw new CorruptRecords('malformed message inside of a compressed one')
     inside.push(withContent(block.subarray(at, at + header.sizeBytes), header))
   }
@@ -169,16 +177,13 @@ function messagesInside(wrapper: OldMessage, { compression }: BatchCodecs): OldM
 }
 
 /** Whether two messages can share a batch. With log append time, all records of a batch have the same timestamp. */
-const isAlike = (first: OldMessage | undefined, next: OldMessage): boolean =>
+const canShareBatch = (first: OldMessage | undefined, next: OldMessage): boolean =>
   first === undefined ||
   (first.isAppendTime === next.isAppendTime && (!next.isAppendTime || first.timestampMs === next.timestampMs))
 
-function batchOf(messages: readonly OldMessage[], codecs: BatchCodecs, wrapper?: OldMessageHeader): Uint8Array {
-  const {
-    offset: baseOffset,
-    isAppendTime,
-    timestampMs,
-  } = wrapper === undefined ? messages[0]! : { ...wrapper, offset: messages[0]!.offset }
+function toBatch(messages: readonly OldMessage[], codecs: BatchCodecs, wrapper?: OldMessageHeader): Uint8Array {
+  const baseOffset = messages[0]!.offset
+  const { isAppendTime, timestampMs } = wrapper ?? messages[0]!
   return encodeBatch(
     {
       baseOffset,
@@ -190,7 +195,7 @@ function batchOf(messages: readonly OldMessage[], codecs: BatchCodecs, wrapper?:
   )
 }
 
-/** The first constant of a frame. */
+/** An LZ4 frame starts with a magic number. Its descriptor follows: flags, block size, and optionally content size and dictionary id. */
 const frameMagicBytes = 4
 const contentSizeBit = 0x08
 const dictionaryBit = 0x01

@@ -1,3 +1,4 @@
+// Accepts the WebSocket connections of the UI in a browser. Each browser window has one, which becomes a `Port` for the API's messages.
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { type RawData, type WebSocket, WebSocketServer } from 'ws'
@@ -21,7 +22,7 @@ export interface WebSockets {
 }
 
 export function createWebSockets(options: SocketOptions): WebSockets {
-  const sockets = new WebSocketServer({
+  const server = new WebSocketServer({
     noServer: true,
     maxPayload: messageBytesMax,
     perMessageDeflate: false,
@@ -29,9 +30,9 @@ export function createWebSockets(options: SocketOptions): WebSockets {
   })
   return {
     upgrade(request, socket, head) {
-      const refusal = refusalOf(request, options, sockets.clients.size)
-      if (refusal !== undefined) return refuseUpgrade(socket, refusal)
-      sockets.handleUpgrade(request, socket, head, client => {
+      const rejectionStatus = findRejectionStatus(request, options, server.clients.size)
+      if (rejectionStatus !== undefined) return refuseUpgrade(socket, rejectionStatus)
+      server.handleUpgrade(request, socket, head, client => {
         keepAlive(client)
         // Ignore the error: a `close` event follows.
         client.on('error', () => undefined)
@@ -39,18 +40,18 @@ export function createWebSockets(options: SocketOptions): WebSockets {
       })
     },
     close() {
-      for (const client of sockets.clients) client.terminate()
-      sockets.close()
+      for (const client of server.clients) client.terminate()
+      server.close()
     },
   }
 }
 
-function refusalOf(request: IncomingMessage, options: SocketOptions, windows: number): string | undefined {
+function findRejectionStatus(request: IncomingMessage, options: SocketOptions, windowCount: number): string | undefined {
   const { host, origin } = request.headers
   const protocols = request.headers['sec-websocket-protocol']
   const admission = admit({ host, origin, protocols, path: request.url }, options)
   if (admission !== 'admitted') return `403 Forbidden (${admission})`
-  return windows >= windowsMax ? '503 Too Many Windows' : undefined
+  return windowCount >= windowsMax ? '503 Too Many Windows' : undefined
 }
 
 function refuseUpgrade(socket: Duplex, status: string): void {
@@ -74,6 +75,9 @@ function keepAlive(client: WebSocket): void {
 /** A window is disconnected when this much data is waiting for it. It then reconnects. */
 const bufferedBytesMax = 268_435_456
 
+/** From RFC 6455. */
+const closeCodes = { invalidData: 1007, policyViolation: 1008 }
+
 /** Wraps a WebSocket as a port. A frame that is not a valid message closes it. */
 function webSocketPort(socket: WebSocket): Port<unknown, ToWindow> {
   // Pause until there is a listener, so that no message is lost.
@@ -87,20 +91,25 @@ function webSocketPort(socket: WebSocket): Port<unknown, ToWindow> {
     onMessage(listener) {
       socket.on('message', (data, isBinary) => {
         const message = tryDecode(data, isBinary)
-        if (message === undefined) socket.close(1007, 'not a message')
+        if (message === undefined) socket.close(closeCodes.invalidData, 'not a message')
         else listener(message.value)
       })
       socket.resume()
     },
     onClose: listener => void socket.once('close', listener),
-    close: () => socket.close(1008, 'not understood'),
+    close: () => socket.close(closeCodes.policyViolation, 'not understood'),
     bufferedBytes: () => socket.bufferedAmount,
   }
 }
 
+function toBytes(data: RawData): Uint8Array {
+  if (Array.isArray(data)) return Buffer.concat(data)
+  return data instanceof ArrayBuffer ? new Uint8Array(data) : data
+}
+
 function tryDecode(data: RawData, isBinary: boolean): { value: unknown } | undefined {
   try {
-    const bytes = Array.isArray(data) ? Buffer.concat(data) : data instanceof ArrayBuffer ? new Uint8Array(data) : data
+    const bytes = toBytes(data)
     return { value: decodeMessage(isBinary ? bytes : new TextDecoder('utf-8', { fatal: true }).decode(bytes)) }
   } catch {
     return undefined

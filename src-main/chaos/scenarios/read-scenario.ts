@@ -94,8 +94,8 @@ const topLevelFields = [
 ]
 
 /** Older releases reject the field `format`, so they never misread a file that needs a newer one. */
-function requireFormat2(entry: YamlFields, format: number, features: readonly string[]): void {
-  const usedField = features.find(name => entry.has(name))
+function requireFormat2(entry: YamlFields, format: number, fields: readonly string[]): void {
+  const usedField = fields.find(name => entry.has(name))
   if (usedField !== undefined && format < 2) entry.refuse(usedField, `"${usedField}" needs "format: 2" at the top of the file.`)
 }
 
@@ -117,10 +117,10 @@ function readScenarioFields(
   errors: FieldError[],
 ): Scenario {
   const format = readFormat(file)
-  const guarantee = file.word('guarantee', guarantees, 'at-least-once')
+  const fileGuarantee = file.word('guarantee', guarantees, 'at-least-once')
   const brokers = file.whole('brokers', 1, brokersMax, defaultBrokers)
   const topics = readTopics(file.fields('topics', '"topics"'), brokers)
-  const declared = { format, guarantee: requestedGuarantee ?? guarantee, brokers, topics: topics.map(topic => topic.name) }
+  const declared = { format, guarantee: requestedGuarantee ?? fileGuarantee, brokers, topics: topics.map(topic => topic.name) }
   const readEach = <T>(listName: string, entryLabel: string, read: (entry: YamlFields, declared: Declared) => T): T[] =>
     file.list(listName).flatMap((entry, index) => {
       try {
@@ -140,13 +140,11 @@ function readScenarioFields(
     file.refuse('feed', `A scenario can compare at most ${formatCount(recordsMax)} records, and this feeds more.`)
   const lengthMs = readLength(file, feeds, faults)
   // Surplus output is harmless if an exactly-once scenario is run for at-least-once.
-  const allowsSurplus = format >= 3 && guarantee === 'exactly-once' && requestedGuarantee === 'at-least-once'
-  const requiredExpectations = expectations.filter(
-    it => !allowsSurplus || (it.kind !== 'duplicated' && it.kind !== 'read-aborted'),
-  )
+  const allowsSurplus = format >= 3 && fileGuarantee === 'exactly-once' && requestedGuarantee === 'at-least-once'
+  const requiredExpectations = allowsSurplus ? expectations.filter(it => !forbidsSurplus(it)) : expectations
   return {
     format,
-    guarantee,
+    guarantee: fileGuarantee,
     countsDuplicates: declared.guarantee === 'exactly-once',
     hasBaseline: file.flag('baseline'),
     title: file.text('title', name),
@@ -166,11 +164,15 @@ function readScenarioFields(
     faults: faults
       .map(it => (it.fault !== undefined && it.fault.for === undefined ? { ...it, untilMs: lengthMs } : it))
       .toSorted((a, b) => a.atMs - b.atMs),
+    // A scenario needs at least one expectation, so they all stay if none would remain.
     expectations: requiredExpectations.length > 0 ? requiredExpectations : expectations,
     lengthMs,
     timeoutMs: file.timeMs('patience', defaultTimeoutMs),
   }
 }
+
+/** Surplus output means duplicates, and records from aborted transactions. */
+const forbidsSurplus = ({ kind }: Expectation): boolean => kind === 'duplicated' || kind === 'read-aborted'
 
 /** `catches` may be a list or a single text. */
 function readCatches(file: YamlFields): string[] {
@@ -322,7 +324,7 @@ function readClusterFault(entry: YamlFields): NormalizedFault {
   }
 }
 
-const expectationNames = {
+const fieldsByExpectationKind = {
   never: ['never', 'topic', 'from', 'to', 'group'],
   keys: ['keys', 'reach', 'times'],
   group: ['group', 'under', 'within'],
@@ -331,11 +333,11 @@ const expectationNames = {
 
 function readExpectation(entry: YamlFields, declared: Declared): Expectation {
   // Fields that no kind of expectation has are rejected first, and then those that this kind does not have.
-  entry.only([...new Set(Object.values(expectationNames).flat())])
-  const kinds = Object.keys(expectationNames) as (keyof typeof expectationNames)[]
+  entry.only([...new Set(Object.values(fieldsByExpectationKind).flat())])
+  const kinds = Object.keys(fieldsByExpectationKind) as (keyof typeof fieldsByExpectationKind)[]
   const kind = kinds.find(name => entry.has(name))
   if (kind === undefined) entry.refuse('', `An expectation needs one of ${kinds.join(', ')}.`)
-  entry.only(expectationNames[kind])
+  entry.only(fieldsByExpectationKind[kind])
   if (kind === 'never') return readNeverExpectation(entry, declared)
   if (kind === 'group')
     return { kind, group: entry.text('group'), under: entry.whole('under', 1, lagLimitMax), withinMs: entry.timeMs('within') }

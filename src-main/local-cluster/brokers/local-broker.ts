@@ -98,12 +98,12 @@ function createStatusHolder({ brokerId, host, port, isVoter, onChange }: LocalBr
     if (!transitions[view.state].includes(state)) throw new Error(`broker ${brokerId} cannot go from ${view.state} to ${state}`)
     updateAndNotify({ ...otherChanges, state })
   }
-  return { view: () => view, setSilently: updateSilently, patch: updateAndNotify, move: moveToState }
+  return { view: () => view, updateSilently, updateAndNotify, moveToState }
 }
 
 export function localBroker(options: LocalBrokerOptions): LocalBroker {
   const restarter = new BrokerRestarter(options, start)
-  const { view, setSilently: updateSilently, patch: updateAndNotify, move: moveToState } = createStatusHolder(options, restarter)
+  const { view, updateSilently, updateAndNotify, moveToState } = createStatusHolder(options, restarter)
   let handle: BrokerHandle | undefined
   let appliedProperties: ReadonlyMap<string, string> = new Map()
 
@@ -209,11 +209,11 @@ function refuseUnless(allowed: boolean, { brokerId, state }: LocalBrokerView, ve
   if (!allowed) throw new FailureError({ code: 'REFUSED', message: `broker ${brokerId} is ${state} and cannot be ${verb}` })
 }
 
-/** Returns false if the broker is not running, or exits during the call. */
-async function tryChangeSecurity(running: BrokerHandle | undefined, view: () => LocalBrokerView, change: SecurityChange) {
+/** Returns false if the broker is down, or if the call fails while the broker is not in the state `running`. */
+async function tryChangeSecurity(handle: BrokerHandle | undefined, view: () => LocalBrokerView, change: SecurityChange) {
   try {
-    await running?.changeSecurity(change)
-    return running !== undefined
+    await handle?.changeSecurity(change)
+    return handle !== undefined
   } catch (error) {
     if (view().state !== 'running') return false
     throw new FailureError(
@@ -276,6 +276,7 @@ function addLostRecords(
     offsets: String(offsets),
     ...(directory === undefined ? {} : { keptIn: String(directory) }),
   }
+  // There are two causes: the records were lost, or a truncation removed them and kept them in a directory.
   const wasTruncated = ({ keptIn }: LostRecordsView) => keptIn !== undefined
   const isSame = (other: LostRecordsView) =>
     other.topic === loss.topic && other.partition === loss.partition && wasTruncated(other) === wasTruncated(loss)

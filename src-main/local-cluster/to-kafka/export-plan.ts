@@ -1,3 +1,4 @@
+// Plans how a stopped local cluster (the source) becomes an Apache Kafka cluster: its nodes, its settings and its metadata.
 import { voterSet } from '../../../broker-core/broker/consensus/voter-set.ts'
 import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
 import { ownProperties } from '../cluster-shape.ts'
@@ -22,72 +23,88 @@ export interface ExportPlan extends KafkaCluster {
   readonly notes: readonly string[]
 }
 
-/** Plans the Kafka cluster. `secret` becomes the inter-broker password. Throws an Error if the cluster cannot be exported. */
+/** Plans the Kafka cluster. Throws an Error if the cluster cannot be exported. */
 export function planExport(
   source: SourceCluster,
   stored: StoredMetadata,
   options: KafkaExportOptions,
-  secret: string,
+  interBrokerPassword: string,
 ): ExportPlan {
-  refuseIncomplete(source, stored)
-  refuseLosingSecurity(source, stored.image)
+  assertComplete(source, stored)
+  assertSecurityIsKept(source, stored.image)
   const { security } = source
-  const notes = securityNotes(source, stored.image)
+  const notes = listSecurityNotes(source, stored.image)
+  const addNote: AddNote = note => notes.push(note)
   const cluster: KafkaCluster = {
-    nodes: nodesOf(source, stored, options.port),
+    nodes: planNodes(source, stored, options.port),
     hasStaticVoters: stored.voters === undefined,
     security: security && {
       administrator: security.administrator,
-      own: { name: security.own?.name ?? 'brokerbench', password: secret },
+      // The user with which the nodes authenticate to each other.
+      own: { name: security.own?.name ?? 'brokerbench', password: interBrokerPassword },
       tokenKey: security.tokenKey,
     },
-    chosen: filterServerProperties({ ...source.file.properties, ...options.overrides }, note => notes.push(note)),
+    // The server properties that the user has chosen, as opposed to those that the export sets.
+    chosen: filterServerProperties({ ...source.file.properties, ...options.overrides }, addNote),
   }
-  refuseFixed(cluster, Object.keys(options.overrides))
-  const image = { ...stored.image, configs: filterDynamicConfigs(stored.image.configs, note => notes.push(note)) }
+  assertOverridable(cluster, Object.keys(options.overrides))
+  const image = { ...stored.image, configs: filterDynamicConfigs(stored.image.configs, addNote) }
   return { ...cluster, metadata: withNewAddresses({ ...stored, image }, cluster), notes }
 }
 
-function nodesOf({ file, members, security }: SourceCluster, { voters }: StoredMetadata, first: number | undefined): KafkaNode[] {
-  if ((first ?? 0) + members.length - 1 > 65_535) throw new Error(`--port ${first} leaves no room for ${members.length} brokers`)
+function planNodes(
+  { file, members, security }: SourceCluster,
+  { voters }: StoredMetadata,
+  firstPort: number | undefined,
+): KafkaNode[] {
+  if ((firstPort ?? 0) + members.length - 1 > 65_535)
+    throw new Error(`--port ${firstPort} leaves no room for ${members.length} brokers`)
+  // Without a stored voter set, the quorum is static, and consists of the nodes 1 to `file.brokers`.
   return members.map(({ brokerId, port }, index) => ({
     nodeId: brokerId,
     isVoter: voters?.has(brokerId) ?? brokerId <= file.brokers,
-    publishedPort: first === undefined ? (security?.ports[brokerId] ?? port) : first + index,
+    publishedPort: firstPort === undefined ? (security?.ports[brokerId] ?? port) : firstPort + index,
   }))
 }
 
-function refuseIncomplete({ members }: SourceCluster, { image, voters }: StoredMetadata): void {
+function assertComplete({ members }: SourceCluster, { image, voters }: StoredMetadata): void {
   if (image.brokers.size === 0) throw needsStartError('the metadata log has no brokers')
   const replicas = [...image.topicsById.values()].flatMap(topic => topic.partitions.flatMap(partition => partition.replicas))
-  const needed = new Set([...(voters?.keys() ?? []), ...replicas])
-  const foreign = [...needed].find(nodeId => !members.some(member => member.brokerId === nodeId))
-  if (foreign !== undefined)
+  const requiredNodeIds = new Set([...(voters?.keys() ?? []), ...replicas])
+  const missingNodeId = [...requiredNodeIds].find(nodeId => !members.some(member => member.brokerId === nodeId))
+  if (missingNodeId !== undefined)
     throw new Error(
-      `node ${foreign} is a voter or has replicas, but its files are not in the data directory: move its replicas to other brokers, and remove it from the quorum`,
+      `node ${missingNodeId} is a voter or has replicas, but its files are not in the data directory: move its replicas to other brokers, and remove it from the quorum`,
     )
 }
 
+/** The id of PLAINTEXT in Kafka's `SecurityProtocol`. */
+const plaintextProtocolId = 0
+
 /** `serve --override` can also secure a cluster. Its properties are not stored, but the metadata shows that it was used. */
-function refuseLosingSecurity({ security }: SourceCluster, { accessControlEntries, brokers }: MetadataImage): void {
+function assertSecurityIsKept({ security }: SourceCluster, { accessControlEntries, brokers }: MetadataImage): void {
   const endpoints = [...brokers.values()].flatMap(broker => broker.endpoints)
-  if (security !== undefined || (accessControlEntries.size === 0 && endpoints.every(it => it.securityProtocol === 0))) return
+  const wasOpen = accessControlEntries.size === 0 && endpoints.every(it => it.securityProtocol === plaintextProtocolId)
+  if (security !== undefined || wasOpen) return
   throw new Error(
     'the cluster has ACLs or a secured listener from --override, and would be open to everybody in Kafka: start it once with --secure, and export it then',
   )
 }
 
-function refuseFixed(cluster: KafkaCluster, names: readonly string[]): void {
-  const fixed = cluster.nodes.flatMap(node => fixedProperties(cluster, node).map(([name]) => name))
-  const own = names.find(name => fixed.includes(name) || ownProperties.includes(name))
-  if (own !== undefined) throw new Error(`--override ${own} is not allowed: change it in ${nodeFiles.properties} afterwards`)
+/** Rejects overrides of the properties that the export or Brokerbench itself sets for each node. */
+function assertOverridable(cluster: KafkaCluster, overriddenNames: readonly string[]): void {
+  const exportedNames = cluster.nodes.flatMap(node => fixedProperties(cluster, node).map(([name]) => name))
+  const reservedNames = [...exportedNames, ...ownProperties]
+  const reservedName = overriddenNames.find(name => reservedNames.includes(name))
+  if (reservedName !== undefined)
+    throw new Error(`--override ${reservedName} is not allowed: change it in ${nodeFiles.properties} afterwards`)
 }
 
-function securityNotes({ security }: SourceCluster, { accessControlEntries }: MetadataImage): string[] {
+function listSecurityNotes({ security }: SourceCluster, { accessControlEntries }: MetadataImage): string[] {
   const notes: string[] = []
   const hosts = new Set([...accessControlEntries.values()].map(acl => acl.host).filter(host => host !== '*'))
-  if (security !== undefined && security.isPlainClosed !== true)
-    notes.push('There is no plaintext listener: every client has to authenticate.')
+  const allowedAnonymousClients = security !== undefined && security.isPlainClosed !== true
+  if (allowedAnonymousClients) notes.push('There is no plaintext listener: every client has to authenticate.')
   if (security?.isReachable === true) notes.push('Only this computer can reach the published ports.')
   if (hosts.size > 0)
     notes.push(`Check the ACLs for ${[...hosts].join(', ')}: in a container, Kafka sees clients at another address.`)
@@ -112,44 +129,46 @@ function withNewAddresses({ image, voters }: StoredMetadata, cluster: KafkaClust
 // Some values work here but would prevent Kafka from starting, and earlier releases accepted invalid ones. They are dropped with a note.
 
 type Settings = ReadonlyMap<string, string>
-type Note = (sentence: string) => void
-type ProblemOf = (name: string, value: string, all: Settings) => string | undefined
+type AddNote = (note: string) => void
+type FindProblem = (name: string, value: string, all: Settings) => string | undefined
 
-const filterServerProperties = (chosen: Readonly<Record<string, string>>, note: Note): Settings =>
-  without(serverProblem, new Map(Object.entries(chosen)), 'the server properties', note)
+const filterServerProperties = (properties: Readonly<Record<string, string>>, addNote: AddNote): Settings =>
+  dropInvalid(findServerProblem, new Map(Object.entries(properties)), 'the server properties', addNote)
 
 /** Filters the dynamic configs in the metadata. */
-function filterDynamicConfigs(configs: MetadataImage['configs'], note: Note): MetadataImage['configs'] {
+function filterDynamicConfigs(configs: MetadataImage['configs'], addNote: AddNote): MetadataImage['configs'] {
   const kept = new Map(configs)
   for (const [key, settings] of configs) {
+    // A key is `TYPE:NAME`, with the numeric resource type, such as `2:orders`. `parseInt` stops at the colon.
     const type = Number.parseInt(key, 10)
     const name = key.slice(key.indexOf(':') + 1)
-    if (type === resourceTypes.topic) kept.set(key, without(topicProblem, settings, `topic ${name}`, note))
+    if (type === resourceTypes.topic) kept.set(key, dropInvalid(findTopicProblem, settings, `topic ${name}`, addNote))
     if (type === resourceTypes.broker)
-      kept.set(key, without(dynamicProblem, settings, name === '' ? 'all brokers' : `broker ${name}`, note))
+      kept.set(key, dropInvalid(findDynamicBrokerProblem, settings, name === '' ? 'all brokers' : `broker ${name}`, addNote))
   }
   return kept
 }
 
 /** Starts over after dropping a setting, because another one may have depended on it. */
-function without(problemOf: ProblemOf, settings: Settings, owner: string, note: Note): Settings {
+function dropInvalid(findProblem: FindProblem, settings: Settings, owner: string, addNote: AddNote): Settings {
   for (const [name, value] of settings) {
-    const problem = problemOf(name, value, settings)
+    const problem = findProblem(name, value, settings)
     if (problem === undefined) continue
-    note(`Left out ${name} of ${owner}: ${problem}.`)
-    return without(problemOf, new Map([...settings].filter(([other]) => other !== name)), owner, note)
+    addNote(`Left out ${name} of ${owner}: ${problem}.`)
+    return dropInvalid(findProblem, new Map([...settings].filter(([other]) => other !== name)), owner, addNote)
   }
   return settings
 }
 
-const topicProblem: ProblemOf = (name, value) => topicConfigProblem(name, value)
+const findTopicProblem: FindProblem = (name, value) => topicConfigProblem(name, value)
 
-const serverProblem: ProblemOf = (name, value, all) =>
-  brokerConfigEntry(name) === undefined
-    ? 'Kafka does not recognize it'
-    : (brokerValueProblem(name, value) ?? togetherProblems(all).find(problem => problem.name === name)?.message)
+function findServerProblem(name: string, value: string, all: Settings): string | undefined {
+  if (brokerConfigEntry(name) === undefined) return 'Kafka does not recognize it'
+  const findConflictWithOthers = () => togetherProblems(all).find(problem => problem.name === name)?.message
+  return brokerValueProblem(name, value) ?? findConflictWithOthers()
+}
 
-function dynamicProblem(name: string, value: string): string | undefined {
+function findDynamicBrokerProblem(name: string, value: string): string | undefined {
   if (/ssl\.(keystore|truststore|key)\./.test(name)) return 'the brokers start with the certificate of the cluster'
   if (name === cordonedDirectoriesProperty && value !== '*') return 'the log directory has another path'
   return brokerValueProblem(name, value)

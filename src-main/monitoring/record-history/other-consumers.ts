@@ -32,6 +32,7 @@ function listUngrouped(record: ObservedRecord): FetchConnection[] {
 
 /** Returns the subject of a summary. The restore consumer and the global consumer of Kafka Streams fetch outside their application's group. */
 function describeClient({ traffic }: ObservedRecord, { client }: FetchConnection): string {
+  // Such a consumer is a `sibling` of the group's members.
   const application = traffic.applications.listGroups(client.key).find(it => it.evidence === 'sibling')?.groupId
   return `${clientName(client)}, ${application === undefined ? 'without a known group' : `a part of ${application}`},`
 }
@@ -41,20 +42,20 @@ function describeReceiver(record: ObservedRecord, sent: readonly SentRecord[]): 
   const fetcher = sent[0]?.fetcher
   if (fetcher === undefined) return []
   const isCertain = (response: SentRecord) => response.hadRecord && response.hasArrived && !mayBeDroppedByClient(fate, response)
-  const possible = sent.filter(it => !isDroppedByClient(fate, it))
+  const undropped = sent.filter(it => !isDroppedByClient(fate, it))
   const events = sent.map(response => {
     if (isDroppedByClient(fate, response)) return describeDelivery('filtered', response)
     return describeDelivery(isCertain(response) ? 'delivered' : 'unconfirmed', response)
   })
-  const fetched = possible.every(it => it.hadRecord) ? 'fetched it' : 'may have fetched it'
-  const action = possible.length > 0 ? `${fetched} ${formatTimes(possible.length)}` : 'uses read_committed, which hides it'
+  const fetchedText = undropped.every(it => it.hadRecord) ? 'fetched it' : 'may have fetched it'
+  const action = undropped.length > 0 ? `${fetchedText} ${formatTimes(undropped.length)}` : 'uses read_committed, which hides it'
   const history = {
     clientKey: fetcher.client.key,
     clientId: fetcher.client.clientId,
-    outcome: possible.length > 0 ? 'delivered' : 'filtered',
-    tone: possible.length > 0 ? 'info' : 'muted',
+    outcome: undropped.length > 0 ? 'delivered' : 'filtered',
+    tone: undropped.length > 0 ? 'info' : 'muted',
     summary: `${describeClient(record, fetcher)} ${action}.`,
-    deliveries: { atLeast: possible.filter(isCertain).length, atMost: fate.isFullyObserved ? possible.length : null },
+    deliveries: { atLeast: undropped.filter(isCertain).length, atMost: fate.isFullyObserved ? undropped.length : null },
     events: limitEvents(events.sort(byTime)),
   } as const
   return [history]
@@ -65,16 +66,16 @@ function describeLateStart(record: ObservedRecord, fetchers: readonly FetchConne
   const { fate, offset } = record
   const byStart = fetchers.toSorted((one, other) => one.firstMs - other.firstMs)
   const lastBeforeRecord = byStart.findLastIndex(it => it.firstOffset <= offset)
-  const first = byStart[lastBeforeRecord + 1]
-  if (first === undefined || !fate.isFullyObserved || fate.outcome !== 'visible') return []
+  const lateFetcher = byStart[lastBeforeRecord + 1]
+  if (lateFetcher === undefined || !fate.isFullyObserved || fate.outcome !== 'visible') return []
   const history = {
-    clientKey: first.client.key,
-    clientId: first.client.clientId,
+    clientKey: lateFetcher.client.key,
+    clientId: lateFetcher.client.clientId,
     outcome: 'started-after',
     tone: 'warn',
-    summary: `${describeClient(record, first)} started after it, at offset ${formatCount(first.firstOffset)}.`,
+    summary: `${describeClient(record, lateFetcher)} started after it, at offset ${formatCount(lateFetcher.firstOffset)}.`,
     deliveries: { atLeast: 0, atMost: 0 },
-    events: [describeStart(first, 'Without a known group')],
+    events: [describeStart(lateFetcher, 'Without a known group')],
   } as const
   return [history]
 }

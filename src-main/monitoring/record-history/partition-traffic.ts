@@ -37,7 +37,7 @@ export interface SentRecord {
   readonly hasArrived: boolean
 }
 
-/** What all brokers have seen of the record's partition. Brokerbench's own consumers are left out. */
+/** What all brokers have seen of the record's partition. Brokerbench's own reads outside of a group are left out. */
 export interface PartitionTraffic {
   readonly fetchers: readonly FetchConnection[]
   /** Oldest first, like the lookups and the moves. */
@@ -88,7 +88,9 @@ function listDeliveries(evidence: RecordEvidence, fate: RecordFate, offset: numb
   for (const [brokerRun, { brokerId, deliveries }] of brokers.entries())
     for (const run of deliveries) {
       const { client, share } = run.source.fetcher
-      if (isOurOwn(client) && share === null && !memberClients.has(client.key)) continue
+      // Brokerbench's own clients count only if they consume as members of a group.
+      const isOwnBrowsing = isOurOwn(client) && share === null && !memberClients.has(client.key)
+      if (isOwnBrowsing) continue
       const fetcher = fetchers.get(run.source.fetcher) ?? { ...run.source.fetcher, brokerRun }
       fetchers.set(run.source.fetcher, fetcher)
       const delivery = judgeDelivery(run, { evidence, fate, offset, brokerId })
@@ -117,11 +119,13 @@ function judgeDelivery(run: Run<Delivery>, record: RecordAtBroker): Omit<SentRec
   const isSameRecord = (knowsEpochs || lostEpochs.length === 0) && time.toMs >= notBeforeMs
   // A share group acquires the offsets of aborted records, but does not receive those records.
   const isAcquiredGap = fetcher.share !== null && fate.outcome === 'aborted'
+  // From `denseOffset` on, every offset that was sent had a record.
   // Each replica is compacted on its own schedule, so the log that was read is evidence only for earlier responses of the same broker.
   const isUncompacted = offset >= denseOffset || (brokerId === log?.leaderId && time.toMs <= log.readAtMs)
   // Before `plainOffset`, the response may have had a gap or a transaction marker here, which only the log could rule out.
   const wasAtOffset = isInLog(fate.outcome) ? isUncompacted : offset >= plainOffset
-  // A client sends its next Fetch request only after it has read the previous response.
+  // A client sends its next Fetch request only after it has read the previous response. The run's latest response begins at
+  // `responseOffset`, and `request` is the connection's request count at that time.
   const hasRequestedAgain = offset < responseOffset || fetcher.connection.count > request
   return {
     time,

@@ -1,28 +1,31 @@
+// Compares a JSON value with the operand that the user typed, without rounding long numbers. A `token` is the JSON text of the value.
 import { badInput } from '../../base/failures.ts'
 import { parseTime } from '../../shared/time/parse-time.ts'
 import { minifyJson } from '../../shared/json/json-scanner.ts'
 import { oneLine } from '../../formats/decoders/text.ts'
 import { matchesOperand, type PathOperator } from '../../formats/json/json-path.ts'
 
-/** A decimal number in JSON or JavaScript. */
-const number = /^\s*(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?\s*$/
-/** A double holds all its digits. */
-const shortNumber = /^(?=.{1,15}$)-?\d+(?:\.\d+)?$/
+/** A decimal number in JSON or JavaScript. It captures the sign, the whole part, the fraction and the exponent. */
+const decimalPattern = /^\s*(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?\s*$/
+/** A double holds this many decimal digits exactly. */
+const exactDigitsMax = 15
+/** A number that is short enough for a double to hold all its digits. */
+const shortDecimalPattern = /^(?=.{1,15}$)-?\d+(?:\.\d+)?$/
 /** Numbers with a larger exponent are compared as floating-point numbers. */
 const exponentMax = 400
 
 /** Compiles the contract's `path` filter into a test of a value's JSON text. Throws BAD_INPUT for an ambiguous date. */
-export function createPathComparison(filter: TimeOperand): (token: string) => boolean {
+export function createPathComparison(filter: Comparison): (token: string) => boolean {
   const { operator, operand } = filter
-  const asTime = timeComparison(filter)
-  if (asTime === undefined) return token => comparesExactly(token, operator, operand)
+  const compareAsTime = createTimeComparison(filter)
+  if (compareAsTime === undefined) return token => matchesToken(token, operator, operand)
   return token => {
     const value: unknown = JSON.parse(token)
-    return asTime(value) ?? comparesShown(value, operator, operand)
+    return compareAsTime(value) ?? matchesValue(value, operator, operand)
   }
 }
 
-interface TimeOperand {
+interface Comparison {
   readonly operator: PathOperator
   readonly operand: string
   /** Applies to times without a time zone, on both sides. */
@@ -34,45 +37,52 @@ interface TimeOperand {
  * 1970. Undefined if the operand is not a time; the comparison returns undefined for values that are not times. Throws BAD_INPUT
  * for an ambiguous date.
  */
-function timeComparison({
+function createTimeComparison({
   operator,
   operand,
   timeZone = 'UTC',
-}: TimeOperand): ((value: unknown) => boolean | undefined) | undefined {
-  if (operator === 'contains' || operator === 'exists' || operand.trim() === '' || !Number.isNaN(Number(operand)))
-    return undefined
-  const reading = { timeZone, nowMs: null }
-  const requested = parseTime(operand, reading)
-  if ('problem' in requested) {
-    if (requested.isUnclear === true && operator !== '=' && operator !== '!=') throw badInput(`operand: ${requested.problem}`)
+}: Comparison): ((value: unknown) => boolean | undefined) | undefined {
+  if (operator === 'contains' || operator === 'exists') return undefined
+  const isEmptyOrNumber = operand.trim() === '' || !Number.isNaN(Number(operand))
+  if (isEmptyOrNumber) return undefined
+  const parseOptions = { timeZone, nowMs: null }
+  const operandTime = parseTime(operand, parseOptions)
+  if ('problem' in operandTime) {
+    if (operandTime.isUnclear === true && operator !== '=' && operator !== '!=') throw badInput(`operand: ${operandTime.problem}`)
     return undefined
   }
   return value => {
     if (typeof value !== 'string' && typeof value !== 'number') return undefined
-    const found = parseTime(String(value), reading)
-    return 'problem' in found ? undefined : matchesOperand(found.timestampMs - requested.timestampMs, operator, '0')
+    const valueTime = parseTime(String(value), parseOptions)
+    return 'problem' in valueTime ? undefined : matchesOrder(valueTime.timestampMs - operandTime.timestampMs, operator)
   }
 }
 
+/** Applies an operator to the result of a comparison, which is negative if the value is less than the operand. */
+const matchesOrder = (order: number, operator: PathOperator): boolean => matchesOperand(order, operator, '0')
+
 /** Like `matchesOperand`, but orders a numeric string, such as a price, as a number, and also matches multiline text as a single line. */
-function comparesShown(value: unknown, operator: PathOperator, operand: string): boolean {
+function matchesValue(value: unknown, operator: PathOperator, operand: string): boolean {
   if (typeof value !== 'string' || operator === '=' || operator === '!=' || operator === 'exists')
     return matchesOperand(value, operator, operand)
   if (operator === 'contains') return value.includes(operand) || (operand.includes(' ') && oneLine(value).includes(operand))
   const order = decimalOrder(value, operand)
-  return order === undefined ? matchesOperand(value, operator, operand) : matchesOperand(order, operator, '0')
+  return order === undefined ? matchesOperand(value, operator, operand) : matchesOrder(order, operator)
 }
 
 /** True when a number in text has more digits than a JavaScript number can keep. */
 export function losesDigits(text: string): boolean {
-  const match = number.exec(text)
-  return match !== null && `${match[2]}${match[3] ?? ''}`.replace(/^0+/, '').length > 15
+  const match = decimalPattern.exec(text)
+  if (match === null) return false
+  const significantDigits = `${match[2]}${match[3] ?? ''}`.replace(/^0+/, '')
+  return significantDigits.length > exactDigitsMax
 }
 
-/** Like `comparesShown`, but works on the JSON text of a value, so that numbers keep all their digits. */
-function comparesExactly(token: string, operator: PathOperator, operand: string): boolean {
+/** Like `matchesValue`, but works on the JSON text of a value, so that numbers keep all their digits. */
+function matchesToken(token: string, operator: PathOperator, operand: string): boolean {
   if (operator === 'exists') return true
   const isNested = token.startsWith('{') || token.startsWith('[')
+  // An object or array whose minified text is the operand is compared as if it were the operand.
   if (isNested && minifyJson(token) === operand) return matchesOperand(operand, operator, operand)
   if (operator === 'contains' && !token.startsWith('"'))
     return (
@@ -80,18 +90,19 @@ function comparesExactly(token: string, operator: PathOperator, operand: string)
       (isNested && [minifyJson(token), JSON.stringify(JSON.parse(token))].some(it => it.includes(operand)))
     )
   const order = decimalOrder(token, operand)
-  return order === undefined ? comparesShown(JSON.parse(token), operator, operand) : matchesOperand(order, operator, '0')
+  return order === undefined ? matchesValue(JSON.parse(token), operator, operand) : matchesOrder(order, operator)
 }
 
 /** Compares two decimal numbers: negative, zero or positive. Undefined when one of them cannot be compared exactly. */
 export function decimalOrder(left: string, right: string): number | undefined {
-  if (shortNumber.test(left) && shortNumber.test(right)) return Math.sign(Number(left) - Number(right))
+  if (shortDecimalPattern.test(left) && shortDecimalPattern.test(right)) return Math.sign(Number(left) - Number(right))
   const a = decimalOf(left)
   const b = decimalOf(right)
   if (a === undefined || b === undefined) return undefined
   const scale = Math.max(a.scale, b.scale)
   const difference = a.digits * 10n ** BigInt(scale - a.scale) - b.digits * 10n ** BigInt(scale - b.scale)
-  return difference < 0n ? -1 : difference > 0n ? 1 : 0
+  if (difference === 0n) return 0
+  return difference < 0n ? -1 : 1
 }
 
 /** The number `digits / 10^scale`. */
@@ -109,7 +120,7 @@ export function formatExactDecimal({ digits, scale }: Decimal): string {
 
 /** Returns undefined if the text is not a number, or has an extreme exponent. */
 export function decimalOf(text: string): Decimal | undefined {
-  const match = number.exec(text)
+  const match = decimalPattern.exec(text)
   if (match === null) return undefined
   const [, sign, whole, fraction = '', exponent = '0'] = match
   const scale = fraction.length - Number(exponent)

@@ -54,11 +54,11 @@ function rewriteNode(node: AstNode, source: string): string {
 /** Inlines a fast path for variables that hold plain numbers, which makes loops in a filter a hundred times faster. */
 function rewriteArithmetic(operator: string, left: AstNode, right: AstNode, rewrite: (part: AstNode) => string): string {
   const helperCall = `${helpers}.of(${JSON.stringify(operator)}, ${rewrite(left)}, ${rewrite(right)})`
-  const parts = [left, right]
-  const names = parts.filter(part => part.type === 'Identifier')
-  const isSimple = parts.every(part => part.type === 'Identifier' || Number.isSafeInteger(part.value))
-  if (!isSimple || names.length === 0) return helperCall
-  const areNumbers = names.map(name => `typeof ${rewrite(name)} === 'number'`).join(' && ')
+  const operands = [left, right]
+  const variables = operands.filter(part => part.type === 'Identifier')
+  const hasSimpleOperands = operands.every(part => part.type === 'Identifier' || Number.isSafeInteger(part.value))
+  if (!hasSimpleOperands || variables.length === 0) return helperCall
+  const areNumbers = variables.map(variable => `typeof ${rewrite(variable)} === 'number'`).join(' && ')
   return `(${areNumbers} ? ${rewrite(left)} ${operator} ${rewrite(right)} : ${helperCall})`
 }
 
@@ -86,8 +86,8 @@ const listChildren = (node: AstNode): AstNode[] =>
 
 /** Appends `n` to an integer literal beyond 2^53, unless it is written with an exponent or a fraction. */
 function rewriteLiteral({ value, raw = '' }: AstNode): string {
-  const isLong = typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value)
-  return isLong && /^(\d[\d_]*|0[xob][\da-f_]+)$/i.test(raw) ? `${raw}n` : raw
+  const isUnsafeInteger = typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value)
+  return isUnsafeInteger && /^(\d[\d_]*|0[xob][\da-f_]+)$/i.test(raw) ? `${raw}n` : raw
 }
 
 /** True for a literal that never equals a number: text without digits, true, false or null. */

@@ -217,9 +217,9 @@ class RunningCopy {
       },
     })
     this.#roundCounts = undefined
-    const duplicateCount = round.records.length - newRecords.length
+    const alreadyArrivedCount = round.records.length - newRecords.length
     this.#position = {
-      ...advancePosition(positionBefore, round, leftOut, duplicateCount),
+      ...advancePosition(positionBefore, round, leftOut, alreadyArrivedCount),
       written: writer.position(),
     }
     this.#reportIfDue()
@@ -236,7 +236,7 @@ class RunningCopy {
     const scannedInRound = round === undefined ? 0 : Math.floor((round.offsets * round.acknowledged) / Math.max(1, round.records))
     const progress: CopyProgress = {
       phase: this.#writeState === undefined ? 'checking' : 'writing',
-      records: this.#writeState?.writer.records ?? position?.written.partitions.reduce((sum, it) => sum + it.records, 0) ?? 0,
+      records: this.#writeState?.writer.records ?? countWrittenRecords(position),
       scanned: position === undefined ? 0 : position.offsetsTotal - countOffsets(position.ranges) + scannedInRound,
       recordsTotal: position?.offsetsTotal ?? null,
       bytes: this.#bytes,
@@ -256,6 +256,9 @@ class RunningCopy {
     return progress
   }
 }
+
+const countWrittenRecords = (position: CopyPosition | undefined): number =>
+  position?.written.partitions.reduce((sum, it) => sum + it.records, 0) ?? 0
 
 /** A resumed copy skips the records that were in flight when it was interrupted, and did arrive. */
 function withoutArrived(records: readonly SourceRecord[], { arrived }: CopyPosition): SourceRecord[] {

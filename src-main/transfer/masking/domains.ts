@@ -31,13 +31,16 @@ export class Domains {
   /** `earlier` is the state of an interrupted run, whose pseudonyms this run must match. */
   constructor(surveys: readonly TopicSurvey[], masking: Masking, earlier?: MaskingState) {
     this.#shiftsTimes = masking.times === 'shift'
+    // Two fields repeat each other if they are equal within a record, such as the key and `value.id`. If one is masked, the other
+    // would reveal it, so it is masked too.
     const repeatedPairs = surveys.flatMap(findRepeatedFields)
     maskRepetitions(repeatedPairs)
 
     const fields = surveys.flatMap(survey => survey.tree.listNodes()).filter(node => node.isMasked && node.stats.values > 0)
+    // Other fields are joined because they have the same values across records or topics.
     const { joined, doubtful } = findJoinedFields(fields)
-    const maskedRepetitions = repeatedPairs.filter(([left, right]) => left.isMasked && right.isMasked)
-    const foundJoins = mergeJoinedFields(fields, [...maskedRepetitions, ...joined])
+    const maskedRepeatedPairs = repeatedPairs.filter(([left, right]) => left.isMasked && right.isMasked)
+    const foundJoins = mergeJoinedFields(fields, [...maskedRepeatedPairs, ...joined])
     this.doubtful = doubtful
     if (earlier !== undefined) this.joins = new Map(earlier.joins)
     else if (masking.version === 1) this.joins = joinByKind(fields, foundJoins, masking.rules)
@@ -99,9 +102,12 @@ function hasMostlyUniqueValues(nodes: readonly FieldNode[]): boolean {
 function chooseEventTimeDetection(nodes: readonly FieldNode[]): Domain['eventTimes'] {
   if (nodes.some(node => node.rule?.kind === 'date' || hasBirthName(node.path))) return undefined
   if (nodes.some(node => hasTimeName(node.path))) return 'by name'
-  const isIdOrPrivate = nodes.some(node => isIdField(node) || findSignInName(node.path) !== undefined)
+  const isIdOrPrivate = nodes.some(node => isIdField(node) || hasPrivateName(node))
   return isIdOrPrivate ? 'by schema' : 'by value'
 }
+
+/** Whether the field's name is a sign of private data, as `email` is. */
+const hasPrivateName = ({ path }: FieldNode): boolean => findSignInName(path) !== undefined
 
 /** Names the domain of a field that is not joined. The secret key of a domain derives from its name, so names must never change. */
 function nameOwnDomain(node: FieldNode): string {
@@ -141,29 +147,37 @@ function chooseDomainKind(nodes: readonly FieldNode[], isKey: boolean): Pseudony
 
 /**
  * A rules file of version 1 can't declare domains. It promises that equal values of the same kind get equal pseudonyms in every run, so
- * all fields of a kind share one domain. That domain is named after the first rule of the kind, and rules for keys come first.
+ * all fields of a kind share one domain.
  */
 function joinByKind(fields: readonly FieldNode[], foundJoins: Joins, rules: readonly MaskRule[]): Joins {
-  const getKind = (rule: MaskRule) => rule.as ?? choosePseudonymKind(rule.field)
-  const keyRules = rules.filter(rule => rule.field.startsWith('key'))
-  // Keys are masked like ids. Without keys, whose pseudonyms must fit a partition, numbers are masked like ids too.
-  const idKinds: readonly PseudonymKind[] = keyRules.length > 0 ? keyRules.map(getKind) : ['number', 'phone']
-  const toSharedKind = (kind: PseudonymKind) => (kind !== 'date' && idKinds.includes(kind) ? 'id' : kind)
-  const namingRules = [...keyRules, ...rules.filter(rule => findValidRange(rule.field) === undefined)]
-  const nameSharedDomain = (kind: PseudonymKind): string => {
-    const namingRule = namingRules.find(rule => toSharedKind(getKind(rule)) === kind)
-    return namingRule === undefined ? `kind ${kind}` : `${namingRule.topic ?? '*'}:${normalizeName(namingRule.field)}`
-  }
-
   const joins = new Map(foundJoins)
   for (const [name, nodes] of groupByDomain(fields, foundJoins)) {
     const { kind, range } = describeDomain(name, nodes)
-    if (range !== undefined || nodes.every(node => node.rule === undefined)) continue
-    const sharedName = nameSharedDomain(toSharedKind(kind))
+    const hasRule = nodes.some(node => node.rule !== undefined)
+    if (range !== undefined || !hasRule) continue
+    const sharedName = nameSharedDomain(toSharedKind(kind, rules), rules)
     if (!joins.has(sharedName)) joins.set(sharedName, sharedName)
     for (const node of nodes) joins.set(nameOwnDomain(node), sharedName)
   }
   return joins
+}
+
+const isKeyRule = (rule: MaskRule): boolean => rule.field.startsWith('key')
+const getRuleKind = (rule: MaskRule): PseudonymKind => rule.as ?? choosePseudonymKind(rule.field)
+
+/** Keys are masked like ids, so their kinds count as 'id', except for dates. Without rules for keys, numbers and phone numbers do. */
+function toSharedKind(kind: PseudonymKind, rules: readonly MaskRule[]): PseudonymKind {
+  const keyRules = rules.filter(isKeyRule)
+  const idKinds: readonly PseudonymKind[] = keyRules.length > 0 ? keyRules.map(getRuleKind) : ['number', 'phone']
+  return kind !== 'date' && idKinds.includes(kind) ? 'id' : kind
+}
+
+/** Names the domain of a kind after the first rule of that kind. Rules for keys come first. */
+function nameSharedDomain(sharedKind: PseudonymKind, rules: readonly MaskRule[]): string {
+  const rulesWithoutRange = rules.filter(rule => findValidRange(rule.field) === undefined)
+  const candidates = [...rules.filter(isKeyRule), ...rulesWithoutRange]
+  const namingRule = candidates.find(rule => toSharedKind(getRuleKind(rule), rules) === sharedKind)
+  return namingRule === undefined ? `kind ${sharedKind}` : `${namingRule.topic ?? '*'}:${normalizeName(namingRule.field)}`
 }
 
 const primaryKeyValuesMin = 20

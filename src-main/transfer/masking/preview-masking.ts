@@ -26,6 +26,7 @@ const fieldsMax = 2_000
 /** Finishes a survey that ran with the option `proposed`, and lists its fields, including those that only occur in schemas. */
 export function proposeFields(survey: TopicSurvey): MaskProposal {
   survey.finish()
+  // `choices` counts booleans and enum symbols, and `values` counts the other values.
   const nodes = survey.tree.listNodes().filter(({ stats }) => stats.isDeclared || stats.values + stats.choices > 0)
   const reasons = explainPrivateFields(survey, nodes)
   const fields = new Map<string, SampledField>()
@@ -74,12 +75,12 @@ function explainPrivateFields({ equalCounts }: TopicSurvey, nodes: readonly Fiel
 
 /** Judges a field by its name, and then by its values. The name of a boolean, such as `hasEmail`, doesn't make it private. */
 function explainPrivate({ path, stats }: FieldNode): string | null {
-  const nameSign = findSignInName(path)
+  const privacySignInName = findSignInName(path)
   const hasOnlyBooleansOrEnums = stats.values === 0 && stats.choices > 0
   const isBoolean = hasOnlyBooleansOrEnums && stats.examples.every(example => example === 'true' || example === 'false')
-  if (nameSign !== undefined && !isBoolean) return `its name suggests ${nameSign.what}`
-  const valueSign = stats.findValueSign()
-  return valueSign === undefined ? null : `it holds ${valueSign.what}`
+  if (privacySignInName !== undefined && !isBoolean) return `its name suggests ${privacySignInName.what}`
+  const privacySignInValues = stats.findValueSign()
+  return privacySignInValues === undefined ? null : `it holds ${privacySignInValues.what}`
 }
 
 export async function proposeMasking(source: MaskSource, topic: ChosenTopic): Promise<MaskProposal> {

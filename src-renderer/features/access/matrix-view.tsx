@@ -154,7 +154,7 @@ interface RowProps {
 }
 
 function UserRow({ isSuperUser, onSelect, row, activity, topicCounts }: RowProps) {
-  const { groups, others, principal, topics } = row
+  const { groups: groupsCell, others: othersCell, principal, topics: topicCells } = row
   const clients = activity?.clients.filter(({ user }) => `User:${user}` === principal) ?? []
   const connections = clients.reduce((sum, client) => sum + client.connections, 0)
   const renderCell = (cell: MatrixCell, topicCount?: number) =>
@@ -169,14 +169,14 @@ function UserRow({ isSuperUser, onSelect, row, activity, topicCounts }: RowProps
           <div>{connections > 0 ? matrixTexts.connections(connections) : matrixTexts.superUser}</div>
         )}
       </th>
-      {topics.map((cell, index) => (
+      {topicCells.map((cell, index) => (
         // oxlint-disable-next-line react/no-array-index-key -- cells have no state
         <td key={index} className={styles.topic}>
           {renderCell(cell, topicCounts[index])}
         </td>
       ))}
-      <td className={styles.apart}>{renderCell(groups)}</td>
-      <td>{renderCell(others)}</td>
+      <td className={styles.apart}>{renderCell(groupsCell)}</td>
+      <td>{renderCell(othersCell)}</td>
     </tr>
   )
 }
@@ -211,9 +211,12 @@ function GrantMark({ grant, topicCount }: { readonly grant: Grant; readonly topi
 }
 
 /** A topic column names its topics in its header. A column of other resources does not, so the grant names them. */
-function formatGrant(name: string, resources: readonly string[], topicCount: number | undefined): string {
-  if (topicCount !== undefined) return topicCount > 1 ? matrixTexts.share(name, resources.length, topicCount) : name
-  return resources.length > namesInCellMax ? matrixTexts.count(name, resources.length) : `${name} ${resources.join(', ')}`
+function formatGrant(operationLabel: string, resources: readonly string[], topicCount: number | undefined): string {
+  if (topicCount !== undefined)
+    return topicCount > 1 ? matrixTexts.share(operationLabel, resources.length, topicCount) : operationLabel
+  return resources.length > namesInCellMax
+    ? matrixTexts.count(operationLabel, resources.length)
+    : `${operationLabel} ${resources.join(', ')}`
 }
 
 const Legend = () => (

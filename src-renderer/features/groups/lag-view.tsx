@@ -38,8 +38,8 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
     () => buildPartitionRows(detail, growth, feed.history, diagnosis),
     [detail, growth, feed.history, diagnosis],
   )
-  const stoppedAt = findOldestWaitingRecord(detail)
-  const isLong = rows.length > fittedRowsMax
+  const oldestWaitingRecord = findOldestWaitingRecord(detail)
+  const isLongList = rows.length > fittedRowsMax
   return (
     <Scroll>
       <StableHeight>
@@ -49,8 +49,8 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
             group={detail.summary.group}
             verdict={diagnosis.verdict}
             findings={diagnosis.findings}
-            next={stoppedAt ?? findNextRecord(detail)}
-            isStopped={stoppedAt !== undefined}
+            next={oldestWaitingRecord ?? findNextRecord(detail)}
+            isStopped={oldestWaitingRecord !== undefined}
           />
         )}
       </StableHeight>
@@ -63,7 +63,7 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
           topic={detail.summary.worstLag?.topic ?? detail.summary.topics[0]}
         />
         <div className={styles.below}>
-          <div className={isLong ? styles.longList : undefined}>
+          <div className={isLongList ? styles.longList : undefined}>
             <DataTable
               name={texts.partitions.name}
               rowNoun={texts.partitions.rowNoun}
@@ -71,7 +71,7 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
               columns={isShareGroup(detail.summary) ? sharePartitionColumns : partitionLagColumns}
               rowKey={partitionName}
               storageKey="group-partitions"
-              isFitted={!isLong}
+              isFitted={!isLongList}
               empty={<EmptyState title={texts.partitions.none}>{texts.partitions.noneHint}</EmptyState>}
             />
           </div>

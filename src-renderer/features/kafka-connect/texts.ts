@@ -1,7 +1,18 @@
 import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
-const taskList = (tasks: readonly number[]): string =>
-  tasks.length === 1 ? `Task ${tasks[0]}` : tasks.length === 2 ? `Tasks ${tasks.join(' and ')}` : `${tasks.length} tasks`
+/** Names one or two tasks by their ids, and otherwise counts them. */
+function formatTasks(tasks: readonly number[]): string {
+  if (tasks.length === 1) return `Task ${tasks[0]}`
+  return tasks.length === 2 ? `Tasks ${tasks.join(' and ')}` : `${tasks.length} tasks`
+}
+
+type StateCount = readonly [count: number, state: string]
+
+/** Only the first count has the noun, as in `3 connectors are running, 1 is paused.` */
+function formatStateCount([count, state]: StateCount, index: number): string {
+  const subject = index === 0 ? plural(count, 'connector') : formatCount(count)
+  return `${subject} ${count === 1 ? 'is' : 'are'} ${state.toLowerCase()}`
+}
 
 /** UI text for Kafka Connect. */
 export const texts = {
@@ -35,15 +46,15 @@ export const texts = {
     RESTARTING: 'Restarting',
     UNASSIGNED: 'Unassigned',
   } as Readonly<Record<string, string>>,
-  tasksFailed: (tasks: readonly number[]) => `${taskList(tasks)} failed`,
-  tasksUnassigned: (tasks: readonly number[]) => `${taskList(tasks)} unassigned`,
+  tasksFailed: (tasks: readonly number[]) => `${formatTasks(tasks)} failed`,
+  tasksUnassigned: (tasks: readonly number[]) => `${formatTasks(tasks)} unassigned`,
   noTasks: 'No tasks',
   taskState: (task: number, state: string) => `Task ${task}: ${state}`,
 
   sentence: {
     unreadable: (name: string) => `${name} cannot read a record.`,
     failed: (name: string) => `${name} has failed.`,
-    tasksStopped: (tasks: readonly number[]) => `${taskList(tasks)} stopped.`,
+    tasksStopped: (tasks: readonly number[]) => `${formatTasks(tasks)} stopped.`,
     othersFailed: (count: number) => (count === 0 ? '' : ` ${plural(count, 'other connector')} failed too.`),
     unassigned: (name: string) => `${name} is waiting for a worker.`,
     noTasks: (name: string) => `${name} has no tasks.`,
@@ -54,8 +65,7 @@ export const texts = {
     runs: (name: string) => `${name} is running.`,
     allTasks: (count: number) => (count === 1 ? 'Its task is running.' : `All ${formatCount(count)} tasks are running.`),
     good: 'No failures.',
-    counts: (parts: readonly (readonly [number, string])[]) =>
-      `${parts.map(([count, state], at) => `${at === 0 ? plural(count, 'connector') : formatCount(count)} ${count === 1 ? 'is' : 'are'} ${state.toLowerCase()}`).join(', ')}.`,
+    counts: (stateCounts: readonly StateCount[]) => `${stateCounts.map(formatStateCount).join(', ')}.`,
   },
 
   table: { name: 'Connectors', rowNoun: 'connector' },

@@ -17,6 +17,7 @@ import { SettingRow, SettingsSection } from './setting-row.tsx'
 import styles from './settings.module.css'
 import { texts } from './texts.ts'
 
+/** Null means the first free port, and `off` disables the registry. */
 type Port = NonNullable<Preferences['registryPort']> | null
 
 /** An empty field means the first free port. */
@@ -33,18 +34,18 @@ export function parseRegistryPort(text: string): Port | undefined {
 
 const words = texts.schemas
 
-const problemsShown = 5
-const types = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON' } as const
+const problemsShownMax = 5
+const typeLabels = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON' } as const
 
 /** Configures the sources of schemas: a watched folder, and the local cluster's schema registry. */
 export function SchemasSection({ hasCluster }: { readonly hasCluster: boolean }) {
-  const { data: folder } = useLatest('schemas.watch', undefined)
+  const { data: folderView } = useLatest('schemas.watch', undefined)
   return (
     <SettingsSection title={words.title}>
       <SettingRow name={words.folderTitle} note={words.note} />
-      <FolderField key={folder?.folder ?? ''} folder={folder?.folder ?? null} />
-      {folder !== undefined && folder.problems.length > 0 && <Problems problems={folder.problems} />}
-      {folder !== undefined && folder.folder !== null && <Schemas schemas={folder.schemas} />}
+      <FolderField key={folderView?.folder ?? ''} folder={folderView?.folder ?? null} />
+      {folderView !== undefined && folderView.problems.length > 0 && <Problems problems={folderView.problems} />}
+      {folderView !== undefined && folderView.folder !== null && <Schemas schemas={folderView.schemas} />}
       {hasCluster && <Registry />}
     </SettingsSection>
   )
@@ -53,20 +54,21 @@ export function SchemasSection({ hasCluster }: { readonly hasCluster: boolean })
 function Registry() {
   const url = useConnections(({ connections }) => connections.find(({ kind }) => kind === 'local')?.registry?.url)
   const saved = usePreferences(state => state.preferences.registryPort) ?? null
-  const off = isDesktop() ? texts.registry.off : texts.registry.offInBrowser
+  const offNote = isDesktop() ? texts.registry.off : texts.registry.offInBrowser
   return (
     <>
-      <SettingRow name={texts.registry.title} note={url === undefined ? off : texts.registry.forClients(url)} />
+      <SettingRow name={texts.registry.title} note={url === undefined ? offNote : texts.registry.forClients(url)} />
       {isDesktop() && <PortForm key={formatRegistryPort(saved)} saved={saved} />}
     </>
   )
 }
 
 /** Sets the port of the local schema registry, which takes effect at the next start. */
-function PortForm({ saved }: { readonly saved: NonNullable<Preferences['registryPort']> | null }) {
+function PortForm({ saved }: { readonly saved: Port }) {
   const [text, setText] = useState(formatRegistryPort(saved))
   const port = parseRegistryPort(text)
-  const isSame = formatRegistryPort(saved) === text.trim()
+  const isUnchanged = formatRegistryPort(saved) === text.trim()
+  const error = port === undefined ? texts.registry.wrong : undefined
   return (
     <form
       className={styles.form}
@@ -83,9 +85,9 @@ function PortForm({ saved }: { readonly saved: NonNullable<Preferences['registry
         onChange={setText}
         placeholder={texts.registry.automatic}
         hint={texts.registry.hint}
-        error={port === undefined ? texts.registry.wrong : undefined}
+        error={error}
       />
-      <Button submits disabledReason={isSame ? texts.registry.saved : port === undefined ? texts.registry.wrong : undefined}>
+      <Button submits disabledReason={isUnchanged ? texts.registry.saved : error}>
         {texts.registry.save}
       </Button>
     </form>
@@ -132,12 +134,12 @@ function FolderField({ folder }: { readonly folder: string | null }) {
 /** Lists the schema files that could not be read. The others remain usable. */
 const Problems = ({ problems }: Pick<SchemaFolderView, 'problems'>) => (
   <Banner tone="warn">
-    {problems.slice(0, problemsShown).map(({ file, message }) => (
+    {problems.slice(0, problemsShownMax).map(({ file, message }) => (
       <span key={`${file} ${message}`} className={styles.problem}>
         {file !== '' && <b className="mono">{file}</b>} {message}
       </span>
     ))}
-    {problems.length > problemsShown && words.more(problems.length - problemsShown)}
+    {problems.length > problemsShownMax && words.more(problems.length - problemsShownMax)}
   </Banner>
 )
 
@@ -158,13 +160,15 @@ function Schemas({ schemas }: { readonly schemas: readonly LocalSchema[] }) {
 
 const schemaColumns: readonly Column<LocalSchema>[] = [
   { id: 'name', title: words.columns.name, widthPx: 128, grows: true, mono: true, value: schema => schema.name },
-  { id: 'type', title: words.columns.type, widthPx: 76, value: schema => types[schema.type] },
+  { id: 'type', title: words.columns.type, widthPx: 76, value: schema => typeLabels[schema.type] },
   { id: 'file', title: words.columns.file, widthPx: 120, grows: true, mono: true, value: schema => schema.file },
   {
     id: 'topic',
     title: words.columns.usedFor,
     widthPx: 140,
-    value: ({ topic, part }) =>
-      topic === null ? words.whenChosen : part === 'key' ? words.keysOf(topic) : words.valuesOf(topic),
+    value: ({ topic, part }) => {
+      if (topic === null) return words.whenChosen
+      return part === 'key' ? words.keysOf(topic) : words.valuesOf(topic)
+    },
   },
 ]

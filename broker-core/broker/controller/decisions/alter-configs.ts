@@ -1,3 +1,6 @@
+// The controller's handling of AlterConfigs and IncrementalAlterConfigs. It returns the response and the metadata records to write,
+// and changes nothing itself. A `Refusal` is an error code with its message. ELR means eligible leader replicas (KIP-966).
+// Ids such as META-09 refer to docs/rules.
 import { isPerBroker } from '../../../kafka/model/broker-config-table.ts'
 import { listItemsOf } from '../../../kafka/model/config-value.ts'
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
@@ -15,8 +18,8 @@ import { topicNameProblem } from '../../../kafka/model/topic-name.ts'
 import { clusterWideConfig, minInsyncReplicasConfig } from '../topic-settings.ts'
 import { changeContext, hasElrFeature, isRefusal, partitionsWhere, refusal, refusalFields, type Refusal } from './decision.ts'
 
-type Incremental = RequestOf<typeof incrementalAlterConfigs>
-type Legacy = RequestOf<typeof alterConfigs>
+type IncrementalRequest = RequestOf<typeof incrementalAlterConfigs>
+type LegacyRequest = RequestOf<typeof alterConfigs>
 
 interface Resource {
   readonly resourceType: number
@@ -29,13 +32,18 @@ export const operations = { set: 0, delete: 1, append: 2, subtract: 3 } as const
 /** IncrementalAlterConfigs (44), META-09: each resource changes completely or not at all. */
 export function decideIncrementalAlterConfigs(
   state: ControllerState,
-  request: Incremental,
+  request: IncrementalRequest,
 ): ControllerDecision<ResponseOf<typeof incrementalAlterConfigs>> {
-  return decideAll(state, request.resources, request.validateOnly, (resource, present) => changedValues(state, resource, present))
+  return decideAll(state, request.resources, request.validateOnly, (resource, oldValues) =>
+    applyOperations(state, resource, oldValues),
+  )
 }
 
 /** AlterConfigs (33): settings that the request does not name return to their defaults. */
-export function decideAlterConfigs(state: ControllerState, request: Legacy): ControllerDecision<ResponseOf<typeof alterConfigs>> {
+export function decideAlterConfigs(
+  state: ControllerState,
+  request: LegacyRequest,
+): ControllerDecision<ResponseOf<typeof alterConfigs>> {
   return decideAll(state, request.resources, request.validateOnly, resource => {
     const values = new Map<string, string>()
     for (const { name, value } of resource.configs) {
@@ -54,7 +62,7 @@ function decideAll<R extends WithConfigs>(
   state: ControllerState,
   resources: readonly R[],
   validateOnly: boolean,
-  next: (resource: R, present: ReadonlyMap<string, string>) => ReadonlyMap<string, string> | Refusal,
+  computeValues: (resource: R, oldValues: ReadonlyMap<string, string>) => ReadonlyMap<string, string> | Refusal,
 ): ControllerDecision<ResponseOf<typeof incrementalAlterConfigs>> {
   const keys = resources.map(resource => configKey(resource.resourceType, resource.resourceName))
   const records: MetadataRecord[] = []
@@ -63,38 +71,38 @@ function decideAll<R extends WithConfigs>(
     const isRepeated = keys.filter(other => other === key).length > 1
     const outcome = isRepeated
       ? refusal('INVALID_REQUEST', 'Each resource must appear at most once.')
-      : decideOne(state, resource, next)
+      : decideOne(state, resource, computeValues)
     const { resourceType, resourceName } = resource
     if (isRefusal(outcome)) return { ...refusalFields(outcome), resourceType, resourceName }
     records.push(...outcome)
     return { errorCode: 0, errorMessage: null, resourceType, resourceName }
   })
-  const all = [...records, ...electionsAfter(state, records)]
-  return { records: validateOnly ? [] : all, reply: { throttleTimeMs: 0, responses } }
+  const recordsWithElections = [...records, ...electionsAfter(state, records)]
+  return { records: validateOnly ? [] : recordsWithElections, reply: { throttleTimeMs: 0, responses } }
 }
 
 function decideOne<R extends WithConfigs>(
   state: ControllerState,
   resource: R,
-  next: (resource: R, present: ReadonlyMap<string, string>) => ReadonlyMap<string, string> | Refusal,
+  computeValues: (resource: R, oldValues: ReadonlyMap<string, string>) => ReadonlyMap<string, string> | Refusal,
 ): readonly MetadataRecord[] | Refusal {
-  const unknown = resourceProblem(state, resource)
-  if (unknown !== undefined) return unknown
+  const resourceRefusal = checkResource(state, resource)
+  if (resourceRefusal !== undefined) return resourceRefusal
   const names = resource.configs.map(config => config.name)
   if (new Set(names).size !== names.length) return refusal('INVALID_REQUEST', 'Error due to duplicate config keys')
-  const present = state.image.configs.get(configKey(resource.resourceType, resource.resourceName)) ?? new Map<string, string>()
-  const values = next(resource, present)
+  const oldValues = state.image.configs.get(configKey(resource.resourceType, resource.resourceName)) ?? new Map<string, string>()
+  const values = computeValues(resource, oldValues)
   if (isRefusal(values)) return values
-  const forNobody = perBrokerRefusal(resource, values)
-  if (forNobody !== undefined) return forNobody
-  const problem = configsProblem(resource.resourceType, valuesToCheck(resource, present, values), state.defaults.staticConfigs)
+  const clusterLevelRefusal = perBrokerRefusal(resource, values)
+  if (clusterLevelRefusal !== undefined) return clusterLevelRefusal
+  const problem = configsProblem(resource.resourceType, valuesToCheck(resource, oldValues, values), state.defaults.staticConfigs)
   if (problem !== undefined) return refusal(configProblemError(resource.resourceType), problem)
-  const illegal =
+  const illegalPattern =
     resource.resourceType === resourceTypes.clientMetrics ? illegalClientMatch(values.get('match') ?? '') : undefined
-  if (illegal !== undefined) return refusal('INVALID_CONFIG', `Illegal client matching pattern: ${illegal}`)
-  const records = differences(resource, present, values, names)
+  if (illegalPattern !== undefined) return refusal('INVALID_CONFIG', `Illegal client matching pattern: ${illegalPattern}`)
+  const records = createConfigRecords(resource, oldValues, values, names)
   const elrProblem = elrRefusal(state, resource, records)
-  return elrProblem ?? [...records, ...clearsElr(state, resource, records)]
+  return elrProblem ?? [...records, ...createClearElrRecords(state, resource, records)]
 }
 
 /**
@@ -103,11 +111,11 @@ function decideOne<R extends WithConfigs>(
  */
 function valuesToCheck(
   { resourceType }: Resource,
-  present: ReadonlyMap<string, string>,
+  oldValues: ReadonlyMap<string, string>,
   values: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, string> {
   const isExempt = (name: string) => resourceType === resourceTypes.broker || configNameProblem(resourceType, name) !== undefined
-  return new Map([...values].filter(([name, value]) => present.get(name) !== value || !isExempt(name)))
+  return new Map([...values].filter(([name, value]) => oldValues.get(name) !== value || !isExempt(name)))
 }
 
 /** Refuses settings that can only be changed for single brokers. */
@@ -119,7 +127,7 @@ function perBrokerRefusal({ resourceType, resourceName }: Resource, values: Read
   return refusal('INVALID_REQUEST', `${why}: [${names.join(', ')}]`)
 }
 
-function resourceProblem(state: ControllerState, { resourceType, resourceName }: Resource): Refusal | undefined {
+function checkResource(state: ControllerState, { resourceType, resourceName }: Resource): Refusal | undefined {
   switch (resourceType) {
     case resourceTypes.topic:
       if (topicNameProblem(resourceName) !== undefined) return refusal('INVALID_TOPIC_EXCEPTION', topicNameProblem(resourceName))
@@ -139,12 +147,12 @@ function resourceProblem(state: ControllerState, { resourceType, resourceName }:
   }
 }
 
-function changedValues(
+function applyOperations(
   state: ControllerState,
-  resource: Incremental['resources'][number],
-  present: ReadonlyMap<string, string>,
+  resource: IncrementalRequest['resources'][number],
+  oldValues: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, string> | Refusal {
-  const values = new Map(present)
+  const values = new Map(oldValues)
   for (const { name, configOperation, value } of resource.configs) {
     if (configOperation === operations.delete) {
       values.delete(name)
@@ -157,13 +165,12 @@ function changedValues(
       values.set(name, value)
       continue
     }
-    const verb =
-      configOperation === operations.append ? 'APPEND' : configOperation === operations.subtract ? 'SUBTRACT' : undefined
+    const verb = nameListOperation(configOperation)
     if (verb === undefined) return refusal('INVALID_REQUEST', `Unknown config operation ${configOperation}.`)
     if (!configListType(resource.resourceType, name)) {
       return refusal('INVALID_CONFIG', `Can't ${verb} to key ${name} because its type is not LIST.`)
     }
-    const before = listItemsOf(present.get(name) ?? listDefault(state, resource, name))
+    const before = listItemsOf(oldValues.get(name) ?? listDefault(state, resource, name))
     const given = listItemsOf(value)
     const after =
       verb === 'APPEND'
@@ -174,16 +181,21 @@ function changedValues(
   return values
 }
 
+function nameListOperation(configOperation: number): 'APPEND' | 'SUBTRACT' | undefined {
+  if (configOperation === operations.append) return 'APPEND'
+  return configOperation === operations.subtract ? 'SUBTRACT' : undefined
+}
+
 function listDefault(state: ControllerState, resource: Resource, name: string): string {
   const definition = resource.resourceType === resourceTypes.topic ? topicConfig(name) : undefined
   return definition === undefined ? '' : clusterWideConfig(state.image, state.defaults, undefined, definition).value
 }
 
-function differences(
+function createConfigRecords(
   { resourceType, resourceName }: Resource,
-  present: ReadonlyMap<string, string>,
+  oldValues: ReadonlyMap<string, string>,
   values: ReadonlyMap<string, string>,
-  requested: readonly string[],
+  requestedNames: readonly string[],
 ): MetadataRecord[] {
   const record = (name: string, value: string | null): MetadataRecord => ({
     type: 'ConfigRecord',
@@ -192,21 +204,21 @@ function differences(
     name,
     value,
   })
-  const removed = [...present.keys()].filter(name => !values.has(name)).map(name => record(name, null))
+  const removed = [...oldValues.keys()].filter(name => !values.has(name)).map(name => record(name, null))
   // As in Kafka, the same value again tells a broker that the file which it names has changed: a certificate was renewed.
-  const isNews = (name: string) => resourceType === resourceTypes.broker && requested.includes(name)
+  const isRewrittenIfUnchanged = (name: string) => resourceType === resourceTypes.broker && requestedNames.includes(name)
   const set = [...values]
-    .filter(([name, value]) => present.get(name) !== value || isNews(name))
+    .filter(([name, value]) => oldValues.get(name) !== value || isRewrittenIfUnchanged(name))
     .map(([name, value]) => record(name, value))
   return [...removed, ...set]
 }
 
-const touchesMinIsr = (records: readonly MetadataRecord[]): MetadataRecord | undefined =>
+const findMinIsrChange = (records: readonly MetadataRecord[]): MetadataRecord | undefined =>
   records.find(record => record.type === 'ConfigRecord' && record.name === minInsyncReplicasConfig)
 
 /** LEAD-08: with ELR there is one minimum for the whole cluster, and it cannot be removed. */
 function elrRefusal(state: ControllerState, resource: Resource, records: readonly MetadataRecord[]): Refusal | undefined {
-  const change = touchesMinIsr(records)
+  const change = findMinIsrChange(records)
   if (change === undefined || resource.resourceType !== resourceTypes.broker || !hasElrFeature(state.image)) return undefined
   if (resource.resourceName !== '') {
     return refusal('INVALID_CONFIG', 'Broker-level min.insync.replicas cannot be altered while ELR is enabled.')
@@ -218,8 +230,8 @@ function elrRefusal(state: ControllerState, resource: Resource, records: readonl
 }
 
 /** LEAD-08: replicas that were eligible under another minimum may not be eligible under this one. */
-function clearsElr(state: ControllerState, resource: Resource, records: readonly MetadataRecord[]): MetadataRecord[] {
-  if (touchesMinIsr(records) === undefined || !hasElrFeature(state.image)) return []
+function createClearElrRecords(state: ControllerState, resource: Resource, records: readonly MetadataRecord[]): MetadataRecord[] {
+  if (findMinIsrChange(records) === undefined || !hasElrFeature(state.image)) return []
   return [{ type: 'ClearElrRecord', topicName: resource.resourceType === resourceTypes.topic ? resource.resourceName : '' }]
 }
 
@@ -237,7 +249,8 @@ function electionsAfter(state: ControllerState, records: readonly MetadataRecord
   return elections
 }
 
-const attributes = new Set([
+/** What the `match` setting of a client metrics subscription can select clients by. */
+const clientAttributes = new Set([
   'client_instance_id',
   'client_id',
   'client_software_name',
@@ -254,16 +267,16 @@ function illegalClientMatch(match: string): string | undefined {
   return match
     .split(',')
     .map(item => item.trim())
-    .find(item => item !== '' && !isLegal(item))
+    .find(item => item !== '' && !isLegalMatchItem(item))
 }
 
-function isLegal(item: string): boolean {
+function isLegalMatchItem(item: string): boolean {
   const [attribute = '', pattern = '', ...more] = item.split('=')
-  if (!attributes.has(attribute.trim()) || pattern === '' || more.length > 0) return false
-  return javaOnly.test(pattern) || isPattern(pattern.trim())
+  if (!clientAttributes.has(attribute.trim()) || pattern === '' || more.length > 0) return false
+  return javaOnly.test(pattern) || isValidRegExp(pattern.trim())
 }
 
-function isPattern(text: string): boolean {
+function isValidRegExp(text: string): boolean {
   try {
     return new RegExp(text) instanceof RegExp
   } catch {

@@ -1,3 +1,6 @@
+// Checks the ACLs for the group APIs. A check passes the allowed part of a request to `next`, the API's handler, and adds an
+// authorization error for the rest to its response. `separated` splits a list into these two parts, `changedAnswer` edits a
+// response that may be a promise, and `refusedWhole` creates a response that has only an error.
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { Api, ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -32,31 +35,35 @@ import {
   transactionRefused,
 } from './permission-check.ts'
 
-const refusedTopic = errorCode(topicRefused)
-const refusedGroup = errorCode(groupRefused)
+const topicErrorCode = errorCode(topicRefused)
+const groupErrorCode = errorCode(groupRefused)
 
 export const mayRead = (access: Access, group: string): boolean => access.may(aclOperation.read, aclResource.group, group)
 
+/** For filtering a list. Unlike a denied request, a resource that is left out is not recorded as a denial. */
+const isVisible = (access: Access, resourceType: number, name: string): boolean =>
+  access.may(aclOperation.describe, resourceType, name, true)
+
 /** A request of a member needs the permission to read its group. */
-const ofMember = <A extends Api<{ groupId: string }>>(api: A): PermissionCheck =>
+const createMemberCheck = <A extends Api<{ groupId: string }>>(api: A): PermissionCheck =>
   permissionCheck(api, ({ access, next, request }: Asked<A>) =>
     mayRead(access, (request as { groupId: string }).groupId) ? next(request) : refusedWhole(api, groupRefused),
   )
 
 const offsetCommitCheck = permissionCheck(offsetCommit, ({ access, image, next, request }) => {
-  const refusedAll = (topics: typeof request.topics, error: number) =>
+  const toErrorTopics = (topics: typeof request.topics, error: number) =>
     topics.map(({ name, partitions, topicId }) => ({
       name,
       topicId,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: error })),
     }))
-  if (!mayRead(access, request.groupId)) return { throttleTimeMs: 0, topics: refusedAll(request.topics, refusedGroup) }
+  if (!mayRead(access, request.groupId)) return { throttleTimeMs: 0, topics: toErrorTopics(request.topics, groupErrorCode) }
   const { allowed, refused } = separated(request.topics, topic => {
     const name = topicNameOf(image(), topic)
     return name === undefined || access.may(aclOperation.read, aclResource.topic, name)
   })
   if (refused.length === 0) return next(request)
-  const topics = refusedAll(refused, refusedTopic)
+  const topics = toErrorTopics(refused, topicErrorCode)
   if (allowed.length === 0) return { throttleTimeMs: 0, topics }
   return changedAnswer(next({ ...request, topics: allowed }), response => ({
     ...response,
@@ -77,7 +84,7 @@ const noOffset = (partitionIndex: number, error: number) => ({
 /** Each group and topic that the user may not describe gets an error. A request for all offsets leaves such topics out instead. */
 const offsetFetchCheck = permissionCheck(offsetFetch, async asked => {
   const { access, context, image, next, request } = asked
-  if (context.apiVersion < 8) return await oldOffsetFetch(asked)
+  if (context.apiVersion < 8) return await checkSingleGroupOffsetFetch(asked)
   const { allowed, refused } = separated(request.groups, ({ groupId }) =>
     access.may(aclOperation.describe, aclResource.group, groupId),
   )
@@ -85,53 +92,58 @@ const offsetFetchCheck = permissionCheck(offsetFetch, async asked => {
     const name = topicNameOf(image(), topic)
     return name === undefined || access.may(aclOperation.describe, aclResource.topic, name)
   }
-  const refusedTopics = new Map<string, FetchedTopic[]>()
+  const errorTopicsByGroup = new Map<string, FetchedTopic[]>()
   const groups = allowed.map(group => {
     const topics = separated(group.topics ?? [], mayDescribe)
     if (topics.refused.length === 0) return group
-    refusedTopics.set(
+    errorTopicsByGroup.set(
       group.groupId,
       topics.refused.map(({ name, partitionIndexes, topicId }) => ({
         name,
         topicId,
-        partitions: partitionIndexes.map(index => noOffset(index, refusedTopic)),
+        partitions: partitionIndexes.map(index => noOffset(index, topicErrorCode)),
       })),
     )
     return { ...group, topics: topics.allowed }
   })
   const response = groups.length === 0 ? undefined : await next({ ...request, groups })
-  const isAll = (groupId: string) => request.groups.some(group => group.groupId === groupId && group.topics === null)
-  const isSeen = (topic: { name: string; topicId: string }) =>
-    access.may(aclOperation.describe, aclResource.topic, topicNameOf(image(), topic) ?? '', true)
-  const answered = (response?.groups ?? []).map(group => ({
+  const requestsAllTopics = (groupId: string) => request.groups.some(group => group.groupId === groupId && group.topics === null)
+  const isTopicVisible = (topic: { name: string; topicId: string }) =>
+    isVisible(access, aclResource.topic, topicNameOf(image(), topic) ?? '')
+  const fetchedGroups = (response?.groups ?? []).map(group => ({
     ...group,
-    topics: [...(isAll(group.groupId) ? group.topics.filter(isSeen) : group.topics), ...(refusedTopics.get(group.groupId) ?? [])],
+    topics: [
+      ...(requestsAllTopics(group.groupId) ? group.topics.filter(isTopicVisible) : group.topics),
+      ...(errorTopicsByGroup.get(group.groupId) ?? []),
+    ],
   }))
-  const errors = refused.map(({ groupId }) => ({ groupId, topics: [], errorCode: refusedGroup }))
-  return { ...(response ?? offsetFetch.response.zero), groups: [...answered, ...errors] }
+  const errors = refused.map(({ groupId }) => ({ groupId, topics: [], errorCode: groupErrorCode }))
+  return { ...(response ?? offsetFetch.response.zero), groups: [...fetchedGroups, ...errors] }
 })
 
-async function oldOffsetFetch({ access, context, next, request }: Asked<typeof offsetFetch>) {
+/** Before v8, an OffsetFetch request has only one group. */
+async function checkSingleGroupOffsetFetch({ access, context, next, request }: Asked<typeof offsetFetch>) {
   const { groupId, topics } = request
-  const none = offsetFetch.response.zero
+  const emptyResponse = offsetFetch.response.zero
   if (!access.may(aclOperation.describe, aclResource.group, groupId)) {
+    if (context.apiVersion >= 2) return { ...emptyResponse, errorCode: groupErrorCode, topics: [] }
     // Before v2 there is no error for the whole group.
-    const partitions = (topics ?? []).map(({ name, partitionIndexes }) => ({
+    const errorTopics = (topics ?? []).map(({ name, partitionIndexes }) => ({
       name,
-      partitions: context.apiVersion < 2 ? partitionIndexes.map(index => noOffset(index, refusedGroup)) : [],
+      partitions: partitionIndexes.map(index => noOffset(index, groupErrorCode)),
     }))
-    return { ...none, errorCode: context.apiVersion < 2 ? 0 : refusedGroup, topics: context.apiVersion < 2 ? partitions : [] }
+    return { ...emptyResponse, errorCode: 0, topics: errorTopics }
   }
   if (topics === null)
     return await changedAnswer(next(request), response => ({
       ...response,
-      topics: response.topics.filter(({ name }) => access.may(aclOperation.describe, aclResource.topic, name, true)),
+      topics: response.topics.filter(({ name }) => isVisible(access, aclResource.topic, name)),
     }))
   const { allowed, refused } = separated(topics, ({ name }) => access.may(aclOperation.describe, aclResource.topic, name))
   if (refused.length === 0) return await next(request)
   const errors = refused.map(({ name, partitionIndexes }) => ({
     name,
-    partitions: partitionIndexes.map(index => noOffset(index, refusedTopic)),
+    partitions: partitionIndexes.map(index => noOffset(index, topicErrorCode)),
   }))
   return await changedAnswer(next({ ...request, topics: allowed }), response => ({
     ...response,
@@ -144,15 +156,17 @@ const findCoordinatorCheck = permissionCheck(findCoordinator, ({ access, context
   const isTransaction = request.keyType === 1
   const type = isTransaction ? aclResource.transactionalId : aclResource.group
   const isShare = request.keyType === 2
-  const error = refusalOf(isShare ? clusterRefused : isTransaction ? transactionRefused : groupRefused)
+  const resourceError = isTransaction ? transactionRefused : groupRefused
+  const error = refusalOf(isShare ? clusterRefused : resourceError)
   const mayFind = (key: string) =>
     isShare ? mayWithCluster(access, aclOperation.clusterAction) : access.may(aclOperation.describe, type, key)
-  const nowhere = { nodeId: -1, host: '', port: -1 }
+  const noNode = { nodeId: -1, host: '', port: -1 }
+  // Before v4, a request has only one key.
   if (context.apiVersion < 4)
-    return mayFind(request.key) ? next(request) : { ...findCoordinator.response.zero, ...error, ...nowhere }
+    return mayFind(request.key) ? next(request) : { ...findCoordinator.response.zero, ...error, ...noNode }
   const { allowed, refused } = separated(request.coordinatorKeys, mayFind)
   if (refused.length === 0) return next(request)
-  const coordinators = refused.map(key => ({ key, ...nowhere, ...error }))
+  const coordinators = refused.map(key => ({ key, ...noNode, ...error }))
   if (allowed.length === 0) return { ...findCoordinator.response.zero, coordinators }
   return changedAnswer(next({ ...request, coordinatorKeys: allowed }), response => ({
     ...response,
@@ -162,6 +176,7 @@ const findCoordinatorCheck = permissionCheck(findCoordinator, ({ access, context
 
 const joinGroupCheck = permissionCheck(joinGroup, ({ access, context, next, request }) => {
   if (mayRead(access, request.groupId)) return next(request)
+  // The protocol name is nullable only from v7 on.
   return { ...refusedWhole(joinGroup, groupRefused), protocolName: context.apiVersion < 7 ? '' : null }
 })
 
@@ -183,6 +198,7 @@ const describeGroupsCheck = permissionCheck(describeGroups, ({ access, context, 
   }))
 })
 
+/** Fills in the operations that the user may perform on a group, if the request asked for them. */
 export function withOperations<G extends { groupId: string; errorCode: number; authorizedOperations: number }>(
   access: Access,
   group: G,
@@ -193,10 +209,10 @@ export function withOperations<G extends { groupId: string; errorCode: number; a
 }
 
 const listGroupsCheck = permissionCheck(listGroups, ({ access, next, request }) => {
-  if (access.may(aclOperation.describe, aclResource.cluster, clusterName, true)) return next(request)
+  if (isVisible(access, aclResource.cluster, clusterName)) return next(request)
   return changedAnswer(next(request), response => ({
     ...response,
-    groups: response.groups.filter(({ groupId }) => access.may(aclOperation.describe, aclResource.group, groupId, true)),
+    groups: response.groups.filter(({ groupId }) => isVisible(access, aclResource.group, groupId)),
   }))
 })
 
@@ -216,7 +232,7 @@ const offsetDeleteCheck = permissionCheck(offsetDelete, ({ access, next, request
   if (refused.length === 0) return next(request)
   const topics = refused.map(({ name, partitions }) => ({
     name,
-    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: refusedTopic })),
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: topicErrorCode })),
   }))
   return changedAnswer(next({ ...request, topics: allowed }), response => ({
     ...response,
@@ -228,6 +244,7 @@ const offsetDeleteCheck = permissionCheck(offsetDelete, ({ access, next, request
 const consumerHeartbeatCheck = permissionCheck(consumerGroupHeartbeat, ({ access, next, request }) => {
   if (!mayRead(access, request.groupId)) return refusedWhole(consumerGroupHeartbeat, groupRefused)
   const names = request.subscribedTopicNames ?? []
+  // Every topic is checked, so that each denial is recorded.
   const isRefused = names.filter(name => !access.may(aclOperation.describe, aclResource.topic, name)).length > 0
   return isRefused ? refusedWhole(consumerGroupHeartbeat, topicRefused) : next(request)
 })
@@ -251,15 +268,15 @@ export const hiddenTopicsMessage = 'The group has described topic(s) that the cl
 const consumerDescribeCheck = permissionCheck(consumerGroupDescribe, ({ access, next, request }) => {
   const { allowed, refused } = separated(request.groupIds, group => access.may(aclOperation.describe, aclResource.group, group))
   const errors = refused.map(refusedDescription)
-  const seen = (group: DescribedGroup): DescribedGroup => {
+  const checkAssignedTopics = (group: DescribedGroup): DescribedGroup => {
     const topics = group.members.flatMap(it => [...it.assignment.topicPartitions, ...it.targetAssignment.topicPartitions])
     if (topics.every(({ topicName }) => access.may(aclOperation.describe, aclResource.topic, topicName)))
       return withOperations(access, group)
-    return { ...refusedDescription(group.groupId), errorCode: refusedTopic, errorMessage: hiddenTopicsMessage }
+    return { ...refusedDescription(group.groupId), errorCode: topicErrorCode, errorMessage: hiddenTopicsMessage }
   }
   return changedAnswer(next({ ...request, groupIds: allowed }), response => ({
     ...response,
-    groups: [...response.groups.map(seen), ...errors],
+    groups: [...response.groups.map(checkAssignedTopics), ...errors],
   }))
 })
 
@@ -274,7 +291,7 @@ export const groupChecks: readonly PermissionCheck[] = [
   consumerHeartbeatCheck,
   consumerDescribeCheck,
   joinGroupCheck,
-  ofMember(heartbeat),
-  ofMember(leaveGroup),
-  ofMember(syncGroup),
+  createMemberCheck(heartbeat),
+  createMemberCheck(leaveGroup),
+  createMemberCheck(syncGroup),
 ]

@@ -80,6 +80,7 @@ export class Reader {
   int64(): number {
     const high = this.int32()
     const low = this.int32() >>> 0
+    // 0x200000 in the high half is 2^53.
     if (high > 0x1fffff || high < -0x200000 || (high === -0x200000 && low === 0)) this.fail('int64 beyond 2^53')
     return high * 0x1_0000_0000 + low
   }
@@ -126,6 +127,7 @@ export class Reader {
 
   /** Zig-zag, 64 bits, refused beyond 2^53. */
   varlong(): number {
+    // `low` has the first 28 bits. The others go into `high` by multiplication, because bit operators work on only 32 bits.
     let low = 0
     for (let shift = 0; shift < 28; shift += 7) {
       const next = this.uint8()
@@ -141,6 +143,7 @@ export class Reader {
     return this.fail('varlong beyond 64 bits')
   }
 
+  /** Undoes the zig-zag encoding. The lowest bit is the sign, which leaves 27 bits in `low`; 0x8000000 is 2^27. */
   private signedFromHalves(high: number, low: number): number {
     const magnitude = high * 0x8000000 + (low >>> 1)
     if (magnitude > Number.MAX_SAFE_INTEGER) this.fail('varlong beyond 2^53')
@@ -151,7 +154,9 @@ export class Reader {
   text(length: number): string {
     const start = this.advance(length)
     const bytes = this.bytes
-    return length > CACHED_TEXT_BYTES_MAX ? utf8.decode(bytes.subarray(start, start + length)) : shortText(bytes, start, length)
+    return length > CACHED_TEXT_BYTES_MAX
+      ? utf8.decode(bytes.subarray(start, start + length))
+      : decodeShortText(bytes, start, length)
   }
 
   /** A view of `length` bytes. */
@@ -178,7 +183,8 @@ export class Reader {
   }
 }
 
-function shortText(bytes: Uint8Array, start: number, length: number): string {
+/** Decodes a short string, through the cache if it is ASCII. */
+function decodeShortText(bytes: Uint8Array, start: number, length: number): string {
   let hash = length
   let allBits = 0
   for (let i = start; i < start + length; i++) {
@@ -187,10 +193,13 @@ function shortText(bytes: Uint8Array, start: number, length: number): string {
   }
   if (allBits > 0x7f) return utf8.decode(bytes.subarray(start, start + length))
   const cached = cachedTexts[hash] as string
-  let same = 0
-  if (cached.length === length) while (same < length && cached.charCodeAt(same) === bytes[start + same]) same++
-  if (cached.length === length && same === length) return cached
+  let equalCount = 0
+  if (cached.length === length)
+    while (equalCount < length && cached.charCodeAt(equalCount) === bytes[start + equalCount]) equalCount++
+  if (cached.length === length && equalCount === length) return cached
   const codes: number[] = []
   for (let i = start; i < start + length; i++) codes.push(bytes[i] as number)
-  return (cachedTexts[hash] = String.fromCharCode(...codes))
+  const text = String.fromCharCode(...codes)
+  cachedTexts[hash] = text
+  return text
 }

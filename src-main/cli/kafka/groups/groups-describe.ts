@@ -11,6 +11,7 @@ import { sortPartitions } from '../../shell/topic-pattern.ts'
 /** `consumer-groups --describe`: prints a table for each group. */
 export async function printGroupDescriptions(context: GroupsContext): Promise<void> {
   const { given, io } = context
+  // `--state` takes an optional value, so it is an empty string if it is given alone.
   const selectedViews = [given.offsets, given.members, given.state !== undefined].filter(Boolean)
   if (selectedViews.length > 1)
     throw new UsageFailure('Option [describe] takes at most one of these options: [members], [offsets], [state]')
@@ -47,16 +48,16 @@ function formatTable(
   client: KafkaClient,
   given: GroupsContext['given'],
 ): string {
-  if (given.members) return membersTable(group, given.verbose)
-  if (given.state !== undefined) return stateTable(group, client, given.verbose)
-  return offsetsTable(group, offsets, given.verbose)
+  if (given.members) return formatMembersTable(group, given.verbose)
+  if (given.state !== undefined) return formatStateTable(group, client, given.verbose)
+  return formatOffsetsTable(group, offsets, given.verbose)
 }
 
 const formatCell = (value: string | number | null): string => (value === null || value === '' ? missing : String(value))
 
 // In the tables below, the numbers in `widths` are the column widths of Kafka's own tool, and `missing` is its placeholder for no value.
 
-function offsetsTable({ groupId, members }: GroupDescription, offsets: readonly GroupOffset[], isVerbose: boolean): string {
+function formatOffsetsTable({ groupId, members }: GroupDescription, offsets: readonly GroupOffset[], isVerbose: boolean): string {
   const memberIds = members.map(it => it.memberId)
   const widths = [widthOf([groupId]), widthOf(offsets.map(it => it.topic)), 10, ...(isVerbose ? [15] : []), 15, 15, 15]
   widths.push(widthOf(memberIds), widthOf(members.map(it => it.host)))
@@ -98,7 +99,7 @@ function offsetsTable({ groupId, members }: GroupDescription, offsets: readonly 
   return [headers, ...rows, ...idleRows].map(cells => row(cells, widths)).join('')
 }
 
-function membersTable({ groupId, members, type }: GroupDescription, isVerbose: boolean): string {
+function formatMembersTable({ groupId, members, type }: GroupDescription, isVerbose: boolean): string {
   const widths = [
     widthOf([groupId]),
     widthOf(members.map(it => it.memberId)),
@@ -115,7 +116,9 @@ function membersTable({ groupId, members, type }: GroupDescription, isVerbose: b
     it.host,
     it.clientId,
     it.assignment.length,
-    ...(isVerbose ? [formatEpoch(it), assignmentText(it.assignment), formatEpoch(it), assignmentText(it.targetAssignment)] : []),
+    ...(isVerbose
+      ? [formatEpoch(it), formatAssignment(it.assignment), formatEpoch(it), formatAssignment(it.targetAssignment)]
+      : []),
   ])
   const verboseWidths = [15, 20, 15, 20]
   const allWidths = [...widths, ...verboseWidths]
@@ -123,14 +126,14 @@ function membersTable({ groupId, members, type }: GroupDescription, isVerbose: b
 }
 
 /** Returns, for example, `orders:0,1;payments:2`. */
-function assignmentText(assignment: readonly TopicPartition[] | null): string {
+function formatAssignment(assignment: readonly TopicPartition[] | null): string {
   const topics = groupByTopic(sortPartitions(assignment ?? []))
   return topics.length === 0
     ? missing
     : topics.map(([topic, partitions]) => `${topic}:${partitions.map(it => it.partition).join(',')}`).join(';')
 }
 
-function stateTable(group: GroupDescription, client: KafkaClient, isVerbose: boolean): string {
+function formatStateTable(group: GroupDescription, client: KafkaClient, isVerbose: boolean): string {
   const node = client.cluster().brokers.get(group.coordinatorId)
   const coordinator = node === undefined ? missing : `${node.host}:${node.port}  (${node.nodeId})`
   const formatEpoch = (value: number) => (value < 0 ? missing : value)

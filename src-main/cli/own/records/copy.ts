@@ -79,18 +79,18 @@ export const copy = command({
     const startedMs = Date.now()
     const request = parseCopyRequest(context, startedMs)
     const choice = formatChoice(context, request)
-    const resumeState = given.resume === undefined ? undefined : readCopyFile(given.resume, choice, io)
-    if (resumeState?.position === null) return io.printError(`Nothing to do: ${given.resume} says that this copy is complete.`)
+    const resumeFile = given.resume === undefined ? undefined : readResumeFile(given.resume, choice, io)
+    if (resumeFile?.position === null) return io.printError(`Nothing to do: ${given.resume} says that this copy is complete.`)
     // A resumed copy resolves relative times, such as `-15m`, as its first run did.
-    const nowMs = resumeState?.nowMs ?? startedMs
+    const nowMs = resumeFile?.nowMs ?? startedMs
     const effectiveRequest =
-      resumeState === undefined
+      resumeFile === undefined
         ? request
         : {
             ...request,
             filter: parseSelection(given, { nowMs }).filter,
-            ...resumeState.times,
-            continueFrom: resumeState.position,
+            ...resumeFile.times,
+            continueFrom: resumeFile.position,
           }
     const copyContext = await createCopyContext(context, effectiveRequest)
     if (given['dry-run']) {
@@ -199,35 +199,35 @@ const optionHintsFor = (reason: FailureReason | undefined): readonly string[] =>
 const terminalProgressIntervalMs = 2_000
 const logProgressIntervalMs = 10_000
 
-async function runCopy(context: Context, copyContext: CopyContext, resumeFields: Omit<CopyFile, 'position'>): Promise<number> {
+async function runCopy(context: Context, copyContext: CopyContext, resumeFields: Omit<ResumeFile, 'position'>): Promise<number> {
   const { given, io } = context
   const savePosition = (position: CopyPosition | null) => {
-    if (given.resume !== undefined) writeCopyFile(given.resume, { ...resumeFields, position })
+    if (given.resume !== undefined) writeResumeFile(given.resume, { ...resumeFields, position })
   }
-  const progressReporter = progressPrinter(context)
-  const failure = await copyRecords(copyContext, { emit: progressReporter.emit, keep: savePosition }).then(
+  const progressPrinter = createProgressPrinter(context)
+  const copyError = await copyRecords(copyContext, { emit: progressPrinter.emit, keep: savePosition }).then(
     () => undefined,
     (error: unknown) => error,
   )
-  const lastProgress = progressReporter.last()
+  const lastProgress = progressPrinter.last()
   if (lastProgress?.done === true) {
     savePosition(null)
     return await printResult(context, lastProgress, copyContext.request)
   }
   const path = given.resume ?? join(tmpdir(), `brokerbench-copy-${randomUUID().slice(0, 8)}.json`)
   // `rest` is the position from which an unfinished copy can continue.
-  if (lastProgress?.rest !== undefined) writeCopyFile(path, { ...resumeFields, position: lastProgress.rest })
+  if (lastProgress?.rest !== undefined) writeResumeFile(path, { ...resumeFields, position: lastProgress.rest })
   const resumeInstruction = given.resume === undefined ? `with --resume ${path}` : 'again'
   const resumeHint = lastProgress?.rest === undefined ? [] : [`To copy the rest, run the same command ${resumeInstruction}`]
   if (io.signal.aborted)
     throw new CommandFailure(`Stopped after ${plural(lastProgress?.records ?? 0, 'record')}.`, undefined, resumeHint)
-  if (!(failure instanceof FailureError)) throw failure
-  const { message, hint = '', reason } = failure.failure
+  if (!(copyError instanceof FailureError)) throw copyError
+  const { message, hint = '', reason } = copyError.failure
   throw new CommandFailure(message, undefined, [...(hint === '' ? [] : [hint]), ...optionHintsFor(reason), ...resumeHint])
 }
 
 /** Prints each note once, and the progress of a long copy. */
-function progressPrinter({ io }: Context) {
+function createProgressPrinter({ io }: Context) {
   const printedNotes = new Set<string>()
   let lastProgress: CopyProgress | undefined
   let printedAtMs = 0
@@ -240,9 +240,9 @@ function progressPrinter({ io }: Context) {
         if (!printedNotes.has(note)) io.printError(`Note: ${withoutControls(note)}`)
         printedNotes.add(note)
       }
-      const isLastItem = done || rest !== undefined
+      const isFinalReport = done || rest !== undefined
       const intervalMs = io.isTerminal ? terminalProgressIntervalMs : logProgressIntervalMs
-      if (isLastItem || tookMs - printedAtMs < intervalMs) return
+      if (isFinalReport || tookMs - printedAtMs < intervalMs) return
       printedAtMs = tookMs
       io.printError(`${plural(records, 'record')} copied, at ${formatCount(scanned)} of ${formatCount(recordsTotal)} offsets`)
     },
@@ -269,7 +269,7 @@ const plainFileVersion = 1
 /** Earlier releases wrote 2 or 3. They must reject a newer file, because they would continue with other pseudonyms. */
 const maskedFileVersion = 4
 
-const copyFile = z.object({
+const resumeFileSchema = z.object({
   version: z.literal([1, 2, 3, 4]),
   /** The options that select the records and their destination, as the user typed them. */
   choice: z.string(),
@@ -282,12 +282,12 @@ const copyFile = z.object({
 })
 
 /** The state that `copy --resume` stores. It contains offsets, but no records. */
-type CopyFile = z.output<typeof copyFile>
+type ResumeFile = z.output<typeof resumeFileSchema>
 
 /** Returns undefined if the file doesn't exist yet. */
-function readCopyFile(path: string, choice: string, io: CommandIo): CopyFile | undefined {
+function readResumeFile(path: string, choice: string, io: CommandIo): ResumeFile | undefined {
   if (!existsSync(path)) return undefined
-  const { data } = copyFile.safeParse(parseJsonBytes(io.readFile(path)))
+  const { data } = resumeFileSchema.safeParse(parseJsonBytes(io.readFile(path)))
   if (data === undefined) throw new CommandFailure(`${path} is not a resume file that this version can read: name another one`)
   if (data.choice !== choice)
     throw new CommandFailure(`${path} belongs to another copy (${data.choice}): repeat those options, or name another file`)
@@ -296,7 +296,7 @@ function readCopyFile(path: string, choice: string, io: CommandIo): CopyFile | u
 
 const parseJsonBytes = (bytes: Uint8Array): unknown => tryParseJson(Buffer.from(bytes).toString('utf8'))
 
-function writeCopyFile(path: string, content: CopyFile): void {
+function writeResumeFile(path: string, content: ResumeFile): void {
   try {
     writeJsonFile(path, content)
   } catch (error) {

@@ -1,3 +1,4 @@
+// Formats Protobuf's scalar values as JSON text, and parses the text of a `bytes` value.
 import { shortestFloat32, numberText } from '../value-text.ts'
 import type { ProtobufBytes } from './protobuf-bytes.ts'
 import type { ScalarType } from './proto-source.ts'
@@ -5,45 +6,55 @@ import type { EnumType, FieldType } from './proto-types.ts'
 
 /** The default value, for a value that is not in the bytes. */
 export function defaultText(type: FieldType['type']): string {
-  if (typeof type === 'object') return type.kind === 'enum' ? enumText(type, 0) : type.kind === 'message' ? '{}' : 'null'
-  return type === 'string' || type === 'bytes' ? '""' : type === 'bool' ? 'false' : '0'
+  if (typeof type === 'object') {
+    if (type.kind === 'enum') return enumText(type, 0)
+    return type.kind === 'message' ? '{}' : 'null'
+  }
+  if (type === 'string' || type === 'bytes') return '""'
+  return type === 'bool' ? 'false' : '0'
 }
 
 /** The name of an enum value, or its number if it has none. The value of `google.protobuf.NullValue` is null. */
 export function enumText({ fullName, names }: EnumType, number: number): string {
   const name = names.get(number)
-  return name === undefined ? String(number) : fullName === nullValueName ? 'null' : `"${name}"`
+  if (name === undefined) return String(number)
+  return fullName === nullValueName ? 'null' : `"${name}"`
 }
 
 export const nullValueName = 'google.protobuf.NullValue'
 
 /** Bytes written as `0x…`, as in the other formats. */
-const hex = /^0x(?:[0-9a-f]{2})*$/i
+const hexPattern = /^0x(?:[0-9a-f]{2})*$/i
 
 /** Formats bytes as Base64, like Protobuf's JSON mapping. The rare Base64 that looks like hex is written as hex, to stay unambiguous. */
 function formatProtobufBytes(bytes: Uint8Array): string {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const text = buffer.toString('base64')
-  return text.startsWith('0x') && hex.test(text) ? `"0x${buffer.toString('hex')}"` : `"${text}"`
+  return text.startsWith('0x') && hexPattern.test(text) ? `"0x${buffer.toString('hex')}"` : `"${text}"`
 }
 
 /** Reads hex, and Base64 of either alphabet, with or without padding. Undefined for other text. */
 export function parseProtobufBytes(text: string): Buffer | undefined {
-  if (hex.test(text)) return Buffer.from(text.slice(2), 'hex')
+  if (hexPattern.test(text)) return Buffer.from(text.slice(2), 'hex')
   const digits = text.replace(/=+$/, '')
-  return /^[A-Za-z0-9+/_-]*$/.test(digits) && digits.length % 4 !== 1 ? Buffer.from(digits, 'base64') : undefined
+  // A last group of one digit has only 6 bits, which is less than a byte.
+  const isBase64 = /^[A-Za-z0-9+/_-]*$/.test(digits) && digits.length % 4 !== 1
+  return isBase64 ? Buffer.from(digits, 'base64') : undefined
 }
 
-/** The next value as JSON. Throws DecodeError. */
+/**
+ * Reads the next value as JSON. Throws DecodeError. `reader.end()` reads a length prefix, and returns where the value ends.
+ * `reader.take(n)` skips n bytes, and returns where they start. Fixed-size numbers are little-endian.
+ */
 export function readScalarJson(type: ScalarType, reader: ProtobufBytes): string {
   switch (type) {
     case 'string': {
-      const to = reader.end()
-      return reader.quoted(to - reader.at)
+      const valueEnd = reader.end()
+      return reader.quoted(valueEnd - reader.at)
     }
     case 'bytes': {
-      const to = reader.end()
-      return formatProtobufBytes(reader.part(to - reader.at))
+      const valueEnd = reader.end()
+      return formatProtobufBytes(reader.part(valueEnd - reader.at))
     }
     case 'double':
       return numberText(reader.view.getFloat64(reader.take(8), true))
@@ -60,13 +71,14 @@ export function readScalarJson(type: ScalarType, reader: ProtobufBytes): string 
     case 'sfixed64':
       return String(reader.view.getBigInt64(reader.take(8), true))
     default:
-      return String(integer(type, reader.unsigned()))
+      return String(interpretVarint(type, reader.unsigned()))
   }
 }
 
-/** Reads a varint. If it is too long for the type, its upper bits are dropped, as in Google's readers. */
-function integer(type: ScalarType, value: number | bigint): number | bigint {
+/** Converts an unsigned varint to a value of its type. If it is too long for the type, its upper bits are dropped, as in Google's readers. */
+function interpretVarint(type: ScalarType, value: number | bigint): number | bigint {
   if (type === 'sint32' || type === 'sint64') {
+    // These types are ZigZag-encoded: the lowest bit is the sign.
     if (typeof value === 'number' && value < 2 ** 31) return (value >>> 1) ^ -(value & 1)
     const wide = type === 'sint32' ? BigInt.asUintN(32, BigInt(value)) : BigInt(value)
     return (wide >> 1n) ^ -(wide & 1n)

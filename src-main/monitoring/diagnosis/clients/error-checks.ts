@@ -70,11 +70,11 @@ export const receivedErrors: Check = context => {
     const isHarmful = Harm.fromError(error) !== undefined
     if (!isHarmful && !isWorthReporting) return []
     const subject = specificCause?.subject ?? [error.topic, error.groupId]
-    return { error, specific: specificCause, key: JSON.stringify([specificCause?.id ?? error.error, subject]) }
+    return { error, specificCause, key: JSON.stringify([specificCause?.id ?? error.error, subject]) }
   })
   const drafts = [...groupedBy(reportedErrors, it => it.key)].map(([key, withSameCause]) => {
     const errors = withSameCause.map(it => it.error).sort((one, other) => other.count.total - one.count.total)
-    return describeErrors(context, key, errors, withSameCause[0]?.specific)
+    return describeErrors(context, key, errors, withSameCause[0]?.specificCause)
   })
   // Later errors are often consequences of the first.
   return drafts.sort((one, other) => (one.sinceMs ?? 0) - (other.sinceMs ?? 0))
@@ -107,7 +107,7 @@ function describeErrors(
   const errorNames = formatList(distinct(errors.map(it => it.error)))
   const persistedMs = errors.reduce((longest, it) => Math.max(longest, it.persistedMs), 0)
   const durationText = persistedMs < recurringMs ? '' : `, for ${formatSeconds(persistedMs)}`
-  const hasOwnMessage = specificCause === undefined && message !== null && message !== advice.cause
+  const hasInformativeMessage = specificCause === undefined && message !== null && message !== advice.cause
   return clientDraft(clients, {
     id: specificCause?.id ?? 'request-rejected',
     sharedCause: key,
@@ -119,7 +119,7 @@ function describeErrors(
     evidence: joinSentences(
       `${apis}${targetText} failed ${formatTimes(count.total)} with ${errorNames}${durationText}.`,
       specificCause?.cause ?? advice.cause,
-      hasOwnMessage && `The broker said: ${asSentence(message)}`,
+      hasInformativeMessage && `The broker said: ${asSentence(message)}`,
     ),
     cure: specificCause?.fix ?? advice.fix,
     settings: specificCause?.settings ?? {},

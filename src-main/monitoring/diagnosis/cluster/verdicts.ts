@@ -95,7 +95,7 @@ function healthyClusterVerdict(
  * Returns a verdict if a group is at least `lateMs` behind. Such a group may raise no alarm, for example because it was stopped
  * or is catching up, but it still prevents "All good". If there is a hint about the group, that becomes the verdict.
  */
-function reportLateGroup(groups: readonly TopicGroup[], groupDrafts: readonly Draft[]): Verdict | undefined {
+function reportLateGroup(groups: readonly GroupLagStatus[], groupDrafts: readonly Draft[]): Verdict | undefined {
   const lateGroups = groups.filter(it => countLagRecords(it) > 0 && (it.lagMs ?? 0) >= lateMs)
   const lateGroupIds = new Set(lateGroups.map(it => it.group))
   const draft = groupDrafts.find(({ about }) => about.kind === 'group' && lateGroupIds.has(about.group))
@@ -104,22 +104,22 @@ function reportLateGroup(groups: readonly TopicGroup[], groupDrafts: readonly Dr
 }
 
 /** A group whose lag has an unknown age may be late, so the verdict cannot be "All good" yet. */
-function reportUnknownAge(groups: readonly TopicGroup[]): Verdict | undefined {
+function reportUnknownAge(groups: readonly GroupLagStatus[]): Verdict | undefined {
   const withUnknownAge = groups.filter(it => countLagRecords(it) > 0 && it.lagMs === null)
   const [worst] = withUnknownAge.sort((a, b) => countLagRecords(b) - countLagRecords(a))
   return worst && plainVerdict('good', inSyncHeadline, `${worst.group} has a lag of ${formatLag(worst.lag, 'sentence')}.`)
 }
 
-function reportUnknownLag(groups: readonly TopicGroup[]): Verdict | undefined {
-  const isUnused = ({ state, topics }: TopicGroup) => state === 'Empty' && topics?.length === 0
+function reportUnknownLag(groups: readonly GroupLagStatus[]): Verdict | undefined {
+  const isUnused = ({ state, topics }: GroupLagStatus) => state === 'Empty' && topics?.length === 0
   const inexact = groups.filter(it => it.lag.kind !== 'exact' && !isUnused(it))
   if (inexact.length === 0) return undefined
   const partly = inexact.some(it => it.lag.kind === 'at-least') ? 'partly ' : ''
   return plainVerdict('good', inSyncHeadline, `The lag of ${formatList(inexact.map(it => it.group))} is ${partly}unknown.`)
 }
 
-/** Undefined if no group has significant lag. */
-function describeLag(groups: readonly TopicGroup[]): string | undefined {
+/** Names the group that is furthest behind. Undefined if none is at least `keepsUpMs` behind. */
+function describeLag(groups: readonly GroupLagStatus[]): string | undefined {
   const [worst] = groups.filter(it => countLagRecords(it) > 0).sort((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
   return worst !== undefined && (worst.lagMs ?? 0) >= keepsUpMs
     ? `${worst.group} is ${formatDuration(worst.lagMs)} behind`
@@ -129,21 +129,23 @@ function describeLag(groups: readonly TopicGroup[]): string | undefined {
 /** Says how many groups are keeping up. Empty if no lag is exact, or if a group is somewhat behind or falling behind. */
 function describeGroups(groups: readonly GroupStatus[]): string {
   const withExactLag = groups.filter(it => it.lag.kind === 'exact')
-  if (withExactLag.length === 0 || describeLag(withExactLag) !== undefined || withExactLag.some(it => it.isLagGrowing === true))
-    return ''
+  const isAnyBehind = describeLag(withExactLag) !== undefined
+  const isAnyFallingBehind = withExactLag.some(it => it.isLagGrowing === true)
+  if (withExactLag.length === 0 || isAnyBehind || isAnyFallingBehind) return ''
   if (withExactLag.length === groups.length) return `${withExactLag.length === 1 ? 'the group' : 'every group'} is keeping up`
   return `${formatCount(withExactLag.length)} of ${plural(groups.length, 'group')} ${withExactLag.length === 1 ? 'is' : 'are'} keeping up`
 }
 
-type TopicGroup = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
+/** The part of a group's status that is known both for a whole cluster and for a single topic. */
+type GroupLagStatus = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
 
-const countLagRecords = ({ lag }: TopicGroup): number => knownRecords(lag) ?? 0
+const countLagRecords = ({ lag }: GroupLagStatus): number => knownRecords(lag) ?? 0
 
 /** What is known about a topic besides its replicas. */
 export interface TopicActivity {
   readonly topic: TopicState
   /** The groups with offsets in it, and their lag there. Null while unknown. */
-  readonly consumers: readonly TopicGroup[] | null
+  readonly consumers: readonly GroupLagStatus[] | null
   readonly isEmpty: boolean
   /** Groups may be hidden from this user. */
   readonly mayBeLimited: boolean
@@ -193,7 +195,7 @@ function healthyTopicVerdict(
 }
 
 /** Only counts groups with members as consuming, and only claims a small lag if the lag of each is known. */
-function describeConsumers(groups: readonly TopicGroup[]): string {
+function describeConsumers(groups: readonly GroupLagStatus[]): string {
   const activeGroups = groups.filter(it => it.state !== 'Empty')
   if (activeGroups.length === 0) return `${countWithVerb(groups.length, 'group', 'has', 'have')} offsets here, but no members.`
   const lagNote = activeGroups.every(it => it.lagMs !== null) ? ', less than a minute behind' : ''

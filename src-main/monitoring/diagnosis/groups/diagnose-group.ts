@@ -152,10 +152,7 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   const members = symptoms.map(it => diagnoseMember(contextWithoutTrend, it))
   const blockedPartitions = findBlockedPartitions(contextWithoutTrend).map(toPartitionPosition)
   const stalledPartitions = concatenate(members.map(it => it.standing))
-  const { trend, isOnSchedule, readPerSecond } = judgePace(
-    contextWithoutTrend,
-    blockedPartitions.length + stalledPartitions.length,
-  )
+  const { trend, isOnSchedule, consumeRate } = judgePace(contextWithoutTrend, blockedPartitions.length + stalledPartitions.length)
   const context: JudgedContext = { ...contextWithoutTrend, ...trend }
   const drafts = checkGroup(context, symptoms, absences)
   const findings = toFindings([...(input.clientDrafts ?? []), ...drafts], context.nowMs)
@@ -172,7 +169,7 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
     keepingUp: context.partitions.filter(it => keepsUp || isAwaitingCommit(it)).map(it => it.name),
     held: blockedPartitions,
     standing: stalledPartitions,
-    readPerSecond,
+    readPerSecond: consumeRate,
     writtenPerSecond: context.produceRate,
   }
   return { diagnosis, drafts }
@@ -200,23 +197,24 @@ function judgePace(context: GroupContext, stoppedCount: number) {
   const hasNoConsumer = members.length === 0 && !commitsWithoutMembers(context)
   const hasStopped = hasNoConsumer || stoppedCount > 0
   // Once commits stop, the rate between the last ones is stale.
-  const readPerSecond = hasStopped ? (detail.summary.committedPerSecond ?? null) : context.consumeRate
+  const consumeRate = hasStopped ? (detail.summary.committedPerSecond ?? null) : context.consumeRate
   // A group that commits rarely keeps up although its lag grows most of the time.
   const isOnSchedule = !hasStopped && isKeepingUp(context)
   const laggingPartitions = partitions.filter(it => it.waiting > 0)
   // If the whole group has stopped, only the samples since then show its trend. Earlier ones would show the lag falling at commits.
   const isAllStopped = hasNoConsumer || (hasStopped && stoppedCount >= laggingPartitions.length)
+  // `settledSinceMs` is when the group entered its current state, and `movedMs` is the time of a partition's last commit.
   const emptySinceMs = hasNoConsumer ? context.progress.settledSinceMs : 0
   const lastCommitMs = laggingPartitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
   const sinceMs = isAllStopped ? Math.max(emptySinceMs, lastCommitMs) : 0
-  const relevantTotals = sinceMs === 0 ? totals : totals.filter(it => it.atMs >= sinceMs)
-  const trend = judgeTrend(detail.summary, relevantTotals, {
+  const relevantSamples = sinceMs === 0 ? totals : totals.filter(it => it.atMs >= sinceMs)
+  const trend = judgeTrend(detail.summary, relevantSamples, {
     isKeepingUp: isOnSchedule,
     hasStopped,
-    consumeRate: readPerSecond,
+    consumeRate,
     produceRate,
   })
-  return { trend, isOnSchedule, readPerSecond }
+  return { trend, isOnSchedule, consumeRate }
 }
 
 function findSymptoms(context: GroupContext, consumer: MemberContext, absence: Absence | undefined): MemberSymptoms {
@@ -261,7 +259,8 @@ function verdictWithDeleted(context: JudgedContext): GroupDiagnosis['verdict'] {
 function classifyMember({ consumer, absence, stalled }: MemberSymptoms): MemberDiagnosis['state'] {
   if (absence !== undefined) return absence.how
   if (stalled.length > 0) return 'stuck'
-  return consumer.activity?.member.end === null ? 'alive' : 'unknown'
+  const isObservedInGroup = consumer.activity?.member.end === null
+  return isObservedInGroup ? 'alive' : 'unknown'
 }
 
 function diagnoseMember({ nowMs }: GroupContext, symptoms: MemberSymptoms): MemberDiagnosis {

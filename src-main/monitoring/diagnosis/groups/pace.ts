@@ -179,7 +179,7 @@ function judgeKeepingUp(context: GroupContext): Verdict | undefined {
   const produceRate = context.produceRate ?? 0
   const owners = [...context.members, context.unowned]
   const commitIntervalMs = owners.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
-  const lastWaitMs = owners.reduce((most, it) => Math.max(most, it.lastWaitMs), 0)
+  const lastCommitIntervalMs = owners.reduce((most, it) => Math.max(most, it.lastWaitMs), 0)
   const longestStallMs = partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)
   const isOnSchedule = owners.every(commitsOnSchedule)
   const commitsRarely = isOnSchedule && commitIntervalMs >= rareCommitIntervalMs && context.progress.commits > 0
@@ -189,10 +189,10 @@ function judgeKeepingUp(context: GroupContext): Verdict | undefined {
   if (!isLagSmall && !fitsCommitInterval && !isBetweenRareCommits) return undefined
   if (hasUnknownLag(partitions)) return describePartlyUnknownLag(context)
   const mentionsInterval =
-    commitsRarely && !isShareGroup(context.detail.summary) && lastWaitMs >= rareCommitIntervalMs && waiting > 0
+    commitsRarely && !isShareGroup(context.detail.summary) && lastCommitIntervalMs >= rareCommitIntervalMs && waiting > 0
   const detailText = joinSentences(
     describeConsumption(context),
-    mentionsInterval && `Last commit interval: ${formatSeconds(lastWaitMs)}.`,
+    mentionsInterval && `Last commit interval: ${formatSeconds(lastCommitIntervalMs)}.`,
     explainEmptyLag(context),
   )
   return plainVerdict('good', 'The group is keeping up.', detailText)

@@ -4,6 +4,8 @@
 // - A member is the node for one name in an object. It is unreviewed if no schema, rule or confirmation mentions its name.
 // - A name is shared if most records have it. A shared name is taken to be a field name, and the others are judged by their form.
 // - A field word is the last word of a name that every object has: `customerId` makes `id` one, so `orderId` looks like a field too.
+// - An entry (`inner.entry`) is the one node that stands for all values of a map. `isFull` means that an object has more names than
+//   the survey tracks.
 // - A compound name has a dot, a space or the like, as in `http.method` and `Ada Lovelace`.
 import type { NameGroup } from '../../../contract/views/masking.ts'
 import type { FieldNode } from './field-node.ts'
@@ -202,7 +204,8 @@ function decideMembers(
       isPersonal: looksPersonal(name, node, nearbyFieldNames),
       mixesScripts: findScript(name) !== undefined && /[a-z]/i.test(nearbyFieldNames),
     }
-    member.staysAsShared = evidence.isShared && (evidence.looksLikeMapKey || evidence.isPersonal || evidence.mixesScripts)
+    const hasSignOfData = evidence.looksLikeMapKey || evidence.isPersonal || evidence.mixesScripts
+    member.staysAsShared = evidence.isShared && hasSignOfData
     member.isDoubtful = needsReview(member, node, evidence, isMapLike)
     keepOrReplaceName(member, node, evidence, earlier)
   }

@@ -81,6 +81,7 @@ const findColumns = (row: readonly string[]): number[] =>
 function parseTable(text: string): Table {
   const textWithoutBom = text.replace(/^\uFEFF/, '')
   const countKnownHeaders = (row: readonly string[]) => findColumns(row).filter(at => at !== noColumn).length
+  // The layout has the separator, and in `head` the header row, if there is one.
   const layout = findLayout(textWithoutBom, countKnownHeaders)
   const parser = new CsvParser(layout.separator)
   const rows = [...parser.take(textWithoutBom), ...parser.end()].filter(row => !isComment(row))
@@ -147,13 +148,13 @@ function parseOffsetRow([topic, partition, offset]: readonly (string | undefined
   return { topic, partition: partitionNumber, offset: offsetNumber }
 }
 
-function isNumberCell(text: string): boolean {
-  const { value, ambiguity } = parseNumberCell(text)
-  return (value ?? ambiguity) !== undefined
-}
+/** An ambiguous number has an error message in `ambiguity` instead of a value, but is still a number. */
+const looksLikeNumber = ({ value, ambiguity }: ParsedNumber): boolean => (value ?? ambiguity) !== undefined
+
+const isNumberCell = (text: string): boolean => looksLikeNumber(parseNumberCell(text))
 
 /** Accepts `1200` and the forms that spreadsheets write: `1200.0`, `1,200` and `1 200`. */
 function parseNumberCell(text: string): ParsedNumber {
   const whole = parseWholeNumber(text)
-  return (whole.value ?? whole.ambiguity) !== undefined ? whole : parseWholeNumber(text.replace(/[.,]0+$/, ''))
+  return looksLikeNumber(whole) ? whole : parseWholeNumber(text.replace(/[.,]0+$/, ''))
 }

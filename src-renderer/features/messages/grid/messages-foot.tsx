@@ -33,7 +33,10 @@ interface MessagesFootProps {
 export function MessagesFoot({ messages, columns, selection, order, onCopyLink }: MessagesFootProps) {
   const { context, reading, scan, live, rows } = messages
   // Live rows are in arrival order, which an export cannot reproduce, so they are exported by time.
-  const table = { sorting: order.sorting ?? { column: 'time', descending: order.isNewestFirst }, columns: columns.choice.shown }
+  const exportedTable = {
+    sorting: order.sorting ?? { column: 'time', descending: order.isNewestFirst },
+    columns: columns.choice.shown,
+  }
   const expandToWholeTopic = () => {
     const kind = reading.choice.kind === 'oldest' ? 'oldest' : 'newest'
     reading.change({ choice: { ...reading.choice, kind }, partitions: null })
@@ -54,7 +57,7 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
             loadFullRows(order.isNewestFirst ? copiedRows.toReversed() : copiedRows, rowReader(context, columns.rowFields))
           }
         />
-        <TransferMenu context={context} scanFilter={messages.rowFilter} selected={selection.records} table={table} />
+        <TransferMenu context={context} scanFilter={messages.rowFilter} selected={selection.records} table={exportedTable} />
         <Button tone="quiet" onClick={onCopyLink}>
           {words.copyLink}
         </Button>
@@ -75,6 +78,7 @@ function LoadedRange({
   const { atStart, atEnd } = session.window
   const zone = useTimeZone()
   const topic = useTopicSummary(context.connection, context.topic)
+  // `session` is the state of the reading. Its own `session` is what the main process returned on opening, and is null until then.
   if (session.session === null) return session.isLoading && <span>{words.loading}</span>
   const isFiltered = filter.trim() !== ''
   // A search never looks before its start, so earlier rows are only offered when it runs backwards from the newest record.

@@ -78,7 +78,7 @@ function buildByteRow(hex: string, fieldByByte: Int32Array, at: number): ByteRow
 const words = batchTexts.batch
 const recordsPerPage = 200
 
-interface BatchViewProps {
+interface BatchPanelProps {
   readonly replica: Replica
   readonly segment: number
   readonly position: number
@@ -87,12 +87,13 @@ interface BatchViewProps {
 }
 
 /** Shows a batch: its header fields, their bytes, and its records. */
-export function BatchPanel({ replica, segment, position, record, onRecord }: BatchViewProps) {
-  const pageOfRecord = Math.floor((record ?? 0) / recordsPerPage)
+export function BatchPanel({ replica, segment, position, record, onRecord }: BatchPanelProps) {
+  const pageOfSelectedRecord = Math.floor((record ?? 0) / recordsPerPage)
   // The page that the user has chosen only applies to the batch for which it was chosen.
-  const [paging, setPaging] = useState({ position, page: pageOfRecord })
-  const page = paging.position === position ? paging.page : pageOfRecord
+  const [paging, setPaging] = useState({ position, page: pageOfSelectedRecord })
+  const page = paging.position === position ? paging.page : pageOfSelectedRecord
   const response = useCall('storage.batch', { ...replica, segment, position, fromRecord: page * recordsPerPage })
+  // The previous batch or page stays on screen while the next one is loading.
   const state = { ...response, data: useLast(response.data) }
   const setPage = (next: number) => setPaging({ position, page: next })
   return (
@@ -150,7 +151,7 @@ function Header({ batch }: { readonly batch: BatchDetail }) {
   )
 }
 
-interface RecordsProps extends Omit<BatchViewProps, 'segment' | 'position'> {
+interface RecordsProps extends Omit<BatchPanelProps, 'segment' | 'position'> {
   readonly batch: BatchDetail
   readonly page: number
   readonly onPage: (page: number) => void
