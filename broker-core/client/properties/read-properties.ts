@@ -15,7 +15,7 @@ export type Rules<P> = { readonly [K in keyof P]-?: PropertyRule<Given<P, K>> }
 /** All properties with their values. */
 export type Values<P> = { readonly [K in keyof P]-?: Given<P, K> }
 
-const refusal = (text: string): KafkaClientError => new KafkaClientError('INVALID_CONFIG', {}, text)
+const createConfigError = (text: string): KafkaClientError => new KafkaClientError('INVALID_CONFIG', {}, text)
 
 /**
  * Adds Kafka's defaults. Throws INVALID_CONFIG for unknown names and invalid values; the message names the property and says what
@@ -26,27 +26,29 @@ export function readProperties<P extends object>(
   given: Partial<P>,
   withoutEffect: ReadonlySet<string>,
 ): Values<P> {
-  const known = Object.keys(rules)
+  const knownNames = Object.keys(rules)
   for (const name of Object.keys(given)) {
     if (name in rules || withoutEffect.has(name)) continue
-    const similar = closestName(name, [...known, ...securityNames])
-    throw refusal(`${name} is not a property of this client${similar === undefined ? '.' : `. Did you mean ${similar}?`}`)
+    const similar = closestName(name, [...knownNames, ...securityNames])
+    throw createConfigError(
+      `${name} is not a property of this client${similar === undefined ? '.' : `. Did you mean ${similar}?`}`,
+    )
   }
-  const values = known.map(name => [name, valueOf(name, rules[name as keyof P], given[name as keyof P])])
+  const values = knownNames.map(name => [name, readValue(name, rules[name as keyof P], given[name as keyof P])])
   return Object.fromEntries(values) as Values<P>
 }
 
-function valueOf(name: string, rule: PropertyRule<unknown>, given: unknown): unknown {
+function readValue(name: string, rule: PropertyRule<unknown>, given: unknown): unknown {
   if (given === undefined) return rule.fallback
-  const read = rule.read(given)
-  if ('value' in read) return read.value
+  const result = rule.read(given)
+  if ('value' in result) return result.value
   // Kafka's own sentence, which its commands print as well.
-  if ('names' in read)
-    throw refusal(`Invalid value ${given} for configuration ${name}: String must be one of: ${read.names.join(', ')}`)
-  throw refusal(`${name} must be ${read.expected}, not ${shown(given)}.`)
+  if ('names' in result)
+    throw createConfigError(`Invalid value ${given} for configuration ${name}: String must be one of: ${result.names.join(', ')}`)
+  throw createConfigError(`${name} must be ${result.expected}, not ${formatValue(given)}.`)
 }
 
-const shown = (value: unknown): string => (typeof value === 'string' ? `"${value}"` : String(value))
+const formatValue = (value: unknown): string => (typeof value === 'string' ? `"${value}"` : String(value))
 
 const int32Max = 2 ** 31 - 1
 
@@ -56,8 +58,8 @@ export function wholeNumber(fallback: number, min = 0, max = int32Max): Property
     fallback,
     read(given) {
       const value = typeof given === 'string' && given.trim() !== '' ? Number(given) : given
-      const isRight = typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max
-      return isRight ? { value } : { expected: `a whole number from ${min} to ${max}` }
+      const isValid = typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max
+      return isValid ? { value } : { expected: `a whole number from ${min} to ${max}` }
     },
   }
 }
@@ -66,8 +68,8 @@ export function booleanProperty(fallback: boolean): PropertyRule<boolean> {
   return {
     fallback,
     read(given) {
-      const value = given === 'true' ? true : given === 'false' ? false : given
-      return typeof value === 'boolean' ? { value } : { expected: 'true or false' }
+      if (given === 'true' || given === 'false') return { value: given === 'true' }
+      return typeof given === 'boolean' ? { value: given } : { expected: 'true or false' }
     },
   }
 }
@@ -93,8 +95,8 @@ export const textOrNull: PropertyRule<string | null> = {
 }
 
 /** For functions and objects, which only a program can pass. `expected` describes them. */
-export function made<T>(fallback: T, isRight: (given: unknown) => given is T, expected: string): PropertyRule<T> {
-  return { fallback, read: given => (isRight(given) ? { value: given } : { expected }) }
+export function made<T>(fallback: T, isValid: (given: unknown) => given is T, expected: string): PropertyRule<T> {
+  return { fallback, read: given => (isValid(given) ? { value: given } : { expected }) }
 }
 
 export const isFunction = (given: unknown): boolean => typeof given === 'function'

@@ -15,7 +15,9 @@ export const configSource = {
 
 /** Some properties of brokers are in hours or minutes, but topics only use milliseconds. */
 export function inMilliseconds(property: string, value: string): string {
-  const unitMs = property.endsWith('.hours') ? 3_600_000 : property.endsWith('.minutes') ? 60_000 : 1
-  if (unitMs === 1) return value
+  const isInHours = property.endsWith('.hours')
+  if (!isInHours && !property.endsWith('.minutes')) return value
+  const unitMs = isInHours ? 3_600_000 : 60_000
+  // Any negative value means unlimited.
   return Number(value) < 0 ? '-1' : String(Number(value) * unitMs)
 }

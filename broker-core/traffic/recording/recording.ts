@@ -19,6 +19,9 @@ import {
 import { type Summary, summarizeRequest } from './summary.ts'
 import { Ring } from './ring.ts'
 
+// Records the requests of clients, with their responses. A *watcher* is a subscriber that polls with `take`; each poll renews its *lease*.
+// A *key* identifies a client. A message whose content is not recorded is replaced by `withheld`.
+
 interface RecordingOptions {
   readonly clock: Clock
   readonly topicNames: TopicNames
@@ -38,7 +41,9 @@ export interface FrameServer<From extends Peer> {
 interface ConnectionState {
   /** From the most recent request header. */
   clientId: string
+  /** When a request of this connection was last recorded. */
   recordedMs: number
+  /** When it last got NOT_LEADER_OR_FOLLOWER. */
   wrongLeaderMs: number
 }
 
@@ -78,7 +83,7 @@ export class Recording {
   /** A watcher's first call starts recording the clients with these keys, or all clients. Recording stops when the calls stop. */
   take(watcherId: number, keys: readonly string[] | null): RecordedRequests {
     const nowMs = this.#options.clock.monotonicMs()
-    this.#endGone(nowMs)
+    this.#removeExpiredWatchers(nowMs)
     const watcher = this.#watchers.get(watcherId) ?? new Watcher(keys, nowMs)
     this.#watchers.set(watcherId, watcher)
     for (const id of [...this.#watchers.keys()].slice(0, -watchersMax)) this.end(id)
@@ -97,25 +102,30 @@ export class Recording {
   /** Passes the frame to the server, and returns the server's result. */
   handle<From extends Peer>(server: FrameServer<From>, frame: Uint8Array, from: From): ReplyChunks | Promise<ReplyChunks> {
     const pending = this.#watchers.size === 0 ? undefined : this.#begin(server, frame, from)
-    return pending === undefined ? server.handle(frame, from) : this.#recorded(pending, server.handle.bind(server, frame, from))
+    return pending === undefined
+      ? server.handle(frame, from)
+      : this.#handleAndRecord(pending, server.handle.bind(server, frame, from))
   }
 
-  #recorded(pending: PendingRequest, handle: () => ReplyChunks | Promise<ReplyChunks>): ReplyChunks | Promise<ReplyChunks> {
-    const answered = (reply: ReplyChunks) => this.#finish(pending, reply, null)
-    const failed = (error: unknown) => this.#finish(pending, undefined, error instanceof Error ? error.message : String(error))
-    let answer: ReplyChunks | Promise<ReplyChunks>
+  #handleAndRecord(
+    pending: PendingRequest,
+    handle: () => ReplyChunks | Promise<ReplyChunks>,
+  ): ReplyChunks | Promise<ReplyChunks> {
+    const onReply = (reply: ReplyChunks) => this.#finish(pending, reply, null)
+    const onError = (error: unknown) => this.#finish(pending, undefined, error instanceof Error ? error.message : String(error))
+    let result: ReplyChunks | Promise<ReplyChunks>
     try {
-      answer = handle()
+      result = handle()
     } catch (error) {
-      failed(error)
+      onError(error)
       throw error
     }
-    if (answer instanceof Promise) {
+    if (result instanceof Promise) {
       pending.workMs = this.#options.clock.monotonicMs() - pending.startedMs
       // This callback runs before the reply is sent, so the reply's bytes are still valid.
-      void answer.then(answered, failed)
-    } else answered(answer)
-    return answer
+      void result.then(onReply, onError)
+    } else onReply(result)
+    return result
   }
 
   #begin<From extends Peer>(server: FrameServer<From>, frame: Uint8Array, peer: From): PendingRequest | undefined {
@@ -123,10 +133,10 @@ export class Recording {
     const connection = connectionOf(peer)
     if (connection === null) return undefined
     const isToken = server.awaitsBareToken(peer)
-    const state = this.#stateOf(peer)
+    const state = this.#getState(peer)
     if (connection?.client === undefined && !isToken) state.clientId = truncateText(tryReadHeader(frame)?.clientId ?? '')
     if (connection === undefined && isNode(state.clientId)) return undefined
-    const watchers = this.#sampling(senderOf(connection, state, peer), state)
+    const watchers = this.#selectWatchers(identifySender(connection, state, peer), state)
     if (watchers === undefined) return undefined
     const header = isToken ? undefined : tryReadHeader(frame)
     if (header !== undefined) state.clientId = truncateText(header.clientId ?? '')
@@ -136,29 +146,29 @@ export class Recording {
     return { peer, state, watchers, header, api, body, request, isToken, atMs: clock.nowMs(), startedMs: clock.monotonicMs() }
   }
 
-  #endGone(nowMs: number): void {
-    for (const [id, watcher] of this.#watchers) if (watcher.isGone(nowMs)) this.end(id)
+  #removeExpiredWatchers(nowMs: number): void {
+    for (const [id, watcher] of this.#watchers) if (watcher.isExpired(nowMs)) this.end(id)
   }
 
   /** Runs for every request even under heavy load, so it allocates nothing for requests that no watcher samples. */
-  #sampling(sender: Sender, state: ConnectionState): Watcher[] | undefined {
+  #selectWatchers(sender: Sender, state: ConnectionState): Watcher[] | undefined {
     const nowMs = this.#options.clock.monotonicMs()
     const isQuiet = nowMs - state.recordedMs >= quietMs
-    let sampling: Watcher[] | undefined
+    let selected: Watcher[] | undefined
     for (const watcher of this.#watchers.values()) {
-      if (watcher.isGone(nowMs)) this.#endGone(nowMs)
-      else if (watcher.wants(sender) && watcher.admits(isQuiet)) (sampling ??= []).push(watcher)
+      if (watcher.isExpired(nowMs)) this.#removeExpiredWatchers(nowMs)
+      else if (watcher.wants(sender) && watcher.admits(isQuiet)) (selected ??= []).push(watcher)
     }
-    if (sampling !== undefined) state.recordedMs = nowMs
-    return sampling
+    if (selected !== undefined) state.recordedMs = nowMs
+    return selected
   }
 
   #finish(pending: PendingRequest, reply: ReplyChunks, closedFor: string | null): void {
     const { api, header, state, peer } = pending
     const nowMs = this.#options.clock.monotonicMs()
     const connection = this.#options.connectionOf(peer)
-    const answer = api && header && reply && recordResponse(api, header.apiVersion, reply, this.#responses.get(reply))
-    const { about, error, routine } = this.#summarizeRequest(pending, answer?.response, nowMs)
+    const recordedResponse = api && header && reply && recordResponse(api, header.apiVersion, reply, this.#responses.get(reply))
+    const { about, error, routine } = this.#summarizeRequest(pending, recordedResponse?.response, nowMs)
     const recorded = {
       about,
       error,
@@ -173,16 +183,16 @@ export class Recording {
       // The error about a frame without a header may quote some of its bytes.
       closedFor: closedFor && (header === undefined ? 'the broker has refused it' : truncateText(closedFor)),
       request: pending.request,
-      response: reply === undefined ? null : (answer?.message ?? withheld),
+      response: reply === undefined ? null : (recordedResponse?.message ?? withheld),
     }
-    const sender = senderOf(connection, state, peer)
+    const sender = identifySender(connection, state, peer)
     for (const watcher of pending.watchers) if (watcher.wants(sender)) watcher.add(recorded)
   }
 
   #summarizeRequest({ api, body, header, isToken, state }: PendingRequest, response: unknown, nowMs: number): Summary {
-    const without = (about: string): Summary => ({ about, error: null, routine: null })
-    if (header === undefined) return without(isToken ? 'sign-in' : 'bytes that are no request')
-    if (api === undefined) return without('an API that the broker does not serve')
+    const summarizeAs = (about: string): Summary => ({ about, error: null, routine: null })
+    if (header === undefined) return summarizeAs(isToken ? 'sign-in' : 'bytes that are no request')
+    if (api === undefined) return summarizeAs('an API that the broker does not serve')
     const summary = summarizeRequest(api, body, response, this.#options.topicNames)
     if (body === undefined) return { ...summary, about: `version ${header.apiVersion}, which the broker could not read` }
     if (summary.error !== 'NOT_LEADER_OR_FOLLOWER') return summary
@@ -191,14 +201,14 @@ export class Recording {
     return isExpected ? { ...summary, routine: 'expected-error' } : summary
   }
 
-  #stateOf(peer: Peer): ConnectionState {
+  #getState(peer: Peer): ConnectionState {
     let state = this.#state.get(peer)
     if (state === undefined) this.#state.set(peer, (state = { clientId: '', recordedMs: -Infinity, wrongLeaderMs: -Infinity }))
     return state
   }
 }
 
-const senderOf = (connection: Connection | null | undefined, { clientId }: ConnectionState, peer: Peer): Sender =>
+const identifySender = (connection: Connection | null | undefined, { clientId }: ConnectionState, peer: Peer): Sender =>
   connection?.client?.identity ?? { clientId, host: ipOf(peer.remoteAddress) }
 
 /** What was recorded for a watcher since its last poll. */
@@ -219,7 +229,7 @@ export const leaseMs = 10_000
 export const recordedPerSecond = 200
 export const recordedAtOnce = 2_000
 /** This much of the allowance is reserved for quiet connections, so that busy ones do not hide them. */
-const reserve = 200
+const quietReserve = 200
 
 const newRing = () => new Ring<RecordedRequest>(recordedAtOnce, 8_000_000)
 
@@ -229,6 +239,7 @@ class Watcher {
   #ring = newRing()
   #lastId = 0
   #skipped = 0
+  /** How many more requests may be recorded. Each poll refills it at `recordedPerSecond`. */
   #allowance = recordedAtOnce
   #polledMs: number
   #isFirst = true
@@ -238,20 +249,21 @@ class Watcher {
     this.#polledMs = nowMs
   }
 
-  isGone(nowMs: number): boolean {
+  isExpired(nowMs: number): boolean {
     return nowMs - this.#polledMs > leaseMs
   }
 
   wants(sender: Sender): boolean {
     if (this.#keys === null) return true
     if ('key' in sender) return this.#keys.includes(sender.key)
-    const start = `${JSON.stringify([sender.clientId, sender.host]).slice(0, -1)},`
-    return this.#keys.some(key => key.startsWith(start))
+    // A key is a JSON array that begins with the client id and the host, so those two give its prefix.
+    const keyPrefix = `${JSON.stringify([sender.clientId, sender.host]).slice(0, -1)},`
+    return this.#keys.some(key => key.startsWith(keyPrefix))
   }
 
   /** Counts the request, as recorded or as dropped. */
   admits(isQuiet: boolean): boolean {
-    const isAdmitted = this.#allowance >= (isQuiet ? 1 : reserve + 1)
+    const isAdmitted = this.#allowance >= (isQuiet ? 1 : quietReserve + 1)
     if (isAdmitted) this.#allowance -= 1
     else this.#skipped += 1
     return isAdmitted

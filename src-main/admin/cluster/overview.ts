@@ -27,6 +27,7 @@ export interface OverviewSources {
 /** Reads the current state of the cluster. Throws only if it cannot be reached at all. */
 export async function fetchClusterOverview(sources: OverviewSources): Promise<ClusterOverview> {
   const { client, facts: topicDetails, signal } = sources
+  /** What could not be read, with the reasons. */
   const missing: string[] = []
   // A log directory that was opened as a connection has no quorum, so a failed DescribeQuorum is expected there.
   const isLogDirectory = sources.connection.kind === 'directory'

@@ -52,8 +52,8 @@ async function describeRows(
   })
 }
 
-const undescribedRow = (listedTransactions: ListedTransaction): TransactionRow => ({
-  ...listedTransactions,
+const undescribedRow = (transaction: ListedTransaction): TransactionRow => ({
+  ...transaction,
   producerEpoch: null,
   timeoutMs: null,
   startedAtMs: null,
@@ -266,8 +266,8 @@ export function firstOpen(producers: readonly ActiveProducer[]): ActiveProducer 
 
 /** Returns the producer's transaction that includes the blocked partition. */
 function findOwningTransaction({ ends, producer }: Holder, transactions: readonly TransactionRow[]): TransactionRow | undefined {
-  const isBlocked = ({ topic, partition }: TopicPartition) => topic === ends.topic && partition === ends.partition
-  return transactions.find(it => it.producerId === producer.producerId && it.partitions.some(isBlocked))
+  const isHeldPartition = ({ topic, partition }: TopicPartition) => topic === ends.topic && partition === ends.partition
+  return transactions.find(it => it.producerId === producer.producerId && it.partitions.some(isHeldPartition))
 }
 
 /** Names the transaction to which a producer's open records belong, if any coordinator knows it. `activeAtMs` is its last write to any partition. */
@@ -411,9 +411,10 @@ export async function fetchTransactionList(client: KafkaClient, sources: ListSou
   return { asOfMs: nowMs(), transactions, held, missing }
 }
 
+/** Remembers for each client which topics have been checked, so that successive calls rotate through all of them. */
 const getTopicTurns = oncePer<KafkaClient, TopicTurns>(() => new TopicTurns())
 
-/** Finds the held partitions. In a large cluster, each call checks only the next few topics, and `missing` says what is still unchecked. */
+/** Finds the held partitions. In a large cluster, each call checks only the next few topics. `missing` has a sentence for each gap. */
 async function findHeldInTurn(client: KafkaClient, sources: HeldSources) {
   const { cluster, transactions } = sources
   const turns = getTopicTurns(client)

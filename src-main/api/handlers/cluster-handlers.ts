@@ -1,6 +1,7 @@
 // Handlers for the `cluster.*` and `topics.*` operations. Most of them use the connection's *monitor*, which has its Kafka client, a cache
 // of topic configs and sizes (`facts`), and the *sampler*, which polls the cluster in the background. In a large cluster
 // (`budget.isLimited`), each poll covers only some topics and groups, and `sampler.show` names those that are on screen and come first.
+// `sampler.now` holds the result of the latest poll, and `monitor.polling` is the client for background requests.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterStatus, RateSample } from '../../contract/views/cluster.ts'
 import { knownRecords } from '../../contract/lag.ts'

@@ -81,11 +81,11 @@ class ClusterFaultInjector implements FaultInjector {
       // A restarted broker has a new handle, which the end of this one must not remove.
       const isCurrent = () => this.#running.get(brokerId) === handle
       const stop: BrokerHandle['stop'] = (...stopArguments) => {
-        const active = this.#list.active()
+        const activeFaults = this.#list.active()
         if (isCurrent()) {
           this.#running.delete(brokerId)
           // A pause or a slow disk would hold up the shutdown, so the broker loses those faults first.
-          if (active.length > 0) void this.#update(brokerId, handle, active.filter(letsBrokerShutDown))
+          if (activeFaults.length > 0) void this.#update(brokerId, handle, activeFaults.filter(letsBrokerShutDown))
         }
         return handle.stop(...stopArguments)
       }
@@ -105,6 +105,7 @@ class ClusterFaultInjector implements FaultInjector {
     void this.#list.clear()
   }
 
+  /** Returns the hook that the schema registry calls for each request. It delays the request, or returns the fault to respond with. */
   #forRegistry(): RegistryFault {
     this.#hasRegistry = true
     return async isClientGone => {
@@ -119,25 +120,25 @@ class ClusterFaultInjector implements FaultInjector {
   }
 
   #onBrokerStart(brokerId: number): void {
-    const active = this.#list.active()
+    const activeFaults = this.#list.active()
     // Update every broker, because a new broker has ports that the others do not know yet.
-    if (active.length > 0 || this.#journal !== undefined) void this.#updateAll()
+    if (activeFaults.length > 0 || this.#journal !== undefined) void this.#updateAll()
     // A fault that has killed or stopped this broker is over now that the broker is running again.
-    for (const { id, fault } of active)
+    for (const { id, fault } of activeFaults)
       if ((fault.kill ?? fault.stop) === true && fault.broker === brokerId) void this.#list.remove(id)
   }
 
   async #begin(active: ActiveFault): Promise<void> {
-    const application = this.#apply(active, this.#lifetime.signal)
+    const pendingUndo = this.#apply(active, this.#lifetime.signal)
     this.#undo.set(
       active.id,
-      application.catch(() => undefined),
+      pendingUndo.catch(() => undefined),
     )
-    await Promise.all([application, this.#updateAll()])
+    await Promise.all([pendingUndo, this.#updateAll()])
   }
 
   async #end({ id, fault }: ActiveFault): Promise<void> {
-    const undo = this.#undo.get(id)
+    const pendingUndo = this.#undo.get(id)
     this.#undo.delete(id)
     await this.#updateAll()
     if (isSecurityFault(fault)) await resultWithin(nodeTimers, updateTimeoutMs, this.#security.endFault(fault))
@@ -145,7 +146,7 @@ class ClusterFaultInjector implements FaultInjector {
     await resultWithin(
       nodeTimers,
       undoTimeoutMs,
-      undo?.then(run => run?.()),
+      pendingUndo?.then(undo => undo?.()),
     )
   }
 

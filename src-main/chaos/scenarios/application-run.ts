@@ -20,6 +20,7 @@ interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers' | 're
   readonly command: readonly string[]
   readonly group: string
   readonly guard: Guard
+  /** Whether to restart the application after a crash. */
   readonly restarts: boolean
   readonly instance?: number
 }
@@ -41,7 +42,7 @@ export class ApplicationRun {
   /** How the application exited, if it did so before the timeline began. */
   #earlyExit: string | undefined
   #lastCrash: string | undefined
-  #restarts = 0
+  #restartCount = 0
 
   constructor(options: Options) {
     this.#options = options
@@ -68,6 +69,7 @@ export class ApplicationRun {
     return evidence && { evidence, lines: this.#options.commands.result === undefined ? undefined : this.#commands.lines }
   }
 
+  /** True if a second instance of the application could not start, so that the scenario is skipped. */
   get isSkipped(): boolean {
     return this.#run.failure === secondInstanceFailure
   }
@@ -82,17 +84,19 @@ export class ApplicationRun {
   async finish(): Promise<Omit<Report, 'about' | 'version' | 'findings'>> {
     await this.#application.end()
     const view = this.#run.view()
-    const evidence = this.isSkipped ? undefined : this.#lastCrash
-    const crash: ExpectationView[] =
-      evidence === undefined ? [] : [{ title: 'The application keeps running', ...this.#run.overload.review(timedOut(evidence)) }]
-    const {
-      report: _,
-      phase: __,
-      ...whole
-    } = crash.length === 0 ? view : withOutcome({ ...view, expectations: [...crash, ...view.expectations] }, undefined)
-    const restarts =
-      this.#restarts === 0 ? [] : [`The application was restarted ${plural(this.#restarts, 'time')} after a crash.`]
-    return { ...whole, notes: [...(this.#options.baseline?.notes ?? []), ...this.#run.notes, ...restarts] }
+    const crashSentence = this.isSkipped ? undefined : this.#lastCrash
+    const crashExpectations: ExpectationView[] =
+      crashSentence === undefined
+        ? []
+        : [{ title: 'The application keeps running', ...this.#run.overload.review(timedOut(crashSentence)) }]
+    const finalView =
+      crashExpectations.length === 0
+        ? view
+        : withOutcome({ ...view, expectations: [...crashExpectations, ...view.expectations] }, undefined)
+    const { report: _report, phase: _phase, ...reportFields } = finalView
+    const restartNotes =
+      this.#restartCount === 0 ? [] : [`The application was restarted ${plural(this.#restartCount, 'time')} after a crash.`]
+    return { ...reportFields, notes: [...(this.#options.baseline?.notes ?? []), ...this.#run.notes, ...restartNotes] }
   }
 
   #say(line: string): void {
@@ -124,14 +128,16 @@ export class ApplicationRun {
         )
       if (clients.length > 0) connectedMs ??= nowMs
       const hasStarted = clients.some(it => it.apis.some(({ api }) => workingApis.has(api)))
-      return hasStarted || nowMs - (connectedMs ?? nowMs) > workTimeoutMs || undefined
+      const hasWaitedLongEnough = nowMs - (connectedMs ?? nowMs) > workTimeoutMs
+      // Undefined makes `waitFor` keep waiting.
+      return hasStarted || hasWaitedLongEnough || undefined
     }
     await waitFor(tools, 'the application', isWorking, Number.POSITIVE_INFINITY)
     this.#say('The application has connected.')
     if (scenario.feeds.length > 0) await this.#commands.checkEmpty(tools.signal)
   }
 
-  /** A fenced zombie is right to exit, so a crash counts only if it leaves no instance running. */
+  /** Returns whether to restart the application. A fenced zombie is right to exit, so a crash counts only if no instance is left. */
   #onExit({ how, hasCrashed, wasLast }: ApplicationExit): boolean {
     const { phase, elapsedMs } = this.#run.view()
     if (phase === 'preparing') this.#earlyExit = how
@@ -139,15 +145,15 @@ export class ApplicationRun {
     const isDown = hasCrashed && wasLast
     // Kafka Streams exits with status 0 after a fatal error, so a scenario that provokes one restarts after any exit.
     const wantsRestart = this.#options.scenario.restarts ? wasLast : isDown && this.#options.restarts
-    const restarts = wantsRestart && this.#restarts < restartsMax
+    const willRestart = wantsRestart && this.#restartCount < restartsMax
     const sentence = `${wasLast ? 'The application' : 'One instance'} ${isDown ? 'crashed' : 'exited'} ${how} at ${clockText(elapsedMs)}.`
-    this.#say(restarts ? `${sentence} Restarting it.` : sentence)
-    if (restarts) {
-      this.#restarts += 1
+    this.#say(willRestart ? `${sentence} Restarting it.` : sentence)
+    if (willRestart) {
+      this.#restartCount += 1
       this.#run.expireSessions()
     }
-    if (isDown && !restarts) this.#lastCrash = sentence
+    if (isDown && !willRestart) this.#lastCrash = sentence
     else this.#run.notes.push(sentence)
-    return restarts
+    return willRestart
   }
 }

@@ -11,7 +11,7 @@ export interface AwsKeys {
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-const regionInHost = /\.kafka(?:-serverless)?\.([a-z0-9-]+)\.(?:amazonaws|amazon|aws)\./
+const regionInHost = /\.kafka(?:-serverless)?\.(?<region>[a-z0-9-]+)\.(?:amazonaws|amazon|aws)\./
 
 /** The AWS region from the settings, the broker's host name or the environment. */
 export function resolveRegion(
@@ -19,7 +19,8 @@ export function resolveRegion(
   { region }: Pick<AwsCredentials, 'region'>,
   environment: Environment = process.env,
 ): string {
-  const found = region ?? regionInHost.exec(host)?.[1] ?? environment['AWS_REGION'] ?? environment['AWS_DEFAULT_REGION']
+  const found =
+    region ?? regionInHost.exec(host)?.groups?.['region'] ?? environment['AWS_REGION'] ?? environment['AWS_DEFAULT_REGION']
   if (!found)
     throw new Error(`cannot tell the AWS region from the host name ${host}: enter the region in the connection settings`)
   return found
@@ -43,18 +44,18 @@ export async function loadAwsKeys(settings: AwsCredentials, environment: Environ
 }
 
 /**
- * The order of Amazon's library for MSK (aws-msk-iam-auth), up to the metadata services. That library also moves on when a source fails,
- * but then an expired session would silently sign as someone else. So the first source that exists decides.
+ * Tries the same sources as Amazon's library for MSK (aws-msk-iam-auth), in its order, except for the metadata services. That library moves
+ * on when a source fails, but then an expired session would silently sign as someone else. So here the first source that exists decides.
  */
 async function fromDefaultChain({ profile, region }: AwsCredentials, environment: Environment): Promise<AwsKeys> {
   const profiles = await readProfiles(environment)
   if (profile !== null && profile in profiles) return await fromProfile(profile, region, environment)
   if (environment['AWS_ACCESS_KEY_ID'] && findSecretKey(environment)) return fromEnvironment(environment)
   if (environment['AWS_WEB_IDENTITY_TOKEN_FILE'] && environment['AWS_ROLE_ARN']) return await fromWebIdentity(region, environment)
-  const fallback = environment['AWS_PROFILE'] || 'default'
-  if (fallback in profiles) return await fromProfile(fallback, region, environment)
+  const fallbackProfile = environment['AWS_PROFILE'] || 'default'
+  if (fallbackProfile in profiles) return await fromProfile(fallbackProfile, region, environment)
   throw new Error(
-    `found no AWS keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add the profile ${profile ?? fallback} to ~/.aws. Brokerbench does not query metadata services`,
+    `found no AWS keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add the profile ${profile ?? fallbackProfile} to ~/.aws. Brokerbench does not query metadata services`,
   )
 }
 
@@ -82,13 +83,13 @@ const renewBeforeMs = 300_000
  * every call, because the user may have changed them. Concurrent calls share one request.
  */
 export function cacheUntilExpiry(obtain: () => Promise<AwsKeys>, nowMs: () => number): () => Promise<AwsKeys> {
-  let kept: AwsKeys | undefined
-  let running: Promise<AwsKeys> | undefined
+  let cachedKeys: AwsKeys | undefined
+  let pendingKeys: Promise<AwsKeys> | undefined
   return async () => {
-    if (kept?.expiration !== undefined && kept.expiration.getTime() - nowMs() > renewBeforeMs) return kept
-    running ??= obtain().finally(() => (running = undefined))
-    kept = await running
-    return kept
+    if (cachedKeys?.expiration !== undefined && cachedKeys.expiration.getTime() - nowMs() > renewBeforeMs) return cachedKeys
+    pendingKeys ??= obtain().finally(() => (pendingKeys = undefined))
+    cachedKeys = await pendingKeys
+    return cachedKeys
   }
 }
 
@@ -135,6 +136,7 @@ function configureSts(region: string | null, environment: Environment): { readon
   return { ...(region === null ? {} : { region }), ...(endpoint ? { endpoint } : {}) }
 }
 
+/** The role session name, unless the user has set one. */
 const sessionName = 'brokerbench'
 
 type ClientPlugin = NonNullable<FromIniInit['clientPlugins']>[number]

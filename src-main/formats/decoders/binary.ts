@@ -134,7 +134,8 @@ const deleteCharacter = 0x7f
 function hexDump(bytes: Uint8Array): string {
   if (bytes.length === 0) return ''
   const lastLine = Math.floor((bytes.length - 1) / bytesPerLine)
-  const chars = lastLine * lineChars + asciiColumn + bytes.length - lastLine * bytesPerLine
+  const bytesInLastLine = bytes.length - lastLine * bytesPerLine
+  const chars = lastLine * lineChars + asciiColumn + bytesInLastLine
   checkShownChars(chars)
   const out = Buffer.alloc(chars, space)
   for (let line = 0; line <= lastLine; line += 1) {

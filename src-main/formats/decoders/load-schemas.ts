@@ -102,6 +102,7 @@ function cacheEnvelopes(
     const isCached = () => envelopes[part].find(bytes, record.headers) !== undefined
     if (failureCount >= failedAttemptsMax || isCached()) continue
     const isLoaded = isSchema(choice[source.registry]?.get(source.schema))
+    // A shared decoding is a decoder, with the envelope's layout, that also works for other records with this envelope.
     const sharedDecoding = isLoaded ? tryToShare(extraDecoders(choice, part, bytes, record)[0], bytes) : undefined
     const matchesChosenFormat = choice[part] === 'auto' || choice[part] === sharedDecoding?.layout.format
     // An id may mean two schemas; the second is the "rival". Until the user has been warned of that, each value is tried with both.

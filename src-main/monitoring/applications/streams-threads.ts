@@ -88,8 +88,8 @@ function observeThread(activity: ClientActivity, member: ObservedMember, produce
 function listKeys(rows: readonly ProducedTopic[]): ObservedKey[] {
   const distinct = new Map(rows.flatMap(it => it.sample.keys).map(it => [`${it.partition} ${it.text}`, it]))
   return [...distinct.values()].slice(0, keysPerTopicMax).map(({ text, partition }) => {
-    const start = text.replace(/…$/, '')
-    const hex = /^0x(?<digits>[\da-f]+)$/.exec(start)?.groups?.digits ?? Buffer.from(start).toString('hex')
-    return { hex, isTruncated: start !== text, partition }
+    const withoutEllipsis = text.replace(/…$/, '')
+    const hex = /^0x(?<digits>[\da-f]+)$/.exec(withoutEllipsis)?.groups?.digits ?? Buffer.from(withoutEllipsis).toString('hex')
+    return { hex, isTruncated: withoutEllipsis !== text, partition }
   })
 }

@@ -34,6 +34,7 @@ const rebalanceMs = 5_000
 
 /** Returns the consumers whose connections are known, oldest first. */
 export function matchConsumers(traffic: PartitionTraffic, nowMs: number): GroupConsumer[] {
+  // Connections of share groups are left out, because a ShareFetch request names its group.
   const fetchers = traffic.fetchers.filter(it => it.share === null)
   const starts = [...listMemberStarts(traffic, nowMs), ...listStandaloneStarts(traffic)].sort(byTime)
   const withCandidates = narrowCandidates(findCandidates(starts, fetchers))
@@ -45,7 +46,10 @@ export function matchConsumers(traffic: PartitionTraffic, nowMs: number): GroupC
 
 const byTime = (one: ConsumerStart, other: ConsumerStart): number => one.atMs - other.atMs
 
-/** A consumer keeps its connection to the coordinator when it rejoins under a new member id. */
+/**
+ * A consumer keeps its connection to the coordinator when it rejoins under a new member id. A `Lookup` is an OffsetFetch request, and
+ * `brokerRun` identifies a broker between two restarts.
+ */
 export const isSameProcess = (one: MemberAtBroker | Lookup, other: MemberAtBroker | Lookup): boolean =>
   one.connectionId === other.connectionId && one.brokerRun === other.brokerRun && one.groupId === other.groupId
 
@@ -94,9 +98,11 @@ function findCandidates(starts: readonly ConsumerStart[], fetchers: readonly Fet
   const consumers: GroupConsumer[] = []
   for (const start of starts) {
     const { member } = start
-    const earlier = consumers.findLast(it => member !== null && it.member !== null && isSameProcess(it.member, member))
+    const previousOfSameProcess = consumers.findLast(
+      it => member !== null && it.member !== null && isSameProcess(it.member, member),
+    )
     const isAlreadyConnected = ({ brokerRun, firstMs }: FetchConnection) =>
-      earlier?.candidates.some(it => it.brokerRun === brokerRun && isOpenAt(it, firstMs)) === true
+      previousOfSameProcess?.candidates.some(it => it.brokerRun === brokerRun && isOpenAt(it, firstMs)) === true
     const candidates = fetchers.filter(it => beginsAt(it, start) && !isAlreadyConnected(it))
     if (candidates.length > 0) consumers.push({ ...start, candidates })
   }
@@ -141,8 +147,8 @@ function resolveSharedCandidates(consumers: readonly GroupConsumer[], applicatio
     const connectionCount = new Set(rivals.flatMap(it => it.candidates)).size
     const rivalsInGroup = rivals.filter(it => it.groupId === groupId).length
     const mayOwnSpares = opensSpareConnections(client) && hasExclusiveClientId(client, applications)
-    const areAllOfOwnGroup = rivalsInGroup === rivals.length && (connectionCount <= rivals.length || mayOwnSpares)
-    if (areAllOfOwnGroup) {
+    const isGroupCertain = rivalsInGroup === rivals.length && (connectionCount <= rivals.length || mayOwnSpares)
+    if (isGroupCertain) {
       // The group is certain, so each connection goes to the consumer that started last.
       const ownConnections = candidates.filter(it => listClaimants(it).at(-1) === consumer)
       return ownConnections.map(it => ({ ...consumer, candidates: [it] }))
@@ -161,21 +167,21 @@ const hasExclusiveClientId = ({ key, clientId }: Author, applications: Applicati
 
 /**
  * A consumer also connects without an assignment: to a new leader, or after it has restored its state. Such a connection is known by a
- * client id that only one group uses, if it has no rival and stays for as long as the member does.
+ * client id that only one group uses, if it is that client's only connection to the broker and stays as long as the member does.
  */
 function matchByClientId(fetcher: FetchConnection, traffic: PartitionTraffic): GroupConsumer | undefined {
   const { client, firstMs } = fetcher
   if (!hasExclusiveClientId(client, traffic.applications)) return undefined
   const subscribers = traffic.members.filter(it => it.client.key === client.key && it.topics?.length !== 0)
-  const present = subscribers.filter(it => it.firstMs <= firstMs && (it.untilMs ?? Infinity) >= firstMs)
-  const member = present.findLast(it => !isClosedBefore(fetcher, it.untilMs ?? Infinity))
-  const isRival = (other: FetchConnection) =>
+  const presentMembers = subscribers.filter(it => it.firstMs <= firstMs && (it.untilMs ?? Infinity) >= firstMs)
+  const member = presentMembers.findLast(it => !isClosedBefore(fetcher, it.untilMs ?? Infinity))
+  const isConcurrentConnection = (other: FetchConnection) =>
     other !== fetcher &&
     other.client.key === client.key &&
     other.brokerRun === fetcher.brokerRun &&
     (isOpenAt(other, firstMs) || isOpenAt(fetcher, other.firstMs))
   if (member === undefined) return undefined
-  if (!opensSpareConnections(client) && traffic.fetchers.some(isRival)) return undefined
+  if (!opensSpareConnections(client) && traffic.fetchers.some(isConcurrentConnection)) return undefined
   const start = {
     groupId: member.groupId,
     client,
@@ -183,5 +189,5 @@ function matchByClientId(fetcher: FetchConnection, traffic: PartitionTraffic): G
     untilMs: member.untilMs ?? Infinity,
     committedOffset: undefined,
   }
-  return { ...start, member: present.length === 1 ? member : null, candidates: [fetcher] }
+  return { ...start, member: presentMembers.length === 1 ? member : null, candidates: [fetcher] }
 }

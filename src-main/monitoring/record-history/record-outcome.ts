@@ -34,20 +34,20 @@ export function judgeRecord(evidence: RecordEvidence): RecordFate {
   if (position === null) return judgeMissing(evidence)
   const { offset } = position
   const appends = listAppends(evidence, offset)
-  // Below the high watermark, the offset has been reused even if that record is gone too.
+  // If all observed appends were lost but the offset is below the high watermark, an unobserved record has taken it since.
   const isReused = log !== null && offset < log.highWatermark
-  const surviving = appends.find(it => !lostEpochs.includes(it.leaderEpoch))
-  const newest = surviving ?? (isReused ? undefined : appends[0])
+  const survivingAppend = appends.find(it => !lostEpochs.includes(it.leaderEpoch))
+  const defaultAppend = survivingAppend ?? (isReused ? undefined : appends[0])
   // The epoch identifies the record that is meant, since several may have had this offset.
-  const leaderEpoch = position.leaderEpoch ?? log?.leaderEpoch ?? newest?.leaderEpoch ?? null
+  const leaderEpoch = position.leaderEpoch ?? log?.leaderEpoch ?? defaultAppend?.leaderEpoch ?? null
   const append = appends.find(it => it.leaderEpoch === leaderEpoch)
   const isFullyObserved = append !== undefined && isObservedSince(evidence, append)
   const isLost = leaderEpoch !== null && lostEpochs.includes(leaderEpoch)
   const outcome = isLost ? 'lost' : findOutcome(log, offset, leaderEpoch)
   const observedAppend = isFullyObserved ? append : undefined
-  const deletion = outcome === 'deleted' ? explainDeletion(evidence, offset, observedAppend) : undefined
+  const deletionEvents = outcome === 'deleted' ? explainDeletion(evidence, offset, observedAppend) : undefined
   const earlierLosses = lostEpochs.filter(it => it !== leaderEpoch).map(epoch => describeEarlierLoss(epoch, appends))
-  const outcomeEvents = deletion ?? describeOutcome(evidence, outcome, append)
+  const outcomeEvents = deletionEvents ?? describeOutcome(evidence, outcome, append)
   const events = [...earlierLosses, ...describeAppend(append, outcome), ...outcomeEvents]
   return {
     outcome,
@@ -55,7 +55,7 @@ export function judgeRecord(evidence: RecordEvidence): RecordFate {
     leaderEpoch,
     acks: append?.acks ?? null,
     isFullyObserved,
-    deletedByMs: deletion ? (deletion[0]?.time?.toMs ?? findDeletedByMs(evidence, offset)) : null,
+    deletedByMs: deletionEvents ? (deletionEvents[0]?.time?.toMs ?? findDeletedByMs(evidence, offset)) : null,
   }
 }
 
@@ -145,8 +145,8 @@ function findDeletedByMs({ observed, asOfMs, source }: RecordEvidence, offset: n
 function explainDeletion(evidence: RecordEvidence, offset: number, append: TimedAppend | undefined): HistoryEvent[] {
   const { topic, log } = evidence
   const link = { kind: 'topic-config', topic } as const
-  const start = `The partition now starts at offset ${formatCount(log?.startOffset)}.`
-  const unexplained = createEvent('deleted', `Deleted by retention or by DeleteRecords. ${start}`, { link })
+  const logStartSentence = `The partition now starts at offset ${formatCount(log?.startOffset)}.`
+  const unexplained = createEvent('deleted', `Deleted by retention or by DeleteRecords. ${logStartSentence}`, { link })
   if (append === undefined) return [unexplained]
   const deletedByMs = findDeletedByMs(evidence, offset)
   const request = findFirstDeleteRequest(evidence, offset, append)
@@ -154,7 +154,7 @@ function explainDeletion(evidence: RecordEvidence, offset: number, append: Timed
   if (request !== undefined) {
     const mayHaveExpiredFirst = deletedByMs < request.time.fromMs || expiries.some(it => it.atMs < request.time.fromMs)
     if (request.client === null || mayHaveExpiredFirst) return [unexplained]
-    const text = `${clientName(request.client)} deleted it with DeleteRecords. ${start}`
+    const text = `${clientName(request.client)} deleted it with DeleteRecords. ${logStartSentence}`
     return [createEvent('deleted', text, { ...attributeToClient(request.client), time: request.time, cause: 'delete-records' })]
   }
   const firstExpiry = expiries[0]
@@ -162,8 +162,9 @@ function explainDeletion(evidence: RecordEvidence, offset: number, append: Timed
   const toMs = Math.min(deletedByMs, expiryAtLeader?.atMs ?? deletedByMs)
   const notBeforeMs = Math.max(append.time.fromMs, firstExpiry?.atMs ?? 0)
   const time = { fromMs: Math.min(toMs, notBeforeMs), toMs }
-  const reason = firstExpiry?.offset === null ? null : firstExpiry?.reason
-  const text = `Retention deleted it${reason ? `: ${reason}` : ''}. ${start}`
+  const summarizesSeveralDeletions = firstExpiry?.offset === null
+  const reason = summarizesSeveralDeletions ? null : firstExpiry?.reason
+  const text = `Retention deleted it${reason ? `: ${reason}` : ''}. ${logStartSentence}`
   return [createEvent('deleted', text, { time, cause: 'retention', link })]
 }
 
@@ -207,6 +208,7 @@ export function findRejection(
 const listRejections = ({ brokers }: RecordEvidence['observed']): RejectedBatch[] =>
   brokers.flatMap(it => it.rejections).sort((one, other) => one.atMs - other.atMs)
 
+/** For a record that has no known partition and offset, for example because a search by key found nothing. */
 function judgeMissing(evidence: RecordEvidence): RecordFate {
   const describe = ({ client, error, atMs, partition }: RejectedBatch, what: string) =>
     createEvent('rejected', `${evidence.topic}-${partition} rejected ${what} from ${clientName(client)} with ${error}.`, {
@@ -216,7 +218,7 @@ function judgeMissing(evidence: RecordEvidence): RecordFate {
     })
   const rejection = findRejection({ ...evidence, row: evidence.matches?.others[0] ?? null })
   if (rejection !== undefined) return { ...unobserved, outcome: 'rejected', events: [describe(rejection, 'its batch')] }
-  const events = listRejections(evidence.observed).slice(-rejectionsShown)
+  const recentRejections = listRejections(evidence.observed).slice(-rejectionsShown)
   const outcome = evidence.matches?.coverage.gaps.some(isFailedRead) ? 'unknown' : 'not-found'
-  return { ...unobserved, outcome, events: events.map(it => describe(it, 'a batch')) }
+  return { ...unobserved, outcome, events: recentRejections.map(it => describe(it, 'a batch')) }
 }

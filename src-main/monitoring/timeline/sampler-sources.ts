@@ -17,7 +17,7 @@ import type { ClusterMetadata } from '../../../broker-core/client/metadata/clust
 import { reasonOf } from '../../base/failures.ts'
 import { TransactionPoll } from './transaction-poll.ts'
 
-const settingsEveryMs = 30_000
+const configsEveryMs = 30_000
 const quorumEveryMs = 10_000
 /** Topics and transactional ids are polled a few at a time. A turn is one pass over all of them. The UI mentions a longer turn. */
 const longTurnMs = 120_000
@@ -48,7 +48,7 @@ export function startSamplerSources(timeline: Timeline, cluster: SampledCluster,
   const polls = [
     createPoll(
       'Config changes',
-      () => settingsEveryMs,
+      () => configsEveryMs,
       atMs => pollConfigs(latestSample.value.cluster, atMs, stopped),
     ),
     createPoll(
@@ -68,7 +68,7 @@ export function startSamplerSources(timeline: Timeline, cluster: SampledCluster,
       if (isClusterResponding) for (const poll of polls) poll.runIfDue(nowMs(), timeline)
     },
     listGaps: () => [
-      ...describeTurn('topic’s configs are', Math.ceil(latestSample.value.cluster.topics.size / topicsAtOnce) * settingsEveryMs),
+      ...describeTurn('topic’s configs are', Math.ceil(latestSample.value.cluster.topics.size / topicsAtOnce) * configsEveryMs),
       ...describeTurn('transactional id is', transactions.turnMs),
       ...polls.flatMap(poll => poll.listGaps()),
     ],
@@ -97,7 +97,8 @@ async function followFeed<Item extends { readonly id: number; readonly atMs: num
 async function followElections(timeline: Timeline, { now: latestSample, stopped }: ClusterSampler): Promise<void> {
   let before: ClusterSnapshot | undefined
   for await (const sample of latestSample.read(stopped)) {
-    if (sample.asOfMs === 0 || sample.cluster.topics === before?.cluster.topics) continue
+    const hasNewMetadata = sample.asOfMs !== 0 && sample.cluster.topics !== before?.cluster.topics
+    if (!hasNewMetadata) continue
     if (before !== undefined) for (const election of detectMissedElections(before, sample)) timeline.add(election)
     before = sample
   }
@@ -164,6 +165,7 @@ function fromClusterChange(change: ClusterEvent): (ReportedEvent | EventEnd)[] {
   if (change.kind === 'unreachable') return [{ ...report, span: unreachableSpan }]
   if (change.kind === 'broker-gone') return [{ ...report, span: goneSpan(change) }]
   if (change.kind !== 'broker-came') return [report]
+  // `ending` is appended to the text of the open span. If there is no such span, the `otherwise` report is added instead.
   return [{ finished: goneSpan(change), atMs, ending: ' and came back', otherwise: report }]
 }
 

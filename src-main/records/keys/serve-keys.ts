@@ -42,7 +42,7 @@ interface KeyTablesEnv {
 
 export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
   const pageServers = new Map<string, KeyTables['page']>()
-  const read = async (tableRequest: KeyTableRequest, emit: (readProgress: KeysProgress) => void) => {
+  const scanIntoTable = async (tableRequest: KeyTableRequest, emit: (progress: KeysProgress) => void) => {
     const { client, request, decoding, signal, seed } = tableRequest
     const filter = request.filter === null ? undefined : createKeyFilter(request.filter, decoding, client, request)
     const keys = await openKeys({ client, request, filter, signal, seed })
@@ -74,11 +74,12 @@ export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
   }
   return {
     // `emitted` turns the callback into a stream. With `newest`, a slow consumer receives only the latest progress.
-    read: tableRequest => emitted(tableRequest.signal, (emit, signal) => read({ ...tableRequest, signal }, emit), newest),
+    read: tableRequest =>
+      emitted(tableRequest.signal, (emit, signal) => scanIntoTable({ ...tableRequest, signal }, emit), newest),
     async page(request) {
-      const page = pageServers.get(request.table)
-      if (page === undefined) throw notFound('this table has expired: refresh the keys')
-      return await page(request)
+      const servePage = pageServers.get(request.table)
+      if (servePage === undefined) throw notFound('this table has expired: refresh the keys')
+      return await servePage(request)
     },
   }
 }

@@ -50,7 +50,7 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
   const partitions = start.partitions.map(it => it.partition)
   // A partition whose end offset could not be listed is still followed, so that failure is no lasting gap.
   for (const partition of partitions) reader.ignoreFailedLookup(partition)
-  // Partitions that were added after an earlier worker was lost are read from their beginning.
+  // Partitions that were added since the earlier tail stopped are read from their beginning.
   const startOffsets = from === null ? start.anchor : partitions.map((_, index) => from[index] ?? 0)
   // These partitions have no known end offset yet, so they start wherever their log ends when the leader responds.
   const latePartitions = from === null ? [...start.unreadable.keys()] : []
@@ -123,13 +123,13 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
 const byTime = (a: RecordRow, b: RecordRow): number =>
   a.timestampMs - b.timestampMs || a.partition - b.partition || a.offset - b.offset
 
-/** `latePartitions` became readable only after the tail had started. */
-function describeLimits(notShownCount: number, latePartitions: readonly number[]): Gap[] {
+/** The partitions in `startedLate` became readable only after the tail had started. */
+function describeLimits(notShownCount: number, startedLate: readonly number[]): Gap[] {
   const tooFastText = `${plural(notShownCount, 'record')} arrived too fast to be shown`
-  const lateText = `records that arrived in ${formatPartitions(latePartitions)} before the leader responded are not shown`
+  const lateText = `records that arrived in ${formatPartitions(startedLate)} before the leader responded are not shown`
   return [
     ...(notShownCount === 0 ? [] : [createGap('limit', { records: notShownCount, detail: tooFastText })]),
-    ...(latePartitions.length === 0 ? [] : [createGap('limit', { partitions: latePartitions, detail: lateText })]),
+    ...(startedLate.length === 0 ? [] : [createGap('limit', { partitions: startedLate, detail: lateText })]),
   ]
 }
 
@@ -141,6 +141,7 @@ interface FollowContext {
   readonly state: TailState
   /** The partitions whose end offset is still unknown. Each is removed with its first response. */
   readonly unstarted: Set<number>
+  /** Whether to follow partitions that are added to the topic later. */
   readonly newPartitions: boolean
   readonly signal: AbortSignal
 }
@@ -184,6 +185,7 @@ async function receive({ search, state, unstarted: unstartedPartitions }: Follow
   const flush = () => {
     state.arrived(partition, matches, nextOffset, matches.length)
     matches.length = 0
+    // The search continues.
     return true
   }
   await search.read(

@@ -54,6 +54,7 @@ function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields:
   // A key that is shown as text is only read as a number if the search is limited to keys.
   const matchesKeyReading = (record: LogRecord) =>
     record.key !== null && readings.matches(record.key) && (search.in === 'key' || decoding.isBinary('key', record.key, record))
+  // Widening a screen also lets those records pass whose key may match in another reading.
   const screens: (Screen | undefined)[] = [
     search.in === 'key' ? readings.widen(needleScreen) : readings.widenForEnvelopes(needleScreen),
   ]
@@ -61,8 +62,9 @@ function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields:
   if (matchesPosition !== undefined)
     screens.push({ kind: 'position', test: (_, offset, timeMs) => matchesPosition(offset, timeMs) })
   return {
+    // A term that may match a size or a label has no screen, because it can match without occurring in the bytes.
     screen: matchesTraits === undefined ? anyScreen(screens) : undefined,
-    parts: listParts(search.in),
+    parts: listKeyAndValueParts(search.in),
     matches: (partition, record) =>
       matchesPosition?.(record.offset, record.timestampMs) === true ||
       matchesTraits?.({ ...record, sizeBytes: sizeOf(record) }) === true ||
@@ -84,15 +86,15 @@ const partsByScope: Readonly<Record<SearchScope, readonly Part[]>> = {
   any: ['key', 'value', 'header'],
 }
 
-const listParts = (scope: SearchScope) => partsByScope[scope].filter(part => part !== 'header')
+const listKeyAndValueParts = (scope: SearchScope) => partsByScope[scope].filter(part => part !== 'header')
 
 /**
  * Creates a screen from the longest piece of the text whose bytes don't depend on JSON formatting. Non-ASCII characters end a piece too,
  * if their bytes may vary with letter case or Unicode normalization.
  */
 export function textScreen(text: string, { caseSensitive, in: scope }: Scope): Extract<Screen, { kind: 'needle' }> | undefined {
-  const isExact = caseSensitive && !hasTwoForms(text)
-  const pieces = isExact ? text.split(separator) : text.normalize('NFC').split(separatorOrNonAscii)
+  const hasFixedBytes = caseSensitive && !hasTwoForms(text)
+  const pieces = hasFixedBytes ? text.split(separator) : text.normalize('NFC').split(separatorOrNonAscii)
   const longest = pieces.reduce((a, b) => (b.length > a.length ? b : a), '')
   return longest === ''
     ? undefined
@@ -108,15 +110,15 @@ function createHeaderScreen(text: string, caseSensitive: boolean): Screen | unde
 export function regexFilter(pattern: string, scope: Scope, fields: RecordFields): RecordFilter {
   const screen = textScreen(requiredText(pattern), scope)
   const regex = compileRegex(pattern, scope.caseSensitive)
-  const test: TextTest = {
+  const textTest: TextTest = {
     test: text => regex.test(text),
     dependsOnLayout: !layoutIndependentPattern.test(pattern),
     provesAbsence: createAbsenceTest(screen, fields),
   }
   return {
     screen,
-    parts: listParts(scope.in),
-    matches: createShownTextMatcher(scope.in, fields.decoding, test),
+    parts: listKeyAndValueParts(scope.in),
+    matches: createShownTextMatcher(scope.in, fields.decoding, textTest),
   }
 }
 

@@ -46,7 +46,7 @@ export class HistoryFolder {
   private readonly path: string
   private readonly abort = new AbortController()
   /** The segment that is being written, with its journal. */
-  private current: (UnsavedSegment & LagJournal) | undefined
+  private activeSegment: (UnsavedSegment & LagJournal) | undefined
   /** Finished segments that have no file yet, oldest first. */
   private unsavedSegments: readonly UnsavedSegment[] = []
   /** The sequence number in the name of the newest journal. */
@@ -67,7 +67,8 @@ export class HistoryFolder {
     // The number of an imported file is the size of its legacy file, not a sequence number.
     const sequencedFiles = names.filter(it => it.type !== 'imported')
     this.lastNumber = sequencedFiles.reduce((last, it) => Math.max(last, it.number), 0)
-    this.recovery = this.convertEarlierFiles(findCurrent(names))
+    const unreplacedFiles = findCurrent(names)
+    this.recovery = this.convertEarlierFiles(unreplacedFiles)
     this.maintenance = this.recovery
   }
 
@@ -75,10 +76,10 @@ export class HistoryFolder {
   write(atMs: number, fill: (segment: MemorySegment) => void): void {
     if (this.abort.signal.aborted) return
     const period = formatHour(atMs)
-    const current = this.openJournal(period)
-    fill(current.segment)
+    const journal = this.openJournal(period)
+    fill(journal.segment)
     try {
-      const hasWritten = current.flush()
+      const hasWritten = journal.flush()
       if (!hasWritten) return
       // The disk accepts writes again, so the unsaved segments can be retried.
       if (this.isJournalFailing) this.queueMaintenance()
@@ -114,14 +115,15 @@ export class HistoryFolder {
 
   /** Returns the current journal. Starts a new one if the hour has changed, or if the current one has grown too large. */
   private openJournal(period: string): UnsavedSegment & LagJournal {
-    if (this.current?.period === period && this.current.segment.sizeBytes <= journalBytesMax) return this.current
-    if (this.current !== undefined) this.queueForSaving(this.current)
+    if (this.activeSegment?.period === period && this.activeSegment.segment.sizeBytes <= journalBytesMax)
+      return this.activeSegment
+    if (this.activeSegment !== undefined) this.queueForSaving(this.activeSegment)
     this.lastNumber += 1
     const name = { period, number: this.lastNumber }
     // The type is that of the file to which the segment will be saved once it is finished.
-    this.current = { ...name, type: 'samples', ...createJournal(this.toPath({ ...name, type: 'journal' })) }
+    this.activeSegment = { ...name, type: 'samples', ...createJournal(this.toPath({ ...name, type: 'journal' })) }
     this.queueMaintenance()
-    return this.current
+    return this.activeSegment
   }
 
   private toPath(name: SegmentName): string {
@@ -138,7 +140,7 @@ export class HistoryFolder {
 
   /** Returns the segments in files and in memory, oldest first. */
   private listSegments(): ListedSegment[] {
-    const inMemory = [...this.unsavedSegments, ...(this.current === undefined ? [] : [this.current])]
+    const inMemory = [...this.unsavedSegments, ...(this.activeSegment === undefined ? [] : [this.activeSegment])]
     const memorySegmentsByName = new Map(inMemory.map(it => [formatName(it), it.segment]))
     const files = this.listFiles().filter(it => it.type !== 'journal' && !memorySegmentsByName.has(formatName(it)))
     return findCurrent([...files, ...inMemory])
@@ -236,11 +238,11 @@ export class HistoryFolder {
   private async removeObsolete(): Promise<void> {
     const names = this.listFiles()
     const legacyDays = this.listLegacyDays()
-    const currentFiles = new Set(findCurrent(names))
+    const unreplacedFiles = new Set(findCurrent(names))
     const expiredDays = findExpiredDays([...names.map(it => it.period), ...legacyDays], this.findToday())
     const paths = [
       ...legacyDays.filter(day => expiredDays.has(day)).map(day => join(this.options.folder, formatLegacyName(day))),
-      ...names.filter(it => !currentFiles.has(it) || expiredDays.has(toDay(it.period))).map(it => this.toPath(it)),
+      ...names.filter(it => !unreplacedFiles.has(it) || expiredDays.has(toDay(it.period))).map(it => this.toPath(it)),
     ]
     if (paths.length > 0) await Promise.allSettled(this.runningReads)
     for (const path of paths) {
@@ -250,7 +252,7 @@ export class HistoryFolder {
   }
 
   private findToday(): string {
-    return toDay(this.current?.period ?? '')
+    return toDay(this.activeSegment?.period ?? '')
   }
 
   private async runReportingErrors(work: () => Promise<void>): Promise<void> {

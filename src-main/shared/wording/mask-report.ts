@@ -22,6 +22,7 @@ const listedCharsMax = 240
 const namesPerLineMax = 8
 const branchesMax = 8
 const treeLevels = 2
+/** A dotted name is a single field name that contains a dot, such as `trace.id`. */
 const dottedNamesMax = 1_000
 const sharedNamesMax = 30
 
@@ -184,7 +185,7 @@ export function formatMasking(report: MaskReport): string[] {
   return lines.flatMap(({ label, text, tree }) => [`  ${label}: ${text}`, ...tree.map(line => `    ${line}`)])
 }
 
-const groupLabels: Readonly<Record<NameGroup['kind'], string>> = {
+const nameGroupLabels: Readonly<Record<NameGroup['kind'], string>> = {
   doubtful: 'Stay, but may be data',
   field: 'Stay, because they look like field names',
   unconfirmed: 'Replaced, because they are not confirmed',
@@ -193,6 +194,6 @@ const groupLabels: Readonly<Record<NameGroup['kind'], string>> = {
 
 /** Puts the groups of names under their headings, for the CLI and the UI. */
 export const labelNameGroups = (groups: readonly NameGroup[]): { label: string; groups: NameGroup[] }[] =>
-  Object.entries(groupLabels)
+  Object.entries(nameGroupLabels)
     .map(([kind, label]) => ({ label, groups: groups.filter(it => it.kind === kind) }))
     .filter(it => it.groups.length > 0)

@@ -126,7 +126,8 @@ export class ReplayPlanner {
   async *#fromOriginals(deadLetters: readonly FoundDeadLetter[]): AsyncGenerator<ReplayRecord> {
     for await (const [deadLetter, original] of withOriginals(this.#selection, deadLetters)) {
       const isEdited = this.#editedRecord !== undefined
-      if (original === undefined && holdsRecord(deadLetter) && !isEdited) this.withoutHeaders += 1
+      const fallsBackToDeadLetter = original === undefined && holdsRecord(deadLetter) && !isEdited
+      if (fallsBackToDeadLetter) this.withoutHeaders += 1
       const hasContent = original !== undefined || holdsRecord(deadLetter) || isEdited
       if (hasContent) yield this.#createRecord(deadLetter, original ?? deadLetter.record)
       else this.#skip('original-gone')
@@ -191,10 +192,10 @@ export class ReplayPlanner {
     const unconfirmedIds = ids.filter(id => journal.stateOf(id) !== 'sent')
     const search = unconfirmedIds.length === 0 ? undefined : await searchTarget({ ...this.#selection, topic: to }, topic, sinceMs)
     if (search?.unchecked !== undefined) this.unchecked.push(search.unchecked)
-    const arrivedIds = unconfirmedIds.filter(id => search?.replayTimesById.has(id))
-    const replayedByOthers = new Set(arrivedIds.filter(id => journal.stateOf(id) === undefined))
-    const atMs = arrivedIds.reduce((latest, id) => Math.max(latest, search?.replayTimesById.get(id) ?? 0), 0)
-    journal.add({ state: 'sent', atMs, to, letters: arrivedIds })
+    const idsFoundInTarget = unconfirmedIds.filter(id => search?.replayTimesById.has(id))
+    const replayedByOthers = new Set(idsFoundInTarget.filter(id => journal.stateOf(id) === undefined))
+    const atMs = idsFoundInTarget.reduce((latest, id) => Math.max(latest, search?.replayTimesById.get(id) ?? 0), 0)
+    journal.add({ state: 'sent', atMs, to, letters: idsFoundInTarget })
     return ids.filter(id => {
       const state = journal.stateOf(id)
       if (state === undefined || again.includes(state)) return true

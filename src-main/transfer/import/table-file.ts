@@ -19,6 +19,7 @@ import { formatQuotedList } from '../../shared/text/lists.ts'
 /** Opens a CSV table, whose column names say what each column contains. */
 export async function openTableRecords(file: TextFile, reading: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
   const firstChunk = await readFirstChunk(file)
+  // The layout has the separator and the first row (`head`).
   const layout = findLayout(firstChunk, countKnown, reading.separator ?? undefined)
   const hasNames = reading.hasNames ?? looksLikeNames(layout)
   const names = columnNames(layout, hasNames)
@@ -116,19 +117,19 @@ function detectFields(names: readonly string[], { head }: TableLayout, firstChun
       `there is no column “value” (line ${head.number} has ${formatQuotedList(names)})`,
       names.find(it => it.toLowerCase() === 'key') ?? null,
     )
-  const { fields, unknown } = matched
+  const { fields, unknown: unused } = matched
   // Redpanda Console replaces commas by semicolons in its CSV, and the original text cannot be restored.
   const isRedpandaExport = names.includes('partitionID') && names.includes('valueSize')
   if (isRedpandaExport) {
     const unclear = 'Redpanda Console replaces every comma with a semicolon in CSV: export as JSON instead'
-    return { fields, unclear, unused: unknown }
+    return { fields, unclear, unused }
   }
-  if (matched.isAmbiguous && unknown.length > 0) {
+  if (matched.isAmbiguous && unused.length > 0) {
     const valueColumn = (fields.value as { field: string }).field
-    const unclear = `the value could be ${formatQuotedList([valueColumn])}, or the whole row with ${formatQuotedList(unknown)}`
-    return { fields, unclear, unused: unknown }
+    const unclear = `the value could be ${formatQuotedList([valueColumn])}, or the whole row with ${formatQuotedList(unused)}`
+    return { fields, unclear, unused }
   }
-  return { fields, unclear: null, unused: unknown }
+  return { fields, unclear: null, unused }
 }
 
 /** Such as `31/12/2026` or `12-31-26`. */
@@ -244,7 +245,7 @@ const describeMissingValues = ({ hasRecords, hasValues }: ReadState, names: read
     ? null
     : 'no row has a value: every record would be a tombstone, which deletes its key from a compacted topic'
 
-const describeUnclearApostrophes = ({ guardedLine, formulaLine }: SpreadsheetTraces): string | null =>
-  guardedLine === undefined || formulaLine === undefined
+const describeUnclearApostrophes = ({ guardedLine: apostropheLine, formulaLine }: SpreadsheetTraces): string | null =>
+  apostropheLine === undefined || formulaLine === undefined
     ? null
-    : `line ${guardedLine} has an apostrophe before a formula, but line ${formulaLine} does not: the apostrophe may be part of the text`
+    : `line ${apostropheLine} has an apostrophe before a formula, but line ${formulaLine} does not: the apostrophe may be part of the text`

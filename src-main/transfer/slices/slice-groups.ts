@@ -87,14 +87,14 @@ async function readAllGroups(context: SliceContext): Promise<SlicedGroup[]> {
   const listing = await listGroups(client, { signal }).catch(createFailureHandler('The list of groups'))
   const { groups, silentBrokers } = listing ?? { groups: [], silentBrokers: [] }
   for (const { brokerId, error } of silentBrokers) createFailureHandler(`The groups of broker ${brokerId}`)(error)
-  const namedGroups = groups.filter(it => it.groupId !== '')
+  const groupsWithId = groups.filter(it => it.groupId !== '')
   const offsets = await readOffsetsOfGroups(
     client,
-    namedGroups.filter(it => it.type !== 'share'),
+    groupsWithId.filter(it => it.type !== 'share'),
     { signal },
   )
   const slicedGroups: SlicedGroup[] = []
-  for (const { groupId } of namedGroups) {
+  for (const { groupId } of groupsWithId) {
     const result = offsets.get(groupId)
     const onFailure = createFailureHandler(`The positions of ${groupId}`)
     if (result instanceof KafkaClientError) onFailure(result)

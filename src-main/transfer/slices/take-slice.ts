@@ -133,6 +133,7 @@ async function readSlice(
   meter.beginDescribing()
   const damagedEntries = damagedRecords === 0 ? [] : [{ reason: 'they are damaged at the source', records: damagedRecords }]
   const usedSchemas = await schemas.fetch()
+  // Records that are not masked may contain passwords or keys, so the user is warned about those that were found.
   if (mask === undefined) for (const sentence of await secrets.describe(usedSchemas)) context.note(sentence)
   const buildContents = ({ masked = [], reports }: Partial<MaskSummary> = {}): SliceContents => ({
     takenAtMs,
@@ -175,8 +176,8 @@ async function readSelected(
     : undefined
   const onBatchesThrottled = async (taken: TakenBatches) => {
     // The next fetch is sent only after this returns, so waiting here throttles the source.
-    const earlyMs = meter.aheadOfRateMs(request.bytesPerSecond, request.recordsPerSecond ?? null)
-    if (earlyMs > 0) await pause(context.client.env.timers, earlyMs, context.signal)
+    const aheadOfRateMs = meter.aheadOfRateMs(request.bytesPerSecond, request.recordsPerSecond ?? null)
+    if (aheadOfRateMs > 0) await pause(context.client.env.timers, aheadOfRateMs, context.signal)
     context.signal.throwIfAborted()
     return await onBatches(taken)
   }

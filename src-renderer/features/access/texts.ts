@@ -75,8 +75,10 @@ export const aclTexts = {
   },
 }
 
-export const principalName = (principal: string): string =>
-  principal === 'User:*' ? 'all users' : principal === 'User:ANONYMOUS' ? 'anonymous users' : principal.replace(/^User:/, '')
+export function principalName(principal: string): string {
+  if (principal === 'User:*') return 'all users'
+  return principal === 'User:ANONYMOUS' ? 'anonymous users' : principal.replace(/^User:/, '')
+}
 
 const resources: Readonly<Record<string, string>> = {
   TOPIC: 'topic',
@@ -142,7 +144,7 @@ export const texts = {
     connections: (count: number) => plural(count, 'connection'),
     more: (count: number) => plural(count, 'more user'),
     refused: (count: number) => `denied ${formatCount(count)}×`,
-    share: (name: string, count: number, of: number) => `${name} ${formatCount(count)}\u00a0of\u00a0${formatCount(of)}`,
+    share: (name: string, count: number, total: number) => `${name} ${formatCount(count)}\u00a0of\u00a0${formatCount(total)}`,
     tooltip: (name: string, list: string, used: number | undefined) =>
       `${name}: ${list}${used === undefined ? '' : ` (${formatCount(used)} used)`}`,
     used: 'used',
@@ -168,8 +170,12 @@ export const texts = {
     because: 'Granted by',
     none: 'nothing',
     noAcl: 'no ACL',
-    acl: (acl: AccessRuleView, name: string) =>
-      `${acl.permission === 'DENY' ? 'Deny' : 'Allow'} ${operation(acl.operation)} on ${name}${acl.principal === 'User:*' ? ' for all users' : ''}${acl.host === '*' ? '' : `, only from ${acl.host}`}`,
+    acl: (acl: AccessRuleView, name: string) => {
+      const permission = acl.permission === 'DENY' ? 'Deny' : 'Allow'
+      const forAllUsers = acl.principal === 'User:*' ? ' for all users' : ''
+      const fromHost = acl.host === '*' ? '' : `, only from ${acl.host}`
+      return `${permission} ${operation(acl.operation)} on ${name}${forAllUsers}${fromHost}`
+    },
     more: (count: number) => `${plural(count, 'more resource')}: type part of the name.`,
   },
 

@@ -2,6 +2,7 @@
 // table lists the records of the selected cause, with a panel for the selected record.
 // In the contract's field names, `letters` are dead-letter records. A replay has the state `sent` if it was acknowledged, and
 // `perhaps` if it was not. `useDeadLetters` loads everything that the components share, as the `listing`.
+// A `group` is the records of one cause, not a consumer group.
 import { useMemo, useState, useEffect } from 'react'
 import type { DeadLetterRow, DeadLetterScanEnd, DeadLetterChunk } from '../../../src-main/contract/views/dead-letters.ts'
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
@@ -145,7 +146,7 @@ function NoDeadLetters({ listing: { query } }: { readonly listing: DeadLetterLis
 }
 
 function DeadLettersHead({
-  listing: { scan, loadedGroups: groups, pageBefore, loadPage, query },
+  listing: { scan, loadedGroups, pageBefore, loadPage, query },
 }: {
   readonly listing: DeadLetterListing
 }) {
@@ -167,7 +168,8 @@ function DeadLettersHead({
     end.others > 0 && texts.others(end.others),
   ].filter(Boolean)
   const emptyText = filter === null ? texts.none : texts.noMatch
-  const sentence = groups.length === 0 ? ({ tone: 'muted', main: `${emptyText}.`, rest: '' } as const) : summarizeCauses(groups)
+  const sentence =
+    loadedGroups.length === 0 ? ({ tone: 'muted', main: `${emptyText}.`, rest: '' } as const) : summarizeCauses(loadedGroups)
   return (
     <PageHead {...sentence} note={notes.length === 0 ? undefined : notes.join(' ')}>
       {end.olderOffsets > 0 && <Button onClick={() => loadPage(end.older)}>{texts.older}</Button>}
@@ -310,7 +312,7 @@ function useDeadLetters(connection: string, topic: string) {
   const query = useNarrowingQuery()
   // The main process ignores `round`. It only changes the input, which reopens the stream.
   const input = { connection, topic, keyDecoder, valueDecoder, filter: query.filter, ...request }
-  const onChunk = (part: DeadLetterChunk) => setScan(before => appendChunk(before, part))
+  const onChunk = (chunk: DeadLetterChunk) => setScan(earlierChunks => appendChunk(earlierChunks, chunk))
   const { failure } = useStream('deadLetters.read', input, onChunk, () => setScan(emptyChunk), { whileHidden: true })
 
   const replayRun = useReplayRun(connection, topic)
@@ -366,6 +368,7 @@ function causeColumns(timeZone: string, isHistoryKnown: boolean): Column<CauseGr
   ]
 }
 
+/** `again` marks a record that is itself a replay, and has failed again. */
 const stateTones = { sent: 'good', perhaps: 'warn', again: 'bad' } as const
 
 function recordColumns(timeZone: string, replaysById: SentById, hasFailedAgain: boolean): Column<DeadLetterRow>[] {

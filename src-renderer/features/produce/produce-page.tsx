@@ -74,18 +74,19 @@ function useSending({ connection, topic, mode, form }: Pick<ComposerProps, 'conn
   const timeZone = useTimeZone()
   const { sends, send } = useSends()
   const run = useProduceRun()
-  const problems = mode === 'one' ? validateForm(form, timeZone) : {}
-  const formProblem = readOnlyReason ?? Object.values(problems)[0]
+  const fieldProblems = mode === 'one' ? validateForm(form, timeZone) : {}
+  const disabledReasonBeforeCheck = readOnlyReason ?? Object.values(fieldProblems)[0]
   const input = { ...produceInput(connection, topic, form, timeZone), ...(mode === 'many' && { fillPlaceholders: true }) }
   // The main process checks the record too. `confirm` repeats that check, and is false if it finds anything that is not yet shown.
-  const { verdict, confirm, forget: forgetVerdict } = useWriteCheck(formProblem === undefined ? input : null)
-  const disabledReason = formProblem ?? verdict?.problem ?? undefined
+  const { verdict, confirm, forget: forgetVerdict } = useWriteCheck(disabledReasonBeforeCheck === undefined ? input : null)
+  const disabledReason = disabledReasonBeforeCheck ?? verdict?.problem ?? undefined
   const usualTypes = useCall('records.usualTypes', { connection, topic, records: formatSampleRecords }).data
+  // A key with placeholders is only known once it is sent, so its partition cannot be predicted.
   const isKeyKnown = mode === 'one' && !isTemplate(form, form.key)
   const keyPartition = useKeyPartition(connection, topic, isKeyKnown ? form.key : undefined)
-  const sentence =
+  const sentenceWithoutWarnings =
     mode === 'many' && disabledReason === undefined ? manySentence : recordSentence(form, disabledReason, usualTypes)
-  const description = describeRecord(sentence, form, verdict?.warnings ?? [])
+  const sentence = describeRecord(sentenceWithoutWarnings, form, verdict?.warnings ?? [])
   const submit = () => {
     if (mode === 'one' && disabledReason === undefined)
       void confirm(input).then(isConfirmed => (isConfirmed ? send(input, form) : undefined))
@@ -96,10 +97,10 @@ function useSending({ connection, topic, mode, form }: Pick<ComposerProps, 'conn
   }
   return {
     readOnlyReason,
-    problems,
+    fieldProblems,
     disabledReason,
     keyPartition,
-    description,
+    sentence,
     sends,
     run: { ...run, start: startRun },
     submit,
@@ -108,18 +109,20 @@ function useSending({ connection, topic, mode, form }: Pick<ComposerProps, 'conn
 }
 
 function Composer({ connection, topic, mode, form, setForm, clear, isRestored, isTooLarge }: ComposerProps) {
-  const { readOnlyReason, problems, disabledReason, keyPartition, description, sends, run, submit, forgetVerdict } = useSending({
-    connection,
-    topic,
-    mode,
-    form,
-  })
-  const { mismatch, fix, isWarned } = description
+  const { readOnlyReason, fieldProblems, disabledReason, keyPartition, sentence, sends, run, submit, forgetVerdict } = useSending(
+    {
+      connection,
+      topic,
+      mode,
+      form,
+    },
+  )
+  const { mismatch, fix, isWarned } = sentence
   useScreenKeys([{ key: 'Enter', mod: true, label: texts.sendKey, run: submit, inFields: true }])
   const sharedProps = { connection, topic, form }
   return (
     <>
-      <FormHead sentence={description} isRestored={isRestored}>
+      <FormHead sentence={sentence} isRestored={isRestored}>
         <RecordButtons
           isSingleRecord={mode === 'one'}
           disabledReason={disabledReason}
@@ -135,7 +138,7 @@ function Composer({ connection, topic, mode, form, setForm, clear, isRestored, i
       </FormHead>
       {mode === 'many' && readOnlyReason !== undefined && <Banner tone="warn">{readOnlyReason}</Banner>}
       <div className={styles.body}>
-        <RecordFields {...sharedProps} onChange={setForm} problems={problems} mismatch={mismatch} onSubmit={submit}>
+        <RecordFields {...sharedProps} onChange={setForm} fieldProblems={fieldProblems} mismatch={mismatch} onSubmit={submit}>
           {mode === 'many' && <RunProgress connection={connection} topic={topic} run={run} />}
           {mode === 'one' && <PlaceholderLine form={form} onChange={setForm} />}
           {isTooLarge && <p className="muted">{texts.record.draftTooLarge}</p>}
@@ -147,7 +150,7 @@ function Composer({ connection, topic, mode, form, setForm, clear, isRestored, i
             isMany={mode === 'many'}
             onChange={partition => setForm({ ...form, partition, copiedFrom: undefined })}
           />
-          <DeliveryFields form={form} onChange={setForm} hasTimestamp={mode === 'one'} problem={problems.timestamp} />
+          <DeliveryFields form={form} onChange={setForm} hasTimestamp={mode === 'one'} problem={fieldProblems.timestamp} />
           <SavedRecords
             connection={connection}
             topic={topic}
@@ -164,6 +167,7 @@ function Composer({ connection, topic, mode, form, setForm, clear, isRestored, i
 
 interface FormHeadProps {
   readonly sentence: ProduceSentence
+  /** True if the form shows a draft from an earlier visit. */
   readonly isRestored?: boolean
   /** The buttons. */
   readonly children: ReactNode
@@ -191,6 +195,7 @@ interface RecordButtonsProps {
   /** Why the record cannot be sent. */
   readonly disabledReason: string | undefined
   readonly fix: ReturnType<typeof describeRecord>['fix']
+  /** Turns "Send" into "Send anyway". */
   readonly isWarned: boolean
   readonly onFix: (form: ProduceForm) => void
   readonly onClear: () => void
@@ -256,14 +261,14 @@ interface RecordFieldsProps {
   readonly form: ProduceForm
   /** Takes a function, because samples for key and value can arrive at the same time. */
   readonly onChange: (change: SetStateAction<ProduceForm>, isAutomatic?: boolean) => void
-  readonly problems: ReturnType<typeof validateForm>
+  readonly fieldProblems: ReturnType<typeof validateForm>
   readonly mismatch: TypeMismatch | undefined
   readonly onSubmit: () => void
   /** Shown below the value. */
   readonly children: ReactNode
 }
 
-function RecordFields({ connection, topic, form, onChange, problems, mismatch, onSubmit, children }: RecordFieldsProps) {
+function RecordFields({ connection, topic, form, onChange, fieldProblems, mismatch, onSubmit, children }: RecordFieldsProps) {
   return (
     <div className={styles.record}>
       <div className={styles.top}>
@@ -274,7 +279,7 @@ function RecordFields({ connection, topic, form, onChange, problems, mismatch, o
           nullLabel={texts.record.nullKey}
           part={form.key}
           onChange={(key, isAutomatic) => onChange(previous => ({ ...previous, key }), isAutomatic)}
-          problem={problems.key}
+          problem={fieldProblems.key}
           onSubmit={onSubmit}
         />
         <HeaderFields form={form} onChange={onChange} />
@@ -286,7 +291,7 @@ function RecordFields({ connection, topic, form, onChange, problems, mismatch, o
         nullLabel={texts.record.tombstone}
         part={form.value}
         onChange={(value, isAutomatic) => onChange(previous => ({ ...previous, value }), isAutomatic)}
-        problem={problems.value}
+        problem={fieldProblems.value}
         mismatch={mismatch}
         onSubmit={onSubmit}
       />

@@ -34,8 +34,8 @@ export const texts = {
   follow: 'Search',
   stop: 'Stop',
 
-  reading: (read: number, topics: number, records: number) =>
-    `${read} of ${plural(topics, 'topic')} searched, ${plural(records, 'record')} read`,
+  reading: (searchedTopics: number, topics: number, records: number) =>
+    `${searchedTopics} of ${plural(topics, 'topic')} searched, ${plural(records, 'record')} read`,
   stopped: 'Stopped.',
   done: (topics: number, records: number) => `${plural(topics, 'topic')} searched, ${plural(records, 'record')} read.`,
   full: (count: number) => `Showing the first ${formatCount(count)} matches. Choose a shorter time range to see them all.`,
@@ -47,9 +47,9 @@ export const texts = {
   newerRejected: 'A newer record with this key was rejected.',
   moreGaps: (count: number) => `${plural(count, 'similar problem is', 'similar problems are')} not listed`,
 
-  summary: (records: number, topics: number, took: string) =>
-    records === 1 ? '1 match.' : `${plural(records, 'match', 'matches')} in ${plural(topics, 'topic')}, spanning ${took}.`,
-  slowest: (took: string, from: string, to: string) => ` The longest wait was ${took}, from ${from} to ${to}.`,
+  summary: (records: number, topics: number, duration: string) =>
+    records === 1 ? '1 match.' : `${plural(records, 'match', 'matches')} in ${plural(topics, 'topic')}, spanning ${duration}.`,
+  slowest: (duration: string, from: string, to: string) => ` The longest wait was ${duration}, from ${from} to ${to}.`,
   steps: 'Matching records',
   named: 'Linked to its parent record by a header',
   byTime: 'Linked to the previous record by time',
@@ -67,7 +67,7 @@ export const texts = {
     noTime: 'time unknown',
     noTimes: 'no times known',
     within: (ms: number, kind: HistoryEventKind) =>
-      `${kind === 'stuck' ? 'for' : 'or up to'} ${formatDuration(ms)}${kind === 'stuck' ? '' : ' later'}`,
+      kind === 'stuck' ? `for ${formatDuration(ms)}` : `or up to ${formatDuration(ms)} later`,
     deliveries: describeDeliveries,
     member: (id: string) => `Member ${id}`,
     onDisk: 'On disk:',

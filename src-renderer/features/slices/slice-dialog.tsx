@@ -28,7 +28,7 @@ import { QueryBox } from '../../common/query-box/query-box.tsx'
  * groups it can include.
  */
 
-const words = texts.slice
+const sliceTexts = texts.slice
 const debounceMs = 300
 const byteRateLimits = [100_000, 1_000_000, 10_000_000, 100_000_000]
 
@@ -50,7 +50,7 @@ export function SliceDialog({ page, start: initialForm, onClose }: SliceDialogPr
     note: texts.run.readOnly,
     colour: sourceConnection && connectionColour(sourceConnection),
   }
-  const { span, settledSpan, plan, lastPlan, timeOptions } = usePlan(form)
+  const { span, debouncedSpan, plan, lastPlan, timeOptions } = usePlan(form)
   // A topic whose name is already taken in the local cluster needs another name.
   const takenNames = lastPlan?.takenNames.filter(topic => form.topics.includes(topic)) ?? []
   const localTopicNames = localNames(takenNames, form.names, source.name)
@@ -68,14 +68,14 @@ export function SliceDialog({ page, start: initialForm, onClose }: SliceDialogPr
   }
   return (
     <FormDialog
-      title={words.title}
+      title={sliceTexts.title}
       isOpen
       widthPx={860}
       onClose={onClose}
       onSubmit={submit}
       failure={plan.failure}
       note={<span className="muted">{disabledReason ?? sizeText(plan.data, form)}</span>}
-      action={words.action}
+      action={sliceTexts.action}
       disabledReason={disabledReason}
     >
       <Source
@@ -93,14 +93,14 @@ export function SliceDialog({ page, start: initialForm, onClose }: SliceDialogPr
       <MaskingSection
         form={form}
         onChange={change}
-        span={settledSpan}
+        span={debouncedSpan}
         source={source}
         targetOf={topic => targetSide({ file: bundlePath, names: localTopicNames }, localConnection, topic)}
       />
       <PlanNotes plan={plan.data} />
       {sourceConnection !== undefined && !('problem' in request) && (
-        <Line name={words.command}>
-          <CopyableCode label={words.command} text={sliceCommand(request, sourceConnection)} />
+        <Line name={sliceTexts.command}>
+          <CopyableCode label={sliceTexts.command} text={sliceCommand(request, sourceConnection)} />
         </Line>
       )}
     </FormDialog>
@@ -122,7 +122,7 @@ function usePlan(form: SliceForm) {
   return {
     span,
     timeOptions,
-    settledSpan: debouncedInput?.span ?? null,
+    debouncedSpan: debouncedInput?.span ?? null,
     plan,
     lastPlan: form.topics.length === 0 ? undefined : lastPlan,
   }
@@ -141,7 +141,7 @@ function sizeText(plan: SlicePreview | undefined, form: SliceForm): string {
   const bytes = isSizeKnown ? topics.reduce((sum, topic) => sum + (topic.bytesAbout ?? 0), 0) : null
   const records = topics.reduce((sum, it) => sum + it.recordsAbout, 0)
   const isFiltered = form.span === 'key' || form.query.text.trim() !== ''
-  return words.about(records, bytes, isFiltered)
+  return sliceTexts.about(records, bytes, isFiltered)
 }
 
 interface PartProps {
@@ -157,36 +157,36 @@ function Source({ form, onChange, onAddConnection }: PartProps & { readonly onAd
     [topicList],
   )
   const rateOptions = [
-    { value: 'none', label: words.noLimit },
-    ...byteRateLimits.map(it => ({ value: String(it), label: words.perSecond(it) })),
+    { value: 'none', label: sliceTexts.noLimit },
+    ...byteRateLimits.map(it => ({ value: String(it), label: sliceTexts.perSecond(it) })),
   ]
   return (
     <>
-      <Line name={words.source}>
+      <Line name={sliceTexts.source}>
         <Select
-          label={words.sourceLabel}
+          label={sliceTexts.sourceLabel}
           value={form.connection}
           options={connections.map(({ id, name }) => ({ value: id, label: name }))}
           onChange={connection =>
             onChange({ connection, topics: [], groups: [], keptFields: new Map(), confirmedNames: new Map() })
           }
         />
-        <Button onClick={onAddConnection}>{words.addConnection}</Button>
-        <span className="muted">{words.rate}</span>
+        <Button onClick={onAddConnection}>{sliceTexts.addConnection}</Button>
+        <span className="muted">{sliceTexts.rate}</span>
         <Select
-          label={words.rate}
+          label={sliceTexts.rate}
           value={String(form.bytesPerSecond ?? 'none')}
           options={rateOptions}
           onChange={rate => onChange({ bytesPerSecond: rate === 'none' ? null : Number(rate) })}
         />
       </Line>
-      <Line name={words.topics}>
-        <Tags chosen={form.topics} options={topicOptions} add={words.addTopic} onChange={topics => onChange({ topics })} />
+      <Line name={sliceTexts.topics}>
+        <Tags chosen={form.topics} options={topicOptions} add={sliceTexts.addTopic} onChange={topics => onChange({ topics })} />
         {topicList?.failure ? (
           <FailureText failure={topicList.failure} />
         ) : (
           topicOptions.length === 0 && (
-            <span className="muted">{topicList === undefined ? words.loadingTopics : words.noTopics}</span>
+            <span className="muted">{topicList === undefined ? sliceTexts.loadingTopics : sliceTexts.noTopics}</span>
           )
         )}
       </Line>
@@ -195,32 +195,32 @@ function Source({ form, onChange, onAddConnection }: PartProps & { readonly onAd
 }
 
 const SpanLine = ({ form, onChange }: PartProps) => (
-  <Line name={words.span}>
+  <Line name={sliceTexts.span}>
     <Segmented
-      label={words.span}
+      label={sliceTexts.span}
       value={form.span}
-      options={(Object.keys(spanFields) as SliceSpan['kind'][]).map(value => ({ value, label: words.spans[value] }))}
+      options={(Object.keys(spanFields) as SliceSpan['kind'][]).map(value => ({ value, label: sliceTexts.spans[value] }))}
       onChange={span => onChange({ span })}
     />
     {spanFields[form.span].map(field => (
       <TextField
         key={field}
-        label={words.fields[field]}
+        label={sliceTexts.fields[field]}
         hideLabel
-        placeholder={words.examples[field]}
+        placeholder={sliceTexts.examples[field]}
         value={form.typed[field]}
         onChange={text => onChange({ typed: { ...form.typed, [field]: text } })}
       />
     ))}
-    <span className="muted">{words.spanHints[form.span]}</span>
+    <span className="muted">{sliceTexts.spanHints[form.span]}</span>
   </Line>
 )
 
 const QueryLine = ({ form: { connection, topics, query }, onChange }: PartProps) => (
-  <Line name={words.query}>
+  <Line name={sliceTexts.query}>
     <QueryBox
-      label={words.query}
-      placeholder={words.queryPlaceholder}
+      label={sliceTexts.query}
+      placeholder={sliceTexts.queryPlaceholder}
       value={query}
       onChange={changed => onChange({ query: changed })}
       source={topics[0] === undefined ? undefined : { connection, topic: topics[0] }}
@@ -229,14 +229,14 @@ const QueryLine = ({ form: { connection, topics, query }, onChange }: PartProps)
 )
 
 const Groups = ({ form, onChange, plan }: PartProps & { readonly plan: SlicePreview }) => (
-  <Line name={words.groups}>
+  <Line name={sliceTexts.groups}>
     <Tags
       chosen={form.groups}
       options={plan.groups.map(({ name }) => ({ value: name, label: name }))}
-      add={words.addGroup}
+      add={sliceTexts.addGroup}
       onChange={groups => onChange({ groups })}
     />
-    {plan.groups.length === 0 && <span className="muted">{words.noGroups}</span>}
+    {plan.groups.length === 0 && <span className="muted">{sliceTexts.noGroups}</span>}
   </Line>
 )
 
@@ -248,10 +248,10 @@ function Target({
 }: PartProps & { readonly names: Record<string, string>; readonly hasLocal: boolean }) {
   const options = (['local', 'bundle'] as const)
     .filter(it => hasLocal || it !== 'local')
-    .map(value => ({ value, label: words.targets[value] }))
+    .map(value => ({ value, label: sliceTexts.targets[value] }))
   return (
-    <Line name={words.target}>
-      <Segmented label={words.target} value={form.target} options={options} onChange={target => onChange({ target })} />
+    <Line name={sliceTexts.target}>
+      <Segmented label={sliceTexts.target} value={form.target} options={options} onChange={target => onChange({ target })} />
       {form.target === 'bundle' ? (
         <FileFields file={form.file} onChange={file => onChange({ file })} />
       ) : (

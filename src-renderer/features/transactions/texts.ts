@@ -1,9 +1,12 @@
 import { formatCount, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 
-/** UI text for the Transactions page. */
+const namedGroupsMax = 3
+
+/** UI text for the Transactions page. Ids such as TXN-30 name the rules in docs/rules on which a text is based. */
 export const texts = {
   page: 'Transactions',
 
+  // For open transactions that hold back read_committed consumers.
   held: {
     others: 'Other blocking transactions',
     holdsUp: (name: string, whom: string) => `${name} is blocking ${whom}.`,
@@ -35,12 +38,16 @@ export const texts = {
     records: (records: number, partitions: number) => `blocks ${plural(records, 'record')} in ${plural(partitions, 'partition')}`,
     onlyOffsets: 'blocks offset commits',
     alsoOffsets: 'It also blocks offset commits.',
-    groups: (groups: readonly string[]) =>
-      `${groups.length === 1 ? 'group' : 'groups'} waiting: ${groups.slice(0, 3).join(', ')}${groups.length > 3 ? ` +${groups.length - 3}` : ''}`,
+    groups: (groups: readonly string[]) => {
+      const names = groups.slice(0, namedGroupsMax).join(', ')
+      const unnamedCount = groups.length - namedGroupsMax
+      return `${groups.length === 1 ? 'group' : 'groups'} waiting: ${names}${unnamedCount > 0 ? ` +${unnamedCount}` : ''}`
+    },
     from: (offset: number) => `from offset ${formatCount(offset)}`,
     morePartitions: (count: number) => `and ${plural(count, 'more partition')}.`,
     more: (count: number) => `${plural(count, 'more transaction')} with fewer waiting records`,
     abort: 'Abort…',
+    // Why a transaction in each state cannot be aborted; undefined if it can.
     notAbortable: {
       open: undefined,
       hanging: undefined,

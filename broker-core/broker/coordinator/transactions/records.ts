@@ -10,14 +10,16 @@ import type { PersistedFact, PersistedRecord } from '../runtime/machine.ts'
 import type { TransactionFact } from './commands.ts'
 import { noEpoch, type Partitions, type Transaction, type TransactionVersion } from './transaction.ts'
 
-/** INT-03. Uses version 1 (flexible) only if one of its fields has a value, so that older brokers can read everything else. */
+// Converts between the records of `__transaction_state` and *facts*: the new state of one transactional id, or its removal.
+
+/** INT-03 in docs/rules. Uses version 1 (flexible) only if one of its fields has a value, so that older brokers can read the rest. */
 export function encodeTransactionFact({ transactionalId, transaction }: TransactionFact): PersistedRecord {
   const key = encodeRecordKey(transactionLogRecord, { transactionalId })
   if (transaction === undefined) return { kind: 'record', key, value: null }
-  return { kind: 'record', key, value: encodeRecordValue(transactionLogRecord, valueOf(transaction), 1) }
+  return { kind: 'record', key, value: encodeRecordValue(transactionLogRecord, toRecordValue(transaction), 1) }
 }
 
-function valueOf(transaction: Transaction): RecordValueOf<typeof transactionLogRecord> {
+function toRecordValue(transaction: Transaction): RecordValueOf<typeof transactionLogRecord> {
   const { status, partitions } = transaction
   const topics = [...partitions].map(([topic, ids]) => ({ topic, partitionIds: [...ids] }))
   return {
@@ -42,7 +44,7 @@ export function decodeTransactionFact(persisted: PersistedFact): TransactionFact
   if (decoded === undefined) return undefined
   const { transactionalId } = decoded.key
   if (decoded.value === null) return { transactionalId, transaction: undefined }
-  const transaction = transactionOf(transactionalId, decoded.value)
+  const transaction = toTransaction(transactionalId, decoded.value)
   return transaction && { transactionalId, transaction }
 }
 
@@ -50,7 +52,7 @@ function readRecord({ key, value }: PersistedRecord): TransactionRecord | undefi
   return unlessMalformed(() => decodeTransactionRecord(key, value))
 }
 
-function transactionOf(transactionalId: string, value: RecordValueOf<typeof transactionLogRecord>): Transaction | undefined {
+function toTransaction(transactionalId: string, value: RecordValueOf<typeof transactionLogRecord>): Transaction | undefined {
   const status = transactionStatuses[value.transactionStatus]
   if (status === undefined || status === 'Dead' || status === 'PrepareEpochFence') return undefined
   const partitions: Partitions = new Map(
@@ -68,8 +70,12 @@ function transactionOf(transactionalId: string, value: RecordValueOf<typeof tran
     partitions,
     startMs: value.transactionStartTimestampMs,
     lastUpdateMs: value.transactionLastUpdateTimestampMs,
-    clientVersion: versionOf(value.clientTransactionVersion),
+    clientVersion: toTransactionVersion(value.clientTransactionVersion),
   }
 }
 
-const versionOf = (stored: number): TransactionVersion => (stored >= 2 ? 2 : stored === 1 ? 1 : 0)
+/** A version that is newer than this broker knows is treated as the newest known one. */
+function toTransactionVersion(storedVersion: number): TransactionVersion {
+  if (storedVersion >= 2) return 2
+  return storedVersion === 1 ? 1 : 0
+}

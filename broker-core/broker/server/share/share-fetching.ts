@@ -8,6 +8,11 @@ import type { SharePartition } from '../../share/share-partition.ts'
 import type { SessionEntry, ShareSession } from '../../share/share-sessions.ts'
 import { ledReplica, type PartitionId, type ShareCaller, type ShareDeps } from './share-requests.ts'
 
+// Gets the records for a ShareFetch request (KIP-932). A session has one *entry* per partition, whose `share` is the share partition.
+// Its `deliveries` track which records are acquired by whom. An *acquisition* is what this request has acquired in one partition.
+// It is handed over to the member once the pending state changes have been written (*confirmed*), and otherwise taken back.
+// `ledReplica` returns the leader replica, or the name of an error.
+
 type Request = RequestOf<typeof shareFetch>
 
 export interface Fetched extends PartitionId {
@@ -15,7 +20,7 @@ export interface Fetched extends PartitionId {
   readonly acquisition?: Acquisition
 }
 
-interface Taken {
+interface Acquired {
   readonly entry: SessionEntry
   readonly deliveries: Deliveries
   readonly acquisition: Acquisition
@@ -23,9 +28,9 @@ interface Taken {
 
 export const acquireModes = { batchOptimized: 0, recordLimit: 1 } as const
 
-/** Even a fetch that does not want to wait gives a state this long to load, so that the first one of a session finds records. */
+/** Even a fetch with no wait time gives a share partition this long to load its state, so that a session's first fetch finds records. */
 const loadWaitMs = 500
-const skipPauseMs = 5
+const emptyAcquisitionPauseMs = 5
 
 /** The part of one ShareFetch that gets records: it acquires, waits if there are none, and hands them over. */
 export class ShareFetching {
@@ -47,9 +52,9 @@ export class ShareFetching {
   /** The partitions with records or an error. Locks begin after `acknowledged`, because the response waits for that too. */
   async run(acknowledged: Promise<unknown>): Promise<Fetched[]> {
     for (const entry of this.#entries) this.#open(entry)
-    const taken = await this.#acquireOrWait()
-    const [confirmed] = await Promise.all([Promise.all(taken.map(({ isConfirmed }) => isConfirmed)), acknowledged])
-    const sent = taken.filter(({ acquisition, deliveries }, index) => {
+    const acquired = await this.#acquireOrWait()
+    const [confirmed] = await Promise.all([Promise.all(acquired.map(({ isConfirmed }) => isConfirmed)), acknowledged])
+    const sent = acquired.filter(({ acquisition, deliveries }, index) => {
       const isSent = confirmed[index] === true && !deliveries.isEnded && !this.#session.isEnded
       if (isSent) deliveries.handOver(acquisition, this.#caller)
       else deliveries.takeBack(acquisition)
@@ -78,45 +83,47 @@ export class ShareFetching {
     entry.share?.load()
   }
 
-  async #acquireOrWait(): Promise<(Taken & { readonly isConfirmed: Promise<boolean> })[]> {
+  async #acquireOrWait(): Promise<(Acquired & { readonly isConfirmed: Promise<boolean> })[]> {
     const { clock, timers } = this.#deps
     const startMs = clock.monotonicMs()
     for (;;) {
       if (this.#session.isEnded) return []
-      this.#noteErrors()
+      this.#recordErrors()
       const isLoading = this.#usableShares().some(share => share.isLoading)
-      const leftMs = startMs + Math.max(this.#request.maxWaitMs, isLoading ? loadWaitMs : 0) - clock.monotonicMs()
-      const isLast = leftMs <= 0 || this.#entries.length === 0 || (this.#errors.size > 0 && !isLoading)
-      const mayAcquire = isLast || this.#hasEnough()
-      const taken = mayAcquire ? this.#acquire() : []
-      // Asked in this very turn, so that it shares the write of the acknowledgements.
-      if (isLast || taken.length > 0) return taken.map(it => ({ ...it, isConfirmed: it.deliveries.confirm() }))
-      // If there seem to be records although none was taken, only offsets without any were passed. Others get their turn first.
-      if (mayAcquire && this.#hasEnough()) await new Promise<void>(resolve => timers.after(skipPauseMs, resolve))
-      else await this.#waitForNews(leftMs, isLoading)
+      const remainingMs = startMs + Math.max(this.#request.maxWaitMs, isLoading ? loadWaitMs : 0) - clock.monotonicMs()
+      const isLastAttempt = remainingMs <= 0 || this.#entries.length === 0 || (this.#errors.size > 0 && !isLoading)
+      const mayAcquire = isLastAttempt || this.#hasMinBytes()
+      const acquired = mayAcquire ? this.#acquire() : []
+      // Confirmation is requested in this turn of the event loop, so that it shares one write with the request's acknowledgements.
+      if (isLastAttempt || acquired.length > 0) return acquired.map(it => ({ ...it, isConfirmed: it.deliveries.confirm() }))
+      // Bytes are available but nothing was acquired, so only offsets without records were skipped. Let other work run before retrying.
+      if (mayAcquire && this.#hasMinBytes()) await new Promise<void>(resolve => timers.after(emptyAcquisitionPauseMs, resolve))
+      else await this.#waitForChange(remainingMs, isLoading)
     }
   }
 
-  #waitForNews(timeoutMs: number, wasLoading: boolean): Promise<void> {
+  #waitForChange(timeoutMs: number, wasLoading: boolean): Promise<void> {
     const shares = this.#usableShares()
     const hasLoaded = () => wasLoading && !shares.some(({ isLoading }) => isLoading)
-    const hasNews = () => this.#session.isEnded || hasLoaded() || shares.some(({ isClosed }) => isClosed) || this.#hasEnough()
-    const lists = [this.#session.ended, ...shares.flatMap(({ changed, replica }) => [changed, replica.watermarkMoved])]
-    return waitForPartitions(hasNews, lists, Math.ceil(timeoutMs), this.#deps.timers)
+    const shouldWake = () =>
+      this.#session.isEnded || hasLoaded() || shares.some(({ isClosed }) => isClosed) || this.#hasMinBytes()
+    const wakeUpSources = [this.#session.ended, ...shares.flatMap(({ changed, replica }) => [changed, replica.watermarkMoved])]
+    return waitForPartitions(shouldWake, wakeUpSources, Math.ceil(timeoutMs), this.#deps.timers)
   }
 
   /** Leadership and permissions may end while a fetch waits. */
-  #noteErrors(): void {
+  #recordErrors(): void {
     for (const entry of this.#entries) {
       const { share } = entry
       if (share === undefined) continue
       const replica = ledReplica(this.#deps, this.#caller, entry)
-      const error = typeof replica === 'string' ? replica : share.isClosed ? 'NOT_LEADER_OR_FOLLOWER' : share.loadError
+      const shareError = share.isClosed ? 'NOT_LEADER_OR_FOLLOWER' : share.loadError
+      const error = typeof replica === 'string' ? replica : shareError
       if (error !== undefined) this.#errors.set(entry, error)
     }
   }
 
-  /** A partition whose error is noted has no more news. Waiting for it would end at once, again and again. */
+  /** Leaves out the partitions with an error, because waiting for one of them would end at once, again and again. */
   #usableShares(): SharePartition[] {
     return this.#entries.flatMap(entry => (this.#errors.has(entry) ? [] : (entry.share ?? [])))
   }
@@ -125,28 +132,32 @@ export class ShareFetching {
     return this.#errors.has(entry) ? undefined : entry.share?.deliveries
   }
 
-  #hasEnough(): boolean {
+  #hasMinBytes(): boolean {
     const { maxBytes, maxRecords, minBytes } = this.#request
     if (maxRecords <= 0 || maxBytes <= 0) return false
-    let missing = Math.max(1, Math.min(minBytes, maxBytes))
-    return this.#entries.some(entry => (missing -= this.#deliveriesOf(entry)?.bytesAvailable(missing) ?? 0) <= 0)
+    let missingBytes = Math.max(1, Math.min(minBytes, maxBytes))
+    for (const entry of this.#entries) {
+      missingBytes -= this.#deliveriesOf(entry)?.bytesAvailable(missingBytes) ?? 0
+      if (missingBytes <= 0) return true
+    }
+    return false
   }
 
-  #acquire(): Taken[] {
+  #acquire(): Acquired[] {
     const { batchSize, maxBytes, maxRecords, shareAcquireMode } = this.#request
-    const taken: Taken[] = []
+    const acquired: Acquired[] = []
     let records = maxRecords
     let bytes = Math.min(maxBytes, this.#deps.maxBytes)
     for (const entry of this.#entries) {
       const deliveries = this.#deliveriesOf(entry)
       if (deliveries === undefined || records <= 0 || bytes <= 0) continue
       const isStrict = shareAcquireMode === acquireModes.recordLimit
-      const wanted = { records, bytes, atLeastOneBatch: taken.length === 0, isStrict, batchSize }
+      const wanted = { records, bytes, atLeastOneBatch: acquired.length === 0, isStrict, batchSize }
       const acquisition = deliveries.acquire(this.#caller.memberId, wanted)
-      if (acquisition.recordCount > 0) taken.push({ entry, deliveries, acquisition })
+      if (acquisition.recordCount > 0) acquired.push({ entry, deliveries, acquisition })
       records -= acquisition.recordCount
       bytes -= acquisition.sizeBytes
     }
-    return taken
+    return acquired
   }
 }

@@ -315,7 +315,8 @@ export class DirectoryFiles {
     const isRepeatable = writtenPath !== undefined && (this.#toleratesFullDisk || scratchFilePattern.test(writtenPath))
     if (isRepeatable && isDiskFull(error)) return error
     const { path } = error
-    if (!toleratesLocks || !isBusy(error)) return this.#goOffline(error)
+    const isToleratedLock = toleratesLocks && isBusy(error)
+    if (!isToleratedLock) return this.#goOffline(error)
     this.onLocked?.(path)
     return error
   }

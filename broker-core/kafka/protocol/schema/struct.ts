@@ -4,6 +4,10 @@ import { Writer } from '../../base/bytes/writer.ts'
 import { compiledStruct } from './compiled-struct.ts'
 import type { AnyCodec, Codec, Layout, NullableCodec, Wire } from './wire.ts'
 
+// Defines the structs of Kafka's protocol. A *codec* describes a type in all versions, and its `zero` is the type's default value.
+// A *layout* reads and writes the type in one version, which the `wire` specifies. A struct's layout is compiled if possible, and otherwise
+// interpreted field by field. *Plain* fields are those that are not tagged. Ids such as WIRE-04 refer to docs/rules.
+
 /** In which versions and in which form a field is on the wire. */
 interface FieldOptions<T> {
   /** First version with the field. */
@@ -66,8 +70,9 @@ export function struct<F extends Fields>(declared: F): StructCodec<Shape<F>> {
   const zero: Value = Object.fromEntries(Object.entries(fields).map(([name, it]) => [name, it.default]))
   const layouts: (Layout<Value> | undefined)[] = []
   const layout = (wire: Wire): Layout<Value> => {
+    // Each version has four cache slots: flexible or not, and interpreted or compiled.
     const index = wire.version * 4 + (wire.flexible ? 1 : 0) + (wire.isInterpreted === true ? 2 : 0)
-    layouts[index] ??= structLayout(planOf(fields, wire), zero, wire)
+    layouts[index] ??= structLayout(createPlan(fields, wire), zero, wire)
     return layouts[index]
   }
   const names = Object.keys(fields)
@@ -108,9 +113,9 @@ interface Plan {
   readonly version: number
 }
 
-function planOf(fields: Readonly<Record<string, Field<unknown>>>, wire: Wire): Plan {
+function createPlan(fields: Readonly<Record<string, Field<unknown>>>, wire: Wire): Plan {
   const { version, flexible } = wire
-  const all = Object.entries(fields).map(([name, it]) => ({ name, field: it, form: formOf(it, version) }))
+  const all = Object.entries(fields).map(([name, it]) => ({ name, field: it, form: findForm(it, version) }))
   const plain = all.filter(it => it.form === 'plain')
   const tagged = all
     .filter(it => it.form === 'tagged')
@@ -125,18 +130,19 @@ function planOf(fields: Readonly<Record<string, Field<unknown>>>, wire: Wire): P
   }
 }
 
-function formOf(it: FieldOptions<unknown>, version: number): 'absent' | 'plain' | 'tagged' {
-  if (version < (it.since ?? 0) || version > (it.until ?? Number.POSITIVE_INFINITY)) return 'absent'
-  return it.tag !== undefined && version >= (it.tagSince ?? 0) ? 'tagged' : 'plain'
+function findForm(options: FieldOptions<unknown>, version: number): 'absent' | 'plain' | 'tagged' {
+  if (version < (options.since ?? 0) || version > (options.until ?? Number.POSITIVE_INFINITY)) return 'absent'
+  return options.tag !== undefined && version >= (options.tagSince ?? 0) ? 'tagged' : 'plain'
 }
 
 function structLayout(plan: Plan, zero: Value, wire: Wire): Layout<Value> {
   const sizeBytesMin = plan.plain.reduce((sum, it) => sum + it.layout.sizeBytesMin, plan.flexible ? 1 : 0)
-  const { read, write } = (wire.isInterpreted === true ? undefined : compiled(plan, zero)) ?? interpreted(plan, zero)
+  const { read, write } =
+    (wire.isInterpreted === true ? undefined : compileAccessors(plan, zero)) ?? createInterpretedAccessors(plan, zero)
   return { sizeBytesMin, read, write, parts: { plain: plan.plain, tagged: plan.flexible ? plan.tagged : undefined } }
 }
 
-function compiled(plan: Plan, zero: Value): Pick<Layout<Value>, 'read' | 'write'> | undefined {
+function compileAccessors(plan: Plan, zero: Value): Pick<Layout<Value>, 'read' | 'write'> | undefined {
   return compiledStruct<Value>({
     zero,
     plain: plan.plain,
@@ -153,7 +159,7 @@ function compiled(plan: Plan, zero: Value): Pick<Layout<Value>, 'read' | 'write'
   })
 }
 
-function interpreted(plan: Plan, zero: Value): Pick<Layout<Value>, 'read' | 'write'> {
+function createInterpretedAccessors(plan: Plan, zero: Value): Pick<Layout<Value>, 'read' | 'write'> {
   return {
     read(from) {
       const value: Value = { ...zero }
@@ -206,6 +212,7 @@ function nullableTaggedLayout<T>(layout: Layout<T>): Layout<T | null> {
 }
 
 function readTagged(from: Reader, count: number, plan: Plan, value: Value): void {
+  // Each tagged field takes at least two bytes: its tag and its size.
   from.checkCount(count, 2)
   let unknown: UnknownTag[] | undefined
   for (let i = 0, previous = -1; i < count; i++) {
@@ -230,10 +237,10 @@ function readSized(from: Reader, size: number, layout: Layout<unknown>): unknown
 }
 
 function writeTagged(to: Writer, plan: Plan, value: Value): void {
-  const present = taggedToWrite(plan, value)
-  if (present === undefined) return to.unsignedVarint(0)
-  to.unsignedVarint(present.length)
-  for (const { tag, chunks, sizeBytes } of present) {
+  const payloads = encodeTaggedFields(plan, value)
+  if (payloads === undefined) return to.unsignedVarint(0)
+  to.unsignedVarint(payloads.length)
+  for (const { tag, chunks, sizeBytes } of payloads) {
     to.unsignedVarint(tag)
     to.unsignedVarint(sizeBytes)
     for (const chunk of chunks) to.raw(chunk)
@@ -246,24 +253,25 @@ interface TaggedPayload {
   readonly sizeBytes: number
 }
 
-function taggedToWrite(plan: Plan, value: Value): TaggedPayload[] | undefined {
-  let present: TaggedPayload[] | undefined
-  for (const { name, tag, layout, field: it } of plan.tagged) {
-    if (value[name] === undefined || it.codec.equals(value[name], it.default)) continue
+function encodeTaggedFields(plan: Plan, value: Value): TaggedPayload[] | undefined {
+  let payloads: TaggedPayload[] | undefined
+  for (const { name, tag, layout, field: definition } of plan.tagged) {
+    if (value[name] === undefined || definition.codec.equals(value[name], definition.default)) continue
     const payload = new Writer()
     layout.write(payload, value[name])
-    ;(present ??= []).push({ tag, sizeBytes: payload.sizeBytes(), chunks: payload.finish() })
+    ;(payloads ??= []).push({ tag, sizeBytes: payload.sizeBytes(), chunks: payload.finish() })
   }
   const unknown = value[unknownTags]
-  if (unknown === undefined) return present
-  const passedOn = unknown.map(({ tag, bytes }) => ({ tag, chunks: [bytes], sizeBytes: bytes.length }))
-  return [...(present ?? []), ...passedOn].sort((a, b) => a.tag - b.tag)
+  if (unknown === undefined) return payloads
+  const unknownPayloads = unknown.map(({ tag, bytes }) => ({ tag, chunks: [bytes], sizeBytes: bytes.length }))
+  return [...(payloads ?? []), ...unknownPayloads].sort((a, b) => a.tag - b.tag)
 }
 
+/** Throws if a field that this version lacks has a value other than its default. */
 function refuseLoss(plan: Plan, value: Value): void {
-  for (const { name, field: it } of plan.missing) {
+  for (const { name, field: definition } of plan.missing) {
     const given = value[name]
-    if (given === undefined || it.codec.equals(given, it.default)) continue
-    throw new FieldNotInVersion(name, plan.version, it.since)
+    if (given === undefined || definition.codec.equals(given, definition.default)) continue
+    throw new FieldNotInVersion(name, plan.version, definition.since)
   }
 }

@@ -37,7 +37,8 @@ export function expectPart(
 ): ExpectedPart | string {
   const link = findLink(firstEntries, secondEntries, inputs)
   const isLinked = link !== undefined || hasOneInputPerKey(firstEntries, inputs)
-  const aggregate = name === commandPart ? undefined : expectAggregate(firstEntries, secondEntries, isLinked)
+  const isCommandOutput = name === commandPart
+  const aggregate = isCommandOutput ? undefined : expectAggregate(firstEntries, secondEntries, isLinked)
   if (aggregate !== undefined) return { name, link: undefined, ...aggregate }
 
   const { fields, ignored: ignoredFields } = splitFields(firstEntries, secondEntries)
@@ -126,6 +127,7 @@ function expectAggregate(
   const hasUnstableKeys = ignoredFields.some(field => field.startsWith('key'))
   if (hasUnstableKeys || !haveSameContent(finalOfFirst, finalOfSecond, fields)) return undefined
 
+  // An update says how a field's number compares with that in the previous entry of the same key, such as `higher` or `lower`.
   const updatesByField = fields
     .map(field => [...findUpdates(firstEntries, [field]), ...findUpdates(secondEntries, [field])])
     .filter(updates => updates.length > 0)

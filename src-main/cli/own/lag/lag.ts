@@ -21,7 +21,7 @@ const defaultIntervalMs = 2_000
 const concurrentDiagnosesMax = 8
 /** A diagnosis needs several requests of its own. */
 const diagnosesMax = 100
-/** Further groups with the same kind of explanation are only counted. */
+/** A reason is a line that explains a group's lag. Beyond this many of the same kind, further groups are only counted. */
 const similarReasonsMax = 10
 const clearScreen = '\u001b[H\u001b[2J'
 
@@ -34,29 +34,29 @@ export const lag = command({
   },
   examples: ['', '--group billing --watch'],
   async run(context) {
-    const { given, io } = context
+    const { given: options, io } = context
     const client = await context.connect()
     /** The lags of the previous refresh, by group and topic. */
     const previousLags = new Map<string, Lag>()
-    const runningApp = given.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
+    const runningApp = options.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
     const diagnoses = new GroupDiagnoses(client, runningApp)
     // Groups that the user has named each get their own line.
-    const similarMax = given.group.length > 0 ? diagnosesMax : similarReasonsMax
+    const similarMax = options.group.length > 0 ? diagnosesMax : similarReasonsMax
     do {
       const atMs = Date.now()
       const isFirstRefresh = previousLags.size === 0
-      const fetchedRows = await fetchRows(client, given.group, io, isFirstRefresh)
-      const { rows, reasons } = given.json
+      const fetchedRows = await fetchRows(client, options.group, io, isFirstRefresh)
+      const { rows, reasons } = options.json
         ? { rows: fetchedRows, reasons: [] }
         : await explainLags(fetchedRows, atMs, diagnoses, io.signal, similarMax)
-      if (given.json) await io.write(formatJson(rows, given.watch))
-      else await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
-      if (isFirstRefresh && !given.json) reportRemovedRecords(rows, io)
+      if (options.json) await io.write(formatJson(rows, options.watch))
+      else await io.write(`${options.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
+      if (isFirstRefresh && !options.json) reportRemovedRecords(rows, io)
       for (const reason of reasons) io.printError(reason)
-      for (const line of await describeFetchLags(runningApp, given.group)) io.printError(line)
+      for (const line of await describeFetchLags(runningApp, options.group)) io.printError(line)
       for (const it of rows) previousLags.set(`${it.group} ${it.topic}`, it.lag)
-      if (given.watch) await pause(given.every ?? defaultIntervalMs, io.signal)
-    } while (given.watch && !io.signal.aborted)
+      if (options.watch) await pause(options.every ?? defaultIntervalMs, io.signal)
+    } while (options.watch && !io.signal.aborted)
   },
 })
 
@@ -201,8 +201,11 @@ function formatJson(rows: readonly TopicLag[], isWatching: boolean): string {
   return `${JSON.stringify(isWatching ? { time: new Date().toISOString(), lag: lags } : lags)}\n`
 }
 
+const partitionsColumnWidth = 10
+const lagColumnWidth = 15
+
 function formatTable(rows: readonly TopicLag[], previousLags: ReadonlyMap<string, Lag>): string {
-  const widths = [widthOf(rows.map(it => it.group)), widthOf(rows.map(it => it.topic)), 10, 15]
+  const widths = [widthOf(rows.map(it => it.group)), widthOf(rows.map(it => it.topic)), partitionsColumnWidth, lagColumnWidth]
   const formatChange = ({ group, topic, lag }: TopicLag) => {
     const previousLag = previousLags.get(`${group} ${topic}`)
     const difference = lag.kind === 'exact' && previousLag?.kind === 'exact' ? lag.records - previousLag.records : 0

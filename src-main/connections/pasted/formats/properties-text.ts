@@ -64,10 +64,10 @@ class PropertiesReader {
     })
   }
 
-  #readLines(section: string): Setting[] {
+  #readLines(sectionText: string): Setting[] {
     const settings: Setting[] = []
     this.#paragraph = {}
-    for (const content of section.split(unescapedLineBreak)) {
+    for (const content of sectionText.split(unescapedLineBreak)) {
       settings.push(...this.#readLine(content))
       this.#line += content.split('\n').length
     }
@@ -91,6 +91,7 @@ class PropertiesReader {
       line: this.#line,
       paragraph: this.#paragraph,
       isVerbatim: quotedSetting === undefined,
+      // A bare setting has no `=` after its name, as in `name value` or `name: value`.
       isBare: !nameWithEqualsSign.test(content),
       ...this.#openBlocks.at(-1),
     }))

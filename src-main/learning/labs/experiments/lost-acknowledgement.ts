@@ -5,7 +5,7 @@ import { logEntries, storedRecords } from './on-brokers.ts'
 const topic = 'payments'
 const payments = ['Payment 1', 'Payment 2', 'Payment 3'] as const
 /** The broker stores this payment, but its acknowledgement is lost. */
-const unlucky = payments[1]
+const affectedPayment = payments[1]
 
 export const lostAcknowledgement = experiment({
   name: 'lost-acknowledgement',
@@ -36,33 +36,46 @@ export const lostAcknowledgement = experiment({
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
     const producer = stage.producer({ 'linger.ms': 0, 'enable.idempotence': isIdempotent })
     let attempts = 0
+    // The loop below sets this, so that the observer can name the payment that is being sent.
     let payment = ''
     producer.observe(event => {
       if (event.type === 'batchRetried' && event.error.code === 'NETWORK_EXCEPTION')
         stage.report({ actor: 'Broker', to: 'Producer', text: 'The acknowledgement is lost', tone: 'bad', isLost: true })
       if (event.type !== 'requestSent') return
       attempts += 1
-      const again = attempts === 1 ? {} : ({ tone: 'warn' } as const)
-      stage.report({ actor: 'Producer', to: 'Broker', text: attempts === 1 ? payment : `${payment} again`, ...again })
+      const isRetry = attempts > 1
+      const retryTone = isRetry ? ({ tone: 'warn' } as const) : {}
+      stage.report({ actor: 'Producer', to: 'Broker', text: isRetry ? `${payment} again` : payment, ...retryTone })
     })
     for (payment of payments) {
       attempts = 0
-      if (payment === unlucky) await stage.brokers.faults.add({ topic, api: 'Produce', lose: 'response', count: 1 })
+      if (payment === affectedPayment) await stage.brokers.faults.add({ topic, api: 'Produce', lose: 'response', count: 1 })
       await producer.send({ topic, value: payment })
-      await stage.report({ actor: 'Broker', to: 'Producer', text: 'Acknowledged', tone: 'good' }, () => picture(stage))
+      await stage.report({ actor: 'Broker', to: 'Producer', text: 'Acknowledged', tone: 'good' }, () => drawLog(stage))
     }
     return (await storedRecords(stage, topic)).map(({ value }) => value)
   },
 
   conclude(stored) {
-    const count = stored.filter(value => value === unlucky).length
-    const found = `${unlucky} is in the log ${count === 1 ? 'once' : count === 2 ? 'twice' : `${count} times`}`
+    const count = stored.filter(value => value === affectedPayment).length
+    const found = `${affectedPayment} is in the log ${formatCopies(count)}`
     const sent = `${payments.length} payments were sent, and ${stored.length} are stored.`
-    return { choice: count === 0 ? 'never' : count === 1 ? 'once' : 'twice', text: `${found}: ${sent}` }
+    return { choice: toChoice(count), text: `${found}: ${sent}` }
   },
 })
 
-async function picture(stage: Stage): Promise<Picture> {
+function formatCopies(count: number): string {
+  if (count === 1) return 'once'
+  return count === 2 ? 'twice' : `${count} times`
+}
+
+function toChoice(count: number): 'never' | 'once' | 'twice' {
+  if (count === 0) return 'never'
+  return count === 1 ? 'once' : 'twice'
+}
+
+/** Draws the log with one tile per record, and marks the duplicates. */
+async function drawLog(stage: Stage): Promise<Picture> {
   const entries = await logEntries(stage, topic)
   const tiles = entries.map(({ value, record }, index) => ({
     text: value,

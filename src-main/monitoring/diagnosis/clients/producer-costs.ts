@@ -76,9 +76,11 @@ const usualBatchBytes = 16_384
 const timingEvidenceMin = { activeSeconds: 4, requestsPerSecond: 10, timedRequests: 16 }
 const promptShareMin = 0.6
 const overlappingShareMax = 0.1
-/** Batches are too small if they have fewer records than this, at a request rate that is high and that linger would cut to a third. */
+/** A batch with fewer records than this is small. */
 const smallBatchRecords = 5
+/** Small batches are reported only from this request rate on, and only if linger would divide the rate by `lingerGainMin`. */
 const wastefulRequestsPerSecondMin = 200
+const lingerGainMin = 3
 
 /**
  * Tells apart two causes of small batches. A producer that waits for each response needs to send asynchronously, and more linger
@@ -106,7 +108,8 @@ export const batching: Check = context =>
     const rateWithLinger = (requestsPerLinger(context.clientOf(producer), produced) * 1000) / lingerMs
     const expectedRate = Math.max(rateWithLinger, countFullBatchesPerSecond(producer))
     const hasSmallBatches = records.total < smallBatchRecords * batches.total
-    const isWasteful = hasSmallBatches && roundRate(requests) >= Math.max(wastefulRequestsPerSecondMin, 3 * expectedRate)
+    const isWasteful =
+      hasSmallBatches && roundRate(requests) >= Math.max(wastefulRequestsPerSecondMin, lingerGainMin * expectedRate)
     return isWasteful ? [describeSmallBatches(producer, expectedRate, context)] : []
   })
 
@@ -133,14 +136,15 @@ function measureTiming(requests: readonly RequestTimes[]): RequestTiming {
   // The client's clock may be behind, which must not look like an overlap. The shortest delay between creation and arrival is
   // taken as the difference between the clocks. It also includes the linger time, so some real overlaps are missed.
   const clockOffsetMs = Math.min(...requests.map(it => it.startedMs - it.createdMs))
+  // With a larger difference, the timestamps are probably event times, which say nothing about when a record was sent.
   const setsOwnTimestamps = clockOffsetMs > 1_000
   let overlappingCount = 0
   let promptCount = 0
   for (const [index, { startedMs, createdMs }] of requests.slice(1).entries()) {
     const previousResponseMs = (requests[index] as RequestTimes).answeredMs
-    // When the record was created, on the broker's clock. The extra millisecond allows for truncated timestamps.
-    const beganMs = setsOwnTimestamps ? startedMs : createdMs + clockOffsetMs + 1
-    if (beganMs < previousResponseMs) overlappingCount += 1
+    // The extra millisecond allows for truncated timestamps.
+    const createdOnBrokerClockMs = setsOwnTimestamps ? startedMs : createdMs + clockOffsetMs + 1
+    if (createdOnBrokerClockMs < previousResponseMs) overlappingCount += 1
     if (startedMs - previousResponseMs <= promptMs || Math.abs(createdMs - previousResponseMs) <= promptMs) promptCount += 1
   }
   const comparedCount = requests.length - 1

@@ -53,9 +53,9 @@ export class FollowedGroups {
     })
     sampler.onSample((_atMs, sampled, _total, removed) => {
       for (const group of removed) this.#followed.delete(group)
-      for (const [group, { now }] of sampled) {
+      for (const [group, { now: lag }] of sampled) {
         const isUneventful =
-          isKeepingUpInTurn(now) && !isRebalancing(sampler.listed(group)?.state ?? '') && !sampler.onScreen.groups.has(group)
+          isKeepingUpInTurn(lag) && !isRebalancing(sampler.listed(group)?.state ?? '') && !sampler.onScreen.groups.has(group)
         if (isUneventful) this.#followed.delete(group)
         // `progress` adds the new sample to the group's history.
         else this.progress(group)
@@ -90,9 +90,12 @@ export class FollowedGroups {
   estimateCheck(group: SampledGroup): CheckCost {
     const stalled = this.#listStalled(group)
     const { topics } = this.#sources.sampler.now.value.cluster
-    const names = [...new Set(stalled.map(it => it.topic))]
+    const stalledTopics = [...new Set(stalled.map(it => it.topic))]
     return {
-      bytes: names.reduce((bytes, name) => bytes + (topics.get(name)?.partitions.length ?? 0) * checkBytesPerPartition, 0),
+      bytes: stalledTopics.reduce(
+        (bytes, name) => bytes + (topics.get(name)?.partitions.length ?? 0) * checkBytesPerPartition,
+        0,
+      ),
       // Only a small lag can consist of markers, so only that is fetched.
       fetches: stalled.filter(it => (it.endOffset ?? 0) - it.offset <= markersMax).length,
     }
@@ -112,24 +115,26 @@ export class FollowedGroups {
     ])
   }
 
-  /** Restarts the wait of each blocked partition: time in which a group was unable to consume does not count as a stall of its members. */
+  /** Restarts the stall clock of each partition that has an obstacle, has no leader, or whose Streams task is restoring its state. */
   excuse(groups: readonly SampledGroup[], sample: ClusterSample): void {
     const blockedGroupsByPartition = new Map(
       this.obstacles.held.map(it => [toPartitionKey(it.topic, it.partition), it.waitingGroups]),
     )
-    const isBlockedByTransaction = (at: TopicPartition, group: string) =>
+    const isBlockedByTransaction = ({ topic, partition }: TopicPartition, group: string) =>
       blockedGroupsByPartition.size > 0 &&
-      blockedGroupsByPartition.get(toPartitionKey(at.topic, at.partition))?.includes(group) === true
+      blockedGroupsByPartition.get(toPartitionKey(topic, partition))?.includes(group) === true
     for (const group of groups) {
-      for (const { partitionLag: at, progress } of this.#listLagging(group)) {
-        const hasRecords = this.obstacles.hasRecordsFrom(at)
-        if (hasRecords === true) progress.confirmRecord(at)
-        if (hasRecords === false || !hasLeader(sample, at) || isBlockedByTransaction(at, group.group))
-          progress.excuse(at, sample.asOfMs)
+      for (const { partitionLag, progress } of this.#listLagging(group)) {
+        const hasRecords = this.obstacles.hasRecordsFrom(partitionLag)
+        if (hasRecords === true) progress.confirmRecord(partitionLag)
+        const hasOnlyMarkers = hasRecords === false
+        if (hasOnlyMarkers || !hasLeader(sample, partitionLag) || isBlockedByTransaction(partitionLag, group.group))
+          progress.excuse(partitionLag, sample.asOfMs)
       }
       // A Streams task cannot consume while it is restoring its state.
       const members = group.type === 'streams' ? (this.#sources.sampler.description(group.group)?.members ?? []) : []
-      for (const at of members.flatMap(it => it.restoring ?? [])) this.progress(group.group)?.excuse(at, sample.asOfMs)
+      for (const partition of members.flatMap(it => it.restoring ?? []))
+        this.progress(group.group)?.excuse(partition, sample.asOfMs)
     }
   }
 
@@ -139,7 +144,7 @@ export class FollowedGroups {
     const isAbandoned = state === 'Empty' && progress?.commits === 0
     if (progress === undefined || isAbandoned) return []
     const lags = this.#sources.sampler.group(group)?.now.lags.list() ?? []
-    return lags.filter(at => (at.lag ?? 0) > 0).map(partitionLag => ({ partitionLag, progress }))
+    return lags.filter(it => (it.lag ?? 0) > 0).map(partitionLag => ({ partitionLag, progress }))
   }
 
   /** Returns the lagging partitions that may have an obstacle: no commit was seen, they had one before, or the commit is late. */

@@ -22,6 +22,7 @@ interface ObstacleSources {
 /** A lag of up to this many offsets may consist only of transaction markers. A higher one is assumed to include records. */
 export const markersMax = 50
 const fetchConcurrency = 8
+/** How long the result of `checkTransactions` is reused. */
 const heldMaxAgeMs = 3_000
 
 const toOffsetKey = ({ topic, partition, offset }: Offset): string => `${topic}/${partition} ${offset}`
@@ -44,10 +45,10 @@ export class GroupObstacles {
   }
 
   /** False if only transaction markers follow the offset. Undefined if that has not been checked up to the current end. */
-  readonly hasRecordsFrom = (at: Offset): boolean | undefined => {
-    const end = this.#findEnd(at)
-    if (end - at.offset > markersMax) return true
-    const check = this.#checks.get(toOffsetKey(at))
+  readonly hasRecordsFrom = (committed: Offset): boolean | undefined => {
+    const end = this.#findEnd(committed)
+    if (end - committed.offset > markersMax) return true
+    const check = this.#checks.get(toOffsetKey(committed))
     if (check?.hasRecords === true) return true
     return check?.end === end ? check.hasRecords : undefined
   }
@@ -57,15 +58,15 @@ export class GroupObstacles {
     const { client, denials, fetchesMax } = this.#sources
     const offsets = new Map(stalled.map(it => [toOffsetKey(it), it]))
     this.#checks = new Map([...this.#checks].filter(([key]) => offsets.has(key)))
-    const uncheckedOffsets = [...offsets].filter(([key, at]) => {
+    const uncheckedOffsets = [...offsets].filter(([key, committed]) => {
       const check = this.#checks.get(key)
-      const end = this.#findEnd(at)
-      return end - at.offset <= markersMax && check?.hasRecords !== true && check?.end !== end
+      const end = this.#findEnd(committed)
+      return end - committed.offset <= markersMax && check?.hasRecords !== true && check?.end !== end
     })
-    await mapConcurrently(uncheckedOffsets.slice(0, fetchesMax), fetchConcurrency, async ([key, at]) => {
-      const end = this.#findEnd(at)
-      const read = () => hasRecordsFrom(client, at, end, signal)
-      const hasRecords = await denials.guard(`Fetch ${at.topic}`, read).catch(() => undefined)
+    await mapConcurrently(uncheckedOffsets.slice(0, fetchesMax), fetchConcurrency, async ([key, committed]) => {
+      const end = this.#findEnd(committed)
+      const read = () => hasRecordsFrom(client, committed, end, signal)
+      const hasRecords = await denials.guard(`Fetch ${committed.topic}`, read).catch(() => undefined)
       if (!signal.aborted) this.#checks.set(key, { end, hasRecords })
     })
   }

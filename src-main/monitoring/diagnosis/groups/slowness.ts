@@ -22,10 +22,10 @@ export function explainSlowness(context: JudgedContext): Slowness | undefined {
   const groupPace = describePace(context)
   const mostLagging = findMostWaiting(context.partitions)
   if (groupPace === undefined || mostLagging === undefined) return undefined
-  const cure =
-    members.length < context.partitions.length || isShareGroup(context.detail.summary)
-      ? 'Process records faster, or add members.'
-      : 'Process records faster. More members would get no partition.'
+  const canUseMoreMembers = members.length < context.partitions.length || isShareGroup(context.detail.summary)
+  const cure = canUseMoreMembers
+    ? 'Process records faster, or add members.'
+    : 'Process records faster. More members would get no partition.'
   return findSlowMember(context, mostLagging) ?? findHotPartition(context, mostLagging) ?? { ...groupPace, cure, members }
 }
 
@@ -59,16 +59,16 @@ function describePace(context: JudgedContext): Pick<Slowness, 'sentence' | 'evid
 }
 
 function findSlowMember({ members, name, waiting }: GroupContext, mostLagging: PartitionState): Slowness | undefined {
-  const consumer = members.find(it => hasMostOfLag(waitingIn(it.partitions) / waiting, members.length))
-  if (consumer === undefined) return undefined
-  const isCausedByOnePartition = mostLagging.waiting >= waitingIn(consumer.partitions) * dominantPartitionShare
+  const slowMember = members.find(it => hasMostOfLag(waitingIn(it.partitions) / waiting, members.length))
+  if (slowMember === undefined) return undefined
+  const isCausedByOnePartition = mostLagging.waiting >= waitingIn(slowMember.partitions) * dominantPartitionShare
   if (isCausedByOnePartition) return undefined
-  const partitions = consumer.partitions.filter(it => it.waiting > 0).length
+  const laggingPartitionCount = slowMember.partitions.filter(it => it.waiting > 0).length
   return {
-    sentence: `${consumer.name} has most of the lag of ${name}.`,
-    evidence: `It has ${percent(waitingIn(consumer.partitions) / waiting)} of the lag, on ${plural(partitions, 'partition')}.`,
+    sentence: `${slowMember.name} has most of the lag of ${name}.`,
+    evidence: `It has ${percent(waitingIn(slowMember.partitions) / waiting)} of the lag, on ${plural(laggingPartitionCount, 'partition')}.`,
     cure: 'Either this member is slower than the others, or its partitions get more records.',
-    members: [consumer],
+    members: [slowMember],
   }
 }
 

@@ -3,6 +3,7 @@
 //   skip them is rejected.
 // - Format: a part that does not look like the topic's records, such as plain JSON in an Avro topic, gets a warning, if possible with an
 //   "offer" to encode it in the topic's format.
+// The topic's "usage" is what a sample of its records and its subjects show about its format.
 // An "envelope" or "framing" is how a part names its schema, such as Confluent's magic byte and schema id.
 import { namesApicurioApi } from '../../../connections/registry/client.ts'
 import { FailureError } from '../../../contract/failure.ts'
@@ -77,18 +78,18 @@ export class WriteCheck {
     if (!this.mayReject) return
     for (const part of recordParts) {
       if (record[part] === null) continue
-      const { subjectSchema, recordSchema, lookupProblem } = this.#rules[part]
+      const { subjectSchema, recordSchema: recentSchema, lookupProblem } = this.#rules[part]
       if (lookupProblem !== undefined && isPlainText(part, record))
         throw new FailureError({
           code: 'UNREACHABLE',
           message: `cannot check the rules of the topic’s schemas: ${lookupProblem}`,
           hint: 'Check the schema registry and your permissions in it.',
         })
-      if (subjectSchema === undefined && recordSchema === undefined) continue
-      const schema = await findSchema(origin, part, toBytes(record))
+      if (subjectSchema === undefined && recentSchema === undefined) continue
+      const ownSchema = await findSchema(origin, part, toBytes(record))
       // The rules of the topic's subject apply to every record. Those of another recent schema apply only to records without a schema.
-      const schemaWithRules = subjectSchema ?? (schema === undefined ? recordSchema : undefined)
-      const isApplied = (rule: WriteRule) => schema?.rules?.some(it => it.name === rule.name && it.type === rule.type) === true
+      const schemaWithRules = subjectSchema ?? (ownSchema === undefined ? recentSchema : undefined)
+      const isApplied = (rule: WriteRule) => ownSchema?.rules?.some(it => it.name === rule.name && it.type === rule.type) === true
       const skippedRules = schemaWithRules?.rules?.filter(rule => !isApplied(rule)) ?? []
       if (skippedRules.length > 0) throw rejectForRules(skippedRules, schemaWithRules?.registeredAs?.subject)
     }
@@ -207,9 +208,9 @@ const isPlainText = (part: Part, record: EncodedRecord): boolean =>
   readEncodable(record[part]) !== undefined && !hasEnvelopeHeader(part, toBytes(record).headers)
 
 async function findSchema(origin: RecordOrigin, part: Part, record: WrittenBytes): Promise<RegisteredSchema | undefined> {
-  const key = findUsedFraming(origin, part, record)?.schema
-  if (key === undefined) return undefined
-  await origin.schemas?.load([key])
-  const schemaOrProblem = origin.schemas?.get(key)
+  const schemaKey = findUsedFraming(origin, part, record)?.schema
+  if (schemaKey === undefined) return undefined
+  await origin.schemas?.load([schemaKey])
+  const schemaOrProblem = origin.schemas?.get(schemaKey)
   return isSchema(schemaOrProblem) ? schemaOrProblem : undefined
 }

@@ -40,10 +40,10 @@ export function GroupLegend(props: GroupLegendProps) {
   const { connection, lines, range, deleted: deletedGroups, colours, total } = props
   const order = useLegendOrder(lines, range)
   const deletedLast = (a: LagLine, b: LagLine) => Number(deletedGroups.has(a.group)) - Number(deletedGroups.has(b.group))
-  const listedGroups = new Set(lines.map(it => it.group))
-  const shortIds = shortenGroupIds([...listedGroups], idCharsMax)
-  const summaries = new Map(props.groups.filter(it => listedGroups.has(it.group)).map(it => [it.group, it]))
-  const unlistedCount = props.groups.filter(summary => mayHaveLag(summary) && !listedGroups.has(summary.group)).length
+  const groupsWithLine = new Set(lines.map(it => it.group))
+  const shortIds = shortenGroupIds([...groupsWithLine], idCharsMax)
+  const summaries = new Map(props.groups.filter(it => groupsWithLine.has(it.group)).map(it => [it.group, it]))
+  const countWithoutLine = props.groups.filter(summary => mayHaveLag(summary) && !groupsWithLine.has(summary.group)).length
   return (
     <div className={styles.ticks} role="group" aria-label={pageTexts.groups}>
       <div className={styles.ticksHead}>
@@ -88,9 +88,9 @@ export function GroupLegend(props: GroupLegendProps) {
             </LegendEntry>
           )
         })}
-      {unlistedCount > 0 && (
+      {countWithoutLine > 0 && (
         <p>
-          <PageLink route={{ kind: 'groups', connection }}>{pageTexts.unlisted(unlistedCount)}</PageLink>
+          <PageLink route={{ kind: 'groups', connection }}>{pageTexts.unlisted(countWithoutLine)}</PageLink>
         </p>
       )}
     </div>

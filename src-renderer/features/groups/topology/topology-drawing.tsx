@@ -40,23 +40,25 @@ const straightEndPx = 2
 
 /** Hovering over or focusing a box fades all arrows but its own. */
 export function TopologyDrawing(props: DrawingProps) {
-  const { topology, drawn, center: centerId } = props
+  const { topology, drawn, center: scrollTargetId } = props
   const [frame, framePx] = useWidth()
   const [activeId, setActiveId] = useState<string | undefined>()
   const layout = useMemo(() => layoutTopology(buildGraph(drawn, topology.otherStores)), [drawn, topology.otherStores])
-  const { centers, routes, heightPx } = layout
+  const { centers: yBySlot, routes, heightPx } = layout
   const columns = sizeColumns(layout, framePx)
   const findBounds = (column: number) => columns[column] ?? { leftPx: 0, widthPx: 0 }
-  const centerSlot = [...centers.keys()].find(({ node }) => node?.kind === 'subtopology' && node.subtopology.id === centerId)
-  const centeredBounds = findBounds(centerSlot?.column ?? 0)
-  const scrollPx = centeredBounds.leftPx - (framePx - centeredBounds.widthPx) / 2
+  const scrollTargetSlot = [...yBySlot.keys()].find(
+    ({ node }) => node?.kind === 'subtopology' && node.subtopology.id === scrollTargetId,
+  )
+  const scrollTargetBounds = findBounds(scrollTargetSlot?.column ?? 0)
+  const scrollPx = scrollTargetBounds.leftPx - (framePx - scrollTargetBounds.widthPx) / 2
   useEffect(() => void frame.current?.firstElementChild?.scrollTo({ left: scrollPx }), [frame, scrollPx])
   const listRoutes = (id: string | undefined) => routes.filter(({ edge }) => edge.from.id === id || edge.to.id === id)
   const activeRoutes = listRoutes(activeId)
   const arrows = routes.map(route => ({
     key: `${route.edge.from.id} ${route.edge.to.id}`,
     does: route.edge.from.kind === 'subtopology' ? ('writes' as const) : ('reads' as const),
-    path: buildPath(route.slots.map(slot => ({ ...findBounds(slot.column), y: centers.get(slot) ?? 0 }))),
+    path: buildPath(route.slots.map(slot => ({ ...findBounds(slot.column), y: yBySlot.get(slot) ?? 0 }))),
     isDashed: route.edge.isGuess,
     isFaded: activeRoutes.length > 0 && !activeRoutes.includes(route),
   }))
@@ -79,7 +81,7 @@ export function TopologyDrawing(props: DrawingProps) {
       <div className={styles.frame} role="group" aria-label={texts.title}>
         <div className={styles.drawing} style={{ height: heightPx, width: lastColumn.leftPx + lastColumn.widthPx }}>
           <FlowArrows arrows={arrows} />
-          {[...centers].map(renderSlot)}
+          {[...yBySlot].map(renderSlot)}
         </div>
       </div>
       {listLooseBoxes(topology).map(({ title, nodes }) => (

@@ -12,7 +12,7 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 /** Why a column would add nothing: it is empty, or it repeats the key, the time or another field. */
 export type Redundancy = { readonly kind: 'empty' | 'key' | 'time' } | { readonly kind: 'field'; readonly name: string }
 
-/** A payload field that gets a column automatically. */
+/** A value's field that gets a column automatically. */
 export interface FirstField {
   readonly name: string
   readonly widthPx: number
@@ -34,7 +34,7 @@ const minWidthPx = 64
 export const maxWidthPx = 220
 
 /**
- * Picks the payload's first scalar fields that most rows have. Fields that were picked before stay as long as any row has them. A field that
+ * Picks the value's first scalar fields that most rows have. Fields that were picked before stay as long as any row has them. A field that
  * repeats the key does not count towards the limit.
  */
 export function firstFields(rows: readonly RecordRow[], previousFields: readonly FirstField[] = []): FirstField[] {
@@ -102,7 +102,7 @@ function isRedundantIn(row: RecordRow, name: string, redundancy: Redundancy): bo
 export const widthFor = (characters: number, maxPx = maxWidthPx): number =>
   Math.round(Math.min(maxPx, Math.max(minWidthPx, characters * characterPx + paddingPx)))
 
-/** The first fields that fit into this width together. */
+/** Returns the fields, in order, until their columns exceed this width. */
 export function fittingFields(fields: readonly FirstField[], roomPx: number): readonly FirstField[] {
   const fitting: FirstField[] = []
   let remainingPx = roomPx
@@ -126,7 +126,7 @@ export const hasJsonObject = (row: RecordRow): boolean => readFields(row) !== nu
 
 /** The top-level scalar fields of a JSON value, by name. */
 interface Fields extends ReadonlyMap<string, { readonly text: string; readonly isNumber: boolean }> {
-  /** The nulls, objects and arrays, as JSON. They never get an automatic column, but an existing column shows them. */
+  /** The nulls, objects and arrays, as JSON. They never become first fields, but an existing column shows them. */
   readonly nonScalars: ReadonlyMap<string, string>
 }
 

@@ -62,16 +62,21 @@ export function useKeyList({ request, moments, progress, narrowing, lacksEarlier
   const [states, setStates] = useState(defaultStates)
   const [sorting, setSorting] = useState(defaultSorting)
   const [range, setRange] = useState(rangeAround(0, initialVisibleRows))
-  const { fields, setFields, isAutomatic, setAutomaticOn, detectedFields, setDetectedFields } = useFields(connection, topic)
-  const automaticFields = isAutomatic ? detectedFields : noFields
-  const listOptions = { find, caseSensitive, states: states[mode], fields: fields.length > 0 ? fields : automaticFields }
+  const { chosenFields, setChosenFields, asFields, setAsFields, detectedFields, setDetectedFields } = useFields(connection, topic)
+  const defaultFields = asFields ? detectedFields : noFields
+  const listOptions = {
+    find,
+    caseSensitive,
+    states: states[mode],
+    fields: chosenFields.length > 0 ? chosenFields : defaultFields,
+  }
   const query = { ...listOptions, sort: sorting.column, descending: sorting.descending }
   const { list, failure } = useKeyRows(progress, query, range)
-  const fieldsInValues = useValueFields(list)
+  const latestDetectedFields = useValueFields(list)
   // The fields are detected from the loaded rows, but are also needed to request rows. State passes them to the next render.
-  if (fieldsInValues !== detectedFields) setDetectedFields(fieldsInValues)
+  if (latestDetectedFields !== detectedFields) setDetectedFields(latestDetectedFields)
   const shownFields = list?.fields ?? noFields
-  const hasAllFields = fields.length === 0 && shownFields.length > 0
+  const hasAllFields = chosenFields.length === 0 && shownFields.length > 0
   const columns = useKeyColumns({
     connection,
     topic,
@@ -91,13 +96,13 @@ export function useKeyList({ request, moments, progress, narrowing, lacksEarlier
     find,
     caseSensitive,
     sorting,
-    fields,
-    setFields,
+    fields: chosenFields,
+    setFields: setChosenFields,
     states: states[mode],
     setStates: (next: States) => setStates({ ...states, [mode]: next }),
     /** Whether the value is shown as columns of fields. Null if that choice is not offered. */
-    asFields: fieldsInValues.length === 0 || fields.length > 0 ? null : isAutomatic,
-    setAsFields: setAutomaticOn,
+    asFields: latestDetectedFields.length === 0 || chosenFields.length > 0 ? null : asFields,
+    setAsFields,
     sort(column: string): void {
       const sortColumn = sortedColumns.find(candidate => candidate === column)
       if (sortColumn === undefined) return
@@ -116,10 +121,10 @@ export function useKeyList({ request, moments, progress, narrowing, lacksEarlier
 
 /** The fields that the user chose as columns, here or in the Messages view, and those detected from the first values. */
 function useFields(connection: string, topic: string) {
-  const [fields, setFields] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
-  const [isAutomatic, setAutomaticOn] = useRemembered('keys.asFields', true, isBoolean)
+  const [chosenFields, setChosenFields] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
+  const [asFields, setAsFields] = useRemembered('keys.asFields', true, isBoolean)
   const [detectedFields, setDetectedFields] = useState<readonly string[]>(noFields)
-  return { fields, setFields, isAutomatic, setAutomaticOn, detectedFields, setDetectedFields }
+  return { chosenFields, setChosenFields, asFields, setAsFields, detectedFields, setDetectedFields }
 }
 
 interface KeyColumnsInput {
@@ -192,12 +197,12 @@ function useKeyColumns({
       onHistory: ({ partition, offset }) => showKeyHistory({ connection, topic, partition, offset }),
     })
   }, [connection, topic, timeZone, rowInfoJson, fields, isCompared, hasAllFields, lacksEarlier, find, filter])
-  const layoutName = chooseLayoutName(isCompared, hasAllFields)
-  return { all, choice: useColumnLayout(`${layoutName}.${topic}`.slice(0, storageKeyCharsMax), all) }
+  const columnSetName = chooseColumnSetName(isCompared, hasAllFields)
+  return { all, choice: useColumnLayout(`${columnSetName}.${topic}`.slice(0, storageKeyCharsMax), all) }
 }
 
 /** Each set of columns has its own stored widths. */
-function chooseLayoutName(isCompared: boolean, hasAllFields: boolean): string {
+function chooseColumnSetName(isCompared: boolean, hasAllFields: boolean): string {
   if (isCompared) return hasAllFields ? 'change-fields' : 'changes'
   return hasAllFields ? 'key-fields' : 'keys'
 }

@@ -11,7 +11,7 @@ export interface AssignableMember {
   readonly instanceId: string | null
   /** Topic ids. */
   readonly topics: ReadonlySet<string>
-  /** Its present target, so that as few partitions as possible move. */
+  /** Its current target assignment, so that as few partitions as possible move. */
   readonly present: TargetAssignment
 }
 
@@ -34,13 +34,14 @@ export function assign(
   }
 }
 
-type Building = Map<string, Map<string, Set<number>>>
+/** The partitions assigned so far, by member id and then by topic id. */
+type Assignments = Map<string, Map<string, Set<number>>>
 
-const startBuilding = (members: readonly AssignableMember[]): Building =>
+const createEmptyAssignments = (members: readonly AssignableMember[]): Assignments =>
   new Map(members.map(({ memberId }) => [memberId, new Map<string, Set<number>>()]))
 
-function give(building: Building, memberId: string, topicId: string, partition: number): void {
-  const topics = building.get(memberId)
+function addPartition(assignments: Assignments, memberId: string, topicId: string, partition: number): void {
+  const topics = assignments.get(memberId)
   const partitions = topics?.get(topicId)
   if (partitions === undefined) topics?.set(topicId, new Set([partition]))
   else partitions.add(partition)
@@ -54,23 +55,26 @@ function range(
   members: readonly AssignableMember[],
   topics: ReadonlyMap<string, AssignableTopic>,
 ): Map<string, TargetAssignment> {
-  const building = startBuilding(members)
+  const assignments = createEmptyAssignments(members)
   const ordered = members.toSorted((a, b) => compare(a.instanceId ?? a.memberId, b.instanceId ?? b.memberId))
   for (const { partitionCount, topicId } of topics.values()) {
     const subscribers = ordered.filter(member => member.topics.has(topicId))
     if (subscribers.length === 0) continue
-    const least = Math.floor(partitionCount / subscribers.length)
-    const withOneMore = partitionCount % subscribers.length
+    const partitionsPerMember = Math.floor(partitionCount / subscribers.length)
+    const membersWithExtraPartition = partitionCount % subscribers.length
     let partition = 0
     for (const [index, { memberId }] of subscribers.entries()) {
-      const count = least + (index < withOneMore ? 1 : 0)
-      for (let i = 0; i < count; i++) give(building, memberId, topicId, partition++)
+      const count = partitionsPerMember + (index < membersWithExtraPartition ? 1 : 0)
+      for (let i = 0; i < count; i++) addPartition(assignments, memberId, topicId, partition++)
     }
   }
-  return building
+  return assignments
 }
 
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
+function compare(a: string, b: string): number {
+  if (a === b) return 0
+  return a < b ? -1 : 1
+}
 
 /**
  * Members get equal numbers of partitions (plus or minus one) wherever subscriptions allow it, and keep as many as possible.
@@ -81,52 +85,53 @@ function uniform(
   members: readonly AssignableMember[],
   topics: ReadonlyMap<string, AssignableTopic>,
 ): Map<string, TargetAssignment> {
-  const building = startBuilding(members)
+  const assignments = createEmptyAssignments(members)
+  /** The number of partitions of each member. */
   const load = new Map(members.map(({ memberId }) => [memberId, 0]))
-  const owner = new Map<string, Map<number, string>>()
+  const ownersByTopic = new Map<string, Map<number, string>>()
   const assignTo = (memberId: string, topicId: string, partition: number): void => {
-    give(building, memberId, topicId, partition)
+    addPartition(assignments, memberId, topicId, partition)
     load.set(memberId, (load.get(memberId) ?? 0) + 1)
-    owner.get(topicId)?.set(partition, memberId)
+    ownersByTopic.get(topicId)?.set(partition, memberId)
   }
-  const take = (memberId: string, topicId: string, partition: number): void => {
-    building.get(memberId)?.get(topicId)?.delete(partition)
+  const unassign = (memberId: string, topicId: string, partition: number): void => {
+    assignments.get(memberId)?.get(topicId)?.delete(partition)
     load.set(memberId, (load.get(memberId) ?? 0) - 1)
   }
-  for (const topicId of topics.keys()) owner.set(topicId, new Map())
-  for (const member of members) keepPresent(member, topics, owner, assignTo)
+  for (const topicId of topics.keys()) ownersByTopic.set(topicId, new Map())
+  for (const member of members) keepCurrentPartitions(member, topics, ownersByTopic, assignTo)
 
-  const subscribers = new Map([...topics.keys()].map(topicId => [topicId, members.filter(({ topics: own }) => own.has(topicId))]))
+  const subscribers = new Map([...topics.keys()].map(topicId => [topicId, members.filter(member => member.topics.has(topicId))]))
   // Topics with few subscribers leave the least choice, so they come first.
-  const byChoice = [...topics.values()].toSorted(
+  const topicsByFewestSubscribers = [...topics.values()].toSorted(
     (a, b) => (subscribers.get(a.topicId)?.length ?? 0) - (subscribers.get(b.topicId)?.length ?? 0),
   )
-  for (const { partitionCount, topicId } of byChoice) {
+  for (const { partitionCount, topicId } of topicsByFewestSubscribers) {
     const candidates = subscribers.get(topicId) ?? []
     if (candidates.length === 0) continue
-    const order = leastLoaded(candidates, load)
+    const queue = createLeastLoadedQueue(candidates, load)
     for (let partition = 0; partition < partitionCount; partition++) {
-      if (owner.get(topicId)?.has(partition) !== true) assignTo(order.next(), topicId, partition)
+      if (ownersByTopic.get(topicId)?.has(partition) !== true) assignTo(queue.next(), topicId, partition)
     }
   }
-  balance(members, { building, load, topics }, (from, to, topicId, partition) => {
-    take(from, topicId, partition)
+  balance(members, { assignments, load, topics }, (from, to, topicId, partition) => {
+    unassign(from, topicId, partition)
     assignTo(to, topicId, partition)
   })
-  return withoutEmpty(building)
+  return removeEmptyTopics(assignments)
 }
 
-function keepPresent(
+function keepCurrentPartitions(
   member: AssignableMember,
   topics: ReadonlyMap<string, AssignableTopic>,
-  owner: ReadonlyMap<string, ReadonlyMap<number, string>>,
+  ownersByTopic: ReadonlyMap<string, ReadonlyMap<number, string>>,
   assignTo: (memberId: string, topicId: string, partition: number) => void,
 ): void {
   for (const [topicId, partitions] of member.present) {
     const topic = topics.get(topicId)
     if (topic === undefined || !member.topics.has(topicId)) continue
     for (const partition of partitions) {
-      const isFree = owner.get(topicId)?.has(partition) !== true
+      const isFree = ownersByTopic.get(topicId)?.has(partition) !== true
       if (isFree && partition < topic.partitionCount) assignTo(member.memberId, topicId, partition)
     }
   }
@@ -136,7 +141,7 @@ function keepPresent(
  * Repeatedly returns the subscriber of a topic with the fewest partitions. Members are kept in buckets by load, so that each step
  * is cheap.
  */
-function leastLoaded(candidates: readonly AssignableMember[], load: ReadonlyMap<string, number>): { next(): string } {
+function createLeastLoadedQueue(candidates: readonly AssignableMember[], load: ReadonlyMap<string, number>): { next(): string } {
   const buckets = new Map<number, string[]>()
   let lowest = Infinity
   for (const { memberId } of candidates) {
@@ -146,14 +151,15 @@ function leastLoaded(candidates: readonly AssignableMember[], load: ReadonlyMap<
     if (bucket === undefined) buckets.set(count, [memberId])
     else bucket.push(memberId)
   }
+  // Members are taken from the end of a bucket, so this preserves their order.
   for (const bucket of buckets.values()) bucket.reverse()
   return {
     next() {
       while ((buckets.get(lowest)?.length ?? 0) === 0) lowest++
       const memberId = buckets.get(lowest)?.pop() ?? ''
-      const above = buckets.get(lowest + 1)
-      if (above === undefined) buckets.set(lowest + 1, [memberId])
-      else above.unshift(memberId)
+      const nextBucket = buckets.get(lowest + 1)
+      if (nextBucket === undefined) buckets.set(lowest + 1, [memberId])
+      else nextBucket.unshift(memberId)
       return memberId
     },
   }
@@ -163,7 +169,7 @@ function leastLoaded(candidates: readonly AssignableMember[], load: ReadonlyMap<
 function balance(
   members: readonly AssignableMember[],
   state: {
-    readonly building: Building
+    readonly assignments: Assignments
     readonly load: Map<string, number>
     readonly topics: ReadonlyMap<string, AssignableTopic>
   },
@@ -171,34 +177,35 @@ function balance(
 ): void {
   const total = [...state.topics.values()].reduce((sum, topic) => sum + topic.partitionCount, 0)
   for (let moves = 0; moves < total; moves++) {
-    const transfer = nextTransfer(members, state.building, memberId => state.load.get(memberId) ?? 0)
+    const transfer = findNextTransfer(members, state.assignments, memberId => state.load.get(memberId) ?? 0)
     if (transfer === undefined) return
     move(...transfer)
   }
 }
 
-function nextTransfer(
+function findNextTransfer(
   members: readonly AssignableMember[],
-  building: Building,
-  count: (memberId: string) => number,
+  assignments: Assignments,
+  getLoad: (memberId: string) => number,
 ): [from: string, to: string, topicId: string, partition: number] | undefined {
-  const byLoad = members.toSorted((a, b) => count(b.memberId) - count(a.memberId))
-  for (const rich of byLoad) {
+  const byLoad = members.toSorted((a, b) => getLoad(b.memberId) - getLoad(a.memberId))
+  for (const donor of byLoad) {
     for (let at = byLoad.length - 1; at >= 0; at--) {
-      const poor = byLoad[at]
-      if (poor === undefined || count(rich.memberId) - count(poor.memberId) < 2) break
-      for (const [topicId, partitions] of building.get(rich.memberId) ?? []) {
+      const recipient = byLoad[at]
+      if (recipient === undefined || getLoad(donor.memberId) - getLoad(recipient.memberId) < 2) break
+      for (const [topicId, partitions] of assignments.get(donor.memberId) ?? []) {
         const partition = [...partitions].at(-1)
-        if (partition !== undefined && poor.topics.has(topicId)) return [rich.memberId, poor.memberId, topicId, partition]
+        if (partition !== undefined && recipient.topics.has(topicId))
+          return [donor.memberId, recipient.memberId, topicId, partition]
       }
     }
   }
   return undefined
 }
 
-function withoutEmpty(building: Building): Map<string, TargetAssignment> {
-  for (const topics of building.values()) {
+function removeEmptyTopics(assignments: Assignments): Map<string, TargetAssignment> {
+  for (const topics of assignments.values()) {
     for (const [topicId, partitions] of topics) if (partitions.size === 0) topics.delete(topicId)
   }
-  return building
+  return assignments
 }

@@ -9,11 +9,14 @@ import type { Group, GroupsState } from '../state.ts'
 import { offsetTombstones } from './deletion.ts'
 import type { StoredOffset } from './offset-store.ts'
 
+// Removes committed offsets that have expired or whose topic was deleted, and then the groups that are empty and have no offsets left.
+// The functions return *facts*, which are the records to write: here, tombstones. Ids such as OFF-05 refer to docs/rules.
+
 /** The most tombstones that one run writes; the next run continues. */
 const expiredPerRunMax = 10_000
 
 /** OFF-05: the start of an offset's retention time; undefined when it does not expire now. */
-function retentionBaseMs(group: Group, topic: string, stored: StoredOffset): number | undefined {
+function findRetentionStartMs(group: Group, topic: string, stored: StoredOffset): number | undefined {
   if (group.type !== 'classic') {
     const emptySinceMs = group.type === 'streams' ? group.epochSinceMs : group.targetSinceMs
     if (group.members.size === 0) return Math.max(emptySinceMs, stored.commitTimestampMs)
@@ -28,10 +31,10 @@ function retentionBaseMs(group: Group, topic: string, stored: StoredOffset): num
 }
 
 function isExpired(group: Group, topic: string, stored: StoredOffset, nowMs: number, retentionMs: number): boolean {
-  const baseMs = retentionBaseMs(group, topic, stored)
-  if (baseMs === undefined) return false
+  const retentionStartMs = findRetentionStartMs(group, topic, stored)
+  if (retentionStartMs === undefined) return false
   if (stored.expireTimestampMs >= 0) return nowMs >= stored.expireTimestampMs
-  return nowMs - baseMs >= retentionMs
+  return nowMs - retentionStartMs >= retentionMs
 }
 
 /**
@@ -44,7 +47,7 @@ export function decideExpireOffsets(
   { metadata, settings }: Pick<GroupContext, 'metadata' | 'settings'>,
 ): GroupDecision {
   const facts: GroupFact[] = []
-  const isOver = (group: Group, topic: string, stored: StoredOffset): boolean => {
+  const shouldRemove = (group: Group, topic: string, stored: StoredOffset): boolean => {
     const isDeleted = stored.topicId !== zeroUuid && metadata.topicById(stored.topicId) === undefined
     return isDeleted || isExpired(group, topic, stored, nowMs, settings.offsetsRetentionMs)
   }
@@ -52,28 +55,29 @@ export function decideExpireOffsets(
     if (facts.length >= expiredPerRunMax) break
     // SH-09: a share group does not expire.
     if (group.type === 'share') facts.push(...forgottenTopics(group, topicId => metadata.topicById(topicId) === undefined))
-    else expireGroup(state, group, isOver, facts)
+    else expireGroup(state, group, shouldRemove, facts)
   }
   const timers = [expiryTimer(settings)]
   return { facts, replies: [], timers, effects: [] }
 }
 
+/** Adds to `facts` the tombstones for a group's offsets, and for the group itself if nothing is left of it. */
 function expireGroup(
   state: GroupsState,
   group: Group,
-  isOver: (group: Group, topic: string, stored: StoredOffset) => boolean,
+  shouldRemove: (group: Group, topic: string, stored: StoredOffset) => boolean,
   facts: GroupFact[],
 ): void {
   const { groupId } = group
-  let kept = 0
+  let keptOffsetCount = 0
   for (const topic of state.offsets.topicsOf(groupId)) {
     for (const [partition, stored] of state.offsets.partitionsOf(groupId, topic)) {
-      const isOpen = state.offsets.isPending(groupId, topic, partition)
-      if (isOpen || !isOver(group, topic, stored)) kept++
+      const isInOpenTransaction = state.offsets.isPending(groupId, topic, partition)
+      if (isInOpenTransaction || !shouldRemove(group, topic, stored)) keptOffsetCount++
       else facts.push({ kind: 'offset', groupId, topic, partition, offset: undefined })
     }
   }
-  if (isDeserted(group) && kept === 0 && !state.offsets.hasPending(groupId)) facts.push(...groupTombstones(group))
+  if (isDeserted(group) && keptOffsetCount === 0 && !state.offsets.hasPending(groupId)) facts.push(...groupTombstones(group))
 }
 
 export const expiryTimer = (settings: GroupSettings) =>
@@ -84,17 +88,17 @@ export const expiryTimer = (settings: GroupSettings) =>
   }) as const
 
 /**
- * OFF-06. A new topic may have the same name, and its offsets stay. Offsets committed without a topic id belong to the deleted
- * one.
+ * OFF-06: removes the offsets of deleted topics. A new topic may have the same name, and its offsets stay. Offsets committed
+ * without a topic id belong to the deleted one.
  */
 export function decideTopicsDeleted(
   state: GroupsState,
   topics: readonly { readonly name: string; readonly topicId: string }[],
 ): GroupDecision {
-  const deleted = new Map(topics.map(topic => [topic.name, topic.topicId]))
+  const deletedIdsByName = new Map(topics.map(topic => [topic.name, topic.topicId]))
   const groupIds = new Set([...state.offsets.groupIds(), ...state.groups.keys()])
   const isDeleted = (topic: string, topicId: string): boolean =>
-    deleted.has(topic) && (topicId === zeroUuid || topicId === deleted.get(topic))
+    deletedIdsByName.has(topic) && (topicId === zeroUuid || topicId === deletedIdsByName.get(topic))
   const facts = [...groupIds].flatMap(groupId => offsetTombstones(state, groupId, isDeleted))
   for (const group of state.groups.values()) {
     if (group.type === 'share') facts.push(...forgottenTopics(group, id => topics.some(({ topicId }) => topicId === id)))
