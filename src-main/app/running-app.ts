@@ -73,14 +73,15 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   createPrivateDirectory(dataDirectory)
   for (const file of ['settings.json', 'newer-settings.json']) rejectNewerFile(join(dataDirectory, file))
   if (options.open?.kind === 'directory') await checkOpenable(options.open.path, notices)
+  // Shared with the handler of broker events, which reports them differently during the start.
   const startState = { isStarting: false }
   const threads = options.threads ?? brokersInThreads(join(options.mainFolder, brokerThreadEntry))
   const cluster =
-    options.open === undefined ? await openCluster(options, dataDirectory, threads, { notices, state: startState }) : undefined
+    options.open === undefined ? await openCluster(options, dataDirectory, threads, { notices, startState }) : undefined
   // In a copied data directory, the old `running.json` would lead commands to the original's process until the brokers have started.
   if (cluster !== undefined) discardPathSync(runningFileOf(dataDirectory))
   const registry = await openRegistry(options, cluster, notices)
-  const finishCleanUp = cluster && (await cleanUpImports(cluster, registry, notices))
+  const finishImportCleanUp = cluster && (await cleanUpImports(cluster, registry, notices))
   const schemasRead = async () => await registry?.caughtUp()
   const api = openApi({
     ...options,
@@ -92,12 +93,12 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     startedAtMs,
   })
   // The result of a `once` function is in its `started` property, which is undefined until the first call.
-  const startControl = once(
+  const startControlOnce = once(
     async () => cluster && (await openControlServer(cluster, api, { httpApi: options.httpApi, registryUrl: registry?.url })),
   )
   const close = once(async () => {
     // Remove `running.json` while the data directory is still locked. Later, the file could belong to the next instance.
-    const controlServer = await startControl.started
+    const controlServer = await startControlOnce.started
     controlServer?.close()
     await Promise.all([registry?.close(), closeAll({ workbench: api.workbench, cluster })])
     threads.discard()
@@ -109,18 +110,18 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     checkpointSchemas: () => schemasRead().then(() => registry?.checkpoint()),
     notices,
     api,
-    httpApi: async () => (await startControl.started)?.httpApi,
+    httpApi: async () => (await startControlOnce.started)?.httpApi,
     async startCluster() {
       startState.isStarting = true
-      await startAll(cluster).finally(async () => {
+      await startBrokers(cluster).finally(async () => {
         startState.isStarting = false
         threads.discard()
         // Listening earlier could take a port that was chosen for a broker.
         const isClosing = close.started !== undefined
-        if (!isClosing) await startControl()
+        if (!isClosing) await startControlOnce()
       })
       await registry?.ready
-      await finishCleanUp?.()
+      await finishImportCleanUp?.()
     },
     serveUi: port =>
       servePort(port, { dispatcher: api.dispatcher('ui'), appVersion: options.version, toFailure, report: reportInternalError }),
@@ -207,7 +208,7 @@ async function openCluster(
   options: AppOptions,
   dataDirectory: string,
   threads: BrokerThreads,
-  { notices, state: startState }: { readonly notices: Notices; readonly state: { readonly isStarting: boolean } },
+  { notices, startState }: { readonly notices: Notices; readonly startState: { readonly isStarting: boolean } },
 ): Promise<LocalCluster> {
   threads.prepare(options.brokers ?? defaultBrokers)
   return await openLocalCluster(
@@ -230,7 +231,7 @@ async function openCluster(
   })
 }
 
-async function startAll(cluster: LocalCluster | undefined): Promise<void> {
+async function startBrokers(cluster: LocalCluster | undefined): Promise<void> {
   try {
     await cluster?.host.start()
   } catch (error) {

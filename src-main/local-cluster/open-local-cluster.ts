@@ -107,8 +107,8 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
       nowMs: env.nowMs,
       warn: problem => env.notice('warning', 'Data directory', problem),
     }
-    const plainShape = await decideShape(request, directory, reservations, env)
-    const shape = withCheckedProperties(await withSecurity(plainShape, request, securingParts), env)
+    const unsecuredShape = await decideShape(request, directory, reservations, env)
+    const shape = withCheckedProperties(await withSecurity(unsecuredShape, request, securingParts), env)
     reservations.keepOnly(listPorts(shape))
     directory.remember({ ports: [...shape.ports], controllerPorts: [...shape.controllerPorts], added: [...shape.added] })
     if (!directory.file.isFormatted) formatVoters(shape, directory)
@@ -174,14 +174,14 @@ async function decideShape(
   const { overrides, dataDirectory } = request
   const hasUserChosenPort = request.port !== 0 && request.port !== undefined
   const isFree = hasUserChosenPort ? reserveChosen : reserve
-  const clientPorts = await takeClientPorts(request, lastPorts, voterCount, isFree, env)
-  const added = await decideAdded(request, directory, clientPorts, reserve, env)
+  const clientPorts = await decideClientPorts(request, lastPorts, voterCount, isFree, env)
+  const added = await decideAddedBrokers(request, directory, clientPorts, reserve, env)
   const takenPorts = [...clientPorts, ...added.map(broker => broker.port)]
   const isAvailable: IsPortFree = async (address, port) => !takenPorts.includes(port) && (await isFree(address, port))
   const controllerPorts =
     request.port === 0
       ? await anyFreePorts(host, voterCount, isAvailable)
-      : await takeControllerPorts(directory.file.controllerPorts, clientPorts, isAvailable)
+      : await decideControllerPorts(directory.file.controllerPorts, clientPorts, isAvailable)
   const savedProperties = directory.file.properties
   return {
     clusterId,
@@ -191,6 +191,7 @@ async function decideShape(
     voterDirectoryIds,
     added,
     dataDirectory,
+    // `chosen` holds the broker properties that the user has saved.
     chosen: savedProperties,
     overrides,
   }
@@ -203,7 +204,7 @@ async function withSecurity(shape: ClusterShape, request: LocalClusterOptions, p
 }
 
 /** Prefers the controller ports of the last run, if all of them are free. */
-async function takeControllerPorts(lastPorts: readonly number[], clientPorts: readonly number[], isAvailable: IsPortFree) {
+async function decideControllerPorts(lastPorts: readonly number[], clientPorts: readonly number[], isAvailable: IsPortFree) {
   const count = clientPorts.length
   const areFree = await Promise.all(lastPorts.map(port => isAvailable(host, port)))
   if (lastPorts.length === count && areFree.every(Boolean)) return lastPorts
@@ -230,7 +231,7 @@ async function resetShape(shape: ClusterShape, directory: DataDirectory): Promis
   return newShape
 }
 
-/** Rejects properties that no broker could start with. */
+/** Saves the user's broker properties. Rejects them if no broker could start with them, which is checked for the first voter. */
 function saveProperties(shape: ClusterShape, directory: DataDirectory): void {
   const badInput = (message: string) => new FailureError({ code: 'BAD_INPUT', message })
   const problem = serverPropertiesProblem(shape.chosen ?? {})
@@ -267,7 +268,7 @@ async function choosePortForNewBroker(shape: ClusterShape, isFree: IsPortFree): 
 }
 
 /** The brokers that were added earlier, plus new ones until there are as many as `--brokers` asks for. */
-async function decideAdded(
+async function decideAddedBrokers(
   request: LocalClusterOptions,
   { file }: DataDirectory,
   clientPorts: readonly number[],
@@ -309,14 +310,14 @@ async function openDirectory(request: LocalClusterOptions, env: LocalClusterEnv)
   }
 }
 
-async function takeClientPorts(
+async function decideClientPorts(
   request: LocalClusterOptions,
-  remembered: readonly number[],
+  lastPorts: readonly number[],
   count: number,
   isFree: IsPortFree,
   env: LocalClusterEnv,
 ) {
-  const choice = await chooseClientPorts({ host, count, port: request.port, remembered }, isFree)
+  const choice = await chooseClientPorts({ host, count, port: request.port, remembered: lastPorts }, isFree)
   if (!choice.ok)
     throw new ClusterRefusal(
       `port ${choice.taken.join(', ')} on ${host} is already in use: stop the other program, or choose another port with --port`,

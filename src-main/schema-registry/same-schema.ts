@@ -36,15 +36,11 @@ export function lookUpSchema(
   options: LookupOptions,
 ): StoredVersion | undefined {
   const find = (candidate: SchemaRequest): StoredVersion | undefined => {
-    const sameVersion = findSameSchema(
-      state,
-      parsedVersions,
-      subject,
-      parseSchemaRequest(state, subject, candidate, options),
-      options,
-    )
-    const protoSource = sameVersion === undefined ? restoreProtoSource(candidate.type, candidate.schema) : undefined
-    return protoSource === undefined ? sameVersion : find({ ...candidate, schema: protoSource })
+    const parsedCandidate = parseSchemaRequest(state, subject, candidate, options)
+    const sameVersion = findSameSchema(state, parsedVersions, subject, parsedCandidate, options)
+    if (sameVersion !== undefined) return sameVersion
+    const protoSource = restoreProtoSource(candidate.type, candidate.schema)
+    return protoSource === undefined ? undefined : find({ ...candidate, schema: protoSource })
   }
   const directMatch = find(request)
   const latest = findLatestVersion(state, subject)
@@ -65,6 +61,7 @@ export function findSameSchema(
   const guid = computeGuid(content)
   const exactMatch = versions.findLast(it => computeGuid(it.content) === guid)
   if (exactMatch !== undefined) return exactMatch
+  // Equivalent schemas have the same identity.
   const identity = hashIdentity(parsedSchema.identity(isNormalized))
   return versions.findLast(
     stored =>

@@ -259,6 +259,7 @@ export class ReplicaAssignment {
 
   *#applyConfigs(changedKeys: ReadonlySet<string>, image: MetadataImage): Generator<void> {
     if (changedKeys.size === 0) return
+    // A key is the resource type and the resource name, joined by a colon.
     const isBrokerWide = [...changedKeys].some(key => key.startsWith(`${resourceTypes.broker}:`))
     for (const topic of image.topicsById.values()) {
       if (isBrokerWide || changedKeys.has(`${resourceTypes.topic}:${topic.name}`)) this.#reconfigure(topic)

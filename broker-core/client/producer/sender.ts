@@ -1,3 +1,5 @@
+// The producer's send loop. Its identity is its producer id and epoch, and a batch's stamp is that identity with its base sequence.
+// The rules decide what may be sent, as in a transaction. A batch is settled once its attempt has ended.
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
@@ -14,11 +16,11 @@ import type { SendRules } from './send-rules.ts'
 import type { SenderSettings } from './sender-settings.ts'
 import type { TransactionSender } from './transactions.ts'
 
-const about = ({ topic, partition, number }: ProducerBatch) => ({ topic, partition, batch: number })
+const identifyBatch = ({ topic, partition, number }: ProducerBatch) => ({ topic, partition, batch: number })
 
 const batchClosed = (batch: ProducerBatch): ProducerEvent => ({
   type: 'batchClosed',
-  ...about(batch),
+  ...identifyBatch(batch),
   reason: batch.closedFor ?? 'full',
   records: batch.builder.recordCount,
   bytes: batch.builder.sizeBytes(),
@@ -29,7 +31,7 @@ const requestSent = (request: number, brokerId: number, batches: readonly Produc
   request,
   brokerId,
   batches: batches.map(batch => ({
-    ...about(batch),
+    ...identifyBatch(batch),
     records: batch.builder.recordCount,
     bytes: batch.encoded?.length ?? 0,
     baseSequence: batch.stamp?.baseSequence ?? -1,
@@ -37,27 +39,27 @@ const requestSent = (request: number, brokerId: number, batches: readonly Produc
 })
 
 type AfterFailure =
-  | 'repeat'
+  | 'retry'
   | 'split'
   /** The broker expects other sequence numbers from this producer. */
   | 'renumber'
   | 'give up'
 
-const numberingErrors: ReadonlySet<string> = new Set([
+const sequenceErrors: ReadonlySet<string> = new Set([
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
   'UNKNOWN_PRODUCER_ID',
   'INVALID_PRODUCER_EPOCH',
 ])
 
 /** Decides what to do with a batch that was refused or got no response. */
-function afterFailure(error: KafkaClientError, recordCount: number): AfterFailure {
+function decideAfterFailure(error: KafkaClientError, recordCount: number): AfterFailure {
   if (error.code === 'MESSAGE_TOO_LARGE' && recordCount > 1) return 'split'
-  if (error.retriable) return 'repeat'
-  return numberingErrors.has(error.code) ? 'renumber' : 'give up'
+  if (error.retriable) return 'retry'
+  return sequenceErrors.has(error.code) ? 'renumber' : 'give up'
 }
 
 /** The error for a batch that has waited too long. */
-function overdue({ topic, partition, lastError }: ProducerBatch, deliveryTimeoutMs: number): KafkaClientError {
+function createTimeoutError({ topic, partition, lastError }: ProducerBatch, deliveryTimeoutMs: number): KafkaClientError {
   const reason = lastError === undefined ? 'it could not be sent' : `the last attempt ended with ${lastError.code}`
   const detail = `not acknowledged within ${deliveryTimeoutMs} ms (delivery.timeout.ms): ${reason}`
   return new KafkaClientError('REQUEST_TIMED_OUT', { topic, partition }, detail, lastError)
@@ -85,7 +87,7 @@ export class Sender implements TransactionSender {
   readonly #leaders: TopicLeaders
   /** The number of running requests, by broker. */
   readonly #inFlight = new Map<number, number>()
-  #requests = 0
+  #requestCount = 0
   #isRequestingIdentity = false
   #wakeUp: { readonly atMs: number; readonly cancel: CancelTimer } | undefined
   /** Called when memory has been freed. */
@@ -143,22 +145,23 @@ export class Sender implements TransactionSender {
     )
   }
 
-  #drop(isDropped: (batch: ProducerBatch) => boolean, reasonOf: (batch: ProducerBatch) => KafkaClientError): void {
-    let isAny = false
+  #drop(isDropped: (batch: ProducerBatch) => boolean, findReason: (batch: ProducerBatch) => KafkaClientError): void {
+    let hasDropped = false
     for (const partition of this.#accumulator.busy()) {
       for (const batch of partition.removeWaiting(isDropped)) {
-        isAny = true
+        hasDropped = true
+        // A stamped batch leaves a gap in the sequence numbers.
         if (batch.stamp !== undefined) this.#identity.missesRecords()
-        this.#fail(batch, reasonOf(batch))
+        this.#fail(batch, findReason(batch))
       }
     }
-    if (isAny) this.#afterSettling()
+    if (hasDropped) this.#afterSettling()
   }
 
-  /** Fails waiting batches. */
-  #failWaiting(isGivenUp: (batch: ProducerBatch) => boolean, reasonOf: (batch: ProducerBatch) => KafkaClientError): void {
+  /** Like `#drop`, but also reports each failure to the rules. */
+  #failWaiting(isGivenUp: (batch: ProducerBatch) => boolean, findReason: (batch: ProducerBatch) => KafkaClientError): void {
     this.#drop(isGivenUp, batch => {
-      const reason = reasonOf(batch)
+      const reason = findReason(batch)
       this.#rules.failed(reason)
       return reason
     })
@@ -174,11 +177,12 @@ export class Sender implements TransactionSender {
     if (this.#accumulator.oldestWaitingMs() <= nowMs - deliveryTimeoutMs) {
       this.#failWaiting(
         batch => nowMs - batch.createdAtMs >= deliveryTimeoutMs,
-        batch => overdue(batch, deliveryTimeoutMs),
+        batch => createTimeoutError(batch, deliveryTimeoutMs),
       )
     }
-    const refusal = this.#rules.allow()
-    if (refusal !== undefined) this.dropWaiting(refusal)
+    // `allow` returns undefined if batches may be sent.
+    const reasonNotToSend = this.#rules.allow()
+    if (reasonNotToSend !== undefined) this.dropWaiting(reasonNotToSend)
     const identity = this.#identity.ifKnown()
     if (identity === undefined) {
       if (this.#accumulator.hasWaiting()) void this.#requestIdentity()
@@ -215,9 +219,10 @@ export class Sender implements TransactionSender {
     const conditions = this.#conditions(nowMs)
     for (const partition of this.#accumulator.busy()) this.#addBatch(byBroker, partition, identity, conditions)
     if (byBroker.size === 0) return false
+    // The second pass adds batches that are not due yet to the requests that are sent anyway.
     const alongside = { ...conditions, isAlongside: true }
     for (const partition of this.#accumulator.busy()) this.#addBatch(byBroker, partition, identity, alongside)
-    for (const chosen of byBroker.values()) void this.#send(chosen)
+    for (const brokerBatches of byBroker.values()) void this.#send(brokerBatches)
     return true
   }
 
@@ -230,17 +235,21 @@ export class Sender implements TransactionSender {
     if (partition.dueAtMs(conditions) > conditions.nowMs) return
     const brokerId = this.#leaders.leaderOf(partition.topic, partition.partition, conditions.nowMs)
     if (brokerId === undefined || (this.#inFlight.get(brokerId) ?? 0) >= this.#settings.inFlightMax) return
-    let chosen = byBroker.get(brokerId)
-    if (chosen === undefined ? conditions.isAlongside : chosen.partitions.has(partition)) return
-    if (chosen !== undefined && chosen.bytes + partition.nextBytes() > this.#settings.requestBytesMax) return
+    let brokerBatches = byBroker.get(brokerId)
+    if (brokerBatches === undefined && conditions.isAlongside) return
+    if (brokerBatches?.partitions.has(partition)) return
+    if (brokerBatches !== undefined && brokerBatches.bytes + partition.nextBytes() > this.#settings.requestBytesMax) return
     const batch = partition.take(brokerId, identity, conditions)
     if (batch === undefined) return
     // Full batches were already reported when they were closed.
     if (batch.attempts === 0 && batch.closedFor !== 'full') this.#events.emit?.(batchClosed(batch))
-    if (chosen === undefined) byBroker.set(brokerId, (chosen = { brokerId, batches: new Map(), partitions: new Set(), bytes: 0 }))
-    chosen.batches.set(batch, partition)
-    chosen.partitions.add(partition)
-    chosen.bytes += batch.builder.sizeBytes()
+    if (brokerBatches === undefined) {
+      brokerBatches = { brokerId, batches: new Map(), partitions: new Set(), bytes: 0 }
+      byBroker.set(brokerId, brokerBatches)
+    }
+    brokerBatches.batches.set(batch, partition)
+    brokerBatches.partitions.add(partition)
+    brokerBatches.bytes += batch.builder.sizeBytes()
   }
 
   /** Running requests wake the sender when they are answered. */
@@ -250,19 +259,19 @@ export class Sender implements TransactionSender {
   }
 
   async #send({ brokerId, batches }: BatchesForBroker): Promise<void> {
-    const request = ++this.#requests
+    const request = ++this.#requestCount
     this.#inFlight.set(brokerId, (this.#inFlight.get(brokerId) ?? 0) + 1)
-    const all = [...batches.keys()]
+    const batchList = [...batches.keys()]
     const settle = (batch: ProducerBatch, result: BatchResult): void =>
-      this.#settled(batches.get(batch) as PartitionBatches, batch, result)
+      this.#settle(batches.get(batch) as PartitionBatches, batch, result)
     try {
-      await this.#rules.prepare(all)
-      for (const batch of all) {
+      await this.#rules.prepare(batchList)
+      for (const batch of batchList) {
         batch.encoded ??= batch.builder.seal(batch.stamp ?? notNumbered, this.#settings.packing, this.#client.env)
       }
-      this.#events.emit?.(requestSent(request, brokerId, all))
+      this.#events.emit?.(requestSent(request, brokerId, batchList))
       const target = { settings: this.#settings, nodeId: brokerId, transactionVersion: this.#identity.transactionVersion() }
-      await sendProduceRequest(this.#client, target, all, settle)
+      await sendProduceRequest(this.#client, target, batchList, settle)
       this.#events.emit?.({ type: 'requestAnswered', request, brokerId })
     } catch (error) {
       const failure = asKafkaError(error)
@@ -272,27 +281,27 @@ export class Sender implements TransactionSender {
     this.#afterSettling()
   }
 
-  #settled(partition: PartitionBatches, batch: ProducerBatch, result: BatchResult): void {
+  #settle(partition: PartitionBatches, batch: ProducerBatch, result: BatchResult): void {
     if (!('error' in result)) {
       partition.succeeded(batch)
       this.#accumulator.release(batch)
-      this.#events.emit?.({ type: 'batchAcknowledged', ...about(batch), baseOffset: result.baseOffset })
+      this.#events.emit?.({ type: 'batchAcknowledged', ...identifyBatch(batch), baseOffset: result.baseOffset })
       batch.succeed(result.baseOffset, result.appendTimeMs)
-      // Without an answer, or after a repetition, a connection may still be sending it.
+      // The buffer is not reused with acks=0 or after a retry, because a connection may still be sending it.
       if (this.#settings.acks !== 0 && batch.attempts === 0) this.#accumulator.reuse(batch)
       return
     }
     const { error } = result
     batch.lastError = error
-    switch (afterFailure(error, batch.builder.recordCount)) {
+    switch (decideAfterFailure(error, batch.builder.recordCount)) {
       case 'split':
         return partition.putBackHalves(batch)
       case 'renumber':
         return this.#renumber(partition, batch, error)
-      case 'repeat':
-        if (result.hasNewLeader === true) return this.#repeat(partition, batch, error, 0)
+      case 'retry':
+        if (result.hasNewLeader === true) return this.#retry(partition, batch, error, 0)
         this.#leaders.markStale(batch.topic)
-        return this.#repeat(
+        return this.#retry(
           partition,
           batch,
           error,
@@ -304,20 +313,23 @@ export class Sender implements TransactionSender {
   }
 
   #renumber(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError): void {
+    // If an earlier batch is still unacknowledged, that explains the error, and a retry is enough.
     if (!partition.hasPredecessor(batch)) {
       if (!this.#rules.mayRenumber) return this.#giveUp(partition, batch, error)
-      if (!partition.renumber()) this.#identity.renew()
+      // The sequence restarts in the next epoch. If there is none, the producer needs a new id.
+      const hasNextEpoch = partition.renumber()
+      if (!hasNextEpoch) this.#identity.renew()
     }
-    this.#repeat(partition, batch, error, 0)
+    this.#retry(partition, batch, error, 0)
   }
 
-  #repeat(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError, pauseMs: number): void {
-    const isOver = batch.attempts >= this.#settings.retries || this.#rules.allow() !== undefined
-    if (isOver) return this.#giveUp(partition, batch, error)
+  #retry(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError, pauseMs: number): void {
+    const mustGiveUp = batch.attempts >= this.#settings.retries || this.#rules.allow() !== undefined
+    if (mustGiveUp) return this.#giveUp(partition, batch, error)
     batch.attempts++
     batch.notBeforeMs = this.#client.env.clock.monotonicMs() + pauseMs
     partition.putBack(batch)
-    this.#events.emit?.({ type: 'batchRetried', ...about(batch), error, pauseMs })
+    this.#events.emit?.({ type: 'batchRetried', ...identifyBatch(batch), error, pauseMs })
   }
 
   #giveUp(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError): void {
@@ -337,7 +349,7 @@ export class Sender implements TransactionSender {
 
   #fail(batch: ProducerBatch, error: KafkaClientError): void {
     this.#accumulator.release(batch)
-    this.#events.emit?.({ type: 'batchFailed', ...about(batch), error })
+    this.#events.emit?.({ type: 'batchFailed', ...identifyBatch(batch), error })
     batch.fail(error)
   }
 

@@ -1,3 +1,5 @@
+// The proxy's connections (links) to the real cluster. The pin holds the id of the cluster that the proxy must stay on, and a mismatch
+// is an address at which another cluster has responded.
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import { endpointText } from '../../kafka/env/address-mapping.ts'
 import type { Env } from '../../kafka/env/env.ts'
@@ -50,7 +52,7 @@ export class Upstream {
   readonly #env: ProxyEnv
   readonly #budget: FrameBudget
   readonly #addresses = new Map<number, Endpoint>()
-  readonly #metadataCache = new Map<string, { readonly answer: Promise<Metadata>; untilMs: number }>()
+  readonly #metadataCache = new Map<string, { readonly response: Promise<Metadata>; untilMs: number }>()
   readonly #pin: ClusterPin
   readonly #ownPorts: OwnPorts
   /** Addresses that are known not to lead back to the proxy. Used only while the proxy cannot send its own requests. */
@@ -96,15 +98,16 @@ export class Upstream {
   async open(nodeId: number): Promise<BrokerLink> {
     if (nodeId === anyBroker) return await this.#openAny()
     if (!this.#addresses.has(nodeId)) await this.#refreshMetadata()
-    const known = this.#addressOf(nodeId)
+    const triedAddress = this.#getAddress(nodeId)
     try {
-      return await this.#checkedLink(nodeId)
+      return await this.#openToBroker(nodeId)
     } catch (error) {
       await this.#refreshMetadata().catch((cause: unknown) => {
         if (cause instanceof ClusterReplacedError) throw cause
       })
-      if (isSameEndpoint(this.#addressOf(nodeId), known) && !(error instanceof OtherCluster)) throw error
-      return await this.#checkedLink(nodeId)
+      const hasMoved = !isSameEndpoint(this.#getAddress(nodeId), triedAddress)
+      if (!hasMoved && !(error instanceof OtherCluster)) throw error
+      return await this.#openToBroker(nodeId)
     }
   }
 
@@ -115,30 +118,33 @@ export class Upstream {
 
   /** Returns undefined if the proxy cannot send its own requests. */
   async topics(topics: NonNullable<MetadataTopics>): Promise<Metadata | undefined> {
-    return this.#canRequest ? await this.#request(await this.#findResponsive(), topics) : undefined
+    return this.#canRequest ? await this.#fetchMetadata(await this.#findResponsive(), topics) : undefined
   }
 
-  #addressOf(nodeId: number): Endpoint {
+  #getAddress(nodeId: number): Endpoint {
     const address = this.#addresses.get(nodeId)
     if (address === undefined) throw new Error(`the address of broker ${nodeId} is not known`)
     return address
   }
 
-  async #checkedLink(nodeId: number): Promise<BrokerLink> {
-    const before = this.#addressOf(nodeId)
-    const link = await this.#link(before)
+  async #openToBroker(nodeId: number): Promise<BrokerLink> {
+    const before = this.#getAddress(nodeId)
+    const link = await this.#openForClient(before)
     // Another broker of the cluster may have taken over that address. Its Metadata response has then updated the address.
-    const address = this.#addressOf(nodeId)
+    const address = this.#getAddress(nodeId)
     if (isSameEndpoint(address, before)) return link
     link.end()
-    return await this.#link(address)
+    return await this.#openForClient(address)
   }
 
   async #openAny(): Promise<BrokerLink> {
-    if (this.#canRequest) return await this.#link(await this.#findResponsive())
+    if (this.#canRequest) return await this.#openForClient(await this.#findResponsive())
     let failure: unknown
     for (const endpoint of this.addresses()) {
-      const link = await this.#link(endpoint).catch((error: unknown) => void (failure ??= error))
+      const link = await this.#openForClient(endpoint).catch((error: unknown) => {
+        failure ??= error
+        return undefined
+      })
       if (link !== undefined) return link
     }
     throw failure
@@ -162,29 +168,35 @@ export class Upstream {
   #cachedMetadata(endpoint: Endpoint): Promise<Metadata> {
     const { clock } = this.#env
     const key = endpointText(endpoint)
-    const known = this.#metadataCache.get(key)
-    if (known !== undefined && clock.monotonicMs() < known.untilMs) return known.answer
-    const entry = { answer: this.#request(endpoint, []), untilMs: Number.POSITIVE_INFINITY }
+    const cached = this.#metadataCache.get(key)
+    if (cached !== undefined && clock.monotonicMs() < cached.untilMs) return cached.response
+    const entry = { response: this.#fetchMetadata(endpoint, []), untilMs: Number.POSITIVE_INFINITY }
     setNewest(this.#metadataCache, key, entry, brokersMax)
-    entry.answer.then(
+    entry.response.then(
       () => (entry.untilMs = clock.monotonicMs() + metadataCacheMs),
       () => (entry.untilMs = Number.NEGATIVE_INFINITY),
     )
-    return entry.answer
+    return entry.response
   }
 
-  async #request(endpoint: Endpoint, topics: MetadataTopics): Promise<Metadata> {
+  async #fetchMetadata(endpoint: Endpoint, topics: MetadataTopics): Promise<Metadata> {
     const link = await this.#connect(endpoint)
-    const response = await this.#prepare(link, () => this.#verify(link, topics))
+    const response = await this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, topics))
     link.end()
     return response
   }
 
   /** Uses the client's handshake, whose errors explain wrong settings. The proxy has no ports yet, so it cannot reach itself. */
   async #discoverAt(endpoint: Endpoint): Promise<Metadata> {
-    this.#checkMismatches(endpoint)
+    this.#rejectKnownMismatch(endpoint)
     const { sasl } = this.#options
-    const options = { clientId: proxyClientId, requestTimeoutMs: timeoutMs, ...(await this.#tls()), ...(sasl && { sasl }) }
+    const options = {
+      clientId: proxyClientId,
+      requestTimeoutMs: timeoutMs,
+      ...(await this.#loadTlsOptions()),
+      ...(sasl && { sasl }),
+    }
+    // If the broker closes the connection at ApiVersions, version 0 of that request is tried.
     const connection = await openConnection(endpoint, options, this.#env).catch((error: unknown) => {
       if (!(error instanceof ClosedAtFirstRequest)) throw error
       return openConnection(endpoint, { ...options, firstVersion: 0 }, this.#env)
@@ -192,7 +204,11 @@ export class Upstream {
     try {
       const version = connection.negotiatedVersion(metadata)
       if (version === undefined) throw new Error(`${endpointText(endpoint)} is a controller: name a broker`)
-      return this.#admit(endpoint, await connection.call(metadata, version, metadataRequest(version, [])), sasl !== undefined)
+      return this.#checkClusterId(
+        endpoint,
+        await connection.call(metadata, version, metadataRequest(version, [])),
+        sasl !== undefined,
+      )
     } catch (error) {
       throw error instanceof ConnectionLost ? new AuthenticationRequired(error.message, { cause: error }) : error
     } finally {
@@ -201,11 +217,11 @@ export class Upstream {
   }
 
   /** Opens a connection for a client. */
-  async #link(endpoint: Endpoint): Promise<BrokerLink> {
+  async #openForClient(endpoint: Endpoint): Promise<BrokerLink> {
     if (!this.#canRequest) await this.#probe(endpoint)
     const link = await this.#connect(endpoint)
-    if (this.#canRequest) await this.#prepare(link, () => this.#verify(link, []))
-    else link.checkAfterAuthentication(() => this.#prepare(link, () => this.#verify(link, [])))
+    if (this.#canRequest) await this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, []))
+    else link.checkAfterAuthentication(() => this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, [])))
     return link
   }
 
@@ -213,23 +229,27 @@ export class Upstream {
   async #probe(endpoint: Endpoint): Promise<void> {
     if (this.#probed.has(endpointText(endpoint))) return
     const link = await this.#connect(endpoint)
-    await this.#prepare(link, () => link.apiRanges())
+    await this.#authenticateAndRun(link, () => link.apiRanges())
     link.end()
     setNewest(this.#probed, endpointText(endpoint), true, brokersMax)
   }
 
   async #connect(endpoint: Endpoint): Promise<BrokerLink> {
     this.#ownPorts.refuse(endpoint)
-    this.#checkMismatches(endpoint)
-    const socket = await this.#env.network.connect(endpoint, { timeoutMs, lendsBytes: 'until-returned', ...(await this.#tls()) })
+    this.#rejectKnownMismatch(endpoint)
+    const socket = await this.#env.network.connect(endpoint, {
+      timeoutMs,
+      lendsBytes: 'until-returned',
+      ...(await this.#loadTlsOptions()),
+    })
     return new BrokerLink(socket, endpoint, this.#budget, this.#env)
   }
 
   /** Authenticates if the proxy has credentials, and then sends the proxy's own requests. Closes the connection if anything fails. */
-  async #prepare<T>(link: BrokerLink, request: () => Promise<T>): Promise<T> {
+  async #authenticateAndRun<T>(link: BrokerLink, request: () => Promise<T>): Promise<T> {
     const { sasl } = this.#options
-    const [limitMs, what] = sasl === undefined ? [timeoutMs, 'the response'] : [3 * timeoutMs, 'the sign-in']
-    const cancel = this.#env.timers.after(limitMs, () => link.giveUp(new Error(`${what} has taken too long`)))
+    const [limitMs, stepName] = sasl === undefined ? [timeoutMs, 'the response'] : [3 * timeoutMs, 'the sign-in']
+    const cancel = this.#env.timers.after(limitMs, () => link.giveUp(new Error(`${stepName} has taken too long`)))
     const stopWatching = this.#ownPorts.watch(link)
     try {
       if (sasl !== undefined) await link.signIn(sasl)
@@ -243,26 +263,28 @@ export class Upstream {
     }
   }
 
-  async #verify(link: BrokerLink, topics: MetadataTopics): Promise<Metadata> {
-    const hasLoggedIn = this.#options.sasl !== undefined || !this.#canRequest
-    const response = this.#admit(link.endpoint, await link.requestMetadata(topics), hasLoggedIn)
+  async #fetchVerifiedMetadata(link: BrokerLink, topics: MetadataTopics): Promise<Metadata> {
+    // If the proxy cannot send its own requests, this runs only after the client has authenticated on the link.
+    const hasAuthenticated = this.#options.sasl !== undefined || !this.#canRequest
+    const response = this.#checkClusterId(link.endpoint, await link.requestMetadata(topics), hasAuthenticated)
     this.learn(response.brokers)
     return response
   }
 
   /** Throws unless the response comes from the pinned cluster. */
-  #admit(endpoint: Endpoint, response: Metadata, hasLoggedIn: boolean): Metadata {
+  #checkClusterId(endpoint: Endpoint, response: Metadata, hasAuthenticated: boolean): Metadata {
     if (response.errorCode !== 0) throw new Error(`Metadata: ${errorName(response.errorCode)}`)
     const foundId = response.clusterId || null
     const expectedId = this.#pin.learn(foundId)
     if (foundId === expectedId) return response
     const isReplacement = this.#options.bootstrap.some(it => isSameEndpoint(it, endpoint))
     const mismatch = { address: endpointText(endpoint), expectedId, foundId, isReplacement }
-    if (hasLoggedIn) this.#pin.mismatches?.add(mismatch)
+    // The mismatch is remembered, so that credentials are not sent to that address again.
+    if (hasAuthenticated) this.#pin.mismatches?.add(mismatch)
     throw this.#toError(mismatch)
   }
 
-  #checkMismatches(endpoint: Endpoint): void {
+  #rejectKnownMismatch(endpoint: Endpoint): void {
     const mismatch = findMismatch(this.#pin, endpointText(endpoint), this.#pin.expectedId())
     if (mismatch !== undefined) throw this.#toError(mismatch)
   }
@@ -274,7 +296,7 @@ export class Upstream {
     )
   }
 
-  async #tls(): Promise<{ readonly tls?: TlsOptions }> {
+  async #loadTlsOptions(): Promise<{ readonly tls?: TlsOptions }> {
     const { tls } = this.#options
     return tls === undefined ? {} : { tls: typeof tls === 'function' ? await tls() : tls }
   }

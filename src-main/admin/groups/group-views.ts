@@ -92,6 +92,7 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   const { client, signal } = sources
   const options = { signal, timeoutMs: 10_000 }
   const { description, committed } = await describeWithOffsets(client, group, options)
+  // Describes what could not be read, for a banner.
   const missing: string[] = []
   const usedPartitions = mergeWithAssignments(description, committed)
   const partitionsOfTopics = await fetchPartitionsOfTopics(client, usedPartitions, options)
@@ -110,13 +111,13 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
     const endOffset = endOffsets.get(key) ?? null
     const startOffset = startOffsets.get(key) ?? null
     const stall = sources.stalls.get(key)
-    const next = nextOffset({ committed: committedOffset, startOffset })
+    const resumeOffset = findResumeOffset({ committed: committedOffset, startOffset })
     // The end offsets were read after the committed ones, so a negative lag is real.
-    const offsetLag = committedOffset === null || endOffset === null ? null : endOffset - next
+    const offsetLag = committedOffset === null || endOffset === null ? null : endOffset - resumeOffset
     // The broker reports a share group's lag itself. It can be lower, because records are acknowledged out of order.
     const lag = offsetLag === null ? null : Math.min(offsetLag, commit?.shareLag ?? offsetLag)
     const hasLag = lag !== null && lag > 0
-    const ageMs = hasLag ? estimateLagMs({ topic, partition, next, endOffset }, ages) : null
+    const ageMs = hasLag ? estimateLagMs({ topic, partition, next: resumeOffset, endOffset }, ages) : null
     const isStalled = hasLag && stall !== undefined && stall.offset === committedOffset
     return {
       topic,
@@ -209,7 +210,10 @@ function summarizeFreshGroup(
   const lag = partitions.some(it => it.committed !== null) ? sumLags(partitions.map(toPartitionLag)) : unknownLag
   // A negative lag means that the committed offset is past the end offset.
   const partitionsWithinLog = partitionsWithLag.filter(it => (it.lag ?? 0) >= 0)
-  const recordsLostToRetention = partitionsWithLag.reduce((sum, it) => sum + Math.max(0, nextOffset(it) - (it.committed ?? 0)), 0)
+  const recordsLostToRetention = partitionsWithLag.reduce(
+    (sum, it) => sum + Math.max(0, findResumeOffset(it) - (it.committed ?? 0)),
+    0,
+  )
   return {
     ...sampledSummary,
     ...(uncommittedCount > 0 && { uncommittedPartitions: uncommittedCount }),
@@ -229,7 +233,7 @@ function summarizeFreshGroup(
 }
 
 /** Where a consumer would resume, given that retention may have deleted the committed offset. */
-const nextOffset = ({ committed, startOffset }: Pick<GroupPartition, 'committed' | 'startOffset'>): number =>
+const findResumeOffset = ({ committed, startOffset }: Pick<GroupPartition, 'committed' | 'startOffset'>): number =>
   Math.max(committed ?? 0, startOffset ?? 0)
 
 /** Counts a negative lag as 0, so that it does not hide the lag of other partitions. */

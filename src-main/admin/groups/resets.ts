@@ -25,7 +25,7 @@ export async function planReset(
   context: { readonly nowMs: () => number; readonly signal: AbortSignal },
 ): Promise<ResetPlan> {
   const { signal } = context
-  const { blocked, isShare } = await fetchGroupState(client, request.group, signal)
+  const { blockedReason, isShare } = await fetchGroupState(client, request.group, signal)
   const committed = await fetchGroupOffsets(client, request.group, isShare, signal)
   const topicPartitions = await partitionsInScope(client, request, committed, signal)
   const timestampMs = findTargetTimeMs(request.target, context.nowMs())
@@ -38,7 +38,7 @@ export async function planReset(
     group: request.group,
     asOfMs: context.nowMs(),
     rows: [...rowsWithTime, ...plannedRows.slice(rowsWithTimeMax)],
-    blocked,
+    blocked: blockedReason,
   }
 }
 
@@ -59,7 +59,7 @@ async function partitionsInScope(
 ): Promise<TopicPartition[]> {
   const targetPartitions =
     request.target.kind === 'offsets' ? request.target.offsets.map(({ topic, partition }) => ({ topic, partition })) : []
-  if (request.scope === null) return distinct([...committed, ...targetPartitions])
+  if (request.scope === null) return sortDistinct([...committed, ...targetPartitions])
   const partitionsByTopic = await Promise.all(
     request.scope.map(async ({ topic, partitions }) => {
       const { partitions: topicPartitions } = await client.topic(topic, { signal })
@@ -69,10 +69,10 @@ async function partitionsInScope(
       return requestedPartitions.map(partition => ({ topic, partition }))
     }),
   )
-  return distinct(partitionsByTopic.flat())
+  return sortDistinct(partitionsByTopic.flat())
 }
 
-function distinct(topicPartitions: readonly TopicPartition[]): TopicPartition[] {
+function sortDistinct(topicPartitions: readonly TopicPartition[]): TopicPartition[] {
   const byKey = new Map(topicPartitions.map(it => [toPartitionKey(it.topic, it.partition), it]))
   return [...byKey.values()].sort(comparePartitions)
 }
@@ -80,17 +80,17 @@ function distinct(topicPartitions: readonly TopicPartition[]): TopicPartition[] 
 interface GroupState {
   readonly isShare: boolean
   /** Why the offsets cannot be changed: Kafka accepts changes only for a group without members. */
-  readonly blocked: string | null
+  readonly blockedReason: string | null
 }
 
 async function fetchGroupState(client: KafkaClient, group: string, signal: AbortSignal): Promise<GroupState> {
   try {
     const { members, state, type } = await describeGroup(client, group, { signal })
     const activeMembersReason = `the group is ${state} with ${members.length} ${members.length === 1 ? 'member' : 'members'}: stop all members first`
-    return { isShare: type === 'share', blocked: members.length === 0 ? null : activeMembersReason }
+    return { isShare: type === 'share', blockedReason: members.length === 0 ? null : activeMembersReason }
   } catch (error) {
     // Older brokers do not list a group that has only committed offsets.
-    if (error instanceof KafkaClientError && error.code === 'GROUP_ID_NOT_FOUND') return { isShare: false, blocked: null }
+    if (error instanceof KafkaClientError && error.code === 'GROUP_ID_NOT_FOUND') return { isShare: false, blockedReason: null }
     throw error
   }
 }
@@ -111,6 +111,7 @@ async function fetchGroupOffsets(
 const offsetsByPartition = (offsets: readonly Offset[]) =>
   new Map(offsets.map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
 
+/** Returns outcomes in the form of `alterGroupOffsets`. All are successes, because a failure throws. */
 async function alterShareStartOffsets(client: KafkaClient, group: string, offsets: readonly Offset[]) {
   await alterShareOffsets(client, group, offsets)
   return offsets.map(it => ({ ...it, error: 'NONE' as const }))
@@ -131,8 +132,8 @@ export async function applyReset(
   { signal, announce }: { readonly signal: AbortSignal; readonly announce: () => void },
 ): Promise<ResetResult> {
   const { group, moves } = request
-  const { blocked, isShare } = await fetchGroupState(client, group, signal)
-  if (blocked !== null) throw refused(blocked)
+  const { blockedReason, isShare } = await fetchGroupState(client, group, signal)
+  if (blockedReason !== null) throw refused(blockedReason)
   const offsetsBefore = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
   // Each move has the committed offset that the preview showed (`from`) and the new offset (`to`).
   const outdatedMove = moves.find(move => (offsetsBefore.get(toPartitionKey(move.topic, move.partition)) ?? null) !== move.from)

@@ -13,39 +13,45 @@ export class FieldError extends Error {
   }
 }
 
+/** Only this much of a text is quoted in a message, or compared with the known names. */
+const textCharsMax = 60
+
 export function didYouMean(typed: string, known: readonly string[]): string {
-  const meant = closest(typed.slice(0, 60), known)
-  return meant === undefined ? '' : ` Did you mean "${meant}"?`
+  const suggestion = closest(typed.slice(0, textCharsMax), known)
+  return suggestion === undefined ? '' : ` Did you mean "${suggestion}"?`
 }
 
-function shown(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === 'object') return Array.isArray(value) ? 'a list' : 'a mapping'
-  return JSON.stringify(typeof value === 'string' ? value.slice(0, 60) : value)
+  return JSON.stringify(typeof value === 'string' ? value.slice(0, textCharsMax) : value)
 }
 
 /**
- * A YAML mapping and its path in the file. Every accessor throws a FieldError for a bad value, and for a missing one unless `otherwise` is
- * given.
+ * A YAML mapping and its path in the file. Every accessor throws a FieldError for a bad value, and for a missing one unless
+ * `defaultValue` is given. A missing flag is false, and a missing list or mapping is empty.
  */
 export class YamlFields {
   readonly values: Readonly<Record<string, unknown>>
   readonly path: Path
-  readonly #what: string
+  /** What messages call this mapping. */
+  readonly #label: string
 
-  constructor(value: unknown, path: Path, what: string) {
+  constructor(value: unknown, path: Path, label: string) {
     const given = value ?? {}
-    if (!isObject(given)) throw new FieldError(path, `${what} must be a mapping, such as "name: value", not ${shown(given)}.`)
+    if (!isObject(given))
+      throw new FieldError(path, `${label} must be a mapping, such as "name: value", not ${describeValue(given)}.`)
     this.values = given
     this.path = path
-    this.#what = what
+    this.#label = label
   }
 
+  /** Rejects the mapping if it has any other name. */
   only(names: readonly string[]): this {
-    const wrong = Object.keys(this.values).find(name => !names.includes(name))
-    if (wrong === undefined) return this
+    const unknownName = Object.keys(this.values).find(name => !names.includes(name))
+    if (unknownName === undefined) return this
     return this.refuse(
-      wrong,
-      `${this.#what} has no ${shown(wrong)}.${didYouMean(wrong, names)} Its names are ${names.join(', ')}.`,
+      unknownName,
+      `${this.#label} has no ${describeValue(unknownName)}.${didYouMean(unknownName, names)} Its names are ${names.join(', ')}.`,
     )
   }
 
@@ -54,36 +60,39 @@ export class YamlFields {
   }
 
   has(name: string): boolean {
-    return (this.values[name] ?? undefined) !== undefined
+    const value = this.values[name]
+    return value !== undefined && value !== null
   }
 
-  text(name: string, otherwise?: string): string {
+  text(name: string, defaultValue?: string): string {
     const asText = (it: unknown) =>
       typeof it === 'string' || typeof it === 'number' || typeof it === 'boolean' ? `${it}` : undefined
-    return this.#read(name, 'a text (quote it if it begins with a bracket)', asText, otherwise)
+    return this.#read(name, 'a text (quote it if it begins with a bracket)', asText, defaultValue)
   }
 
-  word<Word extends string>(name: string, words: readonly Word[], otherwise?: Word): Word {
-    const text = this.text(name, otherwise)
-    const message = `"${name}" must be one of ${words.join(', ')}, not ${shown(text)}.${didYouMean(text, words)}`
+  /** Reads one of the allowed words. */
+  word<Word extends string>(name: string, words: readonly Word[], defaultValue?: Word): Word {
+    const text = this.text(name, defaultValue)
+    const message = `"${name}" must be one of ${words.join(', ')}, not ${describeValue(text)}.${didYouMean(text, words)}`
     return words.find(word => word === text) ?? this.refuse(name, message)
   }
 
-  whole(name: string, min: number, max: number, otherwise?: number): number {
+  /** Reads an integer. */
+  whole(name: string, min: number, max: number, defaultValue?: number): number {
     const inRange = (it: unknown) => (typeof it === 'number' && Number.isInteger(it) && it >= min && it <= max ? it : undefined)
-    return this.#read(name, `a whole number from ${min} to ${max}`, inRange, otherwise)
+    return this.#read(name, `a whole number from ${min} to ${max}`, inRange, defaultValue)
   }
 
   flag(name: string): boolean {
     return this.#read(name, 'true or false', it => (typeof it === 'boolean' ? it : undefined), false)
   }
 
-  timeMs(name: string, otherwise?: number): number {
+  timeMs(name: string, defaultValue?: number): number {
     const asTime = (it: unknown) => {
       const ms = it === 0 ? 0 : parseFaultTimeMs(typeof it === 'string' ? it : '')
       return ms <= faultMaxMs ? ms : undefined
     }
-    return this.#read(name, 'a time with its unit, such as "200ms", "5s" or "2m", and at most "1h"', asTime, otherwise)
+    return this.#read(name, 'a time with its unit, such as "200ms", "5s" or "2m", and at most "1h"', asTime, defaultValue)
   }
 
   list(name: string, max = 100): readonly unknown[] {
@@ -91,12 +100,12 @@ export class YamlFields {
     return this.#read(name, `a list of at most ${max} entries, each after "- "`, asList, [])
   }
 
-  fields(name: string, what: string): YamlFields {
-    return new YamlFields(this.values[name], [...this.path, name], what)
+  fields(name: string, label: string): YamlFields {
+    return new YamlFields(this.values[name], [...this.path, name], label)
   }
 
-  #read<T>(name: string, expected: string, read: (value: unknown) => T | undefined, otherwise: T | undefined): T {
-    if (!this.has(name)) return otherwise ?? this.refuse(name, `${this.#what} needs "${name}".`)
-    return read(this.values[name]) ?? this.refuse(name, `"${name}" must be ${expected}, not ${shown(this.values[name])}.`)
+  #read<T>(name: string, expected: string, read: (value: unknown) => T | undefined, defaultValue: T | undefined): T {
+    if (!this.has(name)) return defaultValue ?? this.refuse(name, `${this.#label} needs "${name}".`)
+    return read(this.values[name]) ?? this.refuse(name, `"${name}" must be ${expected}, not ${describeValue(this.values[name])}.`)
   }
 }

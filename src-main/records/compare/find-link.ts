@@ -12,16 +12,16 @@ import { toLinkText } from './link-hash.ts'
 import { tryDecoding } from './sample-records.ts'
 
 /** The values that occur in exactly one sampled record. A repeated value, such as a status, does not identify a record. */
-type UniqueLinks = ReadonlySet<string>
+type UniqueValues = ReadonlySet<string>
 
 export interface SampleLinks {
   readonly records: number
   /** The records whose key or value names a schema, but could not be decoded with it. */
   readonly undecoded: number
   /** The unique values of each field, with the preferred fields first. The field `key` is the decoded key. */
-  readonly byField: ReadonlyMap<string, UniqueLinks>
+  readonly byField: ReadonlyMap<string, UniqueValues>
   /** The unique keys as raw bytes, which is how a comparison by key matches them. */
-  readonly keyBytes: UniqueLinks
+  readonly keyBytes: UniqueValues
 }
 
 export interface FoundLink {
@@ -52,24 +52,28 @@ export function readSampleLinks(records: readonly LogRecord[], decoding: Decodin
   const columns = listFields(readableRecords, decoding).map(field => ({
     field,
     read: createFieldReader(field, fields),
-    links: [] as (string | null)[],
+    values: [] as (string | null)[],
   }))
   for (const record of readableRecords)
-    for (const { read, links } of columns) links.push(tryDecoding(() => toLinkText(read(anyPartition, record))) ?? null)
+    for (const { read, values } of columns) values.push(tryDecoding(() => toLinkText(read(anyPartition, record))) ?? null)
   return {
     records: records.length,
     undecoded,
-    byField: new Map(columns.map(({ field, links }) => [field, keepUnique(links)])),
+    byField: new Map(columns.map(({ field, values }) => [field, keepUnique(values)])),
     keyBytes: keepUnique(records.map(({ key }) => key && Buffer.from(key).toString('latin1'))),
   }
 }
 
 /** Returns the pair of fields that links the most records, if these are at least half of the smaller sample. */
 export function findLink(first: SampleLinks, second: SampleLinks): FoundLink | undefined {
-  const pairs = [...first.byField].flatMap(([link, links]) =>
-    [...second.byField].map(([toLink, toLinks]) => {
+  const pairs = [...first.byField].flatMap(([link, firstValues]) =>
+    [...second.byField].map(([toLink, secondValues]) => {
       const areKeys = link === 'key' && toLink === 'key'
-      return { link, toLink, matched: areKeys ? countShared(first.keyBytes, second.keyBytes) : countShared(links, toLinks) }
+      return {
+        link,
+        toLink,
+        matched: areKeys ? countShared(first.keyBytes, second.keyBytes) : countShared(firstValues, secondValues),
+      }
     }),
   )
   // Among pairs with equally many matches, a field with the same name in both topics comes first.
@@ -119,20 +123,20 @@ function listFields(records: readonly LogRecord[], decoding: Decoding): string[]
   return [...fields]
 }
 
-function keepUnique(links: readonly (string | null)[]): UniqueLinks {
+function keepUnique(values: readonly (string | null)[]): UniqueValues {
   const seen = new Set<string>()
   const unique = new Set<string>()
-  for (const link of links) {
-    if (link === null) continue
-    if (seen.has(link)) unique.delete(link)
-    else unique.add(link)
-    seen.add(link)
+  for (const value of values) {
+    if (value === null) continue
+    if (seen.has(value)) unique.delete(value)
+    else unique.add(value)
+    seen.add(value)
   }
   return unique
 }
 
-function countShared(links: UniqueLinks, otherLinks: UniqueLinks): number {
+function countShared(values: UniqueValues, otherValues: UniqueValues): number {
   let count = 0
-  for (const link of links) if (otherLinks.has(link)) count += 1
+  for (const value of values) if (otherValues.has(value)) count += 1
   return count
 }

@@ -28,10 +28,10 @@ interface FieldFormat {
 }
 
 /** Only this many characters of an object or array are formatted, which is more than a cell shows. */
-const laidOutCharsMax = 2_000
+const formattedCharsMax = 2_000
 
 const formatCellToken = (token: string): string =>
-  token.startsWith('"') ? oneLine(unquote(token)) : minifyJson(token.slice(0, laidOutCharsMax))
+  token.startsWith('"') ? oneLine(unquote(token)) : minifyJson(token.slice(0, formattedCharsMax))
 
 const cellFormat: FieldFormat = {
   // Extracting fields from larger values would take too long for a whole page.
@@ -40,7 +40,7 @@ const cellFormat: FieldFormat = {
   text: tokens => truncate(tokens.map(formatCellToken).join(', ')),
 }
 
-const copyFormat: FieldFormat = {
+const wholeFieldFormat: FieldFormat = {
   valueBytesMax: Number.POSITIVE_INFINITY,
   header: (bytes, record, decoding) => decoding.compact('header', bytes, record),
   text: tokens => tokens.map(token => (token.startsWith('"') ? unquote(token) : minifyJson(token))).join(', '),
@@ -48,7 +48,7 @@ const copyFormat: FieldFormat = {
 
 /** Reads the fields of records in full, without truncating them to fit a cell. */
 export const createWholeFieldReader = (fields: readonly string[], decoding: Decoding): RowColumns['fields'] =>
-  createColumnReader(fields, decoding, copyFormat)
+  createColumnReader(fields, decoding, wholeFieldFormat)
 
 export const wholeFields = (fields: readonly string[], decoding: Decoding, record: LogRecord): readonly (string | null)[] =>
   createWholeFieldReader(fields, decoding)(record)
@@ -80,9 +80,9 @@ function createColumnReader(fields: readonly string[], decoding: Decoding, forma
     else if (field.startsWith('key:')) keyColumns.push({ columnIndex, name: field.slice('key:'.length) })
     else valueColumns.push({ columnIndex, name: field })
   }
-  const reader = new RecordFields(decoding)
-  const writeKeyFields = createPartReader('key', keyColumns, reader, format)
-  const writeValueFields = createPartReader('value', valueColumns, reader, format)
+  const recordFields = new RecordFields(decoding)
+  const writeKeyFields = createPartWriter('key', keyColumns, recordFields, format)
+  const writeValueFields = createPartWriter('value', valueColumns, recordFields, format)
   return record => {
     const texts: (string | null)[] = fields.map(() => null)
     for (const { columnIndex, name } of headerColumns) {
@@ -96,24 +96,29 @@ function createColumnReader(fields: readonly string[], decoding: Decoding, forma
 }
 
 /** Returns a function that writes the fields of a key or value into the texts of a row. */
-function createPartReader(part: 'key' | 'value', paths: readonly FieldColumn[], reader: RecordFields, format: FieldFormat) {
-  if (paths.length === 0) return () => undefined
-  const steps = paths.map(({ name }) => parsePath(name))
-  const tree = buildPathTree(steps)
-  const fields = reader[part]
-  // The fast reader returns the values of a path by the slot that it has assigned to it.
-  const slots = steps.map(path => fields.addPath(path))
+function createPartWriter(
+  part: 'key' | 'value',
+  columns: readonly FieldColumn[],
+  recordFields: RecordFields,
+  format: FieldFormat,
+) {
+  if (columns.length === 0) return () => undefined
+  const paths = columns.map(({ name }) => parsePath(name))
+  const tree = buildPathTree(paths)
+  const fastReader = recordFields[part]
+  // The fast reader works on the raw bytes. It returns the values of a path by the slot that it has assigned to it.
+  const slots = paths.map(path => fastReader.addPath(path))
   // Returns the tokens of each path. If the fast reader finds no valid JSON object, a lenient scan of the text is tried: unlike a
   // query, a column also shows the fields of invalid JSON.
   function findTokens(record: LogRecord): readonly (readonly string[])[] {
-    if (fields.read(record) && fields.isObject) return slots.map(slot => fields.getValues(slot).map(String))
-    const json = decodeJsonContainer(part, record, reader.decoding)
-    return json === undefined ? [] : findExactValues(json, tree, paths.length)
+    if (fastReader.read(record) && fastReader.isObject) return slots.map(slot => fastReader.getValues(slot).map(String))
+    const json = decodeJsonContainer(part, record, recordFields.decoding)
+    return json === undefined ? [] : findExactValues(json, tree, columns.length)
   }
   return (record: LogRecord, texts: (string | null)[]): void => {
     if ((record[part]?.length ?? 0) > format.valueBytesMax) return
     for (const [pathIndex, tokens] of findTokens(record).entries())
-      texts[(paths[pathIndex] as FieldColumn).columnIndex] = tokens.length === 0 ? null : format.text(tokens)
+      texts[(columns[pathIndex] as FieldColumn).columnIndex] = tokens.length === 0 ? null : format.text(tokens)
   }
 }
 

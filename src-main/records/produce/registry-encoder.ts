@@ -1,6 +1,6 @@
 // Builds the encoder for a key or value whose schema is in a registry. An "envelope" is what a serializer adds to name the schema: its
 // framing (such as Confluent's prefix or Apicurio's headers), the schema id and, for Protobuf, the message type.
-// The "template" is the envelope that the new one is modelled on: the one in the request (`typed`), or else that of a recent record.
+// The "template" is the envelope that the new one is modelled on: the one in the request, or else that of a recent record.
 // Example: the user chooses version 3 of `orders-value`, and recent records have a GUID in a header → so has the new one, for version 3.
 import { badInput } from '../../base/failures.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
@@ -20,7 +20,7 @@ export interface RegistryEncoder extends PartEncoder {
   readonly schema: RegisteredSchema
 }
 
-interface EncodedPart {
+interface EncodingTarget {
   readonly topic: string
   readonly part: 'key' | 'value'
   /** The envelopes of the topic's recent records, newest first. */
@@ -39,31 +39,33 @@ interface ChosenSchema {
 
 /** Only reads from the registry. Throws BAD_INPUT, and REFUSED for a schema with rules. */
 export async function loadRegistryEncoder(
-  typed: TypedPart,
-  target: EncodedPart,
+  request: TypedPart,
+  target: EncodingTarget,
   registries: Registries,
 ): Promise<RegistryEncoder> {
-  const template = typed.envelope ?? chooseTemplate(typed, target.usual)
-  const subject = typed.subject ?? template.subject ?? `${target.topic}-${target.part}`
-  if (typed.envelope === undefined && typed.subject === undefined)
+  const { usual: recentEnvelopes } = target
+  const template = request.envelope ?? chooseTemplate(request, recentEnvelopes)
+  const subject = request.subject ?? template.subject ?? `${target.topic}-${target.part}`
+  if (request.envelope === undefined && request.subject === undefined)
     throw badInput(`${target.part}: choose a subject of the schema registry`)
-  const isSameSubject = typed.subject === undefined || typed.subject === template.subject
-  const isSameVersion = typed.version === undefined || typed.version === template.version
+  const isSameSubject = request.subject === undefined || request.subject === template.subject
+  const isSameVersion = request.version === undefined || request.version === template.version
   const isSameSchema = isSameSubject && isSameVersion
   // An envelope in the request names an exact schema by its id. AWS Glue schemas can be looked up only by id.
-  const prefersId = typed.envelope !== undefined || template.framing === 'glue'
+  const prefersId = request.envelope !== undefined || template.framing === 'glue'
   const isLookedUpById = isSameSchema && template.id !== undefined && prefersId
-  const envelopeVersion = isSameSchema ? typed.envelope?.version : undefined
-  const version = typed.version ?? envelopeVersion ?? 'latest'
+  const envelopeVersion = isSameSchema ? request.envelope?.version : undefined
+  const version = request.version ?? envelopeVersion ?? 'latest'
   try {
     const { envelope, schema } = isLookedUpById
       ? await readById(template, target, registries)
       : await readVersion(template, { subject, version }, requireRegistry(registries))
-    const message = chooseMessage(typed, schema)
-    return { ...createSchemaEncoder(withMessage(envelope, template, message, target.part), schema, target.part), schema }
+    const message = chooseMessage(request, schema)
+    const completeEnvelope = withMessage(envelope, template, message, target.part)
+    return { ...createSchemaEncoder(completeEnvelope, schema, target.part), schema }
   } catch (error) {
     if (error instanceof FailureError) throw error
-    const schemaLabel = typed.version === undefined ? 'the schema' : `version ${typed.version}`
+    const schemaLabel = request.version === undefined ? 'the schema' : `version ${request.version}`
     throw badInput(`cannot get ${schemaLabel} of subject ${JSON.stringify(subject)}: ${(error as Error).message}`)
   }
 }
@@ -89,11 +91,12 @@ function chooseTemplate({ subject, version, message }: TypedPart, recentEnvelope
 }
 
 /** Reads the schema with the envelope's id. Unlike a version number, an id still resolves after its version has been deleted. */
-async function readById(envelope: Envelope, { topic, part }: EncodedPart, registries: Registries): Promise<ChosenSchema> {
+async function readById(envelope: Envelope, { topic, part }: EncodingTarget, registries: Registries): Promise<ChosenSchema> {
   const { kind, value } = envelope.id as EnvelopeId
   const subject = envelope.subject ?? `${topic}-${part}`
   const store = kind === 'glue-version' ? registries.glue : registrySchemas(requireRegistry(registries))
   if (store === undefined) throw badInput('the connection has no AWS Glue region', 'Add one in the connection settings.')
+  // The store caches each schema under a key that is derived from its id.
   const keysByIdKind: Partial<Record<EnvelopeId['kind'], string>> = {
     'glue-version': glueKey(value, topic),
     guid: guidKey(value, subject),

@@ -25,6 +25,7 @@ export interface ScanStage {
 }
 
 export interface ExplanationSources extends ScanStage {
+  /** `watch.isComplete` is true if the sample consists of all scanned records. */
   readonly watch: QueryWatch
   /** Whether the filter is nothing but one query. */
   readonly isOnlyQuery: boolean
@@ -60,9 +61,9 @@ export function explainQueries(allSources: ExplanationSources): QueryExplanation
     if (syntaxHint !== undefined) hints.push(syntaxHint)
     else hints.push(...listTermHints(query, diagnosedTerms, sources).slice(0, termHintsMax))
   }
-  // In a query that was written in another language, the unknown fields are only a symptom.
-  const isTranslated = hints.some(hint => hint.kind === 'syntax' && hint.fix !== null)
-  const relevantFieldHints = fieldHints.filter(hint => !isTranslated || hint.kind !== 'missing')
+  // In a query that was written in another query language, the unknown fields are only a symptom.
+  const isOtherQueryLanguage = hints.some(hint => hint.kind === 'syntax' && hint.fix !== null)
+  const relevantFieldHints = fieldHints.filter(hint => !isOtherQueryLanguage || hint.kind !== 'missing')
   return { terms, hints: [...relevantFieldHints.map(hint => toQueryHint(hint, watch.queries)), ...hints] }
 }
 
@@ -102,7 +103,7 @@ function diagnoseTerms(query: WatchedQuery, sources: ExplanationSources): Diagno
 const formatTerm = (term: Extract<Term, { kind: 'regex' | 'poison' }>): string =>
   term.kind === 'regex' ? `/${term.pattern}/` : 'is:poison'
 
-/** Computes the share of the scanned records that match a term, from 0 to 1. */
+/** Computes the share of the scanned records that match a term, from 0 to 1. `before` and `after` are the operators around it. */
 function toShare(
   { before, after, text, watched, diagnosis }: DiagnosedTerm,
   query: WatchedQuery,
@@ -166,12 +167,13 @@ function isPlainList({ kind, field }: FieldHint, queries: readonly WatchedQuery[
   )
 }
 
+/** `hasFailed` means that some record did not match the term. */
 const rulesOutAll = ({ isNegated, watched }: DiagnosedTerm): boolean => (isNegated ? !watched.hasFailed : !watched.hasMatched)
 
 /** A word without characters that could have been meant as syntax. */
 const plainWord = /^[\p{L}\p{N}][\p{L}\p{N} _.:@/-]*$/u
 
-/** An empty result already says that the only word, pattern or label was not found. */
+/** An empty result already says that the only word, pattern or `is:poison` was not found. */
 function isSelfEvident({ term, isNegated }: DiagnosedTerm, { terms, settings }: WatchedQuery): boolean {
   if (terms.length !== 1 || isNegated || settings.caseSensitive) return false
   return term.kind === 'word' ? plainWord.test(term.word) : term.kind !== 'condition'

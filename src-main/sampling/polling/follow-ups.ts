@@ -1,7 +1,7 @@
 // The two jobs that follow each poll: describing groups, to learn their members, and reading the timestamps of the records that
-// lagging groups will consume next. Each job has its own traffic budget ('members' and 'ages'), which only applies in a large
-// cluster (`budget.isLimited`). There, the groups on screen come first: an open group, whose page the user is on, and then
-// those in the visible rows of a list.
+// lagging groups will consume next, to learn the age of their lag. Each job has its own traffic budget ('members' and 'ages'), which
+// only applies in a large cluster (`budget.isLimited`). There, the groups on screen come first: an open group, whose page the user is
+// on, and then those in the visible rows of a list.
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { takeHighest } from '../../base/take-highest.ts'
 import type { Time } from '../../base/scheduling/time.ts'
@@ -49,7 +49,7 @@ export interface FollowUpSources extends Time {
 /** The poll does not await these jobs, because one unresponsive broker must not delay polling. */
 export class FollowUps {
   readonly #sources: FollowUpSources
-  readonly #running = new Set<'members' | 'times'>()
+  readonly #running = new Set<'members' | 'ages'>()
 
   constructor(sources: FollowUpSources) {
     this.#sources = sources
@@ -65,10 +65,10 @@ export class FollowUps {
     if (isMeasuring) budget.forgive('members')
     if (isSurvey) unread.entriesMax = groups.all.reduce((count, group) => count + (group.committedCount ?? 0), spareCacheEntries)
     this.#startUnlessRunning('members', () => this.#describeGroups(atMs, candidates))
-    this.#startUnlessRunning('times', () => this.#readTimes(atMs, candidates))
+    this.#startUnlessRunning('ages', () => this.#readTimestamps(atMs, candidates))
   }
 
-  #startUnlessRunning(kind: 'members' | 'times', work: () => Promise<void>): void {
+  #startUnlessRunning(kind: 'members' | 'ages', work: () => Promise<void>): void {
     if (this.#running.has(kind)) return
     this.#running.add(kind)
     void work().finally(() => this.#running.delete(kind))
@@ -79,10 +79,15 @@ export class FollowUps {
     const availableBytes = budget.available('members')
     if (availableBytes < 0) return
     // An open group is described in every poll, unless it has thousands of partitions, which would use up the budget of all others.
-    const isOpen = (group: string) =>
+    const isAlwaysDue = (group: string) =>
       onScreen.groups.isOpen(group) && (groups.get(group)?.committedCount ?? 0) <= foregroundOffsetsMax
-    const dueGroups = rebalances.due(groups.all, { isUrgentOnly: availableBytes < membersReserveBytes, isOpen, candidates })
+    const dueGroups = rebalances.due(groups.all, {
+      isUrgentOnly: availableBytes < membersReserveBytes,
+      isOpen: isAlwaysDue,
+      candidates,
+    })
     const timeout = { timers, timeoutMs: pollTimeoutMs, countBytes: () => probe.transferredBytes() }
+    // The requests are aborted only once almost nothing has been transferred for `timeoutMs`.
     await untilStandstill(timeout, stopped, signal =>
       mapConcurrently(dueGroups, concurrency, async group => {
         const description = await probe.describeGroup(group, signal).catch(() => undefined)
@@ -105,7 +110,7 @@ export class FollowUps {
     if (budget.isLimited) group.update({ type, protocolType, coordinatorId, state: description.state })
   }
 
-  async #readTimes(atMs: number, candidates: readonly TrackedGroup[]): Promise<void> {
+  async #readTimestamps(atMs: number, candidates: readonly TrackedGroup[]): Promise<void> {
     const { probe, budget, onScreen, unread, stopped } = this.#sources
     const { isLimited } = budget
     const findOverdraftBytes = (group: string): number => {
@@ -117,7 +122,9 @@ export class FollowUps {
     if (!mayReadAny) return
     await unread.readTimes({
       atMs,
-      groups: takeHighest(candidates, isLimited ? timestampGroupsMax : candidates.length, group => this.#rankForTimes(group)),
+      groups: takeHighest(candidates, isLimited ? timestampGroupsMax : candidates.length, group =>
+        this.#rankForTimestamps(group),
+      ),
       probe,
       signal: stopped,
       concurrency: isLimited ? limitedConcurrency : concurrency,
@@ -127,7 +134,7 @@ export class FollowUps {
   }
 
   /** Groups with a higher rank get their timestamps first: those on screen, then those with members, then the empty ones. */
-  #rankForTimes({ group, needsTimes, needsRecheck, lag, state }: TrackedGroup): number {
+  #rankForTimestamps({ group, needsTimes, needsRecheck, lag, state }: TrackedGroup): number {
     const { budget, onScreen } = this.#sources
     if (!needsTimes) return ranks.skipped
     if (onScreen.groups.isOpen(group)) return ranks.open

@@ -33,13 +33,14 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
   const checkedLines = await readFirstRecords(file, Math.min(checkedRecordsMax, counts.records))
   const locate = (index: number) => `in line ${checkedLines[index]?.line}`
   const checkedRecords = checkedLines.map(it => it.record)
-  const formatSummary = summarizeWarnings(await check.findWarnings(checkedRecords, { locate }))
+  const writeCheckSummary = summarizeWarnings(await check.findWarnings(checkedRecords, { locate }))
   // An export may have envelopes, which say how its records were encoded. Encoding is then offered even if the check has no
   // warning, as for an empty target topic.
   const offersEnvelopes = request.encode !== true && checkedLines.some(it => it.record.envelopes !== undefined)
   const shownLines = checkedLines.slice(0, rowsShown)
   await decoding.prepare(shownLines.map(it => toBytes(it.record)))
-  const { warnings, ...decisions } = file.findings()
+  // The file's findings are its warnings, and what was decided about how to read it.
+  const { warnings: fileWarnings, ...decisions } = file.findings()
   const offsetOrderWarning = file.offsetOrder?.warning
   const hint = problem?.failure.hint === undefined ? '' : ` ${problem.failure.hint}`
   return {
@@ -49,13 +50,13 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
     names: file.names,
     unclear: file.unclear(),
     ...(offersEnvelopes && { encodeAs: 'in the exported topic' }),
-    ...formatSummary,
+    ...writeCheckSummary,
     warnings: [
-      ...formatSummary.warnings,
+      ...writeCheckSummary.warnings,
       ...(offsetOrderWarning === undefined ? [] : [`${offsetOrderWarning}. To keep the original order, export as Raw.`]),
       ...warnOfNulls(counts, await isCompacted(client, request.topic, signal)),
       ...(request.keepTimestamp ? warnOfTimes(shownLines) : []),
-      ...warnings,
+      ...fileWarnings,
     ],
     ...decisions,
     problem: problem === null ? null : `${problem.message}.${hint}`,
@@ -88,15 +89,15 @@ async function isCompacted(client: KafkaClient, topic: string, signal: AbortSign
 function warnOfNulls({ records, nullKeys, nullValues }: ImportCounts, isCompactedTopic: boolean | undefined): string[] {
   const describeCount = (count: number, one: string, many: string) =>
     count === 1 ? `1 ${one}` : `${count.toLocaleString('en-US')} ${many}`
-  const values = describeCount(nullValues, 'value is null', 'values are null')
-  const keys = describeCount(nullKeys, 'record has no key', 'records have no key')
+  const nullValuesText = describeCount(nullValues, 'value is null', 'values are null')
+  const nullKeysText = describeCount(nullKeys, 'record has no key', 'records have no key')
   const warnings: string[] = []
   if (nullValues > 0 && isCompactedTopic === true)
-    warnings.push(`${values}. This topic is compacted, so a null value deletes its key.`)
+    warnings.push(`${nullValuesText}. This topic is compacted, so a null value deletes its key.`)
   else if (nullValues > 0 && (isCompactedTopic === undefined || nullValues === records))
-    warnings.push(`${values}. In a compacted topic, a null value deletes its key.`)
+    warnings.push(`${nullValuesText}. In a compacted topic, a null value deletes its key.`)
   if (nullKeys > 0 && isCompactedTopic === true)
-    warnings.push(`${keys}. A compacted topic rejects such records, so the import would stop there.`)
+    warnings.push(`${nullKeysText}. A compacted topic rejects such records, so the import would stop there.`)
   return warnings
 }
 

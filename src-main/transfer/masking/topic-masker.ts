@@ -58,8 +58,10 @@ export class TopicMasker implements FieldVisitor {
   /** Zero unless times are shifted. */
   readonly #shiftDays: number
   readonly #safeFields: TopicSurvey['safe']
+  /** A domain is a group of fields in which equal values get equal pseudonyms. */
   readonly #domains: Domains
   readonly #pseudonyms: Pseudonyms
+  /** The hash functions with which producers may have chosen the partitions of the keys. */
   readonly #hashes: readonly KeyHash[]
   /** Set for a preview, which shows the values that stay too. */
   describesFields = false
@@ -144,9 +146,10 @@ export class TopicMasker implements FieldVisitor {
     return after
   }
 
-  visitChoice(node: FieldNode, before: string, first: string): boolean {
+  /** Returns true if the choice must be reset to `firstChoice`: false, or the enum's first symbol. */
+  visitChoice(node: FieldNode, before: string, firstChoice: string): boolean {
     const isMasked = node.isMasked && (node.rule !== undefined || this.#safeFields?.keepsChoice(node) !== true)
-    this.#outcomes.push({ node, before, after: isMasked ? first : undefined, type: 'choice' })
+    this.#outcomes.push({ node, before, after: isMasked ? firstChoice : undefined, type: 'choice' })
     return isMasked
   }
 
@@ -155,6 +158,7 @@ export class TopicMasker implements FieldVisitor {
    * needs no check. Returns false if the value needs `visitValue` instead.
    */
   visitAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
+    // A field has no tally until a record with that field has been counted.
     const { tally } = node
     if (tally === undefined || this.describesFields || this.#placeholderReasons !== undefined) return false
     if (node.isMasked) {
@@ -197,14 +201,17 @@ export class TopicMasker implements FieldVisitor {
     // Part of this record could not be decoded, so its values cannot be searched for in the kept fields. But those often quote it,
     // as the exception in a dead-letter header does. So only harmless-looking values that a rule keeps are left unmasked.
     const isKeptByRule = node.rule !== undefined
-    return !isKeptByRule || type === 'hex' || quotationPattern.test(text) || findSignInValue(text) !== undefined
+    if (!isKeptByRule || type === 'hex' || quotationPattern.test(text)) return true
+    const looksPrivate = findSignInValue(text) !== undefined
+    return looksPrivate
   }
 
   /** Whether a text contains a masked value from a field with a private name, such as `email`. */
   #containsPrivateCopy(text: string): boolean {
-    return this.#copiedValues.some(
-      ({ node, original }) => findSignInName(node.path) && text.toLowerCase().includes(original.toLowerCase()),
-    )
+    return this.#copiedValues.some(({ node, original }) => {
+      const hasPrivateName = findSignInName(node.path) !== undefined
+      return hasPrivateName && text.toLowerCase().includes(original.toLowerCase())
+    })
   }
 
   /** Masks the record, and does so a second time if its kept fields turn out to contain masked values. */

@@ -44,7 +44,7 @@ function useDeferredNames(connection: string) {
 function Tree({ connection }: { readonly connection: string }) {
   const { topics, groups } = useDeferredNames(connection)
   const { favourites, notes } = useTopicMarks(connection)
-  const [collapsedSections, setCollapsedSections] = useRemembered('tree.closed', noNames, isStringList)
+  const [collapsedSections, setCollapsedSections] = useRemembered('tree.closed', noSections, isStringList)
   const [showInternal, setShowInternal] = useState(false)
   const [expandedApplications, setExpandedApplications] = useState<ReadonlySet<string>>(new Set())
   const connectionKind = useConnection(connection)?.kind ?? 'foreign'
@@ -100,7 +100,7 @@ function Tree({ connection }: { readonly connection: string }) {
   )
 }
 
-const noNames: string[] = []
+const noSections: string[] = []
 
 interface TreeListProps {
   readonly connection: string
@@ -115,8 +115,9 @@ interface TreeListProps {
 function TreeList({ connection, items, currentKey, onActivate, onFold, onFavourite }: TreeListProps) {
   const tree = useRef<HTMLDivElement>(null)
   useVisibleItems(connection, tree, items)
-  // Long names are shortened so that what tells them apart stays visible. Each kind of row is compared only with its own kind.
-  const topicNames = useNameParts(items.filter(item => item.kind !== 'group' && item.application === undefined))
+  // Long names are shortened so that what tells them apart stays visible. Names are compared within three sets: the
+  // top-level topics together with the Kafka Streams applications, the topics nested under applications, and the groups.
+  const topLevelNames = useNameParts(items.filter(item => item.kind !== 'group' && item.application === undefined))
   const nestedNames = useNameParts(items.filter(item => item.application !== undefined))
   const groupNames = useNameParts(items.filter(item => item.kind === 'group'))
   const isCurrentListed = items.some(item => item.key === currentKey)
@@ -140,7 +141,7 @@ function TreeList({ connection, items, currentKey, onActivate, onFold, onFavouri
     event.preventDefault()
   }
   const rowCallbacks = {
-    onRun: useStableCallback((item: TreeItem) => {
+    onActivate: useStableCallback((item: TreeItem) => {
       setFocusedKey(item.key)
       onActivate(item)
     }),
@@ -150,14 +151,14 @@ function TreeList({ connection, items, currentKey, onActivate, onFold, onFavouri
   const findNameParts = (item: TreeItem) => {
     const name = formatName(item) ?? ''
     if (item.kind === 'group') return groupNames.get(name)
-    return item.application === undefined ? topicNames.get(name) : nestedNames.get(name)
+    return item.application === undefined ? topLevelNames.get(name) : nestedNames.get(name)
   }
   const toRow = (item: TreeItem) => (
     <TreeRow
       key={item.key}
       connection={connection}
       item={item}
-      name={findNameParts(item)}
+      nameParts={findNameParts(item)}
       isSelected={item.key === currentKey}
       isFocused={item.key === items[focusedIndex]?.key}
       {...rowCallbacks}
@@ -215,10 +216,10 @@ function findLevel(item: TreeItem): number {
 interface TreeRowProps {
   readonly connection: string
   readonly item: TreeItem
-  readonly name: NameParts | undefined
+  readonly nameParts: NameParts | undefined
   readonly isSelected: boolean
   readonly isFocused: boolean
-  readonly onRun: (item: TreeItem) => void
+  readonly onActivate: (item: TreeItem) => void
   readonly onFold: (sectionKey: string) => void
   readonly onFavourite: (topic: string) => void
 }
@@ -227,10 +228,10 @@ interface TreeRowProps {
 const TreeRow = memo(function TreeRow({
   connection,
   item,
-  name,
+  nameParts,
   isSelected,
   isFocused,
-  onRun,
+  onActivate,
   onFold,
   onFavourite,
 }: TreeRowProps) {
@@ -246,11 +247,11 @@ const TreeRow = memo(function TreeRow({
       data-focused={isFocused}
       title={note === undefined ? label : `${label}\n${note}`}
       className={isHeading ? styles.heading : styles.item}
-      onClick={() => onRun(item)}
+      onClick={() => onActivate(item)}
       onDoubleClick={() => !isHeading && 'route' in item && openPage(item.route)}
     >
       {isHeading ? null : <item.icon size={15} strokeWidth={1.75} aria-hidden className={styles.icon} />}
-      {name === undefined ? <span className="cut">{label}</span> : <ShortName label={label} name={name} />}
+      {nameParts === undefined ? <span className="cut">{label}</span> : <ShortName label={label} name={nameParts} />}
       {item.kind === 'application' && (
         <span className={styles.count} aria-hidden>
           {formatCount(item.count)}
@@ -258,7 +259,7 @@ const TreeRow = memo(function TreeRow({
       )}
       {note !== undefined && <StickyNote size={11} aria-hidden className={styles.icon} />}
       {isHeading && <HeadingTools item={item} onFold={onFold} />}
-      {item.kind === 'topic' && <FavouriteButton topic={item.label} isOn={item.isFavourite} onFavourite={onFavourite} />}
+      {item.kind === 'topic' && <FavouriteButton topic={item.label} isFavourite={item.isFavourite} onFavourite={onFavourite} />}
       {item.kind === 'group' && <GroupMark connection={connection} group={item.label} />}
     </div>
   )
@@ -333,23 +334,23 @@ function FoldButton({ item, onFold }: { readonly item: Heading; readonly onFold:
 
 interface FavouriteProps {
   readonly topic: string
-  readonly isOn: boolean
+  readonly isFavourite: boolean
   readonly onFavourite: (topic: string) => void
 }
 
-const FavouriteButton = ({ topic, isOn, onFavourite }: FavouriteProps) => (
+const FavouriteButton = ({ topic, isFavourite, onFavourite }: FavouriteProps) => (
   <button
     type="button"
     tabIndex={-1}
     className={styles.star}
-    aria-pressed={isOn}
+    aria-pressed={isFavourite}
     aria-label={texts.tree.favourite(topic)}
     onClick={event => {
       event.stopPropagation()
       onFavourite(topic)
     }}
   >
-    <Star size={12} fill={isOn ? 'currentColor' : 'none'} aria-hidden />
+    <Star size={12} fill={isFavourite ? 'currentColor' : 'none'} aria-hidden />
   </button>
 )
 

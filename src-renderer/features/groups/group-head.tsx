@@ -58,6 +58,7 @@ export function GroupHead({
   const linksToNextRecord = stuckRecords.length === 0 && needsAttention && nextRecord !== undefined
   const stoppedAtText =
     linksToNextRecord && isStopped ? lagTexts.stoppedAt(partitionName(nextRecord), formatCount(nextRecord.offset)) : ''
+  const plainNote = `${laterSentences} ${stoppedAtText}`.trim() || undefined
   const advice = finding && (
     <>
       {detailText} {stoppedAtText}
@@ -67,12 +68,7 @@ export function GroupHead({
   )
   return (
     <>
-      <PageHead
-        tone={tone}
-        main={main}
-        rest={finding === null ? firstSentence : ''}
-        note={advice ?? (`${laterSentences} ${stoppedAtText}`.trim() || undefined)}
-      >
+      <PageHead tone={tone} main={main} rest={finding === null ? firstSentence : ''} note={advice ?? plainNote}>
         {finding?.id === 'held-by-transaction' ? (
           <Button tone="primary" onClick={() => openPage({ kind: 'transactions', connection })}>
             {lagTexts.showTransactions}

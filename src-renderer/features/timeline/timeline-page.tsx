@@ -39,30 +39,36 @@ interface TimelineHeadProps {
   readonly connection: string
   readonly view: AxisView
   /** The headline for the visible period. */
-  readonly period: Sentence
+  readonly periodHeadline: Sentence
   readonly filter: TimelineFilter
 }
 
 /** While the axis is live, shows the Overview's headline, so that past events are not mistaken for the current state. */
-function TimelineHead({ connection, view, period, filter }: TimelineHeadProps) {
+function TimelineHead({ connection, view, periodHeadline, filter }: TimelineHeadProps) {
   const isLive = useStore(view.store, state => state.isLive)
-  const isWhole = useConnection(connection)?.kind !== 'directory' && Object.values(filter).every(it => it === undefined)
+  const showsWholeCluster = useConnection(connection)?.kind !== 'directory' && Object.values(filter).every(it => it === undefined)
   const verdict = useDiagnosis(connection)?.verdict ?? null
-  if (!isLive || !isWhole || verdict === null) return <PageHead {...period} isOneLine />
+  if (!isLive || !showsWholeCluster || verdict === null) return <PageHead {...periodHeadline} isOneLine />
   const { tone, main, rest, finding } = verdict
-  const past = `${period.tone === 'warn' ? 'Earlier: ' : ''}${period.main} ${period.rest}`.trim()
+  const periodText = `${periodHeadline.tone === 'warn' ? 'Earlier: ' : ''}${periodHeadline.main} ${periodHeadline.rest}`.trim()
   return (
-    <PageHead tone={tone} main={main} rest={finding === null ? past : ''} note={finding === null ? undefined : rest} isOneLine>
+    <PageHead
+      tone={tone}
+      main={main}
+      rest={finding === null ? periodText : ''}
+      note={finding === null ? undefined : rest}
+      isOneLine
+    >
       {finding !== null && <FindingLink connection={connection} about={finding.about} isButton />}
     </PageHead>
   )
 }
 
-const firstSpanMs = 3_600_000
+const initialSpanMs = 3_600_000
 /** How much time to show on either side of a linked moment. */
-const linkedMs = 60_000
+const linkMarginMs = 60_000
 const refreshMs = 5_000
-const everything: TimelineFilter = {}
+const noFilter: TimelineFilter = {}
 const noBrokers: readonly BrokerView[] = []
 
 export interface TimelinePageProps extends TimelineChoice {
@@ -70,8 +76,8 @@ export interface TimelinePageProps extends TimelineChoice {
 }
 
 /** Shows everything that happened in a cluster on one time axis. */
-export function TimelinePage({ connection, filter = everything, atMs }: TimelinePageProps) {
-  const view = useAxisView(firstSpanMs)
+export function TimelinePage({ connection, filter = noFilter, atMs }: TimelinePageProps) {
+  const view = useAxisView(initialSpanMs)
   const range = useSettledRange(view)
   // An opened log directory gets no new events.
   const kind = useConnection(connection)?.kind
@@ -79,9 +85,9 @@ export function TimelinePage({ connection, filter = everything, atMs }: Timeline
   const isForeign = kind === 'foreign'
   const stored = useStoredEvents(connection, filter, { range, isPast })
   const cluster = useCall('cluster.overview', { connection }, { refreshMs })
-  const { period, failure, reload } = stored
+  const { period: loadedPeriod, failure, reload } = stored
   const gaps = useCall('timeline.gaps', { connection }, { refreshMs }).data ?? []
-  const uncertain = period?.response.uncertain
+  const uncertain = loadedPeriod?.response.uncertain
   const notes = [...(isForeign ? [texts.foreign] : []), ...gaps, ...(uncertain === undefined ? [] : [texts.uncertain(uncertain)])]
   const setFilter = (next: TimelineFilter) => openPage({ kind: 'timeline', connection, filter: next })
   return (
@@ -91,12 +97,12 @@ export function TimelinePage({ connection, filter = everything, atMs }: Timeline
         {stored.items.length > 0 && <RangeBar view={view} isPast={isPast} />}
       </Bar>
       {cluster.failure !== undefined && <Banner tone="warn">{texts.unreachable(cluster.failure.message)}</Banner>}
-      {period === undefined && failure === undefined && <Skeleton lines={10} />}
-      {period === undefined && failure !== undefined && <FailureState failure={failure} onRetry={() => void reload()} />}
-      {period !== undefined && failure !== undefined && (
+      {loadedPeriod === undefined && failure === undefined && <Skeleton lines={10} />}
+      {loadedPeriod === undefined && failure !== undefined && <FailureState failure={failure} onRetry={() => void reload()} />}
+      {loadedPeriod !== undefined && failure !== undefined && (
         <StaleBanner asOfMs={stored.asOfMs} failure={failure} onRetry={() => void reload()} />
       )}
-      {period !== undefined && (
+      {loadedPeriod !== undefined && (
         <Axis
           connection={connection}
           view={view}
@@ -125,41 +131,44 @@ interface AxisProps {
 }
 
 function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs }: AxisProps) {
-  const { events, items, whole, oldestMs } = stored
+  // An item is a loaded event, or a count of events that are not loaded yet.
+  const { events, items, whole: historyRange, oldestMs } = stored
   const tracks = useMemo(() => buildTracks(items), [items])
   const lag = useLag(connection, filter.group ?? null, range)
-  const sentence = useMemo(() => describePeriod(items, range, lag.points), [items, range, lag.points])
+  const periodHeadline = useMemo(() => describePeriod(items, range, lag.points), [items, range, lag.points])
   const [selectedIds, setSelectedIds] = useState<ReadonlySet<number>>(new Set())
   const selected = useMemo(() => events.filter(({ id }) => selectedIds.has(id)), [events, selectedIds])
   const [firstSelected, ...otherSelected] = selected
   const select = useCallback((chosen: readonly TimelineEvent[]) => setSelectedIds(new Set(chosen.map(({ id }) => id))), [])
   useLinkedMoment(view, events, atMs, select)
-  useStoredPeriod(view, whole, isPast)
+  useStoredPeriod(view, historyRange, isPast)
   useScreenKeys([{ key: 'Escape', label: texts.event.close, run: () => (selected.length === 0 ? view.mark(null) : select([])) }])
-  const onMark = (mark: TrackMark | null) => {
+  const selectTrackMark = (mark: TrackMark | null) => {
     const loaded = mark?.items.flatMap(({ event }) => event ?? []) ?? []
     // Events that are only counted so far get loaded once the axis zooms in on them.
     if (mark !== null && loaded.length === 0) view.show(fitPeriod(mark.items))
     select(loaded)
   }
-  const show = (chosen: readonly TimelineEvent[]) => {
+  const selectAndReveal = (chosen: readonly TimelineEvent[]) => {
     select(chosen)
     const first = chosen[0]
     if (first !== undefined && (first.atMs < range.fromMs || first.atMs > range.toMs)) view.show(centerOn(first.atMs, range))
   }
-  const step = (by: 1 | -1) => {
-    const at = firstSelected === undefined ? events.length : events.indexOf(firstSelected)
-    show(events.slice(Math.max(0, Math.min(events.length - 1, at + by))).slice(0, 1))
+  const selectNeighbor = (direction: 1 | -1) => {
+    // Without a selection, either direction selects the last event.
+    const selectedIndex = firstSelected === undefined ? events.length : events.indexOf(firstSelected)
+    const nextIndex = Math.max(0, Math.min(events.length - 1, selectedIndex + direction))
+    selectAndReveal(events.slice(nextIndex, nextIndex + 1))
   }
   const toggleTrack = (track: Track) => {
     const { kinds, ...others } = filter
     setFilter(isOnlyTrack(track, kinds) ? others : { ...others, kinds: track.kinds })
   }
-  if (items.length === 0) return <NoEvents isFiltered={Object.keys(filter).length > 0} onShowAll={() => setFilter(everything)} />
+  if (items.length === 0) return <NoEvents isFiltered={Object.keys(filter).length > 0} onShowAll={() => setFilter(noFilter)} />
   return (
     <>
       <StableHeight>
-        <TimelineHead connection={connection} view={view} period={sentence} filter={filter} />
+        <TimelineHead connection={connection} view={view} periodHeadline={periodHeadline} filter={filter} />
       </StableHeight>
       <TimelineStage
         view={view}
@@ -167,14 +176,14 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
         lag={lag}
         oldestMs={oldestMs}
         selected={selected}
-        onSelect={onMark}
-        onStep={step}
+        onSelect={selectTrackMark}
+        onStep={selectNeighbor}
         kinds={filter.kinds ?? null}
         onTrack={toggleTrack}
       />
       <div className={styles.time}>
         <span className="faint">{texts.sentence.stored(stored.total)}</span>
-        <OverviewStrip view={view} items={items} whole={whole} />
+        <OverviewStrip view={view} items={items} whole={historyRange} />
       </div>
       <MarkedPeriod view={view} />
       <div className={styles.below}>
@@ -185,7 +194,7 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
             events={events}
             lag={lag.points}
             selected={[firstSelected, ...otherSelected]}
-            onSelect={show}
+            onSelect={selectAndReveal}
             onShow={() => view.show(fitPeriod(selected))}
             onClose={() => select([])}
           />
@@ -196,16 +205,17 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
 }
 
 /** Initially fits the axis to the whole history if that is short or lies in the past. */
-function useStoredPeriod(view: AxisView, whole: TimeRange, isPast: boolean): void {
+function useStoredPeriod(view: AxisView, historyRange: TimeRange, isPast: boolean): void {
   const [isFirst, setFirst] = useState(true)
   useEffect(() => {
-    view.setStored(whole, isPast)
-    if (isFirst && (isPast || whole.toMs - whole.fromMs < firstSpanMs)) {
+    view.setStored(historyRange, isPast)
+    if (isFirst && (isPast || historyRange.toMs - historyRange.fromMs < initialSpanMs)) {
       view.showAll()
+      // Skips the animation.
       view.arrive()
     }
     setFirst(false)
-  }, [view, whole, isPast, isFirst])
+  }, [view, historyRange, isPast, isFirst])
 }
 
 /** Returns a period of the same length, centered on `atMs`. */
@@ -214,7 +224,7 @@ const centerOn = (atMs: number, { fromMs, toMs }: TimeRange): TimeRange => ({
   toMs: atMs + (toMs - fromMs) / 2,
 })
 
-const marginOfOneMs = 5_000
+const singleMomentMarginMs = 5_000
 const marginMinMs = 2
 
 /** Returns a period that fits these events tightly, so that they are drawn separately if possible. */
@@ -222,7 +232,7 @@ function fitPeriod(events: readonly { readonly atMs: number }[]): TimeRange {
   const times = events.map(({ atMs }) => atMs)
   const firstMs = Math.min(...times)
   const lastMs = Math.max(...times)
-  const marginMs = lastMs === firstMs ? marginOfOneMs : Math.max(marginMinMs, (lastMs - firstMs) / 4)
+  const marginMs = lastMs === firstMs ? singleMomentMarginMs : Math.max(marginMinMs, (lastMs - firstMs) / 4)
   return { fromMs: firstMs - marginMs, toMs: lastMs + marginMs }
 }
 
@@ -239,7 +249,7 @@ function useLinkedMoment(
     setShownMs(atMs)
     const nearest = events.reduce((best, event) => (Math.abs(event.atMs - atMs) < Math.abs(best.atMs - atMs) ? event : best))
     select([nearest])
-    view.show({ fromMs: atMs - linkedMs, toMs: atMs + linkedMs })
+    view.show({ fromMs: atMs - linkMarginMs, toMs: atMs + linkMarginMs })
   }, [view, events, atMs, shownMs, select])
 }
 
@@ -297,26 +307,26 @@ function VisibleEvents({ view, events, range, selected, onSelect }: VisibleEvent
   )
 }
 
-const settleMs = 140
-const longestMs = 1_000
+const debounceMs = 140
+const updateIntervalMaxMs = 1_000
 
 /** Debounces the visible period, but updates at least once a second while it moves. For work that is too slow for every frame. */
 function useSettledRange(view: AxisView): TimeRange {
   const [range, setRange] = useState(() => view.store.getState().range)
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined
-    let lastMs = performance.now()
+    let lastUpdateMs = performance.now()
     const settle = () => {
-      lastMs = performance.now()
+      lastUpdateMs = performance.now()
       // Rendering a new range takes longer than a frame. As a transition, React can interrupt it to paint.
       startTransition(() => setRange(view.store.getState().range))
     }
-    const stop = view.store.subscribe(() => {
+    const unsubscribe = view.store.subscribe(() => {
       clearTimeout(timer)
-      timer = setTimeout(settle, Math.max(0, Math.min(settleMs, lastMs + longestMs - performance.now())))
+      timer = setTimeout(settle, Math.max(0, Math.min(debounceMs, lastUpdateMs + updateIntervalMaxMs - performance.now())))
     })
     return () => {
-      stop()
+      unsubscribe()
       clearTimeout(timer)
     }
   }, [view])

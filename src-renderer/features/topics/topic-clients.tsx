@@ -25,8 +25,8 @@ import styles from './topics.module.css'
  */
 
 const refreshMs = 3_000
-/** Thousands of groups may consume one topic, and only a few are named. */
-const usesMax = 50
+/** The limit for the line about one topic. Thousands of groups may consume it, and only a few are named. */
+const topicUsesMax = 50
 
 /** The clients per topic that only the local brokers know about: producers, and consumers without a group. */
 export interface ObservedClients {
@@ -38,6 +38,7 @@ export interface ObservedClients {
 
 export function useObservedClients(connection: string, everyMs: number): ObservedClients | undefined {
   const isLocal = useConnection(connection)?.kind === 'local'
+  // `usesMax` limits only the groups known from their offsets. The clients that the brokers have observed are always included.
   const applicationMap = useCall('applications.map', isLocal ? { connection, usesMax: 0 } : null, { refreshMs: everyMs }).data
   const timeZone = useTimeZone()
   return useMemo(() => {
@@ -101,6 +102,7 @@ export const producersColumn = (connection: string, { producers, since }: Observ
   hint: words.since(since),
   widthPx: 120,
   grows: true,
+  // The rank by which columns are hidden when the table is too narrow.
   spare: 9,
   value: ({ topic }) =>
     producers
@@ -120,7 +122,7 @@ export const producersColumn = (connection: string, { producers, since }: Observ
 
 /** One line that lists a topic's known producers and consumers. */
 export function TopicClients({ connection, topic }: { readonly connection: string; readonly topic: string }) {
-  const applicationMap = useCall('applications.map', { connection, topic, usesMax }, { refreshMs }).data
+  const applicationMap = useCall('applications.map', { connection, topic, usesMax: topicUsesMax }, { refreshMs }).data
   const timeZone = useTimeZone()
   if (applicationMap === undefined || applicationMap.topicCount === 0) return <p className={styles.users} />
   const allUses = namedUses(applicationMap)

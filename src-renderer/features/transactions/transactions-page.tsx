@@ -29,6 +29,7 @@ const refreshMs = 2_000
 const longListRows = 2_000
 const longListRefreshMs = 15_000
 
+/** For a known transaction, `blocker` is set whenever the transaction is open, even if it is not blocking yet. */
 type AbortRequest =
   | { readonly kind: 'known'; readonly row: TransactionRow; readonly blocker: BlockingTransaction | undefined }
   | { readonly kind: 'hanging'; readonly blocker: BlockingTransaction }
@@ -196,6 +197,7 @@ function AbortHangingDialog({ connection, blocker, onClose, onDone }: DialogProp
   )
 }
 
+/** `lost` and `producer` are the sentences about what the abort discards, and about what happens to the producer. */
 function Effects(props: { readonly lost: string; readonly blocker: BlockingTransaction | undefined; readonly producer: string }) {
   const waitingRecords = props.blocker?.waitingRecords ?? 0
   return (

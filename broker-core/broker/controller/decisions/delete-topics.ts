@@ -14,36 +14,40 @@ interface RequestedTopic {
   readonly topicId: string
 }
 
-/** DeleteTopics (20), META-06: the name is free as soon as this is committed; brokers remove the data later. */
+/** DeleteTopics (20), META-06 in docs/rules: the name is free as soon as this is committed; brokers remove the data later. */
 export function decideDeleteTopics(state: ControllerState, request: Request): ControllerDecision<Response> {
   const requested: RequestedTopic[] = [...request.topics, ...request.topicNames.map(name => ({ name, topicId: zeroUuid }))]
   const records: MetadataRecord[] = []
-  const found = new Map<TopicImage | Refusal, RequestedTopic[]>()
-  for (const one of requested) {
-    const topic = find(state, one)
-    found.set(topic, [...(found.get(topic) ?? []), one])
+  // Entries that name the same topic, by name or by id, end up in one list.
+  const entriesByTopic = new Map<TopicImage | Refusal, RequestedTopic[]>()
+  for (const entry of requested) {
+    const topicOrError = findTopic(state, entry)
+    entriesByTopic.set(topicOrError, [...(entriesByTopic.get(topicOrError) ?? []), entry])
   }
-  const responses = [...found].flatMap(([topic, same]) => {
-    if ('error' in topic) return same.map(({ name, topicId }) => ({ name, topicId, ...refusalFields(topic) }))
-    if (same.length > 1) return repeated(topic, same)
+  const responses = [...entriesByTopic].flatMap(([topic, entries]) => {
+    if ('error' in topic) return entries.map(({ name, topicId }) => ({ name, topicId, ...refusalFields(topic) }))
+    if (entries.length > 1) return rejectDuplicate(topic, entries)
     records.push({ type: 'RemoveTopicRecord', topicId: topic.topicId })
     return { name: topic.name, topicId: topic.topicId, errorCode: 0, errorMessage: null }
   })
   return { records, reply: { throttleTimeMs: 0, responses } }
 }
 
-/** A topic that the request names twice is not deleted, and answered once. */
-function repeated(topic: TopicImage, same: readonly RequestedTopic[]): Response['responses'][number] {
-  const byName = same.some(one => one.name !== null)
-  const byId = same.some(one => one.name === null)
-  const bothWays = 'The provided topic name maps to an ID that was already supplied.'
-  const why = byName && byId ? bothWays : byName ? 'Duplicate topic name.' : 'Duplicate topic id.'
+/** A topic that the request names twice is not deleted, and gets a single error in the response. */
+function rejectDuplicate(topic: TopicImage, entries: readonly RequestedTopic[]): Response['responses'][number] {
+  const isByName = entries.some(entry => entry.name !== null)
+  const isById = entries.some(entry => entry.name === null)
   const { name, topicId } = topic
-  const named = { name: byName ? name : null, topicId: byId ? topicId : zeroUuid }
-  return { ...named, ...refusalFields(refusal('INVALID_REQUEST', why)) }
+  const identifiers = { name: isByName ? name : null, topicId: isById ? topicId : zeroUuid }
+  return { ...identifiers, ...refusalFields(refusal('INVALID_REQUEST', describeDuplicate(isByName, isById))) }
 }
 
-function find(state: ControllerState, requested: RequestedTopic): TopicImage | Refusal {
+function describeDuplicate(isByName: boolean, isById: boolean): string {
+  if (isByName && isById) return 'The provided topic name maps to an ID that was already supplied.'
+  return isByName ? 'Duplicate topic name.' : 'Duplicate topic id.'
+}
+
+function findTopic(state: ControllerState, requested: RequestedTopic): TopicImage | Refusal {
   if (state.defaults.staticConfigs.get('delete.topic.enable') === 'false') return refusal('TOPIC_DELETION_DISABLED')
   const hasId = requested.topicId !== zeroUuid
   if (hasId && requested.name !== null) return refusal('INVALID_REQUEST', 'You may not specify both topic name and topic id.')

@@ -24,18 +24,21 @@ interface Delivery {
   isStopped: boolean
   /** Informs the coordinator. Resolves with false when it must be tried again later. */
   readonly complete: () => Promise<boolean>
-  readonly waiting: (() => void)[]
+  /** The callbacks of `settled`. */
+  readonly waiters: (() => void)[]
 }
 
+/** A parcel is the marker of one transaction for one partition. */
 interface Parcel {
   readonly delivery: Delivery
   readonly topic: string
   readonly partition: number
-  attempts: number
+  /** How often the partition was not found in the metadata. */
+  lookupFailures: number
 }
 
-/** The state of one marker request after the broker's response. */
-type Receipt = 'written' | 'retry' | 'fenced'
+/** The state of one marker after the broker's response. */
+type WriteResult = 'written' | 'retry' | 'fenced'
 
 const retryMs = 100
 /** A topic that stays unknown for so many attempts was deleted, so no marker is needed. */
@@ -53,7 +56,8 @@ export class MarkerDelivery {
   readonly #ports: MarkerDeliveryPorts
   readonly #deliveries = new Map<string, Delivery>()
   readonly #queues = new Map<number, Parcel[]>()
-  readonly #underWay = new Map<number, number>()
+  /** The number of requests in flight, by broker. */
+  readonly #requestsInFlight = new Map<number, number>()
   #isClosed = false
 
   constructor(ports: MarkerDeliveryPorts) {
@@ -73,15 +77,15 @@ export class MarkerDelivery {
       outstanding: 0,
       isStopped: false,
       complete,
-      waiting: earlier?.waiting.splice(0) ?? [],
+      waiters: earlier?.waiters.splice(0) ?? [],
     }
     this.#deliveries.set(transaction.transactionalId, delivery)
     const parcels: Parcel[] = []
     for (const [topic, partitions] of transaction.partitions) {
-      for (const partition of partitions) parcels.push({ delivery, topic, partition, attempts: 0 })
+      for (const partition of partitions) parcels.push({ delivery, topic, partition, lookupFailures: 0 })
     }
     delivery.outstanding = parcels.length
-    if (parcels.length === 0) this.#completed(delivery)
+    if (parcels.length === 0) this.#informCoordinator(delivery)
     else this.#dispatch(parcels)
   }
 
@@ -91,7 +95,7 @@ export class MarkerDelivery {
     if (delivery === undefined) return Promise.resolve()
     return new Promise(resolve => {
       const cancel = this.#ports.timers.after(timeoutMs, resolve)
-      delivery.waiting.push(() => {
+      delivery.waiters.push(() => {
         cancel()
         resolve()
       })
@@ -110,46 +114,48 @@ export class MarkerDelivery {
   }
 
   #dispatch(parcels: readonly Parcel[]): void {
-    const later: Parcel[] = []
+    const toRetry: Parcel[] = []
     const nodes = new Set<number>()
     for (const parcel of parcels) {
       if (parcel.delivery.isStopped) continue
       const leader = this.#ports.metadata.partitionLeader(parcel.topic, parcel.partition)
-      if (leader === undefined && ++parcel.attempts >= unknownAttemptsMax) {
-        this.#received(parcel, 'written', later)
+      if (leader === undefined) parcel.lookupFailures += 1
+      const isTopicDeleted = leader === undefined && parcel.lookupFailures >= unknownAttemptsMax
+      if (isTopicDeleted) {
+        this.#handleResult(parcel, 'written', toRetry)
       } else if (leader === undefined || leader < 0) {
-        later.push(parcel)
+        toRetry.push(parcel)
       } else {
-        queueOf(this.#queues, leader).push(parcel)
+        getOrCreateQueue(this.#queues, leader).push(parcel)
         nodes.add(leader)
       }
     }
-    this.#retry(later)
-    for (const nodeId of nodes) this.#pump(nodeId)
+    this.#retry(toRetry)
+    for (const nodeId of nodes) this.#sendQueued(nodeId)
   }
 
-  #pump(nodeId: number): void {
-    const underWay = this.#underWay.get(nodeId) ?? 0
-    if (underWay >= requestsPerNodeMax || this.#isClosed) return
-    const waiting = this.#queues.get(nodeId)?.splice(0, parcelsPerRequestMax) ?? []
-    const parcels = waiting.filter(parcel => !parcel.delivery.isStopped)
+  #sendQueued(nodeId: number): void {
+    const requestCount = this.#requestsInFlight.get(nodeId) ?? 0
+    if (requestCount >= requestsPerNodeMax || this.#isClosed) return
+    const queued = this.#queues.get(nodeId)?.splice(0, parcelsPerRequestMax) ?? []
+    const parcels = queued.filter(parcel => !parcel.delivery.isStopped)
     if (parcels.length === 0) return
-    this.#underWay.set(nodeId, underWay + 1)
-    void this.#ask(nodeId, parcels).then(receipts => {
-      this.#underWay.set(nodeId, (this.#underWay.get(nodeId) ?? 1) - 1)
-      const later: Parcel[] = []
-      for (const [index, parcel] of parcels.entries()) this.#received(parcel, receipts[index] ?? 'retry', later)
-      this.#retry(later)
-      this.#pump(nodeId)
+    this.#requestsInFlight.set(nodeId, requestCount + 1)
+    void this.#writeMarkers(nodeId, parcels).then(results => {
+      this.#requestsInFlight.set(nodeId, (this.#requestsInFlight.get(nodeId) ?? 1) - 1)
+      const toRetry: Parcel[] = []
+      for (const [index, parcel] of parcels.entries()) this.#handleResult(parcel, results[index] ?? 'retry', toRetry)
+      this.#retry(toRetry)
+      this.#sendQueued(nodeId)
     })
   }
 
-  async #ask(nodeId: number, parcels: readonly Parcel[]): Promise<readonly Receipt[]> {
+  async #writeMarkers(nodeId: number, parcels: readonly Parcel[]): Promise<readonly WriteResult[]> {
     const { logger, markers } = this.#ports
     try {
-      const answer = await markers.send(nodeId, { markers: markersOf(parcels) })
+      const response = await markers.send(nodeId, { markers: buildRequestMarkers(parcels) })
       const errors = new Map<string, KafkaErrorName>()
-      for (const { producerId, topics } of answer.markers) {
+      for (const { producerId, topics } of response.markers) {
         for (const { name, partitions } of topics) {
           for (const { partitionIndex, errorCode } of partitions) {
             errors.set(`${producerId}\0${name}\0${partitionIndex}`, errorName(errorCode))
@@ -157,7 +163,7 @@ export class MarkerDelivery {
         }
       }
       return parcels.map(({ delivery, topic, partition }) =>
-        receiptOf(errors.get(`${delivery.transaction.producerId}\0${topic}\0${partition}`)),
+        classifyError(errors.get(`${delivery.transaction.producerId}\0${topic}\0${partition}`)),
       )
     } catch (error) {
       logger.write('debug', 'transaction.markers-send-failed', { broker: nodeId, count: parcels.length, error: String(error) })
@@ -165,11 +171,11 @@ export class MarkerDelivery {
     }
   }
 
-  #received({ delivery, topic, partition, attempts }: Parcel, receipt: Receipt, later: Parcel[]): void {
+  #handleResult({ delivery, topic, partition, lookupFailures }: Parcel, result: WriteResult, toRetry: Parcel[]): void {
     if (delivery.isStopped) return
-    if (receipt === 'retry') {
-      later.push({ delivery, topic, partition, attempts })
-    } else if (receipt === 'fenced') {
+    if (result === 'retry') {
+      toRetry.push({ delivery, topic, partition, lookupFailures })
+    } else if (result === 'fenced') {
       const { transactionalId, producerId, producerEpoch } = delivery.transaction
       this.#ports.logger.write('warn', 'transaction.markers-fenced', {
         transactionalId,
@@ -180,15 +186,18 @@ export class MarkerDelivery {
       })
       this.#finish(delivery)
     } else if (--delivery.outstanding === 0) {
-      this.#completed(delivery)
+      this.#informCoordinator(delivery)
     }
   }
 
-  #completed(delivery: Delivery): void {
+  #informCoordinator(delivery: Delivery): void {
     void delivery.complete().then(isDone => {
       if (delivery.isStopped) return
       if (isDone) this.#finish(delivery)
-      else this.#ports.timers.after(retryMs, () => delivery.isStopped || this.#completed(delivery))
+      else
+        this.#ports.timers.after(retryMs, () => {
+          if (!delivery.isStopped) this.#informCoordinator(delivery)
+        })
     })
   }
 
@@ -197,7 +206,7 @@ export class MarkerDelivery {
     if (this.#deliveries.get(delivery.transaction.transactionalId) === delivery) {
       this.#deliveries.delete(delivery.transaction.transactionalId)
     }
-    for (const resolve of delivery.waiting.splice(0)) resolve()
+    for (const resolve of delivery.waiters.splice(0)) resolve()
   }
 
   #retry(parcels: readonly Parcel[]): void {
@@ -206,7 +215,7 @@ export class MarkerDelivery {
   }
 }
 
-function receiptOf(error: KafkaErrorName | undefined): Receipt {
+function classifyError(error: KafkaErrorName | undefined): WriteResult {
   switch (error) {
     case 'NONE':
     // A partition with old record formats has no transactions.
@@ -221,7 +230,7 @@ function receiptOf(error: KafkaErrorName | undefined): Receipt {
   }
 }
 
-function markersOf(parcels: readonly Parcel[]): Marker[] {
+function buildRequestMarkers(parcels: readonly Parcel[]): Marker[] {
   const byDelivery = new Map<Delivery, Map<string, number[]>>()
   for (const { delivery, topic, partition } of parcels) {
     const topics = byDelivery.get(delivery) ?? new Map<string, number[]>()
@@ -238,8 +247,11 @@ function markersOf(parcels: readonly Parcel[]): Marker[] {
   }))
 }
 
-function queueOf(queues: Map<number, Parcel[]>, nodeId: number): Parcel[] {
+function getOrCreateQueue(queues: Map<number, Parcel[]>, nodeId: number): Parcel[] {
   let queue = queues.get(nodeId)
-  if (queue === undefined) queues.set(nodeId, (queue = []))
+  if (queue === undefined) {
+    queue = []
+    queues.set(nodeId, queue)
+  }
   return queue
 }

@@ -1,3 +1,5 @@
+// SASL authentication of client connections. Each connection has a session, and an exchange is the mechanism's series of challenges and
+// responses, which exists only while the client is authenticating. Ids such as SEC-01 refer to docs/rules.
 import { getInt16, getInt32, setInt32 } from '../../../kafka/base/bytes/big-endian.ts'
 import { WireFormatError } from '../../../kafka/base/bytes/wire-format-error.ts'
 import type { Env } from '../../../kafka/env/env.ts'
@@ -38,7 +40,7 @@ interface Session {
   exchange: ServerExchange | undefined
   /** SaslHandshake v0: the messages follow without headers (SEC-02). */
   isRaw: boolean
-  hasAskedVersions: boolean
+  hasSentApiVersions: boolean
   user: SignedInUser | undefined
   signedInAtMs: number
   /** Monotonic; Infinity without a limit. */
@@ -46,6 +48,10 @@ interface Session {
 }
 
 const apis: ReadonlyMap<number, Api> = new Map([saslHandshake, saslAuthenticate].map((api): [number, Api] => [api.key, api]))
+/** The API key, the API version and the correlation id. */
+const fixedHeaderBytes = 8
+const correlationIdAt = 4
+const noApiKey = -1
 /** Another sign-in within this time is refused, like one on a listener without SASL. */
 const reauthPauseMs = 1_000
 
@@ -60,7 +66,10 @@ export function signedInDispatch(dispatch: Dispatch, rules: SignInRules): Dispat
     awaitsBareToken: caller => sessions.get(caller)?.isRaw === true,
     handle(frame, caller) {
       let session = sessions.get(caller)
-      if (session === undefined) sessions.set(caller, (session = newSession()))
+      if (session === undefined) {
+        session = newSession()
+        sessions.set(caller, session)
+      }
       const step = new SignInStep(frame, caller as SignInCaller, session, rules)
       if (session.exchange !== undefined || session.user === undefined) return step.beforeSignIn(dispatch)
       const key = getInt16(frame, 0)
@@ -77,7 +86,7 @@ const newSession = (): Session => ({
   mechanism: undefined,
   exchange: undefined,
   isRaw: false,
-  hasAskedVersions: false,
+  hasSentApiVersions: false,
   user: undefined,
   signedInAtMs: 0,
   expiresAtMs: Number.POSITIVE_INFINITY,
@@ -103,17 +112,17 @@ class SignInStep {
       throw new ConnectionMustClose(
         `a message of ${frame.length} bytes before the sign-in; the limit is ${rules.messageBytesMax}`,
       )
-    if (session.isRaw) return this.#authenticate(frame, answer => framed(answer))
-    const key = frame.length < 8 ? -1 : getInt16(frame, 0)
-    session.clientId = clientIdIn(frame)
+    if (session.isRaw) return this.#authenticate(frame, answer => prependSize(answer))
+    const key = frame.length < fixedHeaderBytes ? noApiKey : getInt16(frame, 0)
+    session.clientId = readClientId(frame)
     if (session.exchange === undefined) {
       if (key === saslHandshake.key) return this.handshake()
-      if (key !== apiVersions.key || session.hasAskedVersions) throw this.#illegal('SaslHandshake')
-      session.hasAskedVersions = true
+      if (key !== apiVersions.key || session.hasSentApiVersions) throw this.#reportUnexpectedRequest('SaslHandshake')
+      session.hasSentApiVersions = true
       return dispatch.handle(frame, caller)
     }
-    if (key !== saslAuthenticate.key) throw this.#illegal('SaslAuthenticate')
-    const { body, correlationId, version } = this.#decoded(saslAuthenticate)
+    if (key !== saslAuthenticate.key) throw this.#reportUnexpectedRequest('SaslAuthenticate')
+    const { body, correlationId, version } = this.#decode(saslAuthenticate)
     const reply = (fields: object): Reply =>
       encodeResponse(saslAuthenticate, version, correlationId, { ...saslAuthenticate.response.zero, ...fields })
     return this.#authenticate(body.authBytes, (authBytes, sessionLifetimeMs) => reply({ authBytes, sessionLifetimeMs }), reply)
@@ -122,45 +131,49 @@ class SignInStep {
   /** SEC-02. */
   handshake(): Reply | Promise<Reply> {
     const { rules, session } = this
-    const { body, correlationId, version } = this.#decoded(saslHandshake)
+    const { body, correlationId, version } = this.#decode(saslHandshake)
     const mechanisms = rules.mechanisms()
-    const answer = (error: 'NONE' | 'UNSUPPORTED_SASL_MECHANISM') =>
+    const encodeReply = (error: 'NONE' | 'UNSUPPORTED_SASL_MECHANISM') =>
       encodeResponse(saslHandshake, version, correlationId, { errorCode: errorCode(error), mechanisms })
     if (!mechanisms.includes(body.mechanism)) {
-      this.#report(
+      this.#reportFailure(
         body.mechanism,
         '',
         `the mechanism ${body.mechanism} is not enabled; this listener offers ${mechanisms.join(', ')}`,
       )
-      return this.#closeAfter(answer('UNSUPPORTED_SASL_MECHANISM'))
+      return this.#closeAfter(encodeReply('UNSUPPORTED_SASL_MECHANISM'))
     }
     if (session.user !== undefined && session.mechanism !== body.mechanism) {
-      this.#report(body.mechanism, session.user.name, 'another mechanism than at the first sign-in')
-      return this.#closeAfter(answer('UNSUPPORTED_SASL_MECHANISM'))
+      this.#reportFailure(body.mechanism, session.user.name, 'another mechanism than at the first sign-in')
+      return this.#closeAfter(encodeReply('UNSUPPORTED_SASL_MECHANISM'))
     }
     session.mechanism = body.mechanism
     session.exchange = rules.begin(body.mechanism)
     session.isRaw = version === 0
-    return answer('NONE')
+    return encodeReply('NONE')
   }
 
   #authenticate(
     message: Uint8Array,
-    reply: (answer: Uint8Array, lifetimeMs: number) => Reply,
-    refuse?: (fields: object) => Reply,
+    encodeSuccess: (answer: Uint8Array, lifetimeMs: number) => Reply,
+    encodeError?: (fields: object) => Reply,
   ): Reply | Promise<Reply> {
-    const refused = (error: unknown) => this.#refused(error, refuse)
+    const handleFailure = (error: unknown) => this.#rejectAfterDelay(error, encodeError)
     try {
-      const step = this.session.exchange?.next(message) ?? { answer: noChallenge }
-      if (!(step instanceof Promise)) return reply(step.answer, step.user === undefined ? 0 : this.#signedIn(step.user))
-      return step.then(({ answer, user }) => reply(answer, user === undefined ? 0 : this.#signedIn(user))).catch(refused)
+      // The result has a user once the exchange is complete.
+      const result = this.session.exchange?.next(message) ?? { answer: noChallenge }
+      if (!(result instanceof Promise))
+        return encodeSuccess(result.answer, result.user === undefined ? 0 : this.#startSession(result.user))
+      return result
+        .then(({ answer, user }) => encodeSuccess(answer, user === undefined ? 0 : this.#startSession(user)))
+        .catch(handleFailure)
     } catch (error) {
-      return refused(error)
+      return handleFailure(error)
     }
   }
 
   /** Returns the lifetime of the session, 0 for no limit (SEC-04). */
-  #signedIn(user: SignedInUser): number {
+  #startSession(user: SignedInUser): number {
     const { caller, rules, session } = this
     const { clock } = rules.env
     if (session.user !== undefined && session.user.name !== user.name)
@@ -179,14 +192,14 @@ class SignInStep {
     return Number.isFinite(lifetimeMs) ? Math.round(lifetimeMs) : 0
   }
 
-  /** SEC-03: late, so that passwords cannot be tried quickly. Without headers there is no way to say why. */
-  async #refused(error: unknown, refuse: ((fields: object) => Reply) | undefined): Promise<Reply> {
+  /** SEC-03: responds after a delay, so that passwords cannot be tried quickly. A raw exchange has no error response. */
+  async #rejectAfterDelay(error: unknown, encodeError: ((fields: object) => Reply) | undefined): Promise<Reply> {
     if (!(error instanceof SignInRefused)) throw error
     const { env, failureDelayMs } = this.rules
-    this.#report(this.session.mechanism ?? '', error.user, error.reason)
+    this.#reportFailure(this.session.mechanism ?? '', error.user, error.reason)
     await new Promise<void>(resolve => env.timers.after(failureDelayMs, resolve))
-    if (refuse === undefined) throw new ConnectionMustClose('the sign-in was refused')
-    return this.#closeAfter(refuse({ errorCode: errorCode('SASL_AUTHENTICATION_FAILED'), errorMessage: error.message }))
+    if (encodeError === undefined) throw new ConnectionMustClose('the sign-in was refused')
+    return this.#closeAfter(encodeError({ errorCode: errorCode('SASL_AUTHENTICATION_FAILED'), errorMessage: error.message }))
   }
 
   #closeAfter(reply: Reply): Reply {
@@ -194,21 +207,25 @@ class SignInStep {
     return reply
   }
 
-  #illegal(expected: string): ConnectionMustClose {
-    this.#report('', '', authenticationSkipped)
+  #reportUnexpectedRequest(expected: string): ConnectionMustClose {
+    this.#reportFailure('', '', authenticationSkipped)
     return new ConnectionMustClose(`${authenticationSkipped} (${expected} was expected)`)
   }
 
-  #report(mechanism: string, user: string, reason: string): void {
+  #reportFailure(mechanism: string, user: string, reason: string): void {
     const { listener, remoteAddress } = this.caller
     this.rules.events.signInRefused({ client: remoteAddress, clientId: this.session.clientId, listener, mechanism, user, reason })
   }
 
-  #decoded<A extends Api>(api: A): { body: RequestOf<A>; correlationId: number; version: number } {
+  #decode<A extends Api>(api: A): { body: RequestOf<A>; correlationId: number; version: number } {
     try {
       const decoded = decodeRequest(this.frame, apis)
       if (decoded.kind === 'request')
-        return { body: decoded.body as RequestOf<A>, correlationId: getInt32(this.frame, 4), version: decoded.header.apiVersion }
+        return {
+          body: decoded.body as RequestOf<A>,
+          correlationId: getInt32(this.frame, correlationIdAt),
+          version: decoded.header.apiVersion,
+        }
     } catch (error) {
       if (!(error instanceof WireFormatError)) throw error
     }
@@ -216,14 +233,14 @@ class SignInStep {
   }
 }
 
-/** WIRE-02: it follows key, version and correlation id, in every version. */
-function clientIdIn(frame: Uint8Array): string {
-  const at = 10
-  const length = frame.length < at ? 0 : getInt16(frame, at - 2)
+/** WIRE-02: the client id follows key, version and correlation id, in every version. */
+function readClientId(frame: Uint8Array): string {
+  const at = fixedHeaderBytes + Int16Array.BYTES_PER_ELEMENT
+  const length = frame.length < at ? 0 : getInt16(frame, fixedHeaderBytes)
   return length <= 0 ? '' : new TextDecoder().decode(frame.subarray(at, at + length))
 }
 
-function framed(answer: Uint8Array): Reply {
+function prependSize(answer: Uint8Array): Reply {
   const size = new Uint8Array(4)
   setInt32(size, 0, answer.length)
   return [size, answer]

@@ -1,3 +1,4 @@
+// Rolls a segment, applies retention or compacts a log on request, without waiting for the periodic work.
 import type { Cleaner } from '../compaction/cleaner.ts'
 import { mayBeCompacted } from '../compaction/compaction-pass.ts'
 import type { Pause } from '../compaction/compaction-run.ts'
@@ -9,7 +10,8 @@ import { deleteExpired } from '../retention-run.ts'
 const replicatedWithinMs = 1_000
 
 type Removed = { readonly bytes: number; readonly records: number }
-const nothing: Removed = { bytes: 0, records: 0 }
+type FailureReason = string
+const nothingRemoved: Removed = { bytes: 0, records: 0 }
 
 /** Does the task for one log in small steps, like the periodic work. Throws StorageFailure. */
 export function* maintainNow(
@@ -17,24 +19,27 @@ export function* maintainNow(
   task: MaintenanceTask,
   { cleaner, env }: { readonly cleaner: Cleaner; readonly env: StorageEnv },
 ): Generator<Pause, MaintenanceResult> {
-  if (task !== 'roll') yield* untilReplicated(log, env)
-  const before = figuresOf(log)
-  const removed = task === 'roll' ? roll(log) : task === 'retention' ? applyRetention(log, env) : yield* compact(log, cleaner)
-  if (typeof removed === 'string') return { ok: false, reason: removed }
-  return { ok: true, before, after: figuresOf(log), removedBytes: removed.bytes, removedRecords: removed.records }
+  if (task !== 'roll') yield* waitForReplication(log, env)
+  const before = measureLog(log)
+  let outcome: Removed | FailureReason
+  if (task === 'roll') outcome = roll(log)
+  else if (task === 'retention') outcome = applyRetention(log, env)
+  else outcome = yield* compact(log, cleaner)
+  if (typeof outcome === 'string') return { ok: false, reason: outcome }
+  return { ok: true, before, after: measureLog(log), removedBytes: outcome.bytes, removedRecords: outcome.records }
 }
 
 /**
  * Followers learn of the high watermark with the next response of their leader. Until then they would keep records that the leader
  * removes.
  */
-function* untilReplicated(log: Log, { clock }: StorageEnv): Generator<Pause, void> {
+function* waitForReplication(log: Log, { clock }: StorageEnv): Generator<Pause, void> {
   const { logEndOffset } = log
   const untilMs = clock.monotonicMs() + replicatedWithinMs
   while (log.highWatermark < logEndOffset && clock.monotonicMs() < untilMs) yield 'wait'
 }
 
-const figuresOf = ({ segments, sizeBytes, logStartOffset, logEndOffset }: Log): LogFigures => ({
+const measureLog = ({ segments, sizeBytes, logStartOffset, logEndOffset }: Log): LogFigures => ({
   segments: segments.count,
   sizeBytes,
   logStartOffset,
@@ -43,7 +48,7 @@ const figuresOf = ({ segments, sizeBytes, logStartOffset, logEndOffset }: Log): 
 
 function roll(log: Log): Removed {
   log.roll()
-  return nothing
+  return nothingRemoved
 }
 
 function applyRetention(log: Log, env: StorageEnv): Removed {
@@ -53,14 +58,15 @@ function applyRetention(log: Log, env: StorageEnv): Removed {
 }
 
 /** Returns the reason if it cannot be compacted. */
-function* compact(log: Log, cleaner: Cleaner): Generator<Pause, Removed | string> {
+function* compact(log: Log, cleaner: Cleaner): Generator<Pause, Removed | FailureReason> {
   if (!log.config.compact) return 'its cleanup.policy does not contain compact'
   if (!mayBeCompacted(log)) return 'it is being copied to another log directory'
+  // Without a result, the generation tells whether there was nothing to compact, or whether the pass was abandoned.
   const { generation } = log
   const result = yield* cleaner.cleanNow(log)
   const problem = cleaner.whyUncleanable(log)
   if (problem !== undefined) return `its records cannot be compacted: ${problem}`
   if (result !== undefined)
     return { bytes: result.bytesBefore - result.bytesAfter, records: result.recordsBefore - result.recordsAfter }
-  return log.generation === generation ? nothing : 'segments were deleted during the pass: try again'
+  return log.generation === generation ? nothingRemoved : 'segments were deleted during the pass: try again'
 }

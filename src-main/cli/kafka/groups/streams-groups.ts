@@ -35,6 +35,9 @@ import { fetchInferredTopology } from '../../../admin/groups/topology/fetch-topo
 import { formatInferredTopology, formatTopology } from './topology-text.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
+/** Loads the metadata of all topics when connecting. */
+const withAllTopics = { topics: null }
+
 const describeStreamsGroup = (
   client: KafkaClient,
   groupId: string,
@@ -69,7 +72,7 @@ async function deleteInternalTopics(client: KafkaClient, topics: readonly string
     if (outcome.error !== 'UNKNOWN_TOPIC_OR_PARTITION') expectDone(outcome)
 }
 
-async function inputPartitions(client: KafkaClient, group: StreamsGroup): Promise<readonly TopicPartition[]> {
+async function fetchCommittedInputPartitions(client: KafkaClient, group: StreamsGroup): Promise<readonly TopicPartition[]> {
   const inputTopics = listInputTopics(group)
   return sortPartitions((await partitionsWithOffsets(client, group.groupId)).filter(it => inputTopics.includes(it.topic)))
 }
@@ -83,14 +86,17 @@ async function resetStreamsOffsets(context: StreamsContext): Promise<void> {
   const { given } = context
   validateResetOptions(context)
   const target = resetTarget(given, Date.now())
-  const client = await context.connect({ topics: null })
+  const client = await context.connect(withAllTopics)
   const groups = await selectGroupsOfType(client, 'streams', given)
   // Everything is checked before the first change.
-  const topicsByGroup = new Map<string, readonly string[]>()
-  for (const group of groups) topicsByGroup.set(group, topicsToDelete(await describeStreamsGroup(client, group), context))
-  const partitionsOf = (group: string) => partitionsToReset(client, group, context)
+  const topicsToDeleteByGroup = new Map<string, readonly string[]>()
+  for (const groupId of groups) {
+    const group = await describeStreamsGroup(client, groupId)
+    topicsToDeleteByGroup.set(groupId, selectTopicsToDelete(group, context))
+  }
+  const partitionsOf = (groupId: string) => selectPartitionsToReset(client, groupId, context)
   const groupsWithNewOffsets = await resetGroups(client, { groups, partitionsOf, namesWidth: 30 }, target, context)
-  for (const group of groupsWithNewOffsets) await deleteInternalTopics(client, topicsByGroup.get(group) ?? [])
+  for (const groupId of groupsWithNewOffsets) await deleteInternalTopics(client, topicsToDeleteByGroup.get(groupId) ?? [])
 }
 
 function validateResetOptions(context: StreamsContext): void {
@@ -106,7 +112,7 @@ function validateResetOptions(context: StreamsContext): void {
     throw new UsageFailure('One of the reset scopes should be defined: --all-input-topics, --input-topic.')
 }
 
-function topicsToDelete(group: StreamsGroup, { given }: StreamsContext): readonly string[] {
+function selectTopicsToDelete(group: StreamsGroup, { given }: StreamsContext): readonly string[] {
   const internalTopics = listInternalTopics(group)
   if (given['delete-all-internal-topics']) return internalTopics
   const unknownTopic = given['delete-internal-topic'].find(name => !internalTopics.includes(name))
@@ -116,18 +122,18 @@ function topicsToDelete(group: StreamsGroup, { given }: StreamsContext): readonl
   )
 }
 
-async function partitionsToReset(
+async function selectPartitionsToReset(
   client: KafkaClient,
-  group: string,
+  groupId: string,
   { given, io }: StreamsContext,
 ): Promise<readonly TopicPartition[]> {
-  if (given['all-input-topics']) return inputPartitions(client, await describeStreamsGroup(client, group))
+  if (given['all-input-topics']) return fetchCommittedInputPartitions(client, await describeStreamsGroup(client, groupId))
   const requestedPartitions = parsePartitions(client, given['input-topic'])
-  const committedPartitions = await partitionsWithOffsets(client, group)
+  const committedPartitions = await partitionsWithOffsets(client, groupId)
   const hasCommit = ({ topic, partition }: TopicPartition) =>
     committedPartitions.some(it => it.topic === topic && it.partition === partition)
   if (requestedPartitions.every(hasCommit)) return requestedPartitions
-  io.printError(`Error: One or more topics are not part of the group '${group}'.`)
+  io.printError(`Error: One or more topics are not part of the group '${groupId}'.`)
   return []
 }
 
@@ -135,11 +141,13 @@ async function deleteStreamsOffsets(context: StreamsContext): Promise<void> {
   const { given } = context
   if (given.group.length !== 1 || (given['input-topic'].length === 0 && !given['all-input-topics']))
     throw new UsageFailure('Option [delete-offsets] takes one [group], and [input-topic] or [all-input-topics]')
-  const client = await context.connect({ topics: null })
-  const partitionsOf = async (group: string) => {
+  const client = await context.connect(withAllTopics)
+  const partitionsOf = async (groupId: string) => {
     // This also rejects a group of another type.
-    const described = await describeStreamsGroup(client, group)
-    return given['all-input-topics'] ? inputPartitions(client, described) : parsePartitions(client, given['input-topic'])
+    const group = await describeStreamsGroup(client, groupId)
+    return given['all-input-topics']
+      ? fetchCommittedInputPartitions(client, group)
+      : parsePartitions(client, given['input-topic'])
   }
   await deleteOffsets(client, { groups: given.group, partitionsOf }, context)
 }
@@ -299,12 +307,12 @@ function membersTable(_: KafkaClient, group: StreamsGroup, isVerbose: boolean): 
     it.memberEpoch,
     it.processId,
     it.clientId,
-    tasksText('', it.assignment) + (isVerbose ? tasksText('TARGET-', it.targetAssignment) : ''),
+    formatTasks('', it.assignment) + (isVerbose ? formatTasks('TARGET-', it.targetAssignment) : ''),
   ])
   return table(columns, rows, isVerbose)
 }
 
-const tasksText = (prefix: string, { activeTasks, standbyTasks, warmupTasks }: StreamsTasks): string =>
+const formatTasks = (prefix: string, { activeTasks, standbyTasks, warmupTasks }: StreamsTasks): string =>
   Object.entries({ ACTIVE: activeTasks, STANDBY: standbyTasks, WARMUP: warmupTasks })
     .filter(([, tasks]) => tasks.length > 0)
     .map(([kind, tasks]) => `${prefix}${kind}: ${tasks.map(it => `${it.subtopologyId}:[${it.partitions.join()}]; `).join('')}`)

@@ -19,8 +19,7 @@ interface DescribedPartition extends PartitionMetadata {
   /** The eligible leader replicas (ELR). Null if the brokers do not report them. */
   readonly eligible: readonly number[] | null
   readonly lastKnownEligible: readonly number[] | null
-  /** The partition's ongoing reassignment. */
-  readonly moving: Reassignment | undefined
+  readonly reassignment: Reassignment | undefined
 }
 
 /** `topics --describe`: prints a line for each topic and one for each partition. */
@@ -35,17 +34,17 @@ export async function printTopics(context: TopicsContext): Promise<void> {
   const reassignments = await listReassignments(client).catch(() => [])
   const reassignmentsByPartition = new Map(reassignments.map(it => [`${it.topic}-${it.partition}`, it]))
   const eligibleByPartition = await fetchEligibleReplicas(client, selectedTopics)
-  const rows = selectedTopics.map(topic => {
+  const describedTopics = selectedTopics.map(topic => {
     const partitions = topic.partitions.map(metadata => {
       const name = `${topic.name}-${metadata.partition}`
-      const eligible = eligibleByPartition.get(name) ?? { eligible: null, lastKnownEligible: null }
-      return { ...metadata, ...eligible, moving: reassignmentsByPartition.get(name) }
+      const eligibleReplicas = eligibleByPartition.get(name) ?? { eligible: null, lastKnownEligible: null }
+      return { ...metadata, ...eligibleReplicas, reassignment: reassignmentsByPartition.get(name) }
     })
     return { topic, configs: configs.get(topic.name) ?? [], partitions }
   })
-  if (given.json) return io.write(`${JSON.stringify(rows.map(toJson), null, 2)}\n`)
+  if (given.json) return io.write(`${JSON.stringify(describedTopics.map(toJson), null, 2)}\n`)
   const [filter] = requestedFilters
-  const lines = rows.flatMap(row => formatTopic(row, filter))
+  const lines = describedTopics.flatMap(described => formatTopic(described, filter))
   await io.write(lines.map(line => `${line}\n`).join(''))
 }
 
@@ -81,13 +80,16 @@ async function fetchOverriddenConfigs(
 /** The all-zero UUID, which stands for a topic without an id. */
 const zeroTopicId = 'AAAAAAAAAAAAAAAAAAAAAA'
 
-interface Row {
+interface DescribedTopic {
   readonly topic: TopicMetadata
   readonly configs: readonly ConfigValue[]
   readonly partitions: readonly DescribedPartition[]
 }
 
-function formatTopic({ topic, configs, partitions }: Row, filter: (typeof filters)[number] | undefined): readonly string[] {
+function formatTopic(
+  { topic, configs, partitions }: DescribedTopic,
+  filter: (typeof filters)[number] | undefined,
+): readonly string[] {
   const settings = configs.map(({ name, value }) => `${name}=${value ?? ''}`).join(',')
   const id = topic.topicId === zeroTopicId ? '' : `\tTopicId: ${topic.topicId}`
   const counts = `\tPartitionCount: ${partitions.length}\tReplicationFactor: ${partitions[0]?.replicas.length ?? 0}`
@@ -101,16 +103,16 @@ function formatTopic({ topic, configs, partitions }: Row, filter: (typeof filter
     if (filter === 'at-min-isr-partitions') return partition.isr.length === minIsr
     return true
   }
-  const lines = partitions.filter(isSelected).map(it => partitionLine(topic.name, it))
+  const lines = partitions.filter(isSelected).map(it => formatPartition(topic.name, it))
   return filter === undefined ? [topicLine, ...lines] : lines
 }
 
 /** Replicas that are still being added do not count. */
-const countSettledReplicas = ({ replicas, moving: reassignment }: DescribedPartition): number =>
+const countSettledReplicas = ({ replicas, reassignment }: DescribedPartition): number =>
   replicas.length - (reassignment?.addingReplicas.length ?? 0)
 
-function partitionLine(topic: string, described: DescribedPartition): string {
-  const { partition, leaderId, replicas, isr, moving: reassignment, eligible, lastKnownEligible } = described
+function formatPartition(topic: string, described: DescribedPartition): string {
+  const { partition, leaderId, replicas, isr, reassignment, eligible, lastKnownEligible } = described
   const formatIds = (brokerIds: readonly number[] | null) => brokerIds?.join(',') ?? 'N/A'
   const reassignmentText =
     reassignment === undefined
@@ -121,7 +123,7 @@ function partitionLine(topic: string, described: DescribedPartition): string {
   return `\tTopic: ${topic}\tPartition: ${partition}\tLeader: ${leader}\tReplicas: ${formatIds(replicas)}\tIsr: ${formatIds(isr)}${reassignmentText}${elr}`
 }
 
-const toJson = ({ topic, configs, partitions }: Row) => ({
+const toJson = ({ topic, configs, partitions }: DescribedTopic) => ({
   name: topic.name,
   topicId: topic.topicId,
   internal: topic.isInternal,
@@ -133,11 +135,13 @@ const toJson = ({ topic, configs, partitions }: Row) => ({
     isr: it.isr,
     eligibleLeaderReplicas: it.eligible,
     lastKnownElr: it.lastKnownEligible,
-    ...(it.moving === undefined ? {} : { adding: it.moving.addingReplicas, removing: it.moving.removingReplicas }),
+    ...(it.reassignment === undefined
+      ? {}
+      : { adding: it.reassignment.addingReplicas, removing: it.reassignment.removingReplicas }),
   })),
 })
 
-type Eligible = Pick<DescribedPartition, 'eligible' | 'lastKnownEligible'>
+type EligibleReplicas = Pick<DescribedPartition, 'eligible' | 'lastKnownEligible'>
 
 type Page = ResponseOf<typeof describeTopicPartitions>
 
@@ -148,8 +152,8 @@ const topicsPerRequest = 200
 async function fetchEligibleReplicas(
   client: KafkaClient,
   topics: readonly TopicMetadata[],
-): Promise<ReadonlyMap<string, Eligible>> {
-  const replicasByPartition = new Map<string, Eligible>()
+): Promise<ReadonlyMap<string, EligibleReplicas>> {
+  const replicasByPartition = new Map<string, EligibleReplicas>()
   const isSupported = (await client.versionsOf(describeTopicPartitions, { to: 'any' })) !== undefined
   if (!isSupported) return replicasByPartition
   for (let start = 0; start < topics.length; start += topicsPerRequest) {
@@ -157,14 +161,14 @@ async function fetchEligibleReplicas(
     let cursor: Page['nextCursor'] = null
     do {
       const body = { ...describeTopicPartitions.request.zero, topics: names, cursor }
-      const reply: Page = await client.send(describeTopicPartitions, body, { to: 'any' })
-      for (const topic of reply.topics)
+      const page: Page = await client.send(describeTopicPartitions, body, { to: 'any' })
+      for (const topic of page.topics)
         for (const { partitionIndex, eligibleLeaderReplicas, lastKnownElr } of topic.partitions)
           replicasByPartition.set(`${topic.name}-${partitionIndex}`, {
             eligible: eligibleLeaderReplicas,
             lastKnownEligible: lastKnownElr,
           })
-      cursor = reply.nextCursor
+      cursor = page.nextCursor
     } while (cursor !== null)
   }
   return replicasByPartition

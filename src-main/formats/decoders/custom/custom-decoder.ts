@@ -59,6 +59,7 @@ const statIntervalMs = 250
 const stoppedValuesMax = 1_000
 /** How long a decoder is not used after it was too slow, or was stopped while loading. */
 const pauseMs = 30_000
+const bytesPerMebibyte = 1_048_576
 
 export function customDecoder(path: string, options: CustomOptions = {}): CustomDecoder {
   const { nowMs = () => performance.now() } = options
@@ -110,7 +111,7 @@ function openDecoderVersion(path: string, options: Required<CustomOptions>): Cus
     breaker.throwIfPaused()
     const { send } = thread.load()
     const startMs = options.nowMs()
-    const sizeAllowanceMs = (input.length / 1_048_576) * msPerMebibyte
+    const sizeAllowanceMs = (input.length / bytesPerMebibyte) * msPerMebibyte
     const response = send(request, options.callWithinMs + sizeAllowanceMs)
     // The time allowed for the value's size is not counted, so that large values don't make a decoder seem slow.
     const tookMs = response.kind === 'stopped' ? options.callWithinMs : options.nowMs() - startMs - sizeAllowanceMs
@@ -176,7 +177,7 @@ function createLazyThread(path: string, { onWait, nowMs }: Required<CustomOption
 
 /**
  * A decoder that hangs on every value must not make a page take minutes. If its slow calls add up to three timeouts within 30 s, it is
- * paused for 30 s.
+ * paused for 30 s. A call is slow if it takes an eighth of the timeout or more.
  */
 function createCircuitBreaker(fileName: string, { nowMs, callWithinMs }: Required<CustomOptions>) {
   const slowCallMs = callWithinMs / 8
@@ -213,11 +214,11 @@ const stackLocation =
 function formatFailure({ message, stack }: FailedResponse, fileName: string): string {
   const locations = [...stack.matchAll(stackLocation)].map(match => match.groups as Record<'file' | 'line', string>)
   const location = locations.find(({ file }) => !file.includes('node_modules')) ?? locations[0]
-  const where = location === undefined ? fileName : `${nameInStack(location.file)}, line ${location.line}`
+  const where = location === undefined ? fileName : `${toFileName(location.file)}, line ${location.line}`
   return `${where}: ${message.replace(/\s*\n\s*/g, ' ').slice(0, messageCharsMax)}`
 }
 
-const nameInStack = (file: string): string => (file.startsWith('file:') ? unescape(basename(file)) : basename(file))
+const toFileName = (file: string): string => (file.startsWith('file:') ? unescape(basename(file)) : basename(file))
 
 /** Looks up a configured decoder by name. Throws DecodeError for an unknown name. */
 export type FindCustomDecoder = (name: string) => CustomDecoder

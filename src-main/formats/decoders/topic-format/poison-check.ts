@@ -37,13 +37,17 @@ type CreateDecoding = (choice: DecodingChoice, format: TopicFormat) => PartDecod
 /** These choices say how to show the bytes, or leave the schema to each record. So the topic's usual format still applies. */
 const choicesWithoutSchema: ReadonlySet<string> = new Set(['auto', 'hex', 'avro', 'protobuf'])
 
-export function addPoisonCheck(choice: DecodingChoice, format: TopicFormat, create: CreateDecoding): PartDecoding & PoisonCheck {
-  const decoding = create(choice, format)
+export function addPoisonCheck(
+  choice: DecodingChoice,
+  format: TopicFormat,
+  createDecoding: CreateDecoding,
+): PartDecoding & PoisonCheck {
+  const decoding = createDecoding(choice, format)
   let usualFormats = notSampled
   return {
     ...decoding,
     async loadUsualFormats() {
-      usualFormats = await format.usual.load(windows => decideFormats(choice, windows, create))
+      usualFormats = await format.usual.load(windows => decideFormats(choice, windows, createDecoding))
       return usualFormats
     },
     classify: (...checked) => classifyPart(choice, decoding, checked),
@@ -79,9 +83,9 @@ function isWrappedByStreams({ topic }: DecodingChoice, decoding: PartDecoding, [
  * Finds the usual formats from `windows`, which are runs of records from several positions in the topic. The sample has its own
  * decoding, so that it doesn't change how the records in view are shown.
  */
-async function decideFormats(viewChoice: DecodingChoice, windows: SpreadSample['windows'], create: CreateDecoding) {
+async function decideFormats(viewChoice: DecodingChoice, windows: SpreadSample['windows'], createDecoding: CreateDecoding) {
   const choice = { ...viewChoice, key: 'auto', value: 'auto' } as const
-  const decoding = create(choice, createTopicFormat())
+  const decoding = createDecoding(choice, createTopicFormat())
   await decoding.prepare(windows.flat())
   const classifyAll = (part: 'key' | 'value') =>
     windows.map(records =>
@@ -93,6 +97,10 @@ async function decideFormats(viewChoice: DecodingChoice, windows: SpreadSample['
   return { key: findUsualFormat('key', classifyAll('key')), value: findUsualFormat('value', classifyAll('value')) }
 }
 
+/**
+ * A framed part is `valid`, a `mismatch` of its schema, or `unchecked` if it could not be validated. Without a schema, it is `missing` if
+ * the registry lacks the id, and `unavailable` if the schema could not be loaded.
+ */
 function classifyPart(choice: DecodingChoice, decoding: PartDecoding, checked: CheckedPart): PartClass {
   const [part, bytes] = checked
   if (isWrappedByStreams(choice, decoding, checked)) return { kind: 'other' }
@@ -106,17 +114,20 @@ function classifyPart(choice: DecodingChoice, decoding: PartDecoding, checked: C
   return isUnknown ? { kind: 'unknown', reason: framedPart.problem } : { kind: 'broken-framed' }
 }
 
+/** Enough to tell whether a text starts like JSON. */
+const jsonStartBytes = 64
+
 /**
  * Only a syntax error in text that starts like `{"` counts as broken JSON. JSON that is followed by more text may be a log line,
  * and JSON that is not UTF-8 may be normal for its topic, so both are `other`.
  */
 function classifyUnframed(bytes: Uint8Array): 'json' | 'broken-json' | 'other' {
-  const first = bytes[afterSpace(bytes, startOfText(bytes))]
-  if (first !== openBrace && first !== openBracket) return 'other'
+  const firstByte = bytes[afterSpace(bytes, startOfText(bytes))]
+  if (firstByte !== openBrace && firstByte !== openBracket) return 'other'
   const error = findJsonError(bytes, { allowsLines: true })
   if (error === undefined) return 'json'
   if (error.kind !== 'syntax') return 'other'
-  const start = String.fromCharCode(...bytes.subarray(0, 64))
+  const start = String.fromCharCode(...bytes.subarray(0, jsonStartBytes))
   return startsLikeJson(start) ? 'broken-json' : 'other'
 }
 

@@ -1,12 +1,15 @@
+// The lab about delivery guarantees. An application consumes three payments and produces a bill for each. For the second payment, it
+// crashes between writing the bill and committing the offset. The `Stage` is the running lab: it has the cluster, and shows reported steps.
 import { deserializers, type Consumer, type Producer } from '../../../../broker-core/client/node/index.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { logEntries, markerTile, storedRecords } from './on-brokers.ts'
 
 const payments = ['1', '2', '3'] as const
-/** The application fails the first time it processes this payment. */
-const unlucky = payments[1]
+/** The application crashes the first time it processes this payment. */
+const crashingPayment = payments[1]
 
+/** When the offset is committed: before or after the bill is written, or together with it in one transaction. */
 type Commit = 'before' | 'after' | 'together'
 
 export const delivery = experiment({
@@ -46,25 +49,27 @@ export const delivery = experiment({
     await stage.admin.createTopics(topics)
     const customer = stage.producer({ 'linger.ms': 0 })
     await Promise.all(payments.map(value => customer.send({ topic: 'payments', value })))
-    const first = await runProgram(stage, commit, true)
-    if (first === 'failed') {
+    const firstRun = await runApplication(stage, commit, { crashes: true })
+    if (firstRun === 'crashed') {
       stage.report({ actor: 'Application', text: 'The application restarts', tone: 'good', isDown: false })
-      await runProgram(stage, commit, false)
+      await runApplication(stage, commit, { crashes: false })
     }
-    return await bills(stage)
+    return await readBills(stage)
   },
 
-  conclude(written) {
-    const count = written.filter(payment => payment === unlucky).length
-    const text = `Payment ${unlucky} has ${count === 0 ? 'no bill' : count === 1 ? 'one bill' : `${count} bills`}, and each other payment has one.`
-    return { choice: count === 0 ? 'none' : count === 1 ? 'one' : 'two', text }
+  conclude(billedPayments) {
+    const count = billedPayments.filter(payment => payment === crashingPayment).length
+    const describe = (billsText: string) => `Payment ${crashingPayment} has ${billsText}, and each other payment has one.`
+    if (count === 0) return { choice: 'none', text: describe('no bill') }
+    if (count === 1) return { choice: 'one', text: describe('one bill') }
+    return { choice: 'two', text: describe(`${count} bills`) }
   },
 })
 
-const bills = async (stage: Stage): Promise<readonly string[]> =>
+const readBills = async (stage: Stage): Promise<readonly string[]> =>
   (await storedRecords(stage, 'bills', 'read_committed')).map(({ value }) => value)
 
-const picture = async (stage: Stage): Promise<Picture> => {
+const drawBills = async (stage: Stage): Promise<Picture> => {
   const entries = await logEntries(stage, 'bills')
   const isFirst = (value: string, index: number) => entries.findIndex(entry => entry.value === value) === index
   const tiles = entries.map((entry, index) => {
@@ -82,7 +87,11 @@ interface Clients {
   readonly producer: Producer<string, string>
 }
 
-async function runProgram(stage: Stage, commit: Commit, fails: boolean): Promise<'failed' | 'done'> {
+async function runApplication(
+  stage: Stage,
+  commit: Commit,
+  { crashes }: { readonly crashes: boolean },
+): Promise<'crashed' | 'done'> {
   const consumer = stage.consumer<string, string>({
     'group.id': 'billing',
     'enable.auto.commit': false,
@@ -98,8 +107,14 @@ async function runProgram(stage: Stage, commit: Commit, fails: boolean): Promise
       const [record] = await consumer.poll()
       if (record === undefined) continue
       const payment = record.value ?? ''
-      const isOver = await workOn(stage, { consumer, producer }, commit, payment, fails && payment === unlucky)
-      if (!isOver) return 'failed'
+      const isProcessed = await processPayment(
+        stage,
+        { consumer, producer },
+        commit,
+        payment,
+        crashes && payment === crashingPayment,
+      )
+      if (!isProcessed) return 'crashed'
       if (payment === payments.at(-1)) return 'done'
     }
   } finally {
@@ -107,33 +122,33 @@ async function runProgram(stage: Stage, commit: Commit, fails: boolean): Promise
   }
 }
 
-/** Returns false if the application failed halfway. */
-async function workOn(
+/** Returns false if the application crashed halfway. */
+async function processPayment(
   stage: Stage,
   { consumer, producer }: Clients,
   commit: Commit,
   payment: string,
-  fails: boolean,
+  crashes: boolean,
 ): Promise<boolean> {
-  const isTogether = commit === 'together'
+  const isTransactional = commit === 'together'
   const write = async () => {
     await producer.send({ topic: 'bills', value: payment })
-    const text = `Bill ${payment}${isTogether ? ', not committed yet' : ''}`
-    await stage.report({ actor: 'Application', to: 'Bills', text }, () => picture(stage))
+    const text = `Bill ${payment}${isTransactional ? ', not committed yet' : ''}`
+    await stage.report({ actor: 'Application', to: 'Bills', text }, () => drawBills(stage))
   }
   const commitOffset = async () => {
-    if (isTogether) {
+    if (isTransactional) {
       const offsets = consumer.assignment().map(at => ({ ...at, offset: consumer.position(at) ?? 0 }))
       await producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata())
       await producer.commitTransaction()
     } else await consumer.commitSync()
-    const text = isTogether ? `Bill and offset ${payment} are committed` : `Commit payment ${payment}`
-    await stage.report({ actor: 'Application', to: 'Group', text }, () => picture(stage))
+    const text = isTransactional ? `Bill and offset ${payment} are committed` : `Commit payment ${payment}`
+    await stage.report({ actor: 'Application', to: 'Group', text }, () => drawBills(stage))
   }
-  if (isTogether) producer.beginTransaction()
+  if (isTransactional) producer.beginTransaction()
   const steps = commit === 'before' ? [commitOffset, write] : [write, commitOffset]
   await steps[0]?.()
-  if (fails) {
+  if (crashes) {
     stage.report({ actor: 'Application', text: 'The application crashes', tone: 'bad', isDown: true })
     return false
   }

@@ -52,7 +52,7 @@ interface Evaluation extends OtherFindings {
 const freshMs = 900
 /** A large cluster is evaluated rarely, because that takes long. While a group's page is open, it is evaluated at least this often. */
 const openGroupFreshMs = 3_000
-/** Old key samples hardly change, and reading all activity is expensive. */
+/** How long the cumulative client activity (scope `all`) is cached. It is expensive to read, and its older part hardly changes. */
 const cumulativeFreshMs = 10_000
 /** How long `all()` waits for a fresh sample. */
 const sampledWithinMs = 3_000
@@ -80,10 +80,10 @@ export class ConnectionFindings {
   readonly latest = watched<Diagnosis | undefined>(undefined)
   readonly #sources: DiagnosisSources
   readonly #proxyTraffic: () => HostTraffic | undefined
-  readonly #cluster: ClusterStateCollector
-  readonly #groups: GroupFindings
-  readonly #shareGroups: ShareGroupCollector | undefined
-  readonly #records: RecordInspector | undefined
+  readonly #clusterCollector: ClusterStateCollector
+  readonly #groupFindings: GroupFindings
+  readonly #shareGroupCollector: ShareGroupCollector | undefined
+  readonly #recordInspector: RecordInspector | undefined
   #hintState = { sinceMs: 0, steady: new SteadyHints() }
   #cumulative: ClientContext | undefined
   #lastEvaluation: { readonly atMs: number; readonly availability: string; readonly evaluation: Promise<Evaluation> } | undefined
@@ -91,10 +91,10 @@ export class ConnectionFindings {
   constructor(sources: DiagnosisSources, proxyTraffic: () => HostTraffic | undefined = () => undefined) {
     this.#proxyTraffic = proxyTraffic
     this.#sources = sources
-    this.#cluster = new ClusterStateCollector(sources)
-    this.#groups = new GroupFindings(sources.monitor, sources.nowMs)
-    this.#shareGroups = sources.host && new ShareGroupCollector(sources.host.traffic, sources.nowMs)
-    this.#records =
+    this.#clusterCollector = new ClusterStateCollector(sources)
+    this.#groupFindings = new GroupFindings(sources.monitor, sources.nowMs)
+    this.#shareGroupCollector = sources.host && new ShareGroupCollector(sources.host.traffic, sources.nowMs)
+    this.#recordInspector =
       sources.host && sources.records && new RecordInspector(sources.records, sources.host, sources.monitor.client.env)
   }
 
@@ -114,7 +114,7 @@ export class ConnectionFindings {
     const hasUncheckedGroups =
       (sampler.now.value.progress?.unreadGroups ?? 0) > 0 ||
       (evaluation.uncheckedGroups > 0 && !sampler.groupsOf(name).every(it => this.isChecked(it)))
-    const activity = await this.#cluster.collectTopicActivity(topic, cluster)
+    const activity = await this.#clusterCollector.collectTopicActivity(topic, cluster)
     return diagnoseTopic(cluster, { ...activity, hasUncheckedGroups }, evaluation)
   }
 
@@ -147,16 +147,16 @@ export class ConnectionFindings {
       const maxAgeMs = isNeeded ? 0 : openGroupFreshMs
       return this.#evaluateRecent(maxAgeMs)
     }
-    return await this.#groups.of(group, refresh)
+    return await this.#groupFindings.of(group, refresh)
   }
 
   lastOfGroup(group: string): GroupDiagnosis | undefined {
-    return this.#groups.last(group)
+    return this.#groupFindings.last(group)
   }
 
   /** False if the group may have findings that nobody has looked for yet. */
   isChecked(group: SampledGroup): boolean {
-    return this.#groups.isChecked(group)
+    return this.#groupFindings.isChecked(group)
   }
 
   /** Null if the clients of this connection cannot be observed. */
@@ -172,7 +172,7 @@ export class ConnectionFindings {
     const activity = localActivity ?? (await proxy?.activity(scope).catch(() => undefined))
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
     const [cluster, currentDrafts] = await Promise.all([
-      this.#cluster.collect(scope, localActivity),
+      this.#clusterCollector.collect(scope, localActivity),
       this.#checkClients(scope, activity),
     ])
     const steadyDrafts = scope === 'recent' && activity !== undefined ? this.#holdHints(currentDrafts, activity) : currentDrafts
@@ -184,7 +184,7 @@ export class ConnectionFindings {
     await pauseIfDue()
     const groupDrafts = await this.#checkGroups(scope, localActivity, clientDrafts)
     await pauseIfDue()
-    const otherFindings = { groups: groupDrafts, clients: clientDrafts, uncheckedGroups: this.#groups.countUnchecked() }
+    const otherFindings = { groups: groupDrafts, clients: clientDrafts, uncheckedGroups: this.#groupFindings.countUnchecked() }
     const diagnosis = diagnoseCluster(cluster, otherFindings)
     if (scope === 'recent') this.latest.set(diagnosis)
     return { cluster, ...otherFindings, diagnosis }
@@ -192,17 +192,19 @@ export class ConnectionFindings {
 
   async #checkGroups(scope: Scope, activity: ClientActivity | undefined, clientDrafts: readonly Draft[]): Promise<Draft[]> {
     const hasShareGroups = this.#sources.monitor.sampler.now.value.groups.some(isShareGroup)
-    const shareGroups = hasShareGroups ? await this.#shareGroups?.now(scope === 'all' ? activity?.sinceMs : undefined) : undefined
-    return await this.#explainStuck(scope, await this.#groups.all(activity, shareGroups, clientDrafts))
+    const sinceMs = scope === 'all' ? activity?.sinceMs : undefined
+    const shareGroups = hasShareGroups ? await this.#shareGroupCollector?.now(sinceMs) : undefined
+    const groupDrafts = await this.#groupFindings.all(activity, shareGroups, clientDrafts)
+    return await this.#explainStuck(scope, groupDrafts)
   }
 
   /** If a group is stuck at a record with an unexpected format (an "odd" record), adds that to the group's draft. */
   async #explainStuck(scope: Scope, drafts: readonly Draft[]): Promise<Draft[]> {
     const listStuckRecords = ({ id, about }: Draft) =>
       id === 'member-stuck' && about.kind === 'group' ? (about.records ?? []) : []
-    await this.#records?.inspect(drafts.flatMap(listStuckRecords), inspectedWithinMs[scope])
+    await this.#recordInspector?.inspect(drafts.flatMap(listStuckRecords), inspectedWithinMs[scope])
     return drafts.map(draft => {
-      const [oddRecord] = listStuckRecords(draft).flatMap(it => this.#records?.at(it) ?? [])
+      const [oddRecord] = listStuckRecords(draft).flatMap(it => this.#recordInspector?.at(it) ?? [])
       return oddRecord
         ? { ...draft, evidence: `${draft.evidence} ${oddRecord.sentence}`, cure: `${oddRecord.fix} ${draft.cure}` }
         : draft
@@ -219,11 +221,11 @@ export class ConnectionFindings {
     if (activity === undefined) return []
     const topics = await this.#describeTopics(activity)
     const { host, nowMs } = this.#sources
-    const oddRecords = this.#records ?? noOddRecords
+    const oddRecords = this.#recordInspector ?? noOddRecords
     const context = createClientContext(activity, { topics, seesAllClients: host !== undefined, oddRecords })
     // The positions at which consumers keep retrying or have disconnected. Their records are read, to look for odd ones.
     const stops = [...findLoops(context), ...findExits(context)]
-    await this.#records?.inspect(stops, inspectedWithinMs[scope])
+    await this.#recordInspector?.inspect(stops, inspectedWithinMs[scope])
     const oddAtStops = stops.flatMap(it => oddRecords.at(it) ?? [])
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
     const draftLists = [checkRegistry(host?.traffic.registry.activity(scope, nowMs()) ?? [], topics, oddAtStops)]
@@ -235,7 +237,7 @@ export class ConnectionFindings {
     return draftLists.flat()
   }
 
-  /** All activity since the start. Only the check of joins needs it. */
+  /** All activity since the last reset. Only the check of topics that an application joins by key needs it. */
   async #loadCumulative(recentContext: ClientContext): Promise<ClientContext | undefined> {
     if (listJoins(recentContext).length === 0) {
       this.#cumulative = undefined
@@ -259,7 +261,8 @@ export class ConnectionFindings {
     const { topics } = unsampledTopics.length === 0 ? sampledCluster : await fetchTopics()
     const hasStartAtEnd = consumed.some(it => it.positions.some(position => position.startAtEnd !== null))
     const hasOldBatches = produced.some(it => it.oldestBatch !== null)
-    // Only the checks for these two cases need start offsets and retention times.
+    // Start offsets and retention times are needed only if a consumer has started at the end of a partition, or if a producer has sent
+    // records with old timestamps.
     if (hasStartAtEnd || hasOldBatches) await details.refresh(topics, topicDetailsMaxAgeMs, topicDetailsTimeoutMs)
     const toShape = (name: string, partitions: readonly { readonly replicas: readonly number[] }[]): TopicShape => ({
       partitions: partitions.length,

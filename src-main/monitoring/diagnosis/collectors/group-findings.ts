@@ -1,6 +1,7 @@
 // Decides which consumer groups to diagnose in each round, diagnoses them from the sampler's data, and caches the results.
 // - A suspect is a group that passes a cheap filter, for example because its lag is a few seconds old. Others have no findings.
 // - A troubled group is one whose members look wrong to the local brokers, whatever its lag. It is always a suspect.
+// - A draft is a finding that has not been ranked and worded yet.
 // - An obstacle is an open transaction or a transaction marker ahead of a stalled group. Checking for them costs requests.
 // - A large cluster (`budget.isLimited`) has a budget for requests, so each round admits only the suspects that it can afford.
 // Example: of 5,000 groups, 300 are suspects. A round examines the 200 most urgent. The other 100 keep their earlier results or,
@@ -51,16 +52,20 @@ interface SuspectResult extends Examination {
 }
 
 /** Younger records are not at risk of deletion, whatever the topic's retention. */
-const oldMs = 15_000
+const oldRecordMs = 15_000
+/** A member that has left keeps its group troubled for this long. */
+const recentlyLeftMs = 15_000
+/** A group without commits is troubled once it has had a member for this long. */
+const firstCommitWithinMs = 15_000
 const configsFreshMs = 60_000
 /** A group is diagnosed once its oldest unconsumed record is this old. */
 const lateMs = 3_000
 /** At most this many suspects are examined in one round. The others take turns. */
-const diagnosedPerRound = 200
+const examinedPerRound = 200
 /** In a large cluster, a suspect waits for a description of its members that is at most this much older than its sample. */
 const descriptionMaxAgeMs = 60_000
 /** A group whose page is open may overdraw the budget by this much. */
-const openDebtBytes = 1_000_000
+const openGroupOverdraftBytes = 1_000_000
 const lastDiagnosisMaxAgeMs = 30_000
 /** How long a group's page waits for its first sample. */
 const firstRoundMs = 3_000
@@ -167,7 +172,7 @@ export class GroupFindings {
     return this.#uncheckedCount
   }
 
-  /** Describing or examining such a group takes long, so that waits for its next sample even if its page is open. */
+  /** Describing or examining such a group takes long, so both wait for its next sample even if its page is open. */
   #hasManyPartitions(group: string): boolean {
     return (this.#sources.sampler.group(group)?.partitionCount ?? 0) > foregroundOffsetsMax
   }
@@ -183,7 +188,7 @@ export class GroupFindings {
     if (lag === undefined) return false
     const { isLimited } = sampler.budget
     if (isLimited && isIncomplete(lag)) return true
-    // A group that is sampled only in turns gets a higher limit, unless its page is open.
+    // A group that is sampled only now and then, in the background, gets a higher limit, unless its page is open.
     const findLimitMs = () => (isLimited && !sampler.onScreen.groups.isOpen(group) ? lateInTurnMs : lateMs)
     const isLate = (knownRecords(lag.lag) ?? 0) > 0 && (lag.lagMs === null || lag.lagMs >= findLimitMs())
     const isWaitingForAssignment = state === 'PreparingRebalance' || isNotReady(state)
@@ -210,23 +215,23 @@ export class GroupFindings {
       if (lag === undefined || sampler.onScreen.groups.has(group) || hasLostPosition(lag)) return Number.MAX_SAFE_INTEGER
       return 2 + (knownRecords(lag.lag) ?? 0)
     }
-    return takeHighest(suspects, diagnosedPerRound, measureUrgency)
+    return takeHighest(suspects, examinedPerRound, measureUrgency)
   }
 
-  /** Chooses the suspects of a large cluster that have changed, whose members are known, and whose obstacles the budget can afford. */
+  /** Chooses the suspects of a large cluster that need a new result, whose members are known, and whose obstacles the budget can afford. */
   #admit(suspects: readonly ListedSampledGroup[], troubledGroups: ReadonlySet<string>): ListedSampledGroup[] {
     const { budget, onScreen } = this.#sources.sampler
-    const hasChanged = ({ group, revision }: ListedSampledGroup) =>
+    const needsNewResult = ({ group, revision }: ListedSampledGroup) =>
       troubledGroups.has(group) ||
       (onScreen.groups.isOpen(group) && !this.#hasManyPartitions(group)) ||
       this.#lastResults.get(group)?.revision !== revision
-    const readySuspects = suspects.filter(group => hasChanged(group) && this.#checkReadiness(group))
+    const readySuspects = suspects.filter(group => needsNewResult(group) && this.#checkReadiness(group))
     const admitted: ListedSampledGroup[] = []
     let bytesLeft = budget.available('findings')
     let fetchesLeft = obstacleFetchesPerRound
     for (const group of this.#takeMostUrgent(readySuspects, troubledGroups)) {
       const { bytes, fetches } = this.#followed.estimateCheck(group)
-      const hasBytes = bytesLeft > (onScreen.groups.isOpen(group.group) ? -openDebtBytes : 0)
+      const hasBytes = bytesLeft > (onScreen.groups.isOpen(group.group) ? -openGroupOverdraftBytes : 0)
       // The first group that needs fetches gets them, even if it needs more than a round allows.
       const hasFetches = fetches <= fetchesLeft || fetchesLeft === obstacleFetchesPerRound
       const needsRequests = bytes > 0
@@ -255,18 +260,18 @@ export class GroupFindings {
   }
 
   async #checkObstacles(groups: readonly SampledGroup[]): Promise<void> {
-    const { facts, sampler } = this.#sources
+    const { facts: topicDetails, sampler } = this.#sources
     const { cluster, failure } = sampler.now.value
     if (failure !== null) return
     const hasOldRecords = ({ group }: SampledGroup) => {
       const lags = sampler.group(group)?.now.lags.list() ?? []
-      return lags.some(it => (it.lagMs ?? 0) >= oldMs)
+      return lags.some(it => (it.lagMs ?? 0) >= oldRecordMs)
     }
     const laggingGroups = groups.filter(hasOldRecords)
     // Old records may be near their retention time. The topic configs that tell are requested, but not awaited.
     const waitMs = 0
-    facts.prioritize(laggingGroups.flatMap(it => it.topics))
-    if (laggingGroups.length > 0) void facts.refresh(cluster.topics, configsFreshMs, waitMs)
+    topicDetails.prioritize(laggingGroups.flatMap(it => it.topics))
+    if (laggingGroups.length > 0) void topicDetails.refresh(cluster.topics, configsFreshMs, waitMs)
     await this.#followed.checkObstacles(groups)
   }
 
@@ -276,28 +281,28 @@ export class GroupFindings {
    */
   #conclude(group: SampledGroup, round: Round): Examination & Pick<SuspectResult, 'isConclusive'> {
     const { sampler } = this.#sources
-    const examined = this.#examine(group, round)
-    if (!sampler.budget.isLimited || examined.drafts.length > 0) return { ...examined, isConclusive: true }
+    const examination = this.#examine(group, round)
+    if (!sampler.budget.isLimited || examination.drafts.length > 0) return { ...examination, isConclusive: true }
     const lag = sampler.group(group.group)?.now
     const progress = this.#followed.progress(group.group)
-    if (lag === undefined || progress === undefined || isIncomplete(lag)) return { ...examined, isConclusive: false }
+    if (lag === undefined || progress === undefined || isIncomplete(lag)) return { ...examination, isConclusive: false }
     // The groups of a large cluster are described too rarely to see every rebalance, so two recent ones may already be churn.
     const secondLastRebalance = sampler.recentRebalances(group.group)?.at(-2)
     const mayChurn = secondLastRebalance !== undefined && secondLastRebalance.atMs > round.sample.asOfMs - churnWindowMs
     if (mayChurn) sampler.describeSoon(group.group)
     const isConclusive = !mayChurn && !mayBeStalled(group, lag, progress)
     if (!isConclusive) sampler.sampleSoon(group.group)
-    return { ...examined, isConclusive }
+    return { ...examination, isConclusive }
   }
 
   #examine(group: SampledGroup, round: Round): Examination {
-    const examined = round.examined.get(group.group) ?? this.#examineAnew(group, round)
-    round.examined.set(group.group, examined)
-    return examined
+    const examination = round.examined.get(group.group) ?? this.#examineAnew(group, round)
+    round.examined.set(group.group, examination)
+    return examination
   }
 
   #examineAnew(group: SampledGroup, { sample, activity, shareGroups, clientDrafts }: Round): Examination {
-    const { facts, sampler } = this.#sources
+    const { facts: topicDetails, sampler } = this.#sources
     const { group: name, type, protocolType, coordinatorId, topics, error } = group
     const tracker = sampler.group(name)
     if (error !== null) return createUnknownResult(sample, `Its offsets could not be read: ${error}`)
@@ -307,7 +312,7 @@ export class GroupFindings {
     const description = group.state === 'Empty' ? { state: 'Empty', members: [] } : sampler.description(name)
     if (description === undefined || (description.members.length === 0 && group.state === 'Stable'))
       return createUnknownResult(sample, 'Its members are not known yet.', tracker.now.lag)
-    // A description from the middle of a rebalance names no owners, so the rebalance lasts until the next one.
+    // A description from the middle of a rebalance names no owners, so the group counts as rebalancing until it is described again.
     const state = isRebalancing(description.state) ? description.state : group.state
     const { obstacles } = this.#followed
     const { lags } = tracker.now
@@ -326,7 +331,7 @@ export class GroupFindings {
       rebalances: sampler.recentRebalances(name),
       held: obstacles.held,
       hasRecordsFrom: at => !hasOnlyMarkers(lags.find(at)) && obstacles.hasRecordsFrom(at),
-      retentionMs: topic => findRetentionMs(facts, topic),
+      retentionMs: topic => findRetentionMs(topicDetails, topic),
     })
   }
 }
@@ -359,9 +364,9 @@ function findTroubledGroups(activity: ClientActivity | undefined): Set<string> {
   const { asOfMs, members, commits } = activity
   const committingGroups = new Set(commits.map(it => it.groupId))
   const troubledMembers = members.filter(member => {
-    if (member.end !== null) return asOfMs - member.end.atMs < oldMs
+    if (member.end !== null) return asOfMs - member.end.atMs < recentlyLeftMs
     const isQuiet = member.disconnectedMs !== null || asOfMs - member.lastMs > quietMs
-    const hasNeverCommitted = !committingGroups.has(member.groupId) && asOfMs - member.firstMs > oldMs
+    const hasNeverCommitted = !committingGroups.has(member.groupId) && asOfMs - member.firstMs > firstCommitWithinMs
     return isQuiet || hasNeverCommitted
   })
   return new Set(troubledMembers.map(it => it.groupId))

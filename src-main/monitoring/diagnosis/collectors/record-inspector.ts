@@ -24,6 +24,8 @@ const recordsAfter = 200
 const stopsAtOnce = 24
 /** How long a result is reused. It is multiplied by the number of turns, so that more stops don't cause more load. */
 const freshMs = 10_000
+/** The cache keeps this many results for each current stop, but at least `resultsKeptMin`. */
+const resultsKeptPerStop = 4
 const resultsKeptMin = 1_000
 
 const toStopKey = ({ topic, partition, offset, exit }: Stop): string => JSON.stringify([topic, partition, offset, exit])
@@ -65,7 +67,7 @@ export class RecordInspector implements OddRecords {
         },
         () => undefined,
       )
-      setNewest(this.#results, toStopKey(stop), result, Math.max(resultsKeptMin, 4 * distinctStops.length))
+      setNewest(this.#results, toStopKey(stop), result, Math.max(resultsKeptMin, resultsKeptPerStop * distinctStops.length))
     }
     const pending = distinctStops.flatMap(stop => this.#results.get(toStopKey(stop))?.done ?? [])
     await resultWithin(this.#time.timers, withinMs, Promise.all(pending))
@@ -87,6 +89,7 @@ export class RecordInspector implements OddRecords {
   async #examine(stop: Stop, openReader: () => ReturnType<typeof openFormatReader>): Promise<OddRecord | undefined> {
     const { subjects, readFormats } = await openReader()
     const { topic, partition, offset, exit } = stop
+    // `exit` is set if the consumer has disconnected, and `exit.end` is where the records that it received end.
     // An exit is ordinary if the consumer has no group, or has committed all that it received. Then only a record that contradicts
     // the schema registry is reported, which is impossible if the registry has no subjects.
     const isOrdinaryExit = exit !== undefined && (exit.commit === 'no-group' || offset >= exit.end)
@@ -100,6 +103,7 @@ export class RecordInspector implements OddRecords {
       it => it.control === null && it.damage === undefined,
     )
     const { registry } = this.#host.traffic
+    // The schemas that clients have requested from the registry without success.
     const missedSchemas = new Set(registry.activity('all', this.#time.clock.nowMs()).flatMap(it => findMissedSchema(it) ?? []))
     return findOddRecord(stop, await readFormats(topic, records), {
       subjects,

@@ -81,7 +81,9 @@ function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string
       restoredMs.set(key, Math.max(restoredMs.get(key) ?? 0, deliveredMs ?? 0))
     }
   return (member: ObservedMember, at: TopicPartition): number => {
-    const changelogs = restoredMs.size > 0 && indexAssigned(member)(at)[0]?.changelogs
+    if (restoredMs.size === 0) return 0
+    const findAssignments = indexAssigned(member)
+    const changelogs = findAssignments(at)[0]?.changelogs
     if (!changelogs) return 0
     // A table can use its source topic as its changelog.
     const topics = [at.topic, ...changelogs]
@@ -93,12 +95,13 @@ function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string
 function indexStandalone(activity: ClientActivity): ActivityIndex['standalone'] {
   const { clients, commits, consumed, members } = activity
   const model = modelApplications(activity)
-  // The fetches of a client that is also a member of some group prove nothing about another consumer with its id.
+  // The fetches of a client that is also a member of some group prove nothing about another consumer with its id. Brokerbench's own
+  // clients (`isOurOwn`) are excluded too.
   const excludedClients = new Set([...members.map(it => it.client), ...clients.filter(isOurOwn).map(it => it.key)])
-  const connectedRows = consumed.filter(
+  const connectedFetches = consumed.filter(
     it => !excludedClients.has(it.client) && it.positions.some(position => position.isConnected),
   )
-  const fetchesByClient = groupedBy(connectedRows, it => it.client)
+  const fetchesByClient = groupedBy(connectedFetches, it => it.client)
   const commitsByGroup = groupedBy(commits, it => it.groupId)
   return ({ group, protocolType, topics }) => {
     // A `lookup` (OffsetFetch) is enough only if the group never had members, which an empty protocol type shows. Otherwise the
@@ -112,6 +115,7 @@ function indexStandalone(activity: ClientActivity): ActivityIndex['standalone'] 
         ({ client, evidence }) =>
           acceptedEvidence.includes(evidence) && fetchesByClient.get(client)?.some(it => groupTopics.has(it.topic)),
       )
+    // A commit from outside the group has an empty member id.
     return link && { commits: commitsByGroup.get(group)?.find(it => it.client === link.client && it.memberId === '') }
   }
 }

@@ -1,4 +1,5 @@
-// Measures whether a group's lag is growing, shrinking or steady, from its samples ("points").
+// Measures whether a group's lag is growing, shrinking or steady, from its samples ("points"). A point has the lag (`records`), and the
+// difference in lag (`change`) and in time (`stepMs`) from the previous point.
 // Lag forms a sawtooth: it rises between commits and falls with each of them. So the trend is normally that of the lag right
 // after each commit. If the lag has stopped falling altogether, its rise is measured directly instead.
 // Example: lags of 100, 150 and 200 after commits 5 s apart give about +10 records/s, if the samples are precise enough.
@@ -19,16 +20,16 @@ import { computeMidpoint } from './slope-range.ts'
 /** Records per second: positive if the lag is growing, 0 if it is steady, and null if the samples don't tell. */
 export type LagChange = number | null
 
-/** A change must exceed the group's variation by this factor. */
+/** A rise must exceed what the sawtooth explains, in duration or in height, by this factor. */
 const margin = 1.5
-/** Two usual commit intervals. */
+/** A rise must last at least this long to count: two usual commit intervals. */
 const riseMinMs = 10_000
 /** A lag is steady once it has not moved for this long. Until then, it may be waiting for the next record of a slow producer. */
 const quietMinMs = 120_000
 /** A lag is steady once the samples rule out a change of this share of the group's throughput. */
-const steadyShare = 0.005
+const uncertaintyShareMax = 0.005
 /** A steady lag also needs a best estimate below this share of the throughput. Otherwise the trend stays unknown. */
-const levelShare = 0.0015
+const estimateShareMax = 0.0015
 
 export function measureLagChange(points: readonly LagPoint[]): LagChange {
   if (points.length < 3) return null
@@ -64,9 +65,9 @@ function measureChangeAtCommits(commits: readonly CommitLag[], commitRate: numbe
   const { min, max } = range
   if (min > 0) return computeMidpoint(range)
   if (max < 0) return measureGrowthAcrossBatches(commits) ?? computeMidpoint(range)
-  const isPrecise = Number.isFinite(commitRate) && Math.max(-min, max) < steadyShare * commitRate
-  const isLevel = Math.abs(computeMidpoint(range)) < levelShare * commitRate
-  return isPrecise && isLevel ? 0 : measureGrowthAcrossBatches(commits)
+  const isPrecise = Number.isFinite(commitRate) && Math.max(-min, max) < uncertaintyShareMax * commitRate
+  const isEstimateNearZero = Math.abs(computeMidpoint(range)) < estimateShareMax * commitRate
+  return isPrecise && isEstimateNearZero ? 0 : measureGrowthAcrossBatches(commits)
 }
 
 /**
@@ -85,20 +86,20 @@ function measureGrowthAcrossBatches(commits: readonly CommitLag[]): LagChange {
 }
 
 /** Whether the lag has not fallen for longer than its commit interval explains. Fewer than five samples may rise by chance. */
-function isFallOverdue(points: readonly LagPoint[], sinceFall: readonly LagPoint[], cycleMs: number): boolean {
+function isFallOverdue(points: readonly LagPoint[], sinceFall: readonly LagPoint[], commitIntervalMs: number): boolean {
   const fall = sinceFall[0] as LagPoint
   const spanMs = computeSpanMs(sinceFall)
   if (sinceFall.length < 5) return false
   const rise = (sinceFall.at(-1) as LagPoint).records - fall.records
   const isOld = (point: LagPoint) => point.atMs < fall.atMs - commitIntervalMaxMs
-  // A rise that is larger than every recent fall is suspicious after one cycle. A smaller one may await a rare, large commit.
+  // A rise that is larger than every recent fall is suspicious after one commit interval. A smaller one may await a rare, large commit.
   const exceedsRecentFalls = points.every(it => isOld(it) || -it.change < rise)
-  const expectedWithinMs = exceedsRecentFalls ? Math.max(cycleMs, riseMinMs) : commitIntervalMaxMs
+  const expectedWithinMs = exceedsRecentFalls ? Math.max(commitIntervalMs, riseMinMs) : commitIntervalMaxMs
   return spanMs > margin * expectedWithinMs
 }
 
-/** The growth rate is measured over the last `recentRises` rises, or over `rateOverMs` if that is longer. */
-const recentRises = 8
+/** The growth rate is measured over the last `latestRiseCount` rises, or over `rateOverMs` if that is longer. */
+const latestRiseCount = 8
 const rateOverMs = 30_000
 
 /**
@@ -109,7 +110,9 @@ function measureRise(points: readonly LagPoint[]): LagChange {
   const rises = points.filter(it => it.change > 0)
   const lastRise = rises.at(-1)
   if (lastRise === undefined) return computeSpanMs(points) >= quietMinMs ? 0 : null
-  const latestRises = rises.filter((it, index) => index >= rises.length - recentRises || lastRise.atMs - it.atMs <= rateOverMs)
+  const latestRises = rises.filter(
+    (it, index) => index >= rises.length - latestRiseCount || lastRise.atMs - it.atMs <= rateOverMs,
+  )
   const pausesMs = latestRises.slice(1).map((it, index) => it.atMs - (latestRises[index] as LagPoint).atMs)
   const longestPauseMs = Math.max(0, ...pausesMs)
   const sinceLastRiseMs = (points.at(-1) as LagPoint).atMs - lastRise.atMs
@@ -154,16 +157,16 @@ function isPeriodic(points: readonly LagPoint[]): boolean {
   )
 }
 
-/** Each third of the window must be at least this long. A shorter window may only show that the traffic has begun. */
-const blockMinMs = 20_000
+/** Each third of the sampled period must be at least this long. A shorter period may only show that the traffic has begun. */
+const thirdMinMs = 20_000
 
-/** For a group whose lag is small: whether its lowest lag has risen in each third of the window. */
+/** For a group whose lag is small: whether its lowest lag has risen in each third of the sampled period. */
 export function growsThroughout(points: readonly LagPoint[]): boolean {
-  const blockMs = Math.floor(computeSpanMs(points) / 3)
-  const oldestAgeMs = points.reduce((most, it) => Math.max(most, it.total.lagMs ?? commitIntervalMaxMs), blockMinMs)
+  const thirdMs = Math.floor(computeSpanMs(points) / 3)
+  const oldestAgeMs = points.reduce((most, it) => Math.max(most, it.total.lagMs ?? commitIntervalMaxMs), thirdMinMs)
   // Each third must include a commit, and the age of the oldest unconsumed record shows how far apart the commits are.
-  if (blockMs < Math.min(oldestAgeMs, commitIntervalMaxMs)) return false
+  if (thirdMs < Math.min(oldestAgeMs, commitIntervalMaxMs)) return false
   // A trough is the sample with the lowest lag of its third.
-  const troughs = findTroughs(points, blockMs)
+  const troughs = findTroughs(points, thirdMs)
   return troughs.every((it, index) => it.records > (troughs[index - 1]?.records ?? -1))
 }

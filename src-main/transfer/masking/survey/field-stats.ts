@@ -30,6 +30,7 @@ const mixedJsonTypes = -1
 /** Identifies the JSON type of a value by a byte: `{`, `[`, `"`, `t` for both booleans, and `0` for all numbers. */
 function toJsonType(firstByte: number): number {
   if (firstByte === letterF) return letterT
+  // A number starts with a digit or a minus sign. Of the other first bytes, only the quote is that low in ASCII.
   const isNumber = firstByte <= digitNine && firstByte !== quote
   return isNumber ? digitZero : firstByte
 }
@@ -111,11 +112,12 @@ export class SurveyedFieldStats {
     return this.addBytes(bytes, 0, writeText(text, bytes, 0), type, text.length)
   }
 
-  /** Adds a value in UTF-8, which has `length` characters. Returns true if the sample of distinct values grew. */
-  addBytes(bytes: Buffer, from: number, to: number, type: LeafType, length = to - from): boolean {
+  /** Adds a value in UTF-8, which has `charCount` characters. Returns true if the sample of distinct values grew. */
+  addBytes(bytes: Buffer, from: number, to: number, type: LeafType, charCount = to - from): boolean {
     this.values += 1
+    // NaN if the value doesn't end in digits, which makes all comparisons below false.
     const number = readTrailingNumber(bytes, from, to)
-    if (isCommonplace(bytes, from, to, type, length)) this.commonplace += 1
+    if (isCommonplace(bytes, from, to, type, charCount)) this.commonplace += 1
     const step = number - this.#lastNumber
     if (step > 0 && step <= smallStepMax && !isDate(bytes, from, to)) this.smallSteps += 1
     if (number < this.lowest) this.lowest = number
@@ -174,10 +176,10 @@ const smallNumberCharsMax = 6
 const shortTextCharsMax = 2
 
 /** Whether two unrelated fields may well both have this value. */
-function isCommonplace(bytes: Buffer, from: number, to: number, type: LeafType, length: number): boolean {
-  if (type === 'number') return length <= smallNumberCharsMax || hasDecimalPoint(bytes, from, to)
-  if (length <= shortTextCharsMax || isTimeUnit(type) || isDate(bytes, from, to)) return true
-  const mayBeSmallNumber = length <= smallNumberCharsMax && (bytes[from] as number) <= digitNine
+function isCommonplace(bytes: Buffer, from: number, to: number, type: LeafType, charCount: number): boolean {
+  if (type === 'number') return charCount <= smallNumberCharsMax || hasDecimalPoint(bytes, from, to)
+  if (charCount <= shortTextCharsMax || isTimeUnit(type) || isDate(bytes, from, to)) return true
+  const mayBeSmallNumber = charCount <= smallNumberCharsMax && (bytes[from] as number) <= digitNine
   return mayBeSmallNumber && !Number.isNaN(Number(bytes.toString('utf8', from, to)))
 }
 

@@ -19,7 +19,7 @@ export function ImportPreviewView({ preview }: { readonly preview: ImportPreview
           {words.problem(toSentence(problem))}
         </p>
       )}
-      <p role="status">{countsText(counts, problem !== null)}</p>
+      <p role="status">{formatCounts(counts, problem !== null)}</p>
       {unclear !== null && <p className="warn">{words.unclear(toSentence(unclear))}</p>}
       {warnings.map(warning => (
         <p key={warning} className="warn">
@@ -34,12 +34,22 @@ export function ImportPreviewView({ preview }: { readonly preview: ImportPreview
 export const toSentence = (text: string): string =>
   `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`
 
-function countsText({ records, nullKeys, nullValues, isWhole }: ImportCounts, isBroken: boolean): string {
-  if (records === 0) return isBroken ? words.noneBefore : words.noRecords
-  const of = (isBroken ? words.countBefore : isWhole ? words.count : words.countFirst)(records)
-  const keys = nullKeys === 0 ? words.allKeys : nullKeys === records ? words.noKeys : words.withoutKey(nullKeys)
-  const values = nullValues === 0 ? '' : words.nullValues(nullValues)
-  return `${of}: ${keys}${values}.`
+/** If the file has a problem, the counts cover only the records before it. */
+function formatCounts(counts: ImportCounts, hasProblem: boolean): string {
+  if (counts.records === 0) return hasProblem ? words.noneBefore : words.noRecords
+  const valuesText = counts.nullValues === 0 ? '' : words.nullValues(counts.nullValues)
+  return `${formatRecordCount(counts, hasProblem)}: ${formatKeyCount(counts)}${valuesText}.`
+}
+
+/** `isWhole` is false if the preview has read only the start of the file. */
+function formatRecordCount({ records, isWhole }: ImportCounts, hasProblem: boolean): string {
+  if (hasProblem) return words.countBefore(records)
+  return isWhole ? words.count(records) : words.countFirst(records)
+}
+
+function formatKeyCount({ records, nullKeys }: ImportCounts): string {
+  if (nullKeys === 0) return words.allKeys
+  return nullKeys === records ? words.noKeys : words.withoutKey(nullKeys)
 }
 
 /** The preview rows of an import or a copy. For a copy, `line` is the record's offset in `sourcePartition`. */
@@ -70,8 +80,8 @@ export function RowTable({ rows }: { readonly rows: readonly (ImportRow & { read
                 )}
               </td>
               <td>{row.timestampMs === null ? <span className="faint">{words.now}</span> : formatTime(row.timestampMs, zone)}</td>
-              <Part part={row.key} missing={words.noKey} />
-              <Part part={row.value} missing={texts.grid.tombstone} isWide />
+              <PartCell part={row.key} nullText={words.noKey} />
+              <PartCell part={row.value} nullText={texts.grid.tombstone} isWide />
               <td>{row.headers.map(({ name, value }) => `${name}=${value?.text ?? '∅'}`).join(' ')}</td>
             </tr>
           ))}
@@ -81,21 +91,20 @@ export function RowTable({ rows }: { readonly rows: readonly (ImportRow & { read
   )
 }
 
-interface PartProps {
+interface PartCellProps {
   readonly part: Preview | null
-  readonly missing: string
+  /** Shown if the key or value is null. */
+  readonly nullText: string
   /** Takes the remaining width. */
   readonly isWide?: boolean
 }
 
-const Part = ({ part, missing, isWide = false }: PartProps) => (
-  <td title={part?.text} className={isWide ? styles.wide : undefined}>
-    {part === null ? (
-      <span className="faint">{missing}</span>
-    ) : part.text === '' ? (
-      <span className="faint">{words.emptyText}</span>
-    ) : (
-      part.text
-    )}
-  </td>
-)
+function PartCell({ part, nullText, isWide = false }: PartCellProps) {
+  const hasText = part !== null && part.text !== ''
+  const placeholder = part === null ? nullText : words.emptyText
+  return (
+    <td title={part?.text} className={isWide ? styles.wide : undefined}>
+      {hasText ? part.text : <span className="faint">{placeholder}</span>}
+    </td>
+  )
+}

@@ -1,3 +1,7 @@
+// Decides the response to JoinGroup in the classic protocol, and how the group changes.
+// - A draft collects the changes to the group, its timers and the responses. `draft.decision()` returns them.
+// - A ticket identifies a request that is waiting for its response. `member.join` is the ticket of a member's waiting JoinGroup.
+// - A pending member has received its id with MEMBER_ID_REQUIRED, but has not joined with that id yet.
 import { assert, unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { answer } from '../../runtime/machine.ts'
@@ -17,6 +21,11 @@ import {
 import { ClassicDraft, joinedReply, joinRefusal, memberList } from './draft.ts'
 import { completeJoinIfAllThere, rebalanceOrCompleteJoin } from './rebalance.ts'
 
+/** KIP-394: from this version on, a new dynamic member must join a second time, with the id that it was given. */
+const firstVersionRequiringMemberId = 4
+/** KIP-814: from this version on, a leader can be told to skip the assignment. */
+const firstVersionSkippingAssignment = 9
+
 /** JoinGroup: the table in docs/rules/groups.md, GRP-01 to GRP-06, GRP-10. */
 export function decideJoin(
   group: ClassicGroup | undefined,
@@ -25,12 +34,12 @@ export function decideJoin(
   settings: GroupSettings,
 ): GroupDecision {
   const { memberId, ticket } = command
-  const refusal = joinGroupRefusal(group, command, settings)
+  const refusal = validateJoin(group, command, settings)
   if (refusal !== undefined) return answer(ticket, joinRefusal(refusal, memberId))
-  if (group !== undefined && !hasRoomFor(group, memberId, settings)) return refuseForSize(group, command, nowMs)
-  const present = group ?? emptyClassicGroup(command.groupId, nowMs)
-  const draft = new ClassicDraft(present, nowMs, group === undefined)
-  if (!supportsProtocols(present, command.protocolType, command.protocols)) {
+  if (group !== undefined && !hasRoomFor(group, memberId, settings)) return rejectForSize(group, command, nowMs)
+  const currentGroup = group ?? emptyClassicGroup(command.groupId, nowMs)
+  const draft = new ClassicDraft(currentGroup, nowMs, group === undefined)
+  if (!supportsProtocols(currentGroup, command.protocolType, command.protocols)) {
     return answer(ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', memberId))
   }
   if (memberId === '') joinNewMember(draft, command, settings)
@@ -39,7 +48,7 @@ export function decideJoin(
   return draft.decision()
 }
 
-function joinGroupRefusal(
+function validateJoin(
   group: ClassicGroup | undefined,
   command: JoinCommand,
   settings: GroupSettings,
@@ -53,7 +62,7 @@ function joinGroupRefusal(
   return group === undefined && command.memberId !== '' ? 'UNKNOWN_MEMBER_ID' : undefined
 }
 
-/** GRP-05. Members that joined first in the present phase stay. If all must join again, the first ones to return stay. */
+/** GRP-05. `groupSizeMax` is configured, and `membersPerGroupMax` is fixed. In a rebalance, the first members to rejoin stay. */
 function hasRoomFor(group: ClassicGroup, memberId: string, settings: GroupSettings): boolean {
   const { groupSizeMax } = settings
   const isKnown = group.members.has(memberId) || group.pendingMembers.has(memberId)
@@ -76,7 +85,7 @@ function hasRoomFor(group: ClassicGroup, memberId: string, settings: GroupSettin
   }
 }
 
-function refuseForSize(group: ClassicGroup, command: JoinCommand, nowMs: number): GroupDecision {
+function rejectForSize(group: ClassicGroup, command: JoinCommand, nowMs: number): GroupDecision {
   const draft = new ClassicDraft(group, nowMs)
   if (command.memberId !== '') draft.removeMember(command.memberId)
   draft.reply(command.ticket, joinRefusal('GROUP_MAX_SIZE_REACHED', ''))
@@ -88,10 +97,10 @@ function refuseForSize(group: ClassicGroup, command: JoinCommand, nowMs: number)
 function joinNewMember(draft: ClassicDraft, command: JoinCommand, settings: GroupSettings): void {
   const { groupInstanceId, caller } = command
   const memberId = `${groupInstanceId ?? caller.clientId}-${command.freshId}`
-  const replaced = groupInstanceId === null ? undefined : draft.group.staticMembers.get(groupInstanceId)
-  if (replaced !== undefined) {
-    replaceStaticMember(draft, { command, memberId, replaced }, settings)
-  } else if (groupInstanceId === null && caller.apiVersion >= 4) {
+  const oldMemberId = groupInstanceId === null ? undefined : draft.group.staticMembers.get(groupInstanceId)
+  if (oldMemberId !== undefined) {
+    replaceStaticMember(draft, { command, memberId, oldMemberId }, settings)
+  } else if (groupInstanceId === null && caller.apiVersion >= firstVersionRequiringMemberId) {
     draft.addPending(memberId)
     draft.sessionTimer(memberId, command.sessionTimeoutMs)
     draft.reply(command.ticket, joinRefusal('MEMBER_ID_REQUIRED', memberId))
@@ -137,7 +146,7 @@ function joinKnownMember(draft: ClassicDraft, command: JoinCommand, settings: Gr
   }
 }
 
-function memberOf(memberId: string, command: JoinCommand): ClassicMember {
+function createMember(memberId: string, command: JoinCommand): ClassicMember {
   return {
     memberId,
     groupInstanceId: command.groupInstanceId,
@@ -155,7 +164,7 @@ function memberOf(memberId: string, command: JoinCommand): ClassicMember {
 function addMember(draft: ClassicDraft, memberId: string, command: JoinCommand, settings: GroupSettings): void {
   draft.removePending(memberId)
   if (draft.group.members.size === 0) draft.update({ protocolType: command.protocolType })
-  draft.putMember(memberOf(memberId, command))
+  draft.putMember(createMember(memberId, command))
   draft.sessionTimer(memberId, newMemberJoinTimeoutMs)
   if (draft.group.isInitialRebalance) draft.update({ memberJoinedWhileDelayed: true })
   rebalanceOrCompleteJoin(draft, settings)
@@ -167,34 +176,40 @@ function rejoin(draft: ClassicDraft, member: ClassicMember, command: JoinCommand
     draft.reply(member.join, joinRefusal('REBALANCE_IN_PROGRESS', member.memberId))
   }
   draft.putMember({
-    ...memberOf(member.memberId, command),
+    ...createMember(member.memberId, command),
     assignment: member.assignment,
     isNew: member.isNew,
-    ...syncOf(member),
+    ...keepWaitingSync(member),
   })
   rebalanceOrCompleteJoin(draft, settings)
 }
 
-const syncOf = (member: ClassicMember): Pick<ClassicMember, 'sync'> => (member.sync === undefined ? {} : { sync: member.sync })
+/** Keeps the ticket of a SyncGroup that is still waiting. */
+const keepWaitingSync = (member: ClassicMember): Pick<ClassicMember, 'sync'> =>
+  member.sync === undefined ? {} : { sync: member.sync }
 
 interface Replacement {
   readonly command: JoinCommand
   readonly memberId: string
-  readonly replaced: string
+  readonly oldMemberId: string
 }
 
 /**
  * GRP-10: the instance returns with a new member id, and the old one is fenced. Unless its protocol changed, the other members
  * are not affected.
  */
-function replaceStaticMember(draft: ClassicDraft, { command, memberId, replaced }: Replacement, settings: GroupSettings): void {
-  const old = draft.group.members.get(replaced)
-  assert(old !== undefined, 'an instance id stands for a member')
-  const formerLeader = draft.group.leaderId
-  const wasLeader = formerLeader === replaced
-  const wasPendingSync = draft.group.pendingSync.has(replaced)
-  draft.removeMember(replaced, 'FENCED_INSTANCE_ID')
-  draft.putMember({ ...memberOf(memberId, command), assignment: old.assignment, isNew: false })
+function replaceStaticMember(
+  draft: ClassicDraft,
+  { command, memberId, oldMemberId }: Replacement,
+  settings: GroupSettings,
+): void {
+  const oldMember = draft.group.members.get(oldMemberId)
+  assert(oldMember !== undefined, 'an instance id stands for a member')
+  const formerLeaderId = draft.group.leaderId
+  const wasLeader = formerLeaderId === oldMemberId
+  const wasPendingSync = draft.group.pendingSync.has(oldMemberId)
+  draft.removeMember(oldMemberId, 'FENCED_INSTANCE_ID')
+  draft.putMember({ ...createMember(memberId, command), assignment: oldMember.assignment, isNew: false })
   if (wasLeader) draft.update({ leaderId: memberId })
   if (wasPendingSync) draft.update({ pendingSync: new Set(draft.group.pendingSync).add(memberId) })
   draft.sessionTimer(memberId, command.sessionTimeoutMs)
@@ -208,13 +223,14 @@ function replaceStaticMember(draft: ClassicDraft, { command, memberId, replaced 
     rebalanceOrCompleteJoin(draft, settings)
     return
   }
-  const skipsAssignment = command.caller.apiVersion >= 9
+  const skipsAssignment = command.caller.apiVersion >= firstVersionSkippingAssignment
   const reply = skipsAssignment
     ? joinedReply(group, memberId, { skipAssignment: wasLeader, members: wasLeader ? memberList(group) : [] })
     : // Before KIP-814, a leader always reassigns. Naming its old member id as the leader makes it only sync.
-      joinedReply(group, memberId, { leader: formerLeader ?? '', members: [] })
+      joinedReply(group, memberId, { leader: formerLeaderId ?? '', members: [] })
   draft.reply(command.ticket, reply)
-  const { join: _answered, ...member } = memberOf(memberId, command)
-  draft.putMember({ ...member, assignment: old.assignment, isNew: false })
+  // The JoinGroup has its response, so the member is stored without its ticket.
+  const { join: _answered, ...member } = createMember(memberId, command)
+  draft.putMember({ ...member, assignment: oldMember.assignment, isNew: false })
   draft.store()
 }
