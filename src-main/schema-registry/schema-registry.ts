@@ -39,43 +39,43 @@ class InjectedError extends RegistryError {}
 
 /** Listens on loopback. `port` 0 chooses a free one. Rejects if the port is in use. */
 export async function openSchemaRegistry(port: number, options: RegistryOptions = {}): Promise<SchemaRegistry> {
-  let current: RegistryService | undefined
-  const server = await serveRegistry(port, options, () => current)
-  let content: Promise<Pick<SchemaRegistry, 'connect' | 'disconnect' | 'checkpoint'>> | undefined
+  let currentService: RegistryService | undefined
+  const server = await serveRegistry(port, options, () => currentService)
+  let loadedConnection: Promise<Pick<SchemaRegistry, 'connect' | 'disconnect' | 'checkpoint'>> | undefined
   // Loaded on the first connection, so that it does not compete with the brokers and the UI at start-up.
-  const load = () =>
-    (content ??= import('./registry-connection.ts').then(({ createRegistryConnection }) =>
+  const loadConnection = () =>
+    (loadedConnection ??= import('./registry-connection.ts').then(({ createRegistryConnection }) =>
       createRegistryConnection(options, service => {
-        current = service
+        currentService = service
       }),
     ))
-  const disconnect = async () => await (await content)?.disconnect()
+  const disconnect = async () => await (await loadedConnection)?.disconnect()
   return {
     url: `http://127.0.0.1:${server.port}`,
-    connect: async bootstrap => await (await load()).connect(bootstrap),
+    connect: async bootstrap => await (await loadConnection()).connect(bootstrap),
     disconnect,
-    checkpoint: async () => await (await load()).checkpoint(),
+    checkpoint: async () => await (await loadConnection()).checkpoint(),
     async close() {
       await Promise.all([server.close(), disconnect()])
     },
   }
 }
 
-/** Listens on loopback only. `current` returns undefined while the cluster is not running. Rejects if the port is in use. */
+/** Listens on loopback only. `getService` returns undefined while the cluster is not running. Rejects if the port is in use. */
 async function serveRegistry(
   requestedPort: number,
   { users, fault, errors }: RegistryOptions,
-  current: () => RegistryService | undefined,
+  getService: () => RegistryService | undefined,
 ): Promise<Listener> {
   const server = createServer({ maxHeaderSize: 32_768, requestTimeout: 60_000 })
   const listener = await listenOnLoopback(server, requestedPort)
-  const signIn = users && createBasicAuth(users, () => performance.now())
+  const authenticate = users && createBasicAuth(users, () => performance.now())
   const authorizeAndHandle = async (request: IncomingMessage) => {
     checkOrigin(request, listener.port)
-    if (users?.isSignInRequired() === true) await signIn?.(request.headers.authorization)
-    const status = await fault?.(() => request.socket.destroyed)
-    if (status !== undefined) throw new InjectedError(status, 'A fault of Brokerbench makes the schema registry fail.')
-    return await handleRequest(request, current())
+    if (users?.isSignInRequired() === true) await authenticate?.(request.headers.authorization)
+    const faultStatus = await fault?.(() => request.socket.destroyed)
+    if (faultStatus !== undefined) throw new InjectedError(faultStatus, 'A fault of Brokerbench makes the schema registry fail.')
+    return await handleRequest(request, getService())
   }
   server.on('request', (request, response) => {
     const tracker = request.headers['user-agent'] === 'brokerbench' ? undefined : errors
@@ -83,7 +83,7 @@ async function serveRegistry(
     authorizeAndHandle(request).then(
       result => {
         tracker?.succeeded(call)
-        send(request, response, result === undefined ? 204 : result instanceof MultiStatus ? 207 : 200, result)
+        send(request, response, chooseSuccessStatus(result), result)
       },
       (error: unknown) => {
         if (error instanceof RegistryError && !(error instanceof InjectedError))
@@ -95,24 +95,35 @@ async function serveRegistry(
   return listener
 }
 
+function chooseSuccessStatus(result: unknown): number {
+  if (result === undefined) return 204
+  return result instanceof MultiStatus ? 207 : 200
+}
+
 async function handleRequest(request: IncomingMessage, service: RegistryService | undefined): Promise<unknown> {
   if (service === undefined) throw new RegistryError(503, 'The schema registry waits for its cluster to start.')
   const { pathname, query } = targetOf(request.url ?? '/')
   const method = request.method ?? 'GET'
   const { handler, path, context } = service.router.find(method, pathname)
-  const given = hasBody(request) ? await readBody(request) : undefined
-  if (given !== undefined && (typeof given !== 'object' || given === null || Array.isArray(given)))
+  const parsedBody = hasBody(request) ? await readBody(request) : undefined
+  if (parsedBody !== undefined && (typeof parsedBody !== 'object' || parsedBody === null || Array.isArray(parsedBody)))
     throw new RegistryError(registryCodes.badRequest, 'The request must be a JSON object.')
-  const body = (given ?? {}) as Readonly<Record<string, unknown>>
+  const body = (parsedBody ?? {}) as Readonly<Record<string, unknown>>
+  // If the handler throws, `upToDate` catches up with the topic and tries again, because another registry may have written to it.
   return await service.log.upToDate(() => handler({ method, path, query, body, context }))
 }
 
-/** Sends a response as JSON. A string is already JSON. */
+/** A string is already JSON. */
+function toResponseBody(result: unknown): string {
+  if (result === undefined) return ''
+  return typeof result === 'string' ? result : JSON.stringify(result)
+}
+
 function send(request: IncomingMessage, response: ServerResponse, status: number, result: unknown): void {
-  const text = result === undefined ? '' : typeof result === 'string' ? result : JSON.stringify(result)
-  const isPlain = /^application\/json\b/.test(request.headers.accept ?? '')
+  const text = toResponseBody(result)
+  const acceptsPlainJson = /^application\/json\b/.test(request.headers.accept ?? '')
   response.writeHead(status, {
-    'Content-Type': isPlain ? 'application/json' : registryType,
+    'Content-Type': acceptsPlainJson ? 'application/json' : registryType,
     'Content-Length': Buffer.byteLength(text),
   })
   response.end(request.method === 'HEAD' ? undefined : text)

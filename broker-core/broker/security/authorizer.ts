@@ -1,3 +1,7 @@
+// Checks requests against the ACLs. Ids such as SEC-10 refer to docs/rules.
+// - `usage` records which permissions each user has needed. A user in *learning* mode may do everything, so that all needs show up.
+// - A *withheld* permission is denied by an injected fault, whatever the ACLs say.
+// - A *quiet* check, such as the one that filters a list of topics, is neither recorded as a need nor reported if it is denied.
 import { aclResource, operationName, operationsOn, resourceTypeName } from '../../kafka/model/acls.ts'
 import { standardAuthorizer } from '../../kafka/model/broker-configs/restricted.ts'
 import type { Clock } from '../../kafka/env/clock.ts'
@@ -30,16 +34,16 @@ export interface Authorizer {
   readonly usage: PermissionUsage
 }
 
-/** Undefined where `authorizer.class.name` names none: everybody may do everything then. */
+/** Returns undefined unless `authorizer.class.name` names the standard authorizer. Everything is allowed then. */
 export function authorizerOf(parts: AuthorizerParts): Authorizer | undefined {
   if (parts.given.get('authorizer.class.name')?.trim() !== standardAuthorizer) return undefined
-  // Closing the local cluster changes them while the broker runs.
+  // Requiring authentication on the local cluster changes the super users while the broker is running.
   const superUsers = () => (parts.given.get('super.users') ?? '').split(';').map(name => name.trim())
-  const { changes, index } = newestIndex(parts)
+  const { changes, index } = trackAclIndex(parts)
   const isOpenByDefault = parts.given.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'true'
-  const usage: PermissionUsage = new PermissionUsage(({ host, operation: wanted, principal, resource, resourceType }) => {
+  const usage: PermissionUsage = new PermissionUsage(({ host, operation, principal, resource, resourceType }) => {
     if (usage.isLearning(principal)) return 'allowed'
-    const verdict = index().verdict({ principal, host }, wanted, resourceType, resource)
+    const verdict = index().verdict({ principal, host }, operation, resourceType, resource)
     if (verdict === 'no-entries') return isOpenByDefault ? 'allowed' : 'missing'
     return verdict === 'no-match' ? 'missing' : verdict
   })
@@ -67,7 +71,8 @@ interface Policy {
   version(): number
 }
 
-function newestIndex({ image }: AuthorizerParts): { index: () => AclIndex; changes: () => number } {
+/** Rebuilds the index of the ACLs whenever they have changed, and counts those changes. */
+function trackAclIndex({ image }: AuthorizerParts): { index: () => AclIndex; changes: () => number } {
   let acls = image().accessControlEntries
   let newest = { index: new AclIndex(acls.values()), changes: 1 }
   const current = () => {
@@ -87,12 +92,12 @@ class ClientAccess implements Access {
   readonly #policy: Policy
   readonly #client: Client
   readonly #requester: Requester
-  /** Decided once, so that a request which waits while the local cluster is closed does not end as a refusal. */
+  /** Decided once, so that a waiting request is not denied because the super users have changed in the meantime. */
   readonly #isSuperUser: boolean
   #version = -1
-  /** By operation and resource type, then by name. */
-  #known = new Map<number, Map<string, boolean>>()
-  #knownCount = 0
+  /** The cached decisions: by operation and resource type, then by resource name. */
+  #decisions = new Map<number, Map<string, boolean>>()
+  #decisionCount = 0
 
   constructor(policy: Policy, client: Client) {
     this.#policy = policy
@@ -101,34 +106,36 @@ class ClientAccess implements Access {
     this.#requester = { principal: client.principal, host: hostOf(client.remoteAddress) }
   }
 
-  may(wanted: number, resourceType: number, name: string, isQuiet = false): boolean {
+  may(operation: number, resourceType: number, name: string, isQuiet = false): boolean {
     this.#forgetOutdated()
-    // Quiet questions are remembered separately, so that a name that was only listed is still noted when it is used.
-    const kind = (wanted * 16 + resourceType) * 2 + (isQuiet ? 1 : 0)
-    let names = this.#known.get(kind)
-    let isAllowed = names?.get(name)
+    // Packs the operation, the resource type (below 16) and `isQuiet` into one number. Quiet checks are cached separately, so that a
+    // resource that was only listed is still recorded when it is used.
+    const cacheKey = (operation * 16 + resourceType) * 2 + (isQuiet ? 1 : 0)
+    let decisionsByName = this.#decisions.get(cacheKey)
+    let isAllowed = decisionsByName?.get(name)
     if (isAllowed === undefined) {
-      // A quiet question about the cluster only spares the questions about single resources. While a user's needs are learned,
-      // the answer is no, so that those questions are asked and noted.
-      const isShortCut = isQuiet && resourceType === aclResource.cluster
-      isAllowed = !(isShortCut && this.#isLearning()) && this.#decide(wanted, resourceType, name)
-      if (names === undefined) this.#known.set(kind, (names = new Map()))
-      names.set(name, isAllowed)
-      this.#knownCount += 1
-      if (isAllowed && !isQuiet) this.#note(wanted, resourceType, name)
+      // A quiet check on the cluster is a shortcut that saves the checks on single resources. In learning mode it fails, so that
+      // those checks are made and recorded.
+      const isShortcut = isQuiet && resourceType === aclResource.cluster
+      isAllowed = !(isShortcut && this.#isLearning()) && this.#decide(operation, resourceType, name)
+      if (decisionsByName === undefined) this.#decisions.set(cacheKey, (decisionsByName = new Map()))
+      decisionsByName.set(name, isAllowed)
+      this.#decisionCount += 1
+      if (isAllowed && !isQuiet) this.#recordUse(operation, resourceType, name)
     }
-    if (!isAllowed && !isQuiet) this.#report(wanted, resourceType, name)
+    if (!isAllowed && !isQuiet) this.#reportDenial(operation, resourceType, name)
     return isAllowed
   }
 
-  mayWithAny(wanted: number, resourceType: number): boolean {
+  mayWithAny(operation: number, resourceType: number): boolean {
     this.#forgetOutdated()
     if (this.#isLearning()) return false
     // As in Kafka, an arbitrary name is tried first. This covers super users, wildcards and `allow.everyone.if.no.acl.found`.
-    if (this.#decide(wanted, resourceType, 'hardcode')) return true
-    return this.#policy.index().allowsAny(this.#requester, wanted, resourceType)
+    if (this.#decide(operation, resourceType, 'hardcode')) return true
+    return this.#policy.index().allowsAny(this.#requester, operation, resourceType)
   }
 
+  /** Returns a bit mask of the allowed operations. The checks are quiet. */
   operations(resourceType: number, name: string): number {
     let allowed = 0
     for (const operation of operationsOn(resourceType))
@@ -140,11 +147,11 @@ class ClientAccess implements Access {
     return this.#policy.version()
   }
 
-  #decide(wanted: number, resourceType: number, name: string): boolean {
+  #decide(operation: number, resourceType: number, name: string): boolean {
     const { principal } = this.#requester
-    if (this.#policy.usage.isWithheld({ principal, operation: wanted, resourceType, resource: name })) return false
+    if (this.#policy.usage.isWithheld({ principal, operation, resourceType, resource: name })) return false
     if (this.#isSuperUser || this.#policy.usage.isLearning(principal)) return true
-    const verdict = this.#policy.index().verdict(this.#requester, wanted, resourceType, name)
+    const verdict = this.#policy.index().verdict(this.#requester, operation, resourceType, name)
     return verdict === 'allowed' || (verdict === 'no-entries' && this.#policy.isOpenByDefault)
   }
 
@@ -154,29 +161,29 @@ class ClientAccess implements Access {
 
   #forgetOutdated(): void {
     const version = this.#policy.version()
-    if (version === this.#version && this.#knownCount < rememberedMax) return
+    if (version === this.#version && this.#decisionCount < rememberedMax) return
     this.#version = version
-    this.#known = new Map()
-    this.#knownCount = 0
+    this.#decisions = new Map()
+    this.#decisionCount = 0
   }
 
-  #note(wanted: number, resourceType: number, name: string): void {
+  #recordUse(operation: number, resourceType: number, name: string): void {
     const { principal } = this.#requester
     if (this.#isSuperUser && !this.#isLearning()) return
-    this.#policy.usage.note({ principal, operation: wanted, resourceType, resource: name })
+    this.#policy.usage.note({ principal, operation, resourceType, resource: name })
   }
 
-  #report(wanted: number, resourceType: number, name: string): void {
+  #reportDenial(operation: number, resourceType: number, name: string): void {
     const { clientId, principal, remoteAddress } = this.#client
     this.#policy.usage.refuse(
-      { principal, operation: wanted, resourceType, resource: name, host: this.#requester.host, clientId: clientId ?? '' },
+      { principal, operation, resourceType, resource: name, host: this.#requester.host, clientId: clientId ?? '' },
       this.#policy.clock.nowMs(),
     )
     this.#policy.events.operationRefused({
       client: remoteAddress,
       clientId: clientId ?? '',
       user: principal,
-      operation: operationName(wanted),
+      operation: operationName(operation),
       resourceType: resourceTypeName(resourceType),
       resource: name,
     })

@@ -17,10 +17,14 @@ import { type BrokerNode, type ClusterMetadata, noMetadata, RepliedTopics, withL
 import { sendHedged } from './hedged-request.ts'
 import { LargeReply, largeReplyBytes } from './large-reply.ts'
 
-type Reply = ResponseOf<typeof metadata>
+type MetadataResponse = ResponseOf<typeof metadata>
 
 /** Sends a metadata request to one broker. Rejects with KafkaClientError. */
-type SendRequest = (endpoint: Endpoint, body: RequestOf<typeof metadata>, options: SendOptions) => Promise<Reply | LargeReply>
+type SendRequest = (
+  endpoint: Endpoint,
+  body: RequestOf<typeof metadata>,
+  options: SendOptions,
+) => Promise<MetadataResponse | LargeReply>
 
 type Pool = Pick<BrokerPool, 'failedRecently' | 'checkRefused' | 'noteSilent'>
 
@@ -45,7 +49,7 @@ export class MetadataCache {
   #pendingTopicBatch: { readonly names: Set<string>; readonly refreshed: Promise<ClusterMetadata> } | undefined
   #cluster = noMetadata
   #confirmedAtMs = Number.NEGATIVE_INFINITY
-  #requestCount = 0
+  #rotationCount = 0
   #brokersAreStale = true
   #transferredBytes = 0
   /** The size of the last response about all topics. */
@@ -122,7 +126,7 @@ export class MetadataCache {
     return newRefresh
   }
 
-  /** Topics that are asked for in the same turn share one request: a group may have offsets in thousands of them. */
+  /** Topics that are requested in the same tick share one request: a group may have offsets in thousands of them. */
   refreshTopic(name: string): Promise<ClusterMetadata> {
     if (this.#pendingTopicBatch === undefined) {
       const names = new Set<string>()
@@ -142,19 +146,20 @@ export class MetadataCache {
       topics: topics === null ? null : topics.map(name => ({ topicId: zeroUuid, name })),
       allowAutoTopicCreation: this.#settings.createsTopics,
     }
+    // Collects the topics of the response. Those of a large response are added while it is being decoded.
     const repliedTopics = new RepliedTopics()
-    const reply = await this.#decode(await this.#requestFromAnyBroker(body), repliedTopics)
+    const response = await this.#decode(await this.#requestFromAnyBroker(body), repliedTopics)
     // Reject the whole response if it advertises an address that is known to lead to another cluster. Otherwise only the requests
     // to that one broker would fail.
-    await this.#pool.checkRefused(reply.brokers)
-    this.#update(reply, topics, repliedTopics)
+    await this.#pool.checkRefused(response.brokers)
+    this.#update(response, topics, repliedTopics)
     return this.#cluster
   }
 
-  async #decode(reply: Reply | LargeReply, repliedTopics: RepliedTopics): Promise<Reply> {
-    if (!(reply instanceof LargeReply)) return reply
+  async #decode(response: MetadataResponse | LargeReply, repliedTopics: RepliedTopics): Promise<MetadataResponse> {
+    if (!(response instanceof LargeReply)) return response
     try {
-      return await reply.decode(this.#timers, topic => repliedTopics.add(this.#cluster, topic))
+      return await response.decode(this.#timers, topic => repliedTopics.add(this.#cluster, topic))
     } catch (error) {
       throw error instanceof WireFormatError
         ? new KafkaClientError('NOT_KAFKA', { api: metadata.name }, error.message, error)
@@ -166,12 +171,12 @@ export class MetadataCache {
    * Returns the first response of any candidate. An address that leads to another cluster does not end the search, because only
    * that broker may have moved.
    */
-  async #requestFromAnyBroker(body: RequestOf<typeof metadata>): Promise<Reply | LargeReply> {
+  async #requestFromAnyBroker(body: RequestOf<typeof metadata>): Promise<MetadataResponse | LargeReply> {
     let failure: unknown = new KafkaClientError('CONNECTION_FAILED')
     const scope = body.topics === null ? 'all' : 'some'
     const baseDelayMs = scope === 'all' && this.#allTopicsBytes > largeReplyBytes ? largeHedgeDelayMs : hedgeDelayMs
     let hasReceivedData = false
-    const firstResponse = await sendHedged(this.#listCandidates(), {
+    const firstResult = await sendHedged(this.#listCandidates(), {
       send: endpoint =>
         this.#sendAndMeasure(endpoint, body, () => (hasReceivedData = true)).catch((error: unknown) => {
           if (!(error instanceof KafkaClientError) || isSameAtEveryBroker(error)) throw error
@@ -182,6 +187,7 @@ export class MetadataCache {
       // Hedge only when several brokers are known. The very first response decides which cluster the client belongs to, so the
       // bootstrap addresses are tried strictly in order.
       hedgeAfterMs: () => (this.#cluster.brokers.size > 1 ? baseDelayMs + 2 * this.#lastDurationMs[scope] : undefined),
+      // Whether any bytes have arrived since the previous call.
       isArriving: () => {
         const hadReceivedData = hasReceivedData
         hasReceivedData = false
@@ -190,29 +196,30 @@ export class MetadataCache {
       onOvertaken: endpoint => this.#pool.noteSilent(endpoint),
       timers: this.#timers,
     })
-    if (firstResponse === undefined) throw failure
-    this.#lastDurationMs[scope] = firstResponse.tookMs
-    return firstResponse.reply
+    if (firstResult === undefined) throw failure
+    this.#lastDurationMs[scope] = firstResult.tookMs
+    return firstResult.response
   }
 
   /** Returns the response and its duration, or undefined if the broker tells the client to go back to its bootstrap addresses. */
   async #sendAndMeasure(endpoint: Endpoint, body: RequestOf<typeof metadata>, onReceived: () => void) {
     const sentAtMs = this.#clock.monotonicMs()
     const isForAllTopics = body.topics === null
-    let replyBytes = 0
-    const reply = await this.#send(endpoint, body, {
+    let responseBytes = 0
+    const response = await this.#send(endpoint, body, {
+      // A large response gets a separate connection, so that it does not delay other responses.
       ...(isForAllTopics && this.#allTopicsBytes > largeReplyBytes && { connectionName: 'all topics' }),
       waitsWhileReceiving: true,
       onBytes: (bytes, direction) => {
         this.#transferredBytes += bytes
         if (direction === 'sent') return
-        replyBytes += bytes
+        responseBytes += bytes
         onReceived()
       },
     })
-    if (isForAllTopics) this.#allTopicsBytes = replyBytes
-    if (!(reply instanceof LargeReply) && reply.errorCode === errorCode('REBOOTSTRAP_REQUIRED')) return undefined
-    return { reply, tookMs: this.#clock.monotonicMs() - sentAtMs }
+    if (isForAllTopics) this.#allTopicsBytes = responseBytes
+    if (!(response instanceof LargeReply) && response.errorCode === errorCode('REBOOTSTRAP_REQUIRED')) return undefined
+    return { response, tookMs: this.#clock.monotonicMs() - sentAtMs }
   }
 
   /** Marks the list of brokers as stale, because one of them cannot be reached. */
@@ -231,8 +238,8 @@ export class MetadataCache {
    */
   #listCandidates(): readonly Endpoint[] {
     const knownBrokers = [...this.#cluster.brokers.values()]
-    const firstIndex = knownBrokers.length === 0 ? 0 : this.#requestCount % knownBrokers.length
-    if (knownBrokers.length > 0) this.#requestCount += 1
+    const firstIndex = knownBrokers.length === 0 ? 0 : this.#rotationCount % knownBrokers.length
+    if (knownBrokers.length > 0) this.#rotationCount += 1
     const endpoints = [...knownBrokers.slice(firstIndex), ...knownBrokers.slice(0, firstIndex), ...this.#settings.bootstrap]
     const seenAddresses = new Set<string>()
     const distinctEndpoints: Endpoint[] = []
@@ -247,13 +254,13 @@ export class MetadataCache {
     ]
   }
 
-  #update(reply: Reply, topics: readonly string[] | null, repliedTopics: RepliedTopics): void {
+  #update(response: MetadataResponse, topics: readonly string[] | null, repliedTopics: RepliedTopics): void {
     const nowMs = this.#clock.monotonicMs()
     this.#confirmedAtMs = nowMs
-    this.#brokersAreStale = reply.brokers.length === 0
+    this.#brokersAreStale = response.brokers.length === 0
     if (topics === null) this.#topicRefreshedAtMs.clear()
     for (const name of topics ?? []) this.#topicRefreshedAtMs.delete(name)
-    const nextCluster = withReply(this.#cluster, reply, topics, repliedTopics)
+    const nextCluster = withReply(this.#cluster, response, topics, repliedTopics)
     for (const { name } of repliedTopics.byName.values()) this.#topicRefreshedAtMs.set(name, nowMs)
     this.#replace(nextCluster)
   }

@@ -24,7 +24,9 @@ export class Accumulator {
   readonly #busy = new Set<PartitionBatches>()
   readonly #pool = new BatchMemoryPool()
   #heldBytes = 0
-  #batches = 0
+  /** Batches are numbered in the order of their creation. */
+  #lastBatchNumber = 0
+  /** Each flush waits for the batches up to the number `upTo`. */
   #flushes: { readonly upTo: number; readonly done: () => void }[] = []
 
   constructor(limits: AccumulatorLimits) {
@@ -43,13 +45,14 @@ export class Accumulator {
   append(topic: string, partition: number, appended: Appended, clock: Pick<Clock, 'monotonicMs'>): AccumulatorResult {
     const batches = this.#partition(topic, partition)
     this.#heldBytes += appended.bytes
-    const open = batches.openBatch(appended.bytes, this.#limits.batchSize)
-    if (open !== undefined) {
-      open.append(appended)
-      return { batch: open, full: undefined, isNew: false }
+    const batchWithRoom = batches.openBatch(appended.bytes, this.#limits.batchSize)
+    if (batchWithRoom !== undefined) {
+      batchWithRoom.append(appended)
+      return { batch: batchWithRoom, full: undefined, isNew: false }
     }
     this.#busy.add(batches)
-    const { opened, full } = batches.open(appended, ++this.#batches, clock.monotonicMs())
+    this.#lastBatchNumber += 1
+    const { opened, full } = batches.open(appended, this.#lastBatchNumber, clock.monotonicMs())
     return { batch: opened, full, isNew: true }
   }
 
@@ -88,9 +91,9 @@ export class Accumulator {
     return this.busy().next().done === true
   }
 
-  /** Calls `done` from `endFlushes`, when all batches that exist now are settled. */
+  /** Calls `done` from `endFlushes`, when all batches that exist now are settled: acknowledged or failed. */
   flush(done: () => void): void {
-    this.#flushes.push({ upTo: this.#batches, done })
+    this.#flushes.push({ upTo: this.#lastBatchNumber, done })
   }
 
   isFlushing(): boolean {
@@ -99,9 +102,9 @@ export class Accumulator {
 
   endFlushes(): void {
     this.#flushes = this.#flushes.filter(({ upTo, done }) => {
-      const isOpen = !this.#isSettledUpTo(upTo)
-      if (!isOpen) done()
-      return isOpen
+      const isFinished = this.#isSettledUpTo(upTo)
+      if (isFinished) done()
+      return !isFinished
     })
   }
 
@@ -111,7 +114,7 @@ export class Accumulator {
     return true
   }
 
-  /** The number of waiting batches of each partition of a topic. Stuck are those with a batch from before `stuckBeforeMs`. */
+  /** The number of waiting batches of each partition of a topic. A partition is `stuck` if one is from before `stuckBeforeMs`. */
   queueLengths(topic: string, partitionCount: number, stuckBeforeMs: number): QueueLengths {
     const partitions = this.#topics.get(topic) ?? []
     return Array.from({ length: partitionCount }, (_, index) => {
@@ -121,12 +124,12 @@ export class Accumulator {
     })
   }
 
-  /** Frees the memory of a batch that was acknowledged or has failed. */
+  /** Stops counting a settled batch against `bufferMemory`. */
   release(batch: ProducerBatch): void {
     this.#heldBytes -= batch.heldBytes
   }
 
-  /** No connection and nobody else has its bytes any more. */
+  /** Returns a batch's memory to the pool. Call it only when no connection or other code uses its bytes any more. */
   reuse(batch: ProducerBatch): void {
     batch.encoded = undefined
     this.#pool.give(batch.builder.takeMemory())

@@ -17,23 +17,28 @@ export interface ShareSubscription {
   readonly rackId: string | null
 }
 
-type Reply = ResponseOf<typeof shareGroupHeartbeat>
+type HeartbeatResponse = ResponseOf<typeof shareGroupHeartbeat>
 
+const joinEpoch = 0
 const leaveEpoch = -1
-/** Brokers assign a partition only after they have set up its state, which takes far less than their heartbeat interval. */
-const firstAssignmentPauseMs = 250
-const firstAssignmentBeats = 20
+/**
+ * A new member sends quick heartbeats until it has partitions. Brokers assign a partition only after they have set up its state, which
+ * takes far less than their heartbeat interval.
+ */
+const quickHeartbeatIntervalMs = 250
+const quickHeartbeatsMax = 20
 
-const noShareGroups = (): KafkaClientError =>
+const createUnsupportedError = (): KafkaClientError =>
   new KafkaClientError(
     'UNSUPPORTED_VERSION',
     {},
     'This cluster has no share groups. They need Brokerbench or Apache Kafka 4.1 or later, with the feature share.version at 1 or higher: see kafka-features describe.',
   )
 
-/** Throws UNSUPPORTED_VERSION if the brokers do not know share groups. Asking for a coordinator would create a topic. */
+/** Throws UNSUPPORTED_VERSION if the brokers lack share groups. It avoids FindCoordinator, which would create a topic. */
 export async function expectShareGroups(client: KafkaClient): Promise<void> {
-  if ((await client.retry(() => client.versionsOf(shareGroupHeartbeat, { to: 'any' }))) === undefined) throw noShareGroups()
+  if ((await client.retry(() => client.versionsOf(shareGroupHeartbeat, { to: 'any' }))) === undefined)
+    throw createUnsupportedError()
 }
 
 /** A member of a share group (KIP-932). It owns no partitions, so it has nothing to give up when its assignment changes. */
@@ -41,7 +46,7 @@ export class ShareMembership {
   readonly memberId: string
   readonly #client: KafkaClient
   readonly #subscription: ShareSubscription
-  #epoch = 0
+  #epoch = joinEpoch
 
   constructor(client: KafkaClient, subscription: ShareSubscription) {
     this.#client = client
@@ -50,52 +55,56 @@ export class ShareMembership {
   }
 
   /** Joins and sends heartbeats. Rejects with a permanent error, or with CANCELLED when the signal aborts. */
-  async run(signal: CancelSignal, assigned: (partitions: readonly SharePartition[]) => void): Promise<never> {
-    let quickBeats = firstAssignmentBeats
+  async run(signal: CancelSignal, onAssigned: (partitions: readonly SharePartition[]) => void): Promise<never> {
+    let quickHeartbeatsLeft = quickHeartbeatsMax
     for (;;) {
-      const reply = await this.#client.retry(() => this.#beat(signal), { timeoutMs: Number.POSITIVE_INFINITY, signal })
-      this.#epoch = reply?.memberEpoch ?? 0
-      if (reply?.assignment !== null) {
-        const partitions = await this.#named(reply?.assignment.topicPartitions ?? [], signal)
-        quickBeats = partitions.length > 0 ? 0 : quickBeats
-        assigned(partitions)
+      const response = await this.#client.retry(() => this.#heartbeat(signal), { timeoutMs: Number.POSITIVE_INFINITY, signal })
+      const mustRejoin = response === undefined
+      this.#epoch = mustRejoin ? joinEpoch : response.memberEpoch
+      // A member that must rejoin has lost its partitions, so it reports an empty assignment. A null assignment means no change.
+      if (mustRejoin || response.assignment !== null) {
+        const partitions = await this.#resolveTopicNames(response?.assignment?.topicPartitions ?? [], signal)
+        if (partitions.length > 0) quickHeartbeatsLeft = 0
+        onAssigned(partitions)
       }
-      const isHurried = reply === undefined || quickBeats-- > 0
-      await pause(this.#client.env.timers, isHurried ? firstAssignmentPauseMs : reply.heartbeatIntervalMs, signal)
+      const intervalMs = mustRejoin || quickHeartbeatsLeft > 0 ? quickHeartbeatIntervalMs : response.heartbeatIntervalMs
+      if (!mustRejoin && quickHeartbeatsLeft > 0) quickHeartbeatsLeft -= 1
+      await pause(this.#client.env.timers, intervalMs, signal)
     }
   }
 
   async leave(): Promise<void> {
-    if (this.#epoch > 0) await this.#send(leaveEpoch, { timeoutMs: 3_000 })
+    if (this.#epoch > joinEpoch) await this.#send(leaveEpoch, { timeoutMs: 3_000 })
   }
 
-  /** Undefined if the member was removed from the group and has to join again. */
-  async #beat(signal: CancelSignal): Promise<Reply | undefined> {
-    const reply = await this.#send(this.#epoch, { signal })
-    const code = errorName(reply.errorCode)
-    if (code === 'NONE') return reply
+  /** Returns undefined if the member was removed from the group and has to join again. */
+  async #heartbeat(signal: CancelSignal): Promise<HeartbeatResponse | undefined> {
+    const response = await this.#send(this.#epoch, { signal })
+    const code = errorName(response.errorCode)
+    if (code === 'NONE') return response
     if (code === 'FENCED_MEMBER_EPOCH' || code === 'UNKNOWN_MEMBER_ID') return undefined
-    if (code === 'UNSUPPORTED_VERSION') throw noShareGroups()
-    throw new KafkaClientError(code, { group: this.#subscription.groupId }, reply.errorMessage)
+    if (code === 'UNSUPPORTED_VERSION') throw createUnsupportedError()
+    throw new KafkaClientError(code, { group: this.#subscription.groupId }, response.errorMessage)
   }
 
-  /** Always names the topics: then the broker repeats the assignment, which a lost response would otherwise take with it. */
-  #send(memberEpoch: number, options: SendOptions): Promise<Reply> {
+  /** Always includes the subscribed topics, which makes the broker repeat the assignment in case an earlier response was lost. */
+  #send(memberEpoch: number, options: SendOptions): Promise<HeartbeatResponse> {
     const { groupId, rackId, topics } = this.#subscription
     const body = { groupId, memberId: this.memberId, memberEpoch, rackId, subscribedTopicNames: topics }
     return this.#client.send(shareGroupHeartbeat, body, { to: 'coordinator', of: 'group', key: groupId }, options)
   }
 
-  async #named(
+  /** Adds the topic names to an assignment, which has only topic ids. Topics that are unknown even after a refresh are left out. */
+  async #resolveTopicNames(
     assigned: readonly { readonly topicId: string; readonly partitions: readonly number[] }[],
     signal: CancelSignal,
   ): Promise<readonly SharePartition[]> {
     const { topics } = this.#subscription
-    const known = (id: string) => topics.map(name => this.#client.cluster().topics.get(name)).find(it => it?.topicId === id)
-    const isMissing = assigned.some(it => Math.max(...it.partitions) >= (known(it.topicId)?.partitions.length ?? 0))
-    if (isMissing) await this.#client.refresh(topics, { timeoutMs: Number.POSITIVE_INFINITY, signal })
+    const findTopic = (id: string) => topics.map(name => this.#client.cluster().topics.get(name)).find(it => it?.topicId === id)
+    const hasUnknownPartition = assigned.some(it => Math.max(...it.partitions) >= (findTopic(it.topicId)?.partitions.length ?? 0))
+    if (hasUnknownPartition) await this.#client.refresh(topics, { timeoutMs: Number.POSITIVE_INFINITY, signal })
     return assigned.flatMap(({ topicId, partitions }) => {
-      const topic = known(topicId)?.name
+      const topic = findTopic(topicId)?.name
       return topic === undefined ? [] : partitions.map(partition => ({ topic, topicId, partition }))
     })
   }

@@ -67,16 +67,22 @@ const byLag = (a: ConsumerRow, b: ConsumerRow): number =>
 /** Lists the groups with committed offsets for the topic, highest lag first. */
 export async function listConsumerRows(
   topic: string,
-  sample: ConsumersSample,
+  consumersSample: ConsumersSample,
   pauseIfDue: () => Promise<void>,
 ): Promise<ConsumerRow[]> {
   const rows: ConsumerRow[] = []
-  for (const { group, state, type } of sample.groups) {
-    const groupSample = sample.lagTracker(group)?.now
+  for (const { group, state, type } of consumersSample.groups) {
+    const groupSample = consumersSample.lagTracker(group)?.now
     if (groupSample === undefined) continue
     const figures = getFigures(topic, groupSample)
     if (figures.partitionCount > 0)
-      rows.push({ group, state: state === '' ? 'Unknown' : state, type, ...figures, ...findSampleTime(groupSample, sample) })
+      rows.push({
+        group,
+        state: state === '' ? 'Unknown' : state,
+        type,
+        ...figures,
+        ...findSampleTime(groupSample, consumersSample),
+      })
     await pauseIfDue()
   }
   return rows.sort(byLag)
@@ -85,17 +91,17 @@ export async function listConsumerRows(
 /** Like `listConsumerRows`, with the partitions of each group. */
 export async function listTopicConsumers(
   topic: string,
-  sample: ConsumersSample,
+  consumersSample: ConsumersSample,
   pauseIfDue: () => Promise<void>,
 ): Promise<TopicConsumer[]> {
   // A new sample may arrive while `pauseIfDue` yields to the event loop. The samples are fixed here, so that partitions and totals agree.
-  const samplesByGroup = new Map(sample.groups.map(({ group }) => [group, sample.lagTracker(group)?.now]))
+  const samplesByGroup = new Map(consumersSample.groups.map(({ group }) => [group, consumersSample.lagTracker(group)?.now]))
   const getFrozenTracker = (group: string) => {
     const groupSample = samplesByGroup.get(group)
     return groupSample && { now: groupSample }
   }
   const consumers: TopicConsumer[] = []
-  for (const row of await listConsumerRows(topic, { ...sample, lagTracker: getFrozenTracker }, pauseIfDue)) {
+  for (const row of await listConsumerRows(topic, { ...consumersSample, lagTracker: getFrozenTracker }, pauseIfDue)) {
     const { partitionCount: _count, worstPartition: _worst, ...totals } = row
     const partitions = (samplesByGroup.get(row.group)?.lags.listTopic(topic) ?? []).map(
       ({ partition, offset, endOffset, lag, lagMs }) => ({ partition, committed: offset, endOffset, lag, lagMs }),
@@ -126,7 +132,7 @@ function getFigures(topic: string, groupSample: GroupLag): Figures {
     lag: totalLag,
     worstLag,
     worstPartition: partitionLags.find(({ lag }) => lag !== null && lag === worstLag)?.partition ?? null,
-    lagMs: totalLag.kind === 'unknown' ? null : findGreatestAgeMs(partitionLags),
+    lagMs: totalLag.kind === 'unknown' ? null : findHighestLagMs(partitionLags),
     partitionCount: partitionLags.length,
   }
   lastFigures.set(groupSample, { topic, figures })
@@ -139,18 +145,24 @@ const findSampleTime = ({ asOfMs }: GroupLag, { isSampledInTurns }: ConsumersSam
 /** A group may consume thousands of topics, so its partitions are not searched again for each. */
 const groupByTopic = oncePer((partitions: readonly TopicPartition[]) => groupedBy(partitions, it => it.topic))
 
+/** `uncommitted` lists the non-empty partitions for which the group has no committed offset. */
 const sumTopicLag = (topic: string, partitionLags: readonly PartitionLag[], { uncommitted }: GroupLag): Lag =>
   sumGroupLag(partitionLags, uncommitted.length === 0 ? [] : (groupByTopic(uncommitted).get(topic) ?? []))
 
-export function toGroupLagOnTopic(group: string, topic: string, groupSample: GroupLag, sample: ConsumersSample): GroupLagOnTopic {
+export function toGroupLagOnTopic(
+  group: string,
+  topic: string,
+  groupSample: GroupLag,
+  consumersSample: ConsumersSample,
+): GroupLagOnTopic {
   const partitionLags = groupSample.lags.listTopic(topic)
   const totalLag = sumTopicLag(topic, partitionLags, groupSample)
-  const lagMs = totalLag.kind === 'unknown' ? null : findGreatestAgeMs(partitionLags)
-  return { group, total: totalLag, lag: knownRecords(totalLag), lagMs, ...findSampleTime(groupSample, sample) }
+  const lagMs = totalLag.kind === 'unknown' ? null : findHighestLagMs(partitionLags)
+  return { group, total: totalLag, lag: knownRecords(totalLag), lagMs, ...findSampleTime(groupSample, consumersSample) }
 }
 
-/** The greatest age; null if one is unknown. */
-const findGreatestAgeMs = (partitionLags: readonly PartitionLag[]): number | null =>
+/** Returns the highest time lag of the partitions, or null if one is unknown. */
+const findHighestLagMs = (partitionLags: readonly PartitionLag[]): number | null =>
   partitionLags.reduce<number | null>(
     (oldest, { lagMs }) => (oldest === null || lagMs === null ? null : Math.max(oldest, lagMs)),
     0,
@@ -163,12 +175,12 @@ export interface GroupTopicProgress extends GroupLagOnTopic {
   readonly perSecond: number | null
 }
 
-export const listGroupProgress = (sample: ConsumersSample): GroupTopicProgress[] =>
-  sample.groups.flatMap(({ group }) => {
-    const groupSample = sample.lagTracker(group)?.now
+export const listGroupProgress = (consumersSample: ConsumersSample): GroupTopicProgress[] =>
+  consumersSample.groups.flatMap(({ group }) => {
+    const groupSample = consumersSample.lagTracker(group)?.now
     if (groupSample === undefined) return []
     return groupSample.topics.map((topic, index) => ({
-      ...toGroupLagOnTopic(group, topic, groupSample, sample),
+      ...toGroupLagOnTopic(group, topic, groupSample, consumersSample),
       topic,
       perSecond: groupSample.topicRates[index] ?? null,
     }))

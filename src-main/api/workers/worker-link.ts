@@ -41,7 +41,7 @@ export interface LinkOptions {
   readonly guard: DecodeGuard
   /** Throws NOT_FOUND. */
   readonly sourceOf: (connection: string) => RecordSource
-  /** Receives the cluster id if the worker makes the first contact. */
+  /** Returns a connection's pin, which is updated if the worker is the first to learn the cluster id, or reaches a wrong cluster. */
   readonly pinOf?: ((connection: string) => ClusterPin) | undefined
   readonly onThrottle?: ((connection: string, throttleTimeMs: number) => void) | undefined
   /** The connections that calls have used so far. They are sent to every new worker, because a call may continue an earlier one. */
@@ -91,10 +91,10 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
   post({ kind: 'guard', guard, hasCache: options.cache !== undefined })
   for (const [name, value] of memory) post({ kind: 'remembered', name, value })
   const sendSources = createSourceSender(options.sourceOf, usedConnections, post)
-  /** Runs at every pong of a busy worker, which keeps the credentials and cluster id mismatches of a long run up to date. */
+  /** Runs whenever a busy worker responds to a ping. It keeps the sources that can change up to date during a long call. */
   const refreshSources = () => {
     const inputWithoutConnections = {}
-    if ([...usedConnections].some(it => mayChangeDuringRun(it, options))) sendSources(inputWithoutConnections)
+    if ([...usedConnections].some(it => mayChangeDuringCall(it, options))) sendSources(inputWithoutConnections)
   }
   const newClient = (port: string) =>
     bridgeClient(message => {
@@ -175,9 +175,9 @@ function createSourceSender(
 ): (input: unknown) => void {
   const sentSources = new Map<string, string>()
   const send = (connection: string, source: RecordSource | null) => {
-    const text = JSON.stringify(source)
-    if (sentSources.get(connection) !== text) post({ kind: 'source', connection, source })
-    sentSources.set(connection, text)
+    const json = JSON.stringify(source)
+    if (sentSources.get(connection) !== json) post({ kind: 'source', connection, source })
+    sentSources.set(connection, json)
   }
   return input => {
     const connectionsOfCall = listCallConnections(input)
@@ -191,7 +191,7 @@ function createSourceSender(
 }
 
 /** The local cluster's credentials can change at any time, and so can the state of a connection that has reached a wrong cluster. */
-const mayChangeDuringRun = (connection: string, { sourceOf }: LinkOptions): boolean =>
+const mayChangeDuringCall = (connection: string, { sourceOf }: LinkOptions): boolean =>
   connection === localConnection || (sourceIfKnown(connection, sourceOf)?.pin.mismatches?.length ?? 0) > 0
 
 /**

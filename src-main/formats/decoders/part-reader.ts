@@ -1,7 +1,7 @@
 // Creates the reader for the keys, values or headers (the "parts") of a topic's records, according to the user's choice:
 // - `auto`, a decoder such as `int64`, or `schema:NAME` from the schema folder: a single decoder reads the bytes.
 // - `custom:NAME`: the user's own code reads them.
-// - A chain such as `base64>gunzip>json`: the steps convert the bytes, and the last entry decodes the result.
+// - A chain such as `base64>gunzip>json`: the steps convert the bytes, and the final decoder reads the result.
 // A "row" is a line in the table of records. "Hints" are notes to the user about a doubtful format.
 import { TextDecoder } from 'node:util'
 import { otherEncodings } from '../../shared/text/decode-text.ts'
@@ -37,17 +37,17 @@ export function createPartReader(
 ): PartReader {
   const chosen = part === 'header' ? 'auto' : choice[part]
   if (format !== undefined) return createSingleReader(choice, part, 'auto', registryHints, format)
-  if (!isChain(chosen)) return createLastStepReader(choice, part, chosen, registryHints)
+  if (!isChain(chosen)) return createFinalReader(choice, part, chosen, registryHints)
   const { steps, last } = parseChain<SingleDecoder>(chosen)
-  return createChainReader(createLastStepReader(choice, part, last, registryHints), steps)
+  return createChainReader(createFinalReader(choice, part, last, registryHints), steps)
 }
 
 type SingleDecoder = Exclude<ChosenDecoder, `${string}>${string}`>
 
 const isCustom = (chosen: string): chosen is `custom:${string}` => chosen.startsWith('custom:')
 
-/** The reader for the last step of a chain, or for a choice without a chain. */
-const createLastStepReader = (
+/** The reader for the final decoder of a chain, or for a choice without a chain. */
+const createFinalReader = (
   choice: DecodingChoice,
   part: Part,
   chosen: SingleDecoder,
@@ -65,10 +65,11 @@ function createSingleReader(
   registryHints: RegistryHints | undefined,
   format?: SampledFormat,
 ): PartReader {
-  const resolveChoice = (): DecoderChoice =>
+  const resolveDecoder = (): DecoderChoice =>
     isLocalSchema(chosen) ? findLocalSchemaDecoder(choice.local, chosen.slice('schema:'.length)) : chosen
   /** The decoders to try before the general ones: those of schemas, and those guessed from the topic's sample. */
   const listTopicDecoders = (bytes: Uint8Array, context: RecordContext | undefined) => {
+    // `subject` reads Avro without a schema id, using the topic's subject in the registry.
     if (chosen === 'subject' && registryHints !== undefined) return [registryHints.subject.findDecoder(bytes)]
     const schemaDecoders = extraDecoders(choice, part, bytes, context)
     // The hints track which schemas are used, in order to warn the user about doubtful ones.
@@ -89,28 +90,28 @@ function createSingleReader(
     if (isInternal) return false
     const hasSchema = chosen === 'auto' && (hasLocalSchema() || isNamedInHeaders(choice, part, context))
     if (hasSchema || format?.appliesTo(bytes) === true) return false
-    return isTextFormat(bytes, resolveChoice())
+    return isTextFormat(bytes, resolveDecoder())
   }
   return {
     framed: bytes => bytes,
-    preview: (bytes, context) => withHint(decodePreview(bytes, resolveChoice(), listTopicDecoders(bytes, context))),
+    preview: (bytes, context) => withHint(decodePreview(bytes, resolveDecoder(), listTopicDecoders(bytes, context))),
     whole(bytes, context) {
-      const decoded = decodePart(bytes, resolveChoice(), listTopicDecoders(bytes, context))
-      // The decoder `subject` reads Avro that has no schema id in its bytes, which the envelope calls `bare`.
+      const decoded = decodePart(bytes, resolveDecoder(), listTopicDecoders(bytes, context))
+      // The envelope says how the bytes name their schema. `bare` means that they don't.
       if (chosen === 'subject' && decoded.schema !== undefined)
         return { ...decoded, envelope: { framing: 'bare', format: 'AVRO', ...decoded.schema } }
       if (decoded.envelope === undefined || part === 'header') return decoded
       return { ...decoded, envelope: withTextHeaders(decoded.envelope, part, context?.headers ?? noHeaders) }
     },
-    text: (bytes, context) => decodeFormatted(bytes, resolveChoice(), listTopicDecoders(bytes, context)),
-    spans: (bytes, context) => partSpans(bytes, resolveChoice(), listTopicDecoders(bytes, context)),
+    text: (bytes, context) => decodeFormatted(bytes, resolveDecoder(), listTopicDecoders(bytes, context)),
+    spans: (bytes, context) => partSpans(bytes, resolveDecoder(), listTopicDecoders(bytes, context)),
     compact: (bytes, context) =>
-      isText(bytes, context) ? utf8.decode(bytes) : decodeCompact(bytes, resolveChoice(), listTopicDecoders(bytes, context)),
+      isText(bytes, context) ? utf8.decode(bytes) : decodeCompact(bytes, resolveDecoder(), listTopicDecoders(bytes, context)),
     isBinary: (bytes, context) => !isText(bytes, context),
     isUnreadable(bytes, context) {
       if (isText(bytes, context)) return false
       if (format?.appliesTo(bytes) === true && isLossyGuess(bytes, listTopicDecoders(bytes, context))) return true
-      const decoder = resolveChoice()
+      const decoder = resolveDecoder()
       return (decoder === 'auto' ? detectDecoder(bytes, listTopicDecoders(bytes, context)) : decoder) === 'hex'
     },
   }
@@ -122,10 +123,9 @@ function createSingleReader(
  */
 const lossyGuesses: ReadonlySet<unknown> = new Set(['int16', ...otherEncodings.filter(name => !name.startsWith('utf-16'))])
 
-const wholeValue = true
-
+/** The second argument of `recognise` says that the bytes are a whole value, not just its start. */
 const isLossyGuess = (bytes: Uint8Array, decoders: readonly Decoder[]): boolean =>
-  lossyGuesses.has(decoders.find(decoder => decoder.recognise(bytes, wholeValue) !== undefined)?.name)
+  lossyGuesses.has(decoders.find(decoder => decoder.recognise(bytes, true) !== undefined)?.name)
 
 /** Runs the steps of a chain and decodes the result. If a step fails, a row shows hex and names the step. */
 function createChainReader(inner: PartReader, steps: readonly string[]): PartReader {
@@ -225,8 +225,8 @@ const space = 0x20
 const deleteCharacter = 0x7f
 
 /** Most values are JSON objects, which can be told from binary formats by their first bytes. Other values are scanned in full. */
-function isTextFormat(bytes: Uint8Array, choice: DecoderChoice): boolean {
-  if (choice !== 'auto') return textDecoders.has(choice)
+function isTextFormat(bytes: Uint8Array, decoder: DecoderChoice): boolean {
+  if (decoder !== 'auto') return textDecoders.has(decoder)
   // No text starts like a schema id or the header of AWS Glue, and trying all formats on such a value is slow.
   if (bytes[0] === confluentMagicByte || bytes[0] === glueMagicByte) return false
   const isBracketed = bytes[0] === openBrace || bytes[0] === openBracket

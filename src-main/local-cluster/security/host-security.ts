@@ -45,7 +45,7 @@ export interface HostSecurity {
 export function hostSecurity({ createUsers, members, ...options }: SecurityActions): HostSecurity {
   let lastFault: InjectedFault | undefined
   const brokers = () => members().all()
-  const applyInOrder = oneChangeAtATime()
+  const applyInOrder = createChangeQueue()
   async function createMissingUsers(): Promise<void> {
     const { security } = members().shape
     const running = brokers().flatMap(({ view }) => (view.state === 'running' ? [{ host: view.host, port: view.port }] : []))
@@ -95,13 +95,14 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
 }
 
 /** Serializes changes, because a fault can end at any moment. Each broker has its own queue, so that a paused one blocks no other. */
-function oneChangeAtATime(): (broker: LocalBroker, how: ChangeOptions) => Promise<void> {
+function createChangeQueue(): (broker: LocalBroker, changeOptions: ChangeOptions) => Promise<void> {
   const lastChanges = new WeakMap<LocalBroker, Promise<unknown>>()
-  return (broker, how) => {
-    const change = async () => (broker.view.state === 'stopping' ? undefined : await broker.changeSecurity(how))
-    const changed = lastChanges.get(broker)?.then(change, change) ?? change()
-    lastChanges.set(broker, changed)
-    return changed
+  return (broker, changeOptions) => {
+    const applyChange = async () => (broker.view.state === 'stopping' ? undefined : await broker.changeSecurity(changeOptions))
+    // A change is applied even if the previous one has failed.
+    const queuedChange = lastChanges.get(broker)?.then(applyChange, applyChange) ?? applyChange()
+    lastChanges.set(broker, queuedChange)
+    return queuedChange
   }
 }
 
@@ -121,7 +122,10 @@ async function toHostFault(fault: Fault, { dataDirectory, security }: ClusterSha
   }
 }
 
-/** A faulty certificate or password affects only new connections, so the open ones are closed to show the effect now. */
+/**
+ * A faulty certificate or password affects only new connections, so the open ones are closed to show the effect now. A denied
+ * permission (`deny`) applies to open connections too.
+ */
 const selectDisconnects = ({ deny, user }: Fault, { security }: ClusterShape): SecurityChange['disconnects'] =>
   deny === undefined && security !== undefined
     ? { listener: security.listener.protocol, principal: user && `User:${user}` }
@@ -198,6 +202,7 @@ const attemptsWithinMs = 10_000
  */
 export function handshakeRefusals({ abandoned, clients, reached }: AccessActivity, nowMs: number): ClientAccess[] {
   const hasPassedTls = (host: string, fromMs: number, untilMs: number) => {
+    // An entry without a host may be from any address.
     const hasPassedHandshake = reached.some(it => (it.host ?? host) === host && it.lastMs >= fromMs && it.firstMs <= untilMs)
     const isInPeriod = (atMs: number | null) => atMs !== null && atMs >= fromMs && atMs <= untilMs
     return hasPassedHandshake || clients.some(it => it.host === host && isInPeriod(it.lastSignInMs))

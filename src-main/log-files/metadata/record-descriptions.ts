@@ -1,3 +1,4 @@
+// Describes the records of the KRaft metadata log for display. Ids such as REPL-10 refer to docs/rules.
 import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import { type MetadataRecord, leaderUnchanged } from '../../../broker-core/broker/controller/metadata-records.ts'
 import { quotaEntityKey } from '../../../broker-core/broker/controller/image.ts'
@@ -6,7 +7,7 @@ import type { MetadataSubject } from '../../contract/views/metadata.ts'
 /** Topic names by id, since most records have only the id. */
 export type TopicNamesById = ReadonlyMap<string, string>
 
-/** The parts of the state that a record changes, so that each part can list the records that built it. */
+/** Returns a record's subjects: the parts of the cluster's state that it changes, such as `topic orders`. Each lists its records. */
 export function subjectsOf(record: MetadataRecord, names: TopicNamesById): MetadataSubject[] {
   switch (record.type) {
     case 'RegisterBrokerRecord':
@@ -21,7 +22,7 @@ export function subjectsOf(record: MetadataRecord, names: TopicNamesById): Metad
     case 'PartitionRecord':
     case 'PartitionChangeRecord':
     case 'RemoveTopicRecord':
-      return [`topic ${nameOf(record, names)}`]
+      return [`topic ${findTopicName(record, names)}`]
     case 'ClearElrRecord':
       return record.topicName === '' ? [] : [`topic ${record.topicName}`]
     case 'ConfigRecord':
@@ -57,12 +58,12 @@ function accessSubjects(record: MetadataRecord): MetadataSubject[] {
 }
 
 function configSubjects(resourceType: number, name: string): MetadataSubject[] {
-  const own = `config ${resourceType}:${name}`
-  if (resourceType === resourceTypes.topic) return [own, `topic ${name}`]
-  return resourceType === resourceTypes.broker && name !== '' ? [own, `broker ${name}`] : [own]
+  const configSubject = `config ${resourceType}:${name}`
+  if (resourceType === resourceTypes.topic) return [configSubject, `topic ${name}`]
+  return resourceType === resourceTypes.broker && name !== '' ? [configSubject, `broker ${name}`] : [configSubject]
 }
 
-const nameOf = ({ topicId }: { readonly topicId: string }, names: TopicNamesById): string => names.get(topicId) ?? topicId
+const findTopicName = ({ topicId }: { readonly topicId: string }, names: TopicNamesById): string => names.get(topicId) ?? topicId
 
 /** Describes what a record changed in a few words. */
 // Basis: KIP-631, KIP-730, IDEM-01
@@ -71,11 +72,11 @@ export function summarizeRecord(record: MetadataRecord, names: TopicNamesById): 
     case 'TopicRecord':
       return `Topic ${record.name} created`
     case 'RemoveTopicRecord':
-      return `Topic ${nameOf(record, names)} deleted`
+      return `Topic ${findTopicName(record, names)} deleted`
     case 'PartitionRecord':
-      return `${nameOf(record, names)}-${record.partitionId} created: leader ${record.leader}, replicas ${record.replicas.join(', ')}`
+      return `${findTopicName(record, names)}-${record.partitionId} created: leader ${record.leader}, replicas ${record.replicas.join(', ')}`
     case 'PartitionChangeRecord':
-      return `${nameOf(record, names)}-${record.partitionId}: ${partitionChanges(record)}`
+      return `${findTopicName(record, names)}-${record.partitionId}: ${describePartitionChange(record)}`
     case 'ConfigRecord':
       return `${resourceText(record.resourceType, record.resourceName)}: ${configText(record)}`
     case 'FeatureLevelRecord':
@@ -99,7 +100,7 @@ function brokerSummary(record: MetadataRecord): string | undefined {
     case 'UnfenceBrokerRecord':
       return `Broker ${record.id} unfenced`
     case 'BrokerRegistrationChangeRecord':
-      return `Broker ${record.brokerId} ${registrationChanges(record)}`
+      return `Broker ${record.brokerId} ${describeRegistrationChange(record)}`
     case 'RegisterControllerRecord':
       return `Controller ${record.controllerId} registered`
     case 'UnregisterControllerRecord':
@@ -123,6 +124,7 @@ function accessSummary(record: MetadataRecord): string {
     case 'RemoveAccessControlEntryRecord':
       return 'ACL removed'
     default:
+      // For example, `BeginTransactionRecord` becomes `Begin Transaction`.
       return record.type.replace(/Record$/, '').replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ')
   }
 }
@@ -130,29 +132,34 @@ function accessSummary(record: MetadataRecord): string {
 type Change = Extract<MetadataRecord, { type: 'PartitionChangeRecord' }>
 
 // Basis: REPL-10, LEAD-03, LEAD-04, LEAD-09, KIP-858
-function partitionChanges(change: Change): string {
+function describePartitionChange(change: Change): string {
   const list = (name: string, ids: readonly number[] | null) => (ids === null ? [] : [`${name} ${ids.join(', ') || 'none'}`])
+  const leaderText = change.leader < 0 ? 'no leader' : `leader ${change.leader}`
+  const recoveryText = change.leaderRecoveryState === 0 ? 'leader recovered' : 'leader recovering'
+  // A list that is null is unchanged, and so is a negative recovery state.
   const parts = [
-    ...(change.leader === leaderUnchanged ? [] : [change.leader < 0 ? 'no leader' : `leader ${change.leader}`]),
+    ...(change.leader === leaderUnchanged ? [] : [leaderText]),
     ...list('in sync', change.isr),
     ...list('replicas', change.replicas),
     ...list('adding', change.addingReplicas),
     ...list('removing', change.removingReplicas),
     ...list('eligible leaders', change.eligibleLeaderReplicas),
     ...list('last known leaders', change.lastKnownElr),
-    ...(change.leaderRecoveryState < 0 ? [] : [change.leaderRecoveryState === 0 ? 'leader recovered' : 'leader recovering']),
+    ...(change.leaderRecoveryState < 0 ? [] : [recoveryText]),
     ...(change.directories === null ? [] : ['directories changed']),
   ]
   return parts.join(' · ') || 'new partition epoch'
 }
 
 // Basis: REPL-19, REPL-20, KIP-841, KIP-858
-function registrationChanges(record: Extract<MetadataRecord, { type: 'BrokerRegistrationChangeRecord' }>): string {
+function describeRegistrationChange(record: Extract<MetadataRecord, { type: 'BrokerRegistrationChangeRecord' }>): string {
   if (record.inControlledShutdown > 0) return 'is shutting down'
+  // `fenced` is 1 for fenced, -1 for unfenced and 0 for no change.
   if (record.fenced !== 0) return record.fenced > 0 ? 'fenced' : 'unfenced'
   return 'changed its log directories'
 }
 
+/** By Kafka's id of the config resource type. */
 const resourceNames: Readonly<Record<number, string>> = { 2: 'Topic', 4: 'Broker', 16: 'Client metrics', 32: 'Group' }
 
 export const resourceText = (resourceType: number, name: string): string =>

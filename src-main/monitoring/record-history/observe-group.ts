@@ -1,4 +1,8 @@
 // Summarizes what one group did with the record: its deliveries, its commits and where it fetches. `group-outcome.ts` judges the result.
+// - A *delivery* is a Fetch response with the record. It is *attributed* if it is known to have gone to this group, and *doubtful* if it
+//   may have. The client library *drops* a delivered record that it must not return, such as an aborted one with read_committed.
+// - A *move* is a change of the committed offset. A *crossing* is a move that took the group past the record.
+// - The record's *fate* is what became of it in the log, for example `lost` in a truncation.
 import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import type { Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
@@ -28,7 +32,7 @@ export interface GroupObservation extends FetchPosition {
   readonly oneOfSeveral: string | undefined
   /** The names of the clients that may have received the record for the group. */
   readonly possibleReceivers: readonly string[]
-  /** The responses that are listed under this group, and so need no entry of their own. */
+  /** The responses that are listed under this group, and so need no separate entry. */
   readonly covered: readonly SentRecord[]
   readonly interruptions: readonly Interruption[]
   /** One sentence, if the consumer stopped when it had just committed the record. */
@@ -60,44 +64,47 @@ interface FetchPosition {
 
 export function observeGroup(record: ObservedRecord, state: GroupState): GroupObservation {
   const { fate, offset, traffic } = record
-  const { own, doubtful, covered } = attributeDeliveries(record, state)
+  const { own: attributed, doubtful, covered } = attributeDeliveries(record, state)
   // After a truncation, commits refer to the record that has reused the offset.
   const moves = fate.outcome === 'lost' ? [] : traffic.moves.filter(it => it.source.groupId === state.group)
   const crossings = listCrossings(record, moves)
   const isDropped = (response: SentRecord) => isDroppedByClient(fate, response)
-  // Each list is narrower than the one before it: sent, possibly delivered, fetched by this group, and certainly received.
-  const sent = [...own, ...doubtful]
-  const possible = sent.filter(it => !isDropped(it))
-  const fetched = own.filter(it => it.hadRecord && !isDropped(it) && !mayBeDroppedByClient(fate, it) && !isAfterExit(it))
-  const certain = fetched.filter(it => it.hasArrived || (it === fetched.at(-1) && isConfirmedByCommit(it, crossings, possible)))
-  const deliveries = { atLeast: certain.length, atMost: fate.isFullyObserved ? possible.length : null }
-  const offsets = describeOffsetChanges(record, state, { moves, crossings, sent, isUndelivered: deliveries.atMost === 0 })
-  const position = findPosition(record, state.group, moves, possible.length > 0)
+  // Each of these four lists is a subset of the one before it.
+  const sent = [...attributed, ...doubtful]
+  const possiblyReceived = sent.filter(it => !isDropped(it))
+  const fetched = attributed.filter(it => it.hadRecord && !isDropped(it) && !mayBeDroppedByClient(fate, it) && !isAfterExit(it))
+  const certainlyReceived = fetched.filter(
+    it => it.hasArrived || (it === fetched.at(-1) && isConfirmedByCommit(it, crossings, possiblyReceived)),
+  )
+  const deliveries = { atLeast: certainlyReceived.length, atMost: fate.isFullyObserved ? possiblyReceived.length : null }
+  const offsetChanges = describeOffsetChanges(record, state, { moves, crossings, sent, isUndelivered: deliveries.atMost === 0 })
+  const position = findFetchPosition(record, state.group, moves, possiblyReceived.length > 0)
   const interruptions = fate.outcome === 'lost' ? [] : listInterruptions(record, state, fetched)
-  const isPast = (state.committedOffset ?? -1) > offset
+  const isCommittedPastRecord = (state.committedOffset ?? -1) > offset
   const onlyDelivery = fetched.length === 1 ? fetched[0] : undefined
-  const hasPassedSentRecord = isPast && fate.isFullyObserved && sent.length > 0
+  const hasPassedSentRecord = isCommittedPastRecord && fate.isFullyObserved && sent.length > 0
   return {
-    ...offsets,
+    ...offsetChanges,
     ...position,
     deliveries,
     fetches: fetched.length,
-    mayHaveMore: possible.length - own.filter(isAfterExit).length > fetched.length,
+    // A response that was sent after its consumer had exited cannot have reached the application.
+    mayHaveMore: possiblyReceived.length - attributed.filter(isAfterExit).length > fetched.length,
     oneOfSeveral: onlyDelivery && nameOneOfSeveral(record, onlyDelivery),
-    possibleReceivers: [...new Set(possible.map(it => clientName(it.fetcher.client)))],
+    possibleReceivers: [...new Set(possiblyReceived.map(it => clientName(it.fetcher.client)))],
     covered,
     interruptions,
-    stopAfterCommit: isPast && onlyDelivery !== undefined ? findStopAfterCommit(record, onlyDelivery) : undefined,
+    stopAfterCommit: isCommittedPastRecord && onlyDelivery !== undefined ? findStopAfterCommit(record, onlyDelivery) : undefined,
     events: [
-      ...limitEvents(certain.map(it => describeDelivery('delivered', it))),
-      ...limitEvents(listUncertainDeliveries(own, certain, doubtful, isDropped)),
-      ...limitEvents(own.filter(isDropped).map(it => describeDelivery('filtered', it))),
+      ...limitEvents(certainlyReceived.map(it => describeDelivery('delivered', it))),
+      ...limitEvents(listUncertainDeliveries(attributed, certainlyReceived, doubtful, isDropped)),
+      ...limitEvents(attributed.filter(isDropped).map(it => describeDelivery('filtered', it))),
       ...limitEvents(interruptions.flatMap(describeInterruption)),
-      ...offsets.events,
+      ...offsetChanges.events,
       ...(position.start === undefined ? [] : [describeStart(position.start, 'Without a committed offset')]),
     ],
     isReadCommitted: sent.length > 0 && sent.every(it => it.fetcher.isReadCommitted),
-    isFiltered: possible.length === 0 && (own.some(isDropped) || hasPassedSentRecord),
+    isFiltered: possiblyReceived.length === 0 && (attributed.some(isDropped) || hasPassedSentRecord),
   }
 }
 
@@ -112,9 +119,13 @@ function nameOneOfSeveral({ traffic }: ObservedRecord, { member, time }: GroupDe
  * A consumer that stops sends no further Fetch request to confirm its last response. A commit of an offset within that response confirms it
  * instead, unless the same connection was also sent the record in another response.
  */
-function isConfirmedByCommit(delivery: GroupDelivery, crossings: readonly Crossing[], possible: readonly SentRecord[]): boolean {
+function isConfirmedByCommit(
+  delivery: GroupDelivery,
+  crossings: readonly Crossing[],
+  possiblyReceived: readonly SentRecord[],
+): boolean {
   const { member, memberId, time, endOffset, fetcher } = delivery
-  if (possible.some(it => it !== delivery && it.fetcher === fetcher)) return false
+  if (possiblyReceived.some(it => it !== delivery && it.fetcher === fetcher)) return false
   // A consumer that assigns partitions itself commits with an empty member id.
   const committerId = member === null && fetcher.share === null ? '' : memberId
   const isWithinResponse = (commit: Crossing) => commit.time.toMs >= time.fromMs && commit.endOffset <= endOffset
@@ -122,14 +133,14 @@ function isConfirmedByCommit(delivery: GroupDelivery, crossings: readonly Crossi
 }
 
 function listUncertainDeliveries(
-  own: readonly GroupDelivery[],
-  certain: readonly GroupDelivery[],
+  attributed: readonly GroupDelivery[],
+  certainlyReceived: readonly GroupDelivery[],
   doubtful: readonly SentRecord[],
   isDropped: (sent: SentRecord) => boolean,
 ): HistoryEvent[] {
-  const counted = new Set(certain)
+  const counted = new Set(certainlyReceived)
   return [
-    ...own.filter(it => !counted.has(it) && !isDropped(it)).map(it => describeDelivery('unconfirmed', it)),
+    ...attributed.filter(it => !counted.has(it) && !isDropped(it)).map(it => describeDelivery('unconfirmed', it)),
     ...doubtful.filter(it => !isDropped(it)).map(it => describeDelivery('unattributed', it)),
   ]
 }
@@ -141,7 +152,7 @@ function describeInterruption({ cause, text, atMs, delivery }: Interruption): Hi
   return [createEvent('interrupted', text, { ...attributeToClient(delivery.fetcher.client), memberId: delivery.memberId, time })]
 }
 
-function findPosition(
+function findFetchPosition(
   record: ObservedRecord,
   groupId: string,
   moves: readonly Run<OffsetMove>[],
@@ -149,15 +160,17 @@ function findPosition(
 ): FetchPosition {
   const { offset } = record
   const consumers = listConsumers(record, groupId)
-  const connected = consumers.at(-1)?.candidates.filter(it => it.connection.closedMs === null) ?? []
-  const isAhead = connected.length > 0 && connected.every(it => it.fetchOffset > offset)
+  // A consumer's `candidates` are the connections that may be the one on which it fetches.
+  const openConnections = consumers.at(-1)?.candidates.filter(it => it.connection.closedMs === null) ?? []
+  const isAhead = openConnections.length > 0 && openConnections.every(it => it.fetchOffset > offset)
+  // When the committed offset first moved past the record.
   const passedMs = moves.find(it => it.endOffset > offset)?.source.atMs ?? Infinity
   return {
     start: mayBeDelivered ? undefined : findStart(record, groupId, passedMs),
-    aheadOffset: isAhead ? Math.min(...connected.map(it => it.fetchOffset)) : null,
+    aheadOffset: isAhead ? Math.min(...openConnections.map(it => it.fetchOffset)) : null,
     outOfRangeOffset: findOutOfRangeOffset(record, groupId),
     hasResumedWithoutOffset: hasResumedWithoutOffset(record, groupId, passedMs),
-    isDenied: connected.length > 0 && connected.every(isDenied),
+    isDenied: openConnections.length > 0 && openConnections.every(isDenied),
   }
 }
 
@@ -191,7 +204,7 @@ function findStart(record: ObservedRecord, groupId: string, passedMs: number): F
   // Before `sinceMs`, the first fetch may have gone to a broker whose requests are missing.
   const sinceMs = evidence.observed.sinceMs ?? Infinity
   const consumers = listConsumers(record, groupId)
-  const lastBefore = consumers.findLastIndex(it => it.candidates.some(fetcher => fetcher.firstOffset <= offset))
-  const after = consumers.slice(lastBefore + 1)
-  return after.find(it => it.committedOffset === -1 && it.atMs >= sinceMs && it.atMs <= passedMs)?.candidates[0]
+  const lastEarlierIndex = consumers.findLastIndex(it => it.candidates.some(fetcher => fetcher.firstOffset <= offset))
+  const laterConsumers = consumers.slice(lastEarlierIndex + 1)
+  return laterConsumers.find(it => it.committedOffset === -1 && it.atMs >= sinceMs && it.atMs <= passedMs)?.candidates[0]
 }

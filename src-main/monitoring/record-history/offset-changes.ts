@@ -1,6 +1,7 @@
 // Follows a group's committed offset past the record and back, and tells commits from resets. A move is any change of that offset.
 // For a record at offset 7, a commit from 5 to 9 is a crossing, and a later one from 9 to 2 is a rewind. A jump is a change that was
-// not observed as a request, but only in the samples of the group's offsets.
+// not observed as a request, but only in the samples of the group's offsets. Consecutive moves are stored together as a run, whose
+// `source` is the first of them.
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import { findSpan, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
@@ -27,15 +28,17 @@ interface GroupTraffic {
   readonly isUndelivered: boolean
 }
 
-/** `GroupObservation` explains these fields. */
 interface OffsetChanges {
   readonly events: readonly HistoryEvent[]
+  /** True if a tool moved the committed offset past the record, and no consumer is known to have committed past it. */
   readonly wasReset: boolean
+  /** The committed offset was not past the record before this time. Null if that is unknown. */
   readonly passedAfterMs: number | null
 }
 
 export function listCrossings({ evidence, offset }: ObservedRecord, moves: readonly Run<OffsetMove>[]): Crossing[] {
-  // A proxy also remembers the commits at this offset from before a restore, or before the topic was recreated unnoticed.
+  // Commits from before the record was produced are ignored. A proxy can have such commits from before a restore, or before the topic
+  // was recreated unnoticed.
   const producedMs = evidence.source === 'proxy' ? (evidence.row?.timestampMs ?? 0) : 0
   return moves.flatMap(run => {
     const span = findSpan(run, offset)
@@ -47,16 +50,17 @@ export function describeOffsetChanges(record: ObservedRecord, state: GroupState,
   const { offset, fate } = record
   const { moves, crossings, sent } = traffic
   const isReset = (move: OffsetMove) => isMovedByTool(record, move, sent)
-  const proven = crossings.filter(it => isProvenCrossing(record, it, traffic))
+  const provenCrossings = crossings.filter(it => isProvenCrossing(record, it, traffic))
   const rewinds = moves.filter(it => isRewind(it, offset))
   // The samples only matter if the requests show no change of the offset.
-  const usesSamples = fate.outcome !== 'lost' && proven.length === 0 && rewinds.length === 0
+  const usesSamples = fate.outcome !== 'lost' && provenCrossings.length === 0 && rewinds.length === 0
   const jumps = usesSamples ? state.jumps.filter(it => isJumpOverRecord(record, it)) : []
-  const hasOnlyResets = proven.length > 0 && proven.length === crossings.length && proven.every(isReset)
+  const hasOnlyResets =
+    provenCrossings.length > 0 && provenCrossings.length === crossings.length && provenCrossings.every(isReset)
   const hasOneForwardJump = jumps.length === 1 && jumps.every(it => it.to > offset)
   return {
     events: [
-      ...limitEvents(proven.map(it => describeCrossing(state.group, it, isReset(it)))),
+      ...limitEvents(provenCrossings.map(it => describeCrossing(state.group, it, isReset(it)))),
       ...limitEvents(rewinds.map(it => describeRewind(state.group, it))),
       ...jumps.map(it => describeJump(state.group, it)),
     ],
@@ -65,7 +69,10 @@ export function describeOffsetChanges(record: ObservedRecord, state: GroupState,
   }
 }
 
-/** If the previous offset is unknown, a commit may have come long after the one that passed the record. */
+/**
+ * Whether this very commit passed the record. If the previous offset is unknown, it may have come long after the one that did. It then
+ * counts only if it is a reset that explains why the group never received the record.
+ */
 function isProvenCrossing(record: ObservedRecord, crossing: Crossing, { moves, sent, isUndelivered }: GroupTraffic): boolean {
   if (crossing.previous !== null) return true
   if (!isUndelivered || !isMovedByTool(record, crossing, sent)) return false
@@ -74,6 +81,7 @@ function isProvenCrossing(record: ObservedRecord, crossing: Crossing, { moves, s
   return !wasAlreadyPast
 }
 
+/** Whether a move is a reset by a tool such as kafka-consumer-groups or Brokerbench itself, rather than a consumer's commit. */
 function isMovedByTool(
   { traffic, fate }: ObservedRecord,
   { groupId, memberId, client }: OffsetMove,
@@ -86,6 +94,7 @@ function isMovedByTool(
   const hasNeverFetched = !traffic.fetchers.some(it => it.client.clientId === client.clientId)
   const wasNeverSent = sent.length === 0
   const hasMembers = traffic.members.some(it => it.groupId === groupId)
+  // If the group has members, such a consumer is unlikely, so one of the two signs is enough.
   return hasMembers ? hasNeverFetched || wasNeverSent : hasNeverFetched && wasNeverSent
 }
 

@@ -26,9 +26,10 @@ export async function readLogState(
   options: RetryOptions,
 ): Promise<LogAtOffset> {
   const state = await readOnce(client, position, hasRecord, options)
-  // A new leader's high watermark lags at first. ListOffsets, unlike Fetch, waits until it has caught up (KIP-207).
-  // The last stable offset need not reveal the lag, because an open transaction holds it back.
-  return state.highWatermark <= position.offset ? await readOnce(client, position, hasRecord, options) : state
+  // A new leader's high watermark lags at first, so the offset may only seem to be beyond it. A second read is reliable, because the
+  // first one has called `offsetRanges`, whose ListOffsets request succeeds only once the leader has caught up (KIP-207).
+  const mayBeStale = state.highWatermark <= position.offset
+  return mayBeStale ? await readOnce(client, position, hasRecord, options) : state
 }
 
 async function readOnce(
@@ -41,10 +42,11 @@ async function readOnce(
   const readAtMs = client.env.clock.nowMs()
   const read = await readPartition(client, { ...position, ...options, isolation: 'read_uncommitted', bytesMax })
   const { startOffset, highWatermark } = read
-  // Read afterwards, because an older last stable offset may be below a record that no transaction holds back.
-  const [stable] = await offsetRanges(client, [{ topic, partition }], { ...options, isolation: 'read_committed' })
-  assert(stable !== undefined, 'offsetRanges returns every partition or throws')
-  const lastStableOffset = stable.endOffset
+  // With read_committed, the end offset is the last stable offset. It is requested after the records, because an earlier value could
+  // make a new record seem to be held back by a transaction.
+  const [committedRange] = await offsetRanges(client, [{ topic, partition }], { ...options, isolation: 'read_committed' })
+  assert(committedRange !== undefined, 'offsetRanges returns every partition or throws')
+  const lastStableOffset = committedRange.endOffset
   const leaderId = client.cluster().topics.get(topic)?.partitions[partition]?.leaderId ?? -1
   const state = { readAtMs, startOffset, highWatermark, lastStableOffset, leaderId, leaderEpoch: null }
   const [batch] = read.batches
@@ -71,6 +73,7 @@ async function containsOffset(
   return recordCount > 0 ? await hasRecord() : false
 }
 
+/** `batch.outcome` is the outcome of the batch's transaction, or `none`. The result `ended` means either committed or aborted. */
 async function classifyRecord(
   client: KafkaClient,
   position: PartitionPosition,
@@ -80,7 +83,7 @@ async function classifyRecord(
   if (batchIsControl(batch.bytes, 0)) return 'marker'
   if (batch.outcome === 'none') return 'record'
   if (batch.outcome !== 'open') return batch.outcome === 'aborted' ? 'aborted' : 'committed'
-  // The search for the marker is limited, so the transaction may have ended behind an older one that is still open.
+  // `open` only means that `readPartition` found no commit or abort marker nearby. The leader knows if the transaction is still open.
   const producers = await describeProducers(client, position, options).catch(() => undefined)
   if (producers === undefined) return 'open'
   const transactionStartOffset = producers.find(it => it.producerId === batch.header.producerId)?.transactionStartOffset ?? -1
@@ -88,7 +91,10 @@ async function classifyRecord(
   return isInOpenTransaction ? 'open' : 'ended'
 }
 
-/** Classifies the records from a committed offset, `fromOffset`, up to a position. Returns `other` if they cannot all be read. */
+/**
+ * Classifies the records from a committed offset, `fromOffset`, up to a position: there are `none`, or all of them are `aborted`.
+ * Returns `other` in every other case, including when they cannot all be read.
+ */
 export async function readEarlierRecords(
   client: KafkaClient,
   position: PartitionPosition,
@@ -130,7 +136,10 @@ export async function mayBeCompacted(client: KafkaClient, name: string, options:
   return cleanupPolicy?.includes('compact') ?? true
 }
 
-/** Whether the current log has no record of an earlier leader epoch at this offset (KIP-101). Throws if the request fails. */
+/**
+ * Whether a record that was written at this position in `leaderEpoch` has been truncated. It has if the current leader's log ends that
+ * epoch at or before the record's offset (KIP-101). Throws if the request fails.
+ */
 export async function wasTruncatedAt(
   client: KafkaClient,
   position: PartitionPosition,
@@ -140,7 +149,7 @@ export async function wasTruncatedAt(
   const { topic, partition, offset } = position
   const body = { replicaId: -1, topics: [{ topic, partitions: [{ partition, currentLeaderEpoch: -1, leaderEpoch }] }] }
   const response = await client.send(offsetForLeaderEpoch, body, { to: 'leader', topic, partition }, options)
-  const end = response.topics[0]?.partitions[0]
-  throwOnError(end?.errorCode ?? -1, { api: offsetForLeaderEpoch.name, topic, partition })
-  return end !== undefined && end.endOffset >= 0 && end.endOffset <= offset
+  const epochEnd = response.topics[0]?.partitions[0]
+  throwOnError(epochEnd?.errorCode ?? -1, { api: offsetForLeaderEpoch.name, topic, partition })
+  return epochEnd !== undefined && epochEnd.endOffset >= 0 && epochEnd.endOffset <= offset
 }

@@ -42,7 +42,7 @@ export interface Timeline extends Omit<TimelineView, 'listGaps'> {
   isOngoing(span: string): boolean
   /** The span names of all ongoing events. */
   spans(): string[]
-  /** Writes what has grown since it was last written. Called every few seconds. */
+  /** Writes the events that have changed since they were last written. Called regularly. */
   flush(): void
   close(): void
 }

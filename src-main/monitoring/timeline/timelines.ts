@@ -49,7 +49,7 @@ export function createTimelines(options: TimelinesOptions): Timelines {
   const { hostOf, metadataLogOf, nowMs } = options
   const views = new Map<string, TimelineView>()
   /** The timelines that still collect events. An opened directory has none. */
-  const timelines = new Map<string, Timeline>()
+  const collectingTimelines = new Map<string, Timeline>()
   return {
     begin(connection, cluster) {
       const metadataLog = metadataLogOf(connection)
@@ -58,18 +58,18 @@ export function createTimelines(options: TimelinesOptions): Timelines {
           ? startCollecting(connection, cluster, options)
           : { timeline: undefined, view: createDirectoryTimeline(metadataLog, nowMs) }
       views.set(connection, view)
-      if (timeline !== undefined) timelines.set(connection, timeline)
+      if (timeline !== undefined) collectingTimelines.set(connection, timeline)
       cluster.sampler.stopped.addEventListener('abort', () => {
         timeline?.close()
         // A newer timeline may have replaced this one.
         if (views.get(connection) !== view) return
         views.delete(connection)
-        timelines.delete(connection)
+        collectingTimelines.delete(connection)
       })
     },
     of: connection => views.get(connection),
     close() {
-      for (const [connection, timeline] of timelines)
+      for (const [connection, timeline] of collectingTimelines)
         if (hostOf(connection) !== undefined) timeline.add(...endAllFaults(timeline, nowMs()), reportClusterOff(nowMs()))
     },
   }
@@ -142,17 +142,22 @@ const consumedEventCounts = new WeakMap<ClusterHost['log']['events'], number>()
 function startLocalSources(timeline: Timeline, host: ClusterHost, stopped: AbortSignal, nowMs: () => number): () => void {
   const { events } = host.log
   const isFirstSinceAppStart = !consumedEventCounts.has(events)
+  // The timeline's `position` is how far it has read the metadata log.
+  const hasRunBefore = timeline.position !== undefined
   // A clean exit leaves an ongoing event that says that the cluster is off.
-  const hasCrashed = isFirstSinceAppStart && timeline.position !== undefined && !timeline.isOngoing(clusterOffSpan)
-  if (hasCrashed) timeline.add(reportStartAfterCrash(events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0))
+  const hasCrashed = isFirstSinceAppStart && hasRunBefore && !timeline.isOngoing(clusterOffSpan)
+  if (hasCrashed) {
+    const restartedMs = events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0
+    timeline.add(reportStartAfterCrash(restartedMs))
+  }
   if (isFirstSinceAppStart) timeline.add(...endAllFaults(timeline, nowMs()))
   void followBrokers(timeline, events, stopped)
   const settleTracker = createSettleTracker(host)
   let tail: MetadataTail | undefined
   return () => {
-    const cluster = host.shape.clusterId
+    const { clusterId } = host.shape
     const storedPosition = timeline.position
-    tail ??= tailMetadataLog(listVoterLogs(host), storedPosition?.cluster === cluster ? storedPosition.offset : 0)
+    tail ??= tailMetadataLog(listVoterLogs(host), storedPosition?.cluster === clusterId ? storedPosition.offset : 0)
     try {
       const hasSettled = settleTracker.hasSettled()
       const logged = tail.read()
@@ -160,7 +165,7 @@ function startLocalSources(timeline: Timeline, host: ClusterHost, stopped: Abort
         // `isUndone` marks the events that every partition goes through when the whole cluster restarts.
         const isPartOfRestart = (it: ReportedEvent | EventEnd) => !hasSettled && 'event' in it && it.isUndone === true
         const reports = logged.reports.filter(it => !isFencingOfStoppedBroker(it, host) && !isPartOfRestart(it))
-        timeline.addLogged(reports, { cluster, offset: logged.offset })
+        timeline.addLogged(reports, { cluster: clusterId, offset: logged.offset })
       }
       const { unhealthyPartitions } = tail
       for (const report of settleTracker.check(nowMs(), () => unhealthyPartitions(nowMs()))) timeline.add(report)
@@ -204,6 +209,7 @@ function createSettleTracker(host: ClusterHost) {
 
 async function followBrokers(timeline: Timeline, events: ClusterHost['log']['events'], stopped: AbortSignal): Promise<void> {
   const toReports = createBrokerEventReader()
+  // `events` keeps only its newest `items`, while `pushed` counts all. A first reader starts at the oldest one that is kept.
   let count = consumedEventCounts.get(events) ?? Math.max(0, events.pushed - events.items.length)
   for await (const event of events.read(stopped, count)) {
     count += 1
@@ -217,7 +223,7 @@ const endAllFaults = (timeline: Timeline, atMs: number): EventEnd[] =>
   timeline
     .spans()
     .filter(span => span.startsWith(faultSpanPrefix))
-    .map(finished => ({ finished, atMs }))
+    .map(span => ({ finished: span, atMs }))
 
 /** Reports that the app was closed, and all brokers with it. */
 function reportClusterOff(atMs: number): ReportedEvent {

@@ -67,7 +67,7 @@ export async function openKeys(options: KeyScanOptions): Promise<TopicKeys> {
   const table = new KeyTable({ keysMax: tableCapacity, keyBytesMax }, seed)
   const changes = keyRanges.sinceOffsets && new KeyChanges(tableCapacity, seed)
   const counts: KeyCounts = { records: 0, withoutKey: 0, leftOut: 0, bytes: 0, damaged: createDamageCount() }
-  const scan: KeyScan = { reading: options, table, changes, counts, filter, sinceOffsets: keyRanges.sinceOffsets }
+  const scan: KeyScan = { options, table, changes, counts, filter, sinceOffsets: keyRanges.sinceOffsets }
   return {
     table,
     changes,
@@ -90,7 +90,7 @@ export async function openKeys(options: KeyScanOptions): Promise<TopicKeys> {
 }
 
 interface KeyScan {
-  readonly reading: KeyScanOptions
+  readonly options: KeyScanOptions
   readonly table: KeyTable
   readonly changes: KeyChanges | undefined
   readonly sinceOffsets: ReadonlyMap<number, number> | undefined
@@ -104,7 +104,7 @@ interface FilteredChunk extends FetchedChunk {
 }
 
 async function scanChunk(fetched: FetchedChunk, scan: KeyScan): Promise<void> {
-  const { filter, counts, reading: options } = scan
+  const { filter, counts, options } = scan
   counts.bytes += fetched.bytes
   const chunk = { ...fetched, matches: await filter?.findMatches(fetched) }
   for (const batch of chunk.batches) {
@@ -122,7 +122,7 @@ const yieldToEventLoop = () => new Promise<void>(resolve => void setImmediate(re
 
 async function scanBatch(batch: FetchedBatch, chunk: FilteredChunk, scan: KeyScan): Promise<void> {
   try {
-    const cursor = openRecords(batch.bytes, 0, scan.reading.client.env.compression)
+    const cursor = openRecords(batch.bytes, 0, scan.options.client.env.compression)
     const handleRecord = createRecordHandler(batch, cursor, chunk, scan)
     while (scanNextRecords(cursor, handleRecord)) await yieldToEventLoop()
   } catch (error) {
@@ -160,6 +160,7 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
     // A key that is already stored is updated anyway. A query such as `key = a` also matches a value that contains the text "key = a",
     // so an earlier record with this key may have matched although this one does not.
     if (canSkip && !table.has(partition, bytes, cursor.keyAt, cursor.keyLength)) return
+    // `take` finds or adds the key. It returns the key's index in the table's arrays.
     const id = table.take(partition, bytes, cursor.keyAt, cursor.keyLength)
     const isTableFull = id < 0
     if (isTableFull) {
@@ -177,7 +178,7 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
 }
 
 /** Counts the part of a batch that cannot be read. */
-function noteDamage(batch: AnswerBatch, { partition, from }: FetchedChunk, { reading: options, counts }: KeyScan): void {
+function noteDamage(batch: AnswerBatch, { partition, from }: FetchedChunk, { options, counts }: KeyScan): void {
   for (const records of recordsOfBatch(batch, { compression: options.client.env.compression, from }))
     for (const record of records) if (record.damage !== undefined) counts.damaged.add(partition, record)
 }
@@ -211,16 +212,16 @@ async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetLookup, 
     request.since === null ? undefined : firstOffsetsAfter(request.since, lookup),
   ])
   for (const [index, { partition }] of bounds.entries()) reader.endAt(partition, requestedEnds[index] ?? Infinity)
-  const ends = clampToLogs(requestedEnds, bounds)
-  const since = requestedSince && clampToLogs(requestedSince, bounds)
+  const endOffsets = clampToLogs(requestedEnds, bounds)
+  const sinceOffsets = requestedSince && clampToLogs(requestedSince, bounds)
   const ranges = bounds.map(({ partition, startOffset: from }, index): ReadRange => {
     // The reader advances `next` and `done` as it fetches the range.
-    return { partition, from, to: ends[index] ?? from, next: from, done: from }
+    return { partition, from, to: endOffsets[index] ?? from, next: from, done: from }
   })
   return {
     partitions: bounds.map(({ partition }) => partition),
     ranges: ranges.filter(({ from, to }) => from < to),
-    sinceOffsets: since && new Map(bounds.map(({ partition }, index) => [partition, since[index] ?? 0])),
+    sinceOffsets: sinceOffsets && new Map(bounds.map(({ partition }, index) => [partition, sinceOffsets[index] ?? 0])),
     offsetsTotal: ranges.reduce((sum, { from, to }) => sum + to - from, 0),
     offsetsDeleted: bounds.reduce((sum, { startOffset }) => sum + startOffset, 0),
     known: reader.known,
@@ -231,6 +232,7 @@ async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetLookup, 
 interface OffsetLookup {
   readonly client: KafkaClient
   readonly request: KeysRequest
+  /** The start and end offset of each readable partition. */
   readonly bounds: readonly SessionPartition[]
   readonly signal: AbortSignal
 }

@@ -31,7 +31,7 @@ export interface ConditionCase {
 interface Context extends ConditionCase {
   readonly field: string
   /** The whole condition as the user typed it, such as `total>=100`. */
-  readonly typed: string
+  readonly typedCondition: string
   readonly operand: string
   /** The values that the field has in the sampled records. */
   readonly values: SampledValues
@@ -46,7 +46,7 @@ export function diagnoseCondition(conditionCase: ConditionCase): TermDiagnosis |
   const context: Context = {
     ...conditionCase,
     field: formatField(condition.field),
-    typed: condition.source.subject + operand,
+    typedCondition: condition.source.subject + operand,
     operand,
     values: new SampledValues(watched.values, condition.field, query.settings),
   }
@@ -76,7 +76,10 @@ const isInGroup = ({ source }: Condition): boolean => source.from === source.ope
 /** Whether the condition excludes values, as `status!=NEW` does. */
 const excludesValues = ({ test }: Condition): boolean => test.kind === 'none'
 
-/** Replaces the condition with `field:operand`, or with its negation if it excludes values. */
+/**
+ * Replaces the condition with `field:operand`, or with its negation if it excludes values. Within a group, only the operand can be
+ * replaced, so the group must already have the operator `:`. A correction's `label` is what the user is shown.
+ */
 function rewriteCondition({ condition, field }: Context, operand: string, to = condition.source.to): Correction | undefined {
   const { source } = condition
   const label = `${excludesValues(condition) ? '-' : ''}${field}:${operand}`
@@ -108,7 +111,7 @@ function wouldMatch({ values }: Context, operand: string): boolean {
   return isSafe && values.someMatch(root.test)
 }
 
-/** Returns the value that a test requires, unless the test is a pattern or a range. */
+/** Returns the value that a test requires, unless the test is a pattern or a range. `pieces` are the texts between wildcards. */
 function findWholeValue(test: BasicTest): string | undefined {
   if (test.kind === 'compare') return test.operator === '=' ? test.operand : undefined
   return test.kind === 'match' && test.pieces.length === 1 ? test.pieces[0] : undefined
@@ -161,7 +164,7 @@ const naturalOrder = new Intl.Collator('en', { numeric: true })
 
 /** Text is compared alphabetically, which is the wrong order for versions, addresses and log levels: `level>=WARN` misses ERROR. */
 const checkAlphabeticalOrder: Rule = context => {
-  const { condition, query, typed: typedCondition, values } = context
+  const { condition, query, typedCondition, values } = context
   const textBounds = listBounds(condition).filter(
     ({ operator, operand }) => decimalOf(operand) === undefined && parseBound(operator, operand, query.settings) === undefined,
   )
@@ -206,7 +209,7 @@ function replaceOperand({ condition: { source } }: Context, text: string, to = s
 
 /** After `!=`, a value that contains a comma is read as a list: `name!=Doe,John` should be `name!="Doe,John"`. */
 const checkValueWithComma: Rule = context => {
-  const { condition, typed: typedCondition, operand, values } = context
+  const { condition, typedCondition, operand, values } = context
   if (!excludesValues(condition) || !operand.includes(',') || !values.texts.includes(operand)) return undefined
   const correction = replaceOperand(context, JSON.stringify(operand))
   return { summary: `${typedCondition} was read as a list.`, correction, isSuspicious: true }
@@ -219,7 +222,7 @@ const listOperator = /(?::|!==?|<>)\s*$/
 
 /** A space ends a list, as in `level!=INFO, DEBUG`. */
 const checkSplitList: Rule = context => {
-  const { condition, query, typed: typedCondition, operand } = context
+  const { condition, query, typedCondition, operand } = context
   const { source } = condition
   if (!operand.endsWith(',') || isInGroup(condition) || !listOperator.test(source.subject)) return undefined
   const restOfListText = restOfList.exec(query.text.slice(source.to))?.[0]
@@ -230,7 +233,7 @@ const checkSplitList: Rule = context => {
 
 /** A test for the absence of a field that no record has was probably meant as text. */
 const checkUnknownAbsentField: Rule = context => {
-  const { condition, watched, field, typed: typedCondition } = context
+  const { condition, watched, field, typedCondition } = context
   const isPath = 'steps' in condition.field && condition.field.steps.length > 0
   if (condition.test.kind !== 'absent' || !isPath) return undefined
   const doesFieldOccur = watched.values.size > 0
@@ -241,7 +244,7 @@ const checkUnknownAbsentField: Rule = context => {
 
 /** `field=NULL` compares with the text NULL. */
 const checkNullAsText: Rule = context => {
-  const { condition, watched, field, typed: typedCondition, operand } = context
+  const { condition, watched, field, typedCondition, operand } = context
   if (operand !== 'NULL' || condition.test.kind !== 'compare' || watched.hasMatched) return undefined
   const correction = replaceCondition(context, `${field} IS NULL`)
   return { summary: `${typedCondition} looks for the text NULL.`, correction, isSuspicious: true }
@@ -252,7 +255,7 @@ const scriptInequality = /^\..*!=|!==/
 
 /** In jq and JavaScript, a missing field is null, and differs from every other value. Here, a condition skips such records. */
 const checkSkippedRecords: Rule = context => {
-  const { condition, watched, field, typed: typedCondition, operand, isFieldRepeated } = context
+  const { condition, watched, field, typedCondition, operand, isFieldRepeated } = context
   const { test, source } = condition
   if (test.kind === 'absent' || test.kind === 'exists') return undefined
   const isFieldOptional = watched.lacksField && watched.values.size > 0
@@ -363,7 +366,7 @@ const recentRanges = ['-1h', '-1d', '-7d', '-30d', '-365d']
 
 /** The condition has matched nothing. Tries a looser form of it, and otherwise describes the values that the field does have. */
 const checkNoMatch: Rule = context => {
-  const { condition, watched, typed: typedCondition, values, recordNoun, query } = context
+  const { condition, watched, typedCondition, values, recordNoun, query } = context
   if (watched.hasMatched) return undefined
   const [test, ...otherTests] = listBasicTests(condition.test)
   const isSingleTest = test !== undefined && otherTests.length === 0 && !excludesValues(condition)
@@ -385,7 +388,7 @@ function widenPattern(context: Context): TermDiagnosis | undefined {
   const widenedOperand = [unescapedOperand, containsPattern].find(operand => wouldMatch(context, operand))
   if (widenedOperand === undefined) return undefined
   return {
-    summary: `${context.typed} matches the whole value of no ${context.recordNoun}.`,
+    summary: `${context.typedCondition} matches the whole value of no ${context.recordNoun}.`,
     correction: rewriteCondition(context, widenedOperand),
     isSuspicious: true,
   }
@@ -402,7 +405,7 @@ function widenTime(context: Context): Correction | undefined {
 }
 
 /** No record has failed the condition, so it filters nothing. */
-const checkAllMatch: Rule = ({ watched, typed: typedCondition, values, recordNoun }) =>
+const checkAllMatch: Rule = ({ watched, typedCondition, values, recordNoun }) =>
   watched.hasFailed
     ? undefined
     : { summary: `${typedCondition} matches every ${recordNoun}.`, detail: values.describe(), isSuspicious: false }

@@ -85,8 +85,8 @@ export class RecordSearch {
     const batches = chunk.batches.filter(batch => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset) < chunk.to)
     const decompressor = new DecompressAhead(batches, this.#options.compression)
     for (const batch of batches) {
-      const codecs = decompressor.takeNext()
-      const compression = codecs instanceof Promise ? await codecs : codecs
+      const compressionOrPromise = decompressor.takeNext()
+      const compression = compressionOrPromise instanceof Promise ? await compressionOrPromise : compressionOrPromise
       if (!isDamaged(batch) && batchIsControl(batch.bytes, 0)) listener.marker?.(batch)
       if (this.#isHidden(batch)) continue
       if (!isDamaged(batch)) listener.passed?.(batch)
@@ -133,12 +133,15 @@ export class RecordSearch {
   ): NonNullable<BatchReadOptions['select']> {
     const { fromMs, untilMs } = timeBoundsOf(this.#options.range)
     const { filter } = this
-    const queries = this.#options.sampledRecords === 0 ? undefined : filter.queries
-    const parts = [...new Set(filter.matchParts)].map(part => filter.reader[part])
+    // Samples records for the explanation of the query. To `claim` a record is to add it to that sample.
+    const querySampler = this.#options.sampledRecords === 0 ? undefined : filter.queries
+    // A record can only be visited if the schemas of its key and value, as far as they are needed, have been loaded.
+    const partReaders = [...new Set(filter.matchParts)].map(part => filter.reader[part])
     const isPrepared = (cursor: RecordCursor) => {
-      for (const part of parts) if (!part.isPrepared(cursor)) return false
+      for (const partReader of partReaders) if (!partReader.isPrepared(cursor)) return false
       return true
     }
+    // The outer function is called once per batch, and the inner one for each record.
     return (cursor, batch) => {
       const screenCheck = filter.fields.isSettled ? this.#screenCheck : this.#wideScreenCheck
       // Each batch starts with an empty cache of its bytes as text.
@@ -155,9 +158,9 @@ export class RecordSearch {
           group.isEmpty = false
           this.#materializedCount += 1
           return true
-        } else if (queries?.isClaimDue() === true && cursor.valueLength <= sampledBytesMax) {
+        } else if (querySampler?.isClaimDue() === true && cursor.valueLength <= sampledBytesMax) {
           // The record cannot match, but the explanation of the query samples it.
-          queries.claim(partition, offset, cursor.valueLength)
+          querySampler.claim(partition, offset, cursor.valueLength)
           group.isEmpty = false
           return true
         }
@@ -221,19 +224,19 @@ interface EventLoopPause {
 
 /** Keeps a process responsive during a long loop over records, even if a filter is slow. */
 function newEventLoopPause(clock: Clock): EventLoopPause {
-  let count = 0
-  let atMs = clock.monotonicMs()
+  let recordsSincePause = 0
+  let lastPauseMs = clock.monotonicMs()
   return {
     isDue() {
-      count += 1
+      recordsSincePause += 1
       // The time is checked for each of the first records after a pause, to notice a slow filter early.
-      if (count % recordsPerClockRead !== 0 && count > recordsPerClockRead) return false
-      return clock.monotonicMs() - atMs >= pauseIntervalMs
+      if (recordsSincePause % recordsPerClockRead !== 0 && recordsSincePause > recordsPerClockRead) return false
+      return clock.monotonicMs() - lastPauseMs >= pauseIntervalMs
     },
     async take() {
       await new Promise(resolve => setImmediate(resolve))
-      count = 0
-      atMs = clock.monotonicMs()
+      recordsSincePause = 0
+      lastPauseMs = clock.monotonicMs()
     },
   }
 }

@@ -82,8 +82,8 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
 
   let progress = 0
   let nextReportAtMs = 0
-  function reportIfDue(share: number): void {
-    progress = share
+  function reportIfDue(newProgress: number): void {
+    progress = newProgress
     if (onProgress === undefined || performance.now() < nextReportAtMs) return
     const reportStartMs = performance.now()
     onProgress(summarize('running', progress))
@@ -94,13 +94,13 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   try {
     // With `request.latest`, the topic is read twice, and each pass is half of the progress.
     const ranges = latestRecords
-      ? await findLatest(context, selection, latestRecords, share => reportIfDue(share / 2))
+      ? await findLatest(context, selection, latestRecords, passProgress => reportIfDue(passProgress / 2))
       : selection.ranges
     await readMatches({ ranges, read: selection.read }, search, {
       onMatch(partition, record) {
         if (latestRecords === undefined || latestRecords.has(partition, record)) summary.add(partition, record)
       },
-      onProgress: share => reportIfDue(latestRecords ? (1 + share) / 2 : share),
+      onProgress: passProgress => reportIfDue(latestRecords ? (1 + passProgress) / 2 : passProgress),
     })
   } catch (error) {
     signal.throwIfAborted()
@@ -139,7 +139,7 @@ async function findLatest(
   context: StatsContext,
   selection: ResolvedSelection,
   latestRecords: LatestRecords,
-  onProgress: (share: number) => void,
+  onProgress: (passProgress: number) => void,
 ): Promise<readonly OffsetRange[]> {
   const { request } = context
   const decodedParts: readonly PayloadPart[] = []

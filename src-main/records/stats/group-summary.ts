@@ -21,7 +21,7 @@ interface Group {
   /** Undefined for the records without the field. */
   readonly value: CanonicalValue | undefined
   records: number
-  /** The number of the last record that was added, so that a record with several values counts once. */
+  /** The sequence number of the last record that was added, so that a record with several values counts once. */
   lastRecord: number
   values: number
   /** A floating-point sum, which is only used to sort the groups. */
@@ -41,10 +41,11 @@ export class StatsGroupSummary {
   readonly #groups = new Map<CanonicalValue, Group>()
   /** The group of the records that lack the grouping field. */
   readonly #missingFieldGroup: Group
+  /** Also the sequence number of the record that is being added. */
   #recordCount = 0
   #sampledCount = 0
   #distinctCount = 0
-  /** The number of records with a group beyond the limit, and the number of the last such record. */
+  /** The number of records with a group beyond the limit, and the sequence number of the last such record. */
   #ungroupedCount = 0
   #lastUngroupedRecord = 0
   #overlaps = false
@@ -89,10 +90,10 @@ export class StatsGroupSummary {
     for (const groupValue of distinctGroupValues) this.#addToGroup(groupValue, values)
   }
 
-  #addToGroup(value: CanonicalValue, values: readonly CanonicalValue[]): void {
-    let group = this.#groups.get(value)
+  #addToGroup(groupValue: CanonicalValue, values: readonly CanonicalValue[]): void {
+    let group = this.#groups.get(groupValue)
     if (group === undefined && this.#groups.size < this.#limits.groupsMax) {
-      group = this.#createGroup(detach(value))
+      group = this.#createGroup(detach(groupValue))
       this.#groups.set(group.value as CanonicalValue, group)
     }
     if (group !== undefined) return this.#addValues(group, values)

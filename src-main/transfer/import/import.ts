@@ -94,6 +94,7 @@ async function checkFile(
     ...(earlierRecords === null ? {} : { onRecord: record => earlierRecords.observe(partitionOf(record), record) }),
   })
   if (problem !== null) throw problem
+  // Set if the file can be read in more than one way.
   const ambiguity = file.unclear()
   if (ambiguity !== null)
     throw badInput(
@@ -154,12 +155,12 @@ class EarlierRecords {
 
   /** Must be called for each record of the file, in order. Throws REFUSED if the record differs from the one that was written. */
   observe(partition: number, record: ImportedRecord): void {
-    const state = this.#partitions.get(partition)
-    if (state === undefined || state.count === state.arrived) return
-    state.count += 1
-    state.sum = recordSum(this.#crc32c, record, state.sum)
-    const hasReadAllAcknowledged = state.count === state.acknowledged.records
-    if (hasReadAllAcknowledged && state.sum !== state.acknowledged.sum) throw createChangedFileError()
+    const prefix = this.#partitions.get(partition)
+    if (prefix === undefined || prefix.count === prefix.arrived) return
+    prefix.count += 1
+    prefix.sum = recordSum(this.#crc32c, record, prefix.sum)
+    const hasReadAllAcknowledged = prefix.count === prefix.acknowledged.records
+    if (hasReadAllAcknowledged && prefix.sum !== prefix.acknowledged.sum) throw createChangedFileError()
   }
 
   /** Returns the verified positions. Throws REFUSED if the file has become shorter. */

@@ -42,6 +42,8 @@ import { partitionColour } from '../../widgets/display/marks.tsx'
 import { StableHeight } from '../../widgets/layout/stable-height.tsx'
 
 const lagTexts = texts.lag
+/** The unit after a count: the first word of the label for records. */
+const countUnitText = lagTexts.records.toLowerCase().split(' ')[0] ?? ''
 
 /** The height of everything but the chart: the summary, the figures and six partition rows. */
 const otherPartsPx = 540
@@ -71,13 +73,14 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
   const { spanMs, zoom, setZoom } = shownRange
   const storedHistory = useStoredLag(connection, group, spanMs, zoom)
   const merged = useMemo(() => mergeLagHistory(storedHistory.data ?? null, feed.history), [storedHistory.data, feed.history])
-  const nowMs = merged.moments.at(-1)?.atMs ?? 0
+  const lastMs = merged.moments.at(-1)?.atMs ?? 0
   const firstMs = merged.moments[0]?.atMs ?? 0
-  const range = useMemo(() => zoom ?? newestRange(nowMs, spanMs, firstMs), [zoom, nowMs, spanMs, firstMs])
+  const range = useMemo(() => zoom ?? newestRange(lastMs, spanMs, firstMs), [zoom, lastMs, spanMs, firstMs])
   const [choice, setChoice] = useState(noChoice)
   const { legendSeries, drawnSeries, listByLag, partitionCount } = useSeries(merged, { unit, range, choice })
   const marks = useRebalanceMarks(connection, group, range)
   const heightPx = Math.min(chartMaxPx, Math.max(chartMinPx, useWindowHeight() - otherPartsPx))
+  const isCount = unit === 'count'
   const chart = useRef<HTMLDivElement>(null)
   const openMessages = (atMs: number) =>
     topic !== undefined &&
@@ -118,16 +121,16 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
             onZoom={setZoom}
             onOpen={openMessages}
             openHint={lagTexts.openHint}
-            label={unit === 'count' ? lagTexts.countChart : lagTexts.timeChart}
-            formatValue={unit === 'count' ? formatChartCount : formatAge}
-            unit={unit === 'count' ? 'number' : 'milliseconds'}
-            {...(unit === 'count' ? { unitText: lagTexts.records.toLowerCase().split(' ')[0] ?? '' } : {})}
+            label={isCount ? lagTexts.countChart : lagTexts.timeChart}
+            formatValue={isCount ? formatChartCount : formatAge}
+            unit={isCount ? 'number' : 'milliseconds'}
+            {...(isCount ? { unitText: countUnitText } : {})}
             heightPx={heightPx}
           />
         </div>
       )}
-      {unit === 'count' && <OmissionsNote merged={merged} range={range} />}
-      <LagOverview connection={connection} group={group} nowMs={nowMs} shown={shownRange} />
+      {isCount && <OmissionsNote merged={merged} range={range} />}
+      <LagOverview connection={connection} group={group} nowMs={lastMs} shown={shownRange} />
       {zoom !== null && (
         <LagExplanationPanel connection={connection} group={group} range={zoom} records={buildTotalSeries(merged).points} />
       )}
@@ -145,7 +148,7 @@ interface SeriesOptions {
 function useSeries(merged: MergedLag, { unit, range, choice }: SeriesOptions) {
   return useMemo(() => {
     const partitionSeries = unit === 'count' ? buildPartitionSeries(merged) : []
-    const listByLag = () => rankPartitionsByLag(merged, range).flatMap(at => partitionSeries[at] ?? [])
+    const listByLag = () => rankPartitionsByLag(merged, range).flatMap(index => partitionSeries[index] ?? [])
     const { chosen: chosenIds, hidden: hiddenIds } = choice
     const partitionIds = new Set(chosenIds ?? listFirstIds(listByLag()))
     const legendSeries = unit === 'count' ? withTotalSeries(merged, partitionSeries, partitionIds) : buildAgeSeries(merged)
@@ -241,7 +244,7 @@ function buildPartitionSeries({ partitions, moments }: MergedLag): readonly Char
     let points: readonly ChartPoint[] | undefined
     return {
       id: partitionName(topicPartition),
-      name: hasOneTopic ? texts.lag.partition(topicPartition.partition) : partitionName(topicPartition),
+      name: hasOneTopic ? lagTexts.partition(topicPartition.partition) : partitionName(topicPartition),
       colour: partitionColour(topicPartition.partition),
       get points() {
         points ??= toPartitionPoints(momentsWithPartitions, index)
@@ -254,7 +257,7 @@ function buildPartitionSeries({ partitions, moments }: MergedLag): readonly Char
 /** Builds the area series for the total lag. */
 const buildTotalSeries = ({ moments }: MergedLag): ChartSeries => ({
   id: 'total',
-  name: texts.lag.total,
+  name: lagTexts.total,
   colour: 'var(--behind)',
   isArea: true,
   points: moments.map(moment => ('isGap' in moment ? { atMs: moment.atMs, value: null } : toLagPoint(moment))),
@@ -264,7 +267,7 @@ const buildTotalSeries = ({ moments }: MergedLag): ChartSeries => ({
 const buildAgeSeries = ({ moments }: MergedLag): readonly ChartSeries[] => [
   {
     id: 'age',
-    name: texts.lag.oldestLine,
+    name: lagTexts.oldestLine,
     colour: 'var(--behind)',
     isArea: true,
     points: moments.map(moment =>

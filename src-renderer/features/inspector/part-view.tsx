@@ -17,7 +17,7 @@ import { texts } from './texts.ts'
 import styles from './inspector.module.css'
 import { type LongText, noChunks, textCharsMax, useLongText } from './use-long-text.ts'
 
-const words = texts.part
+const partTexts = texts.part
 
 /** The display options that apply to every part of a record. A part is the key, the value or a header. */
 export interface TextOptions {
@@ -44,7 +44,7 @@ export interface PartViewProps extends TextOptions {
 export function PartView(props: PartViewProps) {
   const { part, title } = props
   if (part === null) return <NullPart title={title} />
-  if (part.sizeBytes === 0) return <EmptyState title={words.empty(title)}>{words.emptyHint}</EmptyState>
+  if (part.sizeBytes === 0) return <EmptyState title={partTexts.empty(title)}>{partTexts.emptyHint}</EmptyState>
   return <Panes {...props} part={part} />
 }
 
@@ -55,17 +55,20 @@ function Panes(props: PartViewProps & { readonly part: DecodedPart }) {
   // The link highlights the same field in both panes, so it is only used while both are shown.
   const fieldLink = useFieldLink({ record, part: name, decoder })
   const activeLink = showsTextAndBytes ? fieldLink : undefined
+  // A poison record is one that breaks its topic's usual format. It gets no banner about a decoding failure or a schema mismatch.
   const isPoisonRecord = part.poison !== undefined
   return (
     <div className={styles.part}>
       {part.failure !== null && !isPoisonRecord && (
         <Banner tone={props.damage === undefined ? 'warn' : 'bad'}>
-          {props.damage ?? words.unreadable(decoderTitle(decoder === 'auto' ? part.decoder : decoder), part.failure)}
+          {props.damage ?? partTexts.unreadable(decoderTitle(decoder === 'auto' ? part.decoder : decoder), part.failure)}
         </Banner>
       )}
-      {part.misfit !== undefined && !isPoisonRecord && <Banner tone="warn">{words.misfit(schemaName(part), part.misfit)}</Banner>}
+      {part.misfit !== undefined && !isPoisonRecord && (
+        <Banner tone="warn">{partTexts.misfit(schemaName(part), part.misfit)}</Banner>
+      )}
       {part.schemaGuess !== undefined && <Banner tone="warn">{part.schemaGuess}</Banner>}
-      {part.unchecked !== undefined && <Banner tone="warn">{words.unchecked(schemaName(part), part.unchecked)}</Banner>}
+      {part.unchecked !== undefined && <Banner tone="warn">{partTexts.unchecked(schemaName(part), part.unchecked)}</Banner>}
       <div className={styles.panes} data-both={showsTextAndBytes}>
         {!isOnlyBytes && <TextPane {...props} part={part} link={activeLink} />}
         {(props.showHex || isOnlyBytes) && (
@@ -84,13 +87,14 @@ function Panes(props: PartViewProps & { readonly part: DecodedPart }) {
 }
 
 const schemaName = ({ schema }: DecodedPart): string =>
-  schema === undefined ? words.itsSchema : texts.facts.schema(schema.subject, schema.version)
+  schema === undefined ? partTexts.itsSchema : texts.facts.schema(schema.subject, schema.version)
 
+/** A null value is a tombstone. */
 const NullPart = ({ title }: { readonly title: string }) =>
   title === texts.bar.value ? (
-    <EmptyState title={words.tombstone}>{words.tombstoneHint}</EmptyState>
+    <EmptyState title={partTexts.tombstone}>{partTexts.tombstoneHint}</EmptyState>
   ) : (
-    <EmptyState title={words.null(title)}>{words.nullHint(title)}</EmptyState>
+    <EmptyState title={partTexts.null(title)}>{partTexts.nullHint(title)}</EmptyState>
   )
 
 interface TextPaneProps extends PartViewProps {
@@ -104,6 +108,7 @@ function TextPane({ record, name, title, part, decoder, wordWrap, highlight, tre
   // The tree and the indentation need the text in one piece, so they are only updated once loading has stopped.
   const settledChunks = longText.isLoading ? noChunks : longText.laterChunks
   const truncated = part.truncated && (longText.isLoading || !longText.isWhole)
+  // The name of a header is an object with its index.
   const isKeyOrValue = typeof name === 'string'
   const treeRootName = tree !== null && isKeyOrValue && hasTree(part) ? name : null
   const treeNodes = useMemo(
@@ -178,22 +183,24 @@ interface MoreTextProps {
 function MoreText({ longText, sizeBytes, lacksMatch }: MoreTextProps) {
   const isAtLimit = longText.chars >= textCharsMax
   return (
-    <div className={styles.more} role="group" aria-label={words.longText}>
+    <div className={styles.more} role="group" aria-label={partTexts.longText}>
       <span className="muted" role="status">
         {longText.totalChars === null
-          ? words.first(longText.chars, sizeBytes)
-          : words.loaded(longText.chars, longText.totalChars)}
-        {lacksMatch && words.noMatchYet}
+          ? partTexts.first(longText.chars, sizeBytes)
+          : partTexts.loaded(longText.chars, longText.totalChars)}
+        {lacksMatch && partTexts.noMatchYet}
       </span>
-      {longText.totalChars !== null && <progress value={longText.chars} max={longText.totalChars} aria-label={words.progress} />}
+      {longText.totalChars !== null && (
+        <progress value={longText.chars} max={longText.totalChars} aria-label={partTexts.progress} />
+      )}
       {longText.failure !== undefined && <FailureText failure={longText.failure} />}
       <span className="grow" />
-      {isAtLimit && <span className="muted">{words.tooLong}</span>}
-      {!isAtLimit && longText.isLoading && <Button onClick={longText.stop}>{words.stop}</Button>}
+      {isAtLimit && <span className="muted">{partTexts.tooLong}</span>}
+      {!isAtLimit && longText.isLoading && <Button onClick={longText.stop}>{partTexts.stop}</Button>}
       {!isAtLimit && !longText.isLoading && (
         <>
-          <Button onClick={longText.loadMore}>{words.loadMore}</Button>
-          <Button onClick={longText.loadAll}>{words.loadAll}</Button>
+          <Button onClick={longText.loadMore}>{partTexts.loadMore}</Button>
+          <Button onClick={longText.loadAll}>{partTexts.loadAll}</Button>
         </>
       )}
     </div>

@@ -42,6 +42,7 @@ import { QueryHints } from '../../common/query-box/query-hints.tsx'
  * such as `orders-3 @ 512`, which opens the history of that record. The route can carry either of them too, as `search` or `record`.
  */
 
+/** How far back to search. `quarter` is a quarter of an hour. */
 const timeRanges: readonly SearchTimeRange[] = ['quarter', 'hour', 'day', 'week', 'all']
 
 const allTopics = '*'
@@ -49,6 +50,7 @@ const allTopics = '*'
 type SearchRoute = RouteOf<'trace'>
 
 function toRequest({ search }: SearchRoute): AllTopicsSearch {
+  // A route can limit the search to the period around a given time.
   const aroundMs = search?.aroundMs ?? null
   const query = search === undefined ? emptyDraft : searchToQuery(search)
   return { query, range: aroundMs === null ? 'hour' : 'around', aroundMs, nowMs: Date.now() }
@@ -148,6 +150,7 @@ export function SearchAllTopicsPage(route: SearchRoute) {
   )
 }
 
+/** A gap is a part of the cluster's records that the search did not cover. */
 const gapsShownMax = 5
 
 interface SearchOutcomeProps {

@@ -1,3 +1,5 @@
+// The state of the one slice that is running or has just finished. A slice takes records, with their offsets and schemas, from a
+// source to the local cluster or to a file, which is called a bundle.
 import { create } from 'zustand'
 import { plural } from '../../../src-main/shared/text/numbers.ts'
 import type { SliceProgress } from '../../../src-main/contract/views/slices.ts'
@@ -13,7 +15,7 @@ import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { connectionColour, useConnections } from '../../common/cluster/connections.ts'
 import { onLocalReplaced } from '../../common/cluster/local-cluster.ts'
 
-const words = texts.run
+const runTexts = texts.run
 
 /** What the UI shows about a running slice, snapshot export or bundle import. */
 export interface SliceDescription {
@@ -22,6 +24,7 @@ export interface SliceDescription {
   readonly source: SliceSide
   /** The target bundle, or null if the target is the local cluster. */
   readonly file: string | null
+  /** The local name of each renamed topic, by its name in the source. */
   readonly names: Readonly<Record<string, string>>
   /** The submitted form, so that the user can change it and retry. */
   readonly form?: SliceForm
@@ -48,12 +51,14 @@ export function startSlice(description: SliceDescription, open: (signal: AbortSi
   if (useSliceRun.getState().run?.phase === 'running') return
   let run: SliceRun | undefined
   void runTask({
-    title: words.task(description.source.name),
+    title: runTexts.task(description.source.name),
     run: open,
     status: ({ fraction, records }) => ({ fraction, detail: plural(records, 'record') }),
     onChange(task) {
+      // `run` still has the previous state here. An update without `recent` records keeps the previous ones.
       const progress = task.progress && { ...task.progress, recent: task.progress.recent ?? run?.progress?.recent ?? null }
-      const phaseFromMs = progress?.phase === run?.progress?.phase ? run?.phaseFromMs : progress?.tookMs
+      const isSamePhase = progress?.phase === run?.progress?.phase
+      const phaseFromMs = isSamePhase ? run?.phaseFromMs : progress?.tookMs
       run = { ...description, ...checkOutcome(task), progress, phaseFromMs: phaseFromMs ?? 0 }
       useSliceRun.setState({ run })
       if (run.phase === 'done' || run.phase === 'failed') notifyIfHidden(run)
@@ -65,10 +70,10 @@ export function startSlice(description: SliceDescription, open: (signal: AbortSi
 function checkOutcome(task: TaskState<SliceProgress>): TaskState<SliceProgress> {
   if (task.phase === 'running') return task
   if (task.progress?.report) return { ...task, phase: 'done', failure: null }
-  return task.phase === 'done' ? { ...task, phase: 'failed', failure: failureOf(new Error(words.endedEarly)) } : task
+  return task.phase === 'done' ? { ...task, phase: 'failed', failure: failureOf(new Error(runTexts.endedEarly)) } : task
 }
 
-/** The export of a snapshot is shown on the Snapshots page, where it was started. */
+/** The export of a snapshot, which has a file but no form, is shown on the Snapshots page, where it was started. */
 export const routeOfRun = ({ page, form, file }: SliceDescription) =>
   ({ kind: form === undefined && file !== null ? 'snapshots' : 'slices', connection: page }) as const
 
@@ -77,32 +82,40 @@ function notifyIfHidden(run: SliceRun): void {
   const route = routeOfRun(run)
   if (useTabs.getState().activeId === routeId(route)) return
   const { main, rest, tone } = summarizeRun(run)
-  const action = { label: words.show, run: () => openPage(route) }
+  const action = { label: runTexts.show, run: () => openPage(route) }
   toast({ level: tone === 'bad' ? 'error' : 'info', title: main, detail: run.failure?.message ?? rest, action })
 }
 
 const sumRecords = (all: readonly { readonly records: number }[]): number => all.reduce((total, it) => total + it.records, 0)
 
+/** Returns a headline (`main`) and the sentence that follows it (`rest`). */
 export function summarizeRun({ phase, progress, source: { name: source }, file, form }: SliceRun): {
   main: string
   rest: string
   tone: 'bad' | 'good'
 } {
-  if (phase === 'cancelled') return { main: words.stopped(source), rest: '', tone: 'good' }
+  if (phase === 'cancelled') return { main: runTexts.stopped(source), rest: '', tone: 'good' }
   if (phase === 'running') {
-    const records = form?.span === 'newest' ? words.newestOf : words.records
-    const what = form?.topics.length === 1 ? `${records} of ${form.topics[0]}` : records
-    const rest = form === undefined ? '' : form.isMasked ? words.anonymizing : words.notMasked
-    return { main: (file === null ? words.arriving : words.leaving)(what, source), rest, tone: 'good' }
+    const records = form?.span === 'newest' ? runTexts.newestOf : runTexts.records
+    const subject = form?.topics.length === 1 ? `${records} of ${form.topics[0]}` : records
+    const main = file === null ? runTexts.arriving(subject, source) : runTexts.leaving(subject, source)
+    if (form === undefined) return { main, rest: '', tone: 'good' }
+    return { main, rest: form.isMasked ? runTexts.anonymizing : runTexts.notMasked, tone: 'good' }
   }
   const report = progress?.report
-  if (!report) return { main: words.failed(source), rest: '', tone: 'bad' }
-  const { topics, leftOut, bundle } = report
-  const risks = report.masking?.flatMap(it => it.looksPrivate).length ?? 0
-  const masked =
-    risks > 0 ? words.keptPrivate(risks) : report.masked.length === 0 ? words.notMasked : words.masked(report.masked.length)
-  const rest = sumRecords(leftOut) > 0 ? words.wereLeftOut(sumRecords(leftOut)) : masked
-  return { main: (bundle === null ? words.arrived : words.written)(sumRecords(topics), source), rest, tone: 'good' }
+  if (!report) return { main: runTexts.failed(source), rest: '', tone: 'bad' }
+  const recordCount = sumRecords(report.topics)
+  const main = report.bundle === null ? runTexts.arrived(recordCount, source) : runTexts.written(recordCount, source)
+  return { main, rest: describeCaveat(report), tone: 'good' }
+}
+
+/** Returns the most important note about a finished slice: records that were left out, or else how it was masked. */
+function describeCaveat({ leftOut, masking, masked }: NonNullable<SliceProgress['report']>): string {
+  const leftOutCount = sumRecords(leftOut)
+  if (leftOutCount > 0) return runTexts.wereLeftOut(leftOutCount)
+  const unmaskedPrivateFields = masking?.flatMap(it => it.looksPrivate) ?? []
+  if (unmaskedPrivateFields.length > 0) return runTexts.keptPrivate(unmaskedPrivateFields.length)
+  return masked.length === 0 ? runTexts.notMasked : runTexts.masked(masked.length)
 }
 
 /** Estimates the time left in the current phase, rounded up to seconds. Null during its first second. */

@@ -1,3 +1,4 @@
+// The controller's decisions about requested and automatic leader elections. Ids such as LEAD-02 refer to docs/rules.
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { electLeaders } from '../../../kafka/protocol/messages/43-elect-leaders.ts'
 import type { ControllerState, ControllerDecision } from '../controller.ts'
@@ -10,37 +11,38 @@ type Request = RequestOf<typeof electLeaders>
 type Response = ResponseOf<typeof electLeaders>
 type PartitionResult = Response['replicaElectionResults'][number]['partitionResult'][number]
 
+const electionsByType: Readonly<Record<number, Election | undefined>> = { 0: 'preferred', 1: 'unclean' }
+
 /**
- * ElectLeaders (43): LEAD-02 and LEAD-03. Without a list of partitions, the response contains only those that had an election.
+ * ElectLeaders (43): LEAD-02 and LEAD-03. Without a list of partitions, the response contains only those that needed an election.
  */
 export function decideElectLeaders(state: ControllerState, request: Request): ControllerDecision<Response> {
-  const election: Election | undefined =
-    request.electionType === 0 ? 'preferred' : request.electionType === 1 ? 'unclean' : undefined
+  const election = electionsByType[request.electionType]
   if (election === undefined) {
-    const why = refusalFields(refusal('INVALID_REQUEST', `Unknown election type ${request.electionType}`))
+    const errorFields = refusalFields(refusal('INVALID_REQUEST', `Unknown election type ${request.electionType}`))
     const replicaElectionResults = (request.topicPartitions ?? []).map(({ topic, partitions }) => ({
       topic,
-      partitionResult: partitions.map(partitionId => ({ partitionId, ...why })),
+      partitionResult: partitions.map(partitionId => ({ partitionId, ...errorFields })),
     }))
-    return { records: [], reply: { throttleTimeMs: 0, errorCode: why.errorCode, replicaElectionResults } }
+    return { records: [], reply: { throttleTimeMs: 0, errorCode: errorFields.errorCode, replicaElectionResults } }
   }
   const records: MetadataRecord[] = []
   const results = new Map<string, PartitionResult[]>()
-  const elect = (topicName: string, partitionId: number, isAll: boolean): void => {
+  const isForAllPartitions = request.topicPartitions === null
+  const elect = (topicName: string, partitionId: number): void => {
     const topic = state.image.topicsByName.get(topicName)
     const outcome = electOne(state, { topicName, partitionId, topic }, election)
-    if (isRefusal(outcome) && isAll && outcome.error === 'ELECTION_NOT_NEEDED') return
+    if (isRefusal(outcome) && isForAllPartitions && outcome.error === 'ELECTION_NOT_NEEDED') return
     if (!isRefusal(outcome)) records.push(outcome)
     const fields = isRefusal(outcome) ? refusalFields(outcome) : { errorCode: 0, errorMessage: null }
-    const list = results.get(topicName) ?? []
-    list.push({ partitionId, ...fields })
-    results.set(topicName, list)
+    const topicResults = results.get(topicName) ?? []
+    topicResults.push({ partitionId, ...fields })
+    results.set(topicName, topicResults)
   }
   if (request.topicPartitions === null) {
-    for (const { topic, partition } of partitionsWhere(state.image, () => true)) elect(topic.name, partition.partition, true)
+    for (const { topic, partition } of partitionsWhere(state.image, () => true)) elect(topic.name, partition.partition)
   } else {
-    for (const { topic, partitions } of request.topicPartitions)
-      for (const partition of partitions) elect(topic, partition, false)
+    for (const { topic, partitions } of request.topicPartitions) for (const partition of partitions) elect(topic, partition)
   }
   const replicaElectionResults = [...results].map(([topic, partitionResult]) => ({ topic, partitionResult }))
   return { records, reply: { throttleTimeMs: 0, errorCode: 0, replicaElectionResults } }
@@ -77,7 +79,7 @@ const balanceChangesMax = 1000
 /** LEAD-02: returns leadership to the preferred replicas that are in sync and alive. */
 export function balanceRecords(state: ControllerState): MetadataRecord[] {
   const records: MetadataRecord[] = []
-  const isOff = (partition: PartitionImage): boolean => {
+  const needsPreferredElection = (partition: PartitionImage): boolean => {
     const preferred = partition.replicas[0]
     return (
       preferred !== undefined &&
@@ -86,7 +88,7 @@ export function balanceRecords(state: ControllerState): MetadataRecord[] {
       isActiveBroker(state.image.brokers.get(preferred))
     )
   }
-  for (const { topic, partition } of partitionsWhere(state.image, isOff)) {
+  for (const { topic, partition } of partitionsWhere(state.image, needsPreferredElection)) {
     const record = changeRecordFor(partition, changeContext(state, topic, { election: 'preferred' }))
     if (record !== undefined && record.leader === partition.replicas[0]) records.push(record)
     if (records.length >= balanceChangesMax) break

@@ -17,8 +17,10 @@ interface AwaitingCommit {
 export class CommitQueue {
   readonly #timers: Timers
   readonly #timeoutMs: number
+  /** `since` is the value of `#turn` when the entry was added. */
   #waiting: { readonly entry: AwaitingCommit; readonly since: number; expired: boolean }[] = []
   #highWatermark = -1
+  /** How often the timer has fired. It fires at intervals of half the timeout. */
   #turn = 0
   #cancelTimer: CancelTimer | undefined
 
@@ -40,10 +42,10 @@ export class CommitQueue {
   /** All offsets below `highWatermark` are committed. */
   advance(highWatermark: number): void {
     this.#highWatermark = Math.max(highWatermark, this.#highWatermark)
-    let done = 0
-    while (done < this.#waiting.length && (this.#waiting[done]?.entry.offset ?? Infinity) < this.#highWatermark) done++
-    if (done === 0) return
-    for (const { entry, expired } of this.#waiting.splice(0, done)) {
+    let committedCount = 0
+    while ((this.#waiting[committedCount]?.entry.offset ?? Infinity) < this.#highWatermark) committedCount++
+    if (committedCount === 0) return
+    for (const { entry, expired } of this.#waiting.splice(0, committedCount)) {
       if (!expired) entry.release()
       entry.perform()
     }
@@ -57,7 +59,7 @@ export class CommitQueue {
     for (const { entry, expired } of waiting) if (!expired) entry.expire()
   }
 
-  /** Entries older than one whole turn of the timer expire: after half of the timeout to all of it. */
+  /** An entry expires when the timer fires for the second time, which is between half the timeout and the full timeout. */
   #arm(): void {
     if (this.#cancelTimer !== undefined || this.#waiting.length === 0) return
     this.#cancelTimer = this.#timers.after(this.#timeoutMs / 2, () => {

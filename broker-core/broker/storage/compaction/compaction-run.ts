@@ -1,3 +1,6 @@
+// One pass of log compaction, like Kafka's Cleaner. It first fills a map with the newest offset of each key in the dirty part of the
+// log, and then rewrites groups of segments without the obsolete records. Ids such as CLEAN-03 refer to docs/rules.
+// A batch's *delete horizon* is the time from which its tombstones or marker may be removed. It is stored as the base timestamp (KIP-534).
 import { joinBytes } from '../../../kafka/base/bytes/join-bytes.ts'
 import type { StorageEnv } from '../directory/log-directory-port.ts'
 import {
@@ -89,6 +92,7 @@ export class CompactionRun {
   readonly #rules: FilterRules
   /** The batch that is being filtered. */
   #batch: Uint8Array = new Uint8Array(0)
+  /** Whether all records of that batch are removed. */
   #dropsRecords = false
   /** The newest offset of the key that was looked up last. */
   #newestOffset = -1
@@ -101,9 +105,9 @@ export class CompactionRun {
     this.#cleanable = cleanable
     this.#output = output
     this.#nowMs = env.clock.nowMs()
-    const offsets = cleanable.firstUncleanableOffset - cleanable.firstDirtyOffset
+    const dirtyOffsetCount = cleanable.firstUncleanableOffset - cleanable.firstDirtyOffset
     const seed = env.random.bytes(4).reduce((value, byte) => (value << 8) | byte, 0)
-    this.#map = new OffsetMap(mapBytesMax, offsets, seed)
+    this.#map = new OffsetMap(mapBytesMax, dirtyOffsetCount, seed)
     this.#rules = {
       codecs: env,
       compressionLevel: { codec: log.config.compression, level: log.config.compressionLevel },
@@ -122,17 +126,17 @@ export class CompactionRun {
     const bytesBefore = sources.reduce((sum, segment) => sum + segment.sizeBytes, 0)
     // Whole segments are rewritten, even if the map ends within one.
     const limits = this.#groupLimits(sources)
-    const transactions = new CleanedTransactions(this.#abortedIn(0, limits.endOffset), transaction =>
+    const transactions = new CleanedTransactions(this.#listAborted(0, limits.endOffset), transaction =>
       this.#output.appendAborted(transaction),
     )
     let bytesAfter = 0
     for (const group of groupSegments(sources.map(groupable), limits)) {
-      const cleaned = yield* this.#cleanGroup(
+      const cleanedBytes = yield* this.#cleanGroup(
         group.map(one => one.segment),
         transactions,
       )
-      if (cleaned === undefined) return undefined
-      bytesAfter += cleaned
+      if (cleanedBytes === undefined) return undefined
+      bytesAfter += cleanedBytes
     }
     const recordsBefore = this.#recordsBefore
     const recordsAfter = this.#recordsAfter
@@ -151,7 +155,7 @@ export class CompactionRun {
   /** Adds the keys of the dirty part to the map, as far as it has room (CLEAN-08). */
   *#fillMap(): Generator<Pause, void> {
     const { firstDirtyOffset, firstUncleanableOffset } = this.#cleanable
-    const transactions = new CleanedTransactions(this.#abortedIn(firstDirtyOffset, firstUncleanableOffset), () => undefined)
+    const transactions = new CleanedTransactions(this.#listAborted(firstDirtyOffset, firstUncleanableOffset), () => undefined)
     for (const segment of [...this.#log.segments.from(firstDirtyOffset)]) {
       if (segment.baseOffset >= firstUncleanableOffset) return
       for (const batch of batchesOfSegment(segment, this.#env.crc32c)) {
@@ -171,6 +175,7 @@ export class CompactionRun {
     if (batchIsControl(batch, 0)) {
       transactions.takeMarker(transactionMarkerIn(batch, 0, this.#env.compression))
     } else if (!transactions.takeBatch(batch, 0)) {
+      // `takeBatch` returns true for an aborted batch, whose keys must not replace any others.
       const isFirst = this.#map.isEmpty
       if (!isFirst && !this.#map.hasRoomFor(batchRecordCount(batch, 0))) return false
       const records = openRecords(batch, 0, this.#env.compression)
@@ -227,14 +232,16 @@ export class CompactionRun {
   #filter(batch: Uint8Array, transactions: CleanedTransactions): Uint8Array | undefined {
     const isControl = batchIsControl(batch, 0)
     const marker = isControl ? transactionMarkerIn(batch, 0, this.#env.compression) : undefined
+    // A control batch of another type than a transaction marker is always kept.
     const isOtherControl = isControl && marker === undefined && batchRecordCount(batch, 0) > 0
-    const canGo = isOtherControl ? false : isControl ? transactions.takeMarker(marker) : transactions.takeBatch(batch, 0)
+    const isMarkerOfEmptyTransaction = isControl && !isOtherControl && transactions.takeMarker(marker)
+    const isAborted = !isControl && transactions.takeBatch(batch, 0)
     const isPastHorizon = batchHasDeleteHorizon(batch, 0) && batchBaseTimestamp(batch, 0) <= this.#nowMs
     this.#batch = batch
-    this.#dropsRecords = isControl ? canGo && isPastHorizon : canGo
+    this.#dropsRecords = isAborted || (isMarkerOfEmptyTransaction && isPastHorizon)
     const kept = filterBatch(batch, this.#rules, {
       keepsEmpty: this.#mustKeepEmpty(batch),
-      isMarkerOfEmptyTransaction: isControl && canGo,
+      isMarkerOfEmptyTransaction,
     })
     if (!isControl) {
       this.#recordsBefore += batchRecordCount(batch, 0)
@@ -243,7 +250,7 @@ export class CompactionRun {
     return kept
   }
 
-  /** CLEAN-06. */
+  /** CLEAN-06: the last batch below the high watermark, and the last one of each known producer, stay even without records. */
   #mustKeepEmpty(batch: Uint8Array): boolean {
     if (batchLastOffset(batch, 0) + 1 === this.#log.highWatermark) return true
     const entry = this.#log.producerStates.get(batchProducerId(batch, 0))
@@ -255,12 +262,12 @@ export class CompactionRun {
 
   #keeps(record: RecordCursor): boolean {
     this.#newestOffset = -1
-    const removal = this.#removalOf(record)
+    const removal = this.#findRemoval(record)
     this.#output.judged?.(record, this.#batch, removal, this.#newestOffset)
     return removal === undefined
   }
 
-  #removalOf(record: RecordCursor): Removal | undefined {
+  #findRemoval(record: RecordCursor): Removal | undefined {
     const batch = this.#batch
     const isControl = batchIsControl(batch, 0)
     if (this.#dropsRecords) return isControl ? 'marker' : 'aborted'
@@ -274,11 +281,11 @@ export class CompactionRun {
     return batchHasDeleteHorizon(batch, 0) && this.#nowMs >= batchBaseTimestamp(batch, 0) ? 'tombstone' : undefined
   }
 
-  /** Includes transactions whose marker is after `to`, perhaps in the active segment: their data is aborted all the same. */
-  #abortedIn(from: number, to: number) {
-    const indexes = this.#log.segments.from(from).filter(segment => segment.transactionIndex.exists)
+  /** Includes transactions whose marker is after `to`, perhaps in the active segment: their data is still aborted. */
+  #listAborted(from: number, to: number) {
+    const indexedSegments = this.#log.segments.from(from).filter(segment => segment.transactionIndex.exists)
     return abortedOverlapping(
-      indexes.map(segment => segment.transactionIndex.entries()),
+      indexedSegments.map(segment => segment.transactionIndex.entries()),
       from,
       to,
     )

@@ -125,7 +125,7 @@ interface DirectoryBeingOpened {
  * Calls `onLoaded` for each log as soon as it is loaded. The caller must register it at once, because loading the next log may
  * rewrite the checkpoints from the registered logs.
  */
-export function loadLogs(opening: DirectoryBeingOpened, onLoaded: (log: Log, partitions: FoundPartition) => void): void {
+export function loadLogs(opening: DirectoryBeingOpened, onLoaded: (log: Log, foundPartition: FoundPartition) => void): void {
   const { options, context } = opening
   noteMissingDirectories(opening)
   const partitions = findPartitions(context)

@@ -32,13 +32,14 @@ export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): s
  */
 export class GroupDiagnoses {
   readonly #client: KafkaClient
-  readonly #running: RunningCluster | undefined
+  /** The app that is running the cluster, if it is a local one. */
+  readonly #runningApp: RunningCluster | undefined
   /** By group: the samples that this process has taken so far. */
-  readonly #watched = new Map<string, { readonly progress: GroupProgress; readonly totals: WatchedTotals }>()
+  readonly #historyByGroup = new Map<string, { readonly progress: GroupProgress; readonly totals: WatchedTotals }>()
 
   constructor(client: KafkaClient, runningApp: RunningCluster | undefined) {
     this.#client = client
-    this.#running = runningApp
+    this.#runningApp = runningApp
   }
 
   /** A local cluster diagnoses its last sample. If that is older than the lag that the caller displays, waits for the next one. */
@@ -48,17 +49,17 @@ export class GroupDiagnoses {
     signal: AbortSignal,
   ): Promise<GroupDiagnosis> {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-      const diagnosis = await this.#diagnosis(group, signal)
+      const diagnosis = await this.#diagnose(group, signal)
       if (diagnosis.asOfMs >= displayedLag.atMs || isDeepStrictEqual(diagnosis.lag, displayedLag.lag)) return diagnosis
       await setTimeout(retryAfterMs, undefined, { signal })
     }
-    return await this.#fromOffsets(group, signal)
+    return await this.#diagnoseFromOffsets(group, signal)
   }
 
   /** For a one-off diagnosis. If one sample does not show how fast the members consume, waits a few seconds for a commit. */
   async watchedVerdictOn(group: string, signal: AbortSignal): Promise<Verdict> {
     for (let sampleCount = 1; ; sampleCount += 1) {
-      const { verdict, members, readPerSecond } = await this.#diagnosis(group, signal)
+      const { verdict, members, readPerSecond } = await this.#diagnose(group, signal)
       // The tone `info` is neither good nor bad, and the consume rate is unknown until a commit has been seen.
       const isUndecided = verdict.tone === 'info' && members.length > 0 && readPerSecond === null
       if (!isUndecided || sampleCount === samplesMax) return verdict
@@ -68,16 +69,16 @@ export class GroupDiagnoses {
 
   /** The groups for which a local cluster has findings, even if they have no lag. */
   async troubled(): Promise<ReadonlySet<string>> {
-    const findings = (await this.#running?.call('findings.recent', { connection: 'local' }).catch(() => undefined)) ?? []
+    const findings = (await this.#runningApp?.call('findings.recent', { connection: 'local' }).catch(() => undefined)) ?? []
     return new Set(findings.flatMap(listTroubledGroups))
   }
 
-  async #diagnosis(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
-    const appDiagnosis = await this.#running?.call('findings.group', { connection: 'local', group }).catch(() => null)
-    return appDiagnosis ?? (await this.#fromOffsets(group, signal))
+  async #diagnose(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
+    const appDiagnosis = await this.#runningApp?.call('findings.group', { connection: 'local', group }).catch(() => null)
+    return appDiagnosis ?? (await this.#diagnoseFromOffsets(group, signal))
   }
 
-  async #fromOffsets(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
+  async #diagnoseFromOffsets(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
     const detail = await fetchGroupDetail(group, {
       client: this.#client,
       lagTracker: undefined,
@@ -85,10 +86,10 @@ export class GroupDiagnoses {
       nowMs: Date.now,
       signal,
     })
-    const earlierHistory = this.#watched.get(group)
+    const earlierHistory = this.#historyByGroup.get(group)
     const history = earlierHistory ?? { progress: new GroupProgress(), totals: new WatchedTotals() }
     const { progress, totals } = history
-    this.#watched.set(group, history)
+    this.#historyByGroup.set(group, history)
     progress.add(toOffsetSample(detail))
     totals.add(detail)
     return diagnoseGroup({
@@ -102,13 +103,13 @@ export class GroupDiagnoses {
 
   /** Forgets all other groups. */
   keepOnly(groups: ReadonlySet<string>): void {
-    for (const group of this.#watched.keys()) if (!groups.has(group)) this.#watched.delete(group)
+    for (const group of this.#historyByGroup.keys()) if (!groups.has(group)) this.#historyByGroup.delete(group)
   }
 
   /** Ignores failures, so that a user who may not describe transactions or read records still gets a diagnosis. */
   async #findObstacles(detail: GroupDetail, { commits }: GroupProgress, cancelSignal: AbortSignal) {
     const client = this.#client
-    const partitionsWithLag = laggingPartitions(detail)
+    const partitionsWithLag = listLaggingPartitions(detail)
     const laggingByName = new Map(partitionsWithLag.map(it => [toPartitionName(it), it]))
     const obstacles = new GroupObstacles({
       client,
@@ -143,5 +144,5 @@ function listTroubledGroups({ about, groups, level }: Finding): readonly string[
 const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
 
 /** Returns the partitions with lag. Their `offset` is where the group would resume. */
-const laggingPartitions = ({ partitions }: GroupDetail) =>
+const listLaggingPartitions = ({ partitions }: GroupDetail) =>
   partitions.filter(it => (it.lag ?? 0) > 0).map(it => ({ ...it, offset: Math.max(it.committed ?? 0, it.startOffset ?? 0) }))

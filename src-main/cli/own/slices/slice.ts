@@ -1,6 +1,6 @@
 // The `slice` command. A slice is a selection of records with their offsets, schemas and group offsets, and a bundle is the file
 // that holds one. The command always writes a bundle first. With `--out`, that file is the result. Without `--out`, the bundle is
-// a temporary file, which the running app imports into the local cluster.
+// a temporary file, which the running app imports into the local cluster. `context.given` holds the command-line options.
 import { resolve, basename, join } from 'node:path'
 import { mkdir } from 'node:fs/promises'
 import { FailureError } from '../../../contract/failure.ts'
@@ -59,9 +59,9 @@ async function runSlice(context: SliceCommand, masking: Masking | undefined): Pr
       }
       return (await writeSlice(request, source, { path, overwrite: given.overwrite }, options)).report as SliceReport
     })
-  const names = parseLocalNames(context)
+  const localNames = parseLocalNames(context)
   if (given.out !== undefined) return await writeBundle(resolve(given.out))
-  return await importIntoLocalCluster(context, { topics: request.topics ?? [], names }, writeBundle)
+  return await importIntoLocalCluster(context, { topics: request.topics ?? [], localNames }, writeBundle)
 }
 
 /** Returns a function that builds the mask, which replaces sensitive values, once the source has been scanned. */
@@ -109,8 +109,8 @@ function formatReport(
 async function withSource<T>(context: SliceCommand, use: (source: SliceSource) => Promise<T>): Promise<T> {
   const { given, io } = context
   const { directory, snapshot } = given
-  const cluster = given.connection ?? given['bootstrap-server'] ?? given['command-config']
-  const sourceCount = [cluster, directory, snapshot].filter(it => it !== undefined).length
+  const clusterOption = given.connection ?? given['bootstrap-server'] ?? given['command-config']
+  const sourceCount = [clusterOption, directory, snapshot].filter(it => it !== undefined).length
   if (sourceCount > 1)
     throw new UsageFailure('name one source: -b with an address, -c with a saved connection, --directory or --snapshot')
   const readsFiles = directory !== undefined || snapshot !== undefined
@@ -162,20 +162,20 @@ interface IncomingTopics {
   /** The topics that are known before the source is contacted. */
   readonly topics: readonly string[]
   /** The local name of each topic that `--as` renames, by its name in the source. */
-  readonly names: Readonly<Record<string, string>>
+  readonly localNames: Readonly<Record<string, string>>
 }
 
 /** Calls `writeBundle` to create a bundle in the data directory, and then has the running app import it. */
 async function importIntoLocalCluster(
   { given, io }: SliceCommand,
-  { topics, names }: IncomingTopics,
+  { topics, localNames }: IncomingTopics,
   writeBundle: (path: string) => Promise<SliceReport>,
 ): Promise<SliceReport> {
   const dataDirectory = resolve(given.data ?? defaultFolder(io))
-  const localNames = new Map(Object.entries(names))
+  const localNameByTopic = new Map(Object.entries(localNames))
   const cluster = clusterRunningIn(dataDirectory, 'start it, name its directory with --data, or write a bundle with --out')
   const existingTopics = await cluster.call('topics.names', { connection: 'local' })
-  const conflictingTopic = topics.map(topic => localNames.get(topic) ?? topic).find(name => existingTopics.includes(name))
+  const conflictingTopic = topics.map(topic => localNameByTopic.get(topic) ?? topic).find(name => existingTopics.includes(name))
   if (conflictingTopic !== undefined)
     throw new CommandFailure(
       `the local cluster already has a topic ${conflictingTopic}: delete it, or choose another name with --as`,
@@ -186,7 +186,7 @@ async function importIntoLocalCluster(
     await mkdir(folder, { recursive: true, mode: 0o700 })
     const path = join(folder, 'slice.bundle')
     const { notes, masked, masking } = await writeBundle(path)
-    const imported = (await cluster.run('slices.open', { path, names }, { signal: io.signal })).report as SliceReport
+    const imported = (await cluster.run('slices.open', { path, names: localNames }, { signal: io.signal })).report as SliceReport
     return { ...imported, masked, ...(masking && { masking }), notes: [...notes, ...imported.notes] }
   } finally {
     await discardPath(folder, { recursive: true })

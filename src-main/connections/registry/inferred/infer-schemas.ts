@@ -1,25 +1,30 @@
+// Infers an Avro schema and a JSON schema from sample values. All values are first merged into one *shape*, a tree that counts which
+// types occur at each position. Both schemas are then derived from that shape.
 import type { InferredSchemas } from '../../../contract/views/registry.ts'
 import { parseExactJson, type ExactJson, LongNumber } from '../../../formats/json/exact-json.ts'
 
 /** Creates schemas that match all of the JSON texts. Undefined if none of them is JSON. */
 export function inferSchemas(texts: Iterable<string>, topic: string): InferredSchemas | undefined {
-  const found = [...texts].map(parsed)
-  const values = found.filter(value => value !== undefined)
+  const parseResults = [...texts].map(tryParseJson)
+  const values = parseResults.filter(value => value !== undefined)
   if (values.length === 0) return undefined
   const shape = newShape()
-  const isConnect = values.every(isEnvelope)
-  for (const value of values) addValue(shape, isConnect ? payloadOf(value) : value)
-  const name = singular(recordName(topic.replace(/[._-]v?\d+$/i, '').replace(/^.*\./, '')))
-  const text = (schema: unknown) => `${JSON.stringify(schema, null, 2)}\n`
+  const isConnect = values.every(isConnectEnvelope)
+  for (const value of values) addValue(shape, isConnect ? getPayload(value) : value)
+  // For example, the topic `shop.orders-v2` gives the name `Order`.
+  const topicWithoutVersion = topic.replace(/[._-]v?\d+$/i, '')
+  const lastSegment = topicWithoutVersion.replace(/^.*\./, '')
+  const name = toSingular(toRecordName(lastSegment))
+  const formatSchema = (schema: unknown) => `${JSON.stringify(schema, null, 2)}\n`
   return {
-    avro: text(avroOfShape(shape, name)),
-    json: text(jsonSchemaOfShape(shape, name)),
+    avro: formatSchema(toAvroSchema(shape, name)),
+    json: formatSchema(toJsonSchema(shape, name)),
     values: values.length,
-    others: found.length - values.length,
+    others: parseResults.length - values.length,
   }
 }
 
-function parsed(text: string): ExactJson | undefined {
+function tryParseJson(text: string): ExactJson | undefined {
   try {
     return parseExactJson(text)
   } catch {
@@ -28,10 +33,10 @@ function parsed(text: string): ExactJson | undefined {
 }
 
 /** Kafka Connect can store the schema with each value. With a registry, only the payload remains. */
-const isEnvelope = (value: ExactJson): boolean =>
+const isConnectEnvelope = (value: ExactJson): boolean =>
   value instanceof Map && value.size === 2 && value.has('schema') && value.has('payload')
 
-const payloadOf = (value: ExactJson): ExactJson => (value as ReadonlyMap<string, ExactJson>).get('payload') ?? null
+const getPayload = (value: ExactJson): ExactJson => (value as ReadonlyMap<string, ExactJson>).get('payload') ?? null
 
 /** The names that Avro allows. */
 const avroName = /^[A-Za-z_]\w*$/
@@ -39,82 +44,87 @@ const avroName = /^[A-Za-z_]\w*$/
 type Avro = string | Readonly<Record<string, unknown>> | readonly Avro[]
 
 /** Creates an Avro schema that all values match. Numbers are always `long` or `double`, because later values may be larger. */
-const avroOfShape = (shape: Shape, name: string): Avro => typeOf(shape, name, new Set())
+const toAvroSchema = (shape: Shape, name: string): Avro => toAvroType(shape, name, new Set())
 
 /** Returns a union if the values had several types. Null comes first, so that it can be the default. */
-function typeOf(shape: Shape, name: string, names: Set<string>): Avro {
+function toAvroType(shape: Shape, name: string, usedNames: Set<string>): Avro {
   const types: Avro[] = []
   if (shape.nulls > 0) types.push('null')
   if (shape.booleans > 0) types.push('boolean')
   // In a union of both, the type of a whole number would be ambiguous.
   if (shape.doubles > 0) types.push('double')
   else if (shape.integers > 0) types.push('long')
-  if (shape.texts > 0) types.push(textType(shape))
-  if (shape.arrays > 0) types.push({ type: 'array', items: itemsOf(shape, name, names) })
-  if (shape.objects > 0) types.push(objectType(shape, name, names))
+  if (shape.texts > 0) types.push(toAvroTextType(shape))
+  if (shape.arrays > 0) types.push({ type: 'array', items: toAvroItemType(shape, name, usedNames) })
+  if (shape.objects > 0) types.push(toAvroObjectType(shape, name, usedNames))
   const [first = 'null'] = types
   return types.length > 1 ? types : first
 }
 
-function textType({ form, integers, doubles }: Shape): Avro {
+function toAvroTextType({ form, integers, doubles }: Shape): Avro {
   // In a union with numbers, the type of a timestamp would be ambiguous, because it is stored as a number, too.
-  const isAlone = integers + doubles === 0
+  const hasNoNumbers = integers + doubles === 0
   if (form === 'uuid') return { type: 'string', logicalType: 'uuid' }
-  if (form === 'date' && isAlone) return { type: 'int', logicalType: 'date' }
-  if (form === 'instant' && isAlone) return { type: 'long', logicalType: 'timestamp-millis' }
-  return form === 'exact-instant' && isAlone ? { type: 'long', logicalType: 'timestamp-micros' } : 'string'
+  if (form === 'date' && hasNoNumbers) return { type: 'int', logicalType: 'date' }
+  if (form === 'instant' && hasNoNumbers) return { type: 'long', logicalType: 'timestamp-millis' }
+  return form === 'exact-instant' && hasNoNumbers ? { type: 'long', logicalType: 'timestamp-micros' } : 'string'
 }
 
 /** If all arrays were empty, their item type is unknown, and strings are assumed. */
-const itemsOf = ({ items }: Shape, name: string, names: Set<string>): Avro =>
-  items === undefined ? 'string' : typeOf(items, singular(name), names)
+const toAvroItemType = ({ items }: Shape, name: string, usedNames: Set<string>): Avro =>
+  items === undefined ? 'string' : toAvroType(items, toSingular(name), usedNames)
 
-function objectType(shape: Shape, name: string, names: Set<string>): Avro {
+function toAvroObjectType(shape: Shape, name: string, usedNames: Set<string>): Avro {
   if (isMap(shape) || [...shape.members.keys()].some(member => !avroName.test(member)))
-    return { type: 'map', values: typeOf(sharedShape(shape), singular(name), names) }
-  const own = unused(name, names)
-  const fields = [...shape.members].map(([member, of]) => fieldOf(member, of, shape.objects, `${own} ${member}`, names))
-  return { type: 'record', name: own, fields }
+    return { type: 'map', values: toAvroType(mergeMemberShapes(shape), toSingular(name), usedNames) }
+  const uniqueName = reserveUniqueName(name, usedNames)
+  const fields = [...shape.members].map(([member, memberShape]) => toAvroField(member, memberShape, shape.objects, usedNames))
+  return { type: 'record', name: uniqueName, fields }
 }
 
-/** Makes a field optional if it was missing or null in any value. */
-function fieldOf(name: string, shape: Shape, objects: number, path: string, names: Set<string>): object {
-  const type = typeOf(shape, recordName(path.slice(path.lastIndexOf(' ') + 1)), names)
-  const isOptional = shape.nulls > 0 || shape.count < objects
+/** Makes a field optional if it was missing or null in any of the `parentCount` objects. */
+function toAvroField(name: string, shape: Shape, parentCount: number, usedNames: Set<string>): object {
+  const type = toAvroType(shape, toRecordName(name), usedNames)
+  const isOptional = shape.nulls > 0 || shape.count < parentCount
   if (!isOptional) return { name, type }
-  const others = Array.isArray(type) ? type.filter(it => it !== 'null') : type === 'null' ? [] : [type]
-  return { name, type: others.length === 0 ? 'null' : ['null', ...others], default: null }
+  const branches: readonly Avro[] = Array.isArray(type) ? type : [type]
+  const nonNullTypes = branches.filter(it => it !== 'null')
+  return { name, type: nonNullTypes.length === 0 ? 'null' : ['null', ...nonNullTypes], default: null }
 }
 
 /** Returns a name that no other record has, because Avro identifies types by name. */
-function unused(name: string, names: Set<string>): string {
-  let own = name
-  for (let number = 2; names.has(own); number += 1) own = `${name}${number}`
-  names.add(own)
-  return own
+function reserveUniqueName(name: string, usedNames: Set<string>): string {
+  let uniqueName = name
+  for (let number = 2; usedNames.has(uniqueName); number += 1) uniqueName = `${name}${number}`
+  usedNames.add(uniqueName)
+  return uniqueName
 }
 
 /** Converts `shipping_address` to `ShippingAddress`. */
-function recordName(name: string): string {
+function toRecordName(name: string): string {
   const words = name.split(/[^A-Za-z0-9]+/).filter(word => word !== '')
   const joined = words.map(word => word[0]?.toUpperCase() + word.slice(1)).join('')
-  return joined === '' ? 'Value' : /^\d/.test(joined) ? `_${joined}` : joined
+  if (joined === '') return 'Value'
+  return /^\d/.test(joined) ? `_${joined}` : joined
 }
 
 /** Converts `Lines` to `Line`, but keeps `Address`. */
-const singular = (name: string): string =>
-  /ies$/.test(name) ? name.replace(/ies$/, 'y') : /(ss|us|is)$/.test(name) ? name : name.replace(/(?<=..)s$/, '')
+function toSingular(name: string): string {
+  if (/ies$/.test(name)) return name.replace(/ies$/, 'y')
+  return /(ss|us|is)$/.test(name) ? name : name.replace(/(?<=..)s$/, '')
+}
 
+/** A JSON schema, or one of its subschemas. */
 type Node = Readonly<Record<string, unknown>>
 
 /** Creates a JSON schema that all values match. Properties that every object had are required. Others are allowed. */
-const jsonSchemaOfShape = (shape: Shape, title: string): Node => ({
+const toJsonSchema = (shape: Shape, title: string): Node => ({
   $schema: 'http://json-schema.org/draft-07/schema#',
   title,
-  ...nodeOf(shape),
+  ...toNode(shape),
 })
 
-function nodeOf(shape: Shape): Node {
+function toNode(shape: Shape): Node {
   const nodes = [
     ...scalarNodes(shape),
     ...(shape.arrays > 0 ? [arrayNode(shape)] : []),
@@ -123,11 +133,11 @@ function nodeOf(shape: Shape): Node {
   const [first] = nodes
   if (first === undefined) return {}
   // Types without further keywords can share one `type` list.
-  const areNames = nodes.slice(1).every(node => Object.keys(node).length === 1)
-  if (areNames) return nodes.length === 1 ? first : { ...first, type: nodes.map(node => node['type']) }
-  const details = nodes.filter(node => Object.keys(node).length > 1)
-  if (details.length > 1) return { anyOf: nodes }
-  return { ...details[0], type: nodes.map(node => node['type']) }
+  const areOthersPlain = nodes.slice(1).every(node => Object.keys(node).length === 1)
+  if (areOthersPlain) return nodes.length === 1 ? first : { ...first, type: nodes.map(node => node['type']) }
+  const nodesWithKeywords = nodes.filter(node => Object.keys(node).length > 1)
+  if (nodesWithKeywords.length > 1) return { anyOf: nodes }
+  return { ...nodesWithKeywords[0], type: nodes.map(node => node['type']) }
 }
 
 function scalarNodes(shape: Shape): Node[] {
@@ -141,20 +151,20 @@ function scalarNodes(shape: Shape): Node[] {
   return [
     ...(shape.nulls > 0 ? [{ type: 'null' }] : []),
     ...(shape.booleans > 0 ? [{ type: 'boolean' }] : []),
-    ...(shape.doubles > 0 ? [{ type: 'number' }] : shape.integers > 0 ? [{ type: 'integer' }] : []),
+    ...(shape.doubles + shape.integers > 0 ? [{ type: shape.doubles > 0 ? 'number' : 'integer' }] : []),
     ...(shape.texts > 0 ? [{ type: 'string', ...(format === undefined ? {} : { format }) }] : []),
   ]
 }
 
-const arrayNode = ({ items }: Shape): Node => ({ type: 'array', ...(items === undefined ? {} : { items: nodeOf(items) }) })
+const arrayNode = ({ items }: Shape): Node => ({ type: 'array', ...(items === undefined ? {} : { items: toNode(items) }) })
 
 function objectNode(shape: Shape): Node {
-  if (isMap(shape)) return { type: 'object', additionalProperties: nodeOf(sharedShape(shape)) }
+  if (isMap(shape)) return { type: 'object', additionalProperties: toNode(mergeMemberShapes(shape)) }
   const members = [...shape.members]
   const required = members.filter(([, member]) => member.count === shape.objects).map(([name]) => name)
   return {
     type: 'object',
-    ...(members.length === 0 ? {} : { properties: Object.fromEntries(members.map(([name, member]) => [name, nodeOf(member)])) }),
+    ...(members.length === 0 ? {} : { properties: Object.fromEntries(members.map(([name, member]) => [name, toNode(member)])) }),
     ...(required.length === 0 ? {} : { required }),
   }
 }
@@ -208,7 +218,7 @@ function addValue(shape: Shape, json: ExactJson, depth = 0): void {
 }
 
 function addText(shape: Shape, text: string): void {
-  const form = formOf(text)
+  const form = detectTextForm(text)
   shape.form = shape.texts === 0 || shape.form === form ? form : 'plain'
   shape.texts += 1
 }
@@ -243,22 +253,24 @@ function addArray(shape: Shape, json: readonly ExactJson[], depth: number): void
   }
 }
 
-const keysForMap = 20
+/** An object is a map if it has at least this many different names, and on average each is in less than this share of the objects. */
+const mapNamesMin = 20
+const mapPresenceMax = 0.2
 
 /** True if the names are data, such as ids or days, and not field names. The object is then a map with values of one type. */
 function isMap({ objects, members }: Shape): boolean {
   if (members.size === 0) return false
   const names = [...members.keys()]
-  if (names.every(name => /^\d+$/.test(name) || formOf(name) !== 'plain')) return true
-  const present = [...members.values()].reduce((sum, member) => sum + member.count, 0)
-  return members.size >= keysForMap && present / (members.size * objects) < 0.2
+  if (names.every(name => /^\d+$/.test(name) || detectTextForm(name) !== 'plain')) return true
+  const occurrences = [...members.values()].reduce((sum, member) => sum + member.count, 0)
+  return members.size >= mapNamesMin && occurrences / (members.size * objects) < mapPresenceMax
 }
 
 /** Merges the shapes of all members into one. */
-function sharedShape({ members }: Shape): Shape {
-  const all = newShape()
-  for (const member of members.values()) merge(all, member)
-  return all
+function mergeMemberShapes({ members }: Shape): Shape {
+  const merged = newShape()
+  for (const member of members.values()) merge(merged, member)
+  return merged
 }
 
 function merge(into: Shape, other: Shape): void {
@@ -286,7 +298,8 @@ const forms: readonly (readonly [TextForm, RegExp])[] = [
   ['exact-instant', /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{4,6}(Z|[+-]\d\d:\d\d)$/],
   ['uuid', /^[\da-f]{8}-[\da-f]{4}-[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/i],
 ]
+/** Longer texts have none of these forms. */
 const charsMax = 40
 
-const formOf = (text: string): TextForm =>
+const detectTextForm = (text: string): TextForm =>
   text.length > charsMax ? 'plain' : (forms.find(([, pattern]) => pattern.test(text))?.[0] ?? 'plain')

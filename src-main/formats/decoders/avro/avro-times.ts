@@ -10,34 +10,37 @@ const lastSecond = Date.parse('9999-12-31T23:59:59Z') / 1000
 /** How many units make a second. */
 export type PerSecond = 1_000 | 1_000_000 | 1_000_000_000
 
-const digitsOf = (perSecond: PerSecond): 3 | 6 | 9 => (perSecond === 1_000 ? 3 : perSecond === 1_000_000 ? 6 : 9)
-const unitOf = (perSecond: PerSecond): string =>
-  perSecond === 1_000 ? 'milliseconds' : perSecond === 1_000_000 ? 'microseconds' : 'nanoseconds'
+const fractionDigits: Readonly<Record<PerSecond, number>> = { 1000: 3, 1000000: 6, 1000000000: 9 }
+const unitNames: Readonly<Record<PerSecond, string>> = {
+  1000: 'milliseconds',
+  1000000: 'microseconds',
+  1000000000: 'nanoseconds',
+}
 
 /** Undefined outside of the years 0000 to 9999. */
 export function dateText(days: number): string | undefined {
   const seconds = days * 86_400
-  return isShown(seconds) ? formatSecond(seconds).slice(0, 10) : undefined
+  return hasFourDigitYear(seconds) ? formatSecond(seconds).slice(0, 10) : undefined
 }
 
 /** Undefined outside of the years 0000 to 9999. */
 export function timestampText(value: number | bigint, perSecond: PerSecond): string | undefined {
-  const [seconds, fraction] = split(value, perSecond)
-  if (!isShown(seconds)) return undefined
+  const [seconds, fraction] = splitSeconds(value, perSecond)
+  if (!hasFourDigitYear(seconds)) return undefined
   return formatSecond(seconds) + formatFraction(fraction * (1_000_000_000 / perSecond))
 }
 
 /** Undefined outside of one day. */
 export function timeText(value: number | bigint, perSecond: PerSecond): string | undefined {
-  const [seconds, fraction] = split(value, perSecond)
+  const [seconds, fraction] = splitSeconds(value, perSecond)
   if (seconds < 0 || seconds >= 86_400) return undefined
   return new Date(seconds * 1000).toISOString().slice(11, 19) + formatFraction(fraction * (1_000_000_000 / perSecond))
 }
 
-const isShown = (seconds: number): boolean => seconds >= firstSecond && seconds <= lastSecond
+const hasFourDigitYear = (seconds: number): boolean => seconds >= firstSecond && seconds <= lastSecond
 
 /** Whole seconds, rounded down, and the remaining units. */
-function split(value: number | bigint, perSecond: PerSecond): [seconds: number, fraction: number] {
+function splitSeconds(value: number | bigint, perSecond: PerSecond): [seconds: number, fraction: number] {
   if (typeof value === 'bigint') {
     const per = BigInt(perSecond)
     const fraction = ((value % per) + per) % per
@@ -48,15 +51,16 @@ function split(value: number | bigint, perSecond: PerSecond): [seconds: number, 
 }
 
 export function parseDate(text: string): number {
-  const day = /^\d{4}-\d\d-\d\d$/.test(text) ? daysAt(text) : undefined
+  const day = /^\d{4}-\d\d-\d\d$/.test(text) ? tryParseDate(text) : undefined
   if (day === undefined) throw new Error('is not a date such as 2024-08-13')
   return day
 }
 
+/** Captures the hours, minutes, seconds and fraction of a time such as `11:42` or `11:42:00.5`. */
 const timePattern = /^(\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?$/
 
 export function parseTimeOfDay(text: string, perSecond: PerSecond): bigint {
-  const time = timeIn(text, perSecond)
+  const time = tryParseTime(text, perSecond)
   if (time === undefined) throw new Error('is not a time of day such as 11:42:00')
   return time
 }
@@ -66,38 +70,40 @@ export function parseTimestamp(text: string, perSecond: PerSecond, isLocal: bool
   const example = isLocal ? '2024-08-13T09:42:00' : '2024-08-13T09:42:00Z'
   const match = /^(\d{4}-\d\d-\d\d)[Tt ]([\d:.,]+) ?(Z|z|UTC|[+-]\d\d(?::?\d\d)?)?$/.exec(text)
   const [, date = '', time = '', zone] = match ?? []
-  const days = daysAt(date)
-  const clock = timeIn(time, perSecond)
-  if (days === undefined || clock === undefined) throw new Error(`is not a date and time such as ${example}`)
+  const days = tryParseDate(date)
+  const timeOfDay = tryParseTime(time, perSecond)
+  if (days === undefined || timeOfDay === undefined) throw new Error(`is not a date and time such as ${example}`)
   if (isLocal && zone !== undefined) throw new Error(`has a time zone, but a local time has none: write it like ${example}`)
   if (!isLocal && zone === undefined) throw new Error(`has no time zone: write it like ${example}`)
-  return (BigInt(days) * 86_400n - BigInt(zoneSeconds(zone))) * BigInt(perSecond) + clock
+  return (BigInt(days) * 86_400n - BigInt(parseZoneOffsetSeconds(zone))) * BigInt(perSecond) + timeOfDay
 }
 
-function zoneSeconds(zone = 'Z'): number {
+function parseZoneOffsetSeconds(zone = 'Z'): number {
   if (!/^[+-]/.test(zone)) return 0
   const hours = zone.slice(1, 3)
   const minutes = zone.slice(3).replace(':', '') || '0'
   return (zone[0] === '-' ? -1 : 1) * (Number(hours) * 3600 + Number(minutes) * 60)
 }
 
-/** Undefined for a date that does not exist. */
-function daysAt(date: string): number | undefined {
+/** Returns the days since the epoch, or undefined for a date that does not exist. */
+function tryParseDate(date: string): number | undefined {
   const atMs = Date.parse(`${date}T00:00:00Z`)
   if (Number.isNaN(atMs) || new Date(atMs).toISOString().slice(0, 10) !== date) return undefined
   return atMs / dayMs
 }
 
-function timeIn(text: string, perSecond: PerSecond): bigint | undefined {
+/** Returns the units since midnight, or undefined if the text is no time of day. Throws if it is too precise for the unit. */
+function tryParseTime(text: string, perSecond: PerSecond): bigint | undefined {
   const match = timePattern.exec(text)
   if (match === null) return undefined
-  const hours = Number(match[1])
-  const minutes = Number(match[2])
-  const seconds = Number(match[3] ?? 0)
+  const [, hoursText, minutesText, secondsText = '0', fractionText = ''] = match
+  const hours = Number(hoursText)
+  const minutes = Number(minutesText)
+  const seconds = Number(secondsText)
   if (hours > 23 || minutes > 59 || seconds > 59) return undefined
-  const digits = digitsOf(perSecond)
-  const fraction = (match[4] ?? '').padEnd(digits, '0')
-  if (/[1-9]/.test(fraction.slice(digits))) throw new Error(`is more precise than ${unitOf(perSecond)}`)
+  const digits = fractionDigits[perSecond]
+  const fraction = fractionText.padEnd(digits, '0')
+  if (/[1-9]/.test(fraction.slice(digits))) throw new Error(`is more precise than ${unitNames[perSecond]}`)
   return BigInt(hours * 3600 + minutes * 60 + seconds) * BigInt(perSecond) + BigInt(fraction.slice(0, digits))
 }
 
@@ -110,21 +116,24 @@ export function avroDurationText([months, days, milliseconds]: AvroDuration): st
   const seconds = Math.floor(milliseconds / 1000)
   const fraction = formatFraction((milliseconds % 1000) * 1_000_000)
   const date = part(Math.floor(months / 12), 'Y') + part(months % 12, 'M') + part(days, 'D')
-  const clock = part(Math.floor(seconds / 3600), 'H') + part(Math.floor(seconds / 60) % 60, 'M')
-  const rest = fraction === '' ? part(seconds % 60, 'S') : `${seconds % 60}${fraction}S`
-  return clock + rest === '' ? `P${date === '' ? '0D' : date}` : `P${date}T${clock}${rest}`
+  const hoursAndMinutes = part(Math.floor(seconds / 3600), 'H') + part(Math.floor(seconds / 60) % 60, 'M')
+  const secondsText = fraction === '' ? part(seconds % 60, 'S') : `${seconds % 60}${fraction}S`
+  const time = hoursAndMinutes + secondsText
+  if (time !== '') return `P${date}T${time}`
+  return date === '' ? 'P0D' : `P${date}`
 }
 
+/** Captures years, months, weeks, days, hours, minutes, seconds and the fraction of a second, all of which are optional. */
 const durationPattern =
   /^P(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)(?:[.,](\d{1,3}))?S)?)?$/
 
 export function parseDuration(text: string): AvroDuration {
   const match = text === 'P' ? null : durationPattern.exec(text)
   if (match === null) throw new Error('is not a duration such as P1Y2M3DT4H5M6.007S')
-  const [years, months, weeks, days, hours, minutes, seconds] = match.slice(1, 8).map(part => Number(part ?? 0)) as number[]
-  const at = (number: number | undefined) => number ?? 0
-  const milliseconds = (at(hours) * 3600 + at(minutes) * 60 + at(seconds)) * 1000 + Number((match[8] ?? '').padEnd(3, '0'))
-  const duration = [at(years) * 12 + at(months), at(weeks) * 7 + at(days), milliseconds] as const
+  const [, years = '0', months = '0', weeks = '0', days = '0', hours = '0', minutes = '0', seconds = '0', fraction = ''] = match
+  const totalSeconds = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)
+  const milliseconds = totalSeconds * 1000 + Number(fraction.padEnd(3, '0'))
+  const duration = [Number(years) * 12 + Number(months), Number(weeks) * 7 + Number(days), milliseconds] as const
   if (duration.some(part => part > 0xffffffff)) throw new Error('is too long for Avro')
   return duration
 }

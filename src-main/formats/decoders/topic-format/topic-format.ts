@@ -22,22 +22,24 @@ import { type SampleSource, UsualFormatCache } from './usual-format-cache.ts'
 export interface TopicFormat {
   readonly key: SampledFormat
   readonly value: SampledFormat
+  /** What Kafka Streams has added to the keys and values, such as windows. */
   readonly streams: SampledLayout
+  /** The format that most records have, against which malformed ones are recognised. */
   readonly usual: UsualFormatCache
-  /** Reads some more records, at most once. Never rejects. */
+  /** Reads the topic's oldest records, at most once. Never rejects. */
   readonly readMore: () => Promise<readonly RecordToDecode[]>
 }
 
 export function createTopicFormat(
   readSample: () => Promise<readonly RecordToDecode[]> = () => Promise.resolve([]),
-  spread?: SampleSource,
+  usualFormatSource?: SampleSource,
 ): TopicFormat {
   let sample: Promise<readonly RecordToDecode[]> | undefined
   return {
     key: new SampledFormat('key'),
     value: new SampledFormat('value'),
     streams: new SampledLayout(),
-    usual: new UsualFormatCache(spread),
+    usual: new UsualFormatCache(usualFormatSource),
     readMore() {
       sample ??= readSample().catch(() => [])
       return sample
@@ -50,8 +52,15 @@ type Shape = FixedSize | 'encoding'
 const shapes: readonly Shape[] = [...fixedSizes, 'encoding']
 
 /** A shape's guess is final after this many distinct values, or after `sampleMax` values. */
-const enoughValues = 16
+const distinctValuesMax = 16
 const sampleMax = 200
+/** This many values at the start are checked for a decoder to suggest. */
+const suggestionChecksMax = 16
+/** This many values are checked for having any known format. */
+const recognitionChecksMax = 200
+/** The limits for values of no open shape, which a guess compares its own values with: per call of `learn`, and of the whole sample. */
+const otherValuesMax = sampleMax / 2
+const sampleWithOtherValuesMax = 2 * sampleMax
 const excerptBytes = 1_024
 
 /** Returns a bit mask in which bit N stands for a size of N bytes. Masks are used because every record of a scan is tested. */
@@ -76,7 +85,7 @@ export class SampledFormat {
   #decodedSizes = 0
   #isEncodingOpen = true
   /** How many values of each shape have been sampled. */
-  readonly #counts = new Map<Shape, number>()
+  readonly #countsByShape = new Map<Shape, number>()
   /** An uncertain guess is checked once against the topic's oldest records, so that it depends less on the range being read. */
   readonly #oldestChecks = new Map<Shape, 'pending' | 'done'>()
   /** The distinct sampled values, by their bytes as Latin-1 text. */
@@ -123,7 +132,7 @@ export class SampledFormat {
     for (const record of records) {
       const bytes = record[this.#part]
       if (bytes === null || bytes.length === 0) continue
-      if (this.#firstSuggestions.length < enoughValues)
+      if (this.#firstSuggestions.length < suggestionChecksMax)
         this.#firstSuggestions.push(this.#suggest(bytes, record, findSchema(bytes, record)))
       const isUnrecognised =
         this.#takeRecognitionCheck(bytes) &&
@@ -132,11 +141,11 @@ export class SampledFormat {
       if (isUnrecognised) this.#unrecognisedValue = copyExcerpt(bytes)
       const shape = this.#findOpenShape(bytes)
       if (shape === undefined) {
-        if (otherValues.length < sampleMax / 2) otherValues.push(bytes)
+        if (otherValues.length < otherValuesMax) otherValues.push(bytes)
       } else if (findSchema(bytes, record) === undefined && !this.#isDeclaredAvro(record)) {
         shapesToDecide.add(shape)
         this.#countValue(shape)
-        this.#add(bytes)
+        this.#addToSample(bytes)
       }
     }
     if (shapesToDecide.size > 0) this.#decideAll(shapesToDecide, otherValues)
@@ -145,15 +154,15 @@ export class SampledFormat {
   }
 
   #countValue(shape: Shape): void {
-    const count = (this.#counts.get(shape) ?? 0) + 1
-    this.#counts.set(shape, count)
+    const count = (this.#countsByShape.get(shape) ?? 0) + 1
+    this.#countsByShape.set(shape, count)
     if (count === sampleMax) this.#close(shape)
   }
 
-  /** A suggested decoder comes first if at least a quarter of the first values suggest one. */
+  /** A suggested decoder takes precedence over other hints if at least a quarter of the first values suggest one. */
   #chooseHint(): FormatHint | undefined {
     const suggestions = this.#firstSuggestions.filter(it => it !== undefined)
-    if (suggestions.length * 4 >= this.#firstSuggestions.length) return suggestions[0]
+    if (suggestions.length >= this.#firstSuggestions.length / 4) return suggestions[0]
     return this.#describeAmbiguity() ?? this.#describeMixture()
   }
 
@@ -168,14 +177,14 @@ export class SampledFormat {
   }
 
   /**
-   * Returns whether to check if this value has any known format, and counts the check. Checking is slow, so after `sampleMax`
-   * values it continues only in topics with numbers, and skips values that start like JSON.
+   * Returns whether to check if this value has any known format, and counts the check. Checking is slow, so after
+   * `recognitionChecksMax` values it continues only in topics with numbers, and skips values that start like JSON.
    */
   #takeRecognitionCheck(bytes: Uint8Array): boolean {
     const hasNumberSize = bytes.length <= numberBytesMax && ((1 << bytes.length) & numberSizeMask) !== 0
     if (this.#unrecognisedValue !== undefined || hasNumberSize) return false
     this.#recognitionChecks += 1
-    return this.#recognitionChecks <= sampleMax || (this.#numberFormat !== undefined && bytes[0] !== openBrace)
+    return this.#recognitionChecks <= recognitionChecksMax || (this.#numberFormat !== undefined && bytes[0] !== openBrace)
   }
 
   #describeMixture(): FormatHint | undefined {
@@ -208,7 +217,7 @@ export class SampledFormat {
   }
 
   #decideAll(shapesToDecide: Set<Shape>, otherValues: readonly Uint8Array[]): void {
-    for (const bytes of otherValues) if (this.#sample.size < 2 * sampleMax) this.#add(bytes)
+    for (const bytes of otherValues) if (this.#sample.size < sampleWithOtherValuesMax) this.#addToSample(bytes)
     // Text in another encoding may have the size of a number.
     if (this.#isEncodingOpen) shapesToDecide.add('encoding')
     for (const shape of shapes) if (shapesToDecide.has(shape)) this.#decide(shape)
@@ -223,8 +232,8 @@ export class SampledFormat {
       this.#unrecognisedValue = undefined
   }
 
-  /** Adds a value to the sample, or counts it again. */
-  #add(bytes: Uint8Array): void {
+  /** Adds a value to the sample, or counts it again. A value in a binary format, such as Protobuf, is never taken for encoded text. */
+  #addToSample(bytes: Uint8Array): void {
     const excerpt = copyExcerpt(bytes)
     const sampleKey = excerpt.toString('latin1')
     const sampledValue = this.#sample.get(sampleKey)
@@ -233,8 +242,8 @@ export class SampledFormat {
       return
     }
     const format = detectDecoder(bytes)
-    const isOtherFormat = format === 'protobuf' || (isSelfDescribing(format) && !isTextName(format))
-    this.#sample.set(sampleKey, { bytes: excerpt, format, isEncodedText: !isOtherFormat && mayBeEncodedText(bytes), count: 1 })
+    const isBinaryFormat = format === 'protobuf' || (isSelfDescribing(format) && !isTextName(format))
+    this.#sample.set(sampleKey, { bytes: excerpt, format, isEncodedText: !isBinaryFormat && mayBeEncodedText(bytes), count: 1 })
   }
 
   #decide(shape: Shape): void {
@@ -247,8 +256,8 @@ export class SampledFormat {
     const guess =
       shape === 'encoding' ? guessEncoding(values, otherValues) : guessFixedSize(shape, values, otherValues, this.#part)
     this.#guesses.set(shape, guess)
-    const count = this.#counts.get(shape) ?? 0
-    if (values.length >= enoughValues || count >= sampleMax) this.#close(shape)
+    const count = this.#countsByShape.get(shape) ?? 0
+    if (values.length >= distinctValuesMax || count >= sampleMax) this.#close(shape)
     // A few bytes can look like anything, unless they begin with zero as small integers do.
     const lacksEvidence = shape !== 'encoding' && count * shape < evidenceBytesMin && values.every(({ bytes }) => bytes[0] !== 0)
     const isUncertain = guess.ambiguity !== undefined || lacksEvidence

@@ -4,6 +4,8 @@
 // - A "window" is a run of consecutive records. The sample has windows from several positions in the topic.
 // - A "framing" is how a part names its schema, such as a prefix or a header. An "envelope" is a framing with the schema that it names.
 // - A "decoding" detects the formats of records and decodes them.
+// - The "usual format" is the one that most of the sample has. The "typical" part is an example of the format that is the most frequent
+//   among the newest records.
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { once } from '../../../base/once.ts'
@@ -93,9 +95,9 @@ export class TopicUsage {
 
   constructor(target: WriteTarget) {
     this.target = target
-    const schemas = target.schemas ?? { schemas: target.registry === null ? undefined : registrySchemas(target.registry) }
+    const schemaSources = target.schemas ?? { schemas: target.registry === null ? undefined : registrySchemas(target.registry) }
     // Each decoding gets a format detector of its own. The shared one would learn from records that may never be produced.
-    this.schemas = { ...schemas, topicFormat: () => ({ ...createTopicFormat(), usual: this.#usualFormats }) }
+    this.schemas = { ...schemaSources, topicFormat: () => ({ ...createTopicFormat(), usual: this.#usualFormats }) }
   }
 
   get origin(): RecordOrigin {
@@ -222,6 +224,7 @@ export class TopicUsage {
     if (outageProblem === undefined) return await lookup.read(registry, name)
     const mayUseRegistry = (await this.isEmpty()) || (await this.listRecentFramings(part)).usesRegistry
     if (mayUseRegistry) return await lookup.read(registry, name)
+    // This checks in the background whether the registry is back.
     lookup.probe(registry, name)
     return { name, problem: outageProblem }
   }

@@ -36,7 +36,7 @@ const standardCodes: readonly (readonly [name: RegExp, codes: RegExp])[] = [
 /** To count as an enum's symbol, a value must be in at least this many records. */
 const repeatsMin = 5
 /** A field with more different values than this is not an enum. */
-const valuesMax = 30
+const enumSymbolsMax = 30
 const valueCharsMax = 120
 
 const classNamePattern = /^(?:[a-z]\w*\.){2,}[A-Z][\w$]*$/
@@ -53,7 +53,9 @@ const enumColumnValue = /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/
 function isSymbol(text: string): boolean {
   if (versionPattern.test(text)) return true
   const consistsOfWords = /^[A-Za-z]/.test(text) && text.split(/[-_.:/+$]/).every(word => wordPattern.test(word))
-  return consistsOfWords && findSignInValue(text) === undefined
+  if (!consistsOfWords) return false
+  const looksPrivate = findSignInValue(text) !== undefined
+  return !looksPrivate
 }
 
 /** A state such as Ohio or OH may be part of an address. */
@@ -72,7 +74,7 @@ export class EnumColumns {
   count(node: FieldNode, text: string): void {
     if (!node.name.startsWith('column') || node.rule !== undefined || text.length > valueCharsMax) return
     const counts = this.#counts.get(node) ?? new Map<string, number>()
-    if (counts.size > valuesMax) return
+    if (counts.size > enumSymbolsMax) return
     counts.set(detachString(text), (counts.get(text) ?? 0) + 1)
     this.#counts.set(node, counts)
   }
@@ -132,7 +134,7 @@ export class SafeFields {
 
   #countRecord(node: FieldNode, text: string, record: number): void {
     const { mayBeEnum, counts } = this.#getProfile(node)
-    if (!mayBeEnum || node.isEntryKey || counts.size > valuesMax) return
+    if (!mayBeEnum || node.isEntryKey || counts.size > enumSymbolsMax) return
     const count = counts.get(text)
     if (count === undefined) {
       // A value that is too long is truncated, but remains too long to be kept.
@@ -168,7 +170,7 @@ export class SafeFields {
     if (isEnvelope && isTypeName(text)) return true
     if (isEnvelope && /^header\..*(?:partition|offset)$/.test(node.path)) return /^\d{1,12}$/.test(text)
     const records = counts.get(text)?.records ?? 0
-    return counts.size <= valuesMax && records >= repeatsMin && isSymbol(text)
+    return counts.size <= enumSymbolsMax && records >= repeatsMin && isSymbol(text)
   }
 
   /** Completes "looks safe to keep because …". */
@@ -191,8 +193,10 @@ export class SafeFields {
 
 function createProfile(path: string): FieldProfile {
   // Times are never kept: comparing one with the masked times would reveal by how much those were shifted.
+  // A name such as `timestamp-type` only describes a time.
   const isTime = hasTimeName(path) && !path.endsWith('type')
   const isEnvelope = isEnvelopeField(path) && !isTime
+  // `findSignInName` looks in the name for a sign that the field is private or an id.
   const isPrivate = sensitiveName.test(toWords(path)) || findSignInName(path) !== undefined
   if (isPrivate) return { codes: undefined, isEnvelope, mayBeEnum: false, isSafeChoice: false, counts: new Map() }
   const name = toWords(path.slice(path.lastIndexOf('.') + 1))

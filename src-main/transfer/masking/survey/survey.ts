@@ -25,7 +25,7 @@ const comparedValuesMax = 500
 /** This many keys are kept, to learn how keys are serialized and hashed. */
 const keysMax = 200
 /** A selection of this many records needs no sample, because a sample would hardly change its statistics. */
-const sampledSelectionMax = 10_000
+const smallSelectionMax = 10_000
 
 export interface SurveyOptions {
   readonly masking: Masking
@@ -42,7 +42,7 @@ export class TopicSurvey implements FieldVisitor {
   readonly parts: TopicParts
   readonly tree: FieldTree
   readonly matchedRules = new Set<MaskRule | KeepRule>()
-  /** The records that could not be decoded. */
+  /** Counts the records that could not be decoded, by reason. */
   readonly unread = new ReasonCounts()
   /** Some records with keys, without their values. */
   readonly keys: SurveyedRecord[] = []
@@ -103,7 +103,7 @@ export class TopicSurvey implements FieldVisitor {
 
   #addRecord(record: SurveyedRecord, root: FieldNode): void {
     if (record.key !== null && this.keys.length < keysMax) this.keys.push({ ...copyRecord(record), value: null })
-    if (this.records < sampledSelectionMax) {
+    if (this.records < smallSelectionMax) {
       this.#selectedPositions.add(formatPosition(record))
       // This makes the walk collect the record's unreviewed property names for `#findRepeatedNames`.
       this.tree.recordNames = new Set()
@@ -128,7 +128,7 @@ export class TopicSurvey implements FieldVisitor {
 
   /** Whether the decision about names in plain JSON, safe values or unknown schema ids needs more records than the selected ones. */
   needsSample(): boolean {
-    if (this.records >= sampledSelectionMax) return false
+    if (this.records >= smallSelectionMax) return false
     if (this.safe !== undefined || this.unread.all().length > 0) return true
     return this.tree.listNodes().some(node => (node.isMasked || this.#masksPrivateFields) && node.stats.objects > 0)
   }
@@ -170,6 +170,7 @@ export class TopicSurvey implements FieldVisitor {
     const earlierNames = earlier && { maps: new Set(earlier.maps), fields: earlier.fields && new Set(earlier.fields) }
     decideNames(this.tree.root, earlierNames)
     if (!this.#masksPrivateFields) return
+    // Fields without a rule are masked if their values show a sign of being private.
     for (const node of this.tree.root.descendants())
       if (node.rule === undefined && node.stats.findValueSign() !== undefined) node.isMasked = true
   }
@@ -181,6 +182,7 @@ export class TopicSurvey implements FieldVisitor {
     if (this.tree.recordNames && node.mayHoldMasked && !node.isEntryKey) this.#maskedTexts.push([text.toLowerCase(), node])
 
     const isDetailed = this.records < detailedRecordsMax
+    // `judge` checks the value for signs that it is private, such as the form of an email address.
     if (isDetailed || this.#masksPrivateFields) stats.judge(text)
     if (isDetailed && type === 'text') stats.countHex(text)
     if (!isDetailed && !mayNeedDomain(node)) return
@@ -205,10 +207,12 @@ export class TopicSurvey implements FieldVisitor {
       const hasGrown = stats.addBytes(bytes, from, to, type)
       if (hasGrown) this.#budget.noteGrowth(stats.distinct)
     }
+    // `mayHoldPrivate` has found nothing above, so the value counts as judged.
     if (this.#masksPrivateFields) stats.judged += 1
     return true
   }
 
+  /** A choice is a boolean, or a symbol of a schema's enum. */
   visitChoice(node: FieldNode, text: string): boolean {
     node.stats.choices += 1
     this.safe?.countChoice(node, text)

@@ -18,6 +18,10 @@ interface RowReader {
 /** `fields` are the paths with which the rows were read. */
 export function rowReader({ connection, topic, keyDecoder, valueDecoder }: ReadContext, fields: readonly string[]): RowReader {
   const toRecordId = ({ partition, offset }: RecordRow) => ({ connection, topic, partition, offset })
+  const findDecoder = (part: PartName) => {
+    if (part === 'key') return keyDecoder
+    return part === 'value' ? valueDecoder : 'auto'
+  }
   return {
     detail: row =>
       bridge.call('records.detail', {
@@ -26,8 +30,7 @@ export function rowReader({ connection, topic, keyDecoder, valueDecoder }: ReadC
         valueDecoder,
         fields: row.fields.length === 0 ? [] : fields,
       }),
-    text: (row, part) =>
-      readPartText(toRecordId(row), part, part === 'key' ? keyDecoder : part === 'value' ? valueDecoder : 'auto'),
+    text: (row, part) => readPartText(toRecordId(row), part, findDecoder(part)),
   }
 }
 
@@ -35,14 +38,14 @@ export function rowReader({ connection, topic, keyDecoder, valueDecoder }: ReadC
 export async function loadFullRows(rows: readonly RecordRow[], reader: RowReader): Promise<RecordRow[]> {
   const bytes = rows.filter(isTruncated).reduce((sum, row) => sum + row.sizeBytes, 0)
   if (bytes > wholePartBytesMax) throw tooLarge(bytes)
-  const whole: RecordRow[] = []
-  for (const row of rows) whole.push(isTruncated(row) ? await loadFullRow(row, reader) : row)
-  return whole
+  const fullRows: RecordRow[] = []
+  for (const row of rows) fullRows.push(isTruncated(row) ? await loadFullRow(row, reader) : row)
+  return fullRows
 }
 
 async function loadFullRow(row: RecordRow, reader: RowReader): Promise<RecordRow> {
   const detail = await reader.detail(row)
-  const whole = async (
+  const loadFullPart = async (
     name: PartName,
     preview: Preview | null | undefined,
     part: DecodedPart | null,
@@ -55,22 +58,23 @@ async function loadFullRow(row: RecordRow, reader: RowReader): Promise<RecordRow
   }
   const headers = []
   for (const [index, { name, value }] of detail.headers.entries())
-    headers.push({ name, value: await whole({ header: index }, row.headers[index]?.value, value) })
+    headers.push({ name, value: await loadFullPart({ header: index }, row.headers[index]?.value, value) })
   const fields = detail.fields ?? row.fields
   return {
     ...row,
     fields,
-    key: await whole('key', row.key, detail.key),
-    value: await whole('value', row.value, detail.value),
+    key: await loadFullPart('key', row.key, detail.key),
+    value: await loadFullPart('value', row.value, detail.value),
     headers,
   }
 }
 
 /** Builds a query for a row's key. It uses the full key, because long keys often differ only at the end. */
 export async function sameKeyQuery(row: RecordRow, reader: RowReader): Promise<QueryDraft> {
-  const whole = row.key?.truncated === true ? (await reader.detail(row)).key : null
-  const text =
-    whole === null ? (row.key?.text ?? '') : whole.language === 'json' ? minifyJson(whole.text ?? '') : (whole.text ?? '')
+  const fullKey = row.key?.truncated === true ? (await reader.detail(row)).key : null
+  const keyText = (fullKey ?? row.key)?.text ?? ''
+  // A row shows JSON in compact form, but the detail has it formatted.
+  const text = fullKey?.language === 'json' ? minifyJson(keyText) : keyText
   const query = `key:${formatOperand(text)}`
   if (query.length > queryCharsMax) throw new FailureError({ code: 'REFUSED', message: texts.row.keyTooLong })
   return { text: query, caseSensitive: true }

@@ -68,12 +68,12 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   const keys = useKeyList({ request, moments, progress, narrowing, lacksEarlier: removal !== null })
   const { list, find: keySearchText } = keys
   const records = useMemo(() => [...(list?.rows.values() ?? [])].map(({ record }) => record), [list])
+  const isListUpToDate = list?.isStale === false
   // The query box suggests fields from these rows. A half-typed field name matches no key, so the last unfiltered rows are kept.
-  const hasUnfilteredRows = list?.isStale === false && keySearchText === '' && records.length > 0
+  const hasUnfilteredRows = isListUpToDate && keySearchText === '' && records.length > 0
   const suggestionRows = useLast(hasUnfilteredRows ? records : undefined) ?? records
   const isEmpty = progress !== null && hasNoKeys(progress) && !isPast(moments)
   const hasHead = !isEmpty && !isInterrupted(reading)
-  const isListUpToDate = list?.isStale === false
   return (
     <div className={styles.view}>
       {hasHead && (
@@ -176,6 +176,7 @@ function Rows({ request, moments, reading, keys, onInspect }: RowsProps) {
   if (reading.isCancelled)
     return <EmptyState title={texts.empty.cancelled} actions={<Button onClick={readAgain}>{texts.toolbar.readAgain}</Button>} />
   const isWaitingForList = list?.isStale !== false
+  // `isGone` means that the record was deleted after the topic was read.
   const inspect = ({ record, before, isGone }: KeyRow) =>
     onInspect(isGone ? null : { partition: record.partition, offset: record.offset, beforeOffset: before?.offset ?? null })
   const buildRowMenu = ({ record, isGone }: KeyRow) => {

@@ -33,7 +33,7 @@ import { filterText } from '../scan/filter-draft.ts'
 import { isWholeTopic, rangeText } from '../scan/scan-range.ts'
 import { EncodeChoice } from '../../../common/records/encode-choice.tsx'
 
-const words = texts.copy
+const copyTexts = texts.copy
 /** The debounce delay between typing and loading the preview. */
 const debounceMs = 400
 const ratePerSecondMax = 100_000_000
@@ -44,9 +44,9 @@ const ratePerSecondMax = 100_000_000
  */
 export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClose: () => void }) {
   const { connection, topic } = origin.context
-  const targets = useConnections(state => state.connections).filter(it => !it.readOnly)
-  const targetIds = targets.map(target => target.id)
-  const [form, setForm] = useState(() => initialCopyForm(origin, targetIds))
+  const writableConnections = useConnections(state => state.connections).filter(it => !it.readOnly)
+  const writableConnectionIds = writableConnections.map(target => target.id)
+  const [form, setForm] = useState(() => initialCopyForm(origin, writableConnectionIds))
   const [runId, setRunId] = useState(() => unfinishedTransfer('copy', connection, topic)?.id ?? null)
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
   const requestOrProblem = buildCopyRequest(origin, form)
@@ -54,7 +54,7 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
   const formProblem = typeof requestOrProblem === 'string' ? requestOrProblem : undefined
   const preview = useCall('transfer.previewCopy', useDebounced(run === undefined ? request : null, debounceMs))
   const ratePerSecond = parseRecordRate(form.rate).value ?? null
-  const disabledReason = formProblem ?? findRateProblem(form.rate) ?? copyDisabledReason(preview)
+  const disabledReason = formProblem ?? findRateProblem(form.rate) ?? findPreviewProblem(preview)
   const createsTopic = preview.data?.target.exists === false
   // The preview of a large copy only reads the first records, so their number is then unknown.
   const exactRecordCount = preview.data?.isWhole === true ? preview.data.records : undefined
@@ -64,22 +64,22 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
     setRunId(startTransfer({ kind: 'copy', ...request, ratePerSecond, createsTopic }))
   }
   const fieldProps = { form, onChange: (change: Partial<typeof form>) => setForm({ ...form, ...change }) }
-  if (run !== undefined) return <RunningCopy run={run} onRun={setRunId} onClose={onClose} />
+  if (run !== undefined) return <RunningCopy run={run} onShowRun={setRunId} onClose={onClose} />
   return (
     <Dialog
-      title={words.title(topic)}
+      title={copyTexts.title(topic)}
       isOpen
       onClose={onClose}
       widthPx={940}
       onSubmit={start}
       actions={
         <Button key="copy" tone="primary" submits disabledReason={disabledReason}>
-          {words.start(exactRecordCount, createsTopic)}
+          {copyTexts.start(exactRecordCount, createsTopic)}
         </Button>
       }
     >
       <CopiedRecords origin={origin} {...fieldProps} />
-      <CopyTarget targets={targets} {...fieldProps} />
+      <CopyTarget writableConnections={writableConnections} {...fieldProps} />
       <CopyOptions hasRejectedRecords={(preview.data?.refused ?? 0) > 0} {...fieldProps} />
       <EncodeChoice
         encodeAs={preview.data?.encodeAs}
@@ -97,14 +97,14 @@ function findRateProblem(text: string): string | undefined {
   if (text.trim() === '') return undefined
   const { value, ambiguity } = parseRecordRate(text)
   const isValid = value !== undefined && Number.isInteger(value) && value > 0 && value <= ratePerSecondMax
-  return isValid ? undefined : (ambiguity ?? words.badRate)
+  return isValid ? undefined : (ambiguity ?? copyTexts.badRate)
 }
 
-function copyDisabledReason({ data, failure }: CallState<CopyPreview>): string | undefined {
+function findPreviewProblem({ data, failure }: CallState<CopyPreview>): string | undefined {
   if (failure !== undefined) return failure.message
-  if (data === undefined) return words.reading
+  if (data === undefined) return copyTexts.reading
   if (data.problem !== null) return toSentence(data.problem)
-  return data.isWhole && data.records === 0 ? words.noRecords : undefined
+  return data.isWhole && data.records === 0 ? copyTexts.noRecords : undefined
 }
 
 function CopyPreviewView({
@@ -120,7 +120,9 @@ function CopyPreviewView({
     <section className={styles.preview} aria-label={texts.import.preview}>
       {data.problem === null ? (
         <p role="status">
-          {data.isWhole && data.records === 0 ? words.noRecords : words.summary(data, form.topic.trim(), form.keepTimestamp)}
+          {data.isWhole && data.records === 0
+            ? copyTexts.noRecords
+            : copyTexts.summary(data, form.topic.trim(), form.keepTimestamp)}
         </p>
       ) : (
         <p className="bad" role="alert">
@@ -142,11 +144,11 @@ function CopyPreviewView({
 interface RunningCopyProps {
   readonly run: TransferRun
   /** Null returns to the form. */
-  readonly onRun: (id: number | null) => void
+  readonly onShowRun: (id: number | null) => void
   readonly onClose: () => void
 }
 
-function RunningCopy({ run, onRun, onClose }: RunningCopyProps) {
+function RunningCopy({ run, onShowRun, onClose }: RunningCopyProps) {
   const { request } = run
   const target = request.kind === 'copy' ? request.to : request
   const targetConnectionName = useConnections(state => state.connections.find(it => it.id === target.connection)?.name)
@@ -158,17 +160,22 @@ function RunningCopy({ run, onRun, onClose }: RunningCopyProps) {
   const actions = (
     <>
       {request.kind === 'copy' && run.failure?.reason === 'RECORDS_REJECTED' && canContinue(run) && (
-        <Button onClick={() => onRun(continueTransfer({ ...run, request: { ...request, skipsRefused: true } }))}>
-          {words.skipRefused}
+        <Button onClick={() => onShowRun(continueTransfer({ ...run, request: { ...request, skipsRefused: true } }))}>
+          {copyTexts.skipRefused}
         </Button>
       )}
-      {run.phase === 'done' && <Button onClick={openTarget}>{words.open}</Button>}
-      <TransferActions run={run} onAgain={() => onRun(null)} onContinue={() => onRun(continueTransfer(run))} onClose={onClose} />
+      {run.phase === 'done' && <Button onClick={openTarget}>{copyTexts.open}</Button>}
+      <TransferActions
+        run={run}
+        onAgain={() => onShowRun(null)}
+        onContinue={() => onShowRun(continueTransfer(run))}
+        onClose={onClose}
+      />
     </>
   )
   return (
     <Dialog
-      title={words.runTitle(
+      title={copyTexts.runTitle(
         request.topic,
         target.topic,
         target.connection === request.connection ? undefined : targetConnectionName,
@@ -201,7 +208,7 @@ function CopiedRecords({ origin, form, onChange }: FieldsProps & { readonly orig
   )
   const renderNumberField = (name: 'partition' | 'firstOffset' | 'lastOffset') => (
     <TextField
-      {...words.offsetFields[name]}
+      {...copyTexts.offsetFields[name]}
       value={form[name]}
       onChange={text => onChange({ [name]: text })}
       inputMode="numeric"
@@ -211,11 +218,11 @@ function CopiedRecords({ origin, form, onChange }: FieldsProps & { readonly orig
   return (
     <fieldset className={styles.choices}>
       <legend>{texts.transfer.records}</legend>
-      {selected.length > 0 && renderChoice('selected', words.selected(selected))}
+      {selected.length > 0 && renderChoice('selected', copyTexts.selected(selected))}
       {scanFilter !== null && renderChoice('scan', texts.transfer.scanned(filterText(scanFilter), range))}
       {!isWholeTopic(context) && renderChoice('view', texts.transfer.asTable(range))}
       {renderChoice('all', texts.transfer.all)}
-      {renderChoice('offsets', words.offsets)}
+      {renderChoice('offsets', copyTexts.offsets)}
       {form.part === 'offsets' && (
         <div className={styles.offsets}>
           {renderNumberField('partition')}
@@ -228,20 +235,24 @@ function CopiedRecords({ origin, form, onChange }: FieldsProps & { readonly orig
 }
 
 /** Asks where the records go, and how fast. */
-function CopyTarget({ targets, form, onChange }: FieldsProps & { readonly targets: readonly ConnectionView[] }) {
+function CopyTarget({
+  writableConnections,
+  form,
+  onChange,
+}: FieldsProps & { readonly writableConnections: readonly ConnectionView[] }) {
   const { connection } = form
   const topics = useTopicNames(connection ?? null)
-  if (connection === undefined) return <p className="warn">{words.noConnection}</p>
-  const options = targets.map(({ id, name }) => ({ value: id, label: name }))
+  if (connection === undefined) return <p className="warn">{copyTexts.noConnection}</p>
+  const options = writableConnections.map(({ id, name }) => ({ value: id, label: name }))
   return (
     <div className={styles.target}>
       <div className={styles.labelled}>
-        <span className="muted">{words.connection}</span>
-        <Select label={words.connection} value={connection} options={options} onChange={id => onChange({ connection: id })} />
+        <span className="muted">{copyTexts.connection}</span>
+        <Select label={copyTexts.connection} value={connection} options={options} onChange={id => onChange({ connection: id })} />
       </div>
       <SuggestField
-        label={words.topic}
-        placeholder={words.topicHint}
+        label={copyTexts.topic}
+        placeholder={copyTexts.topicHint}
         value={form.topic}
         onChange={topic => onChange({ topic })}
         suggestions={topics}
@@ -249,8 +260,8 @@ function CopyTarget({ targets, form, onChange }: FieldsProps & { readonly target
         autoFocus
       />
       <TextField
-        label={words.rate}
-        placeholder={words.noRate}
+        label={copyTexts.rate}
+        placeholder={copyTexts.noRate}
         value={form.rate}
         onChange={rate => onChange({ rate })}
         inputMode="numeric"
@@ -291,13 +302,13 @@ const CopyMasking = ({ form, onChange, sample }: FieldsProps & { readonly sample
 )
 
 function CopyOptions({ form, onChange, hasRejectedRecords }: FieldsProps & { readonly hasRejectedRecords: boolean }) {
-  const renderOption = (name: keyof typeof words.options, label: string = words.options[name]) => (
+  const renderOption = (name: keyof typeof copyTexts.options, label: string = copyTexts.options[name]) => (
     <Checkbox label={label} checked={form[name]} onChange={checked => onChange({ [name]: checked })} />
   )
   return (
     <div className={styles.choiceRow}>
       {renderOption('keepPartition')}
-      {renderOption('keepTimestamp', form.isMasked && form.treatment.times === 'shift' ? words.shiftTimestamp : undefined)}
+      {renderOption('keepTimestamp', form.isMasked && form.treatment.times === 'shift' ? copyTexts.shiftTimestamp : undefined)}
       {renderOption('withSchemas')}
       {(hasRejectedRecords || form.skipsRefused) && renderOption('skipsRefused')}
     </div>

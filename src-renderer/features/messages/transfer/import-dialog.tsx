@@ -22,7 +22,7 @@ import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import { EncodeChoice } from '../../../common/records/encode-choice.tsx'
 
-const words = texts.import
+const importTexts = texts.import
 
 export interface ImportDialogProps {
   readonly connection: string
@@ -40,21 +40,24 @@ const debounceMs = 300
  * continues if the dialog is closed. If an import into this topic was interrupted, it is shown first.
  */
 export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) {
-  const zone = useTimeZone()
-  const [form, setForm] = useState<ImportForm>(emptyImport)
+  const timeZone = useTimeZone()
+  const [form, setForm] = useState<ImportForm>(emptyForm)
   const [runId, setRunId] = useState<number | null>(() => unfinishedTransfer('import', connection, topic)?.id ?? null)
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
-  const input = run === undefined ? previewInput({ connection, topic }, form, zone) : null
+  const input = run === undefined ? previewInput({ connection, topic }, form, timeZone) : null
   const debouncedInput = useDebounced(input, debounceMs)
   const preview = useCall('transfer.preview', debouncedInput)
-  const disabledReason = importDisabledReason(form, debouncedInput === null ? { data: undefined, failure: undefined } : preview)
+  // While a newly entered path is being debounced, there is no preview for it yet.
+  const currentPreview = debouncedInput === null ? { data: undefined, failure: undefined } : preview
+  const disabledReason = importDisabledReason(form, currentPreview)
   const start = () => {
     if (run !== undefined || disabledReason !== undefined || input === null || preview.data === undefined) return
+    // `reading` holds the parse options. The import uses those that the preview has detected.
     setRunId(startTransfer({ kind: 'import', ...input, reading: preview.data.reading }))
   }
   return (
     <Dialog
-      title={words.title(topic)}
+      title={importTexts.title(topic)}
       isOpen
       onClose={onClose}
       widthPx={run === undefined ? formWidthPx : progressWidthPx}
@@ -86,8 +89,8 @@ export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) 
 /** The button names the number of records if the preview has read the whole file without a problem. */
 const importLabel = (preview: ImportPreview | undefined): string =>
   preview === undefined || preview.problem !== null || !preview.counts.isWhole
-    ? words.start
-    : words.startCount(preview.counts.records)
+    ? importTexts.start
+    : importTexts.startCount(preview.counts.records)
 
 interface ImportFieldsProps {
   readonly form: ImportForm
@@ -118,12 +121,12 @@ function ImportFields({ form, onForm, preview, hasFile }: ImportFieldsProps) {
       {hasFile && <ParsedFile preview={preview} format={format} form={form} onChange={change} />}
       <div className={styles.choiceRow}>
         <Checkbox
-          label={words.keepPartition}
+          label={importTexts.keepPartition}
           checked={form.keepPartition}
           onChange={keepPartition => onForm({ ...form, keepPartition })}
         />
         <Checkbox
-          label={words.keepTimestamp}
+          label={importTexts.keepTimestamp}
           checked={form.keepTimestamp}
           onChange={keepTimestamp => onForm({ ...form, keepTimestamp })}
         />
@@ -189,7 +192,7 @@ interface ImportForm {
   readonly choices: Partial<ImportParseOptions>
 }
 
-const emptyImport: ImportForm = { path: '', format: null, keepPartition: true, keepTimestamp: true, encode: false, choices: {} }
+const emptyForm: ImportForm = { path: '', format: null, keepPartition: true, keepTimestamp: true, encode: false, choices: {} }
 
 const chosenFormat = ({ path, format }: ImportForm): ImportFormat => format ?? guessImportFormat(path.trim())
 
@@ -225,9 +228,9 @@ interface ShownPreview {
 
 /** Why the import cannot start, or undefined if it can. */
 function importDisabledReason({ path }: ImportForm, { data, failure }: ShownPreview): string | undefined {
-  if (path.trim() === '') return texts.import.noFile
+  if (path.trim() === '') return importTexts.noFile
   if (failure !== undefined) return failure.message
-  if (data === undefined) return texts.import.reading
+  if (data === undefined) return importTexts.reading
   if (data.problem !== null) return data.problem
-  return data.counts.records === 0 ? texts.import.noRecords : undefined
+  return data.counts.records === 0 ? importTexts.noRecords : undefined
 }

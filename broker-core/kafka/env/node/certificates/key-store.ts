@@ -1,3 +1,4 @@
+// Reads certificates and private keys from PEM, DER, PKCS7, PKCS12 and JKS files. The format is detected from the content.
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
 import type Forge from 'node-forge'
@@ -30,45 +31,52 @@ export const nodeKeyStores: KeyStores = {
 }
 
 async function readKeyStore(bytes: Uint8Array, password: string | null, keyPassword: string | null): Promise<StoreContents> {
-  const found = await contentsOf(Buffer.from(bytes), password, keyPassword)
+  const found = await readContents(Buffer.from(bytes), password, keyPassword)
   if (found.certificates.length === 0 && found.keys.length === 0)
     throw new KeyStoreProblem('it contains neither a certificate nor a key')
-  return sorted(found)
+  return toStoreContents(found)
 }
 
-async function contentsOf(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<Found> {
+const jksMagic = 0xfeedfeed
+const jceksMagic = 0xcececece
+/** DER, PKCS7 and PKCS12 all start with an ASN.1 sequence. */
+const asn1SequenceByte = 0x30
+
+async function readContents(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<Found> {
   const magic = bytes.length < 4 ? 0 : bytes.readUInt32BE(0)
-  if (magic === 0xfeedfeed) return await fromJks(bytes, password, keyPassword)
-  if (magic === 0xcececece) throw new KeyStoreProblem('JCEKS key stores are not supported', conversion)
-  if (bytes[0] === 0x30) return fromDer(bytes) ?? (await fromContainer(bytes, password, keyPassword))
-  const text = textOf(bytes)
+  if (magic === jksMagic) return await fromJks(bytes, password, keyPassword)
+  if (magic === jceksMagic) throw new KeyStoreProblem('JCEKS key stores are not supported', conversionHint)
+  if (bytes[0] === asn1SequenceByte) return fromDer(bytes) ?? (await fromContainer(bytes, password, keyPassword))
+  const text = decodeText(bytes)
   if (text.includes('-----BEGIN')) return await fromPem(text, keyPassword ?? password)
+  // A whole store may be encoded in Base64, as in a Kubernetes secret.
   const base64 = text.replace(/\s+/g, '')
   if (base64.length > 40 && /^[A-Za-z0-9+/]+={0,2}$/.test(base64))
-    return await contentsOf(Buffer.from(base64, 'base64'), password, keyPassword)
+    return await readContents(Buffer.from(base64, 'base64'), password, keyPassword)
   throw new KeyStoreProblem('this is not a supported key store, certificate or key: use PKCS12, JKS or PEM')
 }
 
 const sha1Bytes = 20
-const conversion = 'Convert it with: keytool -importkeystore -srckeystore OLD -destkeystore NEW.p12 -deststoretype PKCS12'
+const conversionHint = 'Convert it with: keytool -importkeystore -srckeystore OLD -destkeystore NEW.p12 -deststoretype PKCS12'
 
 /** Decodes PEM text, which PowerShell writes in UTF-16, with or without a byte order mark. Binary data has no PEM blocks. */
-function textOf(bytes: Buffer): string {
-  const isLittle = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[1] === 0 && bytes[0] !== 0)
-  const isBig = (bytes[0] === 0xfe && bytes[1] === 0xff) || (bytes[0] === 0 && bytes[1] !== 0)
-  return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes)
+function decodeText(bytes: Buffer): string {
+  const isLittleEndian = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[1] === 0 && bytes[0] !== 0)
+  const isBigEndian = (bytes[0] === 0xfe && bytes[1] === 0xff) || (bytes[0] === 0 && bytes[1] !== 0)
+  if (isLittleEndian) return new TextDecoder('utf-16le').decode(bytes)
+  return new TextDecoder(isBigEndian ? 'utf-16be' : 'utf-8').decode(bytes)
 }
 
 async function fromPem(text: string, password: string | null): Promise<Found> {
   const blocks = pemBlocks(text)
-  const certificates = blocks.filter(it => it.label.endsWith('CERTIFICATE')).map(it => certificateOf(it.text))
+  const certificates = blocks.filter(it => it.label.endsWith('CERTIFICATE')).map(it => parseCertificate(it.text))
   const keys = blocks.filter(it => it.label.endsWith('PRIVATE KEY')).map(it => openedKey(it.text, password))
   for (const { text: block } of blocks.filter(it => it.label === 'PKCS7'))
     certificates.push(...pkcs7Certificates(await asn1Parts(Buffer.from(block.replace(/-----.*-----/g, ''), 'base64'))))
   return { certificates, keys: await Promise.all(keys) }
 }
 
-function certificateOf(source: string | Buffer): X509Certificate {
+function parseCertificate(source: string | Buffer): X509Certificate {
   try {
     return new X509Certificate(source)
   } catch {
@@ -121,7 +129,7 @@ const keyLabels = [
 async function fromContainer(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<Found> {
   const parts = await asn1Parts(bytes)
   if (parts[0]?.tag === tags.objectId) return { certificates: pkcs7Certificates(parts), keys: [] }
-  const label = keyLabels.find(([, first]) => first.every((tag, at) => parts[at]?.tag === tag))?.[0]
+  const label = keyLabels.find(([, leadingTags]) => leadingTags.every((tag, at) => parts[at]?.tag === tag))?.[0]
   if (label === undefined) return await fromPkcs12(bytes, password)
   return await fromPem(`-----BEGIN ${label}-----\n${bytes.toString('base64')}\n-----END ${label}-----`, keyPassword ?? password)
 }
@@ -130,29 +138,29 @@ async function fromContainer(bytes: Buffer, password: string | null, keyPassword
 function pkcs7Certificates([, content]: readonly Asn1Part[]): X509Certificate[] {
   const signedData = content?.parts()[0]?.parts() ?? []
   const certificates = signedData.find(({ tag }) => tag === tags.firstOptional)?.parts() ?? []
-  return certificates.map(it => certificateOf(it.der()))
+  return certificates.map(it => parseCertificate(it.der()))
 }
 
 async function fromJks(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<Found> {
   const { default: jks } = await import('jks-js')
   let entries: ReturnType<typeof jks.toPem>
   try {
-    entries = jks.toPem(password ? bytes : sealedWithoutPassword(bytes), password ?? '', keyPassword ?? password ?? '')
+    entries = jks.toPem(password ? bytes : withEmptyPasswordChecksum(bytes), password ?? '', keyPassword ?? password ?? '')
   } catch (error) {
     if (!password) throw new KeyStoreProblem('the key store is protected: enter its password')
-    const isPassword = /password|verification|cipher|decrypt|recover/i.test((error as Error).message)
-    throw new KeyStoreProblem(isPassword ? 'wrong password for the key store or its key' : 'the key store is damaged')
+    const isWrongPassword = /password|verification|cipher|decrypt|recover/i.test((error as Error).message)
+    throw new KeyStoreProblem(isWrongPassword ? 'wrong password for the key store or its key' : 'the key store is damaged')
   }
   const texts = Object.values(entries).flatMap(({ ca, cert }) => pemBlocks(`${ca ?? ''}\n${cert ?? ''}`))
   const keys = Object.values(entries).flatMap(({ key }) => (key === undefined ? [] : [openedKey(key, null)]))
-  return { certificates: texts.map(it => certificateOf(it.text)), keys: await Promise.all(keys) }
+  return { certificates: texts.map(it => parseCertificate(it.text)), keys: await Promise.all(keys) }
 }
 
 /**
- * Certificates can be read without the password, which only protects them against changes. Java reads trust stores in the same
- * way.
+ * Replaces the checksum at the end of a JKS file by the one for an empty password; "Mighty Aphrodite" is the format's fixed salt. The
+ * password only protects certificates against changes, and Java too reads trust stores without it.
  */
-function sealedWithoutPassword(bytes: Buffer): Buffer {
+function withEmptyPasswordChecksum(bytes: Buffer): Buffer {
   const content = bytes.subarray(0, -sha1Bytes)
   return Buffer.concat([content, createHash('sha1').update('Mighty Aphrodite').update(content).digest()])
 }
@@ -165,17 +173,17 @@ async function fromPkcs12(bytes: Buffer, password: string | null): Promise<Found
   const derOf = (node: Node): Buffer => Buffer.from(asn1.toDer(node).getBytes(), 'binary')
   let store: ReturnType<typeof pkcs12.pkcs12FromAsn1>
   try {
-    store = openedPkcs12(pkcs12, asn1.fromDer(bytes.toString('binary')), password ?? '')
+    store = openPkcs12(pkcs12, asn1.fromDer(bytes.toString('binary')), password ?? '')
   } catch (error) {
     const { message } = error as Error
     if (!/password|MAC could not/i.test(message))
-      throw new KeyStoreProblem(`this PKCS12 key store cannot be read: ${message}`, conversion)
+      throw new KeyStoreProblem(`this PKCS12 key store cannot be read: ${message}`, conversionHint)
     throw new KeyStoreProblem(password ? 'wrong password for the key store' : 'the key store is protected: enter its password')
   }
   const bags = store.safeContents.flatMap(contents => contents.safeBags)
   const certificates = bags
     .filter(bag => bag.type === pki.oids['certBag'])
-    .map(bag => certificateOf(derOf(bag.cert === undefined || bag.cert === null ? bag.asn1 : pki.certificateToAsn1(bag.cert))))
+    .map(bag => parseCertificate(derOf(bag.cert === undefined || bag.cert === null ? bag.asn1 : pki.certificateToAsn1(bag.cert))))
   const keys = bags
     .filter(bag => bag.type === pki.oids['pkcs8ShroudedKeyBag'] || bag.type === pki.oids['keyBag'])
     .map(bag => (bag.key ? pki.wrapRsaPrivateKey(pki.privateKeyToAsn1(bag.key)) : bag.asn1))
@@ -185,9 +193,9 @@ async function fromPkcs12(bytes: Buffer, password: string | null): Promise<Found
 
 /**
  * The checksum takes the password as UTF-16, but AES takes it as UTF-8, and node-forge uses one string for both. So if the checksum is
- * right and decrypting fails, the store is opened again without it.
+ * right and decrypting fails, the store is opened again without the checksum, which is its third element.
  */
-function openedPkcs12(pkcs12: typeof Forge.pkcs12, store: Forge.asn1.Asn1, password: string): Forge.pkcs12.Pkcs12Pfx {
+function openPkcs12(pkcs12: typeof Forge.pkcs12, store: Forge.asn1.Asn1, password: string): Forge.pkcs12.Pkcs12Pfx {
   try {
     return pkcs12.pkcs12FromAsn1(store, false, password)
   } catch (error) {
@@ -197,18 +205,22 @@ function openedPkcs12(pkcs12: typeof Forge.pkcs12, store: Forge.asn1.Asn1, passw
   }
 }
 
-/** Uses the first key that has a certificate. */
-function sorted({ certificates, keys }: Found): StoreContents {
+/** Finds the first key that has a certificate, and builds that certificate's chain. All other certificates count as trusted. */
+function toStoreContents({ certificates, keys }: Found): StoreContents {
   for (const keyPem of keys) {
-    const own = certificates.find(it => it.checkPrivateKey(createPrivateKey(keyPem)))
-    if (own === undefined) continue
-    const chain = [own]
-    for (let next = issuerOf(own, certificates); next !== undefined && !chain.includes(next); next = issuerOf(next, certificates))
+    const leafCertificate = certificates.find(it => it.checkPrivateKey(createPrivateKey(keyPem)))
+    if (leafCertificate === undefined) continue
+    const chain = [leafCertificate]
+    for (
+      let next = findIssuer(leafCertificate, certificates);
+      next !== undefined && !chain.includes(next);
+      next = findIssuer(next, certificates)
+    )
       chain.push(next)
     return { keyPem, chain: chain.map(String), trusted: certificates.filter(it => !chain.includes(it)).map(String) }
   }
   return { keyPem: keys[0] ?? null, chain: [], trusted: certificates.map(String) }
 }
 
-const issuerOf = (one: X509Certificate, all: readonly X509Certificate[]): X509Certificate | undefined =>
+const findIssuer = (one: X509Certificate, all: readonly X509Certificate[]): X509Certificate | undefined =>
   all.find(it => it !== one && one.checkIssued(it))
