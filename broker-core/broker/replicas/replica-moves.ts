@@ -1,3 +1,5 @@
+// A move copies a replica into a *future* log in the target directory. Once the copy has caught up, the target directory is *reported*
+// to the controller. As soon as the metadata names that directory, the future log replaces the current one.
 import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
 import { isBusy, unlessBusy } from '../../kafka/env/disk.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
@@ -25,6 +27,7 @@ interface ReplicaMovesOptions {
   configOf(topic: string): LogConfigInput
   /** KIP-858: the directory of this broker's replica according to the metadata. */
   directoryOnRecord(topicId: string, partition: number): string | undefined
+  /** Reports a replica's directory to the controller. */
   directoryChosen(choice: DirectoryChoice): void
   bug(error: unknown): void
 }
@@ -38,7 +41,8 @@ interface Move {
   reportedMs: number | undefined
 }
 
-const stretchMs = 5
+/** Copying runs for this long, and then pauses for as long, so that requests are served in between. */
+const timeSliceMs = 5
 /** Pause of a copy that has caught up and waits for the controller, or for the throttle. */
 const idleMs = 100
 const reportAgainMs = 30_000
@@ -51,7 +55,7 @@ export class ReplicaMoves {
   readonly #options: ReplicaMovesOptions
   readonly #moves = new Map<Partition, Move>()
   readonly #requestedPaths = new Map<string, string>()
-  #cancel: CancelTimer | undefined
+  #cancelTimer: CancelTimer | undefined
   #isStopped = false
 
   constructor(options: ReplicaMovesOptions) {
@@ -61,25 +65,27 @@ export class ReplicaMoves {
   /** AlterReplicaLogDirs of one partition. */
   alter(path: string, topic: string, partition: number): KafkaErrorName {
     const replica = this.#options.replicas.get(topic, partition)
+    // The verdict says whether an ongoing move is given up, and whether to begin one or to remember the path for a replica to come.
     const verdict = this.#judge(path, { topic, partition, replica })
     if (replica !== undefined && verdict.givesUp) this.#giveUp(replica)
-    if (verdict.action === 'remember') this.#remember(`${topic}-${partition}`, path)
+    if (verdict.action === 'remember') this.#rememberPath(`${topic}-${partition}`, path)
     if (verdict.action !== 'begin' || replica === undefined) return verdict.error
     const target = this.#options.directories.online.find(directory => directory.path === path)
     return target !== undefined && this.#begin(replica, target) ? 'NONE' : 'KAFKA_STORAGE_ERROR'
   }
 
   #judge(
-    target: string,
+    targetPath: string,
     { topic, partition, replica }: { topic: string; partition: number; replica: Partition | undefined },
   ): MoveVerdict {
     const { directories } = this.#options
+    const existingState = replica?.isOffline ? 'offline' : 'online'
     return judgeMove({
-      target,
+      target: targetPath,
       configured: directories.paths,
       online: directories.online.map(directory => directory.path),
       cordoned: directories.cordoned,
-      replica: replica === undefined ? 'absent' : replica.isOffline ? 'offline' : 'online',
+      replica: replica === undefined ? 'absent' : existingState,
       current: directories.directoryOf(topic, partition),
       future: replica === undefined ? undefined : this.#moves.get(replica)?.target.path,
       isNameTooLong: !futureNameFits(topic, partition),
@@ -115,19 +121,20 @@ export class ReplicaMoves {
     const move = this.#moves.get(replica)
     if (move === undefined) return
     this.#moves.delete(replica)
-    this.#guard(() => move.target.deleteFuture(replica.topic, replica.partition))
+    this.#unlessDiskFails(() => move.target.deleteFuture(replica.topic, replica.partition))
   }
 
   /** Copies stay as they are, and the next run continues them. */
   stop(): void {
     this.#isStopped = true
-    this.#cancel?.()
+    this.#cancelTimer?.()
   }
 
-  #remember(name: string, path: string): void {
+  #rememberPath(name: string, path: string): void {
     setNewest(this.#requestedPaths, name, path, requestedPathsMax)
   }
 
+  /** Returns false if the future log cannot be created. If a file is merely locked, a later step opens it. */
   #begin(replica: Partition, target: LogDirectory): boolean {
     const move: Move = { replica, target, isOpen: false, reportedMs: undefined }
     try {
@@ -138,7 +145,7 @@ export class ReplicaMoves {
       throw error
     }
     this.#moves.set(replica, move)
-    this.#tell('replica-move.begun', replica, target)
+    this.#logEvent('replica-move.begun', replica, target)
     this.#schedule(0)
     return true
   }
@@ -152,22 +159,23 @@ export class ReplicaMoves {
     const move = this.#moves.get(replica)
     if (move === undefined) return
     this.cancel(replica)
-    this.#tell('replica-move.given-up', replica, move.target)
-    if (move.reportedMs !== undefined) this.#revert(replica)
+    this.#logEvent('replica-move.given-up', replica, move.target)
+    if (move.reportedMs !== undefined) this.#withdrawReport(replica)
   }
 
   /** Withdraws the directory that was reported in advance. */
-  #revert({ topic, topicId, partition }: Partition): void {
+  #withdrawReport({ topic, topicId, partition }: Partition): void {
     const directoryId = this.#options.directories.directoryIdOf(topic, partition)
     if (directoryId !== undefined) this.#options.directoryChosen({ topicId, partition, directoryId })
   }
 
   #schedule(delayMs: number): void {
-    if (this.#isStopped || this.#cancel !== undefined || this.#moves.size === 0) return
-    this.#cancel = this.#options.timers.after(delayMs, () => {
-      this.#cancel = undefined
+    if (this.#isStopped || this.#cancelTimer !== undefined || this.#moves.size === 0) return
+    this.#cancelTimer = this.#options.timers.after(delayMs, () => {
+      this.#cancelTimer = undefined
       try {
-        this.#schedule(this.#stretch() ? stretchMs : idleMs)
+        const hasMoreToCopy = this.#copyForTimeSlice()
+        this.#schedule(hasMoreToCopy ? timeSliceMs : idleMs)
       } catch (error) {
         this.stop()
         this.#options.bug(error)
@@ -176,9 +184,9 @@ export class ReplicaMoves {
   }
 
   /** One step of every move in turn, for a few milliseconds. Returns true when there is more to copy at once. */
-  #stretch(): boolean {
+  #copyForTimeSlice(): boolean {
     const { clock } = this.#options
-    const untilMs = clock.monotonicMs() + stretchMs
+    const untilMs = clock.monotonicMs() + timeSliceMs
     let hasMore = true
     while (hasMore && clock.monotonicMs() < untilMs) {
       hasMore = false
@@ -193,14 +201,15 @@ export class ReplicaMoves {
     return hasMore
   }
 
+  /** Advances a move and handles its errors. Returns true if there is more to copy at once. */
   #step(move: Move): boolean {
     const { replica, target } = move
     if (replica.isOffline || target.failure !== undefined) {
-      this.#lost(move)
+      this.#dropAfterDiskFailure(move)
       return false
     }
     try {
-      return this.#guard(() => this.#advance(move)) === true
+      return this.#unlessDiskFails(() => this.#advance(move)) === true
     } catch (error) {
       if (isBusy(error)) return false
       if (error instanceof DirectoryTaken) {
@@ -226,24 +235,28 @@ export class ReplicaMoves {
     const roomBytes = throttle.roomBytes()
     if (roomBytes <= 0) return false
     if (!move.isOpen) this.#open(move)
-    const copied = move.target.copyToFuture(move.replica.log, Math.min(stepBytesMax, roomBytes))
-    throttle.took(copied)
+    const copiedBytes = move.target.copyToFuture(move.replica.log, Math.min(stepBytesMax, roomBytes))
+    throttle.took(copiedBytes)
     const next = nextOfMove({
-      isCaughtUp: copied === 0,
+      isCaughtUp: copiedBytes === 0,
       isReported: move.reportedMs !== undefined,
-      isOnRecord: this.#isOnRecord(move),
+      isOnRecord: this.#isTargetInMetadata(move),
     })
     if (next === 'swap') this.#swap(move)
-    else if (next === 'ask-controller') this.#ask(move)
-    else if (next === 'wait' && this.#options.clock.monotonicMs() - (move.reportedMs ?? 0) > reportAgainMs) this.#ask(move)
+    else if (next === 'ask-controller') this.#reportTarget(move)
+    else if (next === 'wait' && this.#isReportOverdue(move)) this.#reportTarget(move)
     return next === 'copy'
   }
 
-  #isOnRecord({ replica, target }: Move): boolean {
+  #isReportOverdue({ reportedMs }: Move): boolean {
+    return this.#options.clock.monotonicMs() - (reportedMs ?? 0) > reportAgainMs
+  }
+
+  #isTargetInMetadata({ replica, target }: Move): boolean {
     return this.#options.directoryOnRecord(replica.topicId, replica.partition) === target.directoryId
   }
 
-  #ask(move: Move): void {
+  #reportTarget(move: Move): void {
     const { topic, topicId, partition } = move.replica
     if (move.reportedMs === undefined) move.target.flushFutureAhead(topic, partition)
     move.reportedMs = this.#options.clock.monotonicMs()
@@ -254,27 +267,27 @@ export class ReplicaMoves {
   #swap(move: Move): void {
     const { configOf, directories } = this.#options
     const { replica, target } = move
-    const { log: old, partition, topic } = replica
-    const log = target.promoteFuture({ topic, partition, config: configOf(topic), current: old })
+    const { log: oldLog, partition, topic } = replica
+    const log = target.promoteFuture({ topic, partition, config: configOf(topic), current: oldLog })
     replica.replaceLog(log)
     this.#moves.delete(replica)
-    this.#tell('replica-move.done', replica, target)
-    directories.deleteLog(old)
+    this.#logEvent('replica-move.done', replica, target)
+    directories.deleteLog(oldLog)
   }
 
   /** One of the two disks failed. */
-  #lost(move: Move): void {
+  #dropAfterDiskFailure(move: Move): void {
     this.#moves.delete(move.replica)
-    this.#tell('replica-move.lost', move.replica, move.target)
-    if (!move.replica.isOffline && move.reportedMs !== undefined) this.#revert(move.replica)
+    this.#logEvent('replica-move.lost', move.replica, move.target)
+    if (!move.replica.isOffline && move.reportedMs !== undefined) this.#withdrawReport(move.replica)
   }
 
-  #tell(event: string, { topic, partition }: Partition, target: LogDirectory): void {
+  #logEvent(event: string, { topic, partition }: Partition, target: LogDirectory): void {
     this.#options.logger.write('info', event, { broker: this.#options.brokerId, topic, partition, directory: target.path })
   }
 
   /** Returns undefined when a disk failed. The directory reports the failure itself, and its replicas go offline. */
-  #guard<T>(work: () => T): T | undefined {
+  #unlessDiskFails<T>(work: () => T): T | undefined {
     try {
       return work()
     } catch (error) {

@@ -2,7 +2,7 @@ import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { checkLocalBrokers, describeCluster } from './cluster.ts'
 import { alterConfigs, describeConfigs } from './configs.ts'
 import { deleteRecords } from './delete-records.ts'
-import { describeGroup, type GroupDescription as DescribedGroup } from './describe-group.ts'
+import { describeGroup, type GroupDescription as InternalGroupDescription } from './describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from './group-offsets.ts'
 import { deleteGroups, type ListedGroup, listGroups } from './groups.ts'
 import type { IsolationLevel } from './offsets.ts'
@@ -59,11 +59,11 @@ export class KafkaAdmin {
       ...rest,
       ...(numPartitions === undefined ? {} : { partitions: numPartitions }),
     }))
-    throwFirst((await createTopics(this.#client, requested)).map(it => ({ ...it, context: { topic: it.name } })))
+    throwFirstError((await createTopics(this.#client, requested)).map(it => ({ ...it, context: { topic: it.name } })))
   }
 
   async deleteTopics(names: readonly string[]): Promise<void> {
-    throwFirst((await deleteTopics(this.#client, names)).map(it => ({ ...it, context: { topic: it.name } })))
+    throwFirstError((await deleteTopics(this.#client, names)).map(it => ({ ...it, context: { topic: it.name } })))
   }
 
   /** Returns the sorted names of all topics except internal ones. */
@@ -81,18 +81,18 @@ export class KafkaAdmin {
       throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', { topic: missing }, 'there is no such topic')
     const denied = found.find(topic => topic.error === 'TOPIC_AUTHORIZATION_FAILED')
     if (denied !== undefined) throw new KafkaClientError(denied.error, { topic: denied.name })
-    return found.map(describedTopic)
+    return found.map(toTopicDescription)
   }
 
   /** Raises the number of partitions. Afterwards, keys may belong to other partitions. */
   async createPartitions(topic: string, totalCount: number): Promise<void> {
-    throwFirst([{ ...(await createPartitions(this.#client, topic, totalCount)), context: { topic } }])
+    throwFirstError([{ ...(await createPartitions(this.#client, topic, totalCount)), context: { topic } }])
   }
 
   async describeConfigs(resource: ConfigResource): Promise<readonly ConfigEntry[]> {
     const [described] = await describeConfigs(this.#client, [resource])
     if (described === undefined) return []
-    throwFirst([{ ...described, context: contextOf(resource) }])
+    throwFirstError([{ ...described, context: toErrorContext(resource) }])
     return described.configs.map(({ name, value, source, isReadOnly }) => ({
       name,
       value,
@@ -106,27 +106,27 @@ export class KafkaAdmin {
     const changes = Object.entries(values).map(
       ([name, value]) => ({ name, value, operation: value === null ? 'remove' : 'set' }) as const,
     )
-    throwFirst([{ ...(await alterConfigs(this.#client, resource, changes)), context: contextOf(resource) }])
+    throwFirstError([{ ...(await alterConfigs(this.#client, resource, changes)), context: toErrorContext(resource) }])
   }
 
   /** Returns the sorted ids of all groups. */
   async listGroups(): Promise<readonly string[]> {
-    return (await this.#groups()).map(group => group.groupId)
+    return (await this.#listAllGroups()).map(group => group.groupId)
   }
 
-  async #groups(): Promise<readonly ListedGroup[]> {
+  async #listAllGroups(): Promise<readonly ListedGroup[]> {
     const { groups, silentBrokers } = await listGroups(this.#client)
     if (silentBrokers[0] !== undefined) throw silentBrokers[0].error
     return groups
   }
 
   async describeConsumerGroup(groupId: string): Promise<GroupDescription> {
-    return describedGroup(groupId, await describeGroup(this.#client, groupId))
+    return toGroupDescription(groupId, await describeGroup(this.#client, groupId))
   }
 
   /** Deletes groups without members, including their offsets. */
   async deleteConsumerGroups(groupIds: readonly string[]): Promise<void> {
-    throwFirst((await deleteGroups(this.#client, groupIds)).map(it => ({ ...it, context: { group: it.groupId } })))
+    throwFirstError((await deleteGroups(this.#client, groupIds)).map(it => ({ ...it, context: { group: it.groupId } })))
   }
 
   /** Returns the committed offsets of the group. */
@@ -137,21 +137,21 @@ export class KafkaAdmin {
 
   /** The group must have no members. */
   async alterConsumerGroupOffsets(groupId: string, offsets: readonly OffsetToCommit[]): Promise<void> {
-    throwFirst(atPartitions(await alterGroupOffsets(this.#client, groupId, offsets), groupId))
+    throwFirstError(withPartitionContext(await alterGroupOffsets(this.#client, groupId, offsets), groupId))
   }
 
   async deleteConsumerGroupOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
-    throwFirst(atPartitions(await deleteGroupOffsets(this.#client, groupId, partitions), groupId))
+    throwFirstError(withPartitionContext(await deleteGroupOffsets(this.#client, groupId, partitions), groupId))
   }
 
   /** Returns the sorted ids of the share groups. */
   async listShareGroups(): Promise<readonly string[]> {
-    return (await this.#groups()).flatMap(group => (group.type === 'share' ? [group.groupId] : []))
+    return (await this.#listAllGroups()).flatMap(group => (group.type === 'share' ? [group.groupId] : []))
   }
 
   async describeShareGroup(groupId: string): Promise<GroupDescription> {
     const group = await describeGroup(this.#client, groupId)
-    if (group.type === 'share') return describedGroup(groupId, group)
+    if (group.type === 'share') return toGroupDescription(groupId, group)
     throw new KafkaClientError('GROUP_ID_NOT_FOUND', { group: groupId }, 'There is no share group with this id.')
   }
 
@@ -180,7 +180,7 @@ export class KafkaAdmin {
   /** Makes a share group without members forget these topics. */
   async deleteShareGroupOffsets(groupId: string, topics: readonly string[]): Promise<void> {
     const outcomes = await deleteShareOffsets(this.#client, groupId, topics)
-    throwFirst(outcomes.map(it => ({ ...it, context: { topic: it.topic, group: groupId } })))
+    throwFirstError(outcomes.map(it => ({ ...it, context: { topic: it.topic, group: groupId } })))
   }
 
   /** `at` is the start, the end, or the time of the first record to find (at that time or later). */
@@ -195,7 +195,7 @@ export class KafkaAdmin {
   /** Deletes all records before these offsets. -1 deletes all records. */
   async deleteRecords(before: readonly PartitionOffset[]): Promise<void> {
     const requested = before.map(({ topic, partition, offset }) => ({ topic, partition, beforeOffset: offset }))
-    throwFirst(atPartitions(await deleteRecords(this.#client, requested)))
+    throwFirstError(withPartitionContext(await deleteRecords(this.#client, requested)))
   }
 
   close(): Promise<void> {
@@ -209,12 +209,12 @@ interface ItemResult {
   readonly context: ErrorContext
 }
 
-function throwFirst(outcomes: readonly ItemResult[]): void {
+function throwFirstError(outcomes: readonly ItemResult[]): void {
   const failed = outcomes.find(it => it.error !== 'NONE')
   if (failed !== undefined) throw new KafkaClientError(failed.error, failed.context, failed.message)
 }
 
-const atPartitions = <T extends TopicPartition & Omit<ItemResult, 'context'>>(
+const withPartitionContext = <T extends TopicPartition & Omit<ItemResult, 'context'>>(
   outcomes: readonly T[],
   group?: string,
 ): readonly ItemResult[] =>
@@ -224,10 +224,12 @@ const atPartitions = <T extends TopicPartition & Omit<ItemResult, 'context'>>(
     context: { topic, partition, ...(group === undefined ? {} : { group }) },
   }))
 
-const contextOf = ({ type, name }: ConfigResource): ErrorContext =>
-  type === 'topic' ? { topic: name } : type === 'group' ? { group: name } : { broker: `broker ${name}` }
+function toErrorContext({ type, name }: ConfigResource): ErrorContext {
+  if (type === 'topic') return { topic: name }
+  return type === 'group' ? { group: name } : { broker: `broker ${name}` }
+}
 
-const describedGroup = (groupId: string, { state, assignor, members }: DescribedGroup): GroupDescription => ({
+const toGroupDescription = (groupId: string, { state, assignor, members }: InternalGroupDescription): GroupDescription => ({
   groupId,
   state,
   assignor,
@@ -240,7 +242,7 @@ const describedGroup = (groupId: string, { state, assignor, members }: Described
   })),
 })
 
-const describedTopic = ({ name, topicId, isInternal, partitions }: TopicMetadata): TopicDescription => ({
+const toTopicDescription = ({ name, topicId, isInternal, partitions }: TopicMetadata): TopicDescription => ({
   name,
   topicId,
   isInternal,

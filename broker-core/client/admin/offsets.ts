@@ -73,6 +73,7 @@ export type ListOffsetsOptions = TopicOptions & {
   readonly includesUnreplicated?: boolean
 }
 
+const unknownServerErrorCode = -1
 const consumerReplicaId = -1
 /** Kafka's replica id for debugging tools, which may see records above the high watermark. */
 const debuggingReplicaId = -2
@@ -116,11 +117,11 @@ async function queryLeaders(
   options: ListOffsetsOptions,
 ): Promise<void> {
   const lookups = groupByTopic(queries).map(async ([topic, topicQueries]) => ({
-    ofTopic: topicQueries,
+    topicQueries,
     leaders: await findLeaders(client, topic, options),
   }))
   const byLeader = new Map<number, QueryWithEpoch[]>()
-  for (const { ofTopic: topicQueries, leaders } of await Promise.all(lookups)) {
+  for (const { topicQueries, leaders } of await Promise.all(lookups)) {
     for (const query of topicQueries) {
       // A string is the error code of the whole topic.
       if (typeof leaders === 'string') {
@@ -140,9 +141,9 @@ async function queryLeaders(
     }
   }
   const requests = [...byLeader].flatMap(([nodeId, leaderQueries]) =>
-    splitRepeatedPartitions(leaderQueries).map(batch => ({ nodeId, part: batch })),
+    splitRepeatedPartitions(leaderQueries).map(batch => ({ nodeId, batch })),
   )
-  await Promise.all(requests.map(({ nodeId, part: batch }) => queryLeader(client, nodeId, batch, round, options)))
+  await Promise.all(requests.map(({ nodeId, batch }) => queryLeader(client, nodeId, batch, round, options)))
 }
 
 /**
@@ -205,11 +206,11 @@ async function queryLeader(
       reply.topics.flatMap(topic => topic.partitions.map(it => [`${it.partitionIndex} ${topic.name}`, it])),
     )
     for (const query of queries) {
-      const partition = resultsByPartition.get(`${query.partition} ${query.topic}`)
-      if (partition === undefined || partition.errorCode !== 0)
-        recordError(client, round, [query], errorName(partition?.errorCode ?? -1))
+      const result = resultsByPartition.get(`${query.partition} ${query.topic}`)
+      if (result === undefined || result.errorCode !== 0)
+        recordError(client, round, [query], errorName(result?.errorCode ?? unknownServerErrorCode))
       else {
-        const { offset, timestamp, leaderEpoch } = partition
+        const { offset, timestamp, leaderEpoch } = result
         // The fields are copied one by one, because `...query` is too slow for thousands of partitions.
         round.answers.set(query, {
           topic: query.topic,
@@ -225,6 +226,7 @@ async function queryLeader(
   } catch (error) {
     if (!(error instanceof KafkaClientError) || ['CANCELLED', 'CLOSED', 'INCONSISTENT_CLUSTER_ID'].includes(error.code))
       throw error
+    // `ofLeader` reports a broker that has left the cluster as LEADER_NOT_AVAILABLE.
     for (const [, topicQueries] of groupByTopic(queries)) recordError(client, round, topicQueries, ofLeader(error).code)
   }
 }

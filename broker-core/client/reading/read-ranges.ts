@@ -1,3 +1,6 @@
+// Reads offset ranges of a topic, with one loop of Fetch requests for each leader. Each partition of a response becomes a *step*: the
+// batches for the caller, if any, and the offset up to which the range is then done. *Spare* batches were received for an adjacent
+// range, and are kept so that they are not fetched twice.
 import { type IsolationLevel, offsetRanges } from '../admin/offsets.ts'
 import { type CancelSignal, pause, throwIfCancelled } from '../cancel.ts'
 import { isCurable, KafkaClientError } from '../client-error.ts'
@@ -49,7 +52,7 @@ export interface RangeReading {
 
 const partitionBytesMin = 16_384
 const partitionBytesMax = 1_048_576
-const answerBytesMax = 8_388_608
+const responseBytesMax = 8_388_608
 const waitMs = 100
 const backoffMs = 250
 const idleTimeoutDefaultMs = 30_000
@@ -57,8 +60,8 @@ export const scanConnectionName = 'scan'
 
 /**
  * Reads all ranges, from all leaders at the same time. While one response is processed, the next one is already requested.
- * Rejects if the cluster returns nothing for 30 s, and at once if the user may not read the topic. Waits for partitions that
- * temporarily have no leader.
+ * Rejects if the cluster returns nothing for `idleTimeoutMs`, and at once if the user may not read the topic. Waits for partitions
+ * that temporarily have no leader.
  */
 export async function readRanges(reading: RangeReading): Promise<void> {
   const { client, topic, signal, ranges, idleTimeoutMs = idleTimeoutDefaultMs } = reading
@@ -66,42 +69,45 @@ export async function readRanges(reading: RangeReading): Promise<void> {
   const state: ReadingState = {
     isEnded: false,
     progressAtMs: clock.monotonicMs(),
-    sizes: sizesOf(reading.known),
+    sizes: getSharedSizes(reading.known),
   }
   const isStalled = () => clock.monotonicMs() - state.progressAtMs > idleTimeoutMs
-  let refusal: Error | undefined
+  let accessError: Error | undefined
   try {
-    for (const range of ranges)
-      if (range.spare?.from(range.next).length)
-        await process(advance(reading, range, { batches: [], bytes: 0, startOffset: 0 }), reading, state)
-    while (ranges.some(isOpen)) {
+    for (const range of ranges) {
+      const startsWithSpareBatches = Boolean(range.spare?.from(range.next).length)
+      if (startsWithSpareBatches)
+        await processStep(advance(reading, range, { batches: [], bytes: 0, startOffset: 0 }), reading, state)
+    }
+    while (ranges.some(isUnfinished)) {
       throwIfCancelled(signal)
-      const { leaders, leaderless } = await byLeader(reading, ranges.filter(isOpen))
+      const { leaders, leaderless } = await groupByLeader(reading, ranges.filter(isUnfinished))
       const failures = await Promise.all(
-        [...leaders].map(([nodeId, some]) => readLeader({ ...reading, ranges: some }, nodeId, state, isStalled)),
+        [...leaders].map(([nodeId, leaderRanges]) => readLeader({ ...reading, ranges: leaderRanges }, nodeId, state, isStalled)),
       )
-      if (state.isEnded || !ranges.some(isOpen)) return
-      refusal = failures.find(it => it instanceof KafkaClientError && isCurable(it))
-      if (refusal !== undefined) throw refusal
-      if (isStalled()) throw failures.find(it => it !== undefined) ?? withoutLeader(topic, leaderless)
+      if (state.isEnded || !ranges.some(isUnfinished)) return
+      // Retrying does not help with an error that an operator has to fix, such as a missing permission.
+      accessError = failures.find(it => it instanceof KafkaClientError && isCurable(it))
+      if (accessError !== undefined) throw accessError
+      if (isStalled()) throw failures.find(it => it !== undefined) ?? createStallError(topic, leaderless)
       await pause(timers, backoffMs, signal)
       await client.refresh([topic], { signal, timeoutMs: idleTimeoutMs })
     }
   } finally {
     // Responses may still be on their way. Otherwise the connections are kept, because a search reads many ranges, one after the other.
-    // After a refusal every leader has answered, and the readings of other topics still need the connections.
-    if (refusal === undefined && (state.isEnded || ranges.some(isOpen))) client.closeConnections(scanConnectionName)
+    // After an access error every leader has responded, and the readings of other topics still need the connections.
+    if (accessError === undefined && (state.isEnded || ranges.some(isUnfinished))) client.closeConnections(scanConnectionName)
   }
 }
 
-const isOpen = ({ next, to }: ReadRange): boolean => next < to
+const isUnfinished = ({ next, to }: ReadRange): boolean => next < to
 
-function withoutLeader(topic: string, [first]: readonly ReadRange[]): KafkaClientError {
+function createStallError(topic: string, [first]: readonly ReadRange[]): KafkaClientError {
   if (first === undefined) return new KafkaClientError('TIMED_OUT', { topic })
   return new KafkaClientError('LEADER_NOT_AVAILABLE', { topic, partition: first.partition })
 }
 
-async function byLeader({ client, topic, signal, known }: RangeReading, ranges: readonly ReadRange[]) {
+async function groupByLeader({ client, topic, signal, known }: RangeReading, ranges: readonly ReadRange[]) {
   const { partitions, topicId } = await client.topic(topic, { signal })
   if (isOtherTopic(known, topicId)) throw topicRecreated(topic)
   const leaders = new Map<number, ReadRange[]>()
@@ -120,7 +126,7 @@ interface ReadingState {
   readonly sizes: Sizes
 }
 
-/** Of the batches received so far. */
+/** The totals of the batches received so far. */
 interface Sizes {
   bytes: number
   offsets: number
@@ -131,7 +137,7 @@ interface Sizes {
 /** Readings that belong together, such as the rounds of a search, share what they have learned about the topic's batches. */
 const sizesByTopic = new WeakMap<KnownTopic, Sizes>()
 
-function sizesOf(known: KnownTopic): Sizes {
+function getSharedSizes(known: KnownTopic): Sizes {
   const sizes = sizesByTopic.get(known) ?? { bytes: 0, offsets: 0, batches: 0, batchBytesMax: 0 }
   sizesByTopic.set(known, sizes)
   return sizes
@@ -147,7 +153,8 @@ function noteSizes(sizes: Sizes, steps: readonly Step[]): void {
   }
 }
 
-const offsetBytesAtFirst = 1_024
+/** The estimate until a batch has been received. */
+const initialBytesPerOffset = 1_024
 
 /**
  * Apache Kafka fills a partition's share of a response to the last byte, and the batch that it cuts off there is fetched again. So a
@@ -156,21 +163,23 @@ const offsetBytesAtFirst = 1_024
 const batchesAtOnce = 16
 
 /** A request cannot name the end of a range, so its size limit keeps the broker from sending much more than is left of it. */
-function bytesFor(range: ReadRange, sizes: Sizes): number {
+function chooseFetchBytes(range: ReadRange, sizes: Sizes): number {
   const { next, to, spare } = range
   const { batchBytesMax } = sizes
   const offsetsLeft = Math.min(to, spare?.firstAfter(next) ?? to) - next
   const expected = spare?.estimateBytesBefore(range) ?? estimateBytes(offsetsLeft, sizes)
   // A batch that is cut off by a few bytes is received twice.
   const margin = Math.min(expected / 10, batchBytesMax)
-  const bytesMax = Math.min(answerBytesMax, Math.max(partitionBytesMax, batchesAtOnce * batchBytesMax))
+  const bytesMax = Math.min(responseBytesMax, Math.max(partitionBytesMax, batchesAtOnce * batchBytesMax))
   return Math.min(bytesMax, Math.max(partitionBytesMin, Math.ceil(expected + margin)))
 }
 
-/** Counts in whole batches. */
+/** Estimates the bytes of this many offsets, rounded up to whole batches of the average size. */
 function estimateBytes(offsetCount: number, { bytes, offsets, batches, batchBytesMax }: Sizes): number {
-  if (batches === 0) return offsetCount * offsetBytesAtFirst
-  return Math.max(batchBytesMax, Math.ceil((offsetCount * batches) / offsets) * (bytes / batches))
+  if (batches === 0) return offsetCount * initialBytesPerOffset
+  const batchCount = Math.ceil((offsetCount * batches) / offsets)
+  const averageBatchBytes = bytes / batches
+  return Math.max(batchBytesMax, batchCount * averageBatchBytes)
 }
 
 /** Reads the partitions that one broker leads, until they are finished. Returns the error that stopped it earlier, if any. */
@@ -181,22 +190,25 @@ async function readLeader(
   isStalled: () => boolean,
 ): Promise<Error | undefined> {
   const { topic, ranges, signal } = reading
-  const undecided = new Set<ReadRange>()
-  const requestNext = requester(reading, nodeId, state.sizes, () => ranges.filter(it => isOpen(it) && !undecided.has(it)))
+  // The ranges that have reached the last stable offset, but continue after it. They are read one by one at the end.
+  const unstableRanges = new Set<ReadRange>()
+  const requestNext = createRequester(reading, nodeId, state.sizes, () =>
+    ranges.filter(it => isUnfinished(it) && !unstableRanges.has(it)),
+  )
   try {
     let pending = requestNext()
     while (pending !== undefined && !state.isEnded) {
       const answers = await pending
-      const steps = await stepsOf(reading, answers, undecided)
+      const steps = await toSteps(reading, answers, unstableRanges)
       noteSizes(state.sizes, steps)
       const failed = answers.find(it => !stepErrors.has(it.error))
       pending = failed === undefined ? requestNext() : undefined
-      for (const step of steps) await process(step, reading, state)
+      for (const step of steps) await processStep(step, reading, state)
       if (failed !== undefined) return new KafkaClientError(failed.error, { api: 'Fetch', topic, partition: failed.partition })
       // Only a throttled response lacks partitions.
       if (isStalled()) return new KafkaClientError(answers.length === 0 ? 'THROTTLING_QUOTA_EXCEEDED' : 'TIMED_OUT', { topic })
     }
-    for (const range of undecided) await readAlone(reading, range, state)
+    for (const range of unstableRanges) await readAlone(reading, range, state)
     return undefined
   } catch (error) {
     throwIfCancelled(signal)
@@ -205,26 +217,26 @@ async function readLeader(
   }
 }
 
-/** Errors that are handled here. */
+/** The partition errors that result in a step. Any other error stops reading from the leader. */
 const stepErrors: ReadonlySet<string> = new Set(['NONE', 'OFFSET_OUT_OF_RANGE', 'CORRUPT_MESSAGE'])
 
 /** Returns a function that sends the next request, or undefined if nothing is left. */
-function requester(reading: RangeReading, nodeId: number, sizes: Sizes, openRanges: () => readonly ReadRange[]) {
+function createRequester(reading: RangeReading, nodeId: number, sizes: Sizes, listRangesToFetch: () => readonly ReadRange[]) {
   let turn = 0
   return (): Promise<readonly FetchedPartition[]> | undefined => {
-    const open = openRanges()
-    if (open.length === 0) return undefined
+    const rangesToFetch = listRangesToFetch()
+    if (rangesToFetch.length === 0) return undefined
     turn += 1
     // The order rotates, so that the first partitions do not fill every response.
-    const positions = open.map((_, index) => {
-      const range = open[(index + turn) % open.length] as ReadRange
-      return { topic: reading.topic, partition: range.partition, offset: range.next, bytesMax: bytesFor(range, sizes) }
+    const positions = rangesToFetch.map((_, index) => {
+      const range = rangesToFetch[(index + turn) % rangesToFetch.length] as ReadRange
+      return { topic: reading.topic, partition: range.partition, offset: range.next, bytesMax: chooseFetchBytes(range, sizes) }
     })
     // Only read_committed responses contain the aborted transactions. Records after the last stable offset are read afterwards.
     const options = {
       isolation: 'read_committed',
       waitMs,
-      bytesMax: answerBytesMax,
+      bytesMax: responseBytesMax,
       connectionName: scanConnectionName,
       signal: reading.signal,
     } as const
@@ -242,7 +254,7 @@ interface Step {
   readonly done: number
 }
 
-async function process({ range, chunk, done }: Step, reading: RangeReading, state: ReadingState): Promise<void> {
+async function processStep({ range, chunk, done }: Step, reading: RangeReading, state: ReadingState): Promise<void> {
   if (state.isEnded) return
   if (chunk !== undefined) {
     if (!(await reading.onChunk(chunk))) {
@@ -254,10 +266,10 @@ async function process({ range, chunk, done }: Step, reading: RangeReading, stat
   range.done = done
 }
 
-async function stepsOf(
+async function toSteps(
   reading: RangeReading,
   answers: readonly FetchedPartition[],
-  undecided: Set<ReadRange>,
+  unstableRanges: Set<ReadRange>,
 ): Promise<readonly Step[]> {
   const steps: Step[] = []
   const isAllEmpty = answers.every(({ records }) => records.length === 0)
@@ -265,20 +277,22 @@ async function stepsOf(
   for (const answer of answers) {
     const range = ranges.get(answer.partition)
     if (range === undefined || (answer.error !== 'NONE' && answer.error !== 'CORRUPT_MESSAGE')) continue
-    const { batches, unclear } = readAnswer(answer, range.next, reading.client.env)
-    if (unclear !== undefined || answer.error !== 'NONE') steps.push(await stepAlone(reading, range))
+    const { batches, unclear: damagedStart } = readAnswer(answer, range.next, reading.client.env)
+    if (damagedStart !== undefined || answer.error !== 'NONE') steps.push(await stepAlone(reading, range))
     else if (batches.length > 0)
       steps.push(advance(reading, range, { batches, bytes: answer.records.length, startOffset: answer.logStartOffset }))
     else if (range.next < answer.lastStableOffset) {
       // Other partitions may have filled the response. If it is completely empty, this partition has to be read separately.
       if (isAllEmpty) steps.push(await stepAlone(reading, range))
-    } else if (reading.isolation === 'read_uncommitted' && range.next < answer.highWatermark) undecided.add(range)
+    } else if (reading.isolation === 'read_uncommitted' && range.next < answer.highWatermark) unstableRanges.add(range)
     else steps.push(skipTo(reading, range, range.to))
   }
-  const outside = answers.filter(answer => answer.error === 'OFFSET_OUT_OF_RANGE')
-  if (outside.length > 0) steps.push(...(await adjustToLog(reading, outside)))
+  const outOfRange = answers.filter(answer => answer.error === 'OFFSET_OUT_OF_RANGE')
+  if (outOfRange.length > 0) steps.push(...(await adjustToLog(reading, outOfRange)))
   return steps
 }
+
+const getFirstOffset = (batch: AnswerBatch): number => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset)
 
 /** Moves the range forward by the received batches, and by the spare ones that follow them. */
 function advance(
@@ -288,10 +302,11 @@ function advance(
 ): Step {
   const { batches: received, bytes, startOffset } = response
   const { partition, to, next: from, spare } = range
-  const batches = spare === undefined ? received : [...received, ...spare.from((received.at(-1)?.lastOffset ?? from - 1) + 1)]
+  const offsetAfterReceived = (received.at(-1)?.lastOffset ?? from - 1) + 1
+  const batches = spare === undefined ? received : [...received, ...spare.from(offsetAfterReceived)]
   spare?.keep(received, range)
   const [first] = batches
-  const firstOffset = first === undefined ? to : isDamaged(first) ? first.firstOffset : first.header.baseOffset
+  const firstOffset = first === undefined ? to : getFirstOffset(first)
   // A hole after the start of the log comes from compaction, and hides no current record.
   const deletedTo = Math.min(startOffset, firstOffset, to)
   if (from < deletedTo) reading.onDeleted?.(partition, from, deletedTo)
@@ -317,16 +332,16 @@ async function stepAlone(reading: RangeReading, range: ReadRange): Promise<Step>
 }
 
 async function readAlone(reading: RangeReading, range: ReadRange, state: ReadingState): Promise<void> {
-  while (isOpen(range) && !state.isEnded) await process(await stepAlone(reading, range), reading, state)
+  while (isUnfinished(range) && !state.isEnded) await processStep(await stepAlone(reading, range), reading, state)
 }
 
 /** Adjusts the range after records were deleted or the log was truncated, because the error does not contain the new range. */
-async function adjustToLog(reading: RangeReading, outside: readonly FetchedPartition[]): Promise<readonly Step[]> {
+async function adjustToLog(reading: RangeReading, outOfRange: readonly FetchedPartition[]): Promise<readonly Step[]> {
   const { client, topic, isolation, signal, ranges } = reading
-  const gone = ranges.filter(range => outside.some(({ partition }) => partition === range.partition))
-  const partitions = gone.map(({ partition }) => ({ topic, partition }))
+  const affectedRanges = ranges.filter(range => outOfRange.some(({ partition }) => partition === range.partition))
+  const partitions = affectedRanges.map(({ partition }) => ({ topic, partition }))
   const bounds = await offsetRanges(client, partitions, { signal, isolation })
-  return gone.map((range, index): Step => {
+  return affectedRanges.map((range, index): Step => {
     const { startOffset = 0, endOffset = 0 } = bounds[index] ?? {}
     if (range.next < startOffset) return skipTo(reading, range, startOffset)
     return skipTo(reading, range, range.next > endOffset ? range.to : range.next)

@@ -37,11 +37,12 @@ export function appHandlers(
   const drafts = oncePer(({ dataDirectory, reportProblem }: Workbench) =>
     openProduceDrafts(join(dataDirectory, 'drafts.json'), reportProblem),
   )
-  const clusterOf = (id: string) => historyName(connections.get(id))
+  // The name under which the data of a connection's cluster is stored.
+  const getClusterName = (id: string) => historyName(connections.get(id))
   return {
     ...decoderHandlers(workbench.decoders, worker),
-    ...markHandlers(marks, clusterOf),
-    ...draftHandlers(() => drafts(workbench), clusterOf),
+    ...markHandlers(marks, getClusterName),
+    ...draftHandlers(() => drafts(workbench), getClusterName),
     'app.info': () => Promise.resolve(info),
     'app.prepareWorker'() {
       worker.prepare()
@@ -63,7 +64,7 @@ export function appHandlers(
     'connections.add': async ({ secrets, isKept, ...profile }) =>
       connections.add(profile, (await withDecryptedKey(secrets)) ?? null, isKept),
     async 'connections.update'({ connection, secrets, ...patch }) {
-      const view = connections.update(connection, definedOf(patch), await withDecryptedKey(secrets))
+      const view = connections.update(connection, omitUndefined(patch), await withDecryptedKey(secrets))
       // A change to how the brokers are reached takes effect at the next call.
       const affectsClient =
         changesCredentials(secrets) ||
@@ -93,27 +94,27 @@ async function* watchWithoutPractice({ list }: Connections, signal: AbortSignal)
   for await (const all of list.read(signal)) yield all.filter(it => it.kind !== 'practice')
 }
 
-/** The test opens its own tunnel, because its settings may not be saved yet. */
+/** Tests the brokers, the registries and Kafka Connect. The test opens its own tunnel, because its settings may not be saved yet. */
 async function testAll(input: Parameters<Handlers['connections.test']>[0], connections: Connections, signal: AbortSignal) {
   const { bootstrap, security, secrets, connection, registry, connect, glue } = input
-  const kept = connection === null ? noSecrets : connections.secrets(connection)
-  const all = mergeSecrets(kept, (await withDecryptedKey(secrets)) ?? undefined)
-  // If the caller omits the route, use the saved one: the saved password must not bypass the tunnel.
-  const saved = connections.list.value.find(it => it.id === connection)?.route
-  const settings = input.route === undefined ? saved : input.route
-  const route = settings ? openTunnel(settings, all, { bootstrap }) : undefined
+  const savedSecrets = connection === null ? noSecrets : connections.secrets(connection)
+  const allSecrets = mergeSecrets(savedSecrets, (await withDecryptedKey(secrets)) ?? undefined)
+  // `route` has the tunnel's settings. If the caller omits them, use the saved ones: the saved password must not bypass the tunnel.
+  const savedTunnelSettings = connections.list.value.find(it => it.id === connection)?.route
+  const tunnelSettings = input.route === undefined ? savedTunnelSettings : input.route
+  const tunnel = tunnelSettings ? openTunnel(tunnelSettings, allSecrets, { bootstrap }) : undefined
   try {
-    const address = registryAddress(registry ?? null, security, all, route?.forClients)
-    const worker = connectAddress(connect ?? null, security, all, route?.forClients)
+    const registryEndpoint = registryAddress(registry ?? null, security, allSecrets, tunnel?.forClients)
+    const connectEndpoint = connectAddress(connect ?? null, security, allSecrets, tunnel?.forClients)
     const steps = await Promise.all([
-      testConnection(bootstrap, signal, clientSecurity(security, all), route),
-      ...(address === null ? [] : [testRegistry(address, signal)]),
-      ...(glue ? [testGlue(glueAddress(glue, clientSecurity(security, all)), signal)] : []),
-      ...(worker === null ? [] : [testConnect(worker, signal)]),
+      testConnection(bootstrap, signal, clientSecurity(security, allSecrets), tunnel),
+      ...(registryEndpoint === null ? [] : [testRegistry(registryEndpoint, signal)]),
+      ...(glue ? [testGlue(glueAddress(glue, clientSecurity(security, allSecrets)), signal)] : []),
+      ...(connectEndpoint === null ? [] : [testConnect(connectEndpoint, signal)]),
     ])
     return steps.flat()
   } finally {
-    route?.close()
+    tunnel?.close()
   }
 }
 
@@ -144,7 +145,7 @@ function changeSettings(settings: Settings, patch: Parameters<Settings['change']
 
 type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> }
 
-const definedOf = <T extends object>(patch: T): Defined<T> =>
+const omitUndefined = <T extends object>(patch: T): Defined<T> =>
   Object.fromEntries(Object.entries(patch).filter(([, value]) => value !== undefined)) as Defined<T>
 
 /** Handlers that read settings of other clients and key stores. Nothing is stored. */
@@ -155,12 +156,12 @@ const pastedHandlers: Pick<Handlers, 'connections.readSettings' | 'connections.r
   },
   async 'connections.readKeyStore'({ content, passwords }) {
     const bytes = Buffer.from(content, 'base64')
-    return viewOf(await openedWithOneOf(bytes, passwords))
+    return toKeyStoreView(await openWithAnyPassword(bytes, passwords))
   },
 }
 
 /** Reports the first error, because it belongs to the password that the user typed. */
-async function openedWithOneOf(bytes: Buffer, passwords: readonly string[]): Promise<StoreContents> {
+async function openWithAnyPassword(bytes: Buffer, passwords: readonly string[]): Promise<StoreContents> {
   let failure: unknown
   for (const password of passwords.length === 0 ? [null] : passwords) {
     try {
@@ -172,8 +173,8 @@ async function openedWithOneOf(bytes: Buffer, passwords: readonly string[]): Pro
   throw failure ?? badInput('the file contains no certificate and no key')
 }
 
-function viewOf({ trusted, chain, keyPem }: StoreContents): KeyStoreContents {
-  const subject = chain[0] === undefined ? '' : ` of ${nameIn(chain[0])}`
+function toKeyStoreView({ trusted, chain, keyPem }: StoreContents): KeyStoreContents {
+  const subject = chain[0] === undefined ? '' : ` of ${readCommonName(chain[0])}`
   const parts = [
     ...(keyPem === null ? [] : [`the private key${subject}`]),
     ...(trusted.length === 0 ? [] : [`${trusted.length} ${trusted.length === 1 ? 'certificate' : 'certificates'} to trust`]),
@@ -186,7 +187,8 @@ function viewOf({ trusted, chain, keyPem }: StoreContents): KeyStoreContents {
   }
 }
 
-const nameIn = (pem: string): string => /^CN=(.+)$/m.exec(new X509Certificate(pem).subject)?.[1] ?? 'a certificate without a name'
+const readCommonName = (pem: string): string =>
+  /^CN=(.+)$/m.exec(new X509Certificate(pem).subject)?.[1] ?? 'a certificate without a name'
 
 /** Ignores the secrets of Kafka Connect, because replacing the Kafka client would stop the charts and the sample shop. Null removes all secrets. */
 const changesCredentials = (secrets: object | null | undefined): boolean =>
@@ -194,21 +196,22 @@ const changesCredentials = (secrets: object | null | undefined): boolean =>
 
 const isPractice = (connection: string): boolean => connection.startsWith(practiceConnectionPrefix)
 
-/** Favourites and notes. They are stored on this computer, so they also work on read-only connections. `clusterOf` throws NOT_FOUND. */
+/** Favourites and notes. They are stored locally, so they also work on read-only connections. `getClusterName` throws NOT_FOUND. */
 function markHandlers(
   store: TopicMarkStore,
-  clusterOf: (connection: string) => string,
+  getClusterName: (connection: string) => string,
 ): Pick<Handlers, 'marks.watch' | 'marks.set'> {
+  // A counter that wakes the watchers after each change.
   const changes = watched(0)
-  const keyOf = (connection: string) => ({ connection, cluster: clusterOf(connection) })
+  const toStoreKey = (connection: string) => ({ connection, cluster: getClusterName(connection) })
   return {
     async *'marks.watch'({ connection }, { signal }) {
-      const key = keyOf(connection)
+      const key = toStoreKey(connection)
       for await (const _change of changes.read(signal)) yield store.read(key)
     },
     'marks.set'({ connection, topic, isFavourite, note }) {
       if (isPractice(connection)) throw refused('the practice cluster is temporary, so it has no favourites or notes')
-      const key = keyOf(connection)
+      const key = toStoreKey(connection)
       if (isFavourite !== undefined) store.setFavourite(key, topic, isFavourite)
       if (note !== undefined) store.setNote(key, topic, note.trim())
       changes.set(changes.value + 1)
@@ -217,11 +220,11 @@ function markHandlers(
   }
 }
 
-function draftHandlers(drafts: () => ProduceDrafts, clusterOf: (connection: string) => string): HandlersOf<'drafts'> {
+function draftHandlers(drafts: () => ProduceDrafts, getClusterName: (connection: string) => string): HandlersOf<'drafts'> {
   return {
-    'drafts.read': ({ connection, topic }) => Promise.resolve(drafts().read(clusterOf(connection), topic)),
+    'drafts.read': ({ connection, topic }) => Promise.resolve(drafts().read(getClusterName(connection), topic)),
     'drafts.write'({ connection, topic, draft }) {
-      if (!isPractice(connection)) drafts().write(clusterOf(connection), topic, draft)
+      if (!isPractice(connection)) drafts().write(getClusterName(connection), topic, draft)
       return Promise.resolve(null)
     },
   }

@@ -86,6 +86,7 @@ export function parseProxyOptions(args: readonly string[]) {
     throw new UsageFailure('proxy needs --to HOST:PORT, or -c with a saved connection')
   // Otherwise the credentials of one cluster would be sent to another.
   if (to !== undefined && connection !== undefined) throw new UsageFailure('-c names the cluster already: leave --to out')
+  // This only validates the address, which is passed on as text.
   if (to !== undefined) parseValue('to', to, parseBootstrap)
   const mappings = flags.all('map').map(text => parseValue('map', text, parseAddressMapping))
   const port = flags.integer('port', 0, portMax) ?? 0
@@ -105,11 +106,11 @@ export function parseExportOptions(args: readonly string[]) {
   }
 }
 
-export type BrokerOptions = ReturnType<typeof nodeOptions>
+export type BrokerOptions = ReturnType<typeof parseNodeOptions>
 
-export const parseBrokerOptions = (args: readonly string[]) => nodeOptions('broker', parseFlags(args, ownCommands.broker))
+export const parseBrokerOptions = (args: readonly string[]) => parseNodeOptions('broker', parseFlags(args, ownCommands.broker))
 
-function nodeOptions(command: string, flags: ParsedFlags) {
+function parseNodeOptions(command: string, flags: ParsedFlags) {
   const configFile = flags.last('config')
   if (configFile === undefined) throw new UsageFailure(`${command} needs --config FILE`)
   return { configFile, overrides: parseOverrides(flags.all('override')) }
@@ -117,7 +118,7 @@ function nodeOptions(command: string, flags: ParsedFlags) {
 
 export function parseFormatOptions(args: readonly string[]) {
   const flags = parseFlags(args, ownCommands.format)
-  const nodeSettings = nodeOptions('format', flags)
+  const nodeSettings = parseNodeOptions('format', flags)
   if (flags.has('standalone') && flags.has('initial-controllers'))
     throw new UsageFailure('--standalone and --initial-controllers cannot be combined')
   const release = flags.last('release-version')
@@ -172,9 +173,10 @@ function parseApplicationOptions({ last }: ParsedFlags) {
   // These are the default topics of the built-in scenarios.
   if ((names.input ?? 'orders') === (names.output ?? 'payments'))
     throw new UsageFailure('--input and --output must be different topics')
-  const input = { recordsFile: last('records'), subject: last('schema'), registryUrl: last('registry') }
-  if (input.registryUrl !== undefined && input.subject === undefined) throw new UsageFailure('--registry needs --schema SUBJECT')
-  return { guarantee, link, names, input, commands: { reset: last('reset'), result: last('result') } }
+  const inputData = { recordsFile: last('records'), subject: last('schema'), registryUrl: last('registry') }
+  if (inputData.registryUrl !== undefined && inputData.subject === undefined)
+    throw new UsageFailure('--registry needs --schema SUBJECT')
+  return { guarantee, link, names, input: inputData, commands: { reset: last('reset'), result: last('result') } }
 }
 
 const portMax = 65_535
@@ -192,6 +194,7 @@ interface ParsedFlags {
 
 /** Parses the flags of a table in `flags.mjs`. Unlike in Kafka's tools, any flag may be repeated, and the last value wins. */
 function parseFlags(args: readonly string[], command: OwnCommand, { positionalsMax = 0 } = {}): ParsedFlags {
+  // A flag without a `value` placeholder is a switch. Any other collects the text of each occurrence.
   const options = Object.entries({ ...command.unused, ...command.flags }).map(([name, { value, help, letter }]) => {
     const option = value === undefined ? flag(help) : texts(value, help)
     return [name, letter === undefined ? option : withAlias<unknown>(letter, option)] as const

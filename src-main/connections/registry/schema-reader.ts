@@ -43,7 +43,7 @@ export const schemaResponse = z.object({
   ruleSet: z.object({ domainRules: ruleList, encodingRules: ruleList }).nullish(),
 })
 const schemaId = z.number().int().min(0).max(2_147_483_647)
-const versionResponse = schemaResponse.extend({ id: schemaId, guid: z.guid().nullish().catch(null) })
+const subjectVersionResponse = schemaResponse.extend({ id: schemaId, guid: z.guid().nullish().catch(null) })
 
 /** Returns the enabled data contract rules that producers apply. A rule without a mode applies to both writing and reading. */
 function listWriteRules({ ruleSet }: z.output<typeof schemaResponse>): WriteRule[] {
@@ -58,9 +58,10 @@ export interface VersionedSchema extends RegisteredSchema {
   readonly guid?: string
 }
 
-/** Throws HttpError. */
+/** Returns the numeric id of the schema whose GUID the key has. Throws HttpError. */
 export async function readIdOfGuid(client: Pick<RegistryClient, 'request'>, key: SchemaKey): Promise<number> {
-  const [first] = parseResponse(await client.request(`${pathIn(key)}/ids`), z.array(z.object({ id: schemaId })))
+  const schemaPath = pathIn(key)
+  const [first] = parseResponse(await client.request(`${schemaPath}/ids`), z.array(z.object({ id: schemaId })))
   if (first === undefined) throw new HttpError('missing', 'the registry has no id for it')
   return first.id
 }
@@ -86,14 +87,16 @@ export interface SchemaReader {
 }
 
 export function schemaReader(client: RegistryClient): SchemaReader {
-  const readVersion = versionReader(client)
+  const readReference = createReferenceReader(client)
   const withReferences = async ({ type, schema, references, subject }: SubjectSchema): Promise<RegisteredSchema> => {
     const signal = AbortSignal.timeout(referencesTimeoutMs)
     const qualifiedReferences = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
     return {
       type,
       schema,
-      references: await resolveReferences(qualifiedReferences, (name, versionNumber) => readVersion(name, versionNumber, signal)),
+      references: await resolveReferences(qualifiedReferences, (name, versionNumber) =>
+        readReference(name, versionNumber, signal),
+      ),
     }
   }
   const toRegisteredSchema = async (response: z.output<typeof schemaResponse>) => {
@@ -115,7 +118,7 @@ export function schemaReader(client: RegistryClient): SchemaReader {
     read: async path => await toRegisteredSchema(parseResponse(await client.request(path), schemaResponse)),
     async version(subject, versionNumber, signal) {
       const path = `/subjects/${encodeURIComponent(subject)}/versions/${versionNumber}`
-      const response = parseResponse(await client.request(path, signal && { signal }), versionResponse)
+      const response = parseResponse(await client.request(path, signal && { signal }), subjectVersionResponse)
       return {
         id: response.id,
         ...(response.guid && { guid: response.guid }),
@@ -137,7 +140,7 @@ export const contextPrefix = (subject: string): string => /^:\.[^:]*:/.exec(subj
  * Reads versions of subjects. They never change, so the last `cachedVersionsMax` are cached. Includes deleted versions, because other schemas
  * may still refer to them.
  */
-function versionReader(client: RegistryClient) {
+function createReferenceReader(client: RegistryClient) {
   const cache = new Map<string, Promise<FetchedSchema>>()
   const request = async (subject: string, path: string, signal: AbortSignal): Promise<FetchedSchema> => {
     const { schema, references } = parseResponse(await client.request(path, { signal }), schemaResponse)

@@ -13,6 +13,7 @@ import { createDeadLetterEvent, type RecordEvidence } from './record-evidence.ts
 import { isInLog, judgeRecord, type RecordFate } from './record-outcome.ts'
 
 const toneRanks: Readonly<Record<HistoryHeadline['tone'], number>> = { bad: 0, warn: 1, info: 2, muted: 2, good: 3 }
+/** `groupWordings` lists the most severe outcome first. */
 const outcomesBySeverity = Object.keys(groupWordings)
 const acksAll = -1
 
@@ -29,10 +30,10 @@ export function buildRecordHistory(given: RecordEvidence): RecordHistory {
   const evidence = { ...given, deadLetters: isInLog(outcome) ? given.deadLetters : [] }
   const record = observeRecord(evidence, fate)
   const hasConsumers = position !== null && outcome !== 'not-found'
-  const judged = (hasConsumers ? evidence.groups : []).map(state => judgeGroup(record, state)).sort(mostTroubledFirst)
-  const groups = judged.map(it => it.history)
-  const covered = new Set(judged.flatMap(it => it.covered))
-  const consumers = hasConsumers && outcome !== 'marker' ? listOtherConsumers(record, covered) : []
+  const judgedGroups = (hasConsumers ? evidence.groups : []).map(state => judgeGroup(record, state)).sort(mostTroubledFirst)
+  const groups = judgedGroups.map(it => it.history)
+  const coveredByGroups = new Set(judgedGroups.flatMap(it => it.covered))
+  const consumers = hasConsumers && outcome !== 'marker' ? listOtherConsumers(record, coveredByGroups) : []
   const deadLetterEvents = evidence.deadLetters
     .filter(it => !groups.some(({ group }) => isConsumerOf(group, it.consumer)))
     .map(createDeadLetterEvent)
@@ -41,7 +42,7 @@ export function buildRecordHistory(given: RecordEvidence): RecordHistory {
     topic,
     position: position && { ...position, leaderEpoch },
     row: isInLog(outcome) ? evidence.row : null,
-    headline: chooseHeadline({ evidence, fate, judged, consumers, deadLetter: deadLetterEvents[0]?.text }),
+    headline: chooseHeadline({ evidence, fate, judgedGroups, consumers, deadLetter: deadLetterEvents[0]?.text }),
     basis: describeBasis(evidence, fate),
     outcome,
     events: [...fate.events, ...deadLetterEvents],
@@ -55,7 +56,8 @@ interface Conclusions {
   readonly evidence: RecordEvidence
   readonly fate: RecordFate
   /** The most troubled first. */
-  readonly judged: readonly JudgedGroup[]
+  readonly judgedGroups: readonly JudgedGroup[]
+  /** The consumers that none of the groups accounts for. */
   readonly consumers: readonly ConsumerHistory[]
   /** Describes a dead-letter record whose headers name none of the groups. */
   readonly deadLetter: string | undefined
@@ -71,9 +73,10 @@ function toHeadline(
 }
 
 function chooseHeadline(conclusions: Conclusions): HistoryHeadline {
-  const { evidence, fate, judged, deadLetter } = conclusions
-  const worst = judged[0]?.history
+  const { evidence, fate, judgedGroups, deadLetter } = conclusions
+  const worst = judgedGroups[0]?.history
   if (deadLetter !== undefined && worst?.tone !== 'bad') return toHeadline(groupWordings['dead-lettered'], deadLetter)
+  // That a group never got to read a deleted record says more than the deletion itself.
   if (fate.outcome !== 'visible' && worst?.outcome !== 'deleted-unread')
     return toHeadline(chooseRecordWording(fate.outcome, conclusions), describeOutcome(evidence, fate))
   const headline = chooseConsumerHeadline(conclusions)
@@ -81,14 +84,16 @@ function chooseHeadline(conclusions: Conclusions): HistoryHeadline {
   return isReassuring && evidence.copies.length > 0 ? describeCopies(evidence, headline) : headline
 }
 
-function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, fate, judged }: Conclusions): Wording {
+const hasCertainlyMissedRecord = ({ history }: JudgedGroup): boolean => history.deliveries.atMost === 0
+
+function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, fate, judgedGroups }: Conclusions): Wording {
   const wording = recordWordings[outcome]
   // Deletion and compaction are routine once every group has moved on.
-  if ((outcome === 'deleted' || outcome === 'compacted') && judged.every(it => it.history.deliveries.atMost !== 0))
-    return { tone: 'info', main: wording.main }
+  const isCleanedUp = outcome === 'deleted' || outcome === 'compacted'
+  if (isCleanedUp && !judgedGroups.some(hasCertainlyMissedRecord)) return { tone: 'info', main: wording.main }
   if (outcome === 'not-found' && evidence.position === null && evidence.matches?.coverage.gaps.length === 0)
     return recordCauseWordings['no-match']
-  const receivers = judged.filter(it => it.history.deliveries.atLeast > 0).map(it => it.history.group)
+  const receivers = judgedGroups.filter(it => it.history.deliveries.atLeast > 0).map(it => it.history.group)
   if (outcome === 'aborted' && receivers.length > 0)
     return { ...wording, consequence: `${formatList(receivers)} received it with read_uncommitted.` }
   return outcome === 'lost' ? chooseLossWording(evidence, fate) : wording
@@ -103,14 +108,14 @@ function chooseLossWording(evidence: RecordEvidence, fate: RecordFate): Wording 
   return acks.length > 0 && acks.every(it => it === acksAll) ? recordCauseWordings.unacknowledged : wording
 }
 
-function chooseConsumerHeadline({ evidence, judged, consumers }: Conclusions): HistoryHeadline {
-  const [worst] = judged
-  if (worst?.history.tone === 'good' && judged.length > 1)
-    return toHeadline(groupWordings.delivered, `All ${plural(judged.length, 'group')} received and committed it.`)
+function chooseConsumerHeadline({ evidence, judgedGroups, consumers }: Conclusions): HistoryHeadline {
+  const [worst] = judgedGroups
+  if (worst?.history.tone === 'good' && judgedGroups.length > 1)
+    return toHeadline(groupWordings.delivered, `All ${plural(judgedGroups.length, 'group')} received and committed it.`)
   if (worst !== undefined) return toHeadline(worst.wording, worst.history.summary, worst.history.group)
   const consumer = consumers.find(it => it.outcome === 'started-after') ?? consumers[0]
   if (consumer !== undefined) return toHeadline(chooseUngroupedWording(consumer), consumer.summary)
-  // A group whose consumers cannot join does not exist, so only the doctor knows of it.
+  // A group whose consumers cannot join does not exist, so it appears only in the findings of the diagnosis.
   const obstacle = evidence.findings.find(it => it.level === 'problem' && it.groups.length > 0 && it.about.kind !== 'group')
   return toHeadline(withFinding(recordCauseWordings['no-consumer'], obstacle), `No group is known to consume ${evidence.topic}.`)
 }
@@ -120,7 +125,7 @@ function chooseUngroupedWording({ outcome, events }: ConsumerHistory): Wording {
   return recordCauseWordings[events.length > 1 ? 'no-group-repeated' : 'no-group']
 }
 
-/** Each copy is delivered once, so only the log shows why the application sees the record twice. */
+/** A copy is a record with the same key and value. Each is delivered once, so only the log shows why the record arrives twice. */
 function describeCopies({ copies, findings }: RecordEvidence, { rest, group }: HistoryHeadline): HistoryHeadline {
   const offsets = copies.map(it => it.offset).sort((one, other) => one - other)
   const where = `${offsets.length === 1 ? 'offset' : 'offsets'} ${formatList(offsets.map(it => formatCount(it)))}`

@@ -6,23 +6,25 @@ export type CompareBytes = (a: Uint8Array, aFrom: number, aTo: number, b: Uint8A
 
 /** Natural order: compares bytes, but compares runs of digits numerically, so `order-9` comes before `order-10`. */
 export const compareText: CompareBytes = (a, aFrom, aTo, b, bFrom, bTo) => {
-  const same = sameBytes(a, aFrom, aTo, b, bFrom, bTo)
-  const aAt = aFrom + same
-  const bAt = bFrom + same
-  const aDigits = digitsFrom(a, aAt, aTo)
-  const bDigits = digitsFrom(b, bAt, bTo)
-  const isInNumber = same > 0 && isDigit(a[aAt - 1]!)
-  if (aDigits !== bDigits && (isInNumber || (aDigits > 0 && bDigits > 0))) return aDigits - bDigits
+  const commonLength = measureCommonPrefix(a, aFrom, aTo, b, bFrom, bTo)
+  const aAt = aFrom + commonLength
+  const bAt = bFrom + commonLength
+  const aDigits = countDigits(a, aAt, aTo)
+  const bDigits = countDigits(b, bAt, bTo)
+  const isInNumber = commonLength > 0 && isDigit(a[aAt - 1]!)
+  const areBothNumbers = isInNumber || (aDigits > 0 && bDigits > 0)
+  // Of two numbers, the one with more digits is larger.
+  if (aDigits !== bDigits && areBothNumbers) return aDigits - bDigits
   return byteOrEnd(a, aAt, aTo) - byteOrEnd(b, bAt, bTo)
 }
 
 export const compareBytes: CompareBytes = (a, aFrom, aTo, b, bFrom, bTo) => {
-  const same = sameBytes(a, aFrom, aTo, b, bFrom, bTo)
-  return byteOrEnd(a, aFrom + same, aTo) - byteOrEnd(b, bFrom + same, bTo)
+  const commonLength = measureCommonPrefix(a, aFrom, aTo, b, bFrom, bTo)
+  return byteOrEnd(a, aFrom + commonLength, aTo) - byteOrEnd(b, bFrom + commonLength, bTo)
 }
 
 /** Returns the length of the common prefix. */
-const sameBytes: CompareBytes = (a, aFrom, aTo, b, bFrom, bTo) => {
+const measureCommonPrefix: CompareBytes = (a, aFrom, aTo, b, bFrom, bTo) => {
   const length = Math.min(aTo - aFrom, bTo - bFrom)
   let same = 0
   while (same < length && a[aFrom + same] === b[bFrom + same]) same++
@@ -32,9 +34,11 @@ const sameBytes: CompareBytes = (a, aFrom, aTo, b, bFrom, bTo) => {
 /** The end of a key sorts before any byte. */
 const byteOrEnd = (bytes: Uint8Array, at: number, to: number): number => (at < to ? bytes[at]! : -1)
 
-const isDigit = (byte: number): boolean => byte >= 0x30 && byte <= 0x39
+const digit0 = 0x30
+const digit9 = 0x39
+const isDigit = (byte: number): boolean => byte >= digit0 && byte <= digit9
 
-function digitsFrom(bytes: Uint8Array, from: number, to: number): number {
+function countDigits(bytes: Uint8Array, from: number, to: number): number {
   let at = from
   while (at < to && isDigit(bytes[at]!)) at++
   return at - from
@@ -42,45 +46,45 @@ function digitsFrom(bytes: Uint8Array, from: number, to: number): number {
 
 /** The number of bytes that fit exactly into a JavaScript number. */
 const numberBytes = 6
-const numbersEach = 2
-const prefixBytes = numberBytes * numbersEach
+const numbersPerKey = 2
+const comparedBytes = numberBytes * numbersPerKey
 /** The longest common prefix that is skipped. Keys of a topic often start with the same text. */
 const commonBytesMax = 64
-const digitFrom = 0x30
-const digitTo = 0x39
 
 /** What sorting needs of a `KeyTable`. */
 interface KeyPrefixes {
   readonly count: number
+  /** Fills `out` with the start of a key, as the function `copyStart` below does. */
   copyStart(id: number, out: Uint8Array, isText: boolean): void
 }
 
 /**
- * Returns a comparator for key prefixes, in natural or byte order, which returns 0 if the prefixes are equal. Comparing numbers instead
- * of bytes makes sorting a million keys several times faster.
+ * Returns a comparator of key ids, in natural or byte order. It compares only the `comparedBytes` after the prefix that all keys share,
+ * and returns 0 if those are equal. They are packed into two numbers, which makes sorting a million keys several times faster.
  */
 export function prefixOrder(table: KeyPrefixes, ids: Uint32Array, isText: boolean): (a: number, b: number) => number {
-  const first = new Float64Array(table.count)
-  const second = new Float64Array(table.count)
-  const common = commonStart(table, ids, isText)
-  const start = new Uint8Array(common + prefixBytes)
+  const firstNumbers = new Float64Array(table.count)
+  const secondNumbers = new Float64Array(table.count)
+  const commonLength = measurePrefixOfAll(table, ids, isText)
+  const start = new Uint8Array(commonLength + comparedBytes)
   for (const id of ids) {
     table.copyStart(id, start, isText)
-    first[id] = numberAt(start, common)
-    second[id] = numberAt(start, common + numberBytes)
+    firstNumbers[id] = readNumber(start, commonLength)
+    secondNumbers[id] = readNumber(start, commonLength + numberBytes)
   }
-  return (a, b) => first[a]! - first[b]! || second[a]! - second[b]!
+  return (a, b) => firstNumbers[a]! - firstNumbers[b]! || secondNumbers[a]! - secondNumbers[b]!
 }
 
-function numberAt(bytes: Uint8Array, from: number): number {
+function readNumber(bytes: Uint8Array, from: number): number {
   let number = 0
   for (let at = from; at < from + numberBytes; at++) number = number * 256 + bytes[at]!
   return number
 }
 
 /** Returns the length of the prefix that all keys share. */
-function commonStart(table: KeyPrefixes, ids: Uint32Array, isText: boolean): number {
+function measurePrefixOfAll(table: KeyPrefixes, ids: Uint32Array, isText: boolean): number {
   const first = new Uint8Array(commonBytesMax)
+  // This view shrinks to the length that the keys so far have in common.
   let other = new Uint8Array(commonBytesMax)
   if (ids.length > 0) table.copyStart(ids[0]!, first, isText)
   for (const id of ids) {
@@ -102,14 +106,15 @@ export function copyStart(bytes: Uint8Array, from: number, to: number, out: Uint
   let isInNumber = false
   while (at < to && length < out.length) {
     const byte = bytes[at]!
-    const isDigit = byte >= digitFrom && byte <= digitTo
-    if (isText && isDigit && !isInNumber) {
-      const digits = digitsFrom(bytes, at, to)
+    const isDigitByte = byte >= digit0 && byte <= digit9
+    if (isText && isDigitByte && !isInNumber) {
+      const digits = countDigits(bytes, at, to)
       // The length byte stays within the digit range, so that numbers still sort before letters.
-      out[length++] = digitFrom + Math.min(digits, 9)
+      out[length++] = digit0 + Math.min(digits, 9)
+      // The length byte `9` means nine or more digits, and is followed by the real length.
       if (digits >= 9) out[length++] = Math.min(digits, 255)
     }
-    isInNumber = isDigit
+    isInNumber = isDigitByte
     if (length < out.length) out[length++] = byte
     at++
   }

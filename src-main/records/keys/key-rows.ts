@@ -38,7 +38,8 @@ export interface RowsSource {
 }
 
 export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSource): KeyRows {
-  const { table, changes, found: scannedRanges } = keys
+  // `keyChanges` is set if two points in time are compared. It has the earlier offset of each key.
+  const { table, changes: keyChanges, found: scannedRanges } = keys
   const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const cachedRecords = new Map<string, LogRecord>()
   /** Returns the records at these positions, keyed by `positionName`. Fetches those that are not cached. */
@@ -60,7 +61,7 @@ export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSou
     const placeholder = { ...toKeyRecord(table.key(id)), offset: table.offsets[id]!, timestampMs: table.times[id]! }
     return {
       record: toRow(now ?? placeholder),
-      state: getKeyState(table, changes, id),
+      state: getKeyState(table, keyChanges, id),
       versions: table.versions[id]!,
       before: before === undefined ? null : toRow(before),
       ...(changedFields === undefined ? {} : { changes: changedFields }),
@@ -70,11 +71,11 @@ export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSou
   }
   const findPositions = (id: number) => {
     const partition = table.partitions[id]!
-    const state = getKeyState(table, changes, id)
-    const before = state === 'changed' || state === 'removed' ? changes?.offsets[id] : undefined
+    const state = getKeyState(table, keyChanges, id)
+    const earlierOffset = state === 'changed' || state === 'removed' ? keyChanges?.offsets[id] : undefined
     return {
       now: { partition, offset: table.offsets[id]! },
-      before: before === undefined ? undefined : { partition, offset: before },
+      before: earlierOffset === undefined ? undefined : { partition, offset: earlierOffset },
     }
   }
   return {
@@ -107,8 +108,8 @@ function copyRecord(record: LogRecord): LogRecord {
 
 /** Larger values are compared in the inspector only. */
 const valueBytesMax = 262_144
-const changesMax = 12
-const fieldsMax = 500
+const changedFieldsMax = 12
+const comparedFieldsMax = 500
 const depthMax = 4
 const tokenCharsMax = 80
 
@@ -119,14 +120,19 @@ function listChangedFields(before: LogRecord, now: LogRecord, decoding: Decoding
   if (oldJson === undefined || newJson === undefined) return undefined
   const allPaths = [...listLeafPaths(oldJson.value), ...listLeafPaths(newJson.value)]
   const distinctPaths = new Map(allPaths.map(path => [JSON.stringify(path), path]))
-  const paths = [...distinctPaths.values()].slice(0, fieldsMax)
+  const paths = [...distinctPaths.values()].slice(0, comparedFieldsMax)
   const tree = buildPathTree(paths)
+  // A token is the JSON text of a field, as it was written. There is a list of them for each path.
   const oldTokens = findExactValues(oldJson.text, tree, paths.length)
   const newTokens = findExactValues(newJson.text, tree, paths.length)
   return paths
-    .map((path, index) => ({ path: formatPath(path), before: tokenText(oldTokens[index]), now: tokenText(newTokens[index]) }))
+    .map((path, index) => ({
+      path: formatPath(path),
+      before: formatFirstToken(oldTokens[index]),
+      now: formatFirstToken(newTokens[index]),
+    }))
     .filter(field => field.before !== field.now)
-    .slice(0, changesMax)
+    .slice(0, changedFieldsMax)
     .map(field => ({ path: field.path, before: shorten(field.before), now: shorten(field.now) }))
 }
 
@@ -157,7 +163,7 @@ function* listLeafPaths(value: object, path: readonly string[] = []): Generator<
   }
 }
 
-const tokenText = (tokens: readonly string[] | undefined): string | null =>
+const formatFirstToken = (tokens: readonly string[] | undefined): string | null =>
   tokens?.[0] === undefined ? null : minifyJson(tokens[0])
 
 const shorten = (text: string | null): string | null =>

@@ -1,4 +1,5 @@
-// Loads the encoders for the parts of a record (key, value, headers) that need a schema or a custom decoder.
+// Loads the encoders for the parts of a record (key, value, headers) that need a schema or a custom decoder. A "typed" part is one as
+// the user typed it: a text and its encoding.
 // An "envelope" is what a serializer adds to name the schema, such as Confluent's magic byte and schema id. Unless the request names an
 // envelope, a part gets one that the topic's recent records have, so that the topic's consumers can read it.
 import { badInput } from '../../base/failures.ts'
@@ -51,28 +52,28 @@ async function loadEncoder(
 ): Promise<(PartEncoder & Partial<RegistryEncoder>) | undefined> {
   const { local: localSchemas, custom: findCustomDecoder } = sources
   // A header is encoded like a value.
-  const part = target.part === 'header' ? 'value' : target.part
+  const encodedAs = target.part === 'header' ? 'value' : target.part
   const needsTopicEnvelope = target.part !== 'header' && typed.envelope === undefined
   const listUsualEnvelopes = async (decoder: ChosenDecoder) =>
-    needsTopicEnvelope ? ((await sources.listEnvelopes?.(part, decoder)) ?? []) : []
+    needsTopicEnvelope ? ((await sources.listEnvelopes?.(encodedAs, decoder)) ?? []) : []
   // Adds the envelope, if there is one, to an encoder that does not use the registry.
   const addEnvelope = async (decoder: ChosenDecoder, encode: PartEncoder['encode']): Promise<PartEncoder> => {
     const envelope = typed.envelope ?? (await listUsualEnvelopes(decoder)).find(it => it.localSchema !== undefined)
     if (envelope === undefined) return { encode }
-    const { wrap, headers } = createEnvelopeWriter(envelope, part)
+    const { wrap, headers } = createEnvelopeWriter(envelope, encodedAs)
     return { encode: text => wrap(encode(text)), headers, envelope }
   }
-  const { encoding, schema, decoder } = typed
+  const { encoding, schema, decoder: decoderName } = typed
   if (encoding === 'registry')
-    return await loadRegistryEncoder(typed, { ...target, part, usual: await listUsualEnvelopes('auto') }, sources)
+    return await loadRegistryEncoder(typed, { ...target, part: encodedAs, usual: await listUsualEnvelopes('auto') }, sources)
   if (encoding === 'schema' && schema !== undefined) {
     const encode = localSchemas?.encoder(schema.slice('schema:'.length))
     return encode && (await addEnvelope(schema, encode))
   }
-  if (encoding !== 'custom' || !decoder || findCustomDecoder === undefined) return undefined
+  if (encoding !== 'custom' || !decoderName || findCustomDecoder === undefined) return undefined
   const hasRegistryEnvelope = typed.envelope !== undefined && typed.envelope.localSchema === undefined
   if (hasRegistryEnvelope) throw badInput(`${target.part}: a custom decoder cannot write this envelope`)
-  return await addEnvelope(`custom:${decoder}`, text =>
-    findCustomDecoder(decoder).encode(text, target, typed.envelope?.localSchema),
+  return await addEnvelope(`custom:${decoderName}`, text =>
+    findCustomDecoder(decoderName).encode(text, target, typed.envelope?.localSchema),
   )
 }

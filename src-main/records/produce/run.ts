@@ -143,8 +143,8 @@ export type ProduceManyRequest = ParsedOf<'records.produceMany'>
 const batchBytes = 262_144
 /** The brokers' default for transaction.max.timeout.ms. */
 const transactionTimeoutMs = 900_000
-/** The loop yields to the event loop after this time. */
-const sliceMs = 5
+/** `sendAll` yields to the event loop after this time. */
+const yieldIntervalMs = 5
 
 /**
  * Returns a function that creates the records of a run. Throws BAD_INPUT for invalid templates immediately, and for invalid results later.
@@ -154,6 +154,7 @@ export function createRecordFactory(
     Partial<Pick<ProduceManyRequest, 'generate' | 'seed'>>,
   encoders?: PartEncoders,
 ): (context: TemplateContext) => BytesToSend {
+  // A part is the key or the value. `typed` is the part as the user typed it: a text and its encoding.
   const compilePart = (name: 'key' | 'value') => {
     const typed = request[name]
     const isGeneratedFromSchema = request.generate?.includes(name) === true
@@ -230,15 +231,15 @@ export async function sendAll(job: SendJob): Promise<void> {
     const lines = path === null ? undefined : await openNonEmptyLines(path)
     const count = request.count ?? (lines === undefined ? 1 : Number.POSITIVE_INFINITY)
     const startMs = performance.now()
-    let sliceStartMs = startMs
+    let lastYieldMs = startMs
     for (let index = 0; index < count; index += 1) {
       const line = lines === undefined ? '' : await lines.next()
       if (line === undefined) break
       await waitUntilDue(request.ratePerSecond, index, startMs, signal)
       await limiter.waitForRoom()
-      if (performance.now() - sliceStartMs > sliceMs) {
+      if (performance.now() - lastYieldMs > yieldIntervalMs) {
         await setImmediate()
-        sliceStartMs = performance.now()
+        lastYieldMs = performance.now()
       }
       signal.throwIfAborted()
       const record = job.make({ index, line, nowMs: job.nowMs(), random: job.random })

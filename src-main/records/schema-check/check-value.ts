@@ -1,3 +1,5 @@
+// Checks whether existing values can be read with a new schema, the reader. The writer is the schema that a value was written with.
+// A violation has a `problem`, which describes this value, and a shorter `cause`, which values with the same defect share.
 import { visitAvro } from '../../formats/decoders/avro/avro.ts'
 import { findReadProblems, readSchema, type ReadSchema } from '../../schema-registry/read-schema.ts'
 import { formatErrorPath } from '../../formats/decoders/decoder.ts'
@@ -14,32 +16,33 @@ export type ValueCheck = (writer: RegisteredSchema, value: Uint8Array) => Violat
  * Checks the values themselves for Avro and JSON. For Protobuf, compares the new schema with the one that the value was written
  * with. Throws an Error if the text is not a schema.
  */
-export function createValueCheck(next: RegisteredSchema): ValueCheck {
-  const reader = readSchema(next.type, next.schema, next.references)
-  const checkJson = next.type === 'JSON' ? createJsonValidator(next.schema, next.references) : undefined
-  const writers = new Map<RegisteredSchema, ReadSchema>()
-  const byWriter = new Map<RegisteredSchema, readonly Violation[]>()
-  const readWriter = (writer: RegisteredSchema): ReadSchema => {
-    const known = writers.get(writer) ?? readSchema(writer.type, writer.schema, writer.references)
-    writers.set(writer, known)
-    return known
+export function createValueCheck(newSchema: RegisteredSchema): ValueCheck {
+  const reader = readSchema(newSchema.type, newSchema.schema, newSchema.references)
+  const checkJson = newSchema.type === 'JSON' ? createJsonValidator(newSchema.schema, newSchema.references) : undefined
+  const parsedWriters = new Map<RegisteredSchema, ReadSchema>()
+  const violationsByWriter = new Map<RegisteredSchema, readonly Violation[]>()
+  const parseWriter = (writer: RegisteredSchema): ReadSchema => {
+    const parsed = parsedWriters.get(writer) ?? readSchema(writer.type, writer.schema, writer.references)
+    parsedWriters.set(writer, parsed)
+    return parsed
   }
-  const schemaViolations = (writer: RegisteredSchema): readonly Violation[] => {
+  const compareSchemas = (writer: RegisteredSchema): readonly Violation[] => {
     const violations =
-      byWriter.get(writer) ??
-      findReadProblems(reader, readWriter(writer)).map(({ path, text }) => ({ problem: `${path}: ${text}`, cause: text }))
-    byWriter.set(writer, violations)
+      violationsByWriter.get(writer) ??
+      findReadProblems(reader, parseWriter(writer)).map(({ path, text }) => ({ problem: `${path}: ${text}`, cause: text }))
+    violationsByWriter.set(writer, violations)
     return violations
   }
   return (writer, value) => {
     try {
-      if (writer.type !== next.type)
+      if (writer.type !== newSchema.type)
         return [{ problem: `it was written with a schema of the type ${writer.type}`, cause: 'another type of schema' }]
       if (checkJson !== undefined) return checkJson(jsonText(value))
-      const written = readWriter(writer)
-      if (schemaViolations(writer).length === 0 || reader.type !== 'AVRO' || written.type !== 'AVRO')
-        return schemaViolations(writer)
-      return findAvroViolations(reader.schema, written.schema, value)
+      const parsedWriter = parseWriter(writer)
+      const violations = compareSchemas(writer)
+      // If the schemas are compatible, every value can be read. Otherwise, an Avro value may still avoid the incompatible parts.
+      if (violations.length === 0 || reader.type !== 'AVRO' || parsedWriter.type !== 'AVRO') return violations
+      return findAvroViolations(reader.schema, parsedWriter.schema, value)
     } catch (error) {
       return [{ problem: (error as Error).message, cause: 'cannot be decoded' }]
     }
@@ -87,11 +90,16 @@ class ResolutionCheck implements AvroVisitor {
     this.#reader = reader
   }
 
+  /**
+   * Called for each value. `read` returns its JSON, and calls this method for the values inside it. `step` leads to it from its parent:
+   * a field (an object), an array index or a map key, or undefined for the root and for the branch of a union. No text is produced.
+   */
   value(writer: AvroType, read: AvroReader, step: AvroStep): string {
     const parentWriter = this.#writer
     const parentReader = this.#reader
-    const expected = this.#readerTypeAt(step)
-    this.#at(typeof step === 'object' ? step.name : step, typeof step === 'object', () => {
+    const expected = this.#findReaderType(step)
+    const isField = typeof step === 'object'
+    this.#withStep(isField ? step.name : step, isField, () => {
       const reader = writer.kind === 'union' || expected === undefined ? expected : this.#resolve(writer, expected)
       this.#writer = writer
       this.#reader = reader
@@ -102,30 +110,35 @@ class ResolutionCheck implements AvroVisitor {
     return ''
   }
 
-  #readerTypeAt(step: AvroStep): AvroType | undefined {
+  #findReaderType(step: AvroStep): AvroType | undefined {
     const reader = this.#reader
     if (step === undefined) return reader
-    if (typeof step !== 'object')
-      return reader?.kind === 'array' ? reader.items : reader?.kind === 'map' ? reader.values : undefined
-    const written = (this.#writer as AvroRecord).fields
-    const isRenamed = ({ name, aliases }: AvroField) => aliases.includes(step.name) && !written.some(it => it.name === name)
+    if (typeof step !== 'object') {
+      if (reader?.kind === 'array') return reader.items
+      return reader?.kind === 'map' ? reader.values : undefined
+    }
+    const writerFields = (this.#writer as AvroRecord).fields
+    const isRenamed = ({ name, aliases }: AvroField) => aliases.includes(step.name) && !writerFields.some(it => it.name === name)
     return reader?.kind === 'record' ? reader.fields.find(it => it.name === step.name || isRenamed(it))?.type : undefined
   }
 
+  /** Returns the reader type, or the branch of it, that reads the writer type. Reports a violation if there is none. */
   #resolve(writer: AvroType, reader: AvroType): AvroType | undefined {
     const branches = reader.kind === 'union' ? reader.branches : [reader]
     const branch = branches.find(it => isAlike(it, writer)) ?? branches.find(it => canPromote(it, writer))
     const problem = reader.kind === 'union' ? 'no branch of the union reads' : `${branchName(reader)} does not read`
-    if (branch === undefined) this.#report(`${problem} ${branchName(writer)}`, field => `${field} is ${kindText(writer)}`)
+    if (branch === undefined) this.#report(`${problem} ${branchName(writer)}`, field => `${field} is ${describeKind(writer)}`)
     return branch
   }
 
   #check(writer: AvroType, reader: AvroType | undefined, json: string): void {
     if (writer.kind === 'record' && reader?.kind === 'record') {
-      const written = new Set(writer.fields.map(({ name }) => name))
-      for (const { name, aliases, fallback } of reader.fields)
-        if (fallback === undefined && ![name, ...aliases].some(it => written.has(it)))
-          this.#at(name, true, () => this.#report('the record does not have it, and there is no default', field => `no ${field}`))
+      const writerFieldNames = new Set(writer.fields.map(({ name }) => name))
+      for (const { name, aliases, fallback: defaultValue } of reader.fields)
+        if (defaultValue === undefined && ![name, ...aliases].some(it => writerFieldNames.has(it)))
+          this.#withStep(name, true, () =>
+            this.#report('the record does not have it, and there is no default', field => `no ${field}`),
+          )
     } else if (writer.kind === 'enum' && reader?.kind === 'enum' && reader.fallback === undefined) {
       const symbol = JSON.parse(json) as string
       if (!reader.symbols.includes(symbol))
@@ -137,7 +150,8 @@ class ResolutionCheck implements AvroVisitor {
       )
   }
 
-  #at(step: string | number | undefined, isField: boolean, visit: () => void): void {
+  /** Calls `visit` with the step appended to the current path. */
+  #withStep(step: string | number | undefined, isField: boolean, visit: () => void): void {
     if (step === undefined) return visit()
     if (isField) this.#fields.push(String(step))
     this.#path.push(step)
@@ -146,8 +160,8 @@ class ResolutionCheck implements AvroVisitor {
     if (isField) this.#fields.pop()
   }
 
-  #report(problem: string, causeOf: (field: string) => string): void {
-    const cause = causeOf(fieldText(this.#fields))
+  #report(problem: string, describeCause: (field: string) => string): void {
+    const cause = describeCause(fieldText(this.#fields))
     if (!this.violations.has(cause))
       this.violations.set(cause, {
         cause,
@@ -156,7 +170,7 @@ class ResolutionCheck implements AvroVisitor {
   }
 }
 
-const kindText = ({ kind }: AvroType): string =>
+const describeKind = ({ kind }: AvroType): string =>
   kind === 'null' || kind === 'bytes' || kind === 'fixed' ? kind : `${/^[aei]/.test(kind) ? 'an' : 'a'} ${kind}`
 
 /**

@@ -18,15 +18,15 @@ import type { RecordFields } from './record-fields.ts'
 type IsPlain = (from: number, to: number) => boolean
 
 /** Matches search texts that could be found in decoded binary data although the raw bytes do not contain them, such as hex digits. */
-const mayBeBinary = /^[\da-f+-]*$|[^!-~]|\./i
+const mayOccurInBinary = /^[\da-f+-]*$|[^!-~]|\./i
 
 /** For testing whether the chosen decoder shows text as text. Five bytes are never taken for a number. */
 const sampleText = new TextEncoder().encode('plain')
 
 /** Prepares the check in three stages: for a needle, then for the cursor of a batch, and finally for the record at that cursor. */
 export function plainRecords(needle: Needle, fields: RecordFields): (cursor: RecordCursor) => () => boolean {
-  const { bytes, decodedParts, isName = false } = needle
-  // The needle is only ever compared with raw bytes, so every record is plain.
+  const { bytes, decodedParts, isName: isJsonName = false } = needle
+  // If no part is decoded for the search, the needle is only compared with raw bytes, so every record is plain.
   if (decodedParts.length === 0) return () => () => true
   const { decoding } = fields
   const checksKey = decodedParts.includes('key')
@@ -34,13 +34,13 @@ export function plainRecords(needle: Needle, fields: RecordFields): (cursor: Rec
   // A header may name the schema of the key or value. Such a header is binary, so checking the headers detects those records too.
   const checksHeaders = decoding.needsSchemas || decodedParts.includes('header')
   const text = Buffer.from(bytes).toString('latin1')
-  const occursOnlyInText = isName || !mayBeBinary.test(text)
-  const mayBeNumber = !isName && /^[\de.+-]*$/i.test(text)
+  const occursOnlyInText = isJsonName || !mayOccurInBinary.test(text)
+  const mayBeNumber = !isJsonName && /^[\de.+-]*$/i.test(text)
   const mayKeyBeText = !decoding.isBinary('key', sampleText)
   const mayValueBeText = !decoding.isBinary('value', sampleText)
   // Each needle has a bit by which `mayShow` identifies it. 0 means that it is not registered, and `mayShow` is then always true.
-  const keyBit = checksKey && !isName ? fields.key.addNeedle(Buffer.from(bytes).toString()) : 0
-  const valueBit = checksValue && !isName ? fields.value.addNeedle(Buffer.from(bytes).toString()) : 0
+  const keyBit = checksKey && !isJsonName ? fields.key.addNeedle(Buffer.from(bytes).toString()) : 0
+  const valueBit = checksValue && !isJsonName ? fields.value.addNeedle(Buffer.from(bytes).toString()) : 0
   const listHarmlessHeaders = createHarmlessHeaderLookup(needle, decoding)
   return cursor => {
     const isPlain = createPlainTextTest(cursor.bytes)
@@ -49,6 +49,7 @@ export function plainRecords(needle: Needle, fields: RecordFields): (cursor: Rec
     // The bytes of a number may be printable by chance.
     const keyNumberSizes = checksKey && mayBeNumber ? decoding.numberSizes('key') : 0
     const valueNumberSizes = checksValue && mayBeNumber ? decoding.numberSizes('value') : 0
+    // `readEnveloped` scans the fields of the part, and returns whether it could.
     function isKeyPlain({ keyAt, keyLength }: RecordCursor): boolean {
       if (fields.key.findEnvelope(cursor) !== undefined)
         return fields.key.readEnveloped(cursor) && !fields.key.mayShow(keyBit) && needle.isKey?.(cursor.key()) !== true
@@ -162,6 +163,7 @@ function createPlainJsonTest(bytes: Uint8Array, isPlain: IsPlain, needleText: st
     const next = buffer.indexOf(backslash, from)
     return next === -1 ? bytes.length : next
   }
+  // The position of the next backslash is kept between records, so that the batch is searched only once.
   let escapeAt = -1
   return (from, to) => {
     const firstByte = bytes[from]
@@ -172,11 +174,11 @@ function createPlainJsonTest(bytes: Uint8Array, isPlain: IsPlain, needleText: st
       // The escapes `\/` and `\uXXXX` may hide a character of the needle.
       const escapeLetter = bytes[escapeAt + 1]
       if (escapeLetter === slash && needleHasSlash) return false
-      if (escapeLetter === letterU && mayBeAscii.test(buffer.toString('latin1', escapeAt + 2, escapeAt + 6))) return false
+      if (escapeLetter === letterU && asciiEscapeCode.test(buffer.toString('latin1', escapeAt + 2, escapeAt + 6))) return false
     }
     return isPlain(from, from + startBytes)
   }
 }
 
 /** Matches the escape codes of ASCII characters, and of letters that equal one when case is ignored. */
-const mayBeAscii = /^(?:00[0-7].|0130|017f|212a)/i
+const asciiEscapeCode = /^(?:00[0-7].|0130|017f|212a)/i

@@ -91,7 +91,7 @@ async function listHops(context: Context): Promise<DownstreamHop[]> {
   // Breadth first: `searchOutput` appends further steps while this loop is running.
   for (const step of walk.steps)
     for (const { consumer, outputs, repartitions } of listConsumers(context.map, step.topic)) {
-      const obstacle = await passRepartitions(context, walk, { step, consumer }, repartitions)
+      const obstacle = await searchRepartitionTopics(context, walk, { step, consumer }, repartitions)
       const route = { from: step.topic, consumer }
       if (outputs.length === 0)
         walk.hops.push({ ...route, topic: null, ...toUnknown(`It is not known where ${consumer} produces to.`) })
@@ -122,7 +122,7 @@ interface Consumption {
 const isBeyondLimit = (walk: Walk, step: Step): boolean => step.path.length > depthMax || walk.searches >= searchesMax
 
 /** Adds a hop for each repartition topic that has the record. Returns the first reason why the output may not exist yet. */
-async function passRepartitions(
+async function searchRepartitionTopics(
   context: Context,
   walk: Walk,
   { step, consumer }: Consumption,
@@ -231,13 +231,13 @@ const toWaitingObstacle = (topic: string): Obstacle => ({ isPending: false, reas
  * missing. It may still be waiting there under another key, unless the application has committed the whole searched range.
  */
 async function searchRepartition(context: Context, step: Step, consumer: string, topic: string) {
-  const { match, gap, ranges } = await searchTopic(context, step, topic)
+  const { match, gap: incompleteReason, ranges } = await searchTopic(context, step, topic)
   const row = match?.rows.at(-1)
   if (match?.outcome === 'unknown') return { match, obstacle: toWaitingObstacle(topic) }
   if (row !== undefined) return { match, obstacle: checkCommit(context, consumer, toPosition({ topic, row }), ` in ${topic}`) }
   const isConsumed = ({ partition, fromOffset, toOffset }: OffsetRange) =>
     toOffset <= fromOffset || checkCommit(context, consumer, { topic, partition, offset: toOffset - 1 }) === undefined
-  const isDrained = gap === undefined && ranges.every(isConsumed)
+  const isDrained = incompleteReason === undefined && ranges.every(isConsumed)
   return { match, obstacle: isDrained ? undefined : toWaitingObstacle(topic) }
 }
 
@@ -246,18 +246,22 @@ const toUnknown = (text: string, rows: readonly RecordRow[] = []): Judgement => 
 /** As in Kafka's records. A search from this time covers the whole topic. */
 const noTimestamp = -1
 
-/** `match` is undefined unless the topic has a record with the link that is, or may become, the output. */
+/**
+ * Searches a topic for the output of a step. `match` is undefined unless the topic has a record with the link that is, or may become,
+ * the output. `gap` says why the search was incomplete, if it was.
+ */
 async function searchTopic(context: Context, step: Step, topic: string) {
   const { link, value } = context
   // A timestamp in the future says nothing about when the output was produced.
   const isInFuture = step.row.timestampMs > context.map.asOfMs + clockSkewMs
   const sinceMs = isInFuture ? noTimestamp : step.row.timestampMs
+  // `transaction` is null unless the record's transaction is open or aborted.
   const isOutput = (row: RecordRow) => row.timestampMs >= sinceMs && row.transaction === null
-  const search = await searchSince(context, topic, link.toQuery(value), sinceMs, isOutput)
-  const laterRows = search.rows.filter(row => row.timestampMs >= sinceMs)
+  const result = await searchSince(context, topic, link.toQuery(value), sinceMs, isOutput)
+  const laterRows = result.rows.filter(row => row.timestampMs >= sinceMs)
   const abortedRows = laterRows.filter(row => row.transaction === 'aborted').slice(0, abortedShownMax)
-  const conclude = (match: Judgement | undefined) => ({ ...search, topic, sinceMs, aborted: abortedRows, match })
-  const outputRow = search.rows.find(isOutput)
+  const conclude = (match: Judgement | undefined) => ({ ...result, topic, sinceMs, aborted: abortedRows, match })
+  const outputRow = result.rows.find(isOutput)
   const linkName = link.field ?? 'trace ID'
   if (outputRow !== undefined) {
     // Kafka Streams gives its output the timestamp of the input.
@@ -283,22 +287,23 @@ async function judgeAbsence(
   context: Context,
   step: Step,
   consumer: string,
-  search: Awaited<ReturnType<typeof searchTopic>>,
+  result: Awaited<ReturnType<typeof searchTopic>>,
   obstacle: Obstacle | undefined,
 ): Promise<Judgement> {
-  const { topic, sinceMs, aborted: rows } = search
+  const { topic, sinceMs, aborted: rows } = result
   const linkName = context.link.field ?? 'trace ID'
   if (obstacle?.isPending) return { outcome: 'pending', text: `${obstacle.reason}, so it may still reach ${topic}.`, rows }
   const toUncertainAbsence = (reason: string) => toUnknown(`Not found in ${topic}, but ${reason}.`, rows)
   if (obstacle !== undefined) return toUncertainAbsence(obstacle.reason)
-  if (search.gap !== undefined) return toUncertainAbsence(search.gap)
-  const olderRow = search.rows.findLast(row => row.timestampMs < sinceMs)
+  if (result.gap !== undefined) return toUncertainAbsence(result.gap)
+  const olderRow = result.rows.findLast(row => row.timestampMs < sinceMs)
   if (olderRow !== undefined)
     return toUncertainAbsence(
       `an older record there has the same ${linkName}, ${formatDuration(sinceMs - olderRow.timestampMs)} earlier`,
     )
-  if (await context.mayHaveRemoved(topic, search.ranges)) return toUncertainAbsence('retention or compaction may have removed it')
-  if (rows.length > 0) return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows }
+  if (await context.mayHaveRemoved(topic, result.ranges)) return toUncertainAbsence('retention or compaction may have removed it')
+  const hasAbortedMatch = rows.length > 0
+  if (hasAbortedMatch) return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows }
   if (!(await carriesLink(context, toPosition(step), topic)))
     return toUncertainAbsence(`neither are its neighbours, so ${topic} may not keep the ${linkName}`)
   return { outcome: 'missing', text: `${topic} lacks it, although ${consumer} has committed past it.`, rows }
@@ -318,9 +323,8 @@ async function findOtherSource(context: Context, sinceMs: number, output: Record
     { topic, start, untilMs: output.timestampMs + clockSkewMs },
   ]
   for (const selection of selections) {
-    const otherRow = (await search(context, context.link.toQuery(context.value), selection, isOtherRecord)).rows.find(
-      isOtherRecord,
-    )
+    const { rows } = await search(context, context.link.toQuery(context.value), selection, isOtherRecord)
+    const otherRow = rows.find(isOtherRecord)
     if (otherRow !== undefined)
       return `it may stem from ${topic}-${otherRow.partition} @ ${otherRow.offset}, which has that value too. Follow a unique field instead`
   }

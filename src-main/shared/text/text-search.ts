@@ -1,4 +1,4 @@
-import { dayMs } from '../time/time-units.ts'
+import { dayMs, minuteMs } from '../time/time-units.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import { bytesText } from './amounts.ts'
 import { detectOddTime } from '../time/record-time.ts'
@@ -16,7 +16,9 @@ export interface TextSearch {
   readonly text: string
   readonly in?: SearchScope | undefined
   readonly caseSensitive?: boolean | undefined
+  /** The text must equal a whole key, value or header. */
   readonly isWhole?: boolean | undefined
+  /** Each word of the text is a term of its own. Ignored with `isWhole`. */
   readonly byWords?: boolean | undefined
   /** The words and phrases of the text, if a query has already split it. */
   readonly words?: readonly string[] | undefined
@@ -44,23 +46,26 @@ export function parseSearchTerms(search: TextSearch): SearchTerm[] {
   const { in: scope = 'any', caseSensitive = false, isWhole = false, timeZone = 'UTC' } = search
   const isSplit = search.byWords === true && !isWhole
   const words = isSplit ? (search.words ?? splitWords(search.text)) : [search.text]
-  const coversRow = isSplit && scope === 'any'
+  const searchesMetadata = isSplit && scope === 'any'
   return words.map((text, index) => {
     const fold = createFolding(text, caseSensitive)
     const folded = fold(text)
+    // A label or a size can have two words, as in `no key`, so the word is also tried together with each neighbour.
     const phrases = [text, `${text} ${words[index + 1]}`, `${words[index - 1]} ${text}`]
     return {
       text,
       matchesText: isWhole ? given => fold(given) === folded : given => fold(given).includes(folded),
-      matchesPosition: coversRow ? createPositionTest(text, timeZone) : undefined,
-      matchesTraits: coversRow ? phrases.map(createTraitTest).find(test => test !== undefined) : undefined,
+      matchesPosition: searchesMetadata ? createPositionTest(text, timeZone) : undefined,
+      matchesTraits: searchesMetadata ? phrases.map(createTraitTest).find(test => test !== undefined) : undefined,
     }
   })
 }
 
+const phraseOrWord = /"(?<phrase>[^"\s]+\s[^"]*)"(?!\S)|\S+/g
+
 /** Double quotes keep several words together. Around a single word they are literal, so that `"A-1"` finds exactly that JSON string. */
 export const splitWords = (text: string): string[] =>
-  Array.from(text.matchAll(/"([^"\s]+\s[^"]*)"(?!\S)|\S+/g), ([word, phrase]) => phrase ?? word)
+  Array.from(text.matchAll(phraseOrWord), match => match.groups?.['phrase'] ?? match[0])
 
 /** Returns a function that normalizes Unicode forms and, unless the search is case sensitive, letter case. */
 export function createFolding(text: string, caseSensitive: boolean): (text: string) => string {
@@ -72,7 +77,20 @@ export function createFolding(text: string, caseSensitive: boolean): (text: stri
   return given => composed(given).toLowerCase()
 }
 
+/** Whether Unicode can spell the text in two ways, as with `é` and `e` plus an accent. */
 export const hasTwoForms = (text: string): boolean => text.normalize('NFC') !== text.normalize('NFD')
+
+const datePattern = /^\d{4}-\d\d-\d\d$/
+const timeOfDayPattern = /^\d\d:\d\d(?::(?<seconds>\d\d)(?:\.(?<fraction>\d{1,3}))?)?$/
+const secondMs = 1_000
+
+/** Returns how long a time of day lasts: `12:30` a minute, `12:30:05` a second, `12:30:05.1` 100 ms. Undefined for other words. */
+function measureTimeOfDayMs(word: string): number | undefined {
+  const match = timeOfDayPattern.exec(word)
+  if (match === null) return undefined
+  const { seconds, fraction = '' } = match.groups ?? {}
+  return seconds === undefined ? minuteMs : secondMs / 10 ** fraction.length
+}
 
 /** Offsets and times must match as a whole. Otherwise a search for `12` would find nearly every record. */
 function createPositionTest(word: string, timeZone: string): SearchTerm['matchesPosition'] {
@@ -81,10 +99,10 @@ function createPositionTest(word: string, timeZone: string): SearchTerm['matches
     const number = Number(digits)
     return (offset, timestampMs) => offset === number || timestampMs === number
   }
-  const isDate = /^\d{4}-\d\d-\d\d$/.test(word)
-  if (!isDate && !/^\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?$/.test(word)) return undefined
+  const isDate = datePattern.test(word)
+  const spanMs = isDate ? dayMs : measureTimeOfDayMs(word)
+  if (spanMs === undefined) return undefined
   const fromMs = Date.parse(isDate ? `${word}T00:00Z` : `1970-01-01T${word}Z`)
-  const spanMs = isDate ? dayMs : word.length === 5 ? 60_000 : 10 ** Math.min(3, 12 - word.length)
   return (_offset, timestampMs) => {
     if (timestampMs < 0 || detectOddTime(timestampMs) !== undefined) return false
     const localMs = timestampMs + zoneOffsetMs(timestampMs, timeZone)
@@ -103,7 +121,8 @@ const labelTests = new Map<string, (record: RecordTraits) => boolean>([
 
 function createTraitTest(phrase: string): SearchTerm['matchesTraits'] {
   const label = phrase.toLowerCase()
-  return /^[\d.]+ [km]?b$/.test(label) ? ({ sizeBytes }) => bytesText(sizeBytes).toLowerCase() === label : labelTests.get(label)
+  const isSize = /^[\d.]+ [km]?b$/.test(label)
+  return isSize ? ({ sizeBytes }) => bytesText(sizeBytes).toLowerCase() === label : labelTests.get(label)
 }
 
 /** A header as a row shows it. */

@@ -20,12 +20,13 @@ import { type CopyWriteCheck, openCopyWriteCheck } from './copy-write-check.ts'
 import { checkedRecordsMax, summarizeWarnings } from '../../records/produce/write-check/write-check.ts'
 
 const rowsShown = 20
-/** Unless it reads everything, a check stops after this many records or after `checkTimeoutMs`. */
-const checkRecordsMax = 50_000
+/** Unless it reads everything, the dry run stops after this many records or after `checkTimeoutMs`. */
+const readRecordsMax = 50_000
 const checkTimeoutMs = 3_000
 
 /** The result of checking the first records of a copy. */
 export interface CopyCheck {
+  /** The offset ranges to copy. */
   readonly from: CopyRanges
   readonly target: CopyTarget
   readonly keepsPartitions: boolean
@@ -36,9 +37,9 @@ export interface CopyCheck {
   readonly encodeAs?: string
   readonly counts: Counts
   readonly warnings: readonly string[]
-  /** The selected records that are not among the offsets to copy. */
+  /** Says which of the selected records are not among the offsets to copy. */
   readonly coverage: Coverage
-  /** Their counts cover only the records that were read. */
+  /** Notes about the filter. Their counts cover only the records that were read. */
   readonly filterNotes: readonly string[]
   /** The error that prevents the copy from starting, if any. */
   readonly problem: unknown
@@ -47,6 +48,7 @@ export interface CopyCheck {
 /** Reads the first records, or all, and checks them and their schemas against the target. Writes nothing. */
 export async function checkCopy(context: CopyContext, { readsAll }: { readonly readsAll: boolean }): Promise<CopyCheck> {
   const { request, source, signal } = context
+  // A resumed copy reads what is left of its ranges.
   const { coverage, ...from } =
     request.continueFrom === undefined
       ? (context.ranges ?? (await resolveCopyRanges(context)))
@@ -74,7 +76,7 @@ export async function checkCopy(context: CopyContext, { readsAll }: { readonly r
     const keptRecords = checked.kept.map(it => it.record)
     if (!problems.hasSchemaProblem) await writeCheck.admit(keptRecords).catch(problems.addSchemaProblem)
     if (!problems.hasSchemaProblem) await schemas.see(keptRecords).catch(problems.addSchemaProblem)
-    const shouldContinue = readsAll || (counts.records < checkRecordsMax && performance.now() < untilMs)
+    const shouldContinue = readsAll || (counts.records < readRecordsMax && performance.now() < untilMs)
     return shouldContinue
   })
   // This only tests whether the target's registry would accept the schemas.
@@ -84,7 +86,8 @@ export async function checkCopy(context: CopyContext, { readsAll }: { readonly r
   // The format of the first records is compared with that of the records in the target, unless the copy is being resumed.
   const comparesFormat = target.exists && request.continueFrom === undefined
   const firstRecords = comparesFormat ? counts.firstRecords.map(it => it.record) : []
-  const getsNewSchemaIds = schemas.sentences().length > 0
+  const schemaDescriptions = schemas.sentences()
+  const getsNewSchemaIds = schemaDescriptions.length > 0
   const writeWarnings = await writeCheck.findWarnings(firstRecords, getsNewSchemaIds).catch(problems.addSchemaProblem)
   const formatSummary = summarizeWarnings(writeWarnings ?? [])
   const results = { from, target, keepsPartitions, codec: codec ?? 'none', schemas, writeCheck, counts, problem: problems.first }
@@ -138,6 +141,7 @@ class Counts {
   /** True if all selected records were read. */
   isWhole = false
   leftOut: CopyPosition['leftOut'] = []
+  /** At most `checkedRecordsMax` records, for the preview and the comparison of formats. */
   readonly firstRecords: SourceRecord[] = []
   readonly #retainedFromMs: number
 
@@ -171,13 +175,13 @@ type CheckResults = Omit<CopyCheck, 'warnings' | 'coverage' | 'filterNotes'>
 function warnOfPartitions(
   { request }: CopyContext,
   { target, keepsPartitions, schemas }: CheckResults,
-  sourceCount: number,
+  sourcePartitionCount: number,
 ): string[] {
-  const partitionCounts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourceCount}`
+  const partitionCounts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourcePartitionCount}`
   const consequence = 'so producers may send a key to a different partition than its copied records.'
   if (!keepsPartitions) return request.keepPartition ? [`${partitionCounts}, so the key decides where each record goes.`] : []
   if (target.partitionCount === 1) return []
-  if (target.partitionCount !== sourceCount) return [`${partitionCounts}, ${consequence}`]
+  if (target.partitionCount !== sourcePartitionCount) return [`${partitionCounts}, ${consequence}`]
   return schemas.changesKeys() ? [`Keys may get another schema id, ${consequence}`] : []
 }
 
@@ -188,8 +192,8 @@ function warnOfSettings({ request }: CopyContext, { target, counts }: CheckResul
         ? 'This user may not read the settings of the target, so the records were not checked against them.'
         : 'This user may not read the settings of the source, so the target gets its cluster’s defaults.',
     ]
-  const describeCount = (count: number, sourceRecord: string, many: string) =>
-    `${counts.isWhole ? '' : 'At least '}${plural(count, sourceRecord, many)}`
+  const describeCount = (count: number, singular: string, pluralForm: string) =>
+    `${counts.isWhole ? '' : 'At least '}${plural(count, singular, pluralForm)}`
   const retention = formatDuration(limitOf(target, 'retention.ms'))
   const warnings: string[] = []
   if (request.keepTimestamp && usesLogAppendTime(target))

@@ -3,24 +3,28 @@ import { firstCause, type Cause, type Sentence } from '../../common/monitoring/s
 import type { Tone } from '../../widgets/display/tone.ts'
 import { texts } from './texts.ts'
 
-const words = texts.sentence
+const sentenceTexts = texts.sentence
 
 export const connectorStateText = (state: string): string => texts.states[state] ?? state
-export const connectorStateTone = (state: string): Tone =>
-  state === 'FAILED' ? 'bad' : state === 'RUNNING' ? 'good' : state === 'UNASSIGNED' || state === 'RESTARTING' ? 'warn' : 'muted'
 
-const tasksIn = ({ tasks }: ConnectorSummary, state: string): number[] =>
+export function connectorStateTone(state: string): Tone {
+  if (state === 'FAILED') return 'bad'
+  if (state === 'RUNNING') return 'good'
+  return state === 'UNASSIGNED' || state === 'RESTARTING' ? 'warn' : 'muted'
+}
+
+const listTaskIds = ({ tasks }: ConnectorSummary, state: string): number[] =>
   tasks.filter(it => it.state === state).map(it => it.task)
 
 /** Kafka Connect reports a connector as RUNNING even if all of its tasks have failed. */
 export const hasFailed = (connector: ConnectorSummary): boolean =>
-  connector.state === 'FAILED' || tasksIn(connector, 'FAILED').length > 0
+  connector.state === 'FAILED' || listTaskIds(connector, 'FAILED').length > 0
 
 /** Summarizes a connector's state, giving priority to the most serious problem in it or its tasks. */
 export function summarizeConnectorState(connector: ConnectorSummary): { readonly tone: Tone; readonly text: string } {
   const { state, tasks } = connector
-  const failed = tasksIn(connector, 'FAILED')
-  const unassigned = tasksIn(connector, 'UNASSIGNED')
+  const failed = listTaskIds(connector, 'FAILED')
+  const unassigned = listTaskIds(connector, 'UNASSIGNED')
   if (state !== 'FAILED' && failed.length > 0) return { tone: 'bad', text: texts.tasksFailed(failed) }
   if (state === 'RUNNING' && unassigned.length > 0) return { tone: 'warn', text: texts.tasksUnassigned(unassigned) }
   if (state === 'RUNNING' && tasks.length === 0) return { tone: 'warn', text: texts.noTasks }
@@ -36,31 +40,41 @@ interface ConnectorContext {
   readonly trace: string | undefined
 }
 
-const causes = {
+function describeInactiveState(state: string): string {
+  if (state === 'PAUSED') return sentenceTexts.paused
+  return state === 'STOPPED' ? sentenceTexts.stopped : ''
+}
+
+/** The first rule that returns a sentence describes the connector. A sentence has a headline (`main`) and details (`rest`). */
+const sentenceRules = {
   failed({ connector, trace = '' }) {
     if (!hasFailed(connector)) return undefined
-    const tasks = tasksIn(connector, 'FAILED')
-    const main = (isRecordError(trace) ? words.unreadable : words.failed)(connector.name)
-    return { tone: 'bad', main, rest: tasks.length === 0 ? '' : words.tasksStopped(tasks) }
+    const tasks = listTaskIds(connector, 'FAILED')
+    const main = (isRecordError(trace) ? sentenceTexts.unreadable : sentenceTexts.failed)(connector.name)
+    return { tone: 'bad', main, rest: tasks.length === 0 ? '' : sentenceTexts.tasksStopped(tasks) }
   },
   unassigned: ({ connector }) =>
-    connector.state === 'UNASSIGNED' || tasksIn(connector, 'UNASSIGNED').length > 0
-      ? { tone: 'warn', main: words.unassigned(connector.name), rest: '' }
+    connector.state === 'UNASSIGNED' || listTaskIds(connector, 'UNASSIGNED').length > 0
+      ? { tone: 'warn', main: sentenceTexts.unassigned(connector.name), rest: '' }
       : undefined,
   resting({ connector: { name, state } }) {
-    const rest = state === 'PAUSED' ? words.paused : state === 'STOPPED' ? words.stopped : ''
-    return state === 'RUNNING' ? undefined : { tone: 'muted', main: words.resting(name, connectorStateText(state)), rest }
+    const rest = describeInactiveState(state)
+    return state === 'RUNNING' ? undefined : { tone: 'muted', main: sentenceTexts.resting(name, connectorStateText(state)), rest }
   },
   'no tasks': ({ connector: { name, tasks } }) =>
-    tasks.length === 0 ? { tone: 'warn', main: words.noTasks(name), rest: words.nothingMoves } : undefined,
+    tasks.length === 0 ? { tone: 'warn', main: sentenceTexts.noTasks(name), rest: sentenceTexts.nothingMoves } : undefined,
   runs({ connector }) {
-    const isComplete = tasksIn(connector, 'RUNNING').length === connector.tasks.length
-    return { tone: 'good', main: words.runs(connector.name), rest: isComplete ? words.allTasks(connector.tasks.length) : '' }
+    const areAllTasksRunning = listTaskIds(connector, 'RUNNING').length === connector.tasks.length
+    return {
+      tone: 'good',
+      main: sentenceTexts.runs(connector.name),
+      rest: areAllTasksRunning ? sentenceTexts.allTasks(connector.tasks.length) : '',
+    }
   },
 } as const satisfies Readonly<Record<string, Cause<ConnectorContext>>>
 
 export const describeConnector = (connector: ConnectorSummary, trace?: string): Sentence =>
-  firstCause<ConnectorContext>(causes, { connector, trace }) as Sentence
+  firstCause<ConnectorContext>(sentenceRules, { connector, trace }) as Sentence
 
 /** Returns the selected connector if it has failed, and otherwise the first failed one. */
 export const findFailedConnector = (all: readonly ConnectorSummary[], selected: string | null): ConnectorSummary | undefined =>
@@ -70,13 +84,15 @@ export const findFailedConnector = (all: readonly ConnectorSummary[], selected: 
 export function describeConnectCluster(all: readonly ConnectorSummary[], failed?: ConnectorSummary, trace?: string): Sentence {
   if (failed !== undefined) {
     const sentence = describeConnector(failed, trace)
-    return { ...sentence, rest: `${sentence.rest}${words.othersFailed(all.filter(hasFailed).length - 1)}`.trim() }
+    return { ...sentence, rest: `${sentence.rest}${sentenceTexts.othersFailed(all.filter(hasFailed).length - 1)}`.trim() }
   }
-  const waiting = all.map(it => describeConnector(it)).find(({ tone }) => tone === 'warn')
+  const firstWarning = all.map(it => describeConnector(it)).find(({ tone }) => tone === 'warn')
   const counts = Object.keys(texts.states).map(
     state => [all.filter(it => it.state === state).length, connectorStateText(state)] as const,
   )
-  return waiting ?? { tone: 'good', main: words.good, rest: words.counts(counts.filter(([count]) => count > 0)) }
+  return (
+    firstWarning ?? { tone: 'good', main: sentenceTexts.good, rest: sentenceTexts.counts(counts.filter(([count]) => count > 0)) }
+  )
 }
 
 /** Shortens `org.apache.kafka.connect.file.FileStreamSinkConnector` to `FileStreamSink`. */
@@ -91,16 +107,17 @@ export interface WorkerLoad {
 
 /** Computes each worker's load. Unassigned tasks are skipped, because their status still names their previous worker. */
 export function computeWorkerLoads(all: readonly ConnectorSummary[]): WorkerLoad[] {
+  // The connector instances and their tasks, each with the name of its connector.
   const assigned = all.flatMap(connector =>
     [connector, ...connector.tasks].filter(it => it.state !== 'UNASSIGNED').map(it => ({ ...it, name: connector.name })),
   )
   return [...new Set(assigned.flatMap(it => it.worker ?? []))].sort().map(worker => {
-    const own = assigned.filter(it => it.worker === worker)
+    const onWorker = assigned.filter(it => it.worker === worker)
     return {
       worker,
-      connectors: [...new Set(own.map(it => it.name))],
-      tasks: own.filter(it => 'task' in it).length,
-      failed: own.filter(it => it.state === 'FAILED').length,
+      connectors: [...new Set(onWorker.map(it => it.name))],
+      tasks: onWorker.filter(it => 'task' in it).length,
+      failed: onWorker.filter(it => it.state === 'FAILED').length,
     }
   })
 }

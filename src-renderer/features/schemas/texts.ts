@@ -7,9 +7,11 @@ export const formatCompatibility = (level: string): string =>
   Object.hasOwn(texts.levels, level) ? texts.levels[level as keyof typeof texts.levels] : level
 
 /** Lists at most `max` values. The rest can be found in the schema text. */
-const listed = (values: readonly string[], max: number): string =>
+const formatValues = (values: readonly string[], max: number): string =>
   `${values.slice(0, max).join(', ')}${values.length > max ? ', …' : ''}`
-const are = (values: readonly string[]): string => `${listed(values, 3)} ${values.length === 1 ? 'is' : 'are'}`
+/** Returns the start of a sentence, such as `A, B are`. */
+const formatValuesWithVerb = (values: readonly string[]): string =>
+  `${formatValues(values, 3)} ${values.length === 1 ? 'is' : 'are'}`
 const newest = (records: number): string => `the latest ${plural(records, 'record')}`
 
 /** UI text for the schema registry pages. */
@@ -28,7 +30,7 @@ export const texts = {
 
   fields: {
     label: 'Fields',
-    values: (values: readonly string[]) => listed(values, 12),
+    values: (values: readonly string[]) => formatValues(values, 12),
     more: (count: number) => `${plural(count, 'more field')} in the text`,
   },
 
@@ -106,8 +108,8 @@ export const texts = {
     invalid: 'This is not a valid schema.',
     compatible: (version: number) => `Version ${version} can be registered.`,
     allRead: (checked: number) => `It reads ${checked === 1 ? 'the only record' : newest(checked)}.`,
-    someOf: (misfits: number, checked: number) =>
-      checked === 1 ? 'the only record' : `${misfits === checked ? 'any' : formatCount(misfits)} of ${newest(checked)}`,
+    someOf: (incompatible: number, checked: number) =>
+      checked === 1 ? 'the only record' : `${incompatible === checked ? 'any' : formatCount(incompatible)} of ${newest(checked)}`,
     butUnread: (records: string) => `But it cannot read ${records}.`,
     refused: (version: number) => `The registry would reject version ${version}.`,
     cannotRead: (version: number, records: string) => `Version ${version} cannot read ${records}.`,
@@ -129,10 +131,12 @@ export const texts = {
     removed: 'removed',
     renamed: (name: string) => `was ${name}`,
     type: 'type changed',
-    valuesGone: (values: readonly string[]) => `${are(values)} removed`,
-    valuesAdded: (values: readonly string[]) => `${are(values)} new`,
-    fallback: (before: string | null, after: string | null) =>
-      before === null ? 'default added' : after === null ? 'default removed' : 'default changed',
+    valuesGone: (values: readonly string[]) => `${formatValuesWithVerb(values)} removed`,
+    valuesAdded: (values: readonly string[]) => `${formatValuesWithVerb(values)} new`,
+    fallback(before: string | null, after: string | null) {
+      if (before === null) return 'default added'
+      return after === null ? 'default removed' : 'default changed'
+    },
     doc: 'description changed',
     fine: (difference: string) => `${difference} (compatible)`,
     withoutDefault: (difference: string) => `${difference}, without a default`,
@@ -145,7 +149,7 @@ export const texts = {
     apply: 'Apply to the draft',
     steps: {
       keep: ({ field }: RepairStep) => `keep ${field}`,
-      keepValues: ({ field, values }: RepairStep) => `keep ${listed(values, 3)} in ${field}`,
+      keepValues: ({ field, values }: RepairStep) => `keep ${formatValues(values, 3)} in ${field}`,
       restore: ({ field }: RepairStep) => `leave ${field} unchanged`,
       optional: ({ field }: RepairStep) => `make ${field} optional`,
       drop: ({ field }: RepairStep) => `remove ${field}`,
@@ -223,11 +227,11 @@ export const texts = {
     reading: 'Reading records…',
     noRecords: 'The topic has no records',
     noneOfSubject: (records: number) => `None of ${newest(records)} uses a schema from this subject`,
-    result(misfits: number, checked: number) {
-      if (checked === 1) return misfits === 0 ? 'The only record is compatible' : 'The only record is incompatible'
-      if (misfits === 0) return `All of ${newest(checked)} are compatible`
-      if (misfits === checked) return `None of ${newest(checked)} is compatible`
-      return `${formatCount(misfits)} of ${newest(checked)} ${misfits === 1 ? 'is' : 'are'} incompatible`
+    result(incompatible: number, checked: number) {
+      if (checked === 1) return incompatible === 0 ? 'The only record is compatible' : 'The only record is incompatible'
+      if (incompatible === 0) return `All of ${newest(checked)} are compatible`
+      if (incompatible === checked) return `None of ${newest(checked)} is compatible`
+      return `${formatCount(incompatible)} of ${newest(checked)} ${incompatible === 1 ? 'is' : 'are'} incompatible`
     },
     unchecked: (records: number, reason: string) => `${plural(records, 'record')} not checked: ${reason}`,
     record: (partition: Parameters<typeof partitionName>[0], offset: number) =>

@@ -14,19 +14,18 @@ export function sortRows<Row>(rows: readonly Row[], columns: readonly Column<Row
   const column = columns.find(one => one.id === sorting?.column)
   if (column === undefined || sorting === null) return rows
   const sign = sorting.descending ? -1 : 1
-  const keyed = rows.map(row => ({ row, value: sortKey(column.value(row)) }))
-  const isPlain = keyed.every(({ value }) => typeof value !== 'string' || plainText.test(value))
-  const compareText = isPlain ? compareByUnits : collator.compare
+  const keyed = rows.map(row => ({ row, value: toSortKey(column.value(row)) }))
+  const isAllAscii = keyed.every(({ value }) => typeof value !== 'string' || printableAscii.test(value))
+  const compareText = isAllAscii ? compareCodeUnits : collator.compare
   keyed.sort((a, b) => compare(a.value, b.value, sign, compareText))
   return keyed.map(({ row }) => row)
 }
 
 type Key = string | number | null
-/** Printable ASCII. */
-const plainText = /^[ -~]*$/
+const printableAscii = /^[ -~]*$/
 
-/** Comparing these keys is many times faster than a collator. That matters for lists of thousands of rows. */
-function sortKey(value: Key): Key {
+/** Converts text to a key whose character order is the natural order. Comparing such keys is many times faster than a collator. */
+function toSortKey(value: Key): Key {
   if (typeof value !== 'string') return value
   const cached = cachedKeys.get(value)
   if (cached !== undefined) return cached
@@ -40,11 +39,16 @@ function sortKey(value: Key): Key {
 const cachedKeys = new Map<string, string>()
 const cachedKeysMax = 50_000
 
-const compareByUnits = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
+function compareCodeUnits(a: string, b: string): number {
+  if (a === b) return 0
+  return a < b ? -1 : 1
+}
+
 const collator = new Intl.Collator('en', { numeric: true, sensitivity: 'base' })
 
 function compare(a: Key, b: Key, sign: number, compareText: (a: string, b: string) => number): number {
-  if (a === null || b === null) return a === b ? 0 : a === null ? 1 : -1
+  if (a === null) return b === null ? 0 : 1
+  if (b === null) return -1
   if (typeof a === 'number' && typeof b === 'number') return sign * (a - b)
   return sign * compareText(String(a), String(b))
 }
@@ -54,19 +58,19 @@ export function filterRows<Row>(rows: readonly Row[], columns: readonly Column<R
   const words = text.toLowerCase().split(/\s+/).filter(Boolean)
   if (words.length === 0) return rows
   return rows.filter(row => {
-    const all = textOf(row, columns)
-    return words.every(word => all.includes(word))
+    const rowText = getRowText(row, columns)
+    return words.every(word => rowText.includes(word))
   })
 }
 
-const texts = new WeakMap<object, { readonly columns: unknown; readonly text: string }>()
+const cachedRowTexts = new WeakMap<object, { readonly columns: unknown; readonly text: string }>()
 
 /** Caches the text of a row: rows never change, and a long list is filtered again at every key press. */
-function textOf<Row>(row: Row, columns: readonly Column<Row>[]): string {
-  const cached = typeof row === 'object' && row !== null ? texts.get(row) : undefined
+function getRowText<Row>(row: Row, columns: readonly Column<Row>[]): string {
+  const cached = typeof row === 'object' && row !== null ? cachedRowTexts.get(row) : undefined
   if (cached?.columns === columns) return cached.text
   const searched = columns.filter(column => column.isUnfiltered !== true)
   const text = searched.map(column => String(column.value(row) ?? '').toLowerCase()).join('\u0000')
-  if (typeof row === 'object' && row !== null) texts.set(row, { columns, text })
+  if (typeof row === 'object' && row !== null) cachedRowTexts.set(row, { columns, text })
   return text
 }

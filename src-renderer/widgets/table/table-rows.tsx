@@ -51,6 +51,7 @@ export interface RowOptions<Row> {
 }
 
 export interface TableRowsProps<Row> extends RowOptions<Row> {
+  /** Which columns are shown, and how wide they are. */
   readonly choice: ColumnChoice<Row>
   readonly sorting: Sorting | null
   readonly onSort: (column: string) => void
@@ -65,7 +66,7 @@ const pageOverlapRows = 2
 
 /** Renders only the rows on screen. The arrow keys, Home, End and the page keys move the active row, Enter opens it. */
 export function TableRows<Row>(props: TableRowsProps<Row>) {
-  const { rows, rowKey, choice: columnChoice, marks } = props
+  const { rows, rowKey, choice, marks } = props
   const viewport = useRef<HTMLDivElement>(null)
   const rowHeightPx = useRowHeight()
   const virtualizer = useVirtualRows(props, viewport, rowHeightPx)
@@ -73,12 +74,13 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
     scrollTo: index => virtualizer.scrollToIndex(index),
     pageRows: () => Math.max(1, Math.floor((viewport.current?.clientHeight ?? 0) / rowHeightPx) - pageOverlapRows),
   })
+  // ARIA calls an interactive table a grid.
   const isGrid = props.onOpen !== undefined || props.onSelect !== undefined
   const selectAllCheckbox = useMemo(
     () => (props.marks === undefined ? undefined : <SelectAllCheckbox {...props} marks={props.marks} />),
     [props],
   )
-  const gridTemplate = marks === undefined ? columnChoice.template : `${markTrackPx}px ${columnChoice.template}`
+  const gridTemplate = marks === undefined ? choice.template : `${markTrackPx}px ${choice.template}`
   return (
     <div
       ref={viewport}
@@ -91,12 +93,12 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
       onKeyDown={onKeyDown}
     >
       <TableHead
-        layout={columnChoice.layout}
+        layout={choice.layout}
         template={gridTemplate}
-        columns={columnChoice.shown}
+        columns={choice.shown}
         sorting={props.sorting}
         onSort={props.onSort}
-        onResize={columnChoice.resize}
+        onResize={choice.resize}
         lead={selectAllCheckbox}
       />
       <RowMenu {...props} selectedKey={selectedKey} heightPx={virtualizer.getTotalSize()}>
@@ -111,7 +113,7 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
               index={item.index}
               top={item.start}
               template={gridTemplate}
-              columns={columnChoice.shown}
+              columns={choice.shown}
               isSelected={key === selectedKey}
               isMarked={marks?.keys.has(key)}
               isGrid={isGrid}
@@ -146,20 +148,21 @@ function useVirtualRows<Row>(
   return virtualizer
 }
 
-interface Viewport {
+interface Scroller {
   readonly scrollTo: (index: number) => void
   readonly pageRows: () => number
 }
 
 /** Keeps track of the active row, and handles keys and clicks. */
-function useActiveRow<Row>(props: TableRowsProps<Row>, scroller: Viewport) {
-  const [activeKey, setActiveKey] = useState<string | null>(null)
+function useActiveRow<Row>(props: TableRowsProps<Row>, scroller: Scroller) {
+  // The table keeps the active row itself, unless the parent controls it with `props.selectedKey`.
+  const [uncontrolledKey, setUncontrolledKey] = useState<string | null>(null)
   const { rows, rowKey, highlightedKey } = props
-  const selectedKey = props.selectedKey === undefined ? activeKey : props.selectedKey
+  const selectedKey = props.selectedKey === undefined ? uncontrolledKey : props.selectedKey
   const latest = useLatestValue({ props, scroller, selectedKey })
   useEffect(() => {
     if (highlightedKey === undefined) return
-    setActiveKey(highlightedKey)
+    setUncontrolledKey(highlightedKey)
     const latestProps = latest.current.props
     const index = latestProps.rows.findIndex(row => latestProps.rowKey(row) === highlightedKey)
     if (index >= 0) latest.current.scroller.scrollTo(index)
@@ -173,7 +176,7 @@ function useActiveRow<Row>(props: TableRowsProps<Row>, scroller: Viewport) {
         const index = Math.max(0, Math.min(getProps().rows.length - 1, requestedIndex))
         const row = getProps().rows[index]
         if (row === undefined) return
-        setActiveKey(getProps().rowKey(row))
+        setUncontrolledKey(getProps().rowKey(row))
         getProps().onSelect?.(row)
         latest.current.scroller.scrollTo(index)
       },
@@ -263,10 +266,10 @@ function SelectAllCheckbox<Row>({ rowNoun, rows, rowKey, marks }: TableRowsProps
 }
 
 /** Opens the menu as a right click on the active row would. */
-function openMenu(list: Element): void {
-  const line = list.querySelector('[data-active="true"]')
-  const { left, bottom } = line?.getBoundingClientRect() ?? { left: 0, bottom: 0 }
-  line?.dispatchEvent(
+function openMenu(table: Element): void {
+  const activeRow = table.querySelector('[data-active="true"]')
+  const { left, bottom } = activeRow?.getBoundingClientRect() ?? { left: 0, bottom: 0 }
+  activeRow?.dispatchEvent(
     new MouseEvent('contextmenu', { bubbles: true, cancelable: true, clientX: left + menuInsetPx, clientY: bottom }),
   )
 }

@@ -1,3 +1,5 @@
+// Logs rebalances by watching the coordinator's state machine, in which a *command* (a request or a timeout) results in *facts*
+// (state changes). `changing` is called before each fact is applied, and the function that it returns is called afterwards.
 import type { Logger } from '../../../kafka/env/logger.ts'
 import type { MachineWatch } from '../runtime/watched-machine.ts'
 import type { GroupCommand } from './commands.ts'
@@ -8,7 +10,7 @@ import type { Group, GroupsState } from './state.ts'
 
 /** A rebalance can have many causes, for example when all members of a large group start. */
 const causesMax = 3
-const textMax = 200
+const clientReasonCharsMax = 200
 /** Rebalances that are watched at the same time. Further ones are not reported. */
 const watchedMax = 10_000
 
@@ -21,25 +23,25 @@ interface Rebalance {
 
 /** Reports each rebalance when it has ended: how long it took, and why it was necessary. */
 export function rebalanceWatch(logger: Logger): MachineWatch<GroupsState, GroupCommand, GroupFact> {
-  const running = new Map<string, Rebalance>()
+  const ongoing = new Map<string, Rebalance>()
   /** A command can change a group in several facts. This is the group before the first one. */
-  let last: { readonly command: GroupCommand; readonly group: Group | undefined } | undefined
+  let commandStart: { readonly command: GroupCommand; readonly group: Group | undefined } | undefined
 
-  function step(groupId: string, change: Change, nowMs: number): void {
-    const { original, before, after } = change
-    let rebalance = running.get(groupId)
+  function trackChange(groupId: string, change: Change, nowMs: number): void {
+    const { beforeCommand, before, after } = change
+    let rebalance = ongoing.get(groupId)
     if (rebalance === undefined) {
-      if (!hasBegun(before, after) || running.size >= watchedMax) return
-      rebalance = { sinceMs: nowMs, membersBefore: original?.members.size ?? 0, causes: new Set(), moreCauses: 0 }
-      running.set(groupId, rebalance)
+      if (!hasBegun(before, after) || ongoing.size >= watchedMax) return
+      rebalance = { sinceMs: nowMs, membersBefore: beforeCommand?.members.size ?? 0, causes: new Set(), moreCauses: 0 }
+      ongoing.set(groupId, rebalance)
     }
-    addCause(rebalance, causeOf(change))
+    addCause(rebalance, describeCause(change))
     if (!isSettled(after)) return
-    running.delete(groupId)
+    ongoing.delete(groupId)
     const { membersBefore, sinceMs } = rebalance
     const membersAfter = after?.members.size ?? 0
     if (membersBefore === 0 && membersAfter === 0) return
-    const reason = reasonOf(rebalance)
+    const reason = formatCauses(rebalance)
     logger.write('info', 'coordinator.rebalanced', {
       group: groupId,
       reason,
@@ -54,9 +56,9 @@ export function rebalanceWatch(logger: Logger): MachineWatch<GroupsState, GroupC
       if (!mayRebalance(fact)) return undefined
       const { groupId } = fact
       const before = state.groups.get(groupId)
-      if (last?.command !== command) last = { command, group: before }
-      const original = last.group
-      return () => step(groupId, { command, original, before, after: state.groups.get(groupId) }, nowMs)
+      if (commandStart?.command !== command) commandStart = { command, group: before }
+      const beforeCommand = commandStart.group
+      return () => trackChange(groupId, { command, beforeCommand, before, after: state.groups.get(groupId) }, nowMs)
     },
   }
 }
@@ -64,7 +66,7 @@ export function rebalanceWatch(logger: Logger): MachineWatch<GroupsState, GroupC
 interface Change {
   readonly command: GroupCommand
   /** The group before the command. */
-  readonly original: Group | undefined
+  readonly beforeCommand: Group | undefined
   /** The group before and after the present fact. */
   readonly before: Group | undefined
   readonly after: Group | undefined
@@ -106,26 +108,26 @@ function addCause(rebalance: Rebalance, cause: string | undefined): void {
   else rebalance.moreCauses++
 }
 
-const reasonOf = ({ causes, moreCauses }: Rebalance): string | undefined =>
+const formatCauses = ({ causes, moreCauses }: Rebalance): string | undefined =>
   causes.size === 0 ? undefined : `${[...causes].join(', ')}${moreCauses === 0 ? '' : ` and ${moreCauses} more`}`
 
 /** What a command did to the members, in a few words; undefined if it is only the next step of a rebalance. */
-function causeOf({ command, original, before, after }: Change): string | undefined {
+function describeCause({ command, beforeCommand, before, after }: Change): string | undefined {
   const nameOf = (memberId: string): string => {
-    const { clientId = '' } = original?.members.get(memberId) ?? after?.members.get(memberId) ?? {}
+    const { clientId = '' } = beforeCommand?.members.get(memberId) ?? after?.members.get(memberId) ?? {}
     return clientId === '' ? memberId : clientId
   }
   switch (command.kind) {
     case 'join': {
       const isNew = (after?.members.size ?? 0) > (before?.members.size ?? 0)
       if (isNew) return `${command.caller.clientId} joined`
-      // Members join again because the group is rebalancing, which is no cause.
-      const isFirst = before?.type === 'classic' && before.state !== 'PreparingRebalance'
-      return isFirst ? `${nameOf(command.memberId)} joined again${because(command.reason)}` : undefined
+      // A member that rejoins is a cause only if the group was not rebalancing already.
+      const startsRebalance = before?.type === 'classic' && before.state !== 'PreparingRebalance'
+      return startsRebalance ? `${nameOf(command.memberId)} joined again${formatClientReason(command.reason)}` : undefined
     }
     case 'leave': {
       const [first] = command.members
-      return first === undefined ? undefined : `${nameOf(first.memberId)} left${because(first.reason)}`
+      return first === undefined ? undefined : `${nameOf(first.memberId)} left${formatClientReason(first.reason)}`
     }
     case 'session-expired':
     case 'member-session-expired':
@@ -138,19 +140,24 @@ function causeOf({ command, original, before, after }: Change): string | undefin
       return `${nameOf(command.memberId)} did not give up its partitions in time`
     case 'consumer-heartbeat':
     case 'streams-heartbeat':
-      return heartbeatCause(command.memberEpoch, nameOf(command.memberId), before, after)
+      return describeHeartbeatCause(command.memberEpoch, nameOf(command.memberId), before, after)
     default:
       return undefined
   }
 }
 
-function heartbeatCause(epoch: number, name: string, before: Group | undefined, after: Group | undefined): string | undefined {
-  if (epoch === leaveEpoch || epoch === staticLeaveEpoch) return `${name} left`
-  if (epoch === joinEpoch) return `${name} joined`
-  const isNewEpoch = before?.type === after?.type && epochOf(after) > epochOf(before)
-  return isNewEpoch ? 'subscriptions or topics changed' : undefined
+function describeHeartbeatCause(
+  memberEpoch: number,
+  name: string,
+  before: Group | undefined,
+  after: Group | undefined,
+): string | undefined {
+  if (memberEpoch === leaveEpoch || memberEpoch === staticLeaveEpoch) return `${name} left`
+  if (memberEpoch === joinEpoch) return `${name} joined`
+  const hasNewGroupEpoch = before?.type === after?.type && epochOf(after) > epochOf(before)
+  return hasNewGroupEpoch ? 'subscriptions or topics changed' : undefined
 }
 
-/** The words of the client (KIP-800). */
-const because = (reason: string | null | undefined): string =>
-  reason === null || reason === undefined || reason === '' ? '' : ` (${reason.slice(0, textMax)})`
+/** Formats the reason that the client gave for joining or leaving (KIP-800). */
+const formatClientReason = (reason: string | null | undefined): string =>
+  reason === null || reason === undefined || reason === '' ? '' : ` (${reason.slice(0, clientReasonCharsMax)})`

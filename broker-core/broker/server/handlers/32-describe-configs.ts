@@ -106,12 +106,12 @@ function describeTopic(deps: BrokerLayers, topic: string): readonly DescribedCon
  * shows a broker property as it was typed. Hidden (internal) settings are not normalized at all.
  */
 function normalizeLayers(
-  rule: Parameters<typeof normalizeValue>[0] & { readonly isHidden?: boolean },
+  definition: Parameters<typeof normalizeValue>[0] & { readonly isHidden?: boolean },
   layers: readonly ConfigLayer[],
 ): readonly ConfigLayer[] {
   const [effective, ...overriddenLayers] = layers
-  if (effective === undefined || rule.isHidden === true) return layers
-  const value = normalizeValue(rule, effective.value)
+  if (effective === undefined || definition.isHidden === true) return layers
+  const value = normalizeValue(definition, effective.value)
   const asGiven = brokerSources.has(effective.source) ? (effective.asGiven ?? effective.value) : value
   return [{ ...effective, value, asGiven }, ...overriddenLayers]
 }
@@ -135,7 +135,7 @@ function listInheritedSynonyms(layers: readonly ConfigLayer[], brokerProperty: s
 
 /** Describes this broker, or the dynamic defaults for all brokers. Of those defaults, only the ones that were set are listed. */
 function describeBroker(deps: BrokerLayers, name: string): readonly DescribedConfig[] | Refusal {
-  if (name === allBrokers) return brokerDefaults(deps)
+  if (name === allBrokers) return describeBrokerDefaults(deps)
   if (name !== String(deps.nodeId)) {
     return invalidRequest(
       /^[+-]?\d+$/.test(name)
@@ -143,16 +143,17 @@ function describeBroker(deps: BrokerLayers, name: string): readonly DescribedCon
         : `Broker id must be an integer, but it is: ${name}`,
     )
   }
-  return [...brokerProperties(deps)].map(property => {
+  return [...listBrokerProperties(deps)].map(property => {
     const synonyms = synonymsOf(brokerLayers(deps, property), property)
     // Kafka does not parse a property with a listener's prefix.
-    const entry = Object.hasOwn(brokerConfigTable, property) ? brokerConfigTable[property] : undefined
-    return { ...describeProperty(property), layers: entry === undefined ? synonyms : normalizeLayers(entry, synonyms), synonyms }
+    const definition = Object.hasOwn(brokerConfigTable, property) ? brokerConfigTable[property] : undefined
+    const layers = definition === undefined ? synonyms : normalizeLayers(definition, synonyms)
+    return { ...describeProperty(property), layers, synonyms }
   })
 }
 
 /** Everything that Kafka shows of every broker, and all other properties that were set. */
-function brokerProperties({ given: staticProperties, image, nodeId }: BrokerLayers): ReadonlySet<string> {
+function listBrokerProperties({ given: staticProperties, image, nodeId }: BrokerLayers): ReadonlySet<string> {
   const visibleNames = Object.keys(brokerConfigTable).filter(name => brokerConfigTable[name]?.isHidden !== true)
   const dynamicNames = [allBrokers, String(nodeId)].flatMap(broker => [
     ...dynamicConfigs(image(), resourceTypes.broker, broker).keys(),
@@ -164,12 +165,17 @@ function brokerProperties({ given: staticProperties, image, nodeId }: BrokerLaye
 
 /** An unknown property gets the type `unknown`, whose value is hidden because it may be a secret. */
 function describeProperty(property: string): Pick<DescribedConfig, 'name' | 'type' | 'doc' | 'readOnly'> {
-  const entry = brokerConfigEntry(property)
+  const definition = brokerConfigEntry(property)
   const isUnprefixed = Object.hasOwn(brokerConfigTable, property)
-  return { name: property, type: entry?.type ?? 'unknown', doc: null, readOnly: !isUnprefixed || entry?.readOnly === true }
+  return {
+    name: property,
+    type: definition?.type ?? 'unknown',
+    doc: null,
+    readOnly: !isUnprefixed || definition?.readOnly === true,
+  }
 }
 
-function brokerDefaults(deps: BrokerLayers): readonly DescribedConfig[] {
+function describeBrokerDefaults(deps: BrokerLayers): readonly DescribedConfig[] {
   return [...dynamicConfigs(deps.image(), resourceTypes.broker, allBrokers)].map(([property, value]) => {
     const layers = [{ name: property, value, source: configSource.dynamicBrokerDefault }]
     return { ...describeProperty(property), layers, synonyms: layers }
@@ -184,17 +190,17 @@ function describeGroupOrSubscription(
   source: ConfigLayer['source'],
 ): readonly DescribedConfig[] {
   const configuredValues = dynamicConfigs(deps.image(), type, name)
-  const visibleRules = Object.entries(namedConfigs(type) ?? {}).filter(
-    ([property, rule]) => rule.isHidden !== true || configuredValues.has(property),
+  const visibleDefinitions = Object.entries(namedConfigs(type) ?? {}).filter(
+    ([property, definition]) => definition.isHidden !== true || configuredValues.has(property),
   )
-  return visibleRules.map(([property, rule]) => {
-    const { type: valueType, fallback, brokerProperty } = rule
+  return visibleDefinitions.map(([property, definition]) => {
+    const { type: valueType, fallback, brokerProperty } = definition
     const value = configuredValues.get(property)
     const layers: ConfigLayer[] = value === undefined ? [] : [{ name: property, value, source }]
     if (brokerProperty !== undefined) layers.push(...brokerLayers(deps, brokerProperty))
     if (layers.at(-1)?.source !== configSource.builtIn)
       layers.push({ name: brokerProperty ?? property, value: fallback, source: configSource.builtIn })
-    const normalizedLayers = normalizeLayers(rule, layers)
+    const normalizedLayers = normalizeLayers(definition, layers)
     // As in Kafka, a subscription has no synonyms but its own values.
     const synonyms =
       type === resourceTypes.clientMetrics ? normalizedLayers.filter(layer => layer.source === source) : normalizedLayers

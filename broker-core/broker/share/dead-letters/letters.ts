@@ -1,3 +1,5 @@
+// Builds the dead-letter records for offsets that a share group has given up on, because they were rejected or reached the delivery
+// limit. The *original* is the record at such an offset. Ids such as SH-07 refer to docs/rules.
 import { type Compression, CompressionError } from '../../../kafka/env/codec.ts'
 import { batchHeaderBytes, batchIsControl, batchLastOffset } from '../../../kafka/records/batch-header.ts'
 import { batchesIn } from '../../../kafka/records/batch-iterator.ts'
@@ -24,8 +26,9 @@ export interface LettersPlan {
   readonly source: SourceLog
   /** errors.deadletterqueue.copy.record.enable */
   readonly copiesRecords: boolean
-  /** Of a batch with one letter, and of one with several. */
+  /** The size limit of a batch with a single dead-letter record. */
   readonly letterBytesMax: number
+  /** The size limit of a batch with several. */
   readonly batchBytesMax: number
   readonly nowMs: number
 }
@@ -34,11 +37,11 @@ export interface LettersPlan {
 const causeTexts = { rejected: 'Offset rejected by client.', 'delivery-limit': 'Offset delivery count exceeded the threshold.' }
 
 /**
- * SH-07: the dead letters for the first offsets of the plan, as many as fit in one batch and at least one. A letter has only its
- * headers if its record is gone, unreadable, or too large for the topic.
+ * SH-07: the dead-letter records for the first offsets of the plan, as many as fit in one batch and at least one. Such a record has
+ * only its headers if the original is gone, unreadable, or too large for the topic.
  */
 export function nextLetters(plan: LettersPlan, compression: Compression): { records: RecordToWrite[]; lastOffset: number } {
-  const originals = originalsOf(plan, compression)
+  const originals = readOriginals(plan, compression)
   const records: RecordToWrite[] = []
   let bytes = batchHeaderBytes
   let lastOffset = -1
@@ -46,7 +49,7 @@ export function nextLetters(plan: LettersPlan, compression: Compression): { reco
   for (const range of plan.ranges) {
     for (let offset = range.firstOffset; offset <= range.lastOffset; offset++) {
       while (original !== undefined && original.offset < offset) original = originals.next().value
-      const record = letterOf(plan, range, offset, original?.offset === offset ? original : undefined)
+      const record = buildDeadLetterRecord(plan, range, offset, original?.offset === offset ? original : undefined)
       bytes += recordSizeBytes(record, records.length)
       if (bytes > plan.batchBytesMax && records.length > 0) return { records, lastOffset }
       records.push(record)
@@ -58,8 +61,13 @@ export function nextLetters(plan: LettersPlan, compression: Compression): { reco
 
 const encoder = new TextEncoder()
 
-function letterOf(plan: LettersPlan, range: PlannedRange, offset: number, original: RecordView | undefined): RecordToWrite {
-  const facts = {
+function buildDeadLetterRecord(
+  plan: LettersPlan,
+  range: PlannedRange,
+  offset: number,
+  original: RecordView | undefined,
+): RecordToWrite {
+  const headerValues = {
     topic: plan.source.topic,
     partition: plan.partition,
     offset,
@@ -67,30 +75,36 @@ function letterOf(plan: LettersPlan, range: PlannedRange, offset: number, origin
     'delivery.count': range.deliveryCount,
     message: causeTexts[range.cause],
   }
-  const headers = Object.entries(facts).map(([name, value]) => ({
+  const headers = Object.entries(headerValues).map(([name, value]) => ({
     key: `__dlq.errors.${name}`,
     value: encoder.encode(`${value}`),
   }))
-  const bare = { timestampMs: plan.nowMs, key: null, value: null, headers }
-  if (original === undefined) return bare
-  const whole = { ...bare, key: original.key, value: original.value }
-  if (batchHeaderBytes + recordSizeBytes(whole, 0) > plan.letterBytesMax) return bare
+  const headersOnly = { timestampMs: plan.nowMs, key: null, value: null, headers }
+  if (original === undefined) return headersOnly
+  const withPayload = { ...headersOnly, key: original.key, value: original.value }
+  if (batchHeaderBytes + recordSizeBytes(withPayload, 0) > plan.letterBytesMax) return headersOnly
   // Copied, because a view would keep its whole decompressed batch in memory while later batches are read.
-  return { ...bare, key: whole.key && new Uint8Array(whole.key), value: whole.value && new Uint8Array(whole.value) }
+  return {
+    ...headersOnly,
+    key: withPayload.key && new Uint8Array(withPayload.key),
+    value: withPayload.value && new Uint8Array(withPayload.value),
+  }
 }
 
 /** Yields the records of every batch that overlaps a range. Each such batch is decompressed once, and no other batch is. */
-function* originalsOf({ ranges, source }: LettersPlan, compression: Compression): Generator<RecordView, undefined> {
-  let index = 0
+function* readOriginals({ ranges, source }: LettersPlan, compression: Compression): Generator<RecordView, undefined> {
+  let rangeIndex = 0
   let offset = 0
-  while (index < ranges.length) {
-    const fromOffset = Math.max(offset, ranges[index]!.firstOffset)
+  while (rangeIndex < ranges.length) {
+    const fromOffset = Math.max(offset, ranges[rangeIndex]!.firstOffset)
     const { chunks, nextOffset } = source.read(fromOffset)
     if (nextOffset <= fromOffset) return
     for (const batch of chunks.flatMap(chunk => [...batchesIn(chunk)])) {
       const lastOffset = batchLastOffset(batch, 0)
-      if ((ranges[index]?.firstOffset ?? Infinity) <= lastOffset) yield* readableRecords(batch, compression)
-      while ((ranges[index]?.lastOffset ?? Infinity) <= lastOffset) index++
+      const reachesRange = (ranges[rangeIndex]?.firstOffset ?? Infinity) <= lastOffset
+      if (reachesRange) yield* readableRecords(batch, compression)
+      // Move past the ranges that end within this batch.
+      while ((ranges[rangeIndex]?.lastOffset ?? Infinity) <= lastOffset) rangeIndex++
     }
     offset = nextOffset
   }
@@ -100,7 +114,7 @@ function* readableRecords(batch: Uint8Array, compression: Compression): Generato
   try {
     if (!batchIsControl(batch, 0)) yield* recordsOf(batch, compression)
   } catch (error) {
-    // That may be the very reason why the records were given up.
+    // A damaged batch is skipped. Its damage may be the very reason why the records were given up.
     if (!(error instanceof CorruptRecords || error instanceof CompressionError)) throw error
   }
 }

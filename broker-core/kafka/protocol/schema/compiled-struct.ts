@@ -6,6 +6,7 @@ import type { Layout } from './wire.ts'
 interface StructVersion<T> {
   /** Every field with its default, in the order of the schema. */
   readonly zero: Readonly<Record<string, unknown>>
+  /** The fields that are not tagged, in wire order. A layout reads and writes one type. */
   readonly plain: readonly { readonly name: string; readonly layout: Layout<unknown> }[]
   /** Fields that this version lacks. `refuseLoss` throws if one of them has a value. */
   readonly missing: readonly string[]
@@ -22,19 +23,21 @@ interface TaggedSection<T> {
   write(to: Writer, value: T): void
 }
 
-/** Returns the name under which the generated code sees a value. */
-type NameOf = (value: unknown) => string
+/** Passes a value to the generated code, and returns the name of the constant that holds it there: `c0`, `c1` and so on. */
+type AddConstant = (value: unknown) => string
 
 /**
  * Generates straight code for one version of a struct. A loop over the fields of all structs would force V8 to look up every property
  * by name. Only the field names of our schemas become source text, never anything from a peer.
  *
+ * For a struct with one int32 field, `read` is roughly: `const f0 = from.int32(); const value = { "id": f0 }; return value`.
+ *
  * Returns undefined where the runtime forbids generated code (`--disallow-code-generation-from-strings`).
  */
 export function compiledStruct<T>(struct: StructVersion<T>): Pick<Layout<T>, 'read' | 'write'> | undefined {
   const values: unknown[] = []
-  const nameOf: NameOf = value => `c${values.push(value) - 1}`
-  const body = `'use strict'; return { read(from) { ${readCode(struct, nameOf)} }, write(to, value) { ${writeCode(struct, nameOf)} } }`
+  const addConstant: AddConstant = value => `c${values.push(value) - 1}`
+  const body = `'use strict'; return { read(from) { ${generateRead(struct, addConstant)} }, write(to, value) { ${generateWrite(struct, addConstant)} } }`
   try {
     // oxlint-disable-next-line typescript/no-implied-eval -- generating code is the purpose of this file
     const create = new Function(...values.map((_, index) => `c${index}`), body)
@@ -46,54 +49,59 @@ export function compiledStruct<T>(struct: StructVersion<T>): Pick<Layout<T>, 're
 }
 
 /** All versions build the same literal, so that handlers see one shape. */
-function readCode<T>({ zero, plain, tagged }: StructVersion<T>, nameOf: NameOf): string {
-  const reads = plain.map(({ layout }, index) => readField(layout, `f${index}`, nameOf))
+function generateRead<T>({ zero, plain, tagged }: StructVersion<T>, addConstant: AddConstant): string {
+  const reads = plain.map(({ layout }, index) => generateFieldRead(layout, `f${index}`, addConstant))
   const entries = Object.keys(zero).map(name => {
     const index = plain.findIndex(it => it.name === name)
-    return `${JSON.stringify(name)}: ${index < 0 ? nameOf(zero[name]) : `f${index}`}`
+    return `${JSON.stringify(name)}: ${index < 0 ? addConstant(zero[name]) : `f${index}`}`
   })
-  const tags = tagged && `const tags = from.unsignedVarint(); if (tags > 0) ${nameOf(tagged.read)}(from, tags, value)`
-  return [...reads, `const value = { ${entries.join(', ')} }`, tags ?? '', 'return value'].join(';\n')
+  const readTags = tagged && `const tags = from.unsignedVarint(); if (tags > 0) ${addConstant(tagged.read)}(from, tags, value)`
+  return [...reads, `const value = { ${entries.join(', ')} }`, readTags ?? '', 'return value'].join(';\n')
 }
 
-function readField(layout: Layout<unknown>, variable: string, nameOf: NameOf): string {
+/** Only the layout of an array has `elements`. */
+function generateFieldRead(layout: Layout<unknown>, variable: string, addConstant: AddConstant): string {
   const { elements } = layout
-  if (elements === undefined) return `const ${variable} = ${readOne(layout, nameOf)}`
+  if (elements === undefined) return `const ${variable} = ${generateValueRead(layout, addConstant)}`
   const count = `${variable}Count`
-  return `const ${count} = ${nameOf(elements.readCount)}(from), ${variable} = ${count} < 0 ? null : [];
-    for (let i = 0; i < ${count}; i++) ${variable}.push(${readOne(elements.layout, nameOf)})`
+  return `const ${count} = ${addConstant(elements.readCount)}(from), ${variable} = ${count} < 0 ? null : [];
+    for (let i = 0; i < ${count}; i++) ${variable}.push(${generateValueRead(elements.layout, addConstant)})`
 }
 
-const readOne = (layout: Layout<unknown>, nameOf: NameOf): string =>
-  layout.method === undefined ? `${nameOf(layout)}.read(from)` : `from.${layout.method}()`
+/** A primitive has a `method` of the reader, which is called directly. */
+const generateValueRead = (layout: Layout<unknown>, addConstant: AddConstant): string =>
+  layout.method === undefined ? `${addConstant(layout)}.read(from)` : `from.${layout.method}()`
 
-function writeCode<T>({ zero, plain, missing, refuseLoss, tagged }: StructVersion<T>, nameOf: NameOf): string {
-  const haveDefaults = (names: readonly string[]) => names.map(name => isDefault(member('value', name), zero[name], nameOf))
-  const lines = plain.map(({ name, layout }) => writeField(layout, member('value', name), nameOf))
-  if (missing.length > 0) lines.unshift(`if (!(${haveDefaults(missing).join(' && ')})) ${nameOf(refuseLoss)}(value)`)
+function generateWrite<T>({ zero, plain, missing, refuseLoss, tagged }: StructVersion<T>, addConstant: AddConstant): string {
+  const generateDefaultChecks = (names: readonly string[]) =>
+    names.map(name => generateDefaultCheck(generateAccess('value', name), zero[name], addConstant))
+  const lines = plain.map(({ name, layout }) => generateFieldWrite(layout, generateAccess('value', name), addConstant))
+  if (missing.length > 0)
+    lines.unshift(`if (!(${generateDefaultChecks(missing).join(' && ')})) ${addConstant(refuseLoss)}(value)`)
   if (tagged !== undefined) {
-    const hasNone = [...haveDefaults(tagged.names), `value[${nameOf(tagged.unknownKey)}] === undefined`].join(' && ')
-    lines.push(`if (${hasNone}) to.int8(0); else ${nameOf(tagged.write)}(to, value)`)
+    const checks = [...generateDefaultChecks(tagged.names), `value[${addConstant(tagged.unknownKey)}] === undefined`]
+    const hasNoTags = checks.join(' && ')
+    lines.push(`if (${hasNoTags}) to.int8(0); else ${addConstant(tagged.write)}(to, value)`)
   }
   return lines.join(';\n')
 }
 
-function writeField(layout: Layout<unknown>, value: string, nameOf: NameOf): string {
+function generateFieldWrite(layout: Layout<unknown>, value: string, addConstant: AddConstant): string {
   const { elements } = layout
-  if (elements === undefined) return writeOne(layout, value, nameOf)
-  return `{ const items = ${value}; ${nameOf(elements.writeCount)}(to, items);
-    if (items !== null) for (let i = 0; i < items.length; i++) ${writeOne(elements.layout, 'items[i]', nameOf)} }`
+  if (elements === undefined) return generateValueWrite(layout, value, addConstant)
+  return `{ const items = ${value}; ${addConstant(elements.writeCount)}(to, items);
+    if (items !== null) for (let i = 0; i < items.length; i++) ${generateValueWrite(elements.layout, 'items[i]', addConstant)} }`
 }
 
-const writeOne = (layout: Layout<unknown>, value: string, nameOf: NameOf): string =>
-  layout.method === undefined ? `${nameOf(layout)}.write(to, ${value})` : `to.${layout.method}(${value})`
+const generateValueWrite = (layout: Layout<unknown>, value: string, addConstant: AddConstant): string =>
+  layout.method === undefined ? `${addConstant(layout)}.write(to, ${value})` : `to.${layout.method}(${value})`
 
-/** A condition that holds only if the value is missing or equals its default. It may overlook that, since a full comparison follows. */
-function isDefault(value: string, fallback: unknown, nameOf: NameOf): string {
-  const cases = [`${value} === ${nameOf(fallback)}`, `${value} === undefined`]
-  if (Array.isArray(fallback) && fallback.length === 0) cases.push(`${value}?.length === 0`)
-  if (isStruct(fallback)) {
-    const fields = Object.entries(fallback).map(([name, inner]) => `${member(value, name)} === ${nameOf(inner)}`)
+/** Returns code that is true only if the value is missing or equals its default. If it is false, the slow path compares in full. */
+function generateDefaultCheck(value: string, defaultValue: unknown, addConstant: AddConstant): string {
+  const cases = [`${value} === ${addConstant(defaultValue)}`, `${value} === undefined`]
+  if (Array.isArray(defaultValue) && defaultValue.length === 0) cases.push(`${value}?.length === 0`)
+  if (isStruct(defaultValue)) {
+    const fields = Object.entries(defaultValue).map(([name, inner]) => `${generateAccess(value, name)} === ${addConstant(inner)}`)
     cases.push([`${value} !== null`, ...fields].join(' && '))
   }
   return `(${cases.join(' || ')})`
@@ -102,4 +110,4 @@ function isDefault(value: string, fallback: unknown, nameOf: NameOf): string {
 const isStruct = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype
 
-const member = (value: string, name: string): string => `${value}[${JSON.stringify(name)}]`
+const generateAccess = (value: string, name: string): string => `${value}[${JSON.stringify(name)}]`

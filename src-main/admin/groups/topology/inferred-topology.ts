@@ -54,9 +54,9 @@ interface ClassicApplication extends Pick<TopologyEvidence, 'group' | 'countPart
 export function inferTopology(application: ClassicApplication): Omit<StreamsTopology, 'topics'> {
   const { group, internalTopics } = application
   const evidence = collectEvidence(application)
-  const { sources, consumers, tasks, observed } = evidence
-  const repartitionTopics = internalTopics.filter(it => !it.endsWith('-changelog') && consumers.has(it))
-  const changelogs = internalTopics.filter(it => it.endsWith('-changelog') && !consumers.has(it))
+  const { sources: topicsBySubtopology, consumers: subtopologyByTopic, tasks, observed } = evidence
+  const repartitionTopics = internalTopics.filter(it => !it.endsWith('-changelog') && subtopologyByTopic.has(it))
+  const changelogs = internalTopics.filter(it => it.endsWith('-changelog') && !subtopologyByTopic.has(it))
   const { stores, sinks } = attributeTopics(evidence, changelogs, repartitionTopics)
   const isAttributedTo = (id: string) => (it: TopicAttribution) => it.candidates.length === 1 && it.candidates[0] === id
   const isUnattributed = (it: TopicAttribution) => it.candidates.length !== 1
@@ -68,7 +68,7 @@ export function inferTopology(application: ClassicApplication): Omit<StreamsTopo
   return {
     isInferred: true,
     isObserved: observed !== undefined,
-    subtopologies: [...sources].map(([id, topics]) => ({
+    subtopologies: [...topicsBySubtopology].map(([id, topics]) => ({
       id,
       sources: topics,
       sinks: sinks.filter(isAttributedTo(id)).map(({ topic, isGuess }) => ({ topic, isGuess })),

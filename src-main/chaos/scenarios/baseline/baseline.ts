@@ -187,17 +187,18 @@ function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun): Obser
   const input = isOnlyProducing(history) ? undefined : feed?.topic
   const output = findOutputTopic(evidence, scenario)
   const sources = { from: input ?? '', to: output ?? '', link: scenario.link, inputLogs: logs, outputLogs: logs, history }
-  const { inputs, outputCount, areIdsUnique, field } = linkRecords({ ...sources, isPoison: () => false })
+  const { inputs, outputCount, areIdsUnique, field: linkField } = linkRecords({ ...sources, isPoison: () => false })
   const linkedCount = inputs.reduce((sum, it) => sum + it.outputs.length, 0)
   const isLinked = areIdsUnique && outputCount > 0 && linkedCount === outputCount
-  const isOneToOne = isLinked && inputs.every(it => it.outputs.length === 1) && lines === undefined
+  const hasResultCommand = lines !== undefined
+  const isOneToOne = isLinked && inputs.every(it => it.outputs.length === 1) && !hasResultCommand
   // With repeated keys, one output for each input may also be a running total.
-  const isLinkReliable = scenario.link !== undefined || field === 'key'
-  const changedMs = result?.changedMs ?? endMs
+  const isLinkReliable = scenario.link !== undefined || linkField === 'key'
+  const lastChangeAtMs = result?.changedMs ?? endMs
   return {
     isOneToOne,
     isCopier: isOneToOne && isLinkReliable && result?.parts.size === 1,
-    isEndless: input === undefined && !isApplicationGone && nowMs - changedMs < stillProducingMs,
+    isEndless: input === undefined && !isApplicationGone && nowMs - lastChangeAtMs < stillProducingMs,
     traits: {
       input,
       output,
@@ -206,7 +207,7 @@ function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun): Obser
       commits: history.commits.length > 0,
       usesTransactions: history.produced.some(isTransactionalWrite),
       isLinked,
-      settleMs: changedMs - endMs,
+      settleMs: lastChangeAtMs - endMs,
       linesBefore: lines?.before.length ?? 0,
       notes: [],
     },

@@ -22,6 +22,7 @@ export interface LinkedInput extends LocatedRecord {
 
 export interface LinkedRecords {
   readonly inputs: readonly LinkedInput[]
+  /** The inputs from aborted transactions whose id no committed input has. */
   readonly aborted: readonly LinkedInput[]
   readonly outputCount: number
   /** The input field that serves as the id. */
@@ -37,7 +38,7 @@ const wasSuccessful = ({ code, acks }: ClientEvent): boolean => code === 0 || ac
 /** Returns a function that reads the id of a record, which is undefined if it has none. */
 function createIdReader(path: readonly PathStep[]): (located: LocatedRecord) => string | number | undefined {
   const field = formatPath(path)
-  // Without decoded fields, keys are compared as bytes.
+  // Without decoded fields, keys are compared by their checksum.
   return ({ record }) => (record.fields === undefined ? (record.key ?? undefined) : record.fields.get(field))
 }
 
@@ -84,6 +85,7 @@ function detectLink(
 }
 
 interface Sources {
+  /** The input topic and the output topic. */
   readonly from: string
   readonly to: string
   readonly link: ScenarioLink | undefined
@@ -99,8 +101,8 @@ interface Sources {
 export function linkRecords({ from, to, link, inputLogs, outputLogs, history, isPoison }: Sources): LinkedRecords {
   const originalInputs = withoutCopies(listLoggedRecords(inputLogs, 'visible', from), history).filter(it => !isPoison(it))
   const outputs = listLoggedRecords(outputLogs, 'visible', to)
-  const areKeysUnique =
-    new Set(originalInputs.map(it => it.record.key).filter(key => key !== null)).size === originalInputs.length
+  const distinctKeys = new Set(originalInputs.map(it => it.record.key).filter(key => key !== null))
+  const areKeysUnique = distinctKeys.size === originalInputs.length
   const detectedLink = link === undefined && !areKeysUnique ? detectLink(originalInputs, outputs) : undefined
   const { input: inputPath, output: outputPath } = link ?? keyLink
   const readInputId = detectedLink

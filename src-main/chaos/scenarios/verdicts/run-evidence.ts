@@ -73,7 +73,7 @@ export function findAssignment(event: ClientEvent, { assignments }: RunEvidence)
   return earlierAssignments.every(it => it.group === earlierAssignments[0]?.group) ? earlierAssignments.at(-1) : undefined
 }
 
-/** `starts` has the end offsets before the run, by `partitionKey`. */
+/** `startOffsets` has the end offsets before the run, by `partitionKey`. */
 export function readRunEvidence(entries: readonly JournalEntry[], startOffsets: ReadonlyMap<string, number>): RunEvidence {
   const events = linkTransactions(entries)
   const listEventsOfKind = (kind: number) => events.filter(it => it.kind === kind)

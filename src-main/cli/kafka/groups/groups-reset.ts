@@ -17,6 +17,9 @@ import { readResetRows, type resetOptions, resetTarget, type ResetTarget } from 
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 import type { groupOptions } from './group-tables.ts'
 
+const partitionColumnWidth = 10
+const statusColumnWidth = 15
+
 /** `consumer-groups --delete-offsets`. */
 export async function runDeleteOffsets(context: GroupsContext): Promise<void> {
   const { given } = context
@@ -43,7 +46,7 @@ export async function deleteOffsets(
     else io.printError('Error: Encountered some partition-level error, see the follow-up details.')
     const notes = failedOutcomes.flatMap(({ error, topic }) => permissionNotes(error, { api: 'OffsetDelete', group, topic }))
     for (const note of new Set(notes)) io.printError(note)
-    const widths = [widthOf(outcomes.map(it => it.topic)), 10, 15]
+    const widths = [widthOf(outcomes.map(it => it.topic)), partitionColumnWidth, statusColumnWidth]
     const rows = outcomes.map(it => [it.topic, it.partition, it.error === 'NONE' ? 'Successful' : `Error: ${it.message}`])
     await io.write(`\n${[['TOPIC', 'PARTITION', 'STATUS'], ...rows].map(cells => row(cells, widths)).join('')}`)
   }
@@ -168,19 +171,20 @@ export function newOffset(target: ComputedTarget, partitionState: ResetPartition
   const { topic, partition, committed, endOffset } = partitionState
   if (target.kind === 'shift' && committed === null)
     throw new CommandFailure(`Cannot shift offset for partition ${topic}-${partition} since there is no current committed offset`)
-  const row = planResetRow(
+  const plannedRow = planResetRow(
     partitionState,
     target.kind === 'current' ? { kind: 'offset', offset: committed ?? endOffset } : target,
   )
-  return (row as ResetRow).to
+  return (plannedRow as ResetRow).to
 }
 
 /** Parses `orders` or `orders:0,1`. */
 export function parsePartitions(client: KafkaClient, topics: readonly string[]): readonly TopicPartition[] {
   return topics.flatMap(input => {
-    const { topic = '', numbers: partitionList } = /^(?<topic>[^:]*)(?::(?<numbers>[\d,]+))?$/.exec(input)?.groups ?? {}
+    const { topic = '', partitionList } = /^(?<topic>[^:]*)(?::(?<partitionList>[\d,]+))?$/.exec(input)?.groups ?? {}
     if (topic === '') throw new UsageFailure(`--topic ${input}: expected a value like orders or orders:0,1`)
     const topicMetadata = client.cluster().topics.get(topic)
+    // Throws if the user is not authorized to see the topic.
     expectVisible(topic, topicMetadata)
     if (topicMetadata === undefined || topicMetadata.error !== 'NONE') throw new CommandFailure(`topic ${topic} does not exist`)
     const partitions =
@@ -212,7 +216,7 @@ function offsetsTable(newOffsets: readonly NewOffset[], namesWidth?: number): st
   const widths = [
     namesWidth ?? widthOf(newOffsets.map(it => it.group)),
     namesWidth ?? widthOf(newOffsets.map(it => it.topic)),
-    10,
+    partitionColumnWidth,
   ]
   const head = row(['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], widths)
   return `\n${head}${newOffsets.map(it => row([it.group, it.topic, it.partition, it.offset], widths)).join('')}`

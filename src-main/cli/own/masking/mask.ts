@@ -38,8 +38,8 @@ export const mask = command({
   options,
   examples: ['orders', 'orders --anonymize --keep-safe --out rules.json'],
   async run(context) {
-    const { given, rest, io } = context
-    const [topic, ...extraTopics] = [...(given.topic === undefined ? [] : [given.topic]), ...rest]
+    const { given, rest: positionals, io } = context
+    const [topic, ...extraTopics] = [...(given.topic === undefined ? [] : [given.topic]), ...positionals]
     if (topic === undefined || extraTopics.length > 0) throw new UsageFailure('name one topic')
     const masking = readMaskingOptions(context)
     if (given['confirm-names'] && (masking === undefined || given.out === undefined))
@@ -57,7 +57,7 @@ export const mask = command({
 
 async function propose(context: Context, source: MaskSource, topic: string): Promise<void> {
   const proposal = await proposeMasking(source, { name: topic })
-  await print(context, proposal, proposalLines(proposal))
+  await print(context, proposal, formatProposal(proposal))
   saveRulesFile(context, { rules: proposedRules(topic, proposal) })
 }
 
@@ -65,7 +65,7 @@ async function preview(context: Context, source: MaskSource, topic: string, mask
   const maskPreview = await previewMasking(source, { topic, masking, otherTopics: [], records: previewedRecords }, () =>
     readMaskingSecret(context.io),
   )
-  await print(context, maskPreview, previewLines(maskPreview))
+  await print(context, maskPreview, formatPreview(maskPreview))
   const rules = [...masking.rules, ...(masking.keep ?? [])]
   const unmatchedFields = maskPreview.unmatched.filter(field => rules.some(rule => rule.field === field && !rule.isOptional))
   if (unmatchedFields.length > 0) throw new CommandFailure(`no sampled record has the field ${unmatchedFields.join(', ')}`)
@@ -74,6 +74,7 @@ async function preview(context: Context, source: MaskSource, topic: string, mask
   adviseOnNames(context, maskPreview.names)
 }
 
+/** A `NameGroup` has names of one `kind`, such as `data`, or `unconfirmed` for those that a rules file has not confirmed. */
 function adviseOnNames({ given, io }: Context, nameGroups: readonly NameGroup[]): void {
   if (given['confirm-names']) {
     if (nameGroups.some(it => it.kind === 'unconfirmed'))
@@ -86,10 +87,13 @@ function adviseOnNames({ given, io }: Context, nameGroups: readonly NameGroup[])
 /** Adds the names that look like field names to those that are already confirmed. */
 function confirmNames(topic: string, masking: Masking, nameGroups: readonly NameGroup[]): Masking {
   if (masking.version === 1) throw new CommandFailure('a rules file of version 1 cannot have names: give it "version": 2 first')
-  const { names = [] } = masking
+  const { names: namesByTopic = [] } = masking
   const newNames = new Set(nameGroups.flatMap(it => (it.kind === 'data' ? [] : it.names)))
-  const confirmedNames = names.flatMap(it => (it.topic === topic ? it.keep : []))
-  return { ...masking, names: [...names.filter(it => it.topic !== topic), { topic, keep: [...confirmedNames, ...newNames] }] }
+  const confirmedNames = namesByTopic.flatMap(it => (it.topic === topic ? it.keep : []))
+  return {
+    ...masking,
+    names: [...namesByTopic.filter(it => it.topic !== topic), { topic, keep: [...confirmedNames, ...newNames] }],
+  }
 }
 
 const print = ({ given, io }: Context, result: unknown, lines: readonly string[]) =>
@@ -112,17 +116,19 @@ function saveRulesFile({ given: { out }, io }: Context, masking: Masking): void 
   )
 }
 
-function table(rows: readonly (readonly string[])[]): string[] {
+function formatTable(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map(it => it.map(withoutControls))
   const readColumn = (column: number) => cells.map(it => it[column] ?? '')
-  const widths = (cells[0] ?? []).map((_, column) => 1 + widthOf(readColumn(column), 0))
+  const headings = cells[0] ?? []
+  const gapWidth = 1
+  const widths = headings.map((_, column) => gapWidth + widthOf(readColumn(column), 0))
   return cells.map(it => row(it, widths).trimEnd())
 }
 
 const truncateCell = (value: string): string =>
   value.length > cellCharactersMax ? `${value.slice(0, cellCharactersMax - 1)}…` : value
 
-function nameLines(heading: string, nameGroups: readonly NameGroup[]): string[] {
+function formatNameLines(heading: string, nameGroups: readonly NameGroup[]): string[] {
   const lines = labelNameGroups(nameGroups).flatMap(section => [`  ${section.label}:`, ...section.groups.map(formatNameGroup)])
   return nameGroups.length === 0 ? lines : [heading, ...lines]
 }
@@ -132,30 +138,30 @@ function formatNameGroup({ object, names, hasMore }: NameGroup): string {
   return `    ${prefix}${names.join(', ')}${hasMore ? ', …' : ''}`
 }
 
-const safeValueLines = (heading: string, safeValues: readonly SafeValues[]): string[] =>
+const formatSafeValueLines = (heading: string, safeValues: readonly SafeValues[]): string[] =>
   safeValues.length === 0 ? [] : [heading, ...formatSafeValues(safeValues).map(line => `  ${line}`)]
 
 /** Matches a text in which the same separator occurs twice, as in a row of CSV. */
 const delimitedText = /(?<separator>[,;\t|])\S.*\k<separator>/
 
-function proposalLines({ records, fields, names, safeValues, unread }: MaskProposal): string[] {
+function formatProposal({ records, fields, names, safeValues, unread }: MaskProposal): string[] {
   const isDelimited = fields.some(it => it.field === 'value' && delimitedText.test(it.examples[0] ?? ''))
-  const rows = fields.map(({ field, examples, as, privateBecause }) => [
+  const rows = fields.map(({ field, examples, as: kind, privateBecause }) => [
     field,
     truncateCell(examples[0] ?? ''),
-    ...(privateBecause === null ? ['', ''] : [as, privateBecause]),
+    ...(privateBecause === null ? ['', ''] : [kind, privateBecause]),
   ])
   return [
-    ...(rows.length === 0 ? [] : table([['FIELD', 'EXAMPLE', 'KIND', 'LOOKS PRIVATE BECAUSE'], ...rows])),
+    ...(rows.length === 0 ? [] : formatTable([['FIELD', 'EXAMPLE', 'KIND', 'LOOKS PRIVATE BECAUSE'], ...rows])),
     `Sampled the newest ${plural(records, 'record')}.`,
-    ...safeValueLines('With --anonymize, --keep-safe would guess that these values are safe to keep:', safeValues),
+    ...formatSafeValueLines('With --anonymize, --keep-safe would guess that these values are safe to keep:', safeValues),
     ...(isDelimited ? ['With --anonymize, this command lists the columns or segments of the value, and what to keep.'] : []),
-    ...nameLines('Names, with --anonymize:', names),
+    ...formatNameLines('Names, with --anonymize:', names),
     ...unread.map(it => `${formatCount(it.records)} could not be read because ${it.reason}.`),
   ]
 }
 
-function previewLines({ records, sampled, names, safeValues, leftOut, warnings, looksPrivate }: MaskPreview): string[] {
+function formatPreview({ records, sampled, names, safeValues, leftOut, warnings, looksPrivate }: MaskPreview): string[] {
   const rows = records.flatMap(({ partition, offset, fields }) =>
     fields.map(({ field, before, after }, fieldIndex) => [
       fieldIndex === 0 ? `${partition}:${offset}` : '',
@@ -165,10 +171,10 @@ function previewLines({ records, sampled, names, safeValues, leftOut, warnings, 
     ]),
   )
   return [
-    ...(rows.length === 0 ? [] : table([['RECORD', 'FIELD', 'BEFORE', 'AFTER'], ...rows])),
+    ...(rows.length === 0 ? [] : formatTable([['RECORD', 'FIELD', 'BEFORE', 'AFTER'], ...rows])),
     `Sampled the newest ${plural(sampled, 'record')}.`,
-    ...nameLines('Names:', names),
-    ...safeValueLines(`${safeValuesCaution}. Records outside the sample may add others. ${howToMaskInCli}`, safeValues),
+    ...formatNameLines('Names:', names),
+    ...formatSafeValueLines(`${safeValuesCaution}. Records outside the sample may add others. ${howToMaskInCli}`, safeValues),
     ...leftOut.map(leftOutText),
     ...looksPrivate.map(it => `${it.field} would be kept, but looks private because ${it.reason}.`),
     ...warnings,

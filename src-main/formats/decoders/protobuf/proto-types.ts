@@ -1,3 +1,5 @@
+// Resolves parsed .proto files into the types with which values are read and written. A *feature* is an option of Protobuf Editions,
+// such as `features.field_presence`, which replaces what `syntax` used to decide.
 import { builtinProtos } from './proto-builtin.ts'
 import {
   scalars,
@@ -13,8 +15,12 @@ import {
 } from './proto-source.ts'
 import { defaultText } from './protobuf-scalars.ts'
 
+const varintWire = 0
+const lengthDelimitedWire = 2
+const groupWire = 3
+
 /** The feature as set on the field, or else in the nearest enclosing scope. */
-function featureOf({ options, scope }: ProtoField, name: string): string | undefined {
+function findFeature({ options, scope }: ProtoField, name: string): string | undefined {
   const key = `features.${name}`
   let found = options.get(key)
   for (let at: ProtoScope | undefined = scope; found === undefined && at !== undefined; at = at.outer) found = at.options.get(key)
@@ -23,22 +29,23 @@ function featureOf({ options, scope }: ProtoField, name: string): string | undef
 
 /** Repeated numbers are packed, except in proto2 and where an option says otherwise. */
 function isPacked({ syntax }: ProtoFile, field: ProtoField): boolean {
-  const chosen = field.options.get('packed')
-  if (chosen !== undefined) return chosen === 'true'
-  return syntax !== 'proto2' && featureOf(field, 'repeated_field_encoding') !== 'EXPANDED'
+  const packedOption = field.options.get('packed')
+  if (packedOption !== undefined) return packedOption === 'true'
+  return syntax !== 'proto2' && findFeature(field, 'repeated_field_encoding') !== 'EXPANDED'
 }
 
 /** Whether a reader can tell an unset scalar from one set to its default. Without presence, defaults are not written. */
 function fieldHasPresence({ syntax }: ProtoFile, field: ProtoField): boolean {
   if (field.label !== undefined || field.oneof !== undefined) return true
-  return syntax === 'editions' ? featureOf(field, 'field_presence') !== 'IMPLICIT' : syntax === 'proto2'
+  return syntax === 'editions' ? findFeature(field, 'field_presence') !== 'IMPLICIT' : syntax === 'proto2'
 }
 
 /** Protobuf's JSON mapping uses lowerCamelCase. */
 function jsonNameOf({ options }: ProtoField, name: string): string {
-  const chosen = options.get('json_name')
-  if (chosen !== undefined) return chosen
-  return name.startsWith('[') ? name : name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
+  const explicitName = options.get('json_name')
+  if (explicitName !== undefined) return explicitName
+  const isExtension = name.startsWith('[')
+  return isExtension ? name : name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
 }
 
 export interface EnumType {
@@ -79,9 +86,14 @@ export interface FieldType {
   readonly implied: string | undefined
 }
 
+function formatElementType(type: FieldType['type']): string {
+  if (typeof type === 'string') return type
+  return type.kind === 'missing' ? type.name : type.fullName
+}
+
 /** Formats a field's type as in a .proto file: `repeated shop.Line`. */
 export function fieldTypeName({ type, keyType, isRepeated }: FieldType): string {
-  const name = typeof type === 'string' ? type : type.kind === 'missing' ? type.name : type.fullName
+  const name = formatElementType(type)
   return keyType === undefined ? `${isRepeated ? 'repeated ' : ''}${name}` : `map<${keyType}, ${name}>`
 }
 
@@ -91,9 +103,10 @@ export interface KnownProto {
   readonly file: ProtoFile
 }
 
+/** A parsed message or enum, with the file that it comes from. Only a message has `messages`, its nested ones. */
 interface Definition {
   readonly from: KnownProto
-  readonly of: ProtoMessage | ProtoEnum
+  readonly declaration: ProtoMessage | ProtoEnum
 }
 
 /** A message type for reading and writing values. Its fields are resolved when they are first used. */
@@ -160,11 +173,11 @@ export class ProtoTypes {
       this.#byFileName.set(name, [...(this.#byFileName.get(name) ?? []), file])
     }
     for (const from of [...files, ...builtinFiles()]) {
-      const add = (of: ProtoMessage | ProtoEnum) => {
-        const known = this.#definitions.get(of.fullName)
-        if (known === undefined) this.#definitions.set(of.fullName, [{ from, of }])
-        else known.push({ from, of })
-        if ('messages' in of) of.messages.forEach(add)
+      const add = (declaration: ProtoMessage | ProtoEnum) => {
+        const namesakes = this.#definitions.get(declaration.fullName)
+        if (namesakes === undefined) this.#definitions.set(declaration.fullName, [{ from, declaration }])
+        else namesakes.push({ from, declaration })
+        if ('messages' in declaration) declaration.messages.forEach(add)
       }
       from.file.messages.forEach(add)
       from.file.enums.forEach(add)
@@ -173,18 +186,18 @@ export class ProtoTypes {
 
   /** Finds a message by its full name. */
   message(fullName: string): MessageType | undefined {
-    const found = this.#definitions.get(fullName)?.find(({ of }) => 'messages' in of)
-    return found === undefined ? this.#elsewhere?.(fullName) : this.messageOf(found.from, found.of as ProtoMessage)
+    const found = this.#definitions.get(fullName)?.find(({ declaration }) => 'messages' in declaration)
+    return found === undefined ? this.#elsewhere?.(fullName) : this.messageOf(found.from, found.declaration as ProtoMessage)
   }
 
-  messageOf(from: KnownProto, of: ProtoMessage): MessageType {
-    return this.#typeOf({ from, of }) as MessageType
+  messageOf(from: KnownProto, declaration: ProtoMessage): MessageType {
+    return this.#typeOf({ from, declaration }) as MessageType
   }
 
-  /** Describes the fields of a file whose types are missing, and names the imports to look for. */
+  /** Describes the fields of a file whose types are missing, and names the imports to look for. `predicate` follows a field's name. */
   missingIn(from: KnownProto, predicate = 'is shown as bytes, because no file defines its type'): string[] {
-    const lost = from.file.imports.filter(path => this.#imported(path, from.path) === undefined && !isBuiltin(path))
-    const hint = lost.length === 0 ? '' : `; missing: ${lost.map(path => `import "${path}"`).join(', ')}`
+    const missingImports = from.file.imports.filter(path => this.#findImport(path, from.path) === undefined && !isBuiltin(path))
+    const hint = missingImports.length === 0 ? '' : `; missing: ${missingImports.map(path => `import "${path}"`).join(', ')}`
     const problems: string[] = []
     const visit = (message: ProtoMessage) => {
       for (const { name, type } of this.messageOf(from, message).fields)
@@ -196,42 +209,50 @@ export class ProtoTypes {
     return problems
   }
 
-  #typeOf({ from, of }: Definition): MessageType | EnumType {
-    const known = this.#created.get(of)
-    if (known !== undefined) return known
-    const created = 'messages' in of ? new MessageType(of.fullName, this, () => this.#fieldsOf(from, of)) : enumType(of)
-    this.#created.set(of, created)
+  #typeOf({ from, declaration }: Definition): MessageType | EnumType {
+    const cached = this.#created.get(declaration)
+    if (cached !== undefined) return cached
+    const created =
+      'messages' in declaration
+        ? new MessageType(declaration.fullName, this, () => this.#fieldsOf(from, declaration))
+        : enumType(declaration)
+    this.#created.set(declaration, created)
     return created
   }
 
-  #fieldsOf(from: KnownProto, of: ProtoMessage): readonly FieldType[] {
+  #fieldsOf(from: KnownProto, message: ProtoMessage): readonly FieldType[] {
     this.#extensions ??= this.#allExtensions()
-    return [...of.fields.map(field => this.#field(from, field, field.name)), ...(this.#extensions.get(of.fullName) ?? [])]
+    return [
+      ...message.fields.map(field => this.#createField(from, field, field.name)),
+      ...(this.#extensions.get(message.fullName) ?? []),
+    ]
   }
 
   #allExtensions(): ReadonlyMap<string, readonly FieldType[]> {
     const extensions = new Map<string, FieldType[]>()
     for (const from of this.#files)
-      for (const { of, field } of from.file.extensions) {
-        const extended = this.#find(from, field.scope, of)?.of.fullName ?? of
+      for (const { of: extendee, field } of from.file.extensions) {
+        const extended = this.#find(from, field.scope, extendee)?.declaration.fullName ?? extendee
         const { fullName } = field.scope
-        const type = this.#field(from, field, `[${fullName === '' ? '' : `${fullName}.`}${field.name}]`)
+        const scopePrefix = fullName === '' ? '' : `${fullName}.`
+        const type = this.#createField(from, field, `[${scopePrefix}${field.name}]`)
         extensions.set(extended, [...(extensions.get(extended) ?? []), type])
       }
     return extensions
   }
 
-  #field(from: KnownProto, field: ProtoField, name: string): FieldType {
+  #createField(from: KnownProto, field: ProtoField, name: string): FieldType {
     const { number, keyType, label, oneof } = field
-    const type = this.#fieldType(from, field)
+    const type = this.#resolveFieldType(from, field)
     const isMessage = typeof type === 'object' && type.kind === 'message'
     const isMissing = typeof type === 'object' && type.kind === 'missing'
-    const isGroup = field.isGroup || (isMessage && keyType === undefined && featureOf(field, 'message_encoding') === 'DELIMITED')
-    const wireType = isGroup ? 3 : isMessage ? 2 : typeof type === 'object' ? 0 : scalarWireType(type)
+    const isGroup =
+      field.isGroup || (isMessage && keyType === undefined && findFeature(field, 'message_encoding') === 'DELIMITED')
+    const wireType = isGroup ? groupWire : findWireType(type)
     const isRepeated = label === 'repeated'
     const isExtension = name.startsWith('[')
     const hasPresence = isMessage || isMissing || fieldHasPresence(from.file, field)
-    const emptyText = isRepeated ? '[]' : keyType !== undefined ? '{}' : hasPresence ? undefined : defaultText(type)
+    const emptyText = formatAbsentValue(type, { isRepeated, isMap: keyType !== undefined, hasPresence })
     return {
       name,
       key: JSON.stringify(name),
@@ -239,8 +260,9 @@ export class ProtoTypes {
       type,
       keyType: keyType as ScalarType | undefined,
       isRepeated,
-      isRequired: label === 'required' || featureOf(field, 'field_presence') === 'LEGACY_REQUIRED',
-      isPacked: isRepeated && !isMissing && wireType !== 2 && wireType !== 3 && isPacked(from.file, field),
+      isRequired: label === 'required' || findFeature(field, 'field_presence') === 'LEGACY_REQUIRED',
+      isPacked:
+        isRepeated && !isMissing && wireType !== lengthDelimitedWire && wireType !== groupWire && isPacked(from.file, field),
       wireType,
       oneof,
       jsonName: jsonNameOf(field, name),
@@ -248,7 +270,7 @@ export class ProtoTypes {
     }
   }
 
-  #fieldType(from: KnownProto, { type, scope }: ProtoField): FieldType['type'] {
+  #resolveFieldType(from: KnownProto, { type, scope }: ProtoField): FieldType['type'] {
     if (scalars.has(type)) return type as ScalarType
     const found = this.#find(from, scope, type)
     return found === undefined ? { kind: 'missing', name: type.replace(/^\./, '') } : this.#typeOf(found)
@@ -260,8 +282,8 @@ export class ProtoTypes {
     const visible = this.#visibleFrom(from)
     for (const candidate of candidates) {
       const found = this.#definitions.get(candidate)
-      const near = found?.find(it => it.from === from) ?? found?.find(it => visible.has(it.from))
-      if (near !== undefined) return near
+      const visibleDefinition = found?.find(it => it.from === from) ?? found?.find(it => visible.has(it.from))
+      if (visibleDefinition !== undefined) return visibleDefinition
     }
     for (const candidate of candidates) {
       const found = this.#definitions.get(candidate)?.[0]
@@ -272,23 +294,39 @@ export class ProtoTypes {
 
   /** All files that a file imports, directly or indirectly. */
   #visibleFrom(from: KnownProto): ReadonlySet<KnownProto> {
-    const known = this.#visible.get(from)
-    if (known !== undefined) return known
+    const cached = this.#visible.get(from)
+    if (cached !== undefined) return cached
     const visible = new Set([from])
     // The loop also visits files that are added to the set on the way.
     for (const { path: importer, file } of visible)
       for (const path of file.imports) {
-        const imported = this.#imported(path, importer)
+        const imported = this.#findImport(path, importer)
         if (imported !== undefined) visible.add(imported)
       }
     this.#visible.set(from, visible)
     return visible
   }
 
-  #imported(path: string, importer: string): KnownProto | undefined {
+  #findImport(path: string, importer: string): KnownProto | undefined {
     const sameName = this.#byFileName.get(fileNameOf(path)) ?? []
     return sameName.find(it => it.path === path) ?? sameName.find(it => isSamePath(it.path, path, importer))
   }
+}
+
+/** An enum is a varint, and a missing type is assumed to be one. */
+function findWireType(type: FieldType['type']): WireType {
+  if (typeof type === 'string') return scalarWireType(type)
+  return type.kind === 'message' ? lengthDelimitedWire : varintWire
+}
+
+/** Returns the JSON of a field that is absent from the bytes, or undefined if that means that it is unset. */
+function formatAbsentValue(
+  type: FieldType['type'],
+  { isRepeated, isMap, hasPresence }: Record<'isRepeated' | 'isMap' | 'hasPresence', boolean>,
+): string | undefined {
+  if (isRepeated) return '[]'
+  if (isMap) return '{}'
+  return hasPresence ? undefined : defaultText(type)
 }
 
 const fileNameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)

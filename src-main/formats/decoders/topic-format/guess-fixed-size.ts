@@ -38,6 +38,7 @@ export type FixedSize = (typeof fixedSizes)[number]
 
 type Part = 'key' | 'value'
 
+/** A UUID counts as the integer of 16 bytes. */
 const integerDecoders = { 2: int16Decoder, 4: int32Decoder, 8: int64Decoder, 16: uuidDecoder } as const
 
 /** How likely it is that values are floats rather than integers. */
@@ -105,24 +106,25 @@ const recogniseWhole = (decoder: Decoder, bytes: Uint8Array): string | undefined
  * Counts records rather than distinct values, because a topic of a few codes has no more distinct values than outliers.
  */
 function guessTextWithOutliers(size: FixedSize, values: readonly SampledValue[]): Guess | undefined {
-  const readableValues = values.filter(({ format }) => isSelfDescribing(format))
-  const words = readableValues.filter(({ bytes }) => /^[\w.-]+$/.test(bytes.toString('latin1')))
+  const selfDescribingValues = values.filter(({ format }) => isSelfDescribing(format))
+  const words = selfDescribingValues.filter(({ bytes }) => /^[\w.-]+$/.test(bytes.toString('latin1')))
   const recordCount = countRecords(values)
-  const isMostlyText = countRecords(readableValues) >= 0.75 * recordCount || countRecords(words) > recordCount / 2
+  const isMostlyText = countRecords(selfDescribingValues) >= 0.75 * recordCount || countRecords(words) > recordCount / 2
   if (!isMostlyText) return undefined
-  const areRepeated = countRecords(readableValues) >= 3 * readableValues.length
+  const areRepeated = countRecords(selfDescribingValues) >= 3 * selfDescribingValues.length
   // A counter looks like text while its last byte is a printable character. Its outliers differ from the text only in that byte.
   const readPrefix = ({ bytes }: SampledValue) => bytes.toString('hex', 0, size - 1)
-  const readablePrefixes = new Set(readableValues.map(readPrefix))
+  const textPrefixes = new Set(selfDescribingValues.map(readPrefix))
   const outliers = values.filter(({ format }) => !isSelfDescribing(format))
-  const isCounter = !areRepeated && measureShare(outliers, it => readablePrefixes.has(readPrefix(it))) > 0.5
+  const isCounter = !areRepeated && measureShare(outliers, it => textPrefixes.has(readPrefix(it))) > 0.5
   if (isCounter) return undefined
   // The shorter a number is, the more easily it looks like text, so short values need more evidence.
-  const isCertain = size > 4 || (areRepeated && (size === 4 || readableValues.length > 1))
+  const isCertain = size > 4 || (areRepeated && (size === 4 || selfDescribingValues.length > 1))
   if (isCertain) return detectEachValue
-  return { ambiguity: { current: readableValues[0]?.format ?? 'text', others: [integerDecoders[size].name] } }
+  return { ambiguity: { current: selfDescribingValues[0]?.format ?? 'text', others: [integerDecoders[size].name] } }
 }
 
+/** Whether a value was detected as text, or could be text in an encoding other than UTF-8. */
 const isText = ({ format, isEncodedText }: SampledValue): boolean => isEncodedText || isTextName(format)
 
 /**
@@ -131,8 +133,9 @@ const isText = ({ format, isEncodedText }: SampledValue): boolean => isEncodedTe
  */
 function guessWords(values: readonly SampledValue[], binaryGuess: Guess): Guess | undefined {
   const { decoder = hex, ambiguity } = binaryGuess
-  const isWord = ({ bytes, format }: SampledValue) =>
-    isTextName(format) || (format === 'hex' && bytes.length === 16) || wordPattern.test(bytes.toString('latin1'))
+  const isUnrecognisedUuidSize = ({ bytes, format }: SampledValue) => format === 'hex' && bytes.length === 16
+  const isWord = (value: SampledValue) =>
+    isTextName(value.format) || isUnrecognisedUuidSize(value) || wordPattern.test(value.bytes.toString('latin1'))
   if (!values.every(isText)) return undefined
   const isConvincing = values.length >= 4 * convincingCount || values.every(isWord)
   if (!isConvincing) return undefined
@@ -230,7 +233,9 @@ function findSchemaId(values: readonly Buffer[], otherSizeValues: readonly Sampl
   // Avro doubles positive integers, so close values that include odd ones are more likely a plain counter.
   const isCounter = areClose(values) && values.some(bytes => readLastByte(bytes) % 2 !== 0)
   const isHeaderInOtherSizes = otherSizeValues.some(({ bytes }) => hasHeader(bytes))
-  const isLikely = isHeaderInOtherSizes || (id < 10_000 && values.length >= 4 && endsLikeAvro && !isCounter)
+  const isPlausibleId = id < 10_000
+  const hasEnoughValues = values.length >= 4
+  const isLikely = isHeaderInOtherSizes || (isPlausibleId && hasEnoughValues && endsLikeAvro && !isCounter)
   return isLikely ? { others: [], unsupported: `Avro with schema id ${id}, which needs its registry or schema file` } : undefined
 }
 
@@ -240,7 +245,10 @@ function findLittleEndian(size: 2 | 4 | 8, values: readonly Buffer[]): Alternati
   const isLastByteVaried = countDistinct(size - 1) * 3 > values.length
   if (isLastByteVaried) return undefined
   const reversed = values.map(bytes => Buffer.from(bytes.toReversed()))
-  const isFirstByteVaried = countDistinct(0) > Math.max(countDistinct(size - 1) + 1, Math.min(values.length, 64) / 3)
+  const variesMoreThanLastByte = countDistinct(0) > countDistinct(size - 1) + 1
+  // A byte has only 256 values, so the required variety stops growing with the sample.
+  const requiredVariety = Math.min(values.length, 64) / 3
+  const isFirstByteVaried = variesMoreThanLastByte && countDistinct(0) > requiredVariety
   const likelihood = size === 2 ? 'no' : estimateFloatLikelihood(reversed)
   const areFloats = (likelihood === 'certain' || likelihood === 'likely') && (isFirstByteVaried || reversed.every(isRound))
   if (areFloats) return { others: ['hex'], unsupported: 'little-endian floats' }
@@ -355,5 +363,7 @@ function computeGaps(values: readonly Buffer[]): bigint[] {
  */
 function areClose(values: readonly Buffer[]): boolean {
   const gaps = computeGaps(values)
-  return measureShare(gaps, gap => gap <= 16n) > 0.5 || (gaps.length > 0 && gaps.reduce((sum, gap) => sum + gap) < 8_192n)
+  if (measureShare(gaps, gap => gap <= 16n) > 0.5) return true
+  const range = gaps.reduce((sum, gap) => sum + gap, 0n)
+  return gaps.length > 0 && range < 8_192n
 }

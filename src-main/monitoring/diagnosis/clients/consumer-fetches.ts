@@ -19,10 +19,8 @@ import {
   toOccurrences,
 } from './client-context.ts'
 
-/**
- * On a codec that it lacks, kafka-python throws once and then stops fetching. A slow handler looks the same, so this long a pause is required.
- */
-const codecDoubtMs = 5_000
+/** On a codec that it lacks, kafka-python throws once and stops fetching. A slow handler looks the same, so the pause must be this long. */
+const codecPauseMinMs = 5_000
 
 /** A batch that was delivered this often at the same offset is not being processed. */
 const stuckDeliveriesMin = 3
@@ -58,8 +56,8 @@ export const positionLost: Check = context =>
     const jumps = consumed.positions.flatMap(({ jump, partition }) => {
       if (jump === null) return []
       // An offset that the consumer reached neither by consuming nor from its group was an intentional seek.
-      const isUnwanted =
-        jump.wasReading || listCommitted(context, consumed, partition).some(it => it.resumedAt.includes(jump.from))
+      const isFromGroupOffset = () => listCommitted(context, consumed, partition).some(it => it.resumedAt.includes(jump.from))
+      const isUnwanted = jump.wasReading || isFromGroupOffset()
       return isUnwanted ? [{ ...jump, partition }] : []
     })
     const [firstJump] = jumps
@@ -115,7 +113,8 @@ function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {
   const library = identifyLibrary(context.clientOf(consumed))?.library
   if (library === undefined) return undefined
   const needsPackage = (codec: Position['codecs'][number]) => library in settings.codecPackage(codec)
-  const positions = consumed.positions.filter(it => it.isConnected || consumed.counts.deliveries.total > 0)
+  const hasReceivedRecords = consumed.counts.deliveries.total > 0
+  const positions = consumed.positions.filter(it => it.isConnected || hasReceivedRecords)
   for (const position of positions) {
     const codec = position.codecs.find(it => needsPackage(it) && !consumed.codecsRead.includes(it))
     if (codec === undefined) continue
@@ -123,10 +122,10 @@ function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {
     const hasCommittedPastIt = groupCommits.some(it => it.offset > position.offset)
     if (hasCommittedPastIt) continue
     // kafkajs gives up for good at the first such batch, and aiokafka fetches it again.
-    const hasStopped =
-      library === 'kafkajs' ? !position.isConnected : position.repeat !== null && position.deliveries >= stuckDeliveriesMin
+    const keepsRefetching = position.repeat !== null && position.deliveries >= stuckDeliveriesMin
+    const hasStopped = library === 'kafkajs' ? !position.isConnected : keepsRefetching
     const waitedMs = context.activity.asOfMs - (position.deliveredMs ?? context.activity.asOfMs)
-    const mayHaveStopped = library === 'kafka-python' && groupCommits.length > 0 && waitedMs >= codecDoubtMs
+    const mayHaveStopped = library === 'kafka-python' && groupCommits.length > 0 && waitedMs >= codecPauseMinMs
     if (hasStopped || mayHaveStopped) return { codec, position, hasStopped }
   }
   return undefined

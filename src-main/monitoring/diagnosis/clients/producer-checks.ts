@@ -19,11 +19,11 @@ import {
 
 const acksAll = -1
 
-const countRecords = (row: ProducedTopic) => row.counts.records
+const getRecordCounter = (row: ProducedTopic) => row.counts.records
 const listTopics = (rows: readonly ProducedTopic[]): string[] => distinct(rows.map(it => it.topic))
 const hasDuplicates = (row: ProducedTopic): boolean => row.counts.duplicates.total > 0
 /** Kafka Connect disables idempotence for the producers of its own topics, whatever the worker's properties say. */
-const connectInternal = /-(statuses|offsets|configs)$|offset-syncs/
+const connectInternalClientId = /-(statuses|offsets|configs)$|offset-syncs/
 
 /** Recommends only what the latest batches of these producers lack. */
 function recommendIdempotence(rows: readonly ProducedTopic[]): Pick<ClientDraft, 'cure' | 'settings'> {
@@ -41,10 +41,10 @@ function recommendIdempotence(rows: readonly ProducedTopic[]): Pick<ClientDraft,
 export const weakAcks: Check = context => {
   const { activity, topics } = context
   const isReplicated = (topic: string) => (topics.get(topic)?.replicas ?? 1) > 1
-  const isWeak = (it: ProducedTopic) => it.acks !== acksAll && countRecords(it).total > 0 && isReplicated(it.topic)
+  const isWeak = (it: ProducedTopic) => it.acks !== acksAll && getRecordCounter(it).total > 0 && isReplicated(it.topic)
   return groupByApplication(activity.produced.filter(isWeak), context).map(application => {
     const { name, rows } = application
-    const records = sumCounts(rows, countRecords)
+    const records = sumCounts(rows, getRecordCounter)
     const acks = distinct(rows.map(it => String(it.acks))).join(' or ')
     return applicationDraft(application, {
       id: 'weak-acks',
@@ -64,20 +64,23 @@ export const weakAcks: Check = context => {
 export const duplicates: Check = context =>
   groupByApplication(context.activity.produced.filter(hasDuplicates), context).map(application => {
     const { name, rows, clients } = application
-    const copies = sumCounts(rows, it => it.counts.duplicates)
-    const lacksIdempotence = clients.every(it => identifyLibrary(it)?.library === 'kafka-go')
+    const duplicateCounter = sumCounts(rows, it => it.counts.duplicates)
+    const cannotBeIdempotent = clients.every(it => identifyLibrary(it)?.library === 'kafka-go')
     return applicationDraft(application, {
       id: 'duplicates-written',
       harm: Harm.fromCounter(rows, 'duplicates'),
       sentence: `${name} has written duplicates to ${nameOrCount(listTopics(rows), 'topic')}.`,
-      evidence: `After a timeout or a lost response, it resent records that the broker already had. Consumers get at least ${plural(copies.total, 'duplicate')}.`,
-      ...(lacksIdempotence
+      evidence: `After a timeout or a lost response, it resent records that the broker already had. Consumers get at least ${plural(duplicateCounter.total, 'duplicate')}.`,
+      ...(cannotBeIdempotent
         ? { cure: 'kafka-go has no idempotent producer. Deduplicate in the consumers, or use another library.' }
         : recommendIdempotence(rows)),
       topics: listTopics(rows),
-      ...toOccurrences(copies),
+      ...toOccurrences(duplicateCounter),
     })
   })
+
+/** A producer is long-lived if it sent requests in this many distinct seconds. */
+const longLivedSecondsMin = 3
 
 /** Only for long-lived producers that can be made idempotent. With acks=0 there are no retries. */
 export const noIdempotence: Check = context => {
@@ -86,21 +89,23 @@ export const noIdempotence: Check = context => {
     const { requests, connections } = producer.counts
     const client = clientOf(producer)
     const library = identifyLibrary(client)?.library
-    const isFramework = client.clientId.startsWith('faust-') || (library === 'Java' && connectInternal.test(client.clientId))
+    const isFramework =
+      client.clientId.startsWith('faust-') || (library === 'Java' && connectInternalClientId.test(client.clientId))
     const isFixable = library !== 'kafka-go' && !isFramework
-    const isLongLived = requests.seconds >= 3 && requests.total >= 2 * connections.total
+    const reusesConnections = requests.total >= 2 * connections.total
+    const isLongLived = requests.seconds >= longLivedSecondsMin && reusesConnections
     return isFixable && isLongLived
   })
   const candidateKeys = new Set(candidateProducers.map(it => it.client))
   const produced = activity.produced.filter(
-    it => candidateKeys.has(it.client) && !it.isIdempotent && it.acks !== 0 && countRecords(it).total > 0,
+    it => candidateKeys.has(it.client) && !it.isIdempotent && it.acks !== 0 && getRecordCounter(it).total > 0,
   )
   // An application that has already written duplicates is reported by the check above.
   return groupByApplication(produced, context)
     .filter(({ rows }) => !rows.some(hasDuplicates))
     .map(application => {
       const { name, rows } = application
-      const records = sumCounts(rows, countRecords)
+      const records = sumCounts(rows, getRecordCounter)
       const isConnectorProducer = /^connector-(dlq-)?producer-/.test(name)
       return applicationDraft(application, {
         id: 'no-idempotence',

@@ -20,10 +20,10 @@ import { groupDraft, formatPosition } from './group-draft.ts'
 
 /** A busy partition is always at its in-flight limit, but its start offset advances. */
 const blockedMinMs = 5_000
-/** If a larger share of the records is unfinished, the members are merely busy. */
-const openShareMax = 0.1
+/** If a larger fraction of the records is open (unfinished), the members are merely busy. */
+const openFractionMax = 0.1
 /** A single expired lock is just a retry. */
-const expiredMin = 2
+const expiredLocksMin = 2
 /** The number of drops that a leader keeps per partition. */
 const dropsKept = 20
 
@@ -90,9 +90,11 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
     if (lock === undefined) return []
     const [partition] = findPartition(inFlight)
     // A renewed lock has a low age, so also consider how long the start offset has been stalled.
-    const heldMs = Math.max(lock.ageMs, partition?.committed === startOffset ? partition.stalledMs : 0)
+    const stalledAtStartMs = partition?.committed === startOffset ? partition.stalledMs : 0
+    const heldMs = Math.max(lock.ageMs, stalledAtStartMs)
     const openRecords = sum(runs.filter(isOpen).map(countRunRecords))
-    if (heldMs < blockedMinMs || openRecords > recordLocksMax * openShareMax) return []
+    const isMerelyBusy = openRecords > recordLocksMax * openFractionMax
+    if (heldMs < blockedMinMs || isMerelyBusy) return []
     const members = membersById.get(lock.memberId) ?? []
     const record = recordAt(inFlight, startOffset)
     const name = partitionName(inFlight.topic, inFlight.partition)
@@ -122,7 +124,7 @@ function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroup
     const memberLosses = byMember.get(consumer.member.memberId) ?? []
     const expiredCount = sum(memberLosses.map(it => it.expired))
     const isLate = memberLosses.some(it => it.expired > 0 && it.refused > 0)
-    if (!isLate && expiredCount < expiredMin) return []
+    if (!isLate && expiredCount < expiredLocksMin) return []
     return groupDraft(context, {
       id: isLate ? 'acknowledged-too-late' : 'locks-run-out',
       of: consumer.member.memberId,
@@ -160,7 +162,7 @@ const dropKinds = {
     outcome: 'rejected without a dead-letter topic',
     cure: 'To keep track of such records, name a topic in errors.deadletterqueue.topic.name of the group.',
   },
-  kept: {
+  deadLettered: {
     id: 'dead-letters',
     isLoss: false,
     outcome: 'sent to the dead-letter topic',
@@ -170,7 +172,7 @@ const dropKinds = {
 
 function classifyDrop({ cause, deadLetter }: DroppedRecords): keyof typeof dropKinds {
   if (deadLetter === 'none') return cause === 'rejected' ? 'rejected' : 'failed'
-  return deadLetter === 'lost' ? 'lost' : 'kept'
+  return deadLetter === 'lost' ? 'lost' : 'deadLettered'
 }
 
 function describeDropCause({ cause, deliveryCount }: DroppedRecords): string {
@@ -186,15 +188,16 @@ export function checkDrops(context: GroupContext): Draft[] {
     return recentDrops.map(drop => ({ inFlight, drop }))
   })
   const byPartition = groupedBy(drops, it => it.inFlight)
+  // If all the drops that a leader keeps are recent, it may have forgotten further recent ones.
   const mayBeMore = [...byPartition.values()].some(partitionDrops => partitionDrops.length >= dropsKept)
   return [...groupedBy(drops, it => classifyDrop(it.drop))].map(([kind, dropsOfKind]) => {
     const { inFlight, drop } = dropsOfKind.reduce((newest, it) => (it.drop.agoMs < newest.drop.agoMs ? it : newest))
-    const { outcome, isLoss, ...draft } = dropKinds[kind]
+    const { outcome, isLoss, ...idAndCure } = dropKinds[kind]
     const count = sum(dropsOfKind.map(it => countRunRecords(it.drop)))
     const record = recordAt(inFlight, drop.lastOffset)
     const memberIds = new Set(dropsOfKind.map(it => it.drop.memberId))
     return groupDraft(context, {
-      ...draft,
+      ...idAndCure,
       ...(isLoss ? { harm: Harm.fromState('records-lost', dropsOfKind) } : { level: 'hint' }),
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
       evidence: `${formatPosition(record)} ${describeDropCause(drop)} ${formatSeconds(drop.agoMs)} ago. It is not delivered to ${context.name} again.`,

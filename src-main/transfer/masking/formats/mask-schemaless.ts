@@ -39,6 +39,7 @@ const hasScalarSize = ({ length }: Buffer): boolean => length === int32Bytes || 
 /** Returns the same bytes if nothing was replaced. Throws Unmaskable. */
 export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
   if (beginsLikeJson(bytes)) {
+    // For invalid JSON, `maskJson` throws, while `tryMaskJson` returns undefined, so that the other formats are tried.
     const json = node.expectsFields ? maskJson(bytes, 0, node) : tryMaskJson(bytes, 0, node)
     if (json !== undefined) return json
   }
@@ -49,13 +50,14 @@ export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
     if (tookFastPath) return splices.result() ?? bytes
   }
   const text = decodeReadableText(bytes)
-  return text === undefined ? maskUnreadable(bytes, node) : maskReadable(bytes, text, node)
+  return text === undefined ? maskNonText(bytes, node) : maskUtf8Text(bytes, text, node)
 }
 
-/** Text that begins with `<` doesn't count, because it may be XML. */
+/** Whether the bytes are printable ASCII without quotes or backslashes. Text that begins with `<` doesn't count: it may be XML. */
 const isPlainAsciiText = (bytes: Buffer): boolean => bytes[0] !== lessThan && afterPlainAscii(bytes, 0) === bytes.length
 
-function maskUnreadable(bytes: Buffer, node: FieldNode): Uint8Array {
+/** Masks bytes that are not UTF-8 text: a scalar, text in another encoding, or text with control characters as separators. */
+function maskNonText(bytes: Buffer, node: FieldNode): Uint8Array {
   if (isScalar(bytes, node)) return maskBinary(bytes, node)
   return maskEncoded(bytes, decoded => maskWithoutSchema(decoded, node)) ?? maskSeparated(bytes, node) ?? maskBinary(bytes, node)
 }
@@ -70,7 +72,7 @@ function isScalar(bytes: Buffer, node: FieldNode): boolean {
 /** A word, a number, an id, a time or an email address, which has no fields that masking could have missed. */
 const singleTermPattern = /^[\p{L}\p{M}\d_.@:+-]*$/u
 
-function maskReadable(bytes: Buffer, text: string, node: FieldNode): Uint8Array {
+function maskUtf8Text(bytes: Buffer, text: string, node: FieldNode): Uint8Array {
   // A rule that gives the value a kind of pseudonym, such as 'email', declares it to be a single value without fields.
   const hasDeclaredKind = Boolean(node.rule?.kind)
   if (isRecordValue(node) && node.mayHoldMasked && !hasDeclaredKind) {
@@ -115,6 +117,7 @@ export function maskShortOrFloat(bytes: Buffer, node: FieldNode): Uint8Array {
   // The first two bytes identify a NaN. Its other bits may hold anything, so they are cleared.
   const nanMarkerBytes = 2
   if (Number.isNaN(number) && node.mayHoldMasked) return copy.fill(0, nanMarkerBytes)
+  // `maskFloat` takes and returns little-endian bytes.
   const littleEndian = copy.reverse()
   return maskFloat(littleEndian, node)?.reverse() ?? bytes
 }
@@ -123,6 +126,7 @@ export function maskShortOrFloat(bytes: Buffer, node: FieldNode): Uint8Array {
 export function maskHeader(bytes: Buffer, node: FieldNode): Uint8Array {
   if (hasScalarSize(bytes) || decodeReadableText(bytes) !== undefined) return maskWithoutSchema(bytes, node)
   if (node.isMasked || node.hasMaskRuleInside) return maskBytes(bytes, node, rootDepth) ?? bytes
+  // The header is kept, and only reported.
   node.tree.visitor.visitOpaque(node, bytes)
   return bytes
 }

@@ -18,11 +18,12 @@ import styles from './reset.module.css'
 
 const resetTexts = texts.reset
 
-interface ChoicesProps {
+interface ResetChoicesProps {
   readonly connection: string
   readonly form: ResetForm
   readonly onForm: (form: ResetForm) => void
   readonly detail: GroupDetail | undefined
+  /** The result of parsing what the user typed for `form.target`, which is only the kind of target. */
   readonly target: ParsedTarget
 }
 
@@ -36,8 +37,8 @@ const targetOptions = (
 ).map(value => ({ value, label: resetTexts.targets[value] }))
 
 /** Lets the user select the partitions to reset and their new offsets. */
-export function ResetChoices({ connection, form, onForm, detail, target }: ChoicesProps) {
-  const choiceProps = { form, onForm, partitions: detail?.partitions ?? [] }
+export function ResetChoices({ connection, form, onForm, detail, target }: ResetChoicesProps) {
+  const pickerProps = { form, onForm, partitions: detail?.partitions ?? [] }
   return (
     <div className={styles.choices}>
       <div className={styles.choice}>
@@ -50,12 +51,12 @@ export function ResetChoices({ connection, form, onForm, detail, target }: Choic
         />
         <span className="muted">{describeScope(form, detail)}</span>
       </div>
-      {form.scope === 'topics' && <TopicChoice connection={connection} {...choiceProps} />}
+      {form.scope === 'topics' && <TopicSearch connection={connection} {...pickerProps} />}
       {form.scope === 'partitions' &&
-        (choiceProps.partitions.length > checkboxesMax ? (
-          <PartitionSearch {...choiceProps} />
+        (pickerProps.partitions.length > checkboxesMax ? (
+          <PartitionSearch {...pickerProps} />
         ) : (
-          <PartitionChoice {...choiceProps} />
+          <PartitionCheckboxes {...pickerProps} />
         ))}
       <div className={styles.choice}>
         <span className={styles.choiceName}>{resetTexts.to}</span>
@@ -86,7 +87,7 @@ function describeScope(form: ResetForm, detail: GroupDetail | undefined): string
   return resetTexts.scopeSize(committed.length, new Set(committed.map(it => it.topic)).size)
 }
 
-interface ChoiceProps {
+interface ScopePickerProps {
   readonly form: ResetForm
   readonly onForm: (form: ResetForm) => void
   readonly partitions: readonly GroupPartition[]
@@ -105,7 +106,7 @@ function withSelection<T>(set: ReadonlySet<T>, values: readonly T[], isSelected:
 /** Up to this many partitions have a checkbox each. */
 const checkboxesMax = 100
 
-function PartitionChoice({ form, onForm, partitions }: ChoiceProps) {
+function PartitionCheckboxes({ form, onForm, partitions }: ScopePickerProps) {
   const byTopic = groupedBy(partitions, it => it.topic)
   const choose = (topicPartitions: readonly GroupPartition[], isSelected: boolean) =>
     onForm({ ...form, partitions: withSelection(form.partitions, topicPartitions.map(partitionKey), isSelected) })
@@ -144,9 +145,9 @@ const targetFields: Readonly<Partial<Record<TargetKind, { readonly label: string
   shift: { label: resetTexts.fields.shift, placeholder: '-100' },
 }
 
-type FieldProps = Omit<ChoicesProps, 'connection' | 'detail'>
+type TargetFieldProps = Omit<ResetChoicesProps, 'connection' | 'detail'>
 
-function TargetField({ form, onForm, target }: FieldProps) {
+function TargetField({ form, onForm, target }: TargetFieldProps) {
   const kind = form.target
   const field = kind === null ? undefined : targetFields[kind]
   if (kind === null || field === undefined) return null
@@ -176,7 +177,7 @@ async function readTextFile(file: File): Promise<{ readonly text: string } | { r
   }
 }
 
-function FileField({ form, onForm, target }: FieldProps) {
+function FileField({ form, onForm, target }: TargetFieldProps) {
   const [problem, setProblem] = useState<string | null>(null)
   const setText = (text: string) => {
     setProblem(null)
@@ -206,7 +207,7 @@ function FileField({ form, onForm, target }: FieldProps) {
 }
 
 /** Lets the user select any of the cluster's topics. The group's own topics are listed first. */
-function TopicChoice({ connection, form, onForm, partitions }: ChoiceProps & { readonly connection: string }) {
+function TopicSearch({ connection, form, onForm, partitions }: ScopePickerProps & { readonly connection: string }) {
   const list = useTopics(connection)
   const topics = list?.topics
   const options = useMemo(
@@ -230,7 +231,7 @@ function TopicChoice({ connection, form, onForm, partitions }: ChoiceProps & { r
 }
 
 /** Lists each topic, which selects all its partitions, and below it the partitions themselves. */
-function PartitionSearch({ form, onForm, partitions }: ChoiceProps) {
+function PartitionSearch({ form, onForm, partitions }: ScopePickerProps) {
   const byTopic = useMemo(() => groupedBy(partitions, it => it.topic), [partitions])
   const options = useMemo(
     () =>

@@ -57,9 +57,9 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
   const wholeDetail = useWholeDetail(connection, enteredForm.scope === 'partitions' ? detail.data : undefined)
   // Choosing single partitions needs all of them, which an abridged detail does not have.
   const needsWholeDetail = isAbridged && enteredForm.scope === 'partitions'
-  const partitionSource = needsWholeDetail ? wholeDetail : detail
+  const detailWithPartitions = needsWholeDetail ? wholeDetail : detail
   // A group that doesn't exist yet can be given offsets too.
-  const partitions = detail.failure?.code === 'NOT_FOUND' ? noPartitions : partitionSource.data?.partitions
+  const partitions = detail.failure?.code === 'NOT_FOUND' ? noPartitions : detailWithPartitions.data?.partitions
   const form = isAbridged ? enteredForm : applyDefaultScope(enteredForm, partitions)
   const typedTarget = form.target === null ? '' : (form.texts[form.target] ?? '')
   const target = parseTarget(form.target, typedTarget, { timeZone, nowMs, group })
@@ -69,7 +69,7 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
   const title = isShareGroupDetail(detail) ? dialogTexts.shareTitle(groupName) : dialogTexts.title(groupName)
   return (
     <ResetSteps title={title} connection={connection} detail={detail} input={input} onClose={onClose}>
-      <ResetChoices connection={connection} form={form} onForm={setForm} detail={partitionSource.data} target={target} />
+      <ResetChoices connection={connection} form={form} onForm={setForm} detail={detailWithPartitions.data} target={target} />
       {/* This renders only the loading state, or the failure. */}
       {needsWholeDetail && wholeDetail.data === undefined && (
         <Loaded state={wholeDetail} lines={3}>
@@ -117,8 +117,8 @@ export function ResetSteps(props: ResetStepsProps) {
     setOutcome(null)
     action.clearFailure()
   }
-  const blockedReason =
-    input === null ? (labels?.incomplete ?? dialogTexts.incomplete) : findBlockedReason(plan, review, moves.length)
+  const notReadyReason =
+    input === null ? (labels?.incomplete ?? dialogTexts.incomplete) : findNotReadyReason(plan, review, moves.length)
   const planActions = (
     <>
       <Button onClick={onClose}>{dialogTexts.cancel}</Button>
@@ -127,7 +127,7 @@ export function ResetSteps(props: ResetStepsProps) {
       </Button>
       <Button
         tone="danger"
-        disabledReason={readOnlyReason ?? blockedReason}
+        disabledReason={readOnlyReason ?? notReadyReason}
         disabled={action.isRunning}
         onClick={() => input !== null && void action.run(input.group, moves, { isUndo: false })}
       >
@@ -146,7 +146,13 @@ export function ResetSteps(props: ResetStepsProps) {
         outcome === null ? (
           planActions
         ) : (
-          <DoneActions done={outcome} action={action} againLabel={labels?.again} onAgain={backToChoices} onClose={onClose} />
+          <OutcomeActions
+            outcome={outcome}
+            action={action}
+            againLabel={labels?.again}
+            onAgain={backToChoices}
+            onClose={onClose}
+          />
         )
       }
     >
@@ -178,7 +184,7 @@ function useUpdatedPlan({ data, asOfMs }: CallState<GroupDetail>, plan: CallStat
 
 type ResetAction = RunnableAction<readonly [group: string, moves: ResetResult['undo'], options: { readonly isUndo: boolean }]>
 
-function findBlockedReason(plan: CallState<ResetPlan>, review: PlanReview | undefined, moveCount: number): string | undefined {
+function findNotReadyReason(plan: CallState<ResetPlan>, review: PlanReview | undefined, moveCount: number): string | undefined {
   if (plan.data === undefined) return plan.failure === undefined ? dialogTexts.planning : plan.failure.message
   if (review?.isAllowed === false) return review.text
   if (plan.data.blocked !== null) return plan.data.blocked
@@ -186,14 +192,14 @@ function findBlockedReason(plan: CallState<ResetPlan>, review: PlanReview | unde
   return moveCount === 0 ? dialogTexts.alreadyThere : undefined
 }
 
-function DoneActions(props: {
-  readonly done: { readonly result: ResetResult; readonly isUndo: boolean }
+function OutcomeActions(props: {
+  readonly outcome: { readonly result: ResetResult; readonly isUndo: boolean }
   readonly action: ResetAction
   readonly againLabel: string | undefined
   readonly onAgain: () => void
   readonly onClose: () => void
 }) {
-  const { result, isUndo } = props.done
+  const { result, isUndo } = props.outcome
   return (
     <>
       <Button onClick={props.onAgain}>{props.againLabel ?? dialogTexts.again}</Button>
@@ -244,6 +250,7 @@ const listedMembersMax = 8
 /** Explains why an active group's offsets cannot be reset, lists its members, and says what to do. */
 function BlockedBanner({ connection, detail }: Pick<ResetStepsProps, 'connection' | 'detail'>) {
   const members = detail.data?.members ?? []
+  // If the members belong to the app's sample shop, the banner offers to pause them.
   const shop = useShopConsumers(connection, detail.data?.summary.group ?? '')
   const listedMembers = members.slice(0, listedMembersMax)
   return (
@@ -264,7 +271,7 @@ function BlockedBanner({ connection, detail }: Pick<ResetStepsProps, 'connection
 
 type OutcomeRow = ResetResult['rows'][number]
 
-const numberColumn = (id: 'before' | 'after', title: string): Column<OutcomeRow> => ({
+const createOffsetColumn = (id: 'before' | 'after', title: string): Column<OutcomeRow> => ({
   id,
   title,
   widthPx: 120,
@@ -285,8 +292,8 @@ const outcomeColumns: readonly Column<OutcomeRow>[] = [
     value: ({ partition }) => partition,
     render: ({ partition }) => <PartitionBadge partition={partition} />,
   },
-  numberColumn('before', dialogTexts.before),
-  numberColumn('after', dialogTexts.after),
+  createOffsetColumn('before', dialogTexts.before),
+  createOffsetColumn('after', dialogTexts.after),
   {
     id: 'delta',
     title: dialogTexts.change,

@@ -14,9 +14,9 @@ import { isNumericField } from './shown-rows.ts'
  * Decides which columns of the message table are shown, and how wide they are. Besides the built-in columns, there are:
  * - stored columns (id `field PATH`), which the user has added;
  * - temporary columns (id `query PATH`), for the fields in the submitted query;
- * - automatic columns (id `first NAME`), for the first fields of the JSON value, as long as the user has stored no columns.
+ * - first-field columns (id `first NAME`), for the first fields of the JSON value, as long as the user has stored no columns.
  * A column is redundant, and hidden by default, if it is empty or repeats another one. Example: for key `o-7` and value
- * `{"id":"o-7","total":12}`, `id` is redundant, and `total` gets an automatic column.
+ * `{"id":"o-7","total":12}`, `id` is redundant, and `total` gets a first-field column.
  */
 
 interface TableContent {
@@ -35,9 +35,9 @@ interface TableSpace {
   readonly isShortTime: boolean
 }
 
-/** Up to this many automatic fields take precedence over the headers column. */
+/** Up to this many first fields take precedence over the headers column. */
 const fieldsBeforeHeaders = 3
-/** Further automatic fields must leave this share of the width to the value. */
+/** Further first fields must leave this share of the width to the value. */
 const valueShare = 0.3
 /** The size gets a column only if the value would otherwise be at least this wide. */
 const valueBeforeSizePx = 560
@@ -57,9 +57,9 @@ interface FittedColumns {
   readonly redundant: Readonly<Record<string, Redundancy>>
   /** The ids of query terms that turned out to be plain text, and so need no column. */
   readonly plainTextIds: string[]
-  /** The automatic fields that fit, and the redundant ones, which the user can still switch on. */
+  /** The first fields that fit, and the redundant ones, which the user can still switch on. */
   readonly firstFields: FirstField[]
-  /** The paths of the automatic fields that got a column. */
+  /** The paths of those first fields that were given a column automatically, because they fit. */
   readonly automaticFields: string[]
   readonly redundantFields: string[]
   /** The fields that have a visible column. */
@@ -67,7 +67,7 @@ interface FittedColumns {
   readonly numericFields: string[]
 }
 
-/** Decides which columns are redundant, fits the widths to the rows, and adds as many automatic fields as still leave room for the value. */
+/** Decides which columns are redundant, fits the widths to the rows, and adds as many first fields as still leave room for the value. */
 export function fitColumns(content: TableContent, space: TableSpace): FittedColumns {
   const { profile, fields, storedCount } = content
   const { hidden: hiddenIds, widths: resizedWidths } = space.layout
@@ -88,19 +88,20 @@ export function fitColumns(content: TableContent, space: TableSpace): FittedColu
   const builtInPx = sum(Object.entries(builtInWidths).map(([id, px]) => getShownWidth(id, px)))
   const remainingPx = space.roomPx - builtInPx - sum(fieldWidths)
 
-  // Fill the remaining width with automatic columns. The value column gets what they leave.
-  const hasChosenFields = storedCount > 0 || space.layout.isComplete === true
-  const eligibleFields = hasChosenFields ? [] : candidates.filter(field => !isRedundant(field))
-  const isRequested = (id: string) => space.layout.chosen?.includes(id) === true || content.named.includes(id)
+  // Fill the remaining width with first-field columns. The value column gets what they leave.
+  const isSavedView = space.layout.isComplete === true
+  const allowsFirstFields = storedCount === 0 && !isSavedView
+  const eligibleFields = allowsFirstFields ? candidates.filter(field => !isRedundant(field)) : []
+  const mustKeepColumn = (id: string) => space.layout.chosen?.includes(id) === true || content.named.includes(id)
   const pickedFields = pickFields(eligibleFields, space, {
     remainingPx,
-    reclaimableHeadersPx: isRequested('headers') ? 0 : getShownWidth('headers', widths.headers),
+    reclaimableHeadersPx: mustKeepColumn('headers') ? 0 : getShownWidth('headers', widths.headers),
     hasOtherFields: fieldWidths.some(px => px > 0),
   })
   const pickedPx = sum(pickedFields.map(field => getShownWidth(toColumnId(field), field.widthPx)))
   const valuePx = widths.value + remainingPx - pickedPx
   return {
-    showsSize: isRequested('size') || valuePx >= valueBeforeSizePx,
+    showsSize: mustKeepColumn('size') || valuePx >= valueBeforeSizePx,
     widths,
     fieldWidths,
     redundant,
@@ -118,7 +119,8 @@ export function fitColumns(content: TableContent, space: TableSpace): FittedColu
 
 function measureBuiltInColumns({ profile, formats }: TableContent): ColumnWidths {
   const keyTitle = `${texts.grid.key} ${formats.key?.title ?? ''}`
-  const keyPx = Math.max(profile.keyPx, widthFor(keyTitle.length - 1))
+  const lengthWithoutSeparator = keyTitle.length - ' '.length
+  const keyPx = Math.max(profile.keyPx, widthFor(lengthWithoutSeparator))
   return { ...defaultWidths, offset: profile.offsetPx, key: keyPx }
 }
 
@@ -130,14 +132,14 @@ function findRedundantColumns(
 ): Readonly<Record<string, Redundancy>> {
   const redundant: Record<string, Redundancy> = {}
   const isSwitchedOn = (id: string) => chosenIds.includes(id) && !hiddenIds.includes(id)
-  const isRequested = (id: string) => isSwitchedOn(id) || namedIds.includes(id)
-  if (!profile.hasKeys && profile.rows.length > 0 && !isRequested('key')) redundant.key = { kind: 'empty' }
-  if (!profile.hasHeaders && !isRequested('headers')) redundant.headers = { kind: 'empty' }
+  const isExempt = (id: string) => isSwitchedOn(id) || namedIds.includes(id)
+  if (!profile.hasKeys && profile.rows.length > 0 && !isExempt('key')) redundant.key = { kind: 'empty' }
+  if (!profile.hasHeaders && !isExempt('headers')) redundant.headers = { kind: 'empty' }
   for (const field of candidates) {
     const id = toColumnId(field)
-    // Once there are stored columns, having switched on an automatic column no longer counts.
-    const isFieldRequested = storedCount === 0 ? isRequested(id) : namedIds.includes(id)
-    if (field.redundancy !== null && !isFieldRequested) redundant[id] = field.redundancy
+    // Once there are stored columns, having switched on a first-field column no longer counts.
+    const isFieldExempt = storedCount === 0 ? isExempt(id) : namedIds.includes(id)
+    if (field.redundancy !== null && !isFieldExempt) redundant[id] = field.redundancy
   }
   return redundant
 }
@@ -171,14 +173,14 @@ interface FieldSpace {
   readonly hasOtherFields: boolean
 }
 
-/** Returns the fields that the user or the query has asked for, and as many others as fit. */
+/** Returns the mandatory fields, which the user or the query has asked for, and as many optional ones as fit. */
 function pickFields(fields: readonly FirstField[], { layout, roomPx }: TableSpace, fieldSpace: FieldSpace): FirstField[] {
   // A redundant field only gets here if the user or the query has asked for it.
-  const requestedFields = fields.filter(field => field.redundancy !== null || layout.chosen?.includes(toColumnId(field)) === true)
-  const optionalFields = fields.filter(field => !requestedFields.includes(field))
-  const visibleRequestedFields = requestedFields.filter(field => !layout.hidden.includes(toColumnId(field)))
-  const requestedPx = sum(visibleRequestedFields.map(field => field.widthPx))
-  const availablePx = fieldSpace.remainingPx - requestedPx
+  const mandatoryFields = fields.filter(field => field.redundancy !== null || layout.chosen?.includes(toColumnId(field)) === true)
+  const optionalFields = fields.filter(field => !mandatoryFields.includes(field))
+  const visibleMandatoryFields = mandatoryFields.filter(field => !layout.hidden.includes(toColumnId(field)))
+  const mandatoryPx = sum(visibleMandatoryFields.map(field => field.widthPx))
+  const availablePx = fieldSpace.remainingPx - mandatoryPx
   const valueReservePx = Math.max(0, roomPx * valueShare - defaultWidths.value)
   const countBesideValue = fittingFields(optionalFields, availablePx - valueReservePx).length
   const countWithoutHeaders = Math.min(
@@ -186,7 +188,7 @@ function pickFields(fields: readonly FirstField[], { layout, roomPx }: TableSpac
     fittingFields(optionalFields, availablePx + fieldSpace.reclaimableHeadersPx).length,
   )
   // Without any field, the value would be shown as the first few characters of its JSON.
-  const minCount = fieldSpace.hasOtherFields || requestedPx > 0 ? 0 : 1
+  const minCount = fieldSpace.hasOtherFields || mandatoryPx > 0 ? 0 : 1
   const pickedOptionalFields = optionalFields.slice(0, Math.max(countBesideValue, countWithoutHeaders, minCount))
-  return fields.filter(field => requestedFields.includes(field) || pickedOptionalFields.includes(field))
+  return fields.filter(field => mandatoryFields.includes(field) || pickedOptionalFields.includes(field))
 }

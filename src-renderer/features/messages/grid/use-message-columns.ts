@@ -73,7 +73,7 @@ export interface MessageColumns {
 export function useMessageColumns(input: ColumnsInput): MessageColumns {
   const { context, formats, highlight, session, isLive } = input
   const storageKey = layoutKey(context.topic)
-  const fields = useSameContent(appendColumnPaths(input.fields, input.temporaryFields ?? []))
+  const rowFields = useSameContent(appendColumnPaths(input.fields, input.temporaryFields ?? []))
   const storedCount = input.fields.length
   const profile = useProfile(input)
   const namedColumnIds = useSameContent([...useNamedColumns(input.query), input.sortedBy])
@@ -87,18 +87,18 @@ export function useMessageColumns(input: ColumnsInput): MessageColumns {
     useMemo(
       () =>
         fitColumns(
-          { profile, fields, storedCount, formats, named: namedColumnIds },
+          { profile, fields: rowFields, storedCount, formats, named: namedColumnIds },
           { layout: savedLayout, roomPx, isShortTime },
         ),
-      [profile, fields, storedCount, formats, namedColumnIds, savedLayout, roomPx, isShortTime],
+      [profile, rowFields, storedCount, formats, namedColumnIds, savedLayout, roomPx, isShortTime],
     ),
   )
   const allColumns = useMemo(
     () =>
-      messageColumns({ ...fitted, timeZone, isShortTime, order, formats, fields, storedCount, highlight })
+      messageColumns({ ...fitted, timeZone, isShortTime, order, formats, fields: rowFields, storedCount, highlight })
         .filter(({ id }) => !fitted.plainTextIds.includes(id))
         .map(column => markSpare(column, namedColumnIds)),
-    [fitted, timeZone, isShortTime, order, formats, fields, storedCount, highlight, namedColumnIds],
+    [fitted, timeZone, isShortTime, order, formats, rowFields, storedCount, highlight, namedColumnIds],
   )
   const informativeColumns = useMemo(
     () => allColumns.filter(({ id }) => !(id in fitted.redundant) && (id !== 'size' || fitted.showsSize)),
@@ -106,6 +106,7 @@ export function useMessageColumns(input: ColumnsInput): MessageColumns {
   )
   const { shown, layout, template, resize, show, reset } = useColumnLayout(storageKey, informativeColumns, roomPx)
   const showColumn = useLatestValue((id: string, isShown: boolean) => {
+    // The id of an automatic column is `first NAME`.
     const automaticField = fitted.firstFields.find(({ name }) => id === `first ${name}`)
     // Once the user has stored fields, only those get columns. An automatic field must then be stored to be shown.
     if (storedCount > 0 && automaticField !== undefined)
@@ -117,7 +118,7 @@ export function useMessageColumns(input: ColumnsInput): MessageColumns {
     return { shown, layout, template, resize, reset, explainHidden, show: (id, isShown) => showColumn.current(id, isShown) }
   }, [shown, layout, template, resize, reset, fitted, showColumn])
   const shownFields = storedCount > 0 ? input.fields : fitted.automaticFields
-  return { all: allColumns, choice, fields: shownFields, rowFields: fields, automaticFields: fitted.automaticFields }
+  return { all: allColumns, choice, fields: shownFields, rowFields, automaticFields: fitted.automaticFields }
 }
 
 /** Extends the profile with each set of rows. It starts over when a decoder changes, since the rows then have other content. */

@@ -22,11 +22,12 @@ export function filterText(filter: ScanFilter): string {
     case 'regex':
       return `/${filter.pattern}/${filter.caseSensitive === true ? '' : 'i'}${scopeText(filter.in)}`
     case 'header':
-      return (filter.value ?? null) === null ? words.header(filter.name) : words.headerWith(filter.name, filter.value as string)
-    case 'path':
-      return filter.operator === 'exists'
-        ? words.exists(filter.path)
-        : `${filter.path} ${filter.operator} ${(filter.operand ?? '') === '' ? '“”' : filter.operand}`
+      return typeof filter.value === 'string' ? words.headerWith(filter.name, filter.value) : words.header(filter.name)
+    case 'path': {
+      if (filter.operator === 'exists') return words.exists(filter.path)
+      const isOperandEmpty = (filter.operand ?? '') === ''
+      return `${filter.path} ${filter.operator} ${isOperandEmpty ? '“”' : filter.operand}`
+    }
     case 'javascript':
       return filter.expression.replaceAll(/\s+/g, ' ')
     case 'exactKey':

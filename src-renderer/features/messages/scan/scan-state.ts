@@ -22,7 +22,7 @@ import { type Coverage, findLastingGaps, type Gap, isFailedRead, toCoverage } fr
  * `now` to `before`.
  */
 
-const words = texts.scanState
+const scanTexts = texts.scanState
 
 /** The most matches of a scan, even if it is continued. After that, the filter has to be narrower. */
 export const rowsKeptMax = 100_000
@@ -122,6 +122,7 @@ function withItem(state: ScanState, item: ScanItem): ScanState {
  * Removes matches from ranges that will be searched again, so that they are not found twice. They arrived after the last progress report.
  */
 function withoutRowsIn(rows: readonly RecordRow[], ranges: readonly OffsetRange[] | null): readonly RecordRow[] {
+  // Without a progress report, the whole scan is repeated.
   if (ranges === null) return []
   const byPartition = groupedBy(ranges, range => range.partition)
   const isInRanges = (row: RecordRow) =>
@@ -162,7 +163,8 @@ export function totals({ before, now, rows }: ScanState): ScanCounts {
 export function computeProgress(state: ScanState): number | null {
   if (state.remaining === null) return null
   // An empty range is complete, unless the scan ended before its range was known.
-  if (state.offsetsTotal === 0) return state.phase.kind === 'ended' && state.phase.reason !== 'range-done' ? null : 1
+  const hasEndedEarly = state.phase.kind === 'ended' && state.phase.reason !== 'range-done'
+  if (state.offsetsTotal === 0) return hasEndedEarly ? null : 1
   return Math.min(1, totals(state).offsetsDone / state.offsetsTotal)
 }
 
@@ -182,11 +184,13 @@ export function canContinueScan(state: ScanState): boolean {
 
 /** Why an error ended the scan, or null if none did or if the coverage explains it. */
 export function describeScanFailure({ phase, gaps }: ScanState): string | null {
-  if (phase.kind === 'failed') return words.failed([phase.failure.message, phase.failure.hint].filter(Boolean).join(' '))
+  if (phase.kind === 'failed') return scanTexts.failed([phase.failure.message, phase.failure.hint].filter(Boolean).join(' '))
   if (phase.kind === 'running') return null
-  if (phase.reason === 'filter-failed') return words.failed(phase.message ?? words.filterFailed)
+  if (phase.reason === 'filter-failed') return scanTexts.failed(phase.message ?? scanTexts.filterFailed)
   const isExplainedByCoverage = gaps.now.some(isFailedRead)
-  return phase.reason === 'cluster-failed' && !isExplainedByCoverage ? words.failed(phase.message ?? words.clusterFailed) : null
+  return phase.reason === 'cluster-failed' && !isExplainedByCoverage
+    ? scanTexts.failed(phase.message ?? scanTexts.clusterFailed)
+    : null
 }
 
 const countOffsets = (ranges: readonly OffsetRange[]): number =>
@@ -199,14 +203,14 @@ export function progressText(state: ScanState): string {
   const remainingOffsets = countOffsets(remaining ?? [])
   const remainingMs = offsetsDone === 0 ? null : (remainingOffsets * tookMs) / offsetsDone
   const hasOffsetsWithoutRecords = scanned < offsetsDone
-  const remainingText = remainingOffsets === 0 ? '' : words.left(remainingOffsets, hasOffsetsWithoutRecords, remainingMs)
-  if (phase.kind === 'running') return remainingText || words.running
+  const remainingText = remainingOffsets === 0 ? '' : scanTexts.left(remainingOffsets, hasOffsetsWithoutRecords, remainingMs)
+  if (phase.kind === 'running') return remainingText || scanTexts.running
   const reason = phase.kind === 'failed' ? 'failed' : phase.reason
   const isComplete = reason === 'range-done' || (reason === 'hits-reached' && remainingOffsets === 0)
-  if (isComplete)
-    return state.offsetsTotal === 0 ? words.nothing : words.done(scanned, phase.kind === 'ended' ? phase.message : null)
-  if (reason === 'hits-reached') return rows.length >= rowsKeptMax ? words.limit(rowsKeptMax) : remainingText
-  return `${reason === 'reloaded' ? words.reloaded(lostRows) : words.stopped} ${remainingText}`.trim()
+  const endMessage = phase.kind === 'ended' ? phase.message : null
+  if (isComplete) return state.offsetsTotal === 0 ? scanTexts.nothing : scanTexts.done(scanned, endMessage)
+  if (reason === 'hits-reached') return rows.length >= rowsKeptMax ? scanTexts.limit(rowsKeptMax) : remainingText
+  return `${reason === 'reloaded' ? scanTexts.reloaded(lostRows) : scanTexts.stopped} ${remainingText}`.trim()
 }
 
 /** The searched part of a partition, for a bar drawn to scale. `open` has the ranges that are still to be searched. */
@@ -219,16 +223,16 @@ export interface ScannedRange {
 }
 
 export function partitionRanges(state: ScanState): ScannedRange[] {
-  const openByPartition = groupedBy(state.remaining ?? state.whole, range => range.partition)
+  const remainingByPartition = groupedBy(state.remaining ?? state.whole, range => range.partition)
   return [...groupedBy(state.whole, range => range.partition)]
     .map(([partition, ranges]) => {
-      const openRanges = openByPartition.get(partition) ?? []
+      const remainingRanges = remainingByPartition.get(partition) ?? []
       return {
         partition,
         fromOffset: Math.min(...ranges.map(range => range.fromOffset)),
         toOffset: Math.max(...ranges.map(range => range.toOffset)),
-        doneOffsets: countOffsets(ranges) - countOffsets(openRanges),
-        open: openRanges,
+        doneOffsets: countOffsets(ranges) - countOffsets(remainingRanges),
+        open: remainingRanges,
       }
     })
     .toSorted((a, b) => a.partition - b.partition)

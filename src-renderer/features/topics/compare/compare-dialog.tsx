@@ -19,7 +19,11 @@ import styles from './compare.module.css'
 import { ComparisonView } from './comparison-view.tsx'
 import { texts } from '../texts.ts'
 
-const words = texts.compare
+const compareTexts = texts.compare
+/**
+ * The form describes the second topic. A link is the field by which records are paired: `link` in the first topic, and `toLink` in the
+ * second. An empty `link` means the key, and an empty `toLink` the same field as `link`.
+ */
 const emptyForm = { topic: '', link: '', toLink: '', query: emptyDraft, comparesContent: false, isSettled: false }
 type Form = typeof emptyForm & { readonly connection: string }
 
@@ -40,18 +44,18 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
   const item = run?.item
   const result = item?.state === 'running' ? undefined : item
   // A finished stream stays closed. Otherwise it would read both topics again after each reconnection.
-  const input = run !== null && result === undefined ? run.request : null
+  const activeRequest = run !== null && result === undefined ? run.request : null
   const onItem = (next: ComparisonItem) => setRun(before => before && { ...before, item: next })
-  const { failure } = useStream('records.compare', input, onItem, undefined, { whileHidden: true })
-  const isRunning = input !== null && failure === undefined
+  const { failure } = useStream('records.compare', activeRequest, onItem, undefined, { whileHidden: true })
+  const isRunning = activeRequest !== null && failure === undefined
   const isQueryInvalid = filter === null && form.query.text.trim() !== ''
-  const queryProblem = isQueryInvalid ? words.badQuery : undefined
-  const reason = form.topic === '' ? words.needsTopic : queryProblem
-  function start(chosen: Form): void {
-    if (reason !== undefined) return
-    const { comparesContent, isSettled } = chosen
-    const link = chosen.link.trim() || undefined
-    const second = { connection: chosen.connection, topic: chosen.topic, link: chosen.toLink.trim() || undefined }
+  const queryProblem = isQueryInvalid ? compareTexts.badQuery : undefined
+  const formProblem = form.topic === '' ? compareTexts.needsTopic : queryProblem
+  function start(submitted: Form): void {
+    if (formProblem !== undefined) return
+    const { comparesContent, isSettled } = submitted
+    const link = submitted.link.trim() || undefined
+    const second = { connection: submitted.connection, topic: submitted.topic, link: submitted.toLink.trim() || undefined }
     const to = { ...second, keyDecoder: toDecoders.key, valueDecoder: toDecoders.value }
     const first = { connection, topic, link, keyDecoder: decoders.key, valueDecoder: decoders.value }
     // The contract ignores `startedMs`, but a new one reopens the stream.
@@ -69,15 +73,15 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
   }
   const actions = (
     <>
-      {isRunning && <Button onClick={() => setRun(null)}>{words.stop}</Button>}
-      <Button tone="primary" submits disabledReason={isRunning ? words.progress : reason}>
-        {words.start}
+      {isRunning && <Button onClick={() => setRun(null)}>{compareTexts.stop}</Button>}
+      <Button tone="primary" submits disabledReason={isRunning ? compareTexts.progress : formProblem}>
+        {compareTexts.start}
       </Button>
     </>
   )
   return (
     <Dialog
-      title={words.title(topic)}
+      title={compareTexts.title(topic)}
       isOpen={isOpen}
       onClose={onClose}
       widthPx={860}
@@ -85,8 +89,8 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
       actions={actions}
     >
       <CompareFields topic={topic} form={form} onChange={change} />
-      {input !== null && failure !== undefined && <FailureText failure={failure} />}
-      {isRunning && <ProgressBar name={words.progress} share={item?.state === 'running' ? item.progress : null} />}
+      {activeRequest !== null && failure !== undefined && <FailureText failure={failure} />}
+      {isRunning && <ProgressBar name={compareTexts.progress} share={item?.state === 'running' ? item.progress : null} />}
       {result !== undefined && (
         <ComparisonView
           result={result}
@@ -106,10 +110,10 @@ interface CompareFieldsProps {
 }
 
 function CompareFields({ topic, form, onChange }: CompareFieldsProps) {
-  const options = useConnections(state => state.connections).map(({ id, name }) => ({ value: id, label: name }))
+  const connectionOptions = useConnections(state => state.connections).map(({ id, name }) => ({ value: id, label: name }))
   const topics = useTopicNames(form.connection)
   const bind = (name: 'topic' | 'link' | 'toLink') => ({
-    label: words[name],
+    label: compareTexts[name],
     value: form[name],
     onChange: (value: string) => onChange({ [name]: value }),
   })
@@ -117,29 +121,29 @@ function CompareFields({ topic, form, onChange }: CompareFieldsProps) {
     <div className={styles.fields}>
       <SuggestField {...bind('topic')} suggestions={topics} mono autoFocus />
       <div className={styles.labelled}>
-        <span className="muted">{words.connection}</span>
+        <span className="muted">{compareTexts.connection}</span>
         <Select
-          label={words.connection}
+          label={compareTexts.connection}
           value={form.connection}
-          options={options}
+          options={connectionOptions}
           onChange={id => onChange({ connection: id })}
         />
       </div>
-      <TextField {...bind('link')} placeholder={words.linkHint} mono />
+      <TextField {...bind('link')} placeholder={compareTexts.linkHint} mono />
       <TextField {...bind('toLink')} placeholder={form.link || 'key'} mono />
       <QueryBox
         className={styles.wide}
-        label={words.query(topic)}
-        placeholder={words.allRecords(topic)}
+        label={compareTexts.query(topic)}
+        placeholder={compareTexts.allRecords(topic)}
         value={form.query}
         onChange={query => onChange({ query })}
       />
       <Checkbox
-        label={words.content}
+        label={compareTexts.content}
         checked={form.comparesContent}
         onChange={comparesContent => onChange({ comparesContent })}
       />
-      <Checkbox label={words.settled} checked={form.isSettled} onChange={isSettled => onChange({ isSettled })} />
+      <Checkbox label={compareTexts.settled} checked={form.isSettled} onChange={isSettled => onChange({ isSettled })} />
     </div>
   )
 }
