@@ -1,3 +1,4 @@
+// Tracks each client's connections and requests. A "tally" counts events over time, and a `scope` selects the period that is reported.
 import { ipOf } from '../kafka/env/network.ts'
 import type { Api } from '../kafka/protocol/api.ts'
 import type { ConnectionEnd } from '../kafka/wire/inbound-connection.ts'
@@ -77,7 +78,10 @@ export class Client {
 
   requested(api: Api, version: number, sizeBytes: number, nowMs: number): void {
     let use = this.#apis.get(api)
-    if (use === undefined) this.#apis.set(api, (use = { version, tally: new Tally() }))
+    if (use === undefined) {
+      use = { version, tally: new Tally() }
+      this.#apis.set(api, use)
+    }
     use.version = version
     use.tally.add(nowMs)
     this.tallies.requests.add(nowMs)
@@ -127,12 +131,12 @@ export class ClientTracker {
 
   /** Returns the client of a connection. The lookup is repeated only if the client id or the principal has changed. */
   of(connection: Connection, clientId: string | null, peer: Peer, nowMs: number): Client {
-    const before = connection.client
-    const isSame = connection.clientId === clientId && connection.principal === peer.principal
-    if (before !== undefined && isSame && !before.isForgotten()) return before
-    const client = this.#findOrAdd(identityOf(clientId, peer, connection.software), nowMs)
-    if (before === undefined) client.tallies.opened.add(nowMs)
-    else before.connections -= 1
+    const previousClient = connection.client
+    const isSameIdentity = connection.clientId === clientId && connection.principal === peer.principal
+    if (previousClient !== undefined && isSameIdentity && !previousClient.isForgotten()) return previousClient
+    const client = this.#findOrAdd(createIdentity(clientId, peer, connection.software), nowMs)
+    if (previousClient === undefined) client.tallies.opened.add(nowMs)
+    else previousClient.connections -= 1
     client.connections += 1
     Object.assign(connection, { client, clientId, principal: peer.principal })
     return client
@@ -145,15 +149,15 @@ export class ClientTracker {
 
   #findOrAdd(identity: Identity, nowMs: number): Client {
     const { key } = identity
-    const known = this.table.get(key)
-    if (known !== undefined) return known
+    const existingClient = this.table.get(key)
+    if (existingClient !== undefined) return existingClient
     this.#lastId += 1
     const client: Client = new Client(identity, this.#lastId, nowMs, () => this.table.get(key) !== client)
     return this.table.add(key, client)
   }
 }
 
-function identityOf(sentId: string | null, { principal, remoteAddress }: Peer, software: Software | null): Identity {
+function createIdentity(sentId: string | null, { principal, remoteAddress }: Peer, software: Software | null): Identity {
   const clientId = truncateText(sentId ?? '')
   const host = ipOf(remoteAddress)
   const user = principal === 'User:ANONYMOUS' ? '' : truncateText(principal.replace(/^User:/, ''))

@@ -9,8 +9,9 @@ export function withSend(client: KafkaClient, send: KafkaClient['send']): KafkaC
   return new Proxy(client, {
     get(target, name) {
       const member: unknown = Reflect.get(target, name)
+      if (name === 'send') return send
       // The methods of the client use its private fields, which a proxy does not have.
-      return name === 'send' ? send : typeof member === 'function' ? member.bind(target) : member
+      return typeof member === 'function' ? member.bind(target) : member
     },
   })
 }

@@ -1,6 +1,6 @@
 // The sampler polls one cluster's metadata, end offsets and groups in the background. Every rate, lag and event in the app comes from it.
 // A small cluster is read completely in each poll. A large one has a traffic "budget" (`budget.isLimited`), so its groups and topics take
-// turns, and one pass over all of them is a "survey". Those that the UI is showing (`onScreen`) are sampled first.
+// turns, and only some polls ("surveys") renew the totals. Those that the UI is showing (`onScreen`) are sampled first.
 // A `Watched` is a current value that can be followed, and a `Feed` is a stream of items that keeps its newest ones.
 import { setMaxListeners } from 'node:events'
 import type { Timers } from '../../broker-core/kafka/env/clock.ts'
@@ -96,7 +96,7 @@ interface PollLoop {
   /** One-shot callbacks for the end of the next poll. */
   readonly pollWaiters: Set<() => void>
   /** Ends the pause between two polls early. */
-  sampleNow: AbortController
+  wakeUp: AbortController
 }
 
 /** Polls one cluster about once a second until `stop`. All rates, lags and ages come from here. */
@@ -107,12 +107,12 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
   setMaxListeners(0, abort.signal)
   const poller = new ClusterPoller(options, abort.signal)
   const { now, budget, groups, offsets, onScreen, rebalances } = poller
-  const loop: PollLoop = { pollWaiters: new Set(), sampleNow: new AbortController() }
+  const loop: PollLoop = { pollWaiters: new Set(), wakeUp: new AbortController() }
   const nextRound = (withinMs: number) => waitForPoll(loop, timers, withinMs)
   const show = (request: ShowRequest) => {
     const hasNewNames = addToScreen(onScreen, request)
     // In a large cluster, the new names may not have been read for a long time, so poll right away.
-    if (hasNewNames && budget.isLimited) loop.sampleNow.abort()
+    if (hasNewNames && budget.isLimited) loop.wakeUp.abort()
   }
   void repeatPolls(poller, loop, options, abort.signal)
   return {
@@ -157,8 +157,9 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     nextRound,
     untilRead: withinMs => waitForFirstRead({ now, nextRound, stopped: abort.signal }, clock, withinMs),
     sampleNow() {
+      // The user is waiting, so the groups may be listed again even if that has used up its budget.
       budget.forgive('listing')
-      loop.sampleNow.abort()
+      loop.wakeUp.abort()
     },
     onSample(listener) {
       poller.listeners.add(listener)
@@ -167,7 +168,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     stop() {
       abort.abort()
       // Ends the pause between two polls.
-      loop.sampleNow.abort()
+      loop.wakeUp.abort()
     },
   }
 }
@@ -210,29 +211,29 @@ function waitForPoll({ pollWaiters }: PollLoop, timers: Timers, withinMs: number
 }
 
 /**
- * Returns the pause after a poll that took `tookMs`. With `isShort`, a slow poll causes hardly any backoff. That applies to the first poll,
+ * Returns the pause after a poll that took `tookMs`. With `isBackoffShort`, a slow poll causes hardly any backoff. That applies to the first poll,
  * which also opens the connections, and to a large cluster, where the budget already limits the load.
  */
-export function pauseAfter(tookMs: number, isShort: boolean, intervalMs = pollIntervalMs): number {
-  const backoffMs = isShort ? tookMs : tookMs * pauseFactor
+export function pauseAfter(tookMs: number, isBackoffShort: boolean, intervalMs = pollIntervalMs): number {
+  const backoffMs = isBackoffShort ? tookMs : tookMs * pauseFactor
   return Math.min(pauseMaxMs, Math.max(intervalMs - tookMs, backoffMs))
 }
 
 async function repeatPolls(poller: ClusterPoller, loop: PollLoop, options: SamplerOptions, signal: AbortSignal): Promise<void> {
-  const { clock, timers, pause = (ms, wake) => pauseUntilWoken(timers, ms, wake) } = options
+  const { clock, timers, pause = (ms, wakeSignal) => pauseUntilWoken(timers, ms, wakeSignal) } = options
   for (let isFirst = true; !signal.aborted; isFirst = false) {
-    loop.sampleNow = new AbortController()
+    loop.wakeUp = new AbortController()
     const startMs = clock.monotonicMs()
     const hadFaults = options.hasFaults?.() === true
     await poller.poll()
-    for (const wake of [...loop.pollWaiters]) wake()
+    for (const notify of [...loop.pollWaiters]) notify()
     const tookMs = clock.monotonicMs() - startMs
     const hasInjectedFaults = hadFaults || options.hasFaults?.() === true
     // A large cluster's first poll has only read the names, so the user is still waiting for everything else.
     const isStarting = isFirst && poller.budget.isLimited
-    const isShort = isFirst || poller.budget.isLimited
-    const pauseMs = hasInjectedFaults || isStarting ? pollIntervalMs : pauseAfter(tookMs, isShort, poller.intervalMs)
-    await pause(pauseMs, loop.sampleNow.signal)
+    const isBackoffShort = isFirst || poller.budget.isLimited
+    const pauseMs = hasInjectedFaults || isStarting ? pollIntervalMs : pauseAfter(tookMs, isBackoffShort, poller.intervalMs)
+    await pause(pauseMs, loop.wakeUp.signal)
   }
 }
 

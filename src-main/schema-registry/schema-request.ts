@@ -10,16 +10,17 @@ import type { RegistryView } from './storage/registry-state.ts'
 import { contextOfSubject } from './subject-name.ts'
 
 /** Parsed schemas need about ten times the memory of their text. */
-const charactersMax = 4_194_304
+const cachedCharactersMax = 4_194_304
 
 interface Entry {
   readonly read: ReadSchema
   /** The referenced schemas, which an import may replace. */
   readonly referenced: readonly ReferencedSchema[]
-  readonly identities: Map<boolean, string>
+  /** The schema's hash, with normalization (true) and without (false). */
+  readonly hashes: Map<boolean, string>
 }
 
-/** Equivalent schemas have the same hash. */
+/** Hashes a schema's identity: a text that is the same for all equivalent schemas. */
 export const hashIdentity = (identity: string): string => createHash('md5').update(identity).digest('base64')
 
 /** Caches parsed versions, because a new schema may have to be compared with all of them. The cache is cleared when it is full. */
@@ -27,9 +28,9 @@ export class ParsedVersions {
   readonly #cached = new Map<SchemaContent, Entry>()
   #characters = 0
 
-  /** Throws RegistryRefusal if the version cannot be parsed. */
+  /** Throws RegistryError if the version cannot be parsed. */
   read(state: RegistryView, version: StoredVersion): ReadSchema {
-    return this.#entry(state, version).read
+    return this.#getOrParse(state, version).read
   }
 
   /**
@@ -38,23 +39,24 @@ export class ParsedVersions {
    */
   identityOf(state: RegistryView, version: StoredVersion, isNormalized: boolean): string | undefined {
     try {
-      const { read, identities } = this.#entry(state, version)
-      const identity = identities.get(isNormalized) ?? hashIdentity(read.identity(isNormalized))
-      identities.set(isNormalized, identity)
-      return identity
+      const { read, hashes } = this.#getOrParse(state, version)
+      const hash = hashes.get(isNormalized) ?? hashIdentity(read.identity(isNormalized))
+      hashes.set(isNormalized, hash)
+      return hash
     } catch {
       return undefined
     }
   }
 
-  #entry(state: RegistryView, { subject, content }: StoredVersion): Entry {
+  #getOrParse(state: RegistryView, { subject, content }: StoredVersion): Entry {
     const referenced =
       content.references.length === 0 ? [] : referencedTexts(state, content.references, contextOfSubject(subject))
-    const known = this.#cached.get(content)
-    if (known?.referenced.every((it, index) => it.schema === referenced[index]?.schema) === true) return known
-    const entry = { read: parseSchemaRequest(state, subject, content).read, referenced, identities: new Map<boolean, string>() }
-    if (this.#characters > charactersMax) this.#clear()
-    if (known === undefined) this.#characters += content.schema.length
+    const cachedEntry = this.#cached.get(content)
+    const isUpToDate = cachedEntry?.referenced.every((it, index) => it.schema === referenced[index]?.schema) === true
+    if (isUpToDate) return cachedEntry
+    const entry = { read: parseSchemaRequest(state, subject, content).read, referenced, hashes: new Map<boolean, string>() }
+    if (this.#characters > cachedCharactersMax) this.#clear()
+    if (cachedEntry === undefined) this.#characters += content.schema.length
     this.#cached.set(content, entry)
     return entry
   }
@@ -90,12 +92,21 @@ export function parseSchemaRequest(
   const context = contextOfSubject(subject)
   const { type, metadata, ruleSet } = given
   const references = withVersions(state, given.references, context)
-  const texts = referencedTexts(state, references, context, isNew)
-  const isSorted = isNormalized && modeFor(state, subject) !== 'IMPORT'
+  const referenced = referencedTexts(state, references, context, isNew)
+  // An imported schema is never normalized.
+  const shouldNormalize = isNormalized && modeFor(state, subject) !== 'IMPORT'
   try {
-    const read = readSchema(type, given.schema, texts, { isNormalized: isSorted, isNew })
-    const rest = { ...(metadata === undefined ? {} : { metadata }), ...(ruleSet === undefined ? {} : { ruleSet }) }
-    return { read, content: { type, schema: read.text, references: isSorted ? sortReferences(references) : references, ...rest } }
+    const read = readSchema(type, given.schema, referenced, { isNormalized: shouldNormalize, isNew })
+    const optionalFields = { ...(metadata === undefined ? {} : { metadata }), ...(ruleSet === undefined ? {} : { ruleSet }) }
+    return {
+      read,
+      content: {
+        type,
+        schema: read.text,
+        references: shouldNormalize ? sortReferences(references) : references,
+        ...optionalFields,
+      },
+    }
   } catch (error) {
     throw new RegistryError(registryCodes.invalidSchema, `Invalid schema of type ${type}, details: ${(error as Error).message}`)
   }
@@ -106,5 +117,8 @@ function sortReferences(references: readonly SchemaReference[]): readonly Schema
   const unique = new Map(
     references.map(({ name, subject, version }) => [JSON.stringify([name, subject, version]), { name, subject, version }]),
   )
-  return [...unique.values()].sort((a, b) => (a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1))
+  return [...unique.values()].sort((a, b) => {
+    if (a.subject === b.subject) return a.version - b.version
+    return a.subject < b.subject ? -1 : 1
+  })
 }

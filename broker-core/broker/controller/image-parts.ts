@@ -1,4 +1,4 @@
-/** The parts of the image, made from the records that describe them. */
+// Builds the parts of the metadata image (brokers, partitions and credentials) from the KRaft records that describe them.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { BrokerEndpoint, BrokerRegistration, FeatureRange, PartitionImage, ScramCredential } from './image.ts'
 import {
@@ -39,6 +39,7 @@ export function registration(record: RegisterBrokerRecord): BrokerRegistration {
   }
 }
 
+/** In the record, a flag is 0 if it is unchanged and 1 if it is set. Any other value clears it. */
 export function changedRegistrationFields(record: BrokerRegistrationChangeRecord): Partial<BrokerRegistration> {
   return {
     ...(record.fenced === 0 ? {} : { fenced: record.fenced === 1 }),
@@ -78,6 +79,8 @@ export function newPartition(record: PartitionRecord): PartitionImage {
 /** REPL-10: every change increases the partition epoch; one that names a leader, or none, also increases the leader epoch. */
 export function changedPartition(partition: PartitionImage, record: PartitionChangeRecord): PartitionImage {
   const replicas = record.replicas ?? partition.replicas
+  // The recovery state is 1 for RECOVERING and 0 for RECOVERED. In the record, a negative value means that it is unchanged.
+  const newRecoveryState = record.leaderRecoveryState === 1 ? 1 : 0
   return {
     partition: partition.partition,
     replicas,
@@ -88,8 +91,7 @@ export function changedPartition(partition: PartitionImage, record: PartitionCha
     eligibleLeaderReplicas: record.eligibleLeaderReplicas ?? partition.eligibleLeaderReplicas,
     lastKnownElr: record.lastKnownElr ?? partition.lastKnownElr,
     leader: record.leader === leaderUnchanged ? partition.leader : record.leader,
-    leaderRecoveryState:
-      record.leaderRecoveryState < 0 ? partition.leaderRecoveryState : record.leaderRecoveryState === 1 ? 1 : 0,
+    leaderRecoveryState: record.leaderRecoveryState < 0 ? partition.leaderRecoveryState : newRecoveryState,
     leaderEpoch: partition.leaderEpoch + (record.leader === leaderUnchanged ? 0 : 1),
     partitionEpoch: partition.partitionEpoch + 1,
   }

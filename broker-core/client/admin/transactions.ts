@@ -44,9 +44,13 @@ export async function listTransactions(
   })
   const requests = [...brokers.keys()].map(coordinatorId =>
     client.retry(async () => {
-      const reply = await client.send(listTransactionsApi, body, { to: 'broker', nodeId: coordinatorId }, signalOf(options))
-      throwOnError(reply.errorCode, { api: listTransactionsApi.name, broker: `broker ${coordinatorId}` })
-      return reply.transactionStates.map(({ transactionState, ...ids }) => ({ ...ids, state: transactionState, coordinatorId }))
+      const response = await client.send(listTransactionsApi, body, { to: 'broker', nodeId: coordinatorId }, signalOf(options))
+      throwOnError(response.errorCode, { api: listTransactionsApi.name, broker: `broker ${coordinatorId}` })
+      return response.transactionStates.map(({ transactionState, ...ids }) => ({
+        ...ids,
+        state: transactionState,
+        coordinatorId,
+      }))
     }, options),
   )
   const transactions = (await Promise.all(requests)).flat()
@@ -72,8 +76,13 @@ export async function describeTransaction(
 ): Promise<TransactionDescription> {
   return client.retry(async () => {
     const destination = { to: 'coordinator', of: 'transaction', key: transactionalId } as const
-    const reply = await client.send(describeTransactions, { transactionalIds: [transactionalId] }, destination, signalOf(options))
-    const result = reply.transactionStates[0]
+    const response = await client.send(
+      describeTransactions,
+      { transactionalIds: [transactionalId] },
+      destination,
+      signalOf(options),
+    )
+    const result = response.transactionStates[0]
     throwOnError(result?.errorCode ?? unknownServerError, { api: describeTransactions.name, transactionalId })
     return toDescription(result as DescribedState)
   }, options)
@@ -130,11 +139,11 @@ export async function abortTransaction(client: KafkaClient, transactionalId: str
   const destination = { to: 'coordinator', of: 'transaction', key: transactionalId } as const
   const body = { ...initProducerId.request.zero, transactionalId, transactionTimeoutMs: 1_000 }
   await client.retry(async () => {
-    const reply = await client.send(initProducerId, body, destination, {
+    const response = await client.send(initProducerId, body, destination, {
       ...signalOf(options),
       versionMax: lastVersionBeforeTwoPhaseCommit,
     })
-    throwOnError(reply.errorCode, { api: initProducerId.name, transactionalId })
+    throwOnError(response.errorCode, { api: initProducerId.name, transactionalId })
   }, options)
 }
 
@@ -156,8 +165,8 @@ export async function describeProducers(
 ): Promise<readonly ActiveProducer[]> {
   return client.retry(async () => {
     const body = { topics: [{ name: topic, partitionIndexes: [partition] }] }
-    const reply = await client.send(describeProducersApi, body, { to: 'leader', topic, partition }, signalOf(options))
-    const result = reply.topics[0]?.partitions[0]
+    const response = await client.send(describeProducersApi, body, { to: 'leader', topic, partition }, signalOf(options))
+    const result = response.topics[0]?.partitions[0]
     throwOnError(
       result?.errorCode ?? unknownServerError,
       { api: describeProducersApi.name, topic, partition },
@@ -214,14 +223,20 @@ export async function abortHangingTransaction(
   const marker = {
     producerId: producer.producerId,
     producerEpoch: producer.producerEpoch,
+    // False means ABORT.
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [partition] }],
     coordinatorEpoch: Math.max(producer.coordinatorEpoch, 0),
     transactionVersion: 0,
   }
   await client.retry(async () => {
-    const reply = await client.send(writeTxnMarkers, { markers: [marker] }, { to: 'leader', topic, partition }, signalOf(options))
-    const code = reply.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? unknownServerError
+    const response = await client.send(
+      writeTxnMarkers,
+      { markers: [marker] },
+      { to: 'leader', topic, partition },
+      signalOf(options),
+    )
+    const code = response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? unknownServerError
     throwOnError(code, { api: writeTxnMarkers.name, topic, partition }, code === unknownServerError ? errorName(code) : undefined)
   }, options)
 }

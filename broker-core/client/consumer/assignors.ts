@@ -29,12 +29,14 @@ export interface Assignor {
 
 export type AssignorName = 'range' | 'roundrobin' | 'sticky' | 'cooperative-sticky'
 
-const idOf = (member: MemberSubscription): string => member.instanceId ?? member.memberId
-
-function inOrder(members: readonly MemberSubscription[]): readonly MemberSubscription[] {
+function sortMembers(members: readonly MemberSubscription[]): readonly MemberSubscription[] {
   // Static members come first, and both kinds are sorted by id, as in Java's assignors.
-  const rank = (it: MemberSubscription): string => `${it.instanceId === null ? 1 : 0}${idOf(it)}`
-  return [...members].sort((a, b) => (rank(a) < rank(b) ? -1 : rank(a) > rank(b) ? 1 : 0))
+  const toSortKey = ({ instanceId, memberId }: MemberSubscription): string =>
+    instanceId === null ? `1${memberId}` : `0${instanceId}`
+  return [...members].sort((a, b) => {
+    if (toSortKey(a) === toSortKey(b)) return 0
+    return toSortKey(a) < toSortKey(b) ? -1 : 1
+  })
 }
 
 const range: Assignor = {
@@ -42,13 +44,13 @@ const range: Assignor = {
   isCooperative: false,
   assign(members, partitionCounts) {
     const assignment = emptyAssignment(members)
-    const ordered = inOrder(members)
+    const sortedMembers = sortMembers(members)
     for (const [topic, count] of partitionCounts) {
-      const subscribed = ordered.filter(it => it.topics.includes(topic))
-      let next = 0
+      const subscribed = sortedMembers.filter(it => it.topics.includes(topic))
+      let nextPartition = 0
       subscribed.forEach((member, index) => {
         const share = Math.floor(count / subscribed.length) + (index < count % subscribed.length ? 1 : 0)
-        for (let i = 0; i < share; i++) assignment.get(member.memberId)?.push({ topic, partition: next++ })
+        for (let i = 0; i < share; i++) assignment.get(member.memberId)?.push({ topic, partition: nextPartition++ })
       })
     }
     return assignment
@@ -60,13 +62,13 @@ const roundrobin: Assignor = {
   isCooperative: false,
   assign(members, partitionCounts) {
     const assignment = emptyAssignment(members)
-    const ordered = inOrder(members)
+    const sortedMembers = sortMembers(members)
     let turn = 0
-    for (const at of allPartitions(partitionCounts)) {
-      const takers = ordered.filter(it => it.topics.includes(at.topic))
-      if (takers.length === 0) continue
-      while (!ordered[turn % ordered.length]?.topics.includes(at.topic)) turn++
-      assignment.get(ordered[turn % ordered.length]?.memberId ?? '')?.push(at)
+    for (const topicPartition of allPartitions(partitionCounts)) {
+      const hasSubscriber = sortedMembers.some(it => it.topics.includes(topicPartition.topic))
+      if (!hasSubscriber) continue
+      while (!sortedMembers[turn % sortedMembers.length]?.topics.includes(topicPartition.topic)) turn++
+      assignment.get(sortedMembers[turn % sortedMembers.length]?.memberId ?? '')?.push(topicPartition)
       turn++
     }
     return assignment
@@ -83,29 +85,36 @@ function* allPartitions(partitionCounts: ReadonlyMap<string, number>): Generator
   }
 }
 
-const nameOf = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`
+const toPartitionKey = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`
 
 /**
  * Decides which member keeps a partition that it claims to own. The newest generation wins. If two claims are equal, neither
  * member keeps it.
  */
-function keptClaims(members: readonly MemberSubscription[], partitionCounts: ReadonlyMap<string, number>): Map<string, string> {
+function resolveOwners(
+  members: readonly MemberSubscription[],
+  partitionCounts: ReadonlyMap<string, number>,
+): Map<string, string> {
   const claims = new Map<string, { readonly memberId: string; readonly generation: number }>()
   const contested = new Set<string>()
   for (const member of members) {
-    for (const at of member.owned) {
-      if (!member.topics.includes(at.topic) || at.partition >= (partitionCounts.get(at.topic) ?? 0)) continue
-      const name = nameOf(at)
-      const other = claims.get(name)
-      if (other !== undefined && other.generation === member.generation) contested.add(name)
-      if (other === undefined || other.generation < member.generation) {
-        contested.delete(name)
-        claims.set(name, member)
+    for (const topicPartition of member.owned) {
+      if (
+        !member.topics.includes(topicPartition.topic) ||
+        topicPartition.partition >= (partitionCounts.get(topicPartition.topic) ?? 0)
+      )
+        continue
+      const key = toPartitionKey(topicPartition)
+      const rivalClaim = claims.get(key)
+      if (rivalClaim !== undefined && rivalClaim.generation === member.generation) contested.add(key)
+      if (rivalClaim === undefined || rivalClaim.generation < member.generation) {
+        contested.delete(key)
+        claims.set(key, member)
       }
     }
   }
-  for (const name of contested) claims.delete(name)
-  return new Map([...claims].map(([name, { memberId }]) => [name, memberId]))
+  for (const key of contested) claims.delete(key)
+  return new Map([...claims].map(([key, { memberId }]) => [key, memberId]))
 }
 
 /** Assigns the partitions as evenly as the subscriptions allow, and moves as few as possible for that. */
@@ -114,55 +123,60 @@ function assignSticky(
   partitionCounts: ReadonlyMap<string, number>,
 ): Map<string, TopicPartition[]> {
   const assignment = emptyAssignment(members)
-  const kept = keptClaims(members, partitionCounts)
-  const open: TopicPartition[] = []
-  for (const at of allPartitions(partitionCounts)) {
-    const owner = kept.get(nameOf(at))
-    if (owner === undefined) open.push(at)
-    else assignment.get(owner)?.push(at)
+  const ownersByKey = resolveOwners(members, partitionCounts)
+  const unowned: TopicPartition[] = []
+  for (const topicPartition of allPartitions(partitionCounts)) {
+    const owner = ownersByKey.get(toPartitionKey(topicPartition))
+    if (owner === undefined) unowned.push(topicPartition)
+    else assignment.get(owner)?.push(topicPartition)
   }
-  const ordered = inOrder(members)
-  for (const at of open) {
-    const taker = fewest(ordered, assignment, at.topic)
-    if (taker !== undefined) assignment.get(taker.memberId)?.push(at)
+  const sortedMembers = sortMembers(members)
+  for (const topicPartition of unowned) {
+    const member = findLeastLoadedSubscriber(sortedMembers, assignment, topicPartition.topic)
+    if (member !== undefined) assignment.get(member.memberId)?.push(topicPartition)
   }
-  balance(ordered, assignment)
+  balance(sortedMembers, assignment)
   return assignment
 }
 
-function fewest(
-  ordered: readonly MemberSubscription[],
+function findLeastLoadedSubscriber(
+  sortedMembers: readonly MemberSubscription[],
   assignment: ReadonlyMap<string, readonly TopicPartition[]>,
   topic: string,
 ): MemberSubscription | undefined {
   let best: MemberSubscription | undefined
-  for (const member of ordered) {
+  for (const member of sortedMembers) {
     if (!member.topics.includes(topic)) continue
-    if (best === undefined || countOf(assignment, member) < countOf(assignment, best)) best = member
+    if (best === undefined || countAssigned(assignment, member) < countAssigned(assignment, best)) best = member
   }
   return best
 }
 
-const countOf = (assignment: ReadonlyMap<string, readonly TopicPartition[]>, member: MemberSubscription): number =>
+const countAssigned = (assignment: ReadonlyMap<string, readonly TopicPartition[]>, member: MemberSubscription): number =>
   assignment.get(member.memberId)?.length ?? 0
 
 /** Moves single partitions from members with more to members with at least two fewer, until there is no such pair. */
-function balance(ordered: readonly MemberSubscription[], assignment: Map<string, TopicPartition[]>): void {
+function balance(sortedMembers: readonly MemberSubscription[], assignment: Map<string, TopicPartition[]>): void {
   for (;;) {
-    const byCount = [...ordered].sort((a, b) => countOf(assignment, b) - countOf(assignment, a))
-    const move = byCount.flatMap(from => moveFrom(from, byCount, assignment))[0]
+    const mostLoadedFirst = [...sortedMembers].sort((a, b) => countAssigned(assignment, b) - countAssigned(assignment, a))
+    const move = mostLoadedFirst.flatMap(from => findMove(from, mostLoadedFirst, assignment))[0]
     if (move === undefined) return
     const source = assignment.get(move.from) ?? []
-    source.splice(source.indexOf(move.at), 1)
-    assignment.get(move.to)?.push(move.at)
+    source.splice(source.indexOf(move.topicPartition), 1)
+    assignment.get(move.to)?.push(move.topicPartition)
   }
 }
 
-function moveFrom(from: MemberSubscription, byCount: readonly MemberSubscription[], assignment: Map<string, TopicPartition[]>) {
-  for (const to of [...byCount].reverse()) {
-    if (countOf(assignment, from) - countOf(assignment, to) < 2) return []
-    const at = assignment.get(from.memberId)?.findLast(it => to.topics.includes(it.topic))
-    if (at !== undefined) return [{ from: from.memberId, to: to.memberId, at }]
+/** Returns a move from this member to the least loaded one that can take one of its partitions, or an empty list. */
+function findMove(
+  from: MemberSubscription,
+  mostLoadedFirst: readonly MemberSubscription[],
+  assignment: Map<string, TopicPartition[]>,
+) {
+  for (const to of [...mostLoadedFirst].reverse()) {
+    if (countAssigned(assignment, from) - countAssigned(assignment, to) < 2) return []
+    const topicPartition = assignment.get(from.memberId)?.findLast(it => to.topics.includes(it.topic))
+    if (topicPartition !== undefined) return [{ from: from.memberId, to: to.memberId, topicPartition }]
   }
   return []
 }
@@ -174,11 +188,15 @@ const cooperativeSticky: Assignor = {
   isCooperative: true,
   assign(members, partitionCounts) {
     const assignment = assignSticky(members, partitionCounts)
-    const owners = new Map(members.flatMap(member => member.owned.map(at => [nameOf(at), member.memberId] as const)))
+    const owners = new Map(
+      members.flatMap(member => member.owned.map(topicPartition => [toPartitionKey(topicPartition), member.memberId] as const)),
+    )
     for (const [memberId, partitions] of assignment) {
       // Partitions that another member still owns are assigned in the next rebalance, after it has given them up.
-      const own = partitions.filter(at => (owners.get(nameOf(at)) ?? memberId) === memberId)
-      assignment.set(memberId, own)
+      const assignable = partitions.filter(
+        topicPartition => (owners.get(toPartitionKey(topicPartition)) ?? memberId) === memberId,
+      )
+      assignment.set(memberId, assignable)
     }
     return assignment
   },

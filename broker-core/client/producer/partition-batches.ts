@@ -1,3 +1,5 @@
+// An "identity" is a producer id with its epoch. A batch's "stamp" is the identity and the base sequence that it is sent with. Its `number`
+// is not a sequence number: it only gives the order in which the batches were opened.
 import type { Identity } from './producer-identity.ts'
 import { BatchBuilder } from './batch-builder.ts'
 import type { BatchMemoryPool } from './buffer-pool.ts'
@@ -6,7 +8,8 @@ import { type Appended, numberAfter, ProducerBatch } from './producer-batch.ts'
 const epochMax = 32_767
 /** Spare room for a batch that becomes a little larger than the previous one. */
 const spareBytes = 256
-const lastOfAll: Identity = { producerId: -1, producerEpoch: epochMax }
+/** An identity without a next epoch. */
+const exhaustedIdentity: Identity = { producerId: -1, producerEpoch: epochMax }
 
 /** What decides whether a batch can be sent now. */
 export interface SendConditions {
@@ -29,14 +32,15 @@ export class PartitionBatches {
   readonly #isIdempotent: boolean
   readonly #pool: BatchMemoryPool
   #waiting: ProducerBatch[] = []
-  #sent: ProducerBatch[] = []
-  #sentTo = -1
+  #inFlight: ProducerBatch[] = []
+  #inFlightBrokerId = -1
   /** The size of the last batch. */
   #lastBytes = 0
   #identity: Identity | undefined
   #nextSequence = 0
   /** True once the broker has the first batch of this sequence. From then on, it refuses gaps. */
   #isKnownToBroker = false
+  /** True if the broker misses the sequence numbers of a failed batch, so that the sequence has to restart. */
   #hasGap = false
 
   constructor(topic: string, partition: number, isIdempotent: boolean, pool: BatchMemoryPool) {
@@ -47,7 +51,7 @@ export class PartitionBatches {
   }
 
   isIdle(): boolean {
-    return this.#waiting.length === 0 && this.#sent.length === 0
+    return this.#waiting.length === 0 && this.#inFlight.length === 0
   }
 
   waitingCount(): number {
@@ -84,13 +88,14 @@ export class PartitionBatches {
   /** The time when the first batch can be sent. Infinity while others have to be acknowledged first. */
   dueAtMs({ lingerMs, isUrgent, isAlongside = false }: Omit<SendConditions, 'nowMs'>): number {
     const first = this.#waiting[0]
-    if (first === undefined || !this.#mayFollow(first)) return Number.POSITIVE_INFINITY
+    if (first === undefined || !this.#maySendNext(first)) return Number.POSITIVE_INFINITY
     const isReady = isUrgent || isAlongside || this.#waiting.length > 1 || first.closedFor !== undefined
     return Math.max(first.notBeforeMs, isReady ? 0 : first.createdAtMs + lingerMs)
   }
 
-  #mayFollow(first: ProducerBatch): boolean {
-    if (this.#sent.length === 0) return true
+  /** Whether the batch may be sent while earlier ones are in flight. */
+  #maySendNext(first: ProducerBatch): boolean {
+    if (this.#inFlight.length === 0) return true
     if (!this.#isIdempotent) return true
     return !this.#hasGap && this.#isKnownToBroker && first.attempts === 0
   }
@@ -103,29 +108,29 @@ export class PartitionBatches {
     const first = this.#waiting[0]
     if (first === undefined || this.dueAtMs(conditions) > conditions.nowMs) return undefined
     // The previous leader may still accept the batches that are in flight to it.
-    if (this.#isIdempotent && this.#sent.length > 0 && this.#sentTo !== brokerId) return undefined
+    if (this.#isIdempotent && this.#inFlight.length > 0 && this.#inFlightBrokerId !== brokerId) return undefined
     if (this.#hasGap) this.#restartSequence()
     this.#waiting.shift()
-    first.closedFor ??= conditions.isUrgent ? 'flush' : conditions.isAlongside === true ? 'alongside' : 'linger'
-    this.#number(first, identity)
+    first.closedFor ??= chooseCloseReason(conditions)
+    this.#stamp(first, identity)
     this.#lastBytes = first.builder.sizeBytes()
-    this.#sent.push(first)
-    this.#sentTo = brokerId
+    this.#inFlight.push(first)
+    this.#inFlightBrokerId = brokerId
     return first
   }
 
-  #number(batch: ProducerBatch, identity: Identity): void {
+  #stamp(batch: ProducerBatch, identity: Identity): void {
     if (batch.stamp !== undefined) return
     if (!this.#isIdempotent) {
       batch.stamp = { ...identity, baseSequence: -1 }
       return
     }
-    if (this.#sent.length === 0 && isNewer(identity, this.#identity)) this.#become(identity)
+    if (this.#inFlight.length === 0 && isNewer(identity, this.#identity)) this.#startSequence(identity)
     batch.stamp = { ...(this.#identity ?? identity), baseSequence: this.#nextSequence }
     this.#nextSequence = numberAfter(this.#nextSequence, batch.builder.recordCount)
   }
 
-  #become(identity: Identity): void {
+  #startSequence(identity: Identity): void {
     this.#identity = identity
     this.#nextSequence = 0
     this.#isKnownToBroker = false
@@ -137,25 +142,25 @@ export class PartitionBatches {
    */
   #restartSequence(): void {
     this.#hasGap = false
-    const { producerId, producerEpoch } = this.#identity ?? lastOfAll
-    if (producerEpoch < epochMax) this.#become({ producerId, producerEpoch: producerEpoch + 1 })
+    const { producerId, producerEpoch } = this.#identity ?? exhaustedIdentity
+    if (producerEpoch < epochMax) this.#startSequence({ producerId, producerEpoch: producerEpoch + 1 })
     else this.#identity = undefined
     for (const batch of this.#waiting) clearStamp(batch)
   }
 
   succeeded(batch: ProducerBatch): void {
-    this.#removeSent(batch)
+    this.#removeInFlight(batch)
     this.#isKnownToBroker = true
   }
 
   /** Puts a batch back in its old position, to send it again. */
   putBack(batch: ProducerBatch): void {
-    this.#removeSent(batch)
+    this.#removeInFlight(batch)
     this.#insert(batch)
   }
 
   putBackHalves(batch: ProducerBatch): void {
-    this.#removeSent(batch)
+    this.#removeInFlight(batch)
     const [first, second] = batch.split()
     this.#insert(second)
     this.#insert(first)
@@ -163,27 +168,27 @@ export class PartitionBatches {
 
   /** Removes a batch that has failed. The broker may now miss its sequence numbers and will report that. */
   discard(batch: ProducerBatch): void {
-    this.#removeSent(batch)
+    this.#removeInFlight(batch)
   }
 
-  #removeSent(batch: ProducerBatch): void {
-    const index = this.#sent.indexOf(batch)
-    if (index >= 0) this.#sent.splice(index, 1)
+  #removeInFlight(batch: ProducerBatch): void {
+    const index = this.#inFlight.indexOf(batch)
+    if (index >= 0) this.#inFlight.splice(index, 1)
   }
 
   #insert(batch: ProducerBatch): void {
-    const behind = this.#waiting.findIndex(it => it.number >= batch.number)
-    this.#waiting.splice(behind === -1 ? this.#waiting.length : behind, 0, batch)
+    const successorIndex = this.#waiting.findIndex(it => it.number >= batch.number)
+    this.#waiting.splice(successorIndex === -1 ? this.#waiting.length : successorIndex, 0, batch)
   }
 
   isInFlight(batch: ProducerBatch): boolean {
-    return this.#sent.includes(batch)
+    return this.#inFlight.includes(batch)
   }
 
   /** True while the broker has not acknowledged all earlier batches. */
   hasPredecessor(batch: ProducerBatch): boolean {
     const isEarlier = (it: ProducerBatch): boolean => it.number < batch.number && it.stamp !== undefined
-    return this.#sent.some(isEarlier) || this.#waiting.some(isEarlier)
+    return this.#inFlight.some(isEarlier) || this.#waiting.some(isEarlier)
   }
 
   /**
@@ -195,9 +200,9 @@ export class PartitionBatches {
     return (this.#identity?.producerEpoch ?? epochMax) < epochMax
   }
 
-  /** The number of the oldest open batch; Infinity if there is none. */
+  /** The number of the oldest batch that is waiting or in flight; Infinity if there is none. */
   oldestNumber(): number {
-    return Math.min(this.#waiting[0]?.number ?? Number.POSITIVE_INFINITY, this.#sent[0]?.number ?? Number.POSITIVE_INFINITY)
+    return Math.min(this.#waiting[0]?.number ?? Number.POSITIVE_INFINITY, this.#inFlight[0]?.number ?? Number.POSITIVE_INFINITY)
   }
 
   /** The size of the next batch. */
@@ -215,6 +220,11 @@ export class PartitionBatches {
 
 const isNewer = (identity: Identity, known: Identity | undefined): boolean =>
   known === undefined || identity.producerId !== known.producerId || identity.producerEpoch > known.producerEpoch
+
+function chooseCloseReason({ isUrgent, isAlongside }: SendConditions): 'flush' | 'alongside' | 'linger' {
+  if (isUrgent) return 'flush'
+  return isAlongside === true ? 'alongside' : 'linger'
+}
 
 function clearStamp(batch: ProducerBatch): void {
   batch.stamp = undefined

@@ -80,8 +80,8 @@ export class ScenarioRun {
   readonly #abort = new AbortController()
   readonly #tools: OpenTools
   readonly #client: KafkaClient
-  readonly #memory = new SharedArrayBuffer(journalBytes(journalEntriesMax))
-  readonly #journal = new Journal(this.#memory)
+  readonly #journalMemory = new SharedArrayBuffer(journalBytes(journalEntriesMax))
+  readonly #journal = new Journal(this.#journalMemory)
   #phase: ScenarioRunView['phase'] = 'preparing'
   #timeline: ScenarioTimeline | undefined
   #measures: Measures | undefined
@@ -159,11 +159,11 @@ export class ScenarioRun {
       this.notes.push(`These topics already existed, and kept their settings: ${existingTopics.join(', ')}.`)
     await waitUntilInSync(tools, client, scenario.topics)
     const startOffsets = await readAllEndOffsets(client)
-    const readHistory = this.#createHistoryReader(await listUserPartitions(client), startOffsets)
-    await brokers.faults.keepJournal(this.#memory)
+    const readJournal = this.#createJournalReader(await listUserPartitions(client), startOffsets)
+    await brokers.faults.keepJournal(this.#journalMemory)
     await prepared?.(tools, client)
     const source = await loadSource?.()
-    const requestHold = new RequestHold(this.#memory)
+    const requestHold = new RequestHold(this.#journalMemory)
     const journal = this.#journal
     const timeline = new ScenarioTimeline({
       scenario,
@@ -174,7 +174,7 @@ export class ScenarioRun {
       application,
       source,
       startTimeoutMs,
-      history: readHistory,
+      history: readJournal,
       say,
     })
     this.#timeline = timeline
@@ -186,10 +186,10 @@ export class ScenarioRun {
     this.#phase = 'judging'
     say('The timeline has ended. Comparing the logs with what was sent.')
     await waitUntilInSync(tools, client, scenario.topics)
-    await this.#judge(client, timeline, startOffsets, readHistory)
+    await this.#judge(client, timeline, startOffsets, readJournal)
   }
 
-  #createHistoryReader(partitions: readonly TopicPartition[], startOffsets: Offsets): () => RunEvidence {
+  #createJournalReader(partitions: readonly TopicPartition[], startOffsets: Offsets): () => RunEvidence {
     const startOffsetsByKey = new Map(
       partitions.map(it => [partitionKey(it), startOffsets.get(partitionName(it.topic, it.partition)) ?? 0]),
     )
@@ -210,9 +210,12 @@ export class ScenarioRun {
     }
     // A run with a fixed input compares the content of all its outputs.
     if (scenario.inputSize !== undefined) return findReader
+    // A feed generates the input of one topic. Unless it limits the number of `keys`, each record gets its own.
     const hasUniqueKeys = scenario.feeds.length > 0 && scenario.feeds.every(it => 'poison' in it || it.keys === undefined)
     const hasGeneratedInput = loadSource === undefined
-    const areKeysEnough = hasGeneratedInput && (hasUniqueKeys || scenario.format === 1)
+    // In version 1 of the scenario file, the records of a key are only counted, so keys may repeat.
+    const mayRepeatKeys = scenario.format === 1
+    const areKeysEnough = hasGeneratedInput && (hasUniqueKeys || mayRepeatKeys)
     if (scenario.link === undefined && areKeysEnough) return () => undefined
     // Otherwise, only the topics of expectations that compare an output (`to`) with an input (`from`) are decoded.
     const topics = scenario.expectations.flatMap(it => ('from' in it ? [it.from, it.to] : []))
@@ -238,7 +241,7 @@ export class ScenarioRun {
     client: KafkaClient,
     timeline: ScenarioTimeline,
     startOffsets: Offsets,
-    readHistory: () => RunEvidence,
+    readJournal: () => RunEvidence,
   ): Promise<void> {
     const { scenario, doubt, application } = this.#options
     const { expectations, timeoutMs } = scenario
@@ -258,18 +261,20 @@ export class ScenarioRun {
         nowMs: Date.now(),
         isApplicationGone: application?.isRunning === false,
         lags: this.#measures?.lags ?? new Map(),
-        history: readHistory(),
+        history: readJournal(),
         names: this.#journal.names(),
         logs: await readLogs({ client, signal: this.#abort.signal }, startOffsets, findFieldReader),
       }
       const evidence: Evidence = { ...currentEvidence, result: await this.#observeResult(currentEvidence.logs) }
       this.evidence = evidence
       // The inputs are read again, so that they include the input of every output in the evidence.
-      const logs = expectations.some(it => 'from' in it)
+      const comparesWithInputs = expectations.some(it => 'from' in it)
+      const logs = comparesWithInputs
         ? await readLogs({ client, signal: this.#abort.signal }, startOffsets, findFieldReader)
         : evidence.logs
       const verdicts = expectations.map(it => judge(it, evidence, { ...scenario, logs, poison: timeline.poison }))
       // The timeout restarts at any progress: fewer records are awaited than ever, the application is restarting, or its result has changed.
+      // A verdict's `awaited` is the number of records whose arrival could still change it.
       const awaitedCount = verdicts.reduce((sum, it) => sum + (it.awaited ?? 0), 0)
       if (awaitedCount < fewestAwaited || timeline.isRestarting) lastProgressMs = evidence.nowMs
       lastProgressMs = Math.max(lastProgressMs, evidence.result?.changedMs ?? 0)

@@ -1,6 +1,7 @@
-// Looks up the schemas that records refer to in a schema registry. A `SchemaKey` has a schema's id and the subject that is named after
-// the record's topic, such as 7 and `orders-value`. A context is a separate namespace of ids and subjects within one registry.
-// Apicurio has two kinds of ids: a content id identifies a schema's text, and a global id identifies one of its versions.
+// Looks up the schemas that records refer to in a schema registry. A `SchemaKey` is a string that says which schema to fetch, such as
+// `/schemas/ids/7?subject=orders-value`, where the subject is named after the record's topic. Instead of a plain id, it may have a GUID, a
+// version of a subject, or Apicurio's global id (which identifies a version, whereas Apicurio's plain "content id" identifies a text).
+// A context is a separate namespace of ids and subjects within one registry.
 import { z } from 'zod'
 import type { HttpAddress } from '../http/http-address.ts'
 import { isApicurio, registryClient, type RegistryClient } from './client.ts'
@@ -28,8 +29,11 @@ import { schemaStore } from './schema-store.ts'
 /** Finds a subject that contains the schema, preferably the one named after the topic. Undefined if the registry reports none. */
 async function findSubject(client: RegistryClient, key: SchemaKey, topicSubject: string): Promise<SubjectVersion | undefined> {
   try {
-    const path = versionsPath(isGuidKey(key) ? idKey(await readIdOfGuid(client, key), topicSubject) : key)
-    return path === undefined ? undefined : chooseSubject(await fetchWholeList(client, path, versionsResponse), topicSubject)
+    // The subjects are listed by id, so a GUID is translated first.
+    const keyWithId = isGuidKey(key) ? idKey(await readIdOfGuid(client, key), topicSubject) : key
+    const path = versionsPath(keyWithId)
+    if (path === undefined) return undefined
+    return chooseSubject(await fetchWholeList(client, path, versionsResponse), topicSubject)
   } catch {
     return undefined
   }
@@ -46,34 +50,43 @@ export function chooseSubject(versions: readonly SubjectVersion[], topicSubject:
   )
 }
 
+const isNotFound = (error: unknown): error is HttpError => error instanceof HttpError && error.kind === 'missing'
+
 /** The schemas of a registry with Confluent's or Apicurio's API. */
 export function registrySchemas(address: HttpAddress, nowMs = (): number => performance.now()): Schemas {
   const client = registryClient(address)
   const reader = schemaReader(client)
-  const contexts = createContextLookup(client, nowMs)
+  const listContexts = createContextLookup(client, nowMs)
   const readInAnyContext = async (key: SchemaKey): Promise<RegisteredSchema> => {
     const readWithSubject = async (qualifiedKey: SchemaKey): Promise<RegisteredSchema> => {
-      const schema = await reader.read(pathIn(qualifiedKey))
+      const requestPath = pathIn(qualifiedKey)
+      const schema = await reader.read(requestPath)
       return { ...schema, registeredAs: schema.registeredAs ?? (await findSubject(client, qualifiedKey, subjectIn(key))) }
     }
     try {
       return await readWithSubject(key)
     } catch (error) {
-      if (!(error instanceof HttpError) || error.kind !== 'missing' || !hasContexts(key)) throw error
-      return await readFromFirstContext(await contexts(), context => readWithSubject(keyInContext(key, context)), error)
+      const mayBeInOtherContext = isNotFound(error) && hasContexts(key)
+      if (!mayBeInOtherContext) throw error
+      return await readFromFirstContext(await listContexts(), context => readWithSubject(keyInContext(key, context)), error)
     }
   }
-  const read = (key: SchemaKey): Promise<RegisteredSchema> => {
-    const subject = subjectIn(key)
+  /** For a record that does not say whether it has a content id or a global id. Both are looked up; the key has the likelier kind. */
+  const readAmbiguousId = (key: SchemaKey): Promise<RegisteredSchema> => {
+    const topicSubject = subjectIn(key)
     const globalId = globalIdIn(key)
-    if (!isEitherId(key)) return globalId === undefined ? readInAnyContext(key) : readByGlobalId(client, globalId, subject)
-    // The record does not say which kind of id it has, so both are looked up.
-    const id = globalId ?? idIn(key) ?? 0
-    return readByEitherId(
-      kind => (kind === 'global-id' ? readByGlobalId(client, id, subject) : readInAnyContext(idKey(id, subject))),
-      globalId === undefined ? 'content-id' : 'global-id',
-      subject,
-    )
+    const contentId = idIn(key) ?? 0
+    const id = globalId ?? contentId
+    const likelierKind = globalId === undefined ? 'content-id' : 'global-id'
+    const readAs = (kind: 'content-id' | 'global-id') =>
+      kind === 'global-id' ? readByGlobalId(client, id, topicSubject) : readInAnyContext(idKey(id, topicSubject))
+    return readByEitherId(readAs, likelierKind, topicSubject)
+  }
+  const read = (key: SchemaKey): Promise<RegisteredSchema> => {
+    if (isEitherId(key)) return readAmbiguousId(key)
+    const topicSubject = subjectIn(key)
+    const globalId = globalIdIn(key)
+    return globalId === undefined ? readInAnyContext(key) : readByGlobalId(client, globalId, topicSubject)
   }
   return { ...schemaStore(read, nowMs), hasGlobalIds: isApicurio(address) }
 }
@@ -88,15 +101,15 @@ async function readFromFirstContext<T>(
     try {
       return await read(context)
     } catch (error) {
-      if (!(error instanceof HttpError) || error.kind !== 'missing') throw error
+      if (!isNotFound(error)) throw error
     }
   }
   throw missingError
 }
 
-/** At most this many contexts are searched for a schema, and their names are cached for `contextsForMs`. */
+/** At most this many contexts are searched for a schema, and their names are cached for `contextsCacheMs`. */
 const contextsMax = 5
-const contextsForMs = 60_000
+const contextsCacheMs = 60_000
 
 /** Returns the contexts other than the default one, which is called `.`. Empty if the registry does not support contexts. */
 function createContextLookup(client: RegistryClient, nowMs: () => number): () => Promise<readonly string[]> {
@@ -113,12 +126,12 @@ function createContextLookup(client: RegistryClient, nowMs: () => number): () =>
   }
   return () => {
     if (cachedContexts === undefined || cachedContexts.untilMs <= nowMs())
-      cachedContexts = { names: request(), untilMs: nowMs() + contextsForMs }
+      cachedContexts = { names: request(), untilMs: nowMs() + contextsCacheMs }
     return cachedContexts.names
   }
 }
 
-/** The newest version of a subject, which producers write with, unless another is named. */
+/** Fetches this version of a subject. The default is the newest one, which producers write with. */
 export const latestSchema = (
   address: HttpAddress,
   subject: string,

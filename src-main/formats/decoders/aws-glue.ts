@@ -81,7 +81,7 @@ const textFormats: ReadonlySet<DecoderName> = new Set<DecoderName>(['json', 'xml
 
 /** The bytes to decode when Glue's schema is not available, and the decoder to use for them. */
 interface DetectedPayload {
-  readonly value: Uint8Array
+  readonly payload: Uint8Array
   readonly choice: DecoderChoice
   /** Why the format was chosen, shown to the user. Set only if the format was detected here. */
   readonly reason?: string
@@ -168,8 +168,8 @@ function createSchemalessDecoder(bytes: Uint8Array, localDecoder: Decoder | unde
   const localDecoders = localDecoder === undefined ? [] : [localDecoder]
   const readPayload = (bytesMax?: number): DetectedPayload => detectPayload(extractPayload(bytes, bytesMax), localDecoder)
   const createPreview = () => {
-    const { value, choice, reason } = readPayload(rowBytesMax)
-    const preview = decodePreview(value, choice, localDecoders)
+    const { payload, choice, reason } = readPayload(rowBytesMax)
+    const preview = decodePreview(payload, choice, localDecoders)
     return reason === undefined ? preview : { ...preview, reason }
   }
   const name = readNameOrHex(() => createPreview().decoder)
@@ -178,12 +178,12 @@ function createSchemalessDecoder(bytes: Uint8Array, localDecoder: Decoder | unde
     language: isJson(name) ? 'json' : 'plaintext',
     recognise: () => `${headerDescription}; content: ${readReason(createPreview)}`,
     decode() {
-      const { value, choice } = readPayload()
-      return decodeFormatted(value, choice, localDecoders)
+      const { payload, choice } = readPayload()
+      return decodeFormatted(payload, choice, localDecoders)
     },
     compact() {
-      const { value, choice } = readPayload()
-      return textFormats.has(name) ? utf8.decode(value) : decodeCompact(value, choice, localDecoders)
+      const { payload, choice } = readPayload()
+      return textFormats.has(name) ? utf8.decode(payload) : decodeCompact(payload, choice, localDecoders)
     },
     preview: () => createPreview().text,
     envelope: () => readEnvelope(bytes),
@@ -200,17 +200,17 @@ const extractPayload = (bytes: Uint8Array, bytesMax?: number): Uint8Array =>
 const oneByteVarintLimit = 0x80
 
 /** Chooses a decoder for a payload. For Protobuf, it also drops the leading message index, which is useless without Glue's schema. */
-function detectPayload(value: Uint8Array, localDecoder: Decoder | undefined): DetectedPayload {
-  const mayStartWithIndex = value.length > 1 && (value[0] as number) < oneByteVarintLimit
-  const protobufMessage = mayStartWithIndex ? value.subarray(1) : value
-  if (localDecoder !== undefined) return { value: localDecoder.name === 'protobuf' ? protobufMessage : value, choice: 'auto' }
-  const name = detectDecoder(value)
-  if (isJson(name) || textFormats.has(name)) return { value, choice: 'auto' }
+function detectPayload(payload: Uint8Array, localDecoder: Decoder | undefined): DetectedPayload {
+  const mayStartWithIndex = payload.length > 1 && (payload[0] as number) < oneByteVarintLimit
+  const protobufMessage = mayStartWithIndex ? payload.subarray(1) : payload
+  if (localDecoder !== undefined) return { payload: localDecoder.name === 'protobuf' ? protobufMessage : payload, choice: 'auto' }
+  const name = detectDecoder(payload)
+  if (isJson(name) || textFormats.has(name)) return { payload, choice: 'auto' }
   // Any other detected format, such as int32, is a coincidence. The payload is Protobuf, or else Avro, which needs its schema.
   const reason = protobufTree.recognise(protobufMessage, isWholePayload)
   return reason === undefined
-    ? { value, choice: 'hex', reason: 'binary data that needs its schema' }
-    : { value: protobufMessage, choice: protobufTree, reason }
+    ? { payload, choice: 'hex', reason: 'binary data that needs its schema' }
+    : { payload: protobufMessage, choice: protobufTree, reason }
 }
 
 /** Falls back to hex if the payload cannot be read, for example because its compressed data is corrupt. */

@@ -1,8 +1,13 @@
+// Decodes CBOR (RFC 8949) to JSON. The first byte of an item has its major type in the upper three bits, and "additional information"
+// in the lower five. That gives the item's `count`: its value, length or tag number. `spans` records which bytes belong to which item.
 import { decodeBudget, DecodeError } from './decoder.ts'
 import { shortestFloat32, bytesJson, memberNameJson, numberText, formatInstant } from './value-text.ts'
 import { ByteReader } from './byte-reader.ts'
 import { recordSpans, type SpanRecorder } from './spans/span-tree.ts'
 import { structuredDecoder } from './structured.ts'
+
+const majorTypes = { unsigned: 0, negative: 1, bytes: 2, text: 3, array: 4, map: 5, tag: 6, simpleOrFloat: 7 } as const
+const tags = { dateText: 0, epochTime: 1, bignum: 2, negativeBignum: 3, decimal: 4, bigfloat: 5, selfDescribed: 55_799 } as const
 
 /** Larger integers are shown as bytes, because converting them to decimal is slow. */
 const bignumBytesMax = 8_192
@@ -15,14 +20,15 @@ const contentCharsMax = bignumBytesMax * 3
  * Applies a tag to its content, both as JSON. Tags for numbers and times change how the content is shown; all others are shown next to it.
  */
 function taggedText(tag: number | bigint, content: string): string {
-  const readable = tag === 0 || tag === 55_799 ? content : content.length > contentCharsMax ? undefined : valueOf(tag, content)
+  if (tag === tags.dateText || tag === tags.selfDescribed) return content
+  const readable = content.length > contentCharsMax ? undefined : formatNumberOrTime(tag, content)
   return readable ?? `{"$tag":${tag},"value":${content}}`
 }
 
-function valueOf(tag: number | bigint, content: string): string | undefined {
-  if (tag === 1) return epochTime(content)
-  if (tag === 2 || tag === 3) return bignum(tag, content)
-  return tag === 4 || tag === 5 ? fraction(tag, content) : undefined
+function formatNumberOrTime(tag: number | bigint, content: string): string | undefined {
+  if (tag === tags.epochTime) return epochTime(content)
+  if (tag === tags.bignum || tag === tags.negativeBignum) return bignum(tag, content)
+  return tag === tags.decimal || tag === tags.bigfloat ? fraction(tag, content) : undefined
 }
 
 /** Seconds since 1970, which may have a fraction. */
@@ -31,26 +37,27 @@ function epochTime(content: string): string | undefined {
   if (match === null) return undefined
   const [, sign, whole = '', fraction = ''] = match
   const nanos = Number(fraction.padEnd(9, '0'))
-  const isBelow = sign === '-' && nanos > 0
-  const seconds = (sign === '-' ? -1 : 1) * Number(whole) - (isBelow ? 1 : 0)
-  const text = formatInstant(seconds, isBelow ? 1_000_000_000 - nanos : nanos)
+  // Nanoseconds are never negative, so -1.25 s becomes -2 s plus 0.75 s.
+  const borrowsSecond = sign === '-' && nanos > 0
+  const seconds = (sign === '-' ? -1 : 1) * Number(whole) - (borrowsSecond ? 1 : 0)
+  const text = formatInstant(seconds, borrowsSecond ? 1_000_000_000 - nanos : nanos)
   return text === undefined ? undefined : JSON.stringify(text)
 }
 
-function bignum(tag: 2 | 3, content: string): string | undefined {
+function bignum(tag: typeof tags.bignum | typeof tags.negativeBignum, content: string): string | undefined {
   const digits = /^"0x([0-9a-f]*)"$/.exec(content)?.[1]
   if (digits === undefined || digits.length > bignumBytesMax * 2) return undefined
   const size = BigInt(`0x${digits === '' ? '0' : digits}`)
-  return String(tag === 2 ? size : -1n - size)
+  return String(tag === tags.bignum ? size : -1n - size)
 }
 
 /** An exponent of ten or two, and a mantissa. */
-function fraction(tag: 4 | 5, content: string): string | undefined {
+function fraction(tag: typeof tags.decimal | typeof tags.bigfloat, content: string): string | undefined {
   const match = /^\[(-?\d{1,15}),(-?\d+)\]$/.exec(content)
   if (match === null) return undefined
   const exponent = Number(match[1])
   const mantissa = BigInt(match[2] ?? 0)
-  if (tag === 4) return decimalText(mantissa, exponent)
+  if (tag === tags.decimal) return decimalText(mantissa, exponent)
   if (Math.abs(exponent) > exponentMax) return undefined
   // 2^-n is 5^n / 10^n.
   return exponent >= 0 ? String(mantissa << BigInt(exponent)) : decimalText(mantissa * 5n ** BigInt(-exponent), exponent)
@@ -109,19 +116,19 @@ class CborReader extends ByteReader {
     const major = first >> 5
     const count = this.#count(first)
     switch (major) {
-      case 0:
+      case majorTypes.unsigned:
         return String(count)
-      case 1:
+      case majorTypes.negative:
         return typeof count === 'number' ? String(-1 - count) : String(-1n - (count ?? 0n))
-      case 2:
+      case majorTypes.bytes:
         return bytesJson(this.#string(major, count))
-      case 3:
+      case majorTypes.text:
         return JSON.stringify(typeof count === 'number' ? this.text(count) : utf8.decode(this.#string(major, count)))
-      case 4:
+      case majorTypes.array:
         return this.#array(count, depth)
-      case 5:
+      case majorTypes.map:
         return this.#map(count, depth)
-      case 6:
+      case majorTypes.tag:
         return this.#tagged(count ?? 0, depth)
       default:
         return this.#simple(first & 0x1f, Number(count))
@@ -132,11 +139,13 @@ class CborReader extends ByteReader {
   #count(first: number): Count {
     const major = first >> 5
     const info = first & 0x1f
+    // Below 24, the information is the count itself. 24 to 27 announce 1, 2, 4 or 8 further bytes, and 31 an indefinite length.
     if (info < 24) return info
-    if (info < 28 && major === 7 && info > 24) return 0
+    const isFloat = major === majorTypes.simpleOrFloat && info > 24 && info < 28
+    if (isFloat) return 0
     if (info < 27) return this.uint((1 << (info - 24)) as 1 | 2 | 4)
     if (info === 27) return this.#uint64()
-    if (info === 31 && major >= 2 && major <= 5) return undefined
+    if (info === 31 && major >= majorTypes.bytes && major <= majorTypes.map) return undefined
     throw new DecodeError(
       first === breakByte ? 'an unexpected break byte' : `no value can begin with the byte ${first.toString(16)}`,
     )
@@ -151,7 +160,7 @@ class CborReader extends ByteReader {
   #string(major: number, count: Count): Uint8Array {
     if (count !== undefined) return this.part(Number(count))
     const pieces: Uint8Array[] = []
-    while (!this.#isBreak()) {
+    while (!this.#consumeBreak()) {
       const first = this.uint(1)
       const size = this.#count(first)
       if (first >> 5 !== major || size === undefined) throw new DecodeError('part of a string has the wrong type')
@@ -160,7 +169,7 @@ class CborReader extends ByteReader {
     return Buffer.concat(pieces)
   }
 
-  #isBreak(): boolean {
+  #consumeBreak(): boolean {
     if (this.bytes[this.at] !== breakByte) return false
     this.at += 1
     return true
@@ -169,7 +178,7 @@ class CborReader extends ByteReader {
   #array(count: Count, depth: number): string {
     this.#budget.claim(count ?? 0)
     let text = '['
-    for (let index = 0; count === undefined ? !this.#isBreak() : index < count; index += 1) {
+    for (let index = 0; count === undefined ? !this.#consumeBreak() : index < count; index += 1) {
       text += index === 0 ? this.value(depth + 1) : `,${this.value(depth + 1)}`
       this.#spans?.element()
     }
@@ -178,28 +187,30 @@ class CborReader extends ByteReader {
 
   #map(count: Count, depth: number): string {
     this.#budget.claim(typeof count === 'number' ? count * 2 : (count ?? 0n) * 2n)
-    let isPlain = depth === 0
+    // Only the outermost map is counted, and only while all its keys are strings or numbers.
+    let countsFields = depth === 0
     let index = 0
     let text = '{'
-    for (; count === undefined ? !this.#isBreak() : index < count; index += 1) {
+    for (; count === undefined ? !this.#consumeBreak() : index < count; index += 1) {
       const keyFrom = this.at
       const key = this.value(depth + 1)
-      if (isPlain) isPlain = /^["\d-]/.test(key)
+      if (countsFields) countsFields = /^["\d-]/.test(key)
       text += `${index === 0 ? '' : ','}${memberNameJson(key)}:${this.value(depth + 1)}`
       this.#spans?.member(JSON.parse(memberNameJson(key)) as string, keyFrom)
     }
-    if (isPlain) this.fields = index
+    if (countsFields) this.fields = index
     return `${text}}`
   }
 
   #tagged(tag: number | bigint, depth: number): string {
     const content = this.value(depth + 1)
     // Follows `taggedText`: tags 0 to 3 only change the form of their content, and the two parts of a fraction become one number.
-    if (tag <= 3 || tag === 55_799) this.#spans?.unwrap()
-    else if (tag > 5) this.#spans?.member('value')
+    if (tag <= tags.negativeBignum || tag === tags.selfDescribed) this.#spans?.unwrap()
+    else if (tag > tags.bigfloat) this.#spans?.member('value')
     return taggedText(tag, content)
   }
 
+  /** Reads false (20), true (21), null (22), undefined (23), or a float of 16, 32 or 64 bits (25 to 27). */
   #simple(info: number, count: number): string {
     switch (info) {
       case 20:
@@ -248,11 +259,11 @@ export const cbor = structuredDecoder({
   name: 'cbor',
   recognise(bytes) {
     const first = bytes[0] as number
-    const isTagged = first === 0xd9 && bytes[1] === 0xd9 && bytes[2] === 0xf7
+    const isSelfDescribed = first === 0xd9 && bytes[1] === 0xd9 && bytes[2] === 0xf7
     const isMap = first >= 0xa1 && first <= 0xbf
-    if (!isTagged && (!isMap || bytes.length < 3)) return undefined
+    if (!isSelfDescribed && (!isMap || bytes.length < 3)) return undefined
     const { text, fields } = readCbor(bytes)
-    if (isTagged) return { reason: 'CBOR (has the tag 55799)', text }
+    if (isSelfDescribed) return { reason: 'CBOR (has the tag 55799)', text }
     return fields === undefined ? undefined : { reason: `CBOR map with ${fields} fields`, text }
   },
   read: bytes => readCbor(bytes).text,

@@ -19,15 +19,18 @@ interface PrintedField {
   /** The JSON for when the field is absent, such as `"id":0`. Undefined if an absent field is left out. */
   readonly implied: Uint8Array | undefined
   /** The JSON of the enum numbers that have occurred. */
-  readonly symbols: (Uint8Array | undefined)[]
+  readonly enumTexts: (Uint8Array | undefined)[]
 }
 
-const symbolsMax = 128
+/** The JSON of enum numbers below this is cached. */
+const cachedEnumsMax = 128
+/** A tag has the field number above three bits for the wire type. */
+const wireTypeCount = 8
 const noTag = -1
 const groupWireType = 3
 const fieldNumberMax = 2 ** 29 - 1
 /** Null for a type that only the plain decoder can print. */
-const printedFields = new WeakMap<MessageType, readonly PrintedField[] | null>()
+const fieldsByType = new WeakMap<MessageType, readonly PrintedField[] | null>()
 
 /** Prints messages whose fields are known, unpacked and in order, and leaves the others to the plain decoder. Throws for a damaged value. */
 export function compileProtobufPrinter(type: MessageType): (output: JsonOutput, bytes: Uint8Array, from: number) => boolean {
@@ -46,22 +49,22 @@ function listFields(type: MessageType): readonly PrintedField[] | null {
     const hasUndefinedType = typeof field.type === 'object' && field.type.kind === 'missing'
     const hasValidNumber = field.number >= 1 && field.number <= fieldNumberMax
     const isMap = field.keyType !== undefined
-    const isPrinted = hasValidNumber && !hasUndefinedType && !isMap && field.wireType !== groupWireType
+    const isSupported = hasValidNumber && !hasUndefinedType && !isMap && field.wireType !== groupWireType
     return {
       field,
-      tag: isPrinted ? field.number * 8 + field.wireType : Number.POSITIVE_INFINITY,
+      tag: isSupported ? field.number * wireTypeCount + field.wireType : Number.POSITIVE_INFINITY,
       name: Buffer.from(`${field.key}:`),
       implied: field.implied === undefined ? undefined : Buffer.from(`${field.key}:${field.implied}`),
-      symbols: [],
+      enumTexts: [],
     }
   })
 }
 
 function printMessage(output: JsonOutput, reader: ProtobufReader, type: MessageType, to: number, depth: number): void {
-  let fields = printedFields.get(type)
+  let fields = fieldsByType.get(type)
   if (fields === undefined) {
     fields = listFields(type)
-    printedFields.set(type, fields)
+    fieldsByType.set(type, fields)
   }
   const messageStart = reader.at
   const outputStart = output.length
@@ -115,8 +118,14 @@ function printInOrder(
 
 const readTag = (reader: ProtobufReader, to: number): number | bigint => (reader.at < to ? reader.unsigned() : noTag)
 
-function printValue(output: JsonOutput, reader: ProtobufReader, { field: { type }, symbols }: PrintedField, depth: number): void {
+function printValue(
+  output: JsonOutput,
+  reader: ProtobufReader,
+  { field: { type }, enumTexts }: PrintedField,
+  depth: number,
+): void {
   if (type === 'string') {
+    // `end` reads the length prefix, and returns the position after the value.
     const to = reader.end()
     output.addString(reader.bytes, reader.at, to)
     reader.at = to
@@ -125,9 +134,9 @@ function printValue(output: JsonOutput, reader: ProtobufReader, { field: { type 
   else if (type.kind === 'message') printMessage(output, reader, type, reader.end(), depth + 1)
   else if (type.kind === 'enum') {
     const number = reader.unsigned()
-    if (typeof number === 'number' && number < symbolsMax) {
-      symbols[number] ??= Buffer.from(enumText(type, number))
-      output.addBytes(symbols[number])
+    if (typeof number === 'number' && number < cachedEnumsMax) {
+      enumTexts[number] ??= Buffer.from(enumText(type, number))
+      output.addBytes(enumTexts[number])
     } else output.addJson(enumText(type, Number(BigInt.asIntN(32, BigInt(number)))))
   }
 }

@@ -1,6 +1,8 @@
 // Finds field values and search words in Protobuf bytes without decoding them, by following the plans of `protobuf-plan.ts`.
 // - A path is a field that the query needs. A needle is a search word; sets of needles are bit masks.
 // - The walk reports needles that the decoded JSON may contain although the bytes don't, as in field names or numbers.
+// - A plan's `fixedNeedles` are in its JSON whatever the value is. Its `possibleNeedles` may be, so they have to be searched for.
+// - A plan's `chars` is an upper bound for the JSON that doesn't come from the bytes, such as names and default values.
 // - A field is quiet if no path or needle concerns it, so that it is only skipped.
 // - For a damaged or unusual message, the walk gives up by returning false, or the position `unsure`, which is beyond every
 //   value. The caller then uses the plain decoder, which builds the whole text. It also gives up if that text would exceed `scan.charsLeft`.
@@ -28,15 +30,15 @@ import { type FieldPlan, type MessagePlan, notQuiet, ProtobufCompiler, quietText
 
 const varintWire = 0
 const fixed64Wire = 1
-const sizedWire = 2
+const lengthDelimitedWire = 2
 const fixed32Wire = 5
 /** A tag has the field number above three bits for the wire type. Field numbers start at 1. */
 const wireTypeBits = 3
 const wireTypeMask = 0b111
 const tagMin = 1 << wireTypeBits
 /** The tags of the two fields of an `Any`. */
-const typeUrlTag = (1 << wireTypeBits) | sizedWire
-const anyValueTag = (2 << wireTypeBits) | sizedWire
+const typeUrlTag = (1 << wireTypeBits) | lengthDelimitedWire
+const anyValueTag = (2 << wireTypeBits) | lengthDelimitedWire
 
 /** Groups, missing types and messages that arrive in several parts are left to the plain decoder. */
 export function compileProtobufWalk(type: MessageType, paths: PathTree, needles: Needles): FieldWalk {
@@ -49,8 +51,9 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
   // A plan is filled in on first use.
   plan.complete?.()
   if (depth > walkDepthMax || !plan.isSupported) return false
+  // The fields with small numbers are in the array `dense`, and the others in the map `sparse`.
   const { dense } = plan
-  let seenBits = 0
+  let seenFieldBits = 0
   let highestNumber = 0
   let chars = plan.chars
   // The range of the fields that the plain decoder must read.
@@ -67,13 +70,14 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
     const end = skipValue(scan, wireType, valueAt)
     if (end > to) return false
     const field = number < dense.length ? dense[number] : plan.sparse.get(number)
-    const matchesSchema = field !== undefined && (wireType === field.wireType || (wireType === sizedWire && field.isPackable))
+    const matchesSchema =
+      field !== undefined && (wireType === field.wireType || (wireType === lengthDelimitedWire && field.isPackable))
     if (matchesSchema) {
       // A field that occurs twice is merged or replaced, which only the plain decoder does.
-      const mayBeDuplicate = (seenBits & field.bit) !== 0 || (field.needsOrder && number <= highestNumber)
+      const mayBeDuplicate = (seenFieldBits & field.bit) !== 0 || (field.needsOrder && number <= highestNumber)
       if (mayBeDuplicate) return false
       if (!field.isSkipped && !walkField(scan, field, wireType, valueAt, end, depth)) return false
-      seenBits |= field.bit
+      seenFieldBits |= field.bit
       if (number > highestNumber) highestNumber = number
       if (field.isDecoded) {
         decodedFrom = Math.min(decodedFrom, at)
@@ -95,7 +99,7 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
   if (plan.decodedPath !== undefined) scan.emit(plan.decodedPath, decodeMessage(scan, plan, decodedFrom, decodedTo))
   scan.foundNeedles |= plan.fixedNeedles
   if (plan.implied.length > 0 || plan.wholePath !== undefined || plan.possibleNeedles !== 0)
-    finishMessage(scan, plan, seenBits, from, to)
+    finishMessage(scan, plan, seenFieldBits, from, to)
   return true
 }
 
@@ -131,10 +135,11 @@ function skipQuietMessage(scan: FieldScan, plan: MessagePlan, from: number, to: 
 }
 
 /** Reports the default values of absent fields, and decodes the whole message if a path or a needle requires that. */
-function finishMessage(scan: FieldScan, plan: MessagePlan, seenBits: number, from: number, to: number): void {
+function finishMessage(scan: FieldScan, plan: MessagePlan, seenFieldBits: number, from: number, to: number): void {
+  // `implied` has the default values that the JSON shows for absent fields.
   for (let index = 0; index < plan.implied.length; index += 1) {
     const { bit, text, path, fixedNeedles } = plan.implied[index]!
-    if ((seenBits & bit) !== 0) continue
+    if ((seenFieldBits & bit) !== 0) continue
     scan.foundNeedles |= fixedNeedles
     if (path !== undefined) scan.emit(path, text)
   }
@@ -144,7 +149,7 @@ function finishMessage(scan: FieldScan, plan: MessagePlan, seenBits: number, fro
 }
 
 function skipValue(scan: FieldScan, wireType: number, from: number): number {
-  if (wireType === sizedWire) {
+  if (wireType === lengthDelimitedWire) {
     const length = scan.readShortVarint(from)
     return length === unsure ? unsure : scan.at + length
   }

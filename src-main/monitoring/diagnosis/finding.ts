@@ -71,6 +71,8 @@ const computeRank = (draft: Draft): number =>
 export const toDraftKey = ({ id, about, of = '', sharedCause }: Draft): string =>
   JSON.stringify([id, sharedCause ?? [{ ...about, records: undefined }, of]])
 
+const namesGroup = ({ groups }: Draft): boolean => groups !== undefined && groups.length > 0
+
 /** Leaves out what another draft explains, merges drafts with one cause, and sorts the rest: worst first, and causes before effects. */
 export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
   const causes = drafts.filter(it => explainedRoles[it.role ?? 'other'] !== undefined)
@@ -78,11 +80,11 @@ export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
     causes.flatMap(cause => listCauseSubjects(cause).map(subject => ({ subject, cause }))),
     it => it.subject,
   )
-  const sharedSubjects = findSharedClients(drafts)
+  const sharedSubjects = findSharedSubjects(drafts)
   const isExplained = (draft: Draft) =>
     listEffectSubjects(draft).some(subject => {
       // A cause that names no group cannot tell which of several groups with one client id it affects.
-      const isAmbiguous = (cause: Draft) => sharedSubjects.has(subject) && !cause.groups?.length && Boolean(draft.groups?.length)
+      const isAmbiguous = (cause: Draft) => sharedSubjects.has(subject) && !namesGroup(cause) && namesGroup(draft)
       return causesBySubject.get(subject)?.some(({ cause }) => !isAmbiguous(cause) && explains(cause, draft, nowMs))
     })
   const ranked = drafts.filter(it => !isExplained(it)).sort((one, other) => computeRank(one) - computeRank(other))
@@ -90,7 +92,7 @@ export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
 }
 
 /** Returns the subjects that have effects in more than one group. These are client ids that several groups use, such as "rdkafka". */
-function findSharedClients(drafts: readonly Draft[]): Set<string> {
+function findSharedSubjects(drafts: readonly Draft[]): Set<string> {
   const firstGroups = new Map<string, string>()
   const sharedSubjects = new Set<string>()
   for (const draft of drafts) {
@@ -121,7 +123,7 @@ function listEffectSubjects({ clients = [], groups = [], role = 'other' }: Draft
 function explains(cause: Draft, effect: Draft, nowMs: number): boolean {
   if (!explainedRoles[cause.role ?? 'other']?.includes(effect.role ?? 'other')) return false
   // Clients with the same default id can be different applications, which their groups reveal.
-  const bothNameGroups = Boolean(cause.groups?.length && effect.groups?.length)
+  const bothNameGroups = namesGroup(cause) && namesGroup(effect)
   if (bothNameGroups && !cause.groups?.some(it => effect.groups?.includes(it))) return false
   // A single event may be a coincidence, so it must not hide lasting harm.
   const isLastingHarm = effect.role !== 'cause' && determineLevel(effect) === 'problem'

@@ -2,6 +2,8 @@
 // a share group's request does name it; `match-consumers.ts` ties a connection to a consumer; or a client that received the record later
 // committed past it. For example, if `billing-1` was sent offset 7 and then committed offset 8 for `billing`, the record went to `billing`.
 // A response without such proof is doubtful: the history lists it as "possibly delivered".
+// A response's `fetcher` is the connection that it was sent on, and a consumer's `candidates` are the connections that may be its own.
+// `traffic.moves` are runs of consecutive commits, in which `findSpan` finds the commit that passed an offset.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import { findSpan, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
@@ -26,7 +28,7 @@ export interface ObservedRecord {
   readonly traffic: PartitionTraffic
   /** By group. */
   readonly consumers: ReadonlyMap<string, readonly GroupConsumer[]>
-  /** The connections that started for a known group, or for one of several. */
+  /** The connections that are a candidate of any consumer. */
   readonly matched: ReadonlySet<FetchConnection>
 }
 
@@ -61,21 +63,21 @@ export const listConsumers = (record: ObservedRecord, groupId: string): readonly
 /** Decides which responses with the record went to a group. Nothing else assigns a delivery to a group. */
 export function attributeDeliveries(record: ObservedRecord, state: GroupState): DeliveryAttribution {
   const { sent } = record.traffic
-  const acquired = sent.filter(it => it.fetcher.share?.groupId === state.group)
-  const ofConsumers = listConsumers(record, state.group).map(it => attributeToConsumer(record, it))
+  const shareResponses = sent.filter(it => it.fetcher.share?.groupId === state.group)
+  const consumerAttributions = listConsumers(record, state.group).map(it => attributeToConsumer(record, it))
   const deliveries = [
-    ...acquired.map(it => ({ ...it, member: null, memberId: it.fetcher.share?.memberId ?? null })),
-    ...ofConsumers.flatMap(it => it.own),
+    ...shareResponses.map(it => ({ ...it, member: null, memberId: it.fetcher.share?.memberId ?? null })),
+    ...consumerAttributions.flatMap(it => it.own),
   ]
   const unmatched = sent.filter(it => mayFetchForGroup(record, state, it.fetcher, it.time))
-  const proven = deliveries.length === 0 ? proveByCommit(record, state, unmatched) : []
+  const provenByCommit = deliveries.length === 0 ? proveByCommit(record, state, unmatched) : []
   // A commit proves one delivery, even if several responses could have been it.
-  const [firstProven] = proven
-  if (firstProven !== undefined) deliveries.push(withMember(record, state.group, mergeAlike(firstProven, proven), null))
+  const [firstProven] = provenByCommit
+  if (firstProven !== undefined) deliveries.push(withMember(record, state.group, mergeAlike(firstProven, provenByCommit), null))
   return {
     own: deliveries.sort((one, other) => one.time.fromMs - other.time.fromMs),
-    doubtful: [...ofConsumers.flatMap(it => it.doubtful), ...unmatched.filter(it => it !== firstProven)],
-    covered: [...acquired, ...ofConsumers.flatMap(it => it.covered), ...unmatched],
+    doubtful: [...consumerAttributions.flatMap(it => it.doubtful), ...unmatched.filter(it => it !== firstProven)],
+    covered: [...shareResponses, ...consumerAttributions.flatMap(it => it.covered), ...unmatched],
   }
 }
 
@@ -84,8 +86,8 @@ function attributeToConsumer(record: ObservedRecord, consumer: GroupConsumer): D
   const sentByCandidate = consumer.candidates.map(fetcher => record.traffic.sent.filter(it => it.fetcher === fetcher))
   const first = sentByCandidate[0] ?? []
   const covered = sentByCandidate.flat()
-  const isAlike = sentByCandidate.every(it => it.length === first.length) && haveSameIsolationLevel(covered)
-  if (!isAlike) return { own: [], doubtful: covered, covered }
+  const areCandidatesAlike = sentByCandidate.every(it => it.length === first.length) && haveSameIsolationLevel(covered)
+  if (!areCandidatesAlike) return { own: [], doubtful: covered, covered }
   const own = first.map((sent, index) => {
     const alike = sentByCandidate.flatMap(responses => responses[index] ?? [])
     return withMember(record, consumer.groupId, mergeAlike(sent, alike), consumer.member)
@@ -146,20 +148,20 @@ function isOwnerConnectedOtherwise(record: ObservedRecord, groupId: string, fetc
   if (opensSpareConnections(fetcher.client)) return false
   const isConcurrent = (other: FetchConnection) =>
     other.brokerRun === fetcher.brokerRun && isOpenAt(other, fetcher.firstMs) && isOpenAt(other, time.toMs)
-  const connected = listConsumers(record, groupId)
+  const connectedMembers = listConsumers(record, groupId)
     .filter(it => it.candidates.every(isConcurrent))
     .flatMap(it => it.member ?? [])
   const owners = listOwners(record, groupId, time)
-  return owners.length > 0 && owners.every(owner => connected.some(it => isSameProcess(it, owner)))
+  return owners.length > 0 && owners.every(owner => connectedMembers.some(it => isSameProcess(it, owner)))
 }
 
 /** Whether the group has committed the record although none of its own consumers got that far. In Spark, the driver commits what the executors fetch. */
 function isCommittedWithoutFetching(record: ObservedRecord, { group, committedOffset }: GroupState): boolean {
   const { offset, traffic } = record
-  const crossings = traffic.moves.filter(it => it.source.groupId === group && findSpan(it, offset) !== undefined)
-  const isOurReset = crossings.length > 0 && crossings.every(it => isOurOwn(it.source.client))
+  const commitsPastRecord = traffic.moves.filter(it => it.source.groupId === group && findSpan(it, offset) !== undefined)
+  const isResetByBrokerbench = commitsPastRecord.length > 0 && commitsPastRecord.every(it => isOurOwn(it.source.client))
   const hasFetchedPast = listConsumers(record, group).some(it => it.candidates.every(fetcher => fetcher.fetchOffset > offset))
-  return (committedOffset ?? -1) > offset && !isOurReset && !hasFetchedPast
+  return (committedOffset ?? -1) > offset && !isResetByBrokerbench && !hasFetchedPast
 }
 
 /**
@@ -202,11 +204,11 @@ function hasKnownDelivery(record: ObservedRecord, groupId: string): boolean {
 function mayHaveJumpedOverRecord(record: ObservedRecord, commit: TimedCommit): boolean {
   const { traffic, offset, matched } = record
   const receivers = new Set(traffic.sent.map(it => it.fetcher))
-  const ofGroup = new Set(listConsumers(record, commit.groupId).flatMap(it => it.candidates))
+  const groupConnections = new Set(listConsumers(record, commit.groupId).flatMap(it => it.candidates))
   return traffic.fetchers.some(fetcher => {
     const isCommittingClient = fetcher.client.key === commit.client.key && fetcher.firstMs <= commit.time.toMs
     const hasSkippedRecord = !receivers.has(fetcher) && fetcher.fetchOffset > offset
-    const mayBeOfGroup = ofGroup.has(fetcher) || (!matched.has(fetcher) && fetcher.firstOffset <= offset)
+    const mayBeOfGroup = groupConnections.has(fetcher) || (!matched.has(fetcher) && fetcher.firstOffset <= offset)
     return isCommittingClient && hasSkippedRecord && mayBeOfGroup
   })
 }

@@ -1,4 +1,5 @@
 // Collects, for each group that consumes the topic, its committed offset, its rate and whether it is stuck before the record.
+// `at` is the record's position. A committed offset is null if the group has none, and undefined if it is unknown.
 import { resultWithin } from '../../base/scheduling/time.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { Finding, GroupDiagnosis, PartitionPosition } from '../../contract/views/findings.ts'
@@ -21,7 +22,7 @@ interface KnownSoFar {
 export const diagnosisTimeoutMs = 700
 const readTimeoutMs = 1_000
 const diagnosesMax = 32
-const stallFindings = new Set(['member-stuck', 'record-not-accepted', 'record-comes-back', 'poison-record'])
+const stallFindingIds = new Set(['member-stuck', 'record-not-accepted', 'record-comes-back', 'poison-record'])
 
 /** Selects the groups that have committed offsets in the topic, or whose members are known to consume it. Adds gaps to `notes`. */
 export async function listGroupStates(
@@ -31,7 +32,7 @@ export async function listGroupStates(
   notes: string[],
 ): Promise<GroupState[]> {
   const { client, signal, sampler, diagnose } = sources
-  const consumers = addObservedConsumers(commits, observed)
+  const groupIds = addObservedConsumers(commits, observed)
   let diagnosesRequested = 0
   let diagnosesSkipped = 0
   const diagnoseWithinLimits = async (group: string): Promise<GroupDiagnosis | null> => {
@@ -45,8 +46,8 @@ export async function listGroupStates(
   const toState = async (group: string): Promise<GroupState> => {
     const { committedOffset, pastEnd } = findCommittedOffset(commits, group)
     const tracker = sampler?.group(group)
-    const isWaiting = committedOffset !== undefined && (committedOffset ?? -1) <= at.offset
-    const diagnosis = isWaiting ? await diagnoseWithinLimits(group) : null
+    const isBeforeRecord = committedOffset !== undefined && (committedOffset ?? -1) <= at.offset
+    const diagnosis = isBeforeRecord ? await diagnoseWithinLimits(group) : null
     const stall = diagnosis && findStall(diagnosis, at, committedOffset ?? null)
     const readOptions = { signal, timeoutMs: readTimeoutMs }
     return {
@@ -60,10 +61,10 @@ export async function listGroupStates(
       jumps: tracker?.jumps.filter(it => isSamePartition(it, at)) ?? [],
     }
   }
-  const states = await Promise.all([...consumers].sort().map(toState))
-  // The rates and stalls of the waiting groups come from the samples, so the sampler should read those groups first.
-  const waiting = states.filter(it => typeof it.committedOffset === 'number' && it.committedOffset <= at.offset)
-  sampler?.show({ groups: waiting.slice(0, diagnosesMax).map(it => it.group), isListed: true })
+  const states = await Promise.all([...groupIds].sort().map(toState))
+  // The rates and stalls of the groups that are before the record come from the samples, so the sampler should read those groups first.
+  const groupsBeforeRecord = states.filter(it => typeof it.committedOffset === 'number' && it.committedOffset <= at.offset)
+  sampler?.show({ groups: groupsBeforeRecord.slice(0, diagnosesMax).map(it => it.group), isListed: true })
   if (diagnosesSkipped > 0) notes.push(`The check for stuck consumers has skipped ${plural(diagnosesSkipped, 'group')}.`)
   return states
 }
@@ -106,12 +107,12 @@ function findStall(
   const isUpToRecord = (position: PartitionPosition) => isSamePartition(position, at) && position.offset <= at.offset
   const isNextToConsume = (position: PartitionPosition) =>
     isUpToRecord(position) && (committedOffset === null || position.offset === committedOffset)
-  const stalled = diagnosis.standing.find(isNextToConsume)
-  const finding = diagnosis.findings.find(it => stallFindings.has(it.id) && listNamedRecords(it).some(isNextToConsume))
-  const named = finding && listNamedRecords(finding).find(isNextToConsume)
-  const position = stalled ?? named
+  const stalledPosition = diagnosis.standing.find(isNextToConsume)
+  const finding = diagnosis.findings.find(it => stallFindingIds.has(it.id) && listNamedRecords(it).some(isNextToConsume))
+  const findingPosition = finding && listNamedRecords(finding).find(isNextToConsume)
+  const position = stalledPosition ?? findingPosition
   if (position === undefined) return null
   // Only a finding about the group dates the stall: a consumer can begin to refetch a record before it has committed the earlier ones.
   const findingSinceMs = finding?.about.kind === 'group' ? finding.sinceMs : null
-  return { offset: position.offset, sinceMs: stalled?.sinceMs ?? findingSinceMs, fix: finding?.cure ?? null }
+  return { offset: position.offset, sinceMs: stalledPosition?.sinceMs ?? findingSinceMs, fix: finding?.cure ?? null }
 }

@@ -2,6 +2,8 @@
 // application had processed the record by then, but they see how the consumer stopped. Each delivery begins a period that lasts until the
 // next one, and the first rule that fits explains that period. For example, a member that disconnects during the period without leaving
 // its group has crashed.
+// The brokers' observations are in `record.traffic`. A "move" is a run of consecutive commits by one client, a "lookup" is an OffsetFetch,
+// and a delivery's `fetcher` is the connection that received it.
 import { findSpan } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { Departure, Eviction } from '../../../broker-core/traffic/members.ts'
 import { formatCount, formatDuration } from '../../shared/text/numbers.ts'
@@ -73,6 +75,8 @@ const finalCommitWithinMs = 2_000
 const exitWithinMs = 1_000
 /** A library may wait for its last Fetch request after it has left the group. */
 const closeWithinMs = 6_000
+/** What OffsetFetch returns if the group has no committed offset. */
+const noOffset = -1
 
 /** Explains each repeated delivery and, unless the group has committed the record, what followed the last one. */
 export function listInterruptions(
@@ -81,7 +85,7 @@ export function listInterruptions(
   deliveries: readonly GroupDelivery[],
 ): Interruption[] {
   const { group, findings, committedOffset = null } = state
-  const isCommitted = (committedOffset ?? -1) > record.offset
+  const isCommitted = (committedOffset ?? noOffset) > record.offset
   return deliveries.flatMap((delivery, index) => {
     const next = deliveries[index + 1]
     const restart = next === undefined ? explainRestartAtEnd(record, group, delivery) : undefined
@@ -99,9 +103,10 @@ export function listInterruptions(
 function explainRestartAtEnd(record: ObservedRecord, group: string, delivery: GroupDelivery): Explanation | undefined {
   const { offset, traffic } = record
   const committedMs = traffic.moves.find(it => it.source.groupId === group && it.endOffset > offset)?.source.atMs ?? Infinity
+  // A consumer's `candidates` are the connections that may be its own.
   const successor = listConsumers(record, group).find(
     ({ atMs, committedOffset, candidates }) =>
-      committedOffset === -1 &&
+      committedOffset === noOffset &&
       atMs > delivery.time.toMs &&
       atMs <= committedMs &&
       candidates.every(it => it.firstOffset > offset),
@@ -148,13 +153,17 @@ const isDuring = ({ delivery, untilMs }: DeliveryPeriod, atMs: number | null): a
 
 const listMoves = ({ record, group }: DeliveryPeriod) => record.traffic.moves.filter(it => it.source.groupId === group)
 
+/** When the run of commits passed this offset. Undefined if the offset is not in the run. */
+const findCommitMs = (run: Parameters<typeof findSpan>[0], offset: number): number | undefined => findSpan(run, offset)?.time.toMs
+
 const listLookups = (period: DeliveryPeriod) =>
   period.record.traffic.lookups.filter(
     it => it.groupId === period.group && it.atMs > period.delivery.time.fromMs && isDuring(period, it.atMs),
   )
 
 const explainRelease: Rule = ({ delivery, next, name }) => {
-  if (delivery.fetcher.share === null || next === undefined) return undefined
+  const isShareConsumer = delivery.fetcher.share !== null
+  if (!isShareConsumer || next === undefined) return undefined
   return { cause: 'released', atMs: null, text: `${name} released it, or its lock expired.` }
 }
 
@@ -162,13 +171,14 @@ const explainRelease: Rule = ({ delivery, next, name }) => {
 const explainRewind: Rule = period => {
   const { offset } = period.record
   const rewind = listMoves(period).find(
-    ({ source, firstOffset }) => (source.previous ?? -1) > offset && firstOffset <= offset && isDuring(period, source.atMs),
+    ({ source, firstOffset }) => (source.previous ?? noOffset) > offset && firstOffset <= offset && isDuring(period, source.atMs),
   )
   if (rewind === undefined) return undefined
   const { client, memberId, atMs } = rewind.source
   const text = `${clientName(client)} moved the committed offset back to ${formatCount(rewind.firstOffset)}.`
   // A member that seeks back on purpose commits its new position, and needs no lookup to fetch from there.
-  const isAccident = memberId !== '' && listLookups(period).some(it => it.atMs > atMs)
+  const isByMember = memberId !== ''
+  const isAccident = isByMember && listLookups(period).some(it => it.atMs > atMs)
   return { cause: isAccident ? 'commit-backwards' : 'reset', atMs, text }
 }
 
@@ -176,18 +186,22 @@ const explainRewind: Rule = period => {
 const explainReplay: Rule = period => {
   const { record, next, name } = period
   if (next === undefined) return undefined
-  const commitTimesMs = listMoves(period).flatMap(run => findSpan(run, record.offset)?.time.toMs ?? [])
+  const commitTimesMs = listMoves(period).flatMap(run => findCommitMs(run, record.offset) ?? [])
   const hadCommitted = commitTimesMs.some(atMs => isDuring(period, atMs) && atMs < next.time.fromMs)
   if (!hadCommitted) return undefined
-  const from = `offset ${formatCount(next.resumeOffset)}`
+  const restartText = `offset ${formatCount(next.resumeOffset)}`
   const emptyLookup = listLookups(period).find(it => it.offset < 0)
   if (emptyLookup !== undefined) {
-    const text = `${name} found the committed offset gone, and started over at ${from}.`
+    const text = `${name} found the committed offset gone, and started over at ${restartText}.`
     return { cause: 'offsets-lost', atMs: emptyLookup.atMs, text }
   }
   if (next.fetcher.outOfRange?.to === next.resumeOffset)
-    return { cause: 'out-of-range-back', atMs: null, text: `${name} was at an offset out of range, and started over at ${from}.` }
-  return { cause: 'replay', atMs: null, text: `${name} went back to ${from}, although the group had committed past it.` }
+    return {
+      cause: 'out-of-range-back',
+      atMs: null,
+      text: `${name} was at an offset out of range, and started over at ${restartText}.`,
+    }
+  return { cause: 'replay', atMs: null, text: `${name} went back to ${restartText}, although the group had committed past it.` }
 }
 
 const findDeparture = (period: DeliveryPeriod): Departure | undefined =>
@@ -210,19 +224,21 @@ const explainEviction: Rule = period => {
   const hasDeparted = departure !== undefined && (isDuring(period, departure.atMs) || hasLostPartitionUnaware)
   const eviction = hasDeparted ? confirmEviction(member, departure) : null
   const atMs = hasDeparted ? Math.min(departure.atMs, period.untilMs) : null
-  const evicted = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
-  const limit = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
+  const evictedText = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
+  const limitText = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
   if (eviction?.limit === 'poll-interval')
-    return { cause: 'late-poll', atMs, text: `${evicted}, because it exceeded its max.poll.interval.ms${limit}.` }
+    return { cause: 'late-poll', atMs, text: `${evictedText}, because it exceeded its max.poll.interval.ms${limitText}.` }
   if (eviction?.limit === 'session-timeout')
     return {
       cause: 'missed-heartbeats',
       atMs,
-      text: `${evicted}, because it sent no heartbeat within its session timeout${limit}.`,
+      text: `${evictedText}, because it sent no heartbeat within its session timeout${limitText}.`,
     }
   const isSilent = hasLostPartitionUnaware && departure === undefined && member.disconnectedMs === null
   const isExpelled = hasDeparted && departure.how === 'expelled'
-  return isExpelled || isSilent ? { cause: 'evicted', atMs, text: `${evicted}, because it did not respond in time.` } : undefined
+  return isExpelled || isSilent
+    ? { cause: 'evicted', atMs, text: `${evictedText}, because it did not respond in time.` }
+    : undefined
 }
 
 /** True if the member has accepted an assignment without the partition since the delivery. */
@@ -266,21 +282,25 @@ const explainExit: Rule = period => {
   const { name, resumeOffset, record, findings } = period
   const { atMs } = exit
   const resumesAtRecord = resumeOffset === record.offset
-  const committed = resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
+  const committedText = resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
   if (resumesAtRecord && findings.some(it => it.id === 'commit-off-by-one'))
     return {
       cause: 'off-by-one',
       atMs,
-      text: `${name} ${committed}, the record’s own offset instead of offset + 1, and stopped.`,
+      text: `${name} ${committedText}, the record’s own offset instead of offset + 1, and stopped.`,
     }
   if (exit.isCrash) return { cause: 'crash', atMs, text: `${name} crashed or was killed before it committed.` }
   const hasFinalCommit = hasCommittedJustBefore(period, atMs)
   if (resumesAtRecord && isLastReceived(period)) {
-    const text = `${name} received no later record, ${committed}, which is the record’s own, and stopped.`
+    const text = `${name} received no later record, ${committedText}, which is the record’s own, and stopped.`
     return { cause: hasFinalCommit ? 'last-record-at-clean-exit' : 'last-record-uncommitted', atMs, text }
   }
   if (hasFinalCommit)
-    return { cause: resumesAtRecord ? 'first-prefetched' : 'prefetch', atMs, text: `${name} ${committed} and stopped cleanly.` }
+    return {
+      cause: resumesAtRecord ? 'first-prefetched' : 'prefetch',
+      atMs,
+      text: `${name} ${committedText} and stopped cleanly.`,
+    }
   // Kafka Streams always commits, unless it fails.
   if (!hasEverCommitted(period) && !isStreamsThreadClient(period.delivery.fetcher.client.clientId))
     return { cause: 'never-committed', atMs, text: `${name} stopped, and has never committed an offset.` }
@@ -293,7 +313,7 @@ const hasEverCommitted = ({ record, group, committedOffset }: DeliveryPeriod): b
 /** The consumer received nothing after the record, and then committed everything before it. */
 function isLastReceived(period: DeliveryPeriod): boolean {
   const { record, delivery } = period
-  const isCommittedSince = listMoves(period).some(run => isDuring(period, findSpan(run, record.offset - 1)?.time.toMs ?? null))
+  const isCommittedSince = listMoves(period).some(run => isDuring(period, findCommitMs(run, record.offset - 1) ?? null))
   return delivery.endOffset === record.offset + 1 && isCommittedSince
 }
 
@@ -305,11 +325,13 @@ function hasCommittedJustBefore(period: DeliveryPeriod, atMs: number): boolean {
   if (lastCommits.some(it => it.isTransactional && it.atMs >= delivery.fetcher.firstMs)) return true
   const isOwn = ({ memberId, client }: (typeof lastCommits)[number]) =>
     client.key === delivery.fetcher.client.key && memberId === (delivery.member?.memberId ?? '')
+  // A move without a member id only stands for an OffsetFetch.
   const commits = listMoves(period).filter(it => it.source.memberId !== null)
+  const lastOffsetBeforeResume = (resumeOffset ?? 0) - 1
   const commitTimesMs = [
     ...lastCommits.filter(isOwn).map(it => it.atMs),
     ...commits.map(it => it.lastMs),
-    ...commits.flatMap(run => findSpan(run, (resumeOffset ?? 0) - 1)?.time.toMs ?? []),
+    ...commits.flatMap(run => findCommitMs(run, lastOffsetBeforeResume) ?? []),
   ]
   const notBeforeMs = Math.max(atMs - finalCommitWithinMs, delivery.fetcher.firstMs)
   return commitTimesMs.some(commitMs => commitMs >= notBeforeMs && commitMs <= atMs)
@@ -327,7 +349,8 @@ const explainRebalance: Rule = period => {
 
 const explainRefetch: Rule = ({ record, delivery, next, name }) => {
   if (next === undefined) return undefined
-  const isOtherConnection = next.fetcher !== delivery.fetcher && next.fetcher.brokerRun === delivery.fetcher.brokerRun
+  const isSameBrokerProcess = next.fetcher.brokerRun === delivery.fetcher.brokerRun
+  const isOtherConnection = next.fetcher !== delivery.fetcher && isSameBrokerProcess
   const isStillConnected = (delivery.fetcher.connection.closedMs ?? Infinity) > next.time.toMs
   if (isOtherConnection && delivery.member === null && isStillConnected)
     return { cause: 'concurrent', atMs: null, text: `${name} was fetching the partition at the same time as another consumer.` }

@@ -1,7 +1,7 @@
 // Polls the transactions of a remote cluster for the timeline, and keeps the load low however many transactional ids there are.
 // A "turn" is one pass over all ids. Its first poll lists them all, and each poll describes the next 50, which shows what they have
 // done since the last turn. Example: 120 ids take 3 polls, or 45 s, per turn.
-// Every poll also lists the ongoing transactions. One that stays open for 30 s becomes an ongoing event, which ends with the transaction.
+// The other polls list only long transactions. One that stays open for 30 s becomes an ongoing event, which ends with the transaction.
 import {
   describeListedTransactions,
   type ListedTransaction,
@@ -23,6 +23,7 @@ const bytesPerSecond = 1_200
 /** Estimates for an entry of ListTransactions and of DescribeTransactions, without their names. */
 const entryBytes = { listed: 25, described: 45, partition: 10 }
 
+/** The name by which an ongoing event is found again when it ends. */
 const toSpanId = (transactionalId: string): string => `transaction ${transactionalId}`
 
 /** Of the transactions that start and end between two descriptions of their id, only the newest can be reported. */
@@ -94,6 +95,7 @@ export class TransactionPoll {
   #adjustInterval(listed: readonly ListedTransaction[], described: readonly TransactionDescription[], startsTurn: boolean): void {
     const listedBytes = listed.reduce((sum, it) => sum + entryBytes.listed + it.transactionalId.length, 0)
     const describedBytes = described.reduce(
+      // The id is in both the request and the response.
       (sum, it) => sum + entryBytes.described + 2 * it.transactionalId.length + entryBytes.partition * it.partitions.length,
       0,
     )

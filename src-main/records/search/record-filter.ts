@@ -76,9 +76,9 @@ export function compileFilter(filter: Filter, fields: RecordFields, watches: Wat
     case 'exactKey':
       return exactKeyFilter(Buffer.from(filter.key, 'base64'))
     case 'path': {
-      const compares = createPathComparison(filter)
+      const passesComparison = createPathComparison(filter)
       return strictFieldFilter({ root: 'value', steps: parsePath(filter.path) }, fields, values =>
-        values.some(it => compares(String(it))),
+        values.some(it => passesComparison(String(it))),
       )
     }
     case 'field': {
@@ -112,8 +112,8 @@ function parseFilterText(text: string): QueryNode {
 interface QueryContext extends QuerySettings {
   readonly decoding: Decoding
   readonly fields: RecordFields
-  readonly watch: FieldWatch
-  readonly query: WatchedQuery
+  readonly fieldWatch: FieldWatch
+  readonly watchedQuery: WatchedQuery
 }
 
 function compileQuery(filter: Extract<Filter, { kind: 'query' }>, fields: RecordFields, watches: Watches): RecordFilter {
@@ -121,15 +121,15 @@ function compileQuery(filter: Extract<Filter, { kind: 'query' }>, fields: Record
   const settings = { caseSensitive, timeZone, nowMs }
   const root = parseFilterText(filter.text)
   const compilePhrase = (phrase: string) => allOf(compileWords([phrase], { ...settings, fields }))
-  const query = new WatchedQuery(filter.text, root, settings, compilePhrase)
+  const watchedQuery = new WatchedQuery(filter.text, root, settings, compilePhrase)
   // Register the query, and collect the records' field names for its explanation.
-  watches.queries.queries.push(query)
+  watches.queries.queries.push(watchedQuery)
   watches.fields.collectNames()
-  return compileNode(root, { ...settings, decoding: fields.decoding, fields, watch: watches.fields, query })
+  return compileNode(root, { ...settings, decoding: fields.decoding, fields, fieldWatch: watches.fields, watchedQuery })
 }
 
 function compileNode(node: QueryNode, context: QueryContext): RecordFilter {
-  const { query, fields, watch } = context
+  const { watchedQuery, fields, fieldWatch } = context
   switch (node.kind) {
     case 'and':
       return allOf(node.children.map(child => compileNode(child, context)))
@@ -138,32 +138,34 @@ function compileNode(node: QueryNode, context: QueryContext): RecordFilter {
     case 'not':
       return negate(compileNode(node.child, context))
     case 'words':
-      return allOf(compileWords(node.words, context).map(word => query.track(word)))
+      return allOf(compileWords(node.words, context).map(word => watchedQuery.track(word)))
     case 'regex':
-      return query.track(regexFilter(node.pattern, { in: 'any', caseSensitive: context.caseSensitive }, fields))
+      return watchedQuery.track(regexFilter(node.pattern, { in: 'any', caseSensitive: context.caseSensitive }, fields))
     case 'poison':
-      // No record needs to have the field, so it is not watched.
-      return query.track(poisonFilter(context.decoding, compileTerm(node.condition, context).filter))
+      // Selects records that don't fit the topic's format. No record needs to have the condition's field, so it is not watched.
+      return watchedQuery.track(poisonFilter(context.decoding, compileTerm(node.condition, context).filter))
     case 'condition': {
-      const { filter, literal } = compileTerm(node, context)
-      watch.add(node.field, literal)
-      if (node.ambiguity !== undefined) watch.addAmbiguity(node.field, node.ambiguity)
-      return query.track(filter, createConditionReader(node.field, fields))
+      const { filter, literalFilter } = compileTerm(node, context)
+      fieldWatch.add(node.field, literalFilter)
+      if (node.ambiguity !== undefined) fieldWatch.addAmbiguity(node.field, node.ambiguity)
+      return watchedQuery.track(filter, createConditionReader(node.field, fields))
     }
   }
 }
 
-/** `filter` also matches the records that contain the condition as text, and `literal` only those. */
-function compileTerm(condition: Condition, context: QueryContext): Record<'filter' | 'literal', RecordFilter> {
+/** `filter` also matches the records that contain the condition as text, and `literalFilter` only those. */
+function compileTerm(condition: Condition, context: QueryContext): Record<'filter' | 'literalFilter', RecordFilter> {
   const { field, test, literals } = condition
-  const literal = anyOf(literals.map(words => allOf(compileWords(words, context))))
+  const literalFilter = anyOf(literals.map(words => allOf(compileWords(words, context))))
   const namedKeys = isWholeKey(field) ? listNamedValues(test) : []
   // A comparison with `=` is always case sensitive.
   const isExact = listBasicTests(test).every(it => it.kind === 'compare')
   const readings = compileKeyReadings(namedKeys, context.decoding, context.caseSensitive || isExact)
-  const filter = anyOf([compileCondition(condition, context, readings), literal])
-  const screen = everyScreen([readings.widen(createOperandScreen(condition, context)), filter.screen])
-  return { filter: { ...filter, screen }, literal }
+  const filter = anyOf([compileCondition(condition, context, readings), literalFilter])
+  // Widening makes the screen also pass the binary encodings of the named keys.
+  const operandScreen = readings.widen(createOperandScreen(condition, context))
+  const screen = everyScreen([operandScreen, filter.screen])
+  return { filter: { ...filter, screen }, literalFilter }
 }
 
 /** A piece between wildcards that is spelled the same in the bytes of a record. */

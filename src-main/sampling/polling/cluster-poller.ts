@@ -45,7 +45,7 @@ const eventsMax = 1_000
 const liveHistoryNumbersMax = 4_000_000
 /** The memory that a sample needs besides one number for each partition, in the same unit. */
 const sampleOverheadNumbers = 27
-/** In a large cluster, each poll requests the metadata of an open topic, unless it has more partitions. */
+/** In a large cluster, each poll requests the metadata of an open topic, unless it has more partitions than this. */
 const refreshedPartitionsMax = 200
 /** The longest interval between polls while no group or topic is open. It suffices for lists, and to notice a broker that has gone. */
 const quietIntervalMaxMs = 6_000
@@ -115,6 +115,7 @@ export class ClusterPoller {
       resets,
       clock,
       timers,
+      // Waiting for a turn does not count as a gap in the sampling.
       wasQueuedSince: asOfMs => budget.isLimited && asOfMs >= this.#watchedSinceMs && !this.#isAfterGap(),
       isThinned: ({ group }) => this.#areHistoriesLarge && !onScreen.groups.has(group),
     })
@@ -146,6 +147,7 @@ export class ClusterPoller {
     })
   }
 
+  /** Reads log start offsets for a topic's details. */
   async readStarts(partitions: readonly TopicPartition[]): Promise<void> {
     const { probe } = this.#options
     // The probe charges all offset requests to the budget for turns. These are for the topic details, so their cost is moved there.
@@ -214,7 +216,7 @@ export class ClusterPoller {
   #startTurnsUnlessRunning(): void {
     if (this.#isReadingTurns) return
     this.#isReadingTurns = true
-    void this.#takeTurns().finally(() => (this.#isReadingTurns = false))
+    void this.#readTurns().finally(() => (this.#isReadingTurns = false))
   }
 
   async #readMetadata(signal: AbortSignal): Promise<ListedTopics> {
@@ -259,7 +261,7 @@ export class ClusterPoller {
   }
 
   /** Reads what is due in the background, batch by batch. The polls publish the results. */
-  async #takeTurns(): Promise<void> {
+  async #readTurns(): Promise<void> {
     const { probe, clock, timers } = this.#options
     while (!this.#stopped.aborted && this.now.value.failure === null) {
       const batch = this.#schedule.planTurn()
@@ -328,6 +330,7 @@ export class ClusterPoller {
     // produce rate is only zero if the cluster really has no topics.
     const areTopicsHidden = !this.offsets.hasAnyEnd() && (cluster.topics.size > 0 || controllerId === -1)
     // If only some topics and groups have been sampled, their rates must not be shown as those of the whole cluster.
+    // `isMeasuring` is true until each of them has two samples.
     const isPartial = this.#schedule.isMeasuring || !hasOffsets
     const produced = areTopicsHidden || isPartial ? { total: null, brokers: [] } : this.offsets.sumRates(atMs)
     return {

@@ -43,7 +43,7 @@ import { focusMainControl, returnFocus } from '../../widgets/input/focus.ts'
 const paletteTexts = texts.palette
 
 /** How many items are shown under each heading. Typing narrows them down. */
-const itemsPerGroupMax = 40
+const itemsPerSectionMax = 40
 
 /** Opens pages and runs actions by name. */
 export function Palette() {
@@ -82,13 +82,14 @@ export function Palette() {
   )
 }
 
-type ActionGroup = readonly [heading: string, actions: readonly Action[]]
+/** A heading of the palette with the items below it. */
+type Section = readonly [heading: string, actions: readonly Action[]]
 
 /** The value by which `cmdk` identifies an item. */
 const toItemValue = (heading: string, { label, hint }: Action): string => `${heading} ${label} ${hint}`.trim()
 
-function findFirstValue(groups: readonly ActionGroup[]): string {
-  for (const [heading, [first]] of groups) if (first !== undefined) return toItemValue(heading, first)
+function findFirstValue(sections: readonly Section[]): string {
+  for (const [heading, [first]] of sections) if (first !== undefined) return toItemValue(heading, first)
   return ''
 }
 
@@ -104,26 +105,27 @@ function useSelection(bestValue: string) {
 function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
   const [text, setText] = useState('')
   const recentActions = useRecentActions()
-  const groups = usePaletteGroups(text)
+  const sections = usePaletteSections(text)
   const connections = useConnections(state => state.connections)
+  // The user may have pasted a link to a page.
   const link = linkedPage(text, connections, useCurrentConnection())
-  // Recent pages are hidden during a search, because the other groups list them too.
-  const matchingGroups: readonly ActionGroup[] =
-    text === '' ? [[paletteTexts.recent, recentActions], ...groups] : bestFirst(groups, text)
-  const shownGroups: readonly ActionGroup[] = link === undefined ? matchingGroups : [[paletteTexts.link, [linkAction(link)]]]
-  const selection = useSelection(findFirstValue(shownGroups))
+  // Recent pages are hidden during a search, because the other sections list them too.
+  const matchingSections: readonly Section[] =
+    text === '' ? [[paletteTexts.recent, recentActions], ...sections] : bestFirst(sections, text)
+  const shownSections: readonly Section[] = link === undefined ? matchingSections : [[paletteTexts.link, [linkAction(link)]]]
+  const selection = useSelection(findFirstValue(shownSections))
   return (
     <Command shouldFilter={false} label={paletteTexts.label} {...selection}>
       <Command.Input value={text} onValueChange={setText} placeholder={texts.tools.palette} />
       <Command.List>
         <Command.Empty>{paletteTexts.nothing}</Command.Empty>
-        {shownGroups.map(([heading, actions]) =>
+        {shownSections.map(([heading, actions]) =>
           actions.length === 0 ? null : (
             <Command.Group
               key={heading}
-              heading={actions.length > itemsPerGroupMax ? paletteTexts.capped(heading, itemsPerGroupMax) : heading}
+              heading={actions.length > itemsPerSectionMax ? paletteTexts.capped(heading, itemsPerSectionMax) : heading}
             >
-              {actions.slice(0, itemsPerGroupMax).map(action => (
+              {actions.slice(0, itemsPerSectionMax).map(action => (
                 <Command.Item
                   key={`${action.label} ${action.hint}`}
                   value={toItemValue(heading, action)}
@@ -162,17 +164,18 @@ const isEntityPage = (route: Route): route is Extract<Route, { kind: 'topic' | '
   ['topic', 'group', 'subject', 'connector'].includes(route.kind)
 
 /** Everything that the palette can open or run. Actions for individual topics, groups and connectors are listed only during a search. */
-function usePaletteGroups(text: string): readonly ActionGroup[] {
-  const isTyping = text !== ''
+function usePaletteSections(text: string): readonly Section[] {
+  const isSearching = text !== ''
   const route = useTabs(({ tabs, activeId }) => tabs.find(tab => tab.id === activeId)?.route)
   const connection = useCurrentConnection()
   const connections = useConnections(state => state.connections)
   const connectionView = connections.find(({ id }) => id === connection)
-  const marks = useTopicMarks(connection)
-  const { topics, groups: consumerGroups, subjects } = useNamedPages(connection, marks)
+  const topicMarks = useTopicMarks(connection)
+  const { topics, groups: consumerGroups, subjects } = useNamedPages(connection, topicMarks)
   const connectors =
     useCall('connect.list', connectionView?.connect ? { connection: connectionView.id } : null).data?.connectors ?? []
   const saved = useLatest('saved.watch', undefined).data
+  // The buttons of the current page are collected once, when the palette opens.
   const [buttons] = useState(pageButtons)
   const clusterContext = useClusterContext(connection)
   if (connection === null || connectionView === undefined || clusterContext === undefined)
@@ -188,9 +191,9 @@ function usePaletteGroups(text: string): readonly ActionGroup[] {
   const actions = [
     ...commonActions(clusterContext),
     ...appActions,
-    ...(isTyping ? [...otherActions(clusterContext), ...rareAppActions] : []),
+    ...(isSearching ? [...otherActions(clusterContext), ...rareAppActions] : []),
   ]
-  const destinations: readonly ActionGroup[] = [
+  const destinations: readonly Section[] = [
     [paletteTexts.topics, topics.links],
     [paletteTexts.views, savedViewActions(saved, connection, topics.names, route)],
     [paletteTexts.groups, consumerGroups.links],
@@ -207,18 +210,19 @@ function usePaletteGroups(text: string): readonly ActionGroup[] {
     [paletteTexts.goTo, [...pageLinks(connectionView), ...otherClusterLinks]],
     [paletteTexts.actions, actions],
   ]
-  if (!isTyping) return destinations
+  if (!isSearching) return destinations
   const orderedTopicNames = preferOpen(topics.names, route?.kind === 'topic' ? route.topic : undefined, text)
   // Builds the actions only for the names that match best. One extra name makes the heading show that the list is cut off.
   const listActions = (names: readonly string[], buildActions: (name: string) => Action[]) => {
+    // The labels of these actions are searched together with each name.
     const actionsWithoutName = buildActions('')
-    return narrowNames(names, actionsWithoutName, text, itemsPerGroupMax + 1).flatMap(buildActions)
+    return narrowNames(names, actionsWithoutName, text, itemsPerSectionMax + 1).flatMap(buildActions)
   }
   return [
     ...destinations,
     [
       paletteTexts.actionsOfTopics,
-      listActions(orderedTopicNames, name => topicPaletteActions(clusterContext, name, marks.favourites.has(name))),
+      listActions(orderedTopicNames, name => topicPaletteActions(clusterContext, name, topicMarks.favourites.has(name))),
     ],
     [paletteTexts.actionsOfGroups, listActions(consumerGroups.names, group => groupActions(clusterContext, group))],
     [paletteTexts.actionsOfSubjects, listActions(subjects.names, subject => subjectActions(clusterContext, subject))],

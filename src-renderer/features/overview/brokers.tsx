@@ -61,7 +61,7 @@ export function Brokers({ rows, samples, aside, moreActions, highlighted: highli
   }
   usePageAction(localOverview, 'control-broker', isLocal ? runNamedAction : undefined)
   const buildMenu = useCallback(
-    (row: BrokerRow) => [...localEntries(row, requestAction), ...(moreActions?.(row) ?? []), ...copyEntries(row)],
+    (row: BrokerRow) => [...listLocalMenuEntries(row, requestAction), ...(moreActions?.(row) ?? []), ...listCopyMenuEntries(row)],
     [moreActions, requestAction],
   )
   const [isList, setList] = useRemembered('overview.brokerList', rows.length > cardsMax, isBoolean)
@@ -145,7 +145,7 @@ function StopBrokerDialog({
   )
 }
 
-function localEntries(row: BrokerRow, act: BrokerColumnOptions['act']): MenuEntry[] {
+function listLocalMenuEntries(row: BrokerRow, act: BrokerColumnOptions['act']): MenuEntry[] {
   const { local, brokerId } = row
   if (local === null) return []
   return brokerActions.map(action => ({
@@ -157,7 +157,7 @@ function localEntries(row: BrokerRow, act: BrokerColumnOptions['act']): MenuEntr
   }))
 }
 
-function copyEntries({ address, local }: BrokerRow): MenuEntry[] {
+function listCopyMenuEntries({ address, local }: BrokerRow): MenuEntry[] {
   if (address === null) return []
   const copy = { label: words.copyAddress, hint: address, run: () => void copyText(address, words.copied(address)) }
   return local === null ? [copy] : [{ kind: 'separator' }, copy]
@@ -221,12 +221,12 @@ function listBrokerDetails(row: BrokerRow): (readonly [string, ReactNode])[] {
         {formatBytes(row.logBytes)}
       </span>,
     ],
-    describeReplication(row),
+    chooseHealthDetail(row),
   ]
 }
 
 /** A card's third detail: the in-sync replicas if some are missing, else a local broker's event loop delay, else the replica count. */
-function describeReplication({ inSyncCount, replicaCount, eventLoopDelayMs }: BrokerRow): readonly [string, ReactNode] {
+function chooseHealthDetail({ inSyncCount, replicaCount, eventLoopDelayMs }: BrokerRow): readonly [string, ReactNode] {
   if (inSyncCount !== null && replicaCount !== null && inSyncCount < replicaCount)
     return [
       words.columns.inSync,

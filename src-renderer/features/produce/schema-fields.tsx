@@ -42,8 +42,8 @@ export function RegistryFields({ connection, topic, name, part, onChange }: Regi
         connection={connection}
         value={subject}
         defaultSubject={`${topic}-${name}`}
-        onChange={(nextSubject, isDefault) =>
-          onChange(nextSubject === subject ? part : withSchemaChoice(part, { subject: nextSubject, message: null }), isDefault)
+        onChange={(nextSubject, isAutomatic) =>
+          onChange(nextSubject === subject ? part : withSchemaChoice(part, { subject: nextSubject, message: null }), isAutomatic)
         }
       />
       {subject !== '' && (
@@ -109,15 +109,15 @@ function SampleButton({ connection, part, label, onChange }: SampleButtonProps) 
 interface SchemaSelectProps {
   readonly label: string
   readonly value: string
-  readonly onChange: (schema: string, isDefault?: boolean) => void
+  readonly onChange: (schema: string, isAutomatic?: boolean) => void
 }
 
 /** Chooses a schema of the schema folder. */
 export function SchemaSelect({ label, value, onChange }: SchemaSelectProps) {
   const { data } = useLatest('schemas.watch', {})
-  const names = data?.schemas.map(schema => ({ value: schema.name, label: schema.name, hint: schema.type })) ?? []
-  if (names.length === 0) return <span className="warn">{data === undefined ? texts.schemas.loading : texts.schemas.none}</span>
-  return <Select label={label} value={value} options={names} onChange={onChange} />
+  const options = data?.schemas.map(schema => ({ value: schema.name, label: schema.name, hint: schema.type })) ?? []
+  if (options.length === 0) return <span className="warn">{data === undefined ? texts.schemas.loading : texts.schemas.none}</span>
+  return <Select label={label} value={value} options={options} onChange={onChange} />
 }
 
 interface SubjectSelectProps extends SchemaSelectProps {
@@ -128,19 +128,19 @@ interface SubjectSelectProps extends SchemaSelectProps {
 
 /** Chooses a subject of the schema registry. */
 function SubjectSelect({ connection, label, value, defaultSubject, onChange }: SubjectSelectProps) {
-  const { data, failure } = useCall('registry.subjects', { connection })
+  const { data: subjects, failure } = useCall('registry.subjects', { connection })
   const latestOnChange = useLatestValue(onChange)
-  const options = useMemo(() => data?.map(toOption) ?? [], [data])
-  const hasDefault = data?.includes(defaultSubject) === true
+  const options = useMemo(() => subjects?.map(toOption) ?? [], [subjects])
+  const hasDefault = subjects?.includes(defaultSubject) === true
   useEffect(() => {
     if (!hasDefault || value !== '') return
-    const isDefault = true
-    latestOnChange.current(defaultSubject, isDefault)
+    const isAutomatic = true
+    latestOnChange.current(defaultSubject, isAutomatic)
   }, [hasDefault, value, defaultSubject, latestOnChange])
-  if (data === undefined)
+  if (subjects === undefined)
     return failure === undefined ? <span className="muted">{texts.schemas.loading}</span> : <FailureText failure={failure} />
-  if (data === null) return <span className="warn">{texts.schemas.noRegistry}</span>
-  if (data.length === 0) return <span className="warn">{texts.schemas.noSubjects}</span>
+  if (subjects === null) return <span className="warn">{texts.schemas.noRegistry}</span>
+  if (subjects.length === 0) return <span className="warn">{texts.schemas.noSubjects}</span>
   return (
     <>
       <Select label={label} value={value} options={options} onChange={onChange} />

@@ -27,6 +27,7 @@ export function useProduceForm(connection: string, topic: string) {
   // The form as it was prefilled, before any edit.
   const [prefilledForm, setPrefilledForm] = useState<ProduceForm | undefined>()
   const [isReady, setReady] = useState(false)
+  // The form as it was read from the stored draft.
   const [restoredForm, setRestoredForm] = useState<ProduceForm | undefined>()
   // False once the user has cleared the form, so that a record that is still loading does not fill it.
   const mayPrefill = useRef(true)
@@ -55,6 +56,7 @@ export function useProduceForm(connection: string, topic: string) {
 
   const isUntouched = form === emptyProduceForm || form === prefilledForm
   const { data: subjects, failure } = useCall('records.topicSchemas', isUntouched ? { connection, topic } : null)
+  // Selects the topic's subjects in the prefill, unless its records have already shown which format to use.
   useEffect(() => {
     if (isUntouched && prefilledForm !== undefined && subjects && !hasUsualFormat.current)
       setForm(previous => (previous === form ? withSubjects(form, subjects) : previous))
@@ -62,14 +64,14 @@ export function useProduceForm(connection: string, topic: string) {
 
   // Opening the page must not store a draft, so only the user's own changes count.
   const [isEdited, setEdited] = useState(false)
-  const { isTooLarge, forget } = useStoredDraft(connection, topic, isEdited ? form : undefined)
+  const { isTooLarge, forget: forgetStoredDraft } = useStoredDraft(connection, topic, isEdited ? form : undefined)
   const edit = (change: SetStateAction<ProduceForm>, isAutomatic = false) => {
     if (!isAutomatic) setEdited(true)
     setForm(change)
   }
   const clear = () => {
     setEdited(false)
-    forget()
+    forgetStoredDraft()
     mayPrefill.current = false
     hasUsualFormat.current = false
     setReady(true)
@@ -82,7 +84,7 @@ export function useProduceForm(connection: string, topic: string) {
 }
 
 /** Larger records are not used to fill the form. */
-const bytesMax = 65_536
+const prefillBytesMax = 65_536
 
 /** This many of the newest records are examined. */
 const sampleRows = 20
@@ -114,9 +116,10 @@ async function loadNewestRecord(connection: string, topic: string, signal: Abort
   void bridge.call('records.close', { session }).catch(() => undefined)
   const usableRows =
     firstPage?.rows.filter(
-      candidate => candidate.damage === undefined && candidate.value !== null && candidate.sizeBytes <= bytesMax,
+      candidate => candidate.damage === undefined && candidate.value !== null && candidate.sizeBytes <= prefillBytesMax,
     ) ?? []
-  const usualRows = keepUsualFormat(usableRows.toReversed())
+  const newestFirst = usableRows.toReversed()
+  const usualRows = keepUsualFormat(newestFirst)
   const [row] = usualRows
   if (row === undefined) return undefined
   const record = { connection, topic, partition: row.partition, offset: row.offset }

@@ -72,6 +72,7 @@ export function HistoryView({ connection, history }: { readonly connection: stri
   const [groups, moreGroupsButton] = usePaged(showsAllGroups ? history.groups : history.groups.slice(0, groupsShownAtFirst))
   const [consumers, moreConsumersButton] = usePaged(history.consumers ?? [])
   const record = position && { topic, partition: position.partition, offset: position.offset }
+  const storedRecord = row && record
   const isHeadlineLong = headline.main.length + headline.rest.length > headlineCharsMax
   return (
     <section aria-label={words.title}>
@@ -105,7 +106,7 @@ export function HistoryView({ connection, history }: { readonly connection: stri
           <EventList connection={connection} events={history.events} />
           <StoredCopies connection={connection} history={history} />
           {groups.map(group => (
-            <GroupEvents key={group.group} connection={connection} record={row && record} group={group} />
+            <GroupEvents key={group.group} connection={connection} record={storedRecord} group={group} />
           ))}
           {moreGroupsButton}
           {consumers.map(consumer => (
@@ -165,6 +166,7 @@ interface GroupEventsProps {
 
 function GroupEvents({ connection, record, group: groupHistory }: GroupEventsProps) {
   const { group, tone, summary, events } = groupHistory
+  // A record that is still ahead of the group can be skipped. One that the group has passed can be replayed.
   const resetKind = record !== null && isAhead(record.offset, groupHistory) ? 'skip' : 'replay'
   return (
     <div role="group" aria-label={group}>

@@ -44,27 +44,28 @@ interface DraftViewProps {
 export function DraftView({ connection, subject, version, base, draft, onChange, onRegistered, children }: DraftViewProps) {
   const isChanged = draft.schema !== base?.text || JSON.stringify(draft.references) !== JSON.stringify(base.references)
   const request = { connection, subject, ...draft, schema: draft.schema || ' ', references: [...draft.references] }
-  const settled = useDebounced(request, debounceMs)
-  const { data: verdict, failure } = useCall('registry.judge', isChanged ? settled : null)
+  const debouncedRequest = useDebounced(request, debounceMs)
+  // The verdict says whether the draft is valid, and compatible with the subject's earlier versions.
+  const { data: verdict, failure } = useCall('registry.judge', isChanged ? debouncedRequest : null)
   const isValid = !isChanged || (verdict !== undefined && verdict.state !== 'invalid')
-  const fit = useRecordCheck(connection, subject, base !== undefined && isValid ? settled : null)
+  const recordCheck = useRecordCheck(connection, subject, base !== undefined && isValid ? debouncedRequest : null)
   const copyOf = isChanged ? undefined : base?.version
-  const sentence = describeDraft({ version, copyOf, verdict: verdict ?? (failure && 'failed'), fit: fit.state.data })
-  const both = useRef<HTMLDivElement>(null)
+  const headline = describeDraft({ version, copyOf, verdict: verdict ?? (failure && 'failed'), fit: recordCheck.state.data })
+  const panesRef = useRef<HTMLDivElement>(null)
   // The button that replaces the draft unmounts, so move the focus first.
   const replace = (next: SchemaDraft | null) => {
-    both.current?.focus()
+    panesRef.current?.focus()
     onChange(next)
   }
   return (
     <>
       <div className={styles.lead}>
-        <Headline {...sentence} />
+        <Headline {...headline} />
         <RegisterButton draft={request} disabledReason={registerBlockedReason(isChanged, verdict)} onRegistered={onRegistered} />
         {failure !== undefined && <FailureText failure={failure} />}
       </div>
-      {children(verdict === undefined ? 'open' : verdict.state === 'compatible' ? 'fits' : 'refused')}
-      <div className={styles.both} ref={both} tabIndex={-1}>
+      {children(toStepState(verdict))}
+      <div className={styles.both} ref={panesRef} tabIndex={-1}>
         <DraftEditor
           connection={connection}
           draft={draft}
@@ -75,7 +76,7 @@ export function DraftView({ connection, subject, version, base, draft, onChange,
           onDiscard={isChanged && base !== undefined ? () => replace(null) : undefined}
         />
         {base !== undefined && (
-          <RecordCheckPanel connection={connection} fit={fit} isInvalid={verdict?.state === 'invalid'}>
+          <RecordCheckPanel connection={connection} recordCheck={recordCheck} isInvalid={verdict?.state === 'invalid'}>
             {verdict?.repair && <Repair repair={verdict.repair} onApply={schema => replace({ ...draft, schema })} />}
           </RecordCheckPanel>
         )}
@@ -92,6 +93,11 @@ const Repair = ({ repair, onApply }: { readonly repair: SchemaRepair; readonly o
   </div>
 )
 
+function toStepState(verdict: SchemaVerdict | undefined): DraftStep['state'] {
+  if (verdict === undefined) return 'open'
+  return verdict.state === 'compatible' ? 'fits' : 'refused'
+}
+
 function registerBlockedReason(isChanged: boolean, verdict: SchemaVerdict | undefined): string | undefined {
   if (!isChanged) return words.unchanged
   if (verdict === undefined) return words.notJudged
@@ -105,7 +111,7 @@ interface RegisterButtonProps {
 }
 
 function RegisterButton({ draft, disabledReason, onRegistered }: RegisterButtonProps) {
-  const readOnly = useReadOnlyReason(draft.connection)
+  const readOnlyReason = useReadOnlyReason(draft.connection)
   const { run, isRunning, failure } = useAction(async () => {
     const { id, version } = await bridge.call('registry.register', draft)
     toast({ level: 'info', title: words.registered(version), detail: words.registeredDetail(draft.subject, id) })
@@ -115,7 +121,7 @@ function RegisterButton({ draft, disabledReason, onRegistered }: RegisterButtonP
     <>
       <Button
         tone="primary"
-        disabledReason={readOnly ?? disabledReason ?? (isRunning ? words.registering : undefined)}
+        disabledReason={readOnlyReason ?? disabledReason ?? (isRunning ? words.registering : undefined)}
         onClick={() => void run()}
       >
         {words.register}
@@ -125,16 +131,17 @@ function RegisterButton({ draft, disabledReason, onRegistered }: RegisterButtonP
   )
 }
 
-const counts = ['100', '1000', '10000'] as const
+const recordCounts = ['100', '1000', '10000'] as const
 
 /** Checks a draft against the newest records of the subject's topic or a selected one. Does nothing if `draft` is null. */
 function useRecordCheck(connection: string, subject: string, draft: InputOf<'registry.judge'> | null) {
   const topics = useTopicSummaries(connection)?.map(({ name }) => name) ?? []
-  const use = useSubjectTopic(connection, subject)
-  const [chosen, setTopic] = useState<string | undefined>()
-  const [count, setCount] = useState<(typeof counts)[number]>('1000')
-  const topic = chosen ?? use?.topic
-  const part = topic === use?.topic ? (use?.part ?? null) : null
+  // The topic that the subject is named after, and whether it describes the key or the value (`part`).
+  const subjectTopic = useSubjectTopic(connection, subject)
+  const [chosenTopic, setTopic] = useState<string | undefined>()
+  const [count, setCount] = useState<(typeof recordCounts)[number]>('1000')
+  const topic = chosenTopic ?? subjectTopic?.topic
+  const part = topic === subjectTopic?.topic ? (subjectTopic?.part ?? null) : null
   const request = draft === null || topic === undefined ? null : { ...draft, topic, part, count: Number(count) }
   return { state: useCall('registry.fit', request), topics, topic, setTopic, count, setCount }
 }
@@ -143,23 +150,24 @@ type RecordCheck = ReturnType<typeof useRecordCheck>
 
 interface RecordCheckPanelProps {
   readonly connection: string
-  readonly fit: RecordCheck
+  readonly recordCheck: RecordCheck
   readonly isInvalid: boolean
   /** Rendered at the end of the panel. */
   readonly children: ReactNode
 }
 
 /** Shows which real records a draft cannot read, and why. */
-function RecordCheckPanel({ connection, fit, isInvalid, children }: RecordCheckPanelProps) {
-  const { state, topic } = fit
-  const waiting = topic === undefined ? texts.fit.noneChosen : isInvalid ? texts.fit.invalid : texts.fit.reading
+function RecordCheckPanel({ connection, recordCheck, isInvalid, children }: RecordCheckPanelProps) {
+  const { state, topic } = recordCheck
+  const pendingText = isInvalid ? texts.fit.invalid : texts.fit.reading
+  const placeholder = topic === undefined ? texts.fit.noneChosen : pendingText
   return (
     <aside className={styles.real} aria-label={texts.fit.title}>
       <h2 aria-live="polite">{state.data === undefined ? texts.fit.title : fitTitle(state.data)}</h2>
-      <Choices fit={fit} />
+      <RecordCheckOptions recordCheck={recordCheck} />
       <div className={styles.found}>
         {state.failure !== undefined && <FailureText failure={state.failure} />}
-        {state.failure === undefined && state.data === undefined && <p className="muted">{waiting}</p>}
+        {state.failure === undefined && state.data === undefined && <p className="muted">{placeholder}</p>}
         {state.data !== undefined && topic !== undefined && (
           <RecordCheckResults connection={connection} topic={topic} fit={state.data} />
         )}
@@ -171,15 +179,20 @@ function RecordCheckPanel({ connection, fit, isInvalid, children }: RecordCheckP
 
 function fitTitle({ records, checked, misfits, unchecked }: RecordsFit): string {
   if (checked > 0) return texts.fit.result(misfits, checked)
-  return unchecked !== undefined ? texts.fit.title : records === 0 ? texts.fit.noRecords : texts.fit.noneOfSubject(records)
+  if (unchecked !== undefined) return texts.fit.title
+  return records === 0 ? texts.fit.noRecords : texts.fit.noneOfSubject(records)
 }
 
-const Choices = ({ fit: { count, setCount, topic, topics, setTopic } }: { readonly fit: RecordCheck }) => (
+const RecordCheckOptions = ({
+  recordCheck: { count, setCount, topic, topics, setTopic },
+}: {
+  readonly recordCheck: RecordCheck
+}) => (
   <div className={styles.actions}>
     <Select
       label={texts.fit.count}
       value={count}
-      options={counts.map(value => ({ value, label: texts.fit.newest(formatCount(Number(value))) }))}
+      options={recordCounts.map(value => ({ value, label: texts.fit.newest(formatCount(Number(value))) }))}
       onChange={setCount}
     />
     <SearchSelect

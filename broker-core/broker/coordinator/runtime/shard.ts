@@ -1,3 +1,6 @@
+// Runs a coordinator's state machine on one partition of its internal topic, such as `__consumer_offsets`. The machine turns a command
+// into a *decision*: *facts* (state changes, which are "durable" if they are written to the log), timers, replies and *effects* (work
+// that follows the commit). A *ticket* is the number that ties a reply to its waiting request.
 import { assert } from '../../../kafka/base/assert.ts'
 import { unlessMalformed } from '../../../kafka/base/bytes/wire-format-error.ts'
 import type { Clock, Timers } from '../../../kafka/env/clock.ts'
@@ -49,19 +52,19 @@ class Waiters {
 }
 
 /** The error with which the log would refuse this fact because of a newer producer or coordinator, counting markers not written yet. */
-function fencedBy(fact: PersistedFact, batches: FactBatches, log: FactLog): KafkaErrorName | undefined {
-  const ahead = fact.producer && batches.markerOf(fact.producer.producerId)
-  const refusal = ahead && fencedByMarker(fact, ahead)
+function findFencingError(fact: PersistedFact, batches: FactBatches, log: FactLog): KafkaErrorName | undefined {
+  const pendingMarker = fact.producer && batches.markerOf(fact.producer.producerId)
+  const refusal = pendingMarker && findMarkerFencingError(fact, pendingMarker)
   if (refusal !== undefined) return refusal
   if (fact.kind === 'marker') return log.markerRefusal({ ...fact.producer, ...fact })
   return fact.producer !== undefined && log.isZombie(fact.producer) ? 'INVALID_PRODUCER_EPOCH' : undefined
 }
 
-/** The error that the log would give for this fact once the marker `ahead` is written. */
-function fencedByMarker(fact: PersistedFact, ahead: PersistedMarker): KafkaErrorName | undefined {
+/** The error that the log would give for this fact once `pendingMarker` is written. */
+function findMarkerFencingError(fact: PersistedFact, pendingMarker: PersistedMarker): KafkaErrorName | undefined {
   const epoch = fact.producer?.producerEpoch ?? 0
-  if (epoch < ahead.producer.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
-  const isSuperseded = fact.kind === 'marker' && fact.coordinatorEpoch < ahead.coordinatorEpoch
+  if (epoch < pendingMarker.producer.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
+  const isSuperseded = fact.kind === 'marker' && fact.coordinatorEpoch < pendingMarker.coordinatorEpoch
   return isSuperseded ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
 }
 
@@ -113,7 +116,7 @@ const lockedLogRetryMs = 200
 type Mail<Command> =
   | { readonly kind: 'command'; readonly ticket: number; readonly command: Command }
   | { readonly kind: 'timer'; readonly timer: FiredTimer<Command> }
-  | { readonly kind: 'query'; readonly ticket: number; readonly ask: () => unknown }
+  | { readonly kind: 'query'; readonly ticket: number; readonly read: () => unknown }
 
 /**
  * One state machine for one partition of an internal topic, during one leader epoch. The queue is emptied once per turn of the
@@ -138,7 +141,7 @@ export class Shard<State, Command, Fact, Effect> {
   #mailbox: Mail<Command>[] = []
   #drainScheduled = false
   readonly #waiters = new Waiters()
-  #unknownRecords = 0
+  #unknownRecordCount = 0
   #hasReportedUnknown = false
 
   constructor(
@@ -181,9 +184,9 @@ export class Shard<State, Command, Fact, Effect> {
   }
 
   /** Reads the state in its turn. The response waits until everything that it read is committed. */
-  query<Value>(ask: (state: State, nowMs: number) => Value, refuse: RefusalOf<Value>): Promise<Value> {
-    const now = this.#ports.clock
-    return this.#enqueue(refuse, ticket => ({ kind: 'query', ticket, ask: () => ask(this.#state, now.nowMs()) }))
+  query<Value>(read: (state: State, nowMs: number) => Value, refuse: RefusalOf<Value>): Promise<Value> {
+    const { clock } = this.#ports
+    return this.#enqueue(refuse, ticket => ({ kind: 'query', ticket, read: () => read(this.#state, clock.nowMs()) }))
   }
 
   /** Leadership ended. All waiting requests get `error`. */
@@ -232,16 +235,18 @@ export class Shard<State, Command, Fact, Effect> {
     const appendRefusal = this.#log.refusal()
     for (const mail of mailbox) {
       if (mail.kind === 'query') {
-        replies.push({ ticket: mail.ticket, value: mail.ask() })
+        replies.push({ ticket: mail.ticket, value: mail.read() })
         continue
       }
+      // A timer may have been cancelled or replaced while it was in the mailbox.
       if (mail.kind === 'timer' && !mail.timer.take()) continue
       const command = mail.kind === 'timer' ? mail.timer.command : mail.command
       const decision = this.#machine.decide(this.#state, command, nowMs)
       const refusal = this.#apply(decision, appendRefusal, replies, effects)
       if (refusal === undefined) continue
+      // Renewals are the timer changes that apply even though the command was rejected.
       for (const change of decision.renewals ?? []) this.#timers.apply(change)
-      this.#refused(mail, refusal)
+      this.#rejectMail(mail, refusal)
     }
     if (this.#append(nowMs)) this.#awaitCommit(replies, effects)
   }
@@ -254,15 +259,15 @@ export class Shard<State, Command, Fact, Effect> {
     effects: Effect[],
   ): KafkaErrorName | undefined {
     // An id can be longer in a request than in the key of a record.
-    const durable = unlessMalformed(() => decision.facts.flatMap(fact => this.#machine.encode(fact) ?? []))
-    if (durable === undefined) return 'INVALID_REQUEST'
-    if (durable.length > 0 && appendRefusal !== undefined) return asCoordinatorError(appendRefusal)
-    if (!durable.every(fact => this.#batches.fits(fact))) return 'UNKNOWN_SERVER_ERROR'
-    for (const fact of durable) {
-      const fenced = fencedBy(fact, this.#batches, this.#log)
-      if (fenced !== undefined) return fenced
+    const durableFacts = unlessMalformed(() => decision.facts.flatMap(fact => this.#machine.encode(fact) ?? []))
+    if (durableFacts === undefined) return 'INVALID_REQUEST'
+    if (durableFacts.length > 0 && appendRefusal !== undefined) return asCoordinatorError(appendRefusal)
+    if (!durableFacts.every(fact => this.#batches.fits(fact))) return 'UNKNOWN_SERVER_ERROR'
+    for (const fact of durableFacts) {
+      const fencingError = findFencingError(fact, this.#batches, this.#log)
+      if (fencingError !== undefined) return fencingError
     }
-    for (const fact of durable) this.#batches.add(fact)
+    for (const fact of durableFacts) this.#batches.add(fact)
     for (const fact of decision.facts) this.#machine.evolve(this.#state, fact)
     for (const change of decision.timers) this.#timers.apply(change)
     replies.push(...decision.replies)
@@ -270,7 +275,7 @@ export class Shard<State, Command, Fact, Effect> {
     return undefined
   }
 
-  #refused(mail: Mail<Command>, error: KafkaErrorName): void {
+  #rejectMail(mail: Mail<Command>, error: KafkaErrorName): void {
     if (mail.kind === 'timer') {
       this.#timers.apply({ key: mail.timer.key, delayMs: refusedTimerRetryMs, command: mail.timer.command })
     } else {
@@ -321,7 +326,7 @@ export class Shard<State, Command, Fact, Effect> {
     this.#batches = new FactBatches(this.#log.batchBytesMax)
     this.#mailbox = []
     this.#state = this.#machine.initial()
-    this.#unknownRecords = 0
+    this.#unknownRecordCount = 0
     this.#waiters.refuseAll(error)
     this.load()
   }
@@ -330,6 +335,7 @@ export class Shard<State, Command, Fact, Effect> {
     if (this.#status !== 'loading') return
     const read = this.#log.read(fromOffset, this.#limits.loadStepBytes)
     if (this.#isClosed()) return
+    // A failed disk has closed the shard, so a read without a result means that a file is locked.
     if (read === undefined) {
       this.#ports.timers.after(lockedLogRetryMs, () => this.#loadStep(fromOffset, startedMs))
       return
@@ -343,22 +349,22 @@ export class Shard<State, Command, Fact, Effect> {
       this.#ports.timers.soon(() => this.#loadStep(nextOffset, startedMs))
       return
     }
-    this.#loaded(startedMs)
+    this.#finishLoading(startedMs)
   }
 
   #loadFact(persisted: PersistedFact, timestampMs: number): void {
     const fact = this.#machine.decode(persisted, timestampMs)
-    if (fact === undefined) this.#unknownRecords++
+    if (fact === undefined) this.#unknownRecordCount++
     else this.#machine.evolve(this.#state, fact)
   }
 
-  #loaded(startedMs: number): void {
+  #finishLoading(startedMs: number): void {
     const { partition, leaderEpoch } = this
     const { clock, logger } = this.#ports
     this.#status = 'active'
-    if (this.#unknownRecords > 0 && !this.#hasReportedUnknown) {
+    if (this.#unknownRecordCount > 0 && !this.#hasReportedUnknown) {
       this.#hasReportedUnknown = true
-      logger.write('warn', 'coordinator.unknown-records', { partition, count: this.#unknownRecords })
+      logger.write('warn', 'coordinator.unknown-records', { partition, count: this.#unknownRecordCount })
     }
     logger.write('debug', 'coordinator.loaded', { partition, leaderEpoch, tookMs: Math.round(clock.monotonicMs() - startedMs) })
     const effects: Effect[] = []
@@ -367,7 +373,9 @@ export class Shard<State, Command, Fact, Effect> {
     assert(!decision.facts.some(fact => this.#machine.encode(fact) !== undefined), 'loading writes nothing')
     this.#apply(decision, undefined, replies, effects)
     this.#awaitCommit(replies, effects)
-    for (const timer of this.#log.isJustRestored === true ? decision.timers : [])
+    if (this.#log.isJustRestored !== true) return
+    // After the data was restored from a snapshot, the machine may want some timers to fire at once.
+    for (const timer of decision.timers)
       if ('command' in timer && this.#machine.isDueAfterRestore?.(timer.command) === true) this.#timers.fireNow(timer)
   }
 }

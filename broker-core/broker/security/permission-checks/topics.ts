@@ -1,3 +1,5 @@
+// Checks the ACLs for requests about topics. A check passes the allowed topics on to the handler (`next`), and adds errors for the others
+// to its response. A denial is recorded, unless the check is "quiet": leaving a topic out of a list, for example, is not a denial.
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -23,7 +25,14 @@ import {
   topicRefused,
 } from './permission-check.ts'
 
-const refusedTopic = errorCode(topicRefused)
+const topicDeniedCode = errorCode(topicRefused)
+
+/** Like `access.may`, but does not record a denial. */
+const mayQuietly = (access: Access, operation: number, resourceType: number, name: string): boolean =>
+  access.may(operation, resourceType, name, true)
+
+const mayDescribeQuietly = (access: Access, name: string): boolean =>
+  mayQuietly(access, aclOperation.describe, aclResource.topic, name)
 
 type NamedTopic = { readonly name: string | null; readonly topicId: string }
 type DescribedTopic = { readonly name: string | null; readonly topicAuthorizedOperations: number }
@@ -40,10 +49,11 @@ const mayDescribe = (access: Access, name: string, isQuiet?: boolean): boolean =
 /** The list of all topics leaves out those that the user may not see. Asking for one of them by name or id is refused. */
 const metadataCheck = permissionCheck(metadata, asked => {
   const { access, context, next, request } = asked
-  const isAll = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
-  const { allowed, refused } = separated(namedTopics(request, context), topic => mayAskFor(asked, topic))
+  const requestsAllTopics = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
+  const { allowed, refused } = separated(namedTopics(request, context), topic => mayRequestMetadata(asked, topic))
   const errors = refused.map(({ name, topicId }) => ({
-    errorCode: refusedTopic,
+    errorCode: topicDeniedCode,
+    // From version 12, a topic that was requested by id gets no name.
     name: topicId === zeroUuid || context.apiVersion < 12 ? (name ?? '') : null,
     topicId,
     partitions: [],
@@ -51,21 +61,22 @@ const metadataCheck = permissionCheck(metadata, asked => {
     topicAuthorizedOperations: operationsNotRequested,
   }))
   // In version 0 an empty list means all topics, so the handler lists them all when every requested one was refused.
-  const isSeen = ({ name }: DescribedTopic) => (isAll ? name !== null && mayDescribe(access, name, true) : allowed.length > 0)
-  return changedAnswer(next(isAll ? request : { ...request, topics: allowed }), response => ({
+  const isVisible = ({ name }: DescribedTopic) =>
+    requestsAllTopics ? name !== null && mayDescribeQuietly(access, name) : allowed.length > 0
+  return changedAnswer(next(requestsAllTopics ? request : { ...request, topics: allowed }), response => ({
     ...withClusterOperations(access, response),
-    topics: [...response.topics.filter(isSeen).map(topic => withOperations(access, topic)), ...errors],
+    topics: [...response.topics.filter(isVisible).map(topic => withOperations(access, topic)), ...errors],
   }))
 })
 
 /** A topic that the request would create needs the permission for that too. */
-function mayAskFor({ access, createsTopics, image, request }: Asked<typeof metadata>, topic: NamedTopic): boolean {
+function mayRequestMetadata({ access, createsTopics, image, request }: Asked<typeof metadata>, topic: NamedTopic): boolean {
   const name = topicNameOf(image(), topic)
   if (name === undefined) return true
   if (!mayDescribe(access, name)) return false
   if (!createsTopics || !request.allowAutoTopicCreation || image().topicsByName.has(name)) return true
   return (
-    access.may(aclOperation.create, aclResource.cluster, clusterName, true) ||
+    mayQuietly(access, aclOperation.create, aclResource.cluster, clusterName) ||
     access.may(aclOperation.create, aclResource.topic, name)
   )
 }
@@ -76,8 +87,8 @@ export function withClusterOperations<R extends { readonly clusterAuthorizedOper
   response: R,
 ): R {
   if (response.clusterAuthorizedOperations === operationsNotRequested) return response
-  const isKnown = access.may(aclOperation.describe, aclResource.cluster, clusterName, true)
-  const allowed = isKnown ? access.operations(aclResource.cluster, clusterName) : 0
+  const mayDescribeCluster = mayQuietly(access, aclOperation.describe, aclResource.cluster, clusterName)
+  const allowed = mayDescribeCluster ? access.operations(aclResource.cluster, clusterName) : 0
   return { ...response, clusterAuthorizedOperations: allowed }
 }
 
@@ -86,10 +97,10 @@ const describeTopicPartitionsCheck = permissionCheck(describeTopicPartitions, ({
   const names = namesFromCursor(request, image())
   // The handler refuses an invalid cursor without looking at any topic.
   if (names === undefined) return next(request)
-  const isAll = request.topics.length === 0
-  const { allowed, refused } = separated(names, name => mayDescribe(access, name, isAll))
-  const errors = (isAll ? [] : refused).map(name => ({
-    errorCode: refusedTopic,
+  const requestsAllTopics = request.topics.length === 0
+  const { allowed, refused } = separated(names, name => mayDescribe(access, name, requestsAllTopics))
+  const errors = (requestsAllTopics ? [] : refused).map(name => ({
+    errorCode: topicDeniedCode,
     name,
     topicId: zeroUuid,
     isInternal: false,
@@ -105,13 +116,18 @@ const describeTopicPartitionsCheck = permissionCheck(describeTopicPartitions, ({
 })
 
 const createTopicsCheck = permissionCheck(createTopics, ({ access, next, request }) => {
-  const mayAll = access.may(aclOperation.create, aclResource.cluster, clusterName, true)
+  const mayCreateAnyTopic = mayQuietly(access, aclOperation.create, aclResource.cluster, clusterName)
   const { allowed, refused } = separated(
     request.topics,
-    ({ name }) => mayAll || access.may(aclOperation.create, aclResource.topic, name),
+    ({ name }) => mayCreateAnyTopic || access.may(aclOperation.create, aclResource.topic, name),
   )
-  const none = { topicId: zeroUuid, topicConfigErrorCode: 0, numPartitions: -1, replicationFactor: -1, configs: [] }
-  const errors = refused.map(({ name }) => ({ name, ...none, errorCode: refusedTopic, errorMessage: 'Authorization failed.' }))
+  const emptyResult = { topicId: zeroUuid, topicConfigErrorCode: 0, numPartitions: -1, replicationFactor: -1, configs: [] }
+  const errors = refused.map(({ name }) => ({
+    name,
+    ...emptyResult,
+    errorCode: topicDeniedCode,
+    errorMessage: 'Authorization failed.',
+  }))
   const answer = allowed.length === 0 ? { throttleTimeMs: 0, topics: [] } : next({ ...request, topics: allowed })
   return changedAnswer<ResponseOf<typeof createTopics>>(answer, response => ({
     ...response,
@@ -120,18 +136,18 @@ const createTopicsCheck = permissionCheck(createTopics, ({ access, next, request
 })
 
 const maySeeConfigs = (access: Access, name: string): boolean =>
-  access.may(aclOperation.describeConfigs, aclResource.topic, name, true)
+  mayQuietly(access, aclOperation.describeConfigs, aclResource.topic, name)
 
 const withoutConfigs = <T extends ResponseOf<typeof createTopics>['topics'][number]>(topic: T): T =>
   topic.errorCode === 0
-    ? { ...topic, topicConfigErrorCode: refusedTopic, numPartitions: -1, replicationFactor: -1, configs: [] }
+    ? { ...topic, topicConfigErrorCode: topicDeniedCode, numPartitions: -1, replicationFactor: -1, configs: [] }
     : topic
 
 const deleteTopicsCheck = permissionCheck(deleteTopics, ({ access, image, next, request }) => {
-  if (access.may(aclOperation.delete, aclResource.cluster, clusterName, true)) return next(request)
+  if (mayQuietly(access, aclOperation.delete, aclResource.cluster, clusterName)) return next(request)
   const errors: ResponseOf<typeof deleteTopics>['responses'][number][] = []
   const isAllowed = (topic: NamedTopic): boolean => {
-    const refusal = deletionRefusal(access, image(), topic)
+    const refusal = findDeletionError(access, image(), topic)
     if (refusal !== undefined) errors.push(refusal)
     return refusal === undefined
   }
@@ -148,19 +164,19 @@ const deleteTopicsCheck = permissionCheck(deleteTopics, ({ access, image, next, 
  * Undefined for a topic that may be passed on. A missing topic is answered here, because the controller may already know one that
  * is being created, and would delete it.
  */
-function deletionRefusal(access: Access, image: MetadataImage, { name, topicId }: NamedTopic) {
+function findDeletionError(access: Access, image: MetadataImage, { name, topicId }: NamedTopic) {
   const refusal = (error: KafkaErrorName, shownName = name) => ({ name: shownName, topicId, ...refusalOf(error) })
-  const mayDelete = (known: string, isQuiet?: boolean) => access.may(aclOperation.delete, aclResource.topic, known, isQuiet)
+  const mayDelete = (topicName: string) => access.may(aclOperation.delete, aclResource.topic, topicName)
   // The controller refuses a topic with both a name and an id, or with neither.
   if ((name === null) === (topicId === zeroUuid)) return undefined
   if (name === null) {
-    const known = image.topicsById.get(topicId)?.name
-    if (known === undefined) return refusal('UNKNOWN_TOPIC_ID')
+    const nameOfId = image.topicsById.get(topicId)?.name
+    if (nameOfId === undefined) return refusal('UNKNOWN_TOPIC_ID')
     // SEC-14: a user who may not describe the topic does not learn its name.
-    return mayDelete(known) ? undefined : refusal(topicRefused, mayDescribe(access, known, true) ? known : null)
+    return mayDelete(nameOfId) ? undefined : refusal(topicRefused, mayDescribeQuietly(access, nameOfId) ? nameOfId : null)
   }
-  const isMissing = !image.topicsByName.has(name) && mayDescribe(access, name, true)
-  if (isMissing && !mayDelete(name, true)) return refusal('UNKNOWN_TOPIC_OR_PARTITION')
+  const isMissing = !image.topicsByName.has(name) && mayDescribeQuietly(access, name)
+  if (isMissing && !mayQuietly(access, aclOperation.delete, aclResource.topic, name)) return refusal('UNKNOWN_TOPIC_OR_PARTITION')
   return mayDelete(name) && mayDescribe(access, name) ? undefined : refusal(topicRefused)
 }
 

@@ -2,13 +2,16 @@
  * The latest offset of each key in a fixed amount of memory (CLEAN-08). As in Kafka, keys are kept as 128-bit hashes; the seed is
  * random for each pass. Open addressing with linear probing, at most three quarters full.
  */
+
+/** A hash of four 32-bit words, and an 8-byte offset. */
 const entryBytes = 24
 const loadFactorMax = 0.75
 
 export class OffsetMap {
-  readonly #slots: number
+  readonly #slotCount: number
   readonly #countMax: number
   readonly #hashes: Int32Array
+  /** The offset in each slot, or -1 if the slot is empty. */
   readonly #offsets: Float64Array
   readonly #seed: number
   #count = 0
@@ -17,11 +20,11 @@ export class OffsetMap {
 
   /** `keysMax`: the largest possible number of distinct keys, so that a smaller table may do. */
   constructor(bytesMax: number, keysMax: number, seed: number) {
-    const wanted = Math.ceil(keysMax / loadFactorMax) + 1
-    this.#slots = Math.max(2, Math.min(Math.floor(bytesMax / entryBytes), wanted))
-    this.#countMax = Math.max(1, Math.floor(this.#slots * loadFactorMax))
-    this.#hashes = new Int32Array(this.#slots * 4)
-    this.#offsets = new Float64Array(this.#slots).fill(-1)
+    const neededSlots = Math.ceil(keysMax / loadFactorMax) + 1
+    this.#slotCount = Math.max(2, Math.min(Math.floor(bytesMax / entryBytes), neededSlots))
+    this.#countMax = Math.max(1, Math.floor(this.#slotCount * loadFactorMax))
+    this.#hashes = new Int32Array(this.#slotCount * 4)
+    this.#offsets = new Float64Array(this.#slotCount).fill(-1)
     this.#seed = seed
   }
 
@@ -39,11 +42,11 @@ export class OffsetMap {
 
   /** The offsets of a key must come in ascending order. Returns false when there is no room for a new key. */
   put(bytes: Uint8Array, from: number, to: number, offset: number): boolean {
-    const slot = this.#slotOf(bytes, from, to)
+    const slot = this.#findSlot(bytes, from, to)
     if (this.#offsets[slot]! < 0) {
       if (this.#count === this.#countMax) return false
       this.#count++
-      this.#hashes.set(hash, slot * 4)
+      this.#hashes.set(lastHash, slot * 4)
     }
     this.#offsets[slot] = offset
     return true
@@ -51,29 +54,35 @@ export class OffsetMap {
 
   /** -1: the key is not in the map. */
   get(bytes: Uint8Array, from: number, to: number): number {
-    return this.#offsets[this.#slotOf(bytes, from, to)]!
+    return this.#offsets[this.#findSlot(bytes, from, to)]!
   }
 
-  /** The slot of the key, or the empty slot where it would go. */
-  #slotOf(bytes: Uint8Array, from: number, to: number): number {
+  /** Returns the slot of the key, or the empty slot where it would go. Leaves the key's hash in `lastHash`. */
+  #findSlot(bytes: Uint8Array, from: number, to: number): number {
     hash128(bytes, from, to, this.#seed)
     const hashes = this.#hashes
-    let slot = (hash[0]! >>> 0) % this.#slots
+    let slot = (lastHash[0]! >>> 0) % this.#slotCount
     while (this.#offsets[slot]! >= 0) {
       const at = slot * 4
-      if (hashes[at] === hash[0] && hashes[at + 1] === hash[1] && hashes[at + 2] === hash[2] && hashes[at + 3] === hash[3]) break
-      slot = slot + 1 === this.#slots ? 0 : slot + 1
+      if (
+        hashes[at] === lastHash[0] &&
+        hashes[at + 1] === lastHash[1] &&
+        hashes[at + 2] === lastHash[2] &&
+        hashes[at + 3] === lastHash[3]
+      )
+        break
+      slot = slot + 1 === this.#slotCount ? 0 : slot + 1
     }
     return slot
   }
 }
 
 /** Result of the last `hash128`, so that nothing is allocated per key. */
-const hash = new Int32Array(4)
+const lastHash = new Int32Array(4)
 
 const rotate = (value: number, bits: number): number => (value << bits) | (value >>> (32 - bits))
 
-const mixEnd = (value: number): number => {
+const finalMix = (value: number): number => {
   let mixed = value ^ (value >>> 16)
   mixed = Math.imul(mixed, 0x85ebca6b)
   mixed ^= mixed >>> 13
@@ -81,7 +90,8 @@ const mixEnd = (value: number): number => {
   return mixed ^ (mixed >>> 16)
 }
 
-const word = (bytes: Uint8Array, at: number, to: number): number =>
+/** Reads a little-endian 32-bit word. Bytes from `to` on count as 0. */
+const readWord = (bytes: Uint8Array, at: number, to: number): number =>
   at + 4 <= to
     ? bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
     : (at < to ? bytes[at]! : 0) | (at + 1 < to ? bytes[at + 1]! << 8 : 0) | (at + 2 < to ? bytes[at + 2]! << 16 : 0)
@@ -93,15 +103,15 @@ function hash128(bytes: Uint8Array, from: number, to: number, seed: number): voi
   let h3 = seed
   let h4 = seed
   for (let at = from; at < to; at += 16) {
-    const isWhole = at + 16 <= to
-    h1 ^= Math.imul(rotate(Math.imul(word(bytes, at, to), 0x239b961b), 15), 0xab0e9789)
-    if (isWhole) h1 = (Math.imul((rotate(h1, 19) + h2) | 0, 5) + 0x561ccd1b) | 0
-    h2 ^= Math.imul(rotate(Math.imul(word(bytes, at + 4, to), 0xab0e9789), 16), 0x38b34ae5)
-    if (isWhole) h2 = (Math.imul((rotate(h2, 17) + h3) | 0, 5) + 0x0bcaa747) | 0
-    h3 ^= Math.imul(rotate(Math.imul(word(bytes, at + 8, to), 0x38b34ae5), 17), 0xa1e38b93)
-    if (isWhole) h3 = (Math.imul((rotate(h3, 15) + h4) | 0, 5) + 0x96cd1c35) | 0
-    h4 ^= Math.imul(rotate(Math.imul(word(bytes, at + 12, to), 0xa1e38b93), 18), 0x239b961b)
-    if (isWhole) h4 = (Math.imul((rotate(h4, 13) + h1) | 0, 5) + 0x32ac3b17) | 0
+    const isFullBlock = at + 16 <= to
+    h1 ^= Math.imul(rotate(Math.imul(readWord(bytes, at, to), 0x239b961b), 15), 0xab0e9789)
+    if (isFullBlock) h1 = (Math.imul((rotate(h1, 19) + h2) | 0, 5) + 0x561ccd1b) | 0
+    h2 ^= Math.imul(rotate(Math.imul(readWord(bytes, at + 4, to), 0xab0e9789), 16), 0x38b34ae5)
+    if (isFullBlock) h2 = (Math.imul((rotate(h2, 17) + h3) | 0, 5) + 0x0bcaa747) | 0
+    h3 ^= Math.imul(rotate(Math.imul(readWord(bytes, at + 8, to), 0x38b34ae5), 17), 0xa1e38b93)
+    if (isFullBlock) h3 = (Math.imul((rotate(h3, 15) + h4) | 0, 5) + 0x96cd1c35) | 0
+    h4 ^= Math.imul(rotate(Math.imul(readWord(bytes, at + 12, to), 0xa1e38b93), 18), 0x239b961b)
+    if (isFullBlock) h4 = (Math.imul((rotate(h4, 13) + h1) | 0, 5) + 0x32ac3b17) | 0
   }
   const length = to - from
   h1 ^= length
@@ -112,13 +122,13 @@ function hash128(bytes: Uint8Array, from: number, to: number, seed: number): voi
   h2 = (h2 + h1) | 0
   h3 = (h3 + h1) | 0
   h4 = (h4 + h1) | 0
-  h1 = mixEnd(h1)
-  h2 = mixEnd(h2)
-  h3 = mixEnd(h3)
-  h4 = mixEnd(h4)
+  h1 = finalMix(h1)
+  h2 = finalMix(h2)
+  h3 = finalMix(h3)
+  h4 = finalMix(h4)
   h1 = (h1 + h2 + h3 + h4) | 0
-  hash[0] = h1
-  hash[1] = (h2 + h1) | 0
-  hash[2] = (h3 + h1) | 0
-  hash[3] = (h4 + h1) | 0
+  lastHash[0] = h1
+  lastHash[1] = (h2 + h1) | 0
+  lastHash[2] = (h3 + h1) | 0
+  lastHash[3] = (h4 + h1) | 0
 }

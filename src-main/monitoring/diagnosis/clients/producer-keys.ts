@@ -56,7 +56,8 @@ export function identifyPartitioner(row: ProducedTopic, { clientOf, topics, acti
   if (partitioner === undefined) return []
   const distinctKeyCount = new Set(keys.map(key => key.hashes.murmur2)).size
   const isInOnePartition = distinctKeyCount > 1 && new Set(keys.map(key => key.partition)).size === 1
-  const isLikelyDefault = partitioner === defaultPartitioner && !activity.grownTopics.includes(row.topic)
+  const werePartitionsAdded = activity.grownTopics.includes(row.topic)
+  const isLikelyDefault = partitioner === defaultPartitioner && !werePartitionsAdded
   // Keys that are all in one partition suggest that the application chose that partition, so they need more evidence.
   const oddsForDefault = isInOnePartition ? oddsNeeded.libraryDefaultInOnePartition : oddsNeeded.libraryDefault
   const oddsMin = isLikelyDefault ? oddsForDefault : oddsNeeded.otherwise
@@ -73,12 +74,14 @@ export const differentPartitioners: Check = context =>
   })
 
 /** Producers are compared in pairs, so only this many represent those that fit the same partitioners. */
-const comparedPerKind = 8
+const similarProducersMax = 8
 
 /** Finds pairs of producers that have no fitting partitioner in common. */
 export function findDisagreements<Producer extends KeyedProducer>(producers: readonly Producer[]): [Producer, Producer][] {
-  const byKind = groupedBy(producers, it => `${it.partitioner} ${it.fitting.join()}`)
-  const comparedProducers = [...byKind.values()].flatMap(similarProducers => similarProducers.slice(0, comparedPerKind))
+  const byPartitioners = groupedBy(producers, it => `${it.partitioner} ${it.fitting.join()}`)
+  const comparedProducers = [...byPartitioners.values()].flatMap(similarProducers =>
+    similarProducers.slice(0, similarProducersMax),
+  )
   const pairs: [Producer, Producer][] = []
   for (const [index, one] of comparedProducers.entries()) {
     for (const other of comparedProducers.slice(index + 1)) {
@@ -162,7 +165,11 @@ export const keySpread: Check = ({ activity, clientOf }) =>
     })
   })
 
+// A hot key is only reported for a topic that has enough samples, partitions and traffic.
 const hotKeySamplesMin = 12
+const hotKeyPartitionsMin = 3
+const hotKeyActiveSecondsMin = 4
+const hotKeyRecordsPerSecondMin = 100
 /** A key is hot if it has this share of a topic's records. */
 const hotKeyShareMin = 0.6
 
@@ -180,8 +187,8 @@ export const hotKey: Check = ({ clientOf, topics, activity }) =>
   [...groupedBy(activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
     const partitions = topics.get(topic)?.partitions ?? 1
     const records = sumCounts(produced, it => it.counts.records)
-    const hasLittleTraffic = records.seconds < 4 || perActiveSecond(records) < 100
-    if (partitions < 3 || hasLittleTraffic) return []
+    const hasLittleTraffic = records.seconds < hotKeyActiveSecondsMin || perActiveSecond(records) < hotKeyRecordsPerSecondMin
+    if (partitions < hotKeyPartitionsMin || hasLittleTraffic) return []
     const byKey = groupedBy(produced.flatMap(estimateCommonKeys), ({ key }) => `${key.partition} ${key.hashes.murmur2}`)
     return [...byKey.values()].flatMap(estimates => {
       const share = estimates.reduce((sum, it) => sum + it.records, 0) / records.total

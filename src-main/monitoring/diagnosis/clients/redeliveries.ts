@@ -102,13 +102,14 @@ export const checkPoisonRecords: Check = context =>
   [...groupedBy(findLoops(context), it => JSON.stringify([it.groupId, it.topic])).values()].flatMap(loops => {
     const oldestFirst = loops.toSorted((one, other) => one.lastMs - other.lastMs)
     const newestByPartition = new Map(oldestFirst.map(it => [it.partition, it]))
+    const otherPartitionCount = newestByPartition.size - 1
     const drafts = [...newestByPartition.values()]
       .sort((one, other) => one.partition - other.partition)
-      .flatMap(it => describeLoop(context, it, newestByPartition.size - 1))
+      .flatMap(it => describeLoop(context, it, otherPartitionCount))
     return drafts.find(it => 'harm' in it && it.harm !== undefined) ?? drafts.slice(0, 1)
   })
 
-function describeLoop(context: ClientContext, loop: Loop, otherPartitions: number): Draft[] {
+function describeLoop(context: ClientContext, loop: Loop, otherPartitionCount: number): Draft[] {
   const { clients, groupId, topic, partition, offset, times, sinceMs, lastMs } = loop
   const accumulatedMembers = findAccumulatedMembers(rowsOfGroup(context.activity.members, groupId), sinceMs - commitDelayMs)
   const isCausedByNewMembers = accumulatedMembers.length >= Math.max(repeatsMin, times)
@@ -119,21 +120,22 @@ function describeLoop(context: ClientContext, loop: Loop, otherPartitions: numbe
   if (loop.isPeeking && certainCause === undefined) return []
   const isFailing = loop.keepsRestarting || certainCause !== undefined || times >= delayRepeatsMax
   const [client] = clients
-  const isSingleClient = client !== undefined && clients.length === 1 && listGroupOffsets(context, loop.consumed).length === 1
+  const isOnlyClientWithOneGroup =
+    client !== undefined && clients.length === 1 && listGroupOffsets(context, loop.consumed).length === 1
   const draft = clientDraft(clients, {
     id: 'poison-record',
     sharedCause: `${groupId} ${topic}`,
     role: 'redelivery',
     harm: loop.isBlocked && isFailing ? Harm.fromRedelivery(loop) : undefined,
     harmless: 'This is harmless if it delays the record on purpose, or is retrying and will give up or succeed.',
-    sentence: `${isSingleClient ? clientName(client) : groupId} keeps retrying offset ${formatCount(offset)} of ${topic}-${partition}.`,
+    sentence: `${isOnlyClientWithOneGroup ? clientName(client) : groupId} keeps retrying offset ${formatCount(offset)} of ${topic}-${partition}.`,
     evidence: joinSentences(
       certainCause?.sentence,
       `The records from offset ${formatCount(offset)} were delivered ${loop.isEstimate ? 'about ' : ''}${formatCount(times + 1)} times in ${formatSeconds(lastMs - sinceMs)}, and ${groupId} has committed nothing beyond.`,
       certainCause === undefined && joinSentences('The consumer probably fails on one of them.', oddRecord?.sentence),
       loop.alternativeGroups.length > 0 &&
         `The consumer may instead belong to ${formatList(loop.alternativeGroups)}, with the same client id and offset.`,
-      otherPartitions > 0 && `It is also stuck on ${plural(otherPartitions, 'other partition')}.`,
+      otherPartitionCount > 0 && `It is also stuck on ${plural(otherPartitionCount, 'other partition')}.`,
     ),
     cure: joinSentences(
       oddRecord?.fix ?? "Check the application's log and those records.",
@@ -187,10 +189,11 @@ function describeGrowingGroup(
  * one at which the group's commits have stopped.
  */
 function listSuspects(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat): CommittedPartition[] {
+  // One entry for each of the client's groups. Its `row` has the client's commits and OffsetFetch requests for that group.
   const groupCommits = listCommitted(context, consumed, partition)
   const suspects = groupCommits.filter(it => hasStoppedAt(it, repeat) && wasActiveDuring(context, it.row, repeat))
-  const countSigns = ({ offset, row }: CommittedPartition) => Number(isRestarting(row, repeat)) + Number(offset === repeat.offset)
-  return suspects.sort((one, other) => countSigns(other) - countSigns(one) || other.offset - one.offset)
+  const countClues = ({ offset, row }: CommittedPartition) => Number(isRestarting(row, repeat)) + Number(offset === repeat.offset)
+  return suspects.sort((one, other) => countClues(other) - countClues(one) || other.offset - one.offset)
 }
 
 /** Whether a group's commits have stopped at the repeated offset or before it, by about the time that the repeats began. */

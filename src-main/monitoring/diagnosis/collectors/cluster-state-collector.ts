@@ -44,7 +44,7 @@ export interface DiagnosisSources {
 }
 
 /** A request may delay a diagnosis by at most this long, because a diagnosis is needed most when requests hang. */
-const waitMs = 300
+const requestWaitMaxMs = 300
 /** If the last sample is older, the sampler is waiting for a broker or backing off from a slow cluster. */
 const sampleFreshMs = 2_500
 /** Longer than the sampler's longest pause. */
@@ -56,6 +56,7 @@ const configsMaxAgeMs = 10_000
 const configsTimeoutMs = 10_000
 const noPermissions = { learning: [], isComplete: true, used: [], refused: [] }
 
+/** Whether all replicas are in sync. The result is cached for each version of the metadata. */
 const checkReplicas = oncePer((topics: ClusterMetadata['topics']) => ({
   isInSync: [...topics.values()].every(topic => topic.partitions.every(it => it.isr.length >= it.replicas.length)),
 }))
@@ -64,12 +65,13 @@ const checkReplicas = oncePer((topics: ClusterMetadata['topics']) => ({
 export class ClusterStateCollector {
   readonly #sources: DiagnosisSources
   /** Returns why a metadata request fails, or null. */
-  readonly #probe: () => Promise<string | null>
+  readonly #probeMetadata: () => Promise<string | null>
   readonly #refreshConfigs: () => Promise<unknown>
   /** The replicas that reassignments are adding, by partition key. */
   readonly #addingReplicas: () => Promise<ReadonlyMap<string, readonly number[]>>
   readonly #connectors: () => Promise<ClusterState['connectors']>
   readonly #permissions: () => Promise<PermissionReport | undefined>
+  /** The states of the local brokers at the last collection, joined into one text. */
   #brokerStates: string | undefined
   #lastTopics:
     | { readonly metadata: ClusterMetadata['topics']; readonly atMs: number; readonly states: readonly TopicState[] }
@@ -80,7 +82,7 @@ export class ClusterStateCollector {
     const signal = sampler.stopped
     const cached = <T>(options: CacheOptions<T>, request: () => Promise<T>) => cachedRequest(options, client.env, request)
     this.#sources = sources
-    this.#probe = cached({ maxAgeMs: 500, fallback: null }, () =>
+    this.#probeMetadata = cached({ maxAgeMs: 500, fallback: null }, () =>
       fetchAllTopics(client, { signal, timeoutMs: probeTimeoutMs }).then(() => null, reasonOf),
     )
     this.#refreshConfigs = cached({ maxAgeMs: 1_000, fallback: undefined }, () =>
@@ -172,9 +174,10 @@ export class ClusterStateCollector {
     if (host === undefined) return failure?.message ?? null
     const isFresh = failure === null && nowMs() - asOfMs < sampleFreshMs
     if (isFresh || !host.view.value.brokers.some(it => it.state === 'running')) return null
-    const reason = await this.#probe()
+    const reason = await this.#probeMetadata()
     const hasFreshMetadata = monitor.client.metadataAgeMs() < sampleFreshMs
-    return failure === null || hasFreshMetadata ? null : reason
+    const hasPollFailed = failure !== null
+    return hasPollFailed && !hasFreshMetadata ? reason : null
   }
 
   async #collectTopics({ topics }: ClusterMetadata): Promise<readonly TopicState[]> {
@@ -222,7 +225,7 @@ interface CacheOptions<T> {
   readonly fallback: T
 }
 
-/** Caches the result of a request, with at most one in flight. If a refresh takes over `waitMs`, the previous result is returned. */
+/** Caches the result of a request, with at most one in flight. If a refresh takes over `requestWaitMaxMs`, the previous result is returned. */
 function cachedRequest<T>(
   { maxAgeMs, fallback }: CacheOptions<T>,
   { clock, timers }: Time,
@@ -240,7 +243,7 @@ function cachedRequest<T>(
           refreshedAtMs = clock.nowMs()
           pending = undefined
         })
-      pending = resultWithin(timers, waitMs, refreshed)
+      pending = resultWithin(timers, requestWaitMaxMs, refreshed)
     }
     await pending
     return result

@@ -13,6 +13,8 @@ import type { PartitionProgress } from './progress.ts'
 
 /** A record counts as backlog if it was already this old at a commit that did not cover it. */
 const backlogMs = 10_000
+/** Rates need commits over at least this time. A topic without a new record for this long has a produce rate of 0. */
+const rateWindowMs = 10_000
 
 type Offsets = ClientActivity['offsets']
 
@@ -50,19 +52,19 @@ export function withEarlierProgress(
   const { firstMs: firstProducedMs, lastMs: lastProducedMs } = sumCounts(producedCounts, it => it.count)
   // The application may set older timestamps, so a record cannot have waited for longer than the partition has been produced to.
   const oldestRecordMs = Math.max(asOfMs - partition.lagMs, firstProducedMs, activity.sinceMs, activity.resumedMs)
-  const committedMs =
+  const offsetFirstSeenMs =
     commitsAtOffset.length === 0 ? null : commitsAtOffset.reduce((first, it) => Math.min(first, it.sinceMs), Infinity)
-  // `committedMs` is when a client first used the current offset. It may only have fetched it, unless a commit has advanced since.
-  const hasCommitted = committedMs !== null && (topicCommits?.lastAdvanceMs ?? 0) >= committedMs
-  const hasBacklog = hasCommitted && committedMs - oldestRecordMs >= backlogMs
-  const wasProducedToSinceCommit = lastProducedMs > (committedMs ?? 0) + backlogMs
+  // A client may only have fetched the current offset at that time, unless a commit has advanced since.
+  const hasCommitted = offsetFirstSeenMs !== null && (topicCommits?.lastAdvanceMs ?? 0) >= offsetFirstSeenMs
+  const hasBacklog = hasCommitted && offsetFirstSeenMs - oldestRecordMs >= backlogMs
+  const wasProducedToSinceCommit = lastProducedMs > (offsetFirstSeenMs ?? 0) + backlogMs
   return {
     ...progress,
-    waitingSinceMs: Math.min(progress.waitingSinceMs, Math.max(oldestRecordMs, committedMs ?? 0)),
-    movedMs: hasCommitted ? committedMs : null,
+    waitingSinceMs: Math.min(progress.waitingSinceMs, Math.max(oldestRecordMs, offsetFirstSeenMs ?? 0)),
+    movedMs: hasCommitted ? offsetFirstSeenMs : null,
     producedMs: progress.producedMs ?? (wasProducedToSinceCommit ? lastProducedMs : null),
     behindSinceMs: hasBacklog ? oldestRecordMs : null,
-    workedOffMs: hasBacklog ? committedMs : null,
+    workedOffMs: hasBacklog ? offsetFirstSeenMs : null,
   }
 }
 
@@ -77,9 +79,9 @@ export function averageRates(
   const producedRows = topics.flatMap(topic => rowsOfTopic(activity.produced, topic))
   const produced = sumCounts(producedRows, it => it.counts.records)
   const commitSpanMs = consumed.lastMs - consumed.firstMs
-  if (commitSpanMs < backlogMs) return undefined
+  if (commitSpanMs < rateWindowMs) return undefined
   const toRate = ({ total, firstMs }: Count) => (total * 1_000) / Math.max(1_000, activity.asOfMs - firstMs)
-  const isStillProduced = activity.asOfMs - produced.lastMs < backlogMs
+  const isStillProduced = activity.asOfMs - produced.lastMs < rateWindowMs
   return { consumed: toRate(consumed), produced: isStillProduced ? toRate(produced) : 0 }
 }
 

@@ -2,7 +2,7 @@
 // Each check returns drafts of findings. For a partition, `waiting` is its lag without transaction markers, `stalledMs` is how
 // long those records have gone without a commit, and `progress.movedMs` is the time of the last commit that advanced its offset.
 // A "standalone" consumer uses the group's offsets without joining it, as after `assign()`. An empty `protocolType` means that
-// the group never had a member.
+// the group never had a member. `unowned` has the partitions that no member is assigned, and `heldBy` is a partition's open transaction.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
@@ -19,12 +19,12 @@ import { checkpointPauseMs } from '../../../admin/transactions/blocking.ts'
 
 const unassignedMinMs = 10_000
 /** An unconsumed record is at risk once it has reached this share of its retention time. */
-const retentionShare = 0.9
+const riskyRetentionFraction = 0.9
 /** Brokers check for expired segments every five minutes. */
-const deletedWithinMs = 600_000
+const deletionDelayMaxMs = 600_000
 const unknownProducerId = -1
 /** A topic counts as active for this long after its last record. */
-const producedWithinMs = 300_000
+const topicActiveMs = 300_000
 
 export function checkPastEnd(context: GroupContext): Draft[] {
   const { pastEnd } = context.detail.summary
@@ -76,8 +76,10 @@ export function checkRetention(context: GroupContext): Draft[] {
     const ageMs = partition.lagMs ?? 0
     if (partition.waiting === 0 || ageMs < minStallThresholdMs || ageMs <= (oldest?.ageMs ?? 0)) continue
     const retentionMs = context.retentionMs?.(partition.topic)
-    const isNearRetention = retentionMs !== undefined && ageMs >= retentionMs * retentionShare
-    if (isNearRetention && ageMs <= 2 * retentionMs + deletedWithinMs) oldest = { partition, ageMs, retentionMs }
+    const isNearRetention = retentionMs !== undefined && ageMs >= retentionMs * riskyRetentionFraction
+    if (!isNearRetention) continue
+    const plausibleAgeMaxMs = 2 * retentionMs + deletionDelayMaxMs
+    if (ageMs <= plausibleAgeMaxMs) oldest = { partition, ageMs, retentionMs }
   }
   if (oldest === undefined) return []
   return [
@@ -99,7 +101,8 @@ export function checkRetention(context: GroupContext): Draft[] {
  */
 export function findBlockedPartitions({ partitions, nowMs, progress }: GroupContext): PartitionState[] {
   return partitions.filter(partition => {
-    if (partition.heldBy?.producerId !== unknownProducerId) return partition.heldBy?.isBlocking === true
+    const hasUnknownProducer = partition.heldBy?.producerId === unknownProducerId
+    if (!hasUnknownProducer) return partition.heldBy?.isBlocking === true
     const waitingSinceMs = partition.progress?.movedMs ?? progress.settledSinceMs
     return nowMs - waitingSinceMs >= checkpointPauseMs
   })
@@ -110,12 +113,12 @@ export function checkTransactions(context: GroupContext): Draft[] {
   const transaction = partitions[0]?.heldBy
   if (transaction === undefined) return []
   const isProducerKnown = transaction.producerId >= 0
-  const owner =
+  const producerName =
     transaction.transactionalId ??
     transaction.idOfProducer ??
     (isProducerKnown ? `producer ${transaction.producerId}` : 'its producer')
   const producerSentence = isProducerKnown
-    ? `${owner} last produced ${formatSeconds(context.nowMs - transaction.lastActiveAtMs)} ago.`
+    ? `${producerName} last produced ${formatSeconds(context.nowMs - transaction.lastActiveAtMs)} ago.`
     : 'The cluster does not report its producer.'
   const partitionNames = partitions.map(it => it.name)
   return [
@@ -128,13 +131,13 @@ export function checkTransactions(context: GroupContext): Draft[] {
       topics: distinct(partitions.map(it => it.topic)),
       sentence: `An open transaction is blocking ${nameOrCount(partitionNames, 'partition')}.`,
       evidence: `${producerSentence} Consumers with read_committed wait until it ends.`,
-      cure: `Commit or abort the transaction in ${owner}, or abort it on the Transactions page.`,
+      cure: `Commit or abort the transaction in ${producerName}, or abort it on the Transactions page.`,
     }),
   ]
 }
 
 const isProducedTo = ({ nowMs }: GroupContext, partitions: readonly PartitionState[]): boolean =>
-  partitions.some(it => nowMs - (it.progress?.producedMs ?? Number.NEGATIVE_INFINITY) < producedWithinMs)
+  partitions.some(it => nowMs - (it.progress?.producedMs ?? Number.NEGATIVE_INFINITY) < topicActiveMs)
 
 /**
  * Whether a standalone consumer is committing for the group. If the brokers cannot see such a consumer, two recent commits are

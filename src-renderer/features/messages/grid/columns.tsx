@@ -17,7 +17,7 @@ import { PoisonMark, previewText, ValueCell } from './value-cell.tsx'
  * Defines the columns of the message table. Fields of the record get three kinds of columns, which differ in the prefix of their id:
  * - `field PATH`: a stored column, which the user has added for this topic.
  * - `query PATH`: a temporary column for a field that the submitted query names.
- * - `first NAME`: an automatic column for one of the first fields of the JSON value.
+ * - `first NAME`: a column for one of the first fields of the JSON value, shown until the user chooses columns.
  */
 
 const words = texts.grid
@@ -57,7 +57,7 @@ export const shortTimePx = 124
 export const batchColumns = ['leaderEpoch', 'producer', 'sequence', 'compression']
 
 export function messageColumns(options: MessageColumnOptions): readonly Column<RecordRow>[] {
-  return [...positionColumns(options), ...payloadColumns(options), ...batchFactColumns]
+  return [...positionColumns(options), ...payloadColumns(options), ...batchMetadataColumns]
 }
 
 function positionColumns({ timeZone, isShortTime, order, widths = defaultWidths }: MessageColumnOptions): Column<RecordRow>[] {
@@ -91,7 +91,7 @@ function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
     const isStored = index < storedCount
     return {
       ...fieldColumn(path, index, highlight),
-      ...(fieldWidths === undefined ? {} : sizeField(fieldWidths[index] ?? 0)),
+      ...(fieldWidths === undefined ? {} : toFieldSizing(fieldWidths[index] ?? 0)),
       ...(isStored ? {} : { id: `query ${path}` }),
       ...(numericFields.includes(path) ? { align: 'end' as const } : {}),
     }
@@ -145,7 +145,7 @@ function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
 const formatNote = (format: DetectedFormat | null): Pick<Column<RecordRow>, 'note' | 'hint'> =>
   format === null || format.title === 'Text' ? {} : { note: format.title, hint: format.reason }
 
-const batchFactColumns: readonly Column<RecordRow>[] = [
+const batchMetadataColumns: readonly Column<RecordRow>[] = [
   {
     id: 'leaderEpoch',
     title: words.leaderEpoch,
@@ -184,7 +184,7 @@ const batchFactColumns: readonly Column<RecordRow>[] = [
 ]
 
 /** A field whose texts are too long for its column shares the spare width with the value. */
-const sizeField = (widthPx: number) => ({ widthPx, grows: widthPx >= maxWidthPx })
+const toFieldSizing = (widthPx: number) => ({ widthPx, grows: widthPx >= maxWidthPx })
 
 const fieldColumn = (path: string, index: number, highlight: RegExp | null): Column<RecordRow> => ({
   id: `field ${path}`,
@@ -198,7 +198,7 @@ const fieldColumn = (path: string, index: number, highlight: RegExp | null): Col
 const firstFieldColumn = ({ name, widthPx, isNumeric }: FirstField, highlight: RegExp | null): Column<RecordRow> => ({
   id: `first ${name}`,
   title: name,
-  ...sizeField(widthPx),
+  ...toFieldSizing(widthPx),
   mono: true,
   ...(isNumeric ? { align: 'end' as const } : {}),
   value: row => firstFieldText(row, name),

@@ -36,6 +36,7 @@ export interface MessageGridProps {
   readonly rows: readonly RecordRow[]
   /** The index of the first row, see `RowWindow`. */
   readonly firstIndex: number
+  /** The visible columns and their widths. */
   readonly choice: ColumnChoice<RecordRow>
   /** The row from which the arrow keys move. */
   readonly selectedKey: string | null
@@ -60,7 +61,7 @@ export interface MessageGridProps {
   readonly onClear: () => void
   readonly onNearStart: () => void
   readonly onNearEnd: () => void
-  /** Called for Home and End, since the first and last row of the topic may not be loaded. */
+  /** Called for Ctrl+Home and Ctrl+End, since the first and last row of the topic may not be loaded. */
   readonly onJump: (to: 'start' | 'end') => void
   readonly rowMenu: (row: RecordRow, part: RowPart | null) => readonly MenuEntry[]
   readonly onScrolledAway: () => void
@@ -82,14 +83,14 @@ export function MessageGrid(props: MessageGridProps) {
     [rows, selectedKey],
   )
   const [frame, view] = useScrollWindow({ ...props, rowHeightPx, selectedAt, isReversed: isNewestFirst })
-  const [menuAt, setMenuAt] = useState<{ row: RecordRow; part: RowPart | null } | null>(null)
+  const [menuTarget, setMenuTarget] = useState<{ row: RecordRow; part: RowPart | null } | null>(null)
   const actions = useLatestValue({
     sort: props.onSort,
     headerMenu: props.headerMenu,
     select: props.onSelect,
     menu: (row: RecordRow, part: RowPart | null) => {
       props.onSelect(row, 'open')
-      setMenuAt({ row, part })
+      setMenuTarget({ row, part })
     },
   })
   const sort = useCallback((column: string) => actions.current.sort(column), [actions])
@@ -99,7 +100,7 @@ export function MessageGrid(props: MessageGridProps) {
   useTimesInView(props, view)
   return (
     <div className={styles.gridFrame} onPointerEnter={prepareInspector} onFocus={prepareInspector}>
-      <ContextMenu entries={() => (menuAt === null ? [] : props.rowMenu(menuAt.row, menuAt.part))}>
+      <ContextMenu entries={() => (menuTarget === null ? [] : props.rowMenu(menuTarget.row, menuTarget.part))}>
         <div
           ref={frame}
           role="grid"
@@ -150,8 +151,9 @@ function useRowKeys(props: MessageGridProps, view: ScrollView, selectedAt: numbe
     view.reveal(index)
   }
   useImperativeHandle(useContext(RowStepper), () => (step: number) => {
-    const top = isNewestFirst ? rows.length - 1 : 0
-    select(selectedAt < 0 ? top : selectedAt + (isNewestFirst ? -step : step))
+    const topIndex = isNewestFirst ? rows.length - 1 : 0
+    const indexStep = isNewestFirst ? -step : step
+    select(selectedAt < 0 ? topIndex : selectedAt + indexStep)
   })
   return (event: KeyboardEvent) => {
     // The header and its menus handle their own keys.
@@ -161,14 +163,21 @@ function useRowKeys(props: MessageGridProps, view: ScrollView, selectedAt: numbe
       event.preventDefault()
       return props.onClear()
     }
-    const target = selectionTarget(event, { at: selectedAt, visible: view.rowsVisible, count: rows.length, isNewestFirst })
+    const target = findKeyTarget(event, { selectedAt, rowsVisible: view.rowsVisible, rowCount: rows.length, isNewestFirst })
     if (target === undefined) return
-    if (typeof target === 'number') select(target, event.key === 'Enter' ? 'open' : event.shiftKey ? 'run' : 'only')
+    if (typeof target === 'number') select(target, chooseSelectHow(event))
     else onJump(target)
     event.preventDefault()
   }
 }
 
+/** Enter opens the row, Shift extends the selection to a run of rows, and any other key selects only the row. */
+function chooseSelectHow({ key, shiftKey }: KeyboardEvent): SelectHow {
+  if (key === 'Enter') return 'open'
+  return shiftKey ? 'run' : 'only'
+}
+
+/** Reports the time range of the visible rows, or null if there are none or they are not sorted by time. */
 function useTimesInView({ rows, isNewestFirst, sorting }: MessageGridProps, { firstVisible, rowsVisible }: ScrollView): void {
   const report = useContext(ReportTimesInView)
   const isByTime = sorting === null || sorting.column === 'time'
@@ -225,22 +234,30 @@ const EndButton = ({ isAbove, newCount, onClick }: EndButtonProps) => (
 /** Preloads the editor, because a user who points at the list is likely to open a record soon. */
 const prepareInspector = (): void => void loadMonaco().catch(() => undefined)
 
+/** Page Up and Page Down keep this many rows of the previous page in view. */
+const pageOverlapRows = 2
+
 interface Selection {
   /** The index of the selected row, or -1. */
-  readonly at: number
-  readonly visible: number
-  readonly count: number
+  readonly selectedAt: number
+  readonly rowsVisible: number
+  readonly rowCount: number
   readonly isNewestFirst: boolean
 }
 
 /** Returns the index of the row that a key selects, or `start` or `end` to jump within the topic. Undefined for other keys. */
-function selectionTarget(event: KeyboardEvent, selection: Selection): number | 'start' | 'end' | undefined {
-  const { at, visible, count, isNewestFirst } = selection
-  const [first, last] = isNewestFirst ? (['end', 'start'] as const) : (['start', 'end'] as const)
-  if (event.ctrlKey || event.metaKey) return event.key === 'Home' ? first : event.key === 'End' ? last : undefined
-  if (event.key === 'Enter') return at < 0 ? undefined : at
-  // Keys move on screen, where the rows may be in the opposite order.
-  const onScreen = (index: number) => (isNewestFirst ? count - 1 - index : index)
-  const target = keyTarget(event.key, at < 0 ? -1 : onScreen(at), Math.max(1, visible - 2), count)
-  return target === undefined ? undefined : onScreen(Math.max(0, Math.min(count - 1, target)))
+function findKeyTarget(event: KeyboardEvent, selection: Selection): number | 'start' | 'end' | undefined {
+  const { selectedAt, rowsVisible, rowCount, isNewestFirst } = selection
+  const [top, bottom] = isNewestFirst ? (['end', 'start'] as const) : (['start', 'end'] as const)
+  if (event.ctrlKey || event.metaKey) {
+    if (event.key === 'Home') return top
+    return event.key === 'End' ? bottom : undefined
+  }
+  if (event.key === 'Enter') return selectedAt < 0 ? undefined : selectedAt
+  // Keys move on screen, where the rows may be in the opposite order. This converts an index in either direction.
+  const mirrorIfReversed = (index: number) => (isNewestFirst ? rowCount - 1 - index : index)
+  const screenIndex = selectedAt < 0 ? -1 : mirrorIfReversed(selectedAt)
+  const rowsPerPage = Math.max(1, rowsVisible - pageOverlapRows)
+  const target = keyTarget(event.key, screenIndex, rowsPerPage, rowCount)
+  return target === undefined ? undefined : mirrorIfReversed(Math.max(0, Math.min(rowCount - 1, target)))
 }

@@ -13,6 +13,7 @@ const words = texts.comparison
 /** The forecasts for one set of settings. */
 export interface ComparedForecast {
   readonly forecast: ReplicaForecast
+  /** The forecast of a compaction pass. 'none' if there is nothing to compact, and undefined until the whole log has been read. */
   readonly pass: PassResult
   /** An estimate to show until `pass` is known. */
   readonly estimate?: CompactionEstimate | undefined
@@ -28,74 +29,77 @@ export interface ComparedRow {
 
 type FigureKey = keyof typeof words.rows
 
+/** Defines one row of the comparison. */
 interface Figure {
   readonly key: FigureKey
   /** Returns undefined if the value is not known. */
-  readonly valueOf: (compared: ComparedForecast) => number | undefined
-  readonly textOf: (value: number) => string
+  readonly getValue: (compared: ComparedForecast) => number | undefined
+  readonly format: (value: number) => string
   /** Set if a smaller value is worse. By default, a larger one is. */
-  readonly isLessWorse?: boolean
-  readonly rangeOf?: (estimate: CompactionEstimate) => EstimatedRange
+  readonly isSmallerWorse?: boolean
+  readonly getRange?: (estimate: CompactionEstimate) => EstimatedRange
 }
 
-const deletion: readonly Figure[] = [
-  { key: 'records', valueOf: ({ forecast }) => forecast.deletion.records, textOf: formatCount },
-  { key: 'bytes', valueOf: ({ forecast }) => forecast.deletion.bytes, textOf: formatBytes },
-  { key: 'unread', valueOf: ({ forecast }) => unreadIn(forecast), textOf: formatCount },
+const deletionFigures: readonly Figure[] = [
+  { key: 'records', getValue: ({ forecast }) => forecast.deletion.records, format: formatCount },
+  { key: 'bytes', getValue: ({ forecast }) => forecast.deletion.bytes, format: formatBytes },
+  { key: 'unread', getValue: ({ forecast }) => countUnread(forecast), format: formatCount },
 ]
 
-const passFigure =
-  (figureOf: (pass: CompactionForecast) => number) =>
-  ({ pass }: ComparedForecast): number | undefined =>
-    typeof pass === 'object' ? figureOf(pass) : pass === 'none' ? 0 : undefined
+const fromCompactionPass =
+  (getFigure: (pass: CompactionForecast) => number) =>
+  ({ pass }: ComparedForecast): number | undefined => {
+    if (typeof pass === 'object') return getFigure(pass)
+    return pass === 'none' ? 0 : undefined
+  }
 
-const compaction: readonly Figure[] = [
+const compactionFigures: readonly Figure[] = [
   {
     key: 'replaced',
-    valueOf: passFigure(it => it.before.records - it.after.records),
-    rangeOf: it => it.removedRecords,
-    textOf: formatCount,
+    getValue: fromCompactionPass(it => it.before.records - it.after.records),
+    getRange: it => it.removedRecords,
+    format: formatCount,
   },
   {
     key: 'saved',
-    textOf: formatBytes,
-    valueOf: passFigure(it => it.before.bytes - it.after.bytes),
-    rangeOf: it => it.savedBytes,
+    format: formatBytes,
+    getValue: fromCompactionPass(it => it.before.bytes - it.after.bytes),
+    getRange: it => it.savedBytes,
   },
   {
     key: 'kept',
-    isLessWorse: true,
-    textOf: formatCount,
-    valueOf: ({ pass }) => (typeof pass === 'object' ? pass.keys.kept : undefined),
-    rangeOf: it => it.keptRecords,
+    isSmallerWorse: true,
+    format: formatCount,
+    getValue: ({ pass }) => (typeof pass === 'object' ? pass.keys.kept : undefined),
+    getRange: it => it.keptRecords,
   },
-  { key: 'gone', valueOf: passFigure(it => it.keys.gone), textOf: formatCount },
+  { key: 'gone', getValue: fromCompactionPass(it => it.keys.gone), format: formatCount },
 ]
 
-const unreadIn = ({ deletion: { groups } }: ReplicaForecast): number => groups.reduce((sum, it) => sum + it.unreadRecords, 0)
+const countUnread = ({ deletion: { groups } }: ReplicaForecast): number => groups.reduce((sum, it) => sum + it.unreadRecords, 0)
 
 /** Builds the rows of what would be removed under one or two sets of settings, omitting rows that apply to neither. */
 export function buildComparedRows(columns: readonly ComparedForecast[]): ComparedRow[] {
   const deletes = columns.some(({ forecast }) => forecast.deletion.segments > 0 || forecast.compaction === null)
   const compacts = columns.some(({ forecast }) => forecast.compaction !== null)
-  const figures = [...(deletes ? deletion : []), ...(compacts ? compaction : [])]
+  const figures = [...(deletes ? deletionFigures : []), ...(compacts ? compactionFigures : [])]
   return figures.map(figure => {
-    const { key, valueOf, textOf, isLessWorse = false } = figure
-    const values = columns.map(valueOf)
-    const [now, tried] = values
+    const { key, getValue, format, isSmallerWorse = false } = figure
+    const values = columns.map(getValue)
+    const [current, whatIf] = values
     return {
       key,
-      values: values.map((value, index) => (value === undefined ? estimateText(figure, columns[index]) : textOf(value))),
-      isWorse: tried !== undefined && now !== undefined && (isLessWorse ? tried < now : tried > now),
+      values: values.map((value, index) => (value === undefined ? formatEstimate(figure, columns[index]) : format(value))),
+      isWorse: whatIf !== undefined && current !== undefined && (isSmallerWorse ? whatIf < current : whatIf > current),
     }
   })
 }
 
-function estimateText({ rangeOf, textOf }: Figure, compared: ComparedForecast | undefined): string {
+function formatEstimate({ getRange, format }: Figure, compared: ComparedForecast | undefined): string {
   if (compared?.pass === 'none' || compared?.forecast.compaction === null) return unknownText
   if (compared?.estimate === undefined) return words.reading
-  if (rangeOf === undefined) return unknownText
-  const { least, most } = rangeOf(compared.estimate)
-  const shortText = textOf === formatCount ? formatCountShort : textOf
-  return least === 0 && most > 0 ? words.atMost(shortText(most)) : words.between(shortText(least), shortText(most))
+  if (getRange === undefined) return unknownText
+  const { least, most } = getRange(compared.estimate)
+  const formatShort = format === formatCount ? formatCountShort : format
+  return least === 0 && most > 0 ? words.atMost(formatShort(most)) : words.between(formatShort(least), formatShort(most))
 }

@@ -47,7 +47,7 @@ export function TopicsPage({ connection }: { readonly connection: string }) {
   const names = useMemo(() => summaries?.map(topic => topic.name) ?? [], [summaries])
   return (
     <Page label={words.title}>
-      <TopicsState connection={connection} watched={topicList}>
+      <TopicsState connection={connection} topicList={topicList}>
         {topics => <TopicsTable connection={connection} topics={topics} lags={lags.data} onAction={setAction} />}
       </TopicsState>
       <ActionDialogs connection={connection} action={action} known={names} onClose={closeDialog} />
@@ -57,12 +57,12 @@ export function TopicsPage({ connection }: { readonly connection: string }) {
 
 interface TopicsStateProps {
   readonly connection: string
-  readonly watched: WatchedTopics | undefined
+  readonly topicList: WatchedTopics | undefined
   readonly children: (topics: WatchedTopics['topics']) => ReactNode
 }
 
 /** Shows the list, or why it is missing, stale or incomplete. The list also refreshes automatically. */
-function TopicsState({ connection, watched: topicList, children }: TopicsStateProps) {
+function TopicsState({ connection, topicList, children }: TopicsStateProps) {
   const retry = () => retryTopics(connection)
   const isReady = useIsListReady(topicList?.topics.length ?? 0)
   if (!isReady) return <Skeleton lines={14} />
@@ -178,6 +178,7 @@ function useColumns(
   // Round to two significant digits, so that new records don't re-render every row.
   const largestBytes = Number(rows.reduce((max, row) => Math.max(max, row.topic.sizeBytes ?? 0), 0).toPrecision(2))
   const clients = useObservedClients(connection, clientsRefreshMs)
+  // A large cluster's topics are polled in turns, so the time of the sample matters there.
   const sampledAtMs = useIsSampledInTurns(connection) ? lags?.last.asOfMs : undefined
   return useMemo(
     () => topicColumns({ connection, largestBytes, marks, rates: lags?.last.rates, mayBeLimited, clients, sampledAtMs }),
