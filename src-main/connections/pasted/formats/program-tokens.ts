@@ -49,14 +49,16 @@ function toStringToken(literal: RegExpExecArray): Token {
   }
 }
 
-const escapeSequence = /\\(?:u\{?(?<unicode>[0-9A-Fa-f]{4,6})\}?|x(?<hex>[0-9A-Fa-f]{2})|(?<character>[\s\S]))/g
+// Without braces, `\u` takes exactly four digits. Whatever follows them is text, even if it looks hexadecimal.
+const escapeSequence = /\\(?:u(?<unicode>[0-9A-Fa-f]{4}|\{[0-9A-Fa-f]{1,6}\})|x(?<hex>[0-9A-Fa-f]{2})|(?<character>[\s\S]))/g
 const escapedCharacters: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', f: '\f', '\n': '' }
 const codePointMax = 0x10ffff
 
 function resolveEscapes(content: string): string {
   return content.replace(escapeSequence, (_match, unicode?: string, hex?: string, character?: string) => {
     if (character !== undefined) return escapedCharacters[character] ?? character
-    return String.fromCodePoint(Math.min(Number.parseInt(unicode ?? hex ?? '', 16), codePointMax))
+    const digits = (unicode ?? hex ?? '').replace(/[{}]/g, '')
+    return String.fromCodePoint(Math.min(Number.parseInt(digits, 16), codePointMax))
   })
 }
 

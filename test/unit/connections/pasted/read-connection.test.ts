@@ -60,6 +60,10 @@ acks=all`,
       '{"bootstrap.servers":"broker1:9092","security.protocol":"SASL_SSL","sasl.mechanism":"PLAIN","sasl.username":"zoe","sasl.password":"s3cre\\u0074"}',
     ],
     [
+      'a Python dictionary with an escape that hexadecimal digits follow',
+      "{'bootstrap.servers': 'broker1:9092', 'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'PLAIN', 'sasl.username': 'zoe', 'sasl.password': '\\u00733cret'}",
+    ],
+    [
       'JSON out of a chat',
       '```json\n{ "bootstrap.servers": "broker1:9092", "security.protocol": "sasl_ssl", "sasl.mechanism": "plain",\n"sasl.username": "zoe", "sasl.password": "s3cret", "ssl.ca.location": null }\n```',
     ],
