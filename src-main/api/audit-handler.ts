@@ -136,7 +136,9 @@ const targetDescribers: TargetDescribers = {
   'access.expireToken': input => `delegation token ${input.tokenId} deleted`,
   'records.produce': input => `one record to topic ${input.topic}`,
   'records.produceMany': ({ count, file, topic }) =>
-    file === null ? `${count ?? 'one'} records to topic ${topic}` : `${count ?? 'all'} records of ${file} to topic ${topic}`,
+    file === null
+      ? `${plural(count ?? 1, 'record')} to topic ${topic}`
+      : `${count ?? 'all'} records of ${file} to topic ${topic}`,
   'transfer.import': input => `records of ${input.path} to topic ${input.topic}`,
   'transfer.copy': input => `records of topic ${input.topic} to ${input.createsTopic ? 'new ' : ''}topic ${input.to.topic}`,
   'deadLetters.send': ({ letters: records, topic, to, edited }) =>

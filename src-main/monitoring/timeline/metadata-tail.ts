@@ -17,7 +17,7 @@ interface LogEnd {
   readonly bytes: number
 }
 
-export interface LoggedReports {
+interface LoggedReports {
   /** Timeline events, and the ends of ongoing ones. */
   readonly reports: readonly (ReportedEvent | EventEnd)[]
   /** Where the next read begins. */

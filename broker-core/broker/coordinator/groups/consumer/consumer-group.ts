@@ -26,7 +26,7 @@ export interface ConsumerMember extends MemberMetadata, MemberProgress {
   readonly memberId: string
 }
 
-export interface ResolvedRegex {
+interface ResolvedRegex {
   readonly topics: readonly string[]
   readonly version: number
   readonly timestampMs: number
