@@ -1,4 +1,4 @@
-import type { DescribedGroupMember, GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
+import type { GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
@@ -99,7 +99,7 @@ function formatOffsetsTable({ groupId, members }: GroupDescription, offsets: rea
   return [headers, ...rows, ...idleRows].map(cells => row(cells, widths)).join('')
 }
 
-function formatMembersTable({ groupId, members, type }: GroupDescription, isVerbose: boolean): string {
+export function formatMembersTable({ groupId, members, type, assignmentEpoch }: GroupDescription, isVerbose: boolean): string {
   const widths = [
     widthOf([groupId]),
     widthOf(members.map(it => it.memberId)),
@@ -107,7 +107,7 @@ function formatMembersTable({ groupId, members, type }: GroupDescription, isVerb
     widthOf(members.map(it => it.clientId)),
     15,
   ]
-  const formatEpoch = (member: DescribedGroupMember) => (type === 'classic' ? missing : String(member.memberEpoch))
+  const formatEpoch = (epoch: number) => (type === 'classic' ? missing : String(epoch))
   const verboseHeaders = isVerbose ? ['CURRENT-EPOCH', 'CURRENT-ASSIGNMENT', 'TARGET-EPOCH', 'TARGET-ASSIGNMENT'] : []
   const headers = ['GROUP', 'CONSUMER-ID', 'HOST', 'CLIENT-ID', '#PARTITIONS', ...verboseHeaders]
   const rows = members.map(it => [
@@ -117,7 +117,12 @@ function formatMembersTable({ groupId, members, type }: GroupDescription, isVerb
     it.clientId,
     it.assignment.length,
     ...(isVerbose
-      ? [formatEpoch(it), formatAssignment(it.assignment), formatEpoch(it), formatAssignment(it.targetAssignment)]
+      ? [
+          formatEpoch(it.memberEpoch),
+          formatAssignment(it.assignment),
+          formatEpoch(assignmentEpoch),
+          formatAssignment(it.targetAssignment),
+        ]
       : []),
   ])
   const verboseWidths = [15, 20, 15, 20]

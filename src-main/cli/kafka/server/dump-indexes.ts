@@ -8,6 +8,7 @@ import { decodeProducerSnapshot } from '../../../../broker-core/broker/storage/p
 import { CommandFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import type { OutputBuffer } from '../../shell/output-buffer.ts'
+import { type TimeIndexEntry, verifyTimeIndex } from './verify-time-index.ts'
 
 interface IndexContext {
   readonly given: Readonly<Record<'index-sanity-check' | 'verify-index-only', boolean>>
@@ -58,14 +59,14 @@ const offsetEntryBytes = 8
 function dumpOffsetIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
   if (runSanityCheckIfRequested(bytes, offsetEntryBytes, path, context, output)) return
   const baseOffset = baseOffsetOf(path)
-  const segmentPath = path.replace(/\.index$/, '.log')
+  const segmentPath = findSegment(path, context)
   const mismatches: string[] = []
   for (let entryStart = 0; entryStart + offsetEntryBytes <= bytes.length; entryStart += offsetEntryBytes) {
     const offset = baseOffset + getInt32(bytes, entryStart)
     const position = getInt32(bytes, entryStart + int32Bytes)
     // A file that is still being written ends with zeros.
     if (entryStart > 0 && offset === baseOffset) break
-    const offsetInLog = lastOffsetAt(segmentPath, position)
+    const offsetInLog = segmentPath === undefined ? undefined : lastOffsetAt(segmentPath, position)
     if (offsetInLog !== undefined && offsetInLog !== offset)
       mismatches.push(`  Index offset: ${offset}, log offset: ${offsetInLog}`)
     if (!context.given['verify-index-only']) output.addText(`offset: ${offset} position: ${position}\n`)
@@ -73,9 +74,16 @@ function dumpOffsetIndex(bytes: Uint8Array, path: string, context: IndexContext,
   if (mismatches.length > 0) context.io.printError([`Mismatches in :${path}`, ...mismatches].join('\n'))
 }
 
-/** The last offset of the batch at this position; -1 if the segment ends before that, and undefined if the segment is missing. */
-function lastOffsetAt(segmentPath: string, position: number): number | undefined {
-  if (!existsSync(segmentPath)) return undefined
+/** Returns the path of the segment that an index belongs to. Without a segment, the index can be printed, but not verified. */
+function findSegment(indexPath: string, { given }: IndexContext): string | undefined {
+  const segmentPath = indexPath.replace(/\.\w+$/, '.log')
+  if (existsSync(segmentPath)) return segmentPath
+  if (given['verify-index-only']) throw new CommandFailure(`cannot verify ${indexPath}: its segment ${segmentPath} is missing`)
+  return undefined
+}
+
+/** The last offset of the batch at this position; -1 if the segment ends before that. */
+function lastOffsetAt(segmentPath: string, position: number): number {
   const file = openSync(segmentPath, 'r')
   try {
     const header = new Uint8Array(batchHeaderBytes)
@@ -90,13 +98,20 @@ const timeEntryBytes = 12
 
 function dumpTimeIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
   if (runSanityCheckIfRequested(bytes, timeEntryBytes, path, context, output)) return
+  const baseOffset = baseOffsetOf(path)
+  const segmentPath = findSegment(path, context)
+  const entries: TimeIndexEntry[] = []
   for (let entryStart = 0; entryStart + timeEntryBytes <= bytes.length; entryStart += timeEntryBytes) {
     const timestampMs = getInt64(bytes, entryStart)
-    const offset = baseOffsetOf(path) + getInt32(bytes, entryStart + int64Bytes)
+    const offset = baseOffset + getInt32(bytes, entryStart + int64Bytes)
     // A file that is still being written ends with zeros.
     if (entryStart > 0 && timestampMs === 0) break
     if (!context.given['verify-index-only']) output.addText(`timestamp: ${timestampMs} offset: ${offset}\n`)
+    entries.push({ timestampMs, offset })
   }
+  if (segmentPath === undefined) return
+  for (const report of verifyTimeIndex(path, entries, { path: segmentPath, baseOffset, nextOffset: undefined }))
+    context.io.printError(report)
 }
 
 /** An entry is a version (int16) and four int64 fields. */
