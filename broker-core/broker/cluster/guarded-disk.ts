@@ -1,8 +1,9 @@
 import type { Disk, DiskFile } from '../../kafka/env/disk.ts'
 
 /**
- * Reports the first failure of a disk, whoever caused it, and throws it on. A node that cannot write its metadata log must stop
- * voting and deciding (DISK-38), even if the request that found the failure only gets an error response.
+ * Reports each failed read or write of a disk, whoever caused it, and rethrows it. A node that cannot write its metadata log must
+ * stop voting and deciding (DISK-38), even if the request that found the failure only gets an error response. Operations in the
+ * background are not guarded.
  */
 export function guardedDisk(disk: Disk, failed: (error: unknown) => void): Disk {
   const guard = <T>(work: () => T): T => {

@@ -13,6 +13,7 @@ export interface DeadLetterOrigin {
 /** A failure shared by dead letters with the same error, application and topic. */
 export interface DeadLetterCause {
   readonly id: string
+  /** The framework that wrote the dead letters, as told by their headers. */
   readonly writer: DeadLetterFormat
   /** The class of the innermost exception. Empty if there is none. */
   readonly exception: string
@@ -69,7 +70,10 @@ export interface DeadLetterDetail {
   readonly message: string
   readonly trace: string | null
   readonly facts: readonly (readonly [name: string, text: string])[]
-  /** `same`: the original has the same key and value as the dead letter. `gone` also covers an offset that now holds another record. */
+  /**
+   * The state of the record that failed. `same`: it has the same key and value as the dead letter. `there`: it exists, but differs.
+   * `gone`: it was deleted, or its offset now holds another record.
+   */
   readonly original: 'same' | 'there' | 'gone' | 'unknown'
   /** Which record a replay sends. Null if the dead letter lacks the payload and the original cannot be read. */
   readonly sends: 'letter' | 'original' | null
@@ -84,22 +88,33 @@ export interface ReplayedRecords {
   readonly state: ReplayState
   readonly atMs: number
   readonly to: string
+  /** The ids of the dead letters. */
   readonly letters: readonly string[]
 }
 
-/** Why a dead letter is not replayed. `elsewhere`: the target already has it, but it was not replayed from this computer. */
+/** Why a dead letter is not replayed. */
 export type LeftOut =
+  /** It was replayed before. */
   | ReplayState
+  /** The target already has it, but it was not replayed from this computer. */
   | 'elsewhere'
+  /** It is no longer in the dead-letter topic. */
   | 'letter-gone'
+  /** It has no payload, and the record that failed no longer exists. */
   | 'original-gone'
+  /** Its headers do not name the original topic and partition. */
   | 'no-origin'
+  /** The original topic does not exist. */
   | 'no-topic'
+  /** The original partition does not exist. */
   | 'no-partition'
+  /** The original topic is internal. */
   | 'internal'
+  /** The original topic is the dead-letter topic itself. */
   | 'same-topic'
 
 export interface ReplayPlan {
+  /** How many dead letters go to each topic. */
   readonly targets: readonly { readonly topic: string; readonly letters: number }[]
   readonly leftOut: Readonly<Partial<Record<LeftOut, number>>>
   /** The number of share-group dead letters whose original, and therefore its headers, no longer exists. */

@@ -15,7 +15,7 @@ import type { LocalSchemas } from './schemas/local-schemas.ts'
 import type { PartSpans } from './spans/field-spans.ts'
 import type { FindCustomDecoder } from './custom/custom-decoder.ts'
 import { readGlueVersion } from './aws-glue.ts'
-import { extraDecoders, detectFraming, hasPlausibleId } from './schemas/find-decoders.ts'
+import { findSchemaDecoders, detectFraming, hasPlausibleId } from './schemas/find-decoders.ts'
 import { KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { createShortcuts, noShortcuts, type PartShortcuts, withEnvelopes } from './shortcuts.ts'
 import { glueKey } from './schemas/schema-keys.ts'
@@ -188,7 +188,7 @@ const fallbackDecoderNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid
 
 /** Returns the first decoder that really uses a schema, rather than being a fallback. */
 const findSchemaDecoder = (choice: DecodingChoice, part: Part, bytes: Uint8Array, record: RecordToDecode): Decoder | undefined =>
-  extraDecoders(choice, part, bytes, record).find(({ name }) => !fallbackDecoderNames.has(name))
+  findSchemaDecoders(choice, part, bytes, record).find(({ name }) => !fallbackDecoderNames.has(name))
 
 /** Explains why the schema that a key or value names is not available. Undefined if it is, or if the bytes probably name none. */
 function findSchemaProblem(

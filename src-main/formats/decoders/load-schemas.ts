@@ -5,7 +5,7 @@ import { readGlueVersion } from './aws-glue.ts'
 import type { DecodingChoice, PartReader } from './decoding.ts'
 import { hasInternalDecoder } from './internal-topics.ts'
 import type { RegistryHints } from './registry-hints.ts'
-import { extraDecoders, detectFraming, hasPlausibleId } from './schemas/find-decoders.ts'
+import { findSchemaDecoders, detectFraming, hasPlausibleId } from './schemas/find-decoders.ts'
 import type { KnownEnvelope, KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { glueKey, type SchemaKey } from './schemas/schema-keys.ts'
 import { isSchema, type Schemas } from './schemas/schemas.ts'
@@ -103,7 +103,7 @@ function cacheEnvelopes(
     if (failureCount >= failedAttemptsMax || isCached()) continue
     const isLoaded = isSchema(choice[source.registry]?.get(source.schema))
     // A shared decoding is a decoder, with the envelope's layout, that also works for other records with this envelope.
-    const sharedDecoding = isLoaded ? tryToShare(extraDecoders(choice, part, bytes, record)[0], bytes) : undefined
+    const sharedDecoding = isLoaded ? tryToShare(findSchemaDecoders(choice, part, bytes, record)[0], bytes) : undefined
     const matchesChosenFormat = choice[part] === 'auto' || choice[part] === sharedDecoding?.layout.format
     // An id may mean two schemas; the second is the "rival". Until the user has been warned of that, each value is tried with both.
     const needsRivalCheck = sharedDecoding?.hasRival === true && !hints[part].hasAmbiguity

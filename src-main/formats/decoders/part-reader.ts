@@ -17,7 +17,7 @@ import { openBrace, openBracket } from '../json/json-bytes.ts'
 import type { RecordContext } from '../log-record.ts'
 import type { LocalSchemas } from './schemas/local-schemas.ts'
 import { customReader } from './custom/custom-reader.ts'
-import { extraDecoders, isNamedInHeaders } from './schemas/find-decoders.ts'
+import { findSchemaDecoders, isNamedInHeaders } from './schemas/find-decoders.ts'
 import { withTextHeaders } from './schemas/framings.ts'
 import type { RegistryHints } from './registry-hints.ts'
 import { declaredAvro, declaresAvro } from './topic-format/declared-avro.ts'
@@ -71,7 +71,7 @@ function createSingleReader(
   const listTopicDecoders = (bytes: Uint8Array, context: RecordContext | undefined) => {
     // `subject` reads Avro without a schema id, using the topic's subject in the registry.
     if (chosen === 'subject' && registryHints !== undefined) return [registryHints.subject.findDecoder(bytes)]
-    const schemaDecoders = extraDecoders(choice, part, bytes, context)
+    const schemaDecoders = findSchemaDecoders(choice, part, bytes, context)
     // The hints track which schemas are used, in order to warn the user about doubtful ones.
     if (chosen === 'auto' || chosen === schemaDecoders[0]?.name) registryHints?.observe(schemaDecoders[0], bytes)
     if (chosen === 'connect') return schemaDecoders.map(decoder => withConnectTypes(decoder, bytes))

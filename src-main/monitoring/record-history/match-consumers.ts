@@ -13,7 +13,7 @@ import type { FetchConnection, Lookup, MemberAtBroker, PartitionTraffic } from '
 interface ConsumerStart {
   readonly groupId: string
   readonly client: Author
-  /** Null for a consumer that assigns partitions itself. */
+  /** Null for a consumer that assigns partitions itself, and if it could be any of several members. */
   readonly member: MemberAtBroker | null
   readonly atMs: number
   /** When it gave up the partition or started anew; Infinity if it has not. */
@@ -81,7 +81,10 @@ function findLookups(member: MemberAtBroker, { sinceMs, untilMs }: Ownership, lo
   return byClient.filter(it => it.atMs - sinceMs <= firstFetchWithinMs).slice(0, 1)
 }
 
-/** The starts of consumers that assign partitions themselves. While a member has the partition, a script that borrows the group id is none of them. */
+/**
+ * The starts of consumers that assign partitions themselves. A lookup while a member of the group owns the partition does not count:
+ * it may come from a script that only borrows the group id.
+ */
 function listStandaloneStarts({ members, lookups }: PartitionTraffic): ConsumerStart[] {
   const membersByGroup = groupedBy(members, it => it.groupId)
   const isAssigned = ({ groupId, atMs }: Lookup) =>
@@ -119,7 +122,7 @@ function beginsAt(fetcher: FetchConnection, { client, atMs, untilMs, committedOf
 const isClosedBefore = ({ connection: { closedMs } }: FetchConnection, untilMs: number): boolean =>
   closedMs !== null && closedMs + rebalanceMs < untilMs
 
-/** A connection that is the only candidate of one consumer is not that of another. */
+/** If a consumer has only one candidate, removes that connection from the candidates of the others. Repeats until nothing changes. */
 function narrowCandidates(consumers: readonly GroupConsumer[]): readonly GroupConsumer[] {
   const taken = new Set(consumers.flatMap(it => (it.candidates.length === 1 ? it.candidates : [])))
   const narrowed = consumers.map(consumer => {
@@ -130,10 +133,14 @@ function narrowCandidates(consumers: readonly GroupConsumer[]): readonly GroupCo
   return hasChanged ? narrowCandidates(narrowed) : consumers
 }
 
-/**
- * Decides about consumers that have candidates in common, which makes them rivals. With fewer connections than rivals, one of the
- * consumers may be paused, and it is unknown which. Unless they all belong to one group, none of them is then matched.
- */
+/** The consumers that share a candidate with one consumer, including that one. */
+interface Contest {
+  readonly rivals: readonly GroupConsumer[]
+  /** How many different candidates the rivals have. */
+  readonly connectionCount: number
+}
+
+/** Decides about consumers that have candidates in common. A consumer whose connection remains doubtful is left out. */
 function resolveSharedCandidates(consumers: readonly GroupConsumer[], applications: ApplicationModel): GroupConsumer[] {
   const claims = groupedBy(
     consumers.flatMap(consumer => consumer.candidates.map(fetcher => ({ consumer, fetcher }))),
@@ -141,21 +148,34 @@ function resolveSharedCandidates(consumers: readonly GroupConsumer[], applicatio
   )
   const listClaimants = (fetcher: FetchConnection) => claims.get(fetcher)?.map(it => it.consumer) ?? []
   return consumers.flatMap(consumer => {
-    const { client, groupId, candidates } = consumer
-    // The rivals include the consumer itself.
-    const rivals = [...new Set(candidates.flatMap(listClaimants))]
-    const connectionCount = new Set(rivals.flatMap(it => it.candidates)).size
-    const rivalsInGroup = rivals.filter(it => it.groupId === groupId).length
-    const mayOwnSpares = opensSpareConnections(client) && hasExclusiveClientId(client, applications)
-    const isGroupCertain = rivalsInGroup === rivals.length && (connectionCount <= rivals.length || mayOwnSpares)
-    if (isGroupCertain) {
-      // The group is certain, so each connection goes to the consumer that started last.
-      const ownConnections = candidates.filter(it => listClaimants(it).at(-1) === consumer)
+    const rivals = [...new Set(consumer.candidates.flatMap(listClaimants))]
+    const contest = { rivals, connectionCount: new Set(rivals.flatMap(it => it.candidates)).size }
+    if (areAllConnectionsOfGroup(consumer, contest, applications)) {
+      // Each connection goes to the consumer that started last.
+      const ownConnections = consumer.candidates.filter(it => listClaimants(it).at(-1) === consumer)
       return ownConnections.map(it => ({ ...consumer, candidates: [it] }))
     }
-    const hasConnectionForEach = connectionCount >= rivals.length && !opensSpareConnections(client)
-    return rivalsInGroup === 1 && hasConnectionForEach ? [consumer] : []
+    return isOneConnectionOfGroup(consumer, contest) ? [consumer] : []
   })
+}
+
+/** True if only the consumer's group claims the connections, and there is no extra one that could be a stranger's. */
+function areAllConnectionsOfGroup(
+  { client, groupId }: GroupConsumer,
+  { rivals, connectionCount }: Contest,
+  applications: ApplicationModel,
+): boolean {
+  if (rivals.some(it => it.groupId !== groupId)) return false
+  const areExtraConnectionsItsOwn = opensSpareConnections(client) && hasExclusiveClientId(client, applications)
+  return connectionCount <= rivals.length || areExtraConnectionsItsOwn
+}
+
+/** True if exactly one of the connections is that of the consumer's group, although it is unknown which. */
+function isOneConnectionOfGroup({ client, groupId }: GroupConsumer, { rivals, connectionCount }: Contest): boolean {
+  const isOnlyRivalOfGroup = rivals.filter(it => it.groupId === groupId).length === 1
+  // With fewer connections than rivals, any of them may be paused. Spare connections could hide that.
+  const hasConnectionForEach = connectionCount >= rivals.length && !opensSpareConnections(client)
+  return isOnlyRivalOfGroup && hasConnectionForEach
 }
 
 /** Other libraries fetch on one connection to each broker. Ours opens another while a Fetch request is waiting. */

@@ -38,18 +38,22 @@ export function isShorthand(text: string): boolean {
 /** Names that a query accepts without quotes. */
 const plainName = /^[\p{L}_@$#][\p{L}\p{N}\p{M}_@$#-]*$/u
 
+/** Whether a path within the value would mean something else without `value.` before it. */
+function needsValuePrefix(steps: readonly PathStep[]): boolean {
+  if (steps.length === 0) return true
+  const startsWithReservedName = steps[0] === 'value' || resolveField(steps).root !== 'value'
+  // In a query, `js:` starts a script.
+  const looksLikeScript = steps.length === 1 && steps[0] === 'js'
+  return startsWithReservedName || looksLikeScript
+}
+
 /** Returns the shortest spelling of a field that is also valid in a query. */
 export function formatField(field: RecordField): string {
   switch (field.root) {
     case 'key':
       return formatPath(['key', ...field.steps], plainName)
-    case 'value': {
-      const short = resolveField(field.steps)
-      // In a query, `js:` starts a script.
-      const isScript = field.steps.length === 1 && field.steps[0] === 'js'
-      const isClear = short.root === 'value' && short.steps === field.steps && field.steps.length > 0 && !isScript
-      return formatPath(isClear ? field.steps : ['value', ...field.steps], plainName)
-    }
+    case 'value':
+      return formatPath(needsValuePrefix(field.steps) ? ['value', ...field.steps] : field.steps, plainName)
     case 'header': {
       const parts = field.name === everyMember ? [] : field.name.split('.')
       const steps: PathStep[] = parts.length > 1 && parts.every(it => plainName.test(it)) ? parts : [field.name]

@@ -6,7 +6,7 @@ import { findEnvelopePart } from '../../contract/envelope.ts'
 import { detectDecoder } from '../../formats/decoders/decode.ts'
 import { DecodeError, type Decoder, type ValueLayout } from '../../formats/decoders/decoder.ts'
 import { newDecoding, type Decoding, type DecodingChoice, type SchemaSources } from '../../formats/decoders/decoding.ts'
-import { extraDecoders } from '../../formats/decoders/schemas/find-decoders.ts'
+import { findSchemaDecoders } from '../../formats/decoders/schemas/find-decoders.ts'
 import { hasEnvelopeHeader, readHeaderFraming, measurePrefix } from '../../formats/decoders/schemas/framings.ts'
 import { isSpringSchemaHeader } from '../../formats/decoders/schemas/spring-header.ts'
 import { isOuterJoinStore } from '../../formats/decoders/streams/guess-layout.ts'
@@ -71,7 +71,7 @@ export class TopicParts {
 
   #areMostlyIntegers(keys: readonly Buffer[], size: 4 | 8): boolean {
     const hasNoSchema = (key: Buffer) =>
-      extraDecoders(this.#decodingChoice, 'key', key, undefined).every(it => it.layout === undefined)
+      findSchemaDecoders(this.#decodingChoice, 'key', key, undefined).every(it => it.layout === undefined)
     const candidates = keys.filter(key => key.length === size && hasNoSchema(key))
     if (candidates.length <= keys.length / 2) return false
     const binaryKeys = candidates.filter(key => decodeReadableText(key) === undefined)
@@ -143,7 +143,7 @@ export class TopicParts {
   /** Creates the replacement of a key or value that cannot be masked. Undefined for a key that names no schema. */
   createPlaceholder(part: 'key' | 'value', record: RecordParts): Uint8Array | undefined {
     const bytes = toBuffer(record[part] as Uint8Array)
-    for (const decoder of extraDecoders(this.#decodingChoice, part, bytes, record))
+    for (const decoder of findSchemaDecoders(this.#decodingChoice, part, bytes, record))
       try {
         const layout = decoder.layout?.(bytes)
         if (layout !== undefined) return createPlaceholder(bytes, layout.start, layout.format === 'json' ? undefined : decoder)
@@ -163,7 +163,7 @@ export class TopicParts {
 
   #fitsSchema(key: Uint8Array, record: RecordParts): boolean {
     try {
-      const decoder = extraDecoders(this.#decodingChoice, 'key', key, record).find(it => it.layout?.(key) !== undefined)
+      const decoder = findSchemaDecoders(this.#decodingChoice, 'key', key, record).find(it => it.layout?.(key) !== undefined)
       return decoder?.decode(key) !== undefined
     } catch (error) {
       if (error instanceof DecodeError) return false
@@ -173,7 +173,7 @@ export class TopicParts {
 
   /** Masks a key or value with its schema if one is found, and otherwise by what its bytes look like. */
   #maskPart(part: 'key' | 'value', bytes: Buffer, record: RecordParts, node: FieldNode): Uint8Array {
-    for (const decoder of extraDecoders(this.#decodingChoice, part, bytes, record)) {
+    for (const decoder of findSchemaDecoders(this.#decodingChoice, part, bytes, record)) {
       const layout = decoder.layout?.(bytes)
       if (layout === undefined) continue
       this.#declareFields(layout, node)

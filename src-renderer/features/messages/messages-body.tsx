@@ -28,8 +28,8 @@ import { texts } from './texts.ts'
 
 /**
  * The table of the Messages view, with its banners and footer. Its rows come from one of three sources: a session, which reads
- * the topic page by page (`isReading`); a scan, which is a submitted search; or the live view. Text that is typed but not
- * submitted (`filter`) narrows the rows of any source. While the list is "following", it stays at its end as new records arrive.
+ * the topic page by page (`isPaging`); a scan, which is a submitted search; or the live view. Text that is typed but not
+ * submitted (`typedText`) narrows the rows of any source. While the list is "following", it stays at its end as new records arrive.
  */
 
 interface MessagesBodyProps {
@@ -42,7 +42,7 @@ interface MessagesBodyProps {
 
 /** The list of messages, from a session, a search or the live view. */
 export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, onCopyLink }: MessagesBodyProps) {
-  const { context, loaded, formats, fields, highlight, session, isReading, live } = unsortedMessages
+  const { context, loaded, formats, fields, highlight, session, isPaging, live } = unsortedMessages
   const columns = useMessageColumns({
     context,
     rows: loaded,
@@ -53,7 +53,7 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
     query: unsortedMessages.searching.search.draft.text,
     sortedBy: unsortedMessages.reading.sorting?.column ?? 'time',
     highlight,
-    session: isReading ? session.session : null,
+    session: isPaging ? session.session : null,
     isLive: live !== null,
   })
   const { all, choice, automaticFields } = columns
@@ -90,11 +90,11 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
 }
 
 /** Whether the range has records, or matches, that are not in the table. */
-function hasMoreRows({ isReading, session, context, scan }: Messages): boolean {
+function hasMoreRows({ isPaging, session, context, scan }: Messages): boolean {
   if (scan !== null) return !scan.isRunning && computeProgress(scan.state) !== 1
   const { atStart, atEnd } = session.window
   const hasOlderRows = !atStart && context.start.kind === 'newest'
-  return isReading && !session.isLoading && (!atEnd || hasOlderRows)
+  return isPaging && !session.isLoading && (!atEnd || hasOlderRows)
 }
 
 interface RowsProps {
@@ -107,17 +107,17 @@ interface RowsProps {
 }
 
 function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsProps) {
-  const { context, rows, session, isReading, live, filter, following } = messages
+  const { context, rows, session, isPaging, live, typedText, following } = messages
   const { connection, topic } = context
   const readOnlyReason = useReadOnlyReason(connection)
   const markedKeys = useComparedKeys(connection, topic)
   // The query whose rows are on screen. It is part of the grid's key, so the list reopens only once a new result has arrived.
-  const rowsQuery = useLast(messages.matching.state === 'waiting' ? undefined : filter) ?? ''
+  const rowsQuery = useLast(messages.matching.state === 'waiting' ? undefined : typedText) ?? ''
   const isFiltered = rowsQuery !== ''
   const { isByColumn, isNewestFirst } = order
   // With a filter or another order, the edges of the list aren't those of the loaded range, so loading there would never end.
-  const loadsMore = isReading && filter === '' && !isByColumn
-  const sourceId = isReading ? session.id : (messages.scan?.id ?? 'live')
+  const loadsMore = isPaging && typedText === '' && !isByColumn
+  const sourceId = isPaging ? session.id : (messages.scan?.id ?? 'live')
   const { opensAt, rememberSelected } = useOpeningRow(messages, sourceId, rowsQuery, isNewestFirst)
   const isReadingNewest = loadsMore && context.start.kind === 'newest'
   const scrollToNewest = () => {
@@ -143,7 +143,7 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
       follows={!isByColumn && (following.isFollowing || (live !== null && !live.isPaused))}
       newCount={isByColumn ? 0 : following.newCount}
       onNewest={isReadingNewest ? scrollToNewest : null}
-      isBusy={isReading && session.isLoading}
+      isBusy={isPaging && session.isLoading}
       empty={<NoRows {...messages} />}
       onSelect={(row, selectionMode) => {
         rememberSelected(row)
@@ -177,13 +177,13 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
  * selected last, unless it now shows another source or the matches of another query.
  */
 function useOpeningRow(messages: Messages, sourceId: string, query: string, isNewestFirst: boolean) {
-  const { context, rows, session, isReading, live } = messages
+  const { context, rows, session, isPaging, live } = messages
   const [lastSelection, setLastSelection] = useState({ source: sourceId, query, row: null as string | null })
   const isFiltered = query !== ''
   const isSameList = lastSelection.source === sourceId && (!isFiltered || lastSelection.query === query)
   const opensAt = openingRow({
     rows,
-    isReading,
+    isPaging,
     isLive: live !== null,
     isFiltered,
     session: session.session,
@@ -206,8 +206,8 @@ function headerMenu(column: string, { sortBy }: RowOrder, onStats: ShowStats): M
  * Returns the index of the first row. When this index decreases, the grid knows that rows were added in front, and keeps its
  * scroll position. A search from the newest record adds its matches in front, so their indexes count backwards: with 3 matches, it is -3.
  */
-function findFirstIndex({ context, isReading, session, live, rows }: Messages, isFiltered: boolean): number {
-  if (isReading && !isFiltered) return session.window.firstIndex
+function findFirstIndex({ context, isPaging, session, live, rows }: Messages, isFiltered: boolean): number {
+  if (isPaging && !isFiltered) return session.window.firstIndex
   if (live !== null) return isFiltered ? 0 : live.shown.firstIndex
   return context.start.kind === 'newest' ? -rows.length : 0
 }

@@ -44,7 +44,7 @@ export function MessagesView(props: MessagesViewProps) {
 
 function OpenedMessages({ opening: initialState, ...props }: MessagesViewProps & { readonly opening: TabState }) {
   const messages = useMessages(props, initialState)
-  const { context, reading, live, isReading, session } = messages
+  const { context, reading, live, isPaging, session } = messages
   const [columns, setColumns] = useState<ColumnsInView | null>(null)
   const isActiveTab = useIsActiveTab()
   const stats = useStatsPanel(props, messages)
@@ -66,7 +66,7 @@ function OpenedMessages({ opening: initialState, ...props }: MessagesViewProps &
       isShown={isActiveTab}
       isLive={live !== null}
       hasSidePanel={props.isInspecting || stats.isShown}
-      isLoadingRows={isReading && session.isLoading}
+      isLoadingRows={isPaging && session.isLoading}
       chosen={chosenSpan(reading.choice, context)}
       onChoose={(timestampMs, untilMs) => reading.choose({ ...reading.choice, kind: 'between', timestampMs, untilMs })}
     >
@@ -159,7 +159,7 @@ function Toolbar({ page, messages, columns, stats: { button, isShown, toggle }, 
 function copyViewLink({ connection, topic, at, isInspecting }: MessagesViewProps, messages: Messages): void {
   const { selected, searching } = messages
   const inspectedRecord = isInspecting && selected !== null ? { selected: rowKey(selected) } : {}
-  const viewState = { ...messages.shown, ...inspectedRecord }
+  const viewState = { ...messages.urlState, ...inspectedRecord }
   if (hasCode(searching.search.draft.text))
     toast({ level: 'info', title: texts.foot.codeOmitted, detail: texts.foot.linkWithoutCode })
   copyLink({ kind: 'topic', connection, topic, view: 'messages', shown: viewState, ...(at === undefined ? {} : { at }) })

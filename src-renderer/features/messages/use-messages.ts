@@ -30,9 +30,8 @@ import { useOpenView } from './views/open-view.tsx'
 
 /**
  * The state of the Messages view. The loaded rows come from one of three sources: a session that reads the topic page by page
- * (`isReading`), a scan (a submitted search), or the live view. Query text that is typed but not yet submitted (`filter`) narrows
+ * (`isPaging`), a scan (a submitted search), or the live view. Query text that is typed but not yet submitted (`typedText`) narrows
  * the `loaded` rows down to `rows`.
- * The user's choices are saved twice: in the URL (`shown`), for links, and in the tab's state, for returning to the tab.
  */
 
 export interface SidePane {
@@ -60,58 +59,26 @@ const noFields: string[] = []
 
 /** The state of the Messages view: the user's settings and the rows that are loaded for them. */
 export function useMessages(props: MessagesViewProps, initialState: TabState) {
-  const [openView] = useOpenView()
   const source = useSource(props, initialState)
-  const { reading, context, searching, session, isReading, live, loaded, filter: typedText, scan } = source
-  const { caseSensitive } = searching.search.draft
-  const timeZone = useTimeZone()
-  const typedFilter = useMemo(
-    () => draftToFilter({ text: typedText, caseSensitive }, { timeZone }),
-    [typedText, caseSensitive, timeZone],
-  )
-  const matching = useMatchingRows(context, loaded, typedFilter, live !== null)
-  const { rows } = matching
-  /** Everything that selects the rows, for exports and copies. */
-  const rowFilter = combineFilters([searching.filter, typedFilter])
-  const findSearchExplanation = () => (scan === null ? live?.buffer.explanation : totals(scan.state).explanation)
-  const explanation = matching.explanation ?? findSearchExplanation()
+  const { context, searching, session, isPaging, loaded, typedText, scan } = source
+  const narrowed = useNarrowedRows(source)
   useCodeNotice(props.shown)
-  const canFollowNewRecords = isReading && context.start.kind === 'newest' && typedText.trim() === ''
+  const canFollowNewRecords = isPaging && context.start.kind === 'newest' && typedText.trim() === ''
   const following = useFollowing(session, canFollowNewRecords)
   const formats = useFormats(loaded)
-  const filterToHighlight = typedFilter ?? searching.filter
-  const highlight = useMemo(() => filterToHighlight && buildHighlight(filterToHighlight), [filterToHighlight])
   const { selected, select } = useSelection(props, initialState, source)
-  const { addTerm, isSelectedMatch } = useSelectedMatch(searching, selected, rows)
-  useInspectorReset(props, combineFilters([scan?.request.filter ?? null, typedFilter]), isSelectedMatch)
-  const { choice, partitions, isolation, showControl, sorting } = reading
-  const { search, fieldFilters } = searching
-  const userChoices = { choice, partitions, isolation, showControl, sorting, search, fieldFilters, openView }
-  const urlState = viewToUrlState(userChoices, props.at)
-  useUrlSync(urlState, searchToUrlState(search), props)
-  const onTopRow = useTabState(props, topRow => {
-    const isScrolled = !following.isFollowing && topRow !== undefined && session.session !== null
-    return {
-      ...userChoices,
-      isInspecting: props.isInspecting,
-      selected: selected === null ? null : { partition: selected.partition, offset: selected.offset },
-      position: isScrolled ? positionOfRow(session.window, topRow, session.session) : null,
-    }
-  })
+  const { addTerm, isSelectedMatch } = useSelectedMatch(searching, selected, narrowed.rows)
+  useInspectorReset(props, combineFilters([scan?.request.filter ?? null, narrowed.typedFilter]), isSelectedMatch)
+  const { urlState, onTopRow } = useSavedChoices(props, source, { selected, isFollowing: following.isFollowing })
   return {
     ...source,
-    rows,
-    typedFilter,
-    rowFilter,
-    matching,
-    explanation,
+    ...narrowed,
     following,
     formats,
-    highlight,
     selected,
     select,
     addTerm,
-    shown: urlState,
+    urlState,
     onTopRow,
     /** The view was opened with a query that only runs once the user presses Enter. */
     opensWaiting: initialState.search.submitted === null && mustWaitForEnter(initialState.search.draft.text),
@@ -136,16 +103,70 @@ function useSource({ connection, topic }: MessagesViewProps, initialState: TabSt
     batchFacts,
     filter: searching.filter,
   })
-  const isReading = !isLive && scan === null
-  const session = useSession(isReading ? context : null, { fields, batchFacts, showControl }, round, initialState.position)
+  const isPaging = !isLive && scan === null
+  const session = useSession(isPaging ? context : null, { fields, batchFacts, showControl }, round, initialState.position)
   const loaded = scan?.rows ?? (isLive ? tail.shown.rows : session.window.rows)
-  const filter = useMemo(() => narrowingText(search), [search])
+  const typedText = useMemo(() => narrowingText(search), [search])
   const live = isLive ? tail : null
-  return { fields, setFields, reading, context, startAt, searching, scan, live, isReading, session, loaded, filter }
+  return { fields, setFields, reading, context, startAt, searching, scan, live, isPaging, session, loaded, typedText }
+}
+
+type Source = ReturnType<typeof useSource>
+
+/** Narrows the loaded rows down to those that match the typed text. */
+function useNarrowedRows({ context, searching, live, scan, loaded, typedText }: Source) {
+  const { caseSensitive } = searching.search.draft
+  const submittedFilter = searching.filter
+  const timeZone = useTimeZone()
+  const typedFilter = useMemo(
+    () => draftToFilter({ text: typedText, caseSensitive }, { timeZone }),
+    [typedText, caseSensitive, timeZone],
+  )
+  const matching = useMatchingRows(context, loaded, typedFilter, live !== null)
+  const explainSubmittedQuery = () => (scan === null ? live?.buffer.explanation : totals(scan.state).explanation)
+  const filterToHighlight = typedFilter ?? submittedFilter
+  const highlight = useMemo(() => filterToHighlight && buildHighlight(filterToHighlight), [filterToHighlight])
+  return {
+    rows: matching.rows,
+    matching,
+    typedFilter,
+    /** Everything that selects the rows, for exports and copies. */
+    rowFilter: combineFilters([submittedFilter, typedFilter]),
+    explanation: matching.explanation ?? explainSubmittedQuery(),
+    highlight,
+  }
+}
+
+interface ListState {
+  readonly selected: RecordRow | null
+  /** True while the list stays at its end as new records arrive. */
+  readonly isFollowing: boolean
+}
+
+/** Saves the user's choices twice: in the URL, for links, and in the tab's state, for returning to the tab. */
+function useSavedChoices(props: MessagesViewProps, source: Source, { selected, isFollowing }: ListState) {
+  const [openView] = useOpenView()
+  const { choice, partitions, isolation, showControl, sorting } = source.reading
+  const { search, fieldFilters } = source.searching
+  const userChoices = { choice, partitions, isolation, showControl, sorting, search, fieldFilters, openView }
+  const urlState = viewToUrlState(userChoices, props.at)
+  useUrlSync(urlState, searchToUrlState(search), props)
+
+  const { session: openedSession, window: rowWindow } = source.session
+  const onTopRow = useTabState(props, topRow => {
+    const isScrolled = !isFollowing && topRow !== undefined && openedSession !== null
+    return {
+      ...userChoices,
+      isInspecting: props.isInspecting,
+      selected: selected === null ? null : { partition: selected.partition, offset: selected.offset },
+      position: isScrolled ? positionOfRow(rowWindow, topRow, openedSession) : null,
+    }
+  })
+  return { urlState, onTopRow }
 }
 
 /** Holds the selected row, and selects the record that a link or the restored tab names. */
-function useSelection({ onInspect }: MessagesViewProps, initialState: TabState, source: ReturnType<typeof useSource>) {
+function useSelection({ onInspect }: MessagesViewProps, initialState: TabState, source: Source) {
   const { context, reading, session, loaded } = source
   const [selected, setSelected] = useState<RecordRow | null>(null)
   const select = (row: RecordRow) => {

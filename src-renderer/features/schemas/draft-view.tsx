@@ -43,14 +43,18 @@ interface DraftViewProps {
 /** Edits a schema, and checks it against the registry and real records before it is registered. */
 export function DraftView({ connection, subject, version, base, draft, onChange, onRegistered, children }: DraftViewProps) {
   const isChanged = draft.schema !== base?.text || JSON.stringify(draft.references) !== JSON.stringify(base.references)
-  const request = { connection, subject, ...draft, schema: draft.schema || ' ', references: [...draft.references] }
+  // The contract rejects an empty schema. A blank one reaches the registry, which says what is wrong with it.
+  const schema = draft.schema === '' ? ' ' : draft.schema
+  const request = { connection, subject, ...draft, schema, references: [...draft.references] }
   const debouncedRequest = useDebounced(request, debounceMs)
   // The verdict says whether the draft is valid, and compatible with the subject's earlier versions.
   const { data: verdict, failure } = useCall('registry.judge', isChanged ? debouncedRequest : null)
-  const isValid = !isChanged || (verdict !== undefined && verdict.state !== 'invalid')
-  const recordCheck = useRecordCheck(connection, subject, base !== undefined && isValid ? debouncedRequest : null)
+  const isKnownToBeValid = !isChanged || (verdict !== undefined && verdict.state !== 'invalid')
+  const canCheckRecords = base !== undefined && isKnownToBeValid
+  const recordCheck = useRecordCheck(connection, subject, canCheckRecords ? debouncedRequest : null)
   const copyOf = isChanged ? undefined : base?.version
-  const headline = describeDraft({ version, copyOf, verdict: verdict ?? (failure && 'failed'), fit: recordCheck.state.data })
+  const hasCheckFailed = verdict === undefined && failure !== undefined
+  const headline = describeDraft({ version, copyOf, verdict: hasCheckFailed ? 'failed' : verdict, fit: recordCheck.state.data })
   const panesRef = useRef<HTMLDivElement>(null)
   // The button that replaces the draft unmounts, so move the focus first.
   const replace = (next: SchemaDraft | null) => {
@@ -77,7 +81,7 @@ export function DraftView({ connection, subject, version, base, draft, onChange,
         />
         {base !== undefined && (
           <RecordCheckPanel connection={connection} recordCheck={recordCheck} isInvalid={verdict?.state === 'invalid'}>
-            {verdict?.repair && <Repair repair={verdict.repair} onApply={schema => replace({ ...draft, schema })} />}
+            {verdict?.repair && <Repair repair={verdict.repair} onApply={repaired => replace({ ...draft, schema: repaired })} />}
           </RecordCheckPanel>
         )}
       </div>
@@ -94,8 +98,8 @@ const Repair = ({ repair, onApply }: { readonly repair: SchemaRepair; readonly o
 )
 
 function toStepState(verdict: SchemaVerdict | undefined): DraftStep['state'] {
-  if (verdict === undefined) return 'open'
-  return verdict.state === 'compatible' ? 'fits' : 'refused'
+  if (verdict === undefined) return 'unchecked'
+  return verdict.state === 'compatible' ? 'compatible' : 'rejected'
 }
 
 function registerBlockedReason(isChanged: boolean, verdict: SchemaVerdict | undefined): string | undefined {

@@ -104,7 +104,7 @@ function Subject({ route, detail, onReload }: SubjectProps) {
           <div className={styles.lead}>
             <Headline {...describeVersion({ ...shown, latest: latest?.version, uses, nowMs: asOfMs })} />
           </div>
-          {strip(edited === null ? undefined : { version: next, state: 'open', onOpen: () => setView('change') })}
+          {strip(edited === null ? undefined : { version: next, state: 'unchecked', onOpen: () => setView('change') })}
         </>
       )}
       <Loaded state={state}>

@@ -33,7 +33,7 @@ const stepsMax = 5
 
 export interface DraftStep {
   readonly version: number
-  readonly state: 'open' | 'fits' | 'refused'
+  readonly state: 'unchecked' | 'compatible' | 'rejected'
   readonly onOpen?: () => void
 }
 

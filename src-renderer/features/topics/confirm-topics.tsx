@@ -14,7 +14,7 @@ import { formatList } from '../../../src-main/shared/text/lists.ts'
 import type { TopicRow } from './list/topic-rows.ts'
 import styles from './topics.module.css'
 import { texts } from './texts.ts'
-import { currentMs } from './list/updated-column.tsx'
+import { staleAfterMs } from './list/updated-column.tsx'
 
 export interface TopicsDialogProps {
   readonly connection: string
@@ -106,7 +106,7 @@ function DataLoss({ connection, rows }: { readonly connection: string; readonly 
         {rows.length > listedMax && <div className={styles.listRow}>{lossWords.more(rows.length - listedMax)}</div>}
       </div>
       {data?.incomplete !== undefined && <p className="warn">{data.incomplete}</p>}
-      {oldestCountAgeMs >= currentMs && <p className="muted">{lossWords.oldCounts(formatDuration(oldestCountAgeMs))}</p>}
+      {oldestCountAgeMs >= staleAfterMs && <p className="muted">{lossWords.oldCounts(formatDuration(oldestCountAgeMs))}</p>}
     </>
   )
 }

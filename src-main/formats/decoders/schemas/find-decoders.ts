@@ -25,7 +25,7 @@ const noDecoders: readonly Decoder[] = []
 const noHeaders: RecordContext['headers'] = []
 
 /** The decoders of the schemas that may describe a part, the likeliest first. */
-export function extraDecoders(
+export function findSchemaDecoders(
   sources: TopicSchemas,
   part: 'key' | 'value' | 'header',
   bytes: Uint8Array,

@@ -6,7 +6,7 @@ import { formatCount } from '../../../shared/text/numbers.ts'
 import type { RecordContext } from '../../log-record.ts'
 import { readGlueVersion } from '../aws-glue.ts'
 import { DecodeError, type Decoder, type SchemaCheck, SchemaMismatch } from '../decoder.ts'
-import { extraDecoders, detectFraming, hasPlausibleId, type TopicSchemas } from '../schemas/find-decoders.ts'
+import { findSchemaDecoders, detectFraming, hasPlausibleId, type TopicSchemas } from '../schemas/find-decoders.ts'
 import { glueKey } from '../schemas/schema-keys.ts'
 import { isSchema, type RegisteredSchema, type SchemaLookup } from '../schemas/schemas.ts'
 
@@ -45,14 +45,14 @@ export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, cac
   const { name, lookup, isCertain } = reference
   if (lookup === 'missing') return { state: 'missing', isCertain, problem: `the registry has no ${name}` }
   if (!isSchema(lookup)) return { state: 'unavailable', isCertain, problem: lookup?.problem ?? `${name} could not be fetched` }
-  const [decoder] = extraDecoders(sources, ...checked)
-  const isInvalidSchema = decoder === undefined || decoder.name === 'hex'
-  if (isInvalidSchema) return { state: 'unavailable', isCertain, problem: `${name} is invalid` }
+  const [decoder] = findSchemaDecoders(sources, ...checked)
+  // If a schema cannot be compiled, its decoder only shows the bytes in hex.
+  if (decoder === undefined || decoder.name === 'hex') return { state: 'unavailable', isCertain, problem: `${name} is invalid` }
   const { registeredAs } = lookup
   // An id of the topic's own subject is no coincidence, unless the value may be a number.
   const hasTopicSubject = part === 'value' && registeredAs?.subject === `${sources.topic}-value` && !hasNumberSize(bytes)
   const commonFields = { schema: lookup, isCertain: isCertain || hasTopicSubject }
-  const check = checkAgainstSchema(decoder, bytes, cachedDecoder?.compact ?? decoder.compact)
+  const check = checkAgainstSchema(decoder, bytes, cachedDecoder)
   if (check === undefined) return { ...commonFields, state: 'valid' }
   if ('unchecked' in check) return { ...commonFields, state: 'unchecked', problem: check.unchecked }
   const title = registeredAs === undefined ? name : `${registeredAs.subject} version ${registeredAs.version}`
@@ -78,22 +78,32 @@ function findSchemaReference(sources: TopicSchemas, ...[part, bytes, context]: C
   return { name: 'its schema', lookup: lookupWithoutRegistry('no schema registry is configured'), isCertain: false }
 }
 
-function checkAgainstSchema(decoder: Decoder, bytes: Uint8Array, compact: Decoder['compact']): SchemaCheck {
+/** Returns undefined if the bytes match the decoder's schema. */
+function checkAgainstSchema(decoder: Decoder, bytes: Uint8Array, cachedDecoder: Decoder | undefined): SchemaCheck {
   try {
-    // The decoded text is not needed. Decoding throws if the bytes are malformed, so the cheapest way to decode is enough.
-    const charsMax = 1
-    if (compact === undefined) decoder.decodeStart?.(bytes, charsMax)
-    else compact(bytes)
-    // Glue's decoder for JSON doesn't parse the text in `compact`, so it needs a full decode.
-    const isGlueJson = decoder.name === 'json' && decoder.decodeStart === undefined
-    if (isGlueJson) decoder.decode(bytes)
+    assertDecodable(decoder, bytes, cachedDecoder)
     return decoder.check?.(bytes)
   } catch (error) {
-    if (!(error instanceof DecodeError)) return { unchecked: (error as Error).message }
-    if (!(error instanceof SchemaMismatch)) return { misfit: error.message }
-    // A decoder without `layout` may have decompressed the payload. A position in that is not a position in the record.
-    const { detail, unreadBytes } = error
-    const isLocated = unreadBytes !== undefined && decoder.layout !== undefined
-    return { misfit: isLocated ? `at byte ${formatCount(bytes.length - unreadBytes)}, ${detail}` : detail }
+    if (error instanceof SchemaMismatch) return { misfit: describeMismatch(error, decoder, bytes) }
+    if (error instanceof DecodeError) return { misfit: error.message }
+    return { unchecked: (error as Error).message }
   }
+}
+
+/** Throws DecodeError for malformed bytes. The text is not needed, so this uses the cheapest method that the decoder has. */
+function assertDecodable(decoder: Decoder, bytes: Uint8Array, cachedDecoder: Decoder | undefined): void {
+  const decodeUnformatted = cachedDecoder?.compact ?? decoder.compact
+  const charsMax = 1
+  if (decodeUnformatted === undefined) decoder.decodeStart?.(bytes, charsMax)
+  else decodeUnformatted(bytes)
+  // AWS Glue's decoder is the only one for JSON that lacks `decodeStart`. It parses the text only in `decode`.
+  const isGlueJson = decoder.name === 'json' && decoder.decodeStart === undefined
+  if (isGlueJson) decoder.decode(bytes)
+}
+
+function describeMismatch({ detail, unreadBytes }: SchemaMismatch, decoder: Decoder, bytes: Uint8Array): string {
+  // Only a decoder that reads the record's own bytes can give their layout. Another may have decompressed them first.
+  const readsInPlace = decoder.layout !== undefined
+  if (unreadBytes === undefined || !readsInPlace) return detail
+  return `at byte ${formatCount(bytes.length - unreadBytes)}, ${detail}`
 }

@@ -19,10 +19,10 @@ type Subscriber = ObservedMember & { readonly topics: readonly string[]; readonl
 
 /** How long the subscriptions of two members must have differed. */
 const differingMinMs = 3_000
-/** The longer threshold for members that may be the old and new version of one application. */
+/** How long a rolling deployment may take. In that time, the old and the new version of an application may differ. */
 const deploymentMaxMs = 120_000
-/** Members that subscribe within this time were started together. */
-const startedTogetherMs = 1_000
+/** Members that start or stop within this time of each other do so together. */
+const simultaneousMs = 1_000
 /** In larger groups, each subscription is represented by its most recently active members. */
 const comparedMax = 200
 
@@ -62,15 +62,16 @@ function selectCompared(members: readonly Subscriber[]): Subscriber[] {
 
 /** A new version starts later than the old one, and either keeps some of its topics or replaces one of its members. */
 function mayBeDeployment(older: Subscriber, newer: Subscriber, members: readonly Subscriber[]): boolean {
-  const haveStartedTogether = newer.topicsSinceMs - older.topicsSinceMs < startedTogetherMs
+  const haveStartedTogether = newer.topicsSinceMs - older.topicsSinceMs < simultaneousMs
   if (haveStartedTogether) return false
   if (newer.topics.some(topic => older.topics.includes(topic))) return true
   const oldVersionMembers = members.filter(it => it.subscription === older.subscription)
   const stoppedMembers = oldVersionMembers.filter(it => it.end !== null || it.disconnectedMs !== null)
-  // A replaced member stopped while `older` kept running, and not long before `newer` started.
-  const wasReplaced = ({ lastMs }: Subscriber) =>
-    lastMs < older.lastMs - startedTogetherMs && lastMs > newer.firstMs - deploymentMaxMs
-  return stoppedMembers.some(wasReplaced)
+  return stoppedMembers.some(stopped => {
+    const hasStoppedAlone = older.lastMs - stopped.lastMs > simultaneousMs
+    const isFollowedByNewVersion = newer.firstMs - stopped.lastMs < deploymentMaxMs
+    return hasStoppedAlone && isFollowedByNewVersion
+  })
 }
 
 function describeMismatch(
@@ -81,7 +82,8 @@ function describeMismatch(
   const [older, newer] = pair
   const { groupId } = older
   const currentMembers = groupMembers.filter(it => it.lastMs >= newer.topicsSinceMs)
-  const unassigned = findUnassigned(context, currentMembers)
+  const unassigned = countUnassigned(context, currentMembers)
+  const unassignedCount = unassigned.reduce((sum, it) => sum + it.partitionCount, 0)
   const describe = (it: Subscriber) => `${clientName(context.clientOf(it))} subscribes to ${formatList(it.topics)}`
   const bothSubscriptions = `${describe(older)}; ${describe(newer)}.`
   const clients = pair.map(it => context.clientOf(it))
@@ -106,15 +108,18 @@ function describeMismatch(
     ...commonFields,
     id: 'unread-subscription',
     harm: Harm.fromState('records-unreachable', unassigned),
-    sentence: `No member of ${groupId} consumes ${plural(unassigned.length, 'partition')} of ${formatList(distinct(unassigned.map(it => it.topic)))}.`,
+    sentence: `No member of ${groupId} consumes ${plural(unassignedCount, 'partition')} of ${formatList(unassigned.map(it => it.topic))}.`,
     evidence: `The members subscribe to different topics: ${bothSubscriptions} Those partitions were assigned to no member that subscribes to them.`,
   })
 }
 
-/**
- * Returns the topic of each partition that is assigned to no subscriber. Empty if a rebalance may be incomplete, or members may be hidden.
- */
-function findUnassigned({ seesAllClients, topics }: ClientContext, members: readonly Subscriber[]): { readonly topic: string }[] {
+interface UnassignedPartitions {
+  readonly topic: string
+  readonly partitionCount: number
+}
+
+/** Counts the partitions that are assigned to no subscriber. Empty if a rebalance may be incomplete, or members may be hidden. */
+function countUnassigned({ seesAllClients, topics }: ClientContext, members: readonly Subscriber[]): UnassignedPartitions[] {
   if (!seesAllClients) return []
   const hasFinalAssignment = (it: Subscriber) =>
     it.protocol === 'classic' && it.joiningSinceMs === null && it.heartbeatMs !== null
@@ -122,8 +127,8 @@ function findUnassigned({ seesAllClients, topics }: ClientContext, members: read
   return [...new Set(members.flatMap(it => it.topics))].flatMap(topic => {
     const subscribers = members.filter(it => it.topics.includes(topic))
     const assignedPartitions = subscribers.flatMap(it => it.assigned ?? []).filter(it => it.topic === topic)
-    const unassignedCount = (topics.get(topic)?.partitions ?? 0) - new Set(assignedPartitions.map(it => it.partition)).size
-    return Array.from({ length: Math.max(0, unassignedCount) }, () => ({ topic }))
+    const partitionCount = (topics.get(topic)?.partitions ?? 0) - new Set(assignedPartitions.map(it => it.partition)).size
+    return partitionCount > 0 ? [{ topic, partitionCount }] : []
   })
 }
 

@@ -1,6 +1,6 @@
 // Follows the committed offsets of groups from sample to sample, and finds out what keeps the stalled ones from consuming.
 // An "obstacle" is a reason that is not the group's fault: an open transaction, or a lag that consists only of transaction
-// markers. A partition with an obstacle is "excused": the clock that measures its stall starts again.
+// markers. While a partition has an obstacle, the clock that measures its stall starts again.
 // Example: a group has had a lag of 1 for a minute. A fetch shows that this offset is a commit marker, so the group is not stuck.
 // A large cluster (`budget.isLimited`) has a budget for requests, so its groups are sampled and checked in turns.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
@@ -78,7 +78,7 @@ export class FollowedGroups {
         state: group.state,
         coordinatorId: group.coordinatorId,
         partitions: lag.lags.list(),
-        sortedList: lag.lags.partitions,
+        partitionIds: lag.lags.partitions,
         isReset: lag.reset !== null,
         wasQueued: lag.wasQueued,
       })
@@ -116,7 +116,7 @@ export class FollowedGroups {
   }
 
   /** Restarts the stall clock of each partition that has an obstacle, has no leader, or whose Streams task is restoring its state. */
-  excuse(groups: readonly SampledGroup[], sample: ClusterSample): void {
+  restartWait(groups: readonly SampledGroup[], sample: ClusterSample): void {
     const blockedGroupsByPartition = new Map(
       this.obstacles.held.map(it => [toPartitionKey(it.topic, it.partition), it.waitingGroups]),
     )
@@ -129,12 +129,12 @@ export class FollowedGroups {
         if (hasRecords === true) progress.confirmRecord(partitionLag)
         const hasOnlyMarkers = hasRecords === false
         if (hasOnlyMarkers || !hasLeader(sample, partitionLag) || isBlockedByTransaction(partitionLag, group.group))
-          progress.excuse(partitionLag, sample.asOfMs)
+          progress.restartWait(partitionLag, sample.asOfMs)
       }
       // A Streams task cannot consume while it is restoring its state.
       const members = group.type === 'streams' ? (this.#sources.sampler.description(group.group)?.members ?? []) : []
       for (const partition of members.flatMap(it => it.restoring ?? []))
-        this.progress(group.group)?.excuse(partition, sample.asOfMs)
+        this.progress(group.group)?.restartWait(partition, sample.asOfMs)
     }
   }
 
@@ -151,7 +151,7 @@ export class FollowedGroups {
   #listStalled(group: SampledGroup): PartitionLag[] {
     const isStalled = ({ partitionLag, progress }: LaggingPartition) => {
       const partitionProgress = progress.of(partitionLag)
-      if (partitionProgress === undefined || partitionProgress.movedMs === null || partitionProgress.wasExcused) return true
+      if (partitionProgress === undefined || partitionProgress.lastCommitMs === null || partitionProgress.wasBlocked) return true
       const asOfMs = progress.lastMs ?? 0
       return asOfMs - (partitionProgress.waitingSinceMs ?? asOfMs) >= obstacleCheckAfterMs
     }

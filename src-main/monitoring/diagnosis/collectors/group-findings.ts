@@ -102,7 +102,7 @@ export class GroupFindings {
     await this.#checkObstacles(admitted ?? sampler.now.value.groups)
     const sample = sampler.now.value
     // Time spent behind an obstacle must not count as a stall.
-    this.#followed.excuse(admitted ?? sample.groups, sample)
+    this.#followed.restartWait(admitted ?? sample.groups, sample)
     const round: Round = { sample, activity, shareGroups, clientDrafts: indexByGroup(clientDrafts), examined: new Map() }
     this.#round = round
     this.#roundCount += 1

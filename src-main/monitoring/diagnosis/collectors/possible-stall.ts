@@ -22,7 +22,7 @@ export function mayBeStalled(
     const hasOnlyYoungRecords = at.lagMs !== null && at.lagMs < lateInTurnMs
     if (!at.isBehind || hasOnlyYoungRecords) return false
     const partitionProgress = progress.of(at)
-    const lastCommitMs = partitionProgress?.movedMs ?? null
+    const lastCommitMs = partitionProgress?.lastCommitMs ?? null
     const commitIntervalsMs = partitionProgress?.waits.map(it => it.untilMs - it.fromMs) ?? []
     const withoutCommitMs = (progress.lastMs ?? 0) - (lastCommitMs ?? progress.settledSinceMs)
     const overdueMs = Math.max(minStallThresholdMs, 2 * Math.max(0, ...commitIntervalsMs))

@@ -21,7 +21,8 @@ import {
   checkUnassigned,
 } from './offsets.ts'
 import { isAwaitingCommit, judgeTrend } from './lag-trend.ts'
-import { checkLag, checkNotReady, isKeepingUp, verdictWithoutFindings } from './pace.ts'
+import { isKeepingUp } from './keeping-up.ts'
+import { checkLag, checkNotReady, verdictWithoutFindings } from './pace.ts'
 import { checkDrops, checkShareGroup } from './share-groups.ts'
 import {
   type PartitionState,
@@ -203,9 +204,9 @@ function judgePace(context: GroupContext, stoppedCount: number) {
   const laggingPartitions = partitions.filter(it => it.waiting > 0)
   // If the whole group has stopped, only the samples since then show its trend. Earlier ones would show the lag falling at commits.
   const isAllStopped = hasNoConsumer || (hasStopped && stoppedCount >= laggingPartitions.length)
-  // `settledSinceMs` is when the group entered its current state, and `movedMs` is the time of a partition's last commit.
+  // `settledSinceMs` is when the group entered its current state.
   const emptySinceMs = hasNoConsumer ? context.progress.settledSinceMs : 0
-  const lastCommitMs = laggingPartitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
+  const lastCommitMs = laggingPartitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
   const sinceMs = isAllStopped ? Math.max(emptySinceMs, lastCommitMs) : 0
   const relevantSamples = sinceMs === 0 ? totals : totals.filter(it => it.atMs >= sinceMs)
   const trend = judgeTrend(detail.summary, relevantSamples, {

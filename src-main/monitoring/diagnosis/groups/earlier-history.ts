@@ -61,10 +61,10 @@ export function withEarlierProgress(
   return {
     ...progress,
     waitingSinceMs: Math.min(progress.waitingSinceMs, Math.max(oldestRecordMs, offsetFirstSeenMs ?? 0)),
-    movedMs: hasCommitted ? offsetFirstSeenMs : null,
+    lastCommitMs: hasCommitted ? offsetFirstSeenMs : null,
     producedMs: progress.producedMs ?? (wasProducedToSinceCommit ? lastProducedMs : null),
     behindSinceMs: hasBacklog ? oldestRecordMs : null,
-    workedOffMs: hasBacklog ? offsetFirstSeenMs : null,
+    lastBacklogCommitMs: hasBacklog ? offsetFirstSeenMs : null,
   }
 }
 

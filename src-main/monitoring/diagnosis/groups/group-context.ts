@@ -61,7 +61,7 @@ export interface Owner {
   /** Whether enough commits were seen to tell when one is overdue. */
   readonly isCommitIntervalKnown: boolean
   /** The longest time that records waited for the last commit of their partition. */
-  readonly lastWaitMs: number
+  readonly lastCommitIntervalMs: number
 }
 
 export interface MemberContext extends Owner {
@@ -150,7 +150,7 @@ function buildPartitionState(
   const sampledProgress = groupProgress.of(partition)
   // A wait that was already running at the first sample may have begun earlier, which the client activity can tell.
   const wasWaitingAtStart =
-    sampledProgress !== undefined && sampledProgress.waitingSinceMs === groupProgress.startedMs && !sampledProgress.wasExcused
+    sampledProgress !== undefined && sampledProgress.waitingSinceMs === groupProgress.startedMs && !sampledProgress.wasBlocked
   const progress =
     wasWaitingAtStart && input.clientActivity
       ? withEarlierProgress(sampledProgress, partition, detail, input.clientActivity)
@@ -208,13 +208,13 @@ function buildOwner(
 ): Owner {
   let waitCount = 0
   let longestWaitMs = 0
-  let lastWaitMs = 0
+  let lastCommitIntervalMs = 0
   for (const { progress } of partitions) {
     if (progress === undefined || progress.waits.length === 0) continue
     const waits = summarizeWaits(progress.waits, rebalances)
     waitCount = Math.max(waitCount, waits.count)
     longestWaitMs = Math.max(longestWaitMs, waits.longestMs)
-    lastWaitMs = Math.max(lastWaitMs, waits.lastMs)
+    lastCommitIntervalMs = Math.max(lastCommitIntervalMs, waits.lastMs)
   }
   const commits = waitCount >= sureAfterCommits ? undefined : activity?.commits
   const pauses = summarizeWaits(commits === undefined ? [] : listCommitPauses(commits), rebalances)
@@ -222,7 +222,7 @@ function buildOwner(
     partitions,
     commitIntervalMs: waitCount + pauses.count === 0 ? null : Math.max(longestWaitMs, pauses.longestMs),
     isCommitIntervalKnown: Math.max(waitCount, pauses.count) >= sureAfterCommits,
-    lastWaitMs,
+    lastCommitIntervalMs,
   }
 }
 

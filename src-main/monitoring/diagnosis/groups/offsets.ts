@@ -1,6 +1,6 @@
 // Checks a group's committed offsets against its topics: deleted records, open transactions, and partitions without a consumer.
-// Each check returns drafts of findings. For a partition, `waiting` is its lag without transaction markers, `stalledMs` is how
-// long those records have gone without a commit, and `progress.movedMs` is the time of the last commit that advanced its offset.
+// Each check returns drafts of findings. For a partition, `waiting` is its lag without transaction markers, and `stalledMs` is how
+// long those records have gone without a commit.
 // A "standalone" consumer uses the group's offsets without joining it, as after `assign()`. An empty `protocolType` means that
 // the group never had a member. `unowned` has the partitions that no member is assigned, and `heldBy` is a partition's open transaction.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
@@ -103,7 +103,7 @@ export function findBlockedPartitions({ partitions, nowMs, progress }: GroupCont
   return partitions.filter(partition => {
     const hasUnknownProducer = partition.heldBy?.producerId === unknownProducerId
     if (!hasUnknownProducer) return partition.heldBy?.isBlocking === true
-    const waitingSinceMs = partition.progress?.movedMs ?? progress.settledSinceMs
+    const waitingSinceMs = partition.progress?.lastCommitMs ?? progress.settledSinceMs
     return nowMs - waitingSinceMs >= checkpointPauseMs
   })
 }
@@ -148,7 +148,7 @@ export function commitsWithoutMembers(context: GroupContext): boolean {
   if (hasStandalone) return !isCommitOverdue(context)
   const limitMs = overdueAfterMs({ ...unowned, isCommitIntervalKnown: true })
   if (isShareGroup(detail.summary) || progress.commits < 2) return false
-  return partitions.some(it => nowMs - (it.progress?.movedMs ?? 0) < limitMs)
+  return partitions.some(it => nowMs - (it.progress?.lastCommitMs ?? 0) < limitMs)
 }
 
 const isCommitOverdue = ({ partitions, unowned }: GroupContext): boolean =>

@@ -1,36 +1,25 @@
-// Judges whether a group keeps up with its producers, and words the verdict (the page's headline) of a group without findings.
-// `waiting` is lag without transaction markers, and `stalledMs` is how long it has gone without a commit. An "owner" is whoever
-// commits a set of partitions: a member, or a consumer outside the group. `progress.movedMs` is the time of a partition's last commit.
-// Example: 100 records arrive per second, and 400 are waiting. That is less than 5 s of traffic, so "The group is keeping up."
+// Words the verdict (the page's headline) of a group without findings, and reports a group that stays behind or is never ready.
+// `waiting` is lag without transaction markers, and `stalledMs` is how long it has gone without a commit.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
 import { secondsToCatchUp } from '../../../contract/lag.ts'
+import { commitJitterFactor, judgeKeepingUp, rareCommitIntervalMs } from './keeping-up.ts'
 import {
   commitsWithoutMembers,
   describeBacklog,
   describeUnknownLag,
-  explainEmptyLag,
   hasUnknownLag,
   checkUnassigned,
   mayBeBetweenCommits,
 } from './offsets.ts'
-import { fewRecords, isNotReady, isRebalancing } from './progress.ts'
-import type { JudgedContext, Owner, GroupContext } from './group-context.ts'
+import { isNotReady, isRebalancing } from './progress.ts'
+import type { JudgedContext, GroupContext } from './group-context.ts'
 import { fetchStatus, minStallThresholdMs } from './stalled-partitions.ts'
 import { type Draft, plainVerdict } from '../finding.ts'
 import { asSentence, formatSeconds, joinSentences } from '../wording.ts'
 import { describeLag, groupDraft, formatWaiting, formatRecordRate } from './group-draft.ts'
 import { explainSlowness } from './slowness.ts'
-
-/** A lag of fewer records than are produced in this time is normal. */
-const normalLagSeconds = 5
-/** A commit interval this long is worth mentioning, since most clients commit every 5 s. */
-const rareCommitIntervalMs = 10_000
-
-/** A commit is still on schedule if it takes this many times the usual interval, plus `commitSlackMs`. */
-const commitJitterFactor = 1.25
-const commitSlackMs = 2_000
 
 type Rule = (context: JudgedContext) => Verdict | undefined
 
@@ -97,7 +86,9 @@ function judgeNotReady({ detail }: GroupContext): Verdict | undefined {
 export function checkNotReady(context: GroupContext): Draft[] {
   const { detail, name, nowMs, progress } = context
   const waitedMs = nowMs - progress.settledSinceMs
-  if (!isNotReady(detail.summary.state) || !isNotReady(progress.state ?? '') || waitedMs < minStallThresholdMs) return []
+  // The wait is measured in the samples, which may be older or newer than the description. It counts only if they agree.
+  const isNotReadyInBoth = isNotReady(detail.summary.state) && isNotReady(progress.state ?? '')
+  if (!isNotReadyInBoth || waitedMs < minStallThresholdMs) return []
   return [
     groupDraft(context, {
       id: 'group-not-ready',
@@ -139,7 +130,7 @@ function judgeNoOffsets({ detail: { summary }, partitions, members }: GroupConte
 function judgeNoConsumers(context: GroupContext): Verdict | undefined {
   if (context.members.length > 0 || context.hasStandalone || commitsWithoutMembers(context)) return undefined
   // Only a second commit can tell a reset from an application that commits without joining.
-  const lastCommitMs = context.partitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
+  const lastCommitMs = context.partitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
   const backlog = describeBacklog(context)
   if (context.nowMs - lastCommitMs < minStallThresholdMs && !isShareGroup(context.detail.summary))
     return plainVerdict('info', 'The group has no members, but its offsets have just changed.', backlog)
@@ -149,12 +140,9 @@ function judgeNoConsumers(context: GroupContext): Verdict | undefined {
     : plainVerdict(tone, 'The group has no consumers.', backlog)
 }
 
-export const isKeepingUp = (context: GroupContext): boolean =>
-  (judgeKeepingUp(context) ?? judgeTransactionWait(context))?.tone === 'good'
-
 /** Withholds a good verdict if the lag is creeping up over the whole window, although each single commit looks fine. */
 function judgeKeepingUpWithTrend(context: JudgedContext): Verdict | undefined {
-  const verdict = judgeKeepingUp(context) ?? judgeTransactionWait(context)
+  const verdict = judgeKeepingUp(context)
   if (verdict?.tone !== 'good' || context.trend !== 'growing') return verdict
   const rate = formatSlowRate(context.trendPerSecond ?? 0)
   return plainVerdict(
@@ -162,68 +150,6 @@ function judgeKeepingUpWithTrend(context: JudgedContext): Verdict | undefined {
     'The lag is growing, although commits are on time.',
     `The lag of ${describeLag(context)} is growing by ${rate}.`,
   )
-}
-
-/** Whether its last commit covered all waiting records, and the next one is not overdue. */
-function commitsOnSchedule({ partitions, commitIntervalMs }: Owner): boolean {
-  return partitions.every(({ waiting, stalledMs, progress }) => {
-    if (waiting <= fewRecords) return true
-    const hasNoBacklog = progress?.behindSinceMs === null
-    return hasNoBacklog && commitIntervalMs !== null && stalledMs <= commitJitterFactor * commitIntervalMs + commitSlackMs
-  })
-}
-
-/** A group keeps up if its lag is small, is no more than one commit interval of traffic, or is awaiting a rare but regular commit. */
-function judgeKeepingUp(context: GroupContext): Verdict | undefined {
-  const { partitions, waiting } = context
-  const produceRate = context.produceRate ?? 0
-  const owners = [...context.members, context.unowned]
-  const commitIntervalMs = owners.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
-  const lastCommitIntervalMs = owners.reduce((most, it) => Math.max(most, it.lastWaitMs), 0)
-  const longestStallMs = partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)
-  const isOnSchedule = owners.every(commitsOnSchedule)
-  const commitsRarely = isOnSchedule && commitIntervalMs >= rareCommitIntervalMs && context.progress.commits > 0
-  const isLagSmall = waiting <= Math.max(fewRecords, produceRate * normalLagSeconds) && longestStallMs < minStallThresholdMs
-  const fitsCommitInterval = isOnSchedule && waiting <= produceRate * (commitIntervalMs / 1_000 + normalLagSeconds)
-  const isBetweenRareCommits = commitsRarely && longestStallMs <= 2 * commitIntervalMs
-  if (!isLagSmall && !fitsCommitInterval && !isBetweenRareCommits) return undefined
-  if (hasUnknownLag(partitions)) return describePartlyUnknownLag(context)
-  const mentionsInterval =
-    commitsRarely && !isShareGroup(context.detail.summary) && lastCommitIntervalMs >= rareCommitIntervalMs && waiting > 0
-  const detailText = joinSentences(
-    describeConsumption(context),
-    mentionsInterval && `Last commit interval: ${formatSeconds(lastCommitIntervalMs)}.`,
-    explainEmptyLag(context),
-  )
-  return plainVerdict('good', 'The group is keeping up.', detailText)
-}
-
-function describeConsumption(context: GroupContext): string {
-  const { partitions, consumeRate, waiting } = context
-  if (consumeRate !== null && consumeRate > 0) return `It consumes ${formatRecordRate(consumeRate)}.`
-  if (waiting === 0) return `It has consumed all records of ${plural(partitions.length, 'partition')}.`
-  return `Its lag is ${describeLag(context)}.`
-}
-
-/** Applies if the group has consumed everything up to an open transaction. One that blocks for too long has a finding instead. */
-function judgeTransactionWait(context: GroupContext): Verdict | undefined {
-  const { partitions } = context
-  const transaction = partitions.find(it => it.heldBy !== undefined)?.heldBy
-  if (transaction === undefined || partitions.some(it => it.heldBy === undefined && it.waiting > fewRecords)) return undefined
-  if (hasUnknownLag(partitions)) return describePartlyUnknownLag(context)
-  return transaction.transactionalId === null
-    ? plainVerdict('info', 'The group is waiting for an open transaction.', `Its lag is ${describeLag(context)}.`)
-    : plainVerdict(
-        'good',
-        'The group is keeping up.',
-        `It is waiting for ${transaction.transactionalId} to commit its transaction.`,
-      )
-}
-
-function describePartlyUnknownLag(context: GroupContext): Verdict {
-  const main =
-    context.detail.summary.lag.kind === 'at-least' ? `The lag is ${describeLag(context)}.` : 'The lag is partly unknown.'
-  return plainVerdict('info', main, describeUnknownLag(context.partitions))
 }
 
 function judgeRebalancing({ detail, partitions }: GroupContext): Verdict | undefined {
@@ -259,7 +185,7 @@ function judgeStandaloneConsumer(context: GroupContext): Verdict | undefined {
 function judgeCommitPause(context: GroupContext): Verdict | undefined {
   const { nowMs, partitions, members, produceRate } = context
   const longestStallMs = partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)
-  const lastCommitMs = partitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
+  const lastCommitMs = partitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
   const pauseMs = Math.min(longestStallMs, nowMs - lastCommitMs)
   const commitIntervalMs = members.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
   if (pauseMs < Math.max(rareCommitIntervalMs, commitJitterFactor * commitIntervalMs)) return undefined

@@ -14,19 +14,19 @@ export interface PartitionProgress {
   /** The end offset when that wait began. */
   endAtWaitStart: number
   /** True if the waiting offset is known to be a record rather than a transaction marker. */
-  isRecord: boolean
+  isRecordConfirmed: boolean
   /** True if the group was found to be unable to consume from this offset. */
-  wasExcused: boolean
+  wasBlocked: boolean
   /** How long records waited for each of the last commits. */
   waits: readonly Wait[]
   /** When a commit last advanced the offset. */
-  movedMs: number | null
+  lastCommitMs: number | null
   /** When the end offset last grew. */
   producedMs: number | null
   /** Since when each commit has left records behind that were already waiting at the previous commit; null if the last one did not. */
   behindSinceMs: number | null
   /** The time of the last commit that left such a backlog. */
-  workedOffMs: number | null
+  lastBacklogCommitMs: number | null
 }
 
 /** The time for which records waited for one commit. */
@@ -42,15 +42,15 @@ const column = {
   end: 1,
   waitingSinceMs: 2,
   endAtWaitStart: 3,
-  movedMs: 4,
+  lastCommitMs: 4,
   producedMs: 5,
   behindSinceMs: 6,
-  workedOffMs: 7,
+  lastBacklogCommitMs: 7,
   flags: 8,
 } as const
 type Column = (typeof column)[keyof typeof column]
 const columnCount = Object.keys(column).length
-const flag = { isEndKnown: 1, isRecord: 2, wasExcused: 4 } as const
+const flag = { isEndKnown: 1, isRecordConfirmed: 2, wasBlocked: 4 } as const
 
 /** The progress of a group's partitions, stored compactly. Reading one returns a copy. */
 export class ProgressRows {
@@ -79,19 +79,19 @@ export class ProgressRows {
 
   write(row: number, progress: PartitionProgress): void {
     const rows = this.#rows
-    const { isEndKnown, isRecord, wasExcused, waits } = progress
+    const { isEndKnown, isRecordConfirmed, wasBlocked, waits } = progress
     rows.set(row, column.offset, progress.offset)
     rows.set(row, column.end, progress.end)
     rows.set(row, column.waitingSinceMs, progress.waitingSinceMs)
     rows.set(row, column.endAtWaitStart, progress.endAtWaitStart)
-    rows.set(row, column.movedMs, progress.movedMs)
+    rows.set(row, column.lastCommitMs, progress.lastCommitMs)
     rows.set(row, column.producedMs, progress.producedMs)
     rows.set(row, column.behindSinceMs, progress.behindSinceMs)
-    rows.set(row, column.workedOffMs, progress.workedOffMs)
+    rows.set(row, column.lastBacklogCommitMs, progress.lastBacklogCommitMs)
     rows.set(
       row,
       column.flags,
-      (isEndKnown ? flag.isEndKnown : 0) | (isRecord ? flag.isRecord : 0) | (wasExcused ? flag.wasExcused : 0),
+      (isEndKnown ? flag.isEndKnown : 0) | (isRecordConfirmed ? flag.isRecordConfirmed : 0) | (wasBlocked ? flag.wasBlocked : 0),
     )
     if (waits.length > 0) this.#waits[row] = waits
   }
@@ -105,13 +105,13 @@ export class ProgressRows {
       isEndKnown: (flags & flag.isEndKnown) !== 0,
       waitingSinceMs: rows.get(row, column.waitingSinceMs),
       endAtWaitStart: rows.get(row, column.endAtWaitStart) as number,
-      isRecord: (flags & flag.isRecord) !== 0,
-      wasExcused: (flags & flag.wasExcused) !== 0,
+      isRecordConfirmed: (flags & flag.isRecordConfirmed) !== 0,
+      wasBlocked: (flags & flag.wasBlocked) !== 0,
       waits: this.#waits[row] ?? noWaits,
-      movedMs: rows.get(row, column.movedMs),
+      lastCommitMs: rows.get(row, column.lastCommitMs),
       producedMs: rows.get(row, column.producedMs),
       behindSinceMs: rows.get(row, column.behindSinceMs),
-      workedOffMs: rows.get(row, column.workedOffMs),
+      lastBacklogCommitMs: rows.get(row, column.lastBacklogCommitMs),
     }
   }
 }

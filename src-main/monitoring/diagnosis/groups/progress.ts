@@ -18,8 +18,8 @@ export interface OffsetSample {
   readonly isReset?: boolean
   /** True if the sampler has been serving other groups since the previous sample, so that a long interval is no gap. */
   readonly wasQueued?: boolean
-  /** The same partitions, if they are sorted. The list is kept instead of a copy. */
-  readonly sortedList?: readonly TopicPartition[]
+  /** The topic and number of each of `partitions`, given only if those are sorted. Sharing this list saves a copy for each sample. */
+  readonly partitionIds?: readonly TopicPartition[]
 }
 
 interface SampledPartition extends TopicPartition {
@@ -60,7 +60,7 @@ export class GroupProgress {
   startedMs: number | undefined
   /** Since when the group has been sampled without a gap, at the same coordinator. */
   watchedSinceMs = 0
-  /** Like `watchedSinceMs`, but also restarts when the group's state changes. */
+  /** Like `watchedSinceMs`, but also restarts when the group's state changes or its offsets are reset. */
   settledSinceMs = 0
   /** The number of samples since `settledSinceMs` in which an offset advanced. */
   commits = 0
@@ -77,51 +77,45 @@ export class GroupProgress {
     return this.#rows.find(partition)
   }
 
-  add({ partitions, sortedList, ...sample }: OffsetSample): void {
+  add({ partitions, partitionIds, ...sample }: OffsetSample): void {
     const { atMs } = sample
     this.startedMs ??= atMs
-    const previousMs = this.#lastSample?.atMs ?? atMs
+    const step: Step = { atMs, previousMs: this.#lastSample?.atMs ?? atMs, wasQueued: sample.wasQueued === true }
     const isInterrupted = this.#beginSample(sample)
+    const isSorted = partitionIds !== undefined
+    const sortedPartitions = isSorted ? partitions : partitions.toSorted(comparePartitions)
     const previousRows = this.#rows
-    const sortedPartitions = sortedList === undefined ? partitions.toSorted(comparePartitions) : partitions
-    this.#rows = new ProgressRows(sortedList ?? sortedPartitions)
+    this.#rows = new ProgressRows(partitionIds ?? sortedPartitions)
+
     const totals = { atMs, committed: 0, end: 0 }
     let hasCommitted = false
     // Rates can be computed only between totals that cover the same partitions, all with known end offsets.
     let areTotalsComparable = !isInterrupted && previousRows.size === partitions.length
     for (const [row, partition] of sortedPartitions.entries()) {
-      const { offset, lag } = partition
-      const previousProgress = previousRows.find(partition, row)
-      // After a reset to an earlier offset, only the recorded waits remain valid.
-      const isContinuous = previousProgress !== undefined && !isInterrupted && offset >= previousProgress.offset
-      // While the lag is unknown, the end offset is assumed not to have moved.
-      const end = lag === null ? Math.max(offset, isContinuous ? previousProgress.end : 0) : offset + lag
-      const progress = isContinuous ? previousProgress : initialProgress(offset, end, previousProgress?.waits ?? noWaits)
-      // The first known end offset is only a starting point. It must not look as if records had been produced.
-      if (!progress.isEndKnown) {
-        progress.end = end
-        progress.endAtWaitStart = end
-      }
-      areTotalsComparable &&= isContinuous && progress.isEndKnown && lag !== null
-      progress.isEndKnown ||= lag !== null
-      hasCommitted ||= offset > progress.offset
-      advance(progress, offset, end, { atMs, previousMs, wasQueued: sample.wasQueued === true })
+      // The partition has usually been in the same row before, so the search starts there.
+      const previous = previousRows.find(partition, row)
+      const isContinuous = previous !== undefined && !isInterrupted && partition.offset >= previous.offset
+      if (isContinuous && partition.offset > previous.offset) hasCommitted = true
+      if (!isContinuous || !previous.isEndKnown || partition.lag === null) areTotalsComparable = false
+
+      const progress = isContinuous ? previous : restartProgress(partition, previous)
+      advance(progress, partition, step)
       this.#rows.write(row, progress)
-      totals.committed += offset
-      totals.end += end
+      totals.committed += progress.offset
+      totals.end += progress.end
     }
     if (hasCommitted) this.commits += 1
     this.#addTotals(totals, hasCommitted, areTotalsComparable)
   }
 
   /** Restarts the partition's wait, because the group could not have consumed from it until now. */
-  excuse(partition: TopicPartition, atMs: number): void {
-    this.#rows.update(partition, it => (it.waitingSinceMs === null ? it : { ...it, waitingSinceMs: atMs, wasExcused: true }))
+  restartWait(partition: TopicPartition, atMs: number): void {
+    this.#rows.update(partition, it => (it.waitingSinceMs === null ? it : { ...it, waitingSinceMs: atMs, wasBlocked: true }))
   }
 
   /** Notes that the committed offset is known to be followed by a record, and not only by a transaction marker. */
   confirmRecord(partition: TopicPartition): void {
-    this.#rows.update(partition, it => ({ ...it, isRecord: true }))
+    this.#rows.update(partition, it => ({ ...it, isRecordConfirmed: true }))
   }
 
   /** Records per second from commit to commit; undefined before the first. */
@@ -159,19 +153,20 @@ export class GroupProgress {
   }
 }
 
-const initialProgress = (offset: number, end: number, waits: readonly Wait[]): PartitionProgress => ({
+/** For a new partition, and after an interruption or a reset to an earlier offset. Only the recorded waits remain valid. */
+const restartProgress = ({ offset }: SampledPartition, previous: PartitionProgress | undefined): PartitionProgress => ({
   offset,
-  end,
+  end: offset,
   isEndKnown: false,
   waitingSinceMs: null,
-  endAtWaitStart: end,
-  isRecord: false,
-  wasExcused: false,
-  waits,
-  movedMs: null,
+  endAtWaitStart: offset,
+  isRecordConfirmed: false,
+  wasBlocked: false,
+  waits: previous?.waits ?? noWaits,
+  lastCommitMs: null,
   producedMs: null,
   behindSinceMs: null,
-  workedOffMs: null,
+  lastBacklogCommitMs: null,
 })
 
 /** The interval between two samples. */
@@ -182,11 +177,19 @@ interface Step {
 }
 
 /** Updates `progress` in place with the partition's offsets in a new sample. */
-function advance(progress: PartitionProgress, offset: number, end: number, step: Step): void {
+function advance(progress: PartitionProgress, { offset, lag }: SampledPartition, step: Step): void {
   const { atMs } = step
+  // While the lag is unknown, the end offset is assumed not to have moved.
+  const end = lag === null ? Math.max(offset, progress.end) : offset + lag
+  // The first known end offset is only a starting point. It must not look as if records had been produced.
+  if (!progress.isEndKnown) {
+    progress.end = end
+    progress.endAtWaitStart = end
+    progress.isEndKnown = lag !== null
+  }
   if (offset > progress.offset) noteCommit(progress, offset, step)
   // A lag of one may have been only a transaction marker, so the wait starts again when more arrives.
-  const mayHaveBeenMarker = !progress.isRecord && progress.end === offset + 1 && end > progress.end
+  const mayHaveBeenMarker = !progress.isRecordConfirmed && progress.end === offset + 1 && end > progress.end
   if (end > progress.end) progress.producedMs = atMs
   progress.offset = offset
   progress.end = end
@@ -207,9 +210,9 @@ function noteCommit(progress: PartitionProgress, offset: number, { atMs, previou
   if (!isDistant || wait.untilMs > wait.fromMs) progress.waits = progress.waits.slice(-(waitsMax - 1)).concat(wait)
   const leavesBacklog = progress.waitingSinceMs !== null && offset + fewRecords < progress.endAtWaitStart
   progress.behindSinceMs = leavesBacklog ? (progress.behindSinceMs ?? atMs) : null
-  if (leavesBacklog) progress.workedOffMs = atMs
-  progress.movedMs = atMs
+  if (leavesBacklog) progress.lastBacklogCommitMs = atMs
+  progress.lastCommitMs = atMs
   progress.waitingSinceMs = null
-  progress.isRecord = false
-  progress.wasExcused = false
+  progress.isRecordConfirmed = false
+  progress.wasBlocked = false
 }

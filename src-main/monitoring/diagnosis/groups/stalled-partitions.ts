@@ -41,8 +41,8 @@ export function overdueAfterMs({ commitIntervalMs, isCommitIntervalKnown }: Owne
 export function findStalledPartitions(context: GroupContext, owner: Owner | MemberContext): PartitionState[] {
   const activity = 'activity' in owner ? owner.activity : undefined
   // A consumer may process a backlog one partition at a time, while its other partitions wait. So each commit within a backlog
-  // (`workedOffMs`) restarts the timeout for all of its partitions.
-  const lastBacklogCommitMs = owner.partitions.reduce((last, it) => Math.max(last, it.progress?.workedOffMs ?? 0), 0)
+  // restarts the timeout for all of its partitions.
+  const lastBacklogCommitMs = owner.partitions.reduce((last, it) => Math.max(last, it.progress?.lastBacklogCommitMs ?? 0), 0)
   const hasStoppedFetching = 'activity' in owner && fetchStatus(context, owner) === 'stopped'
   const idleLimitMs = Math.max(idleStallThresholdMs, 2 * (owner.commitIntervalMs ?? 0))
   const limitMs = hasStoppedFetching ? Math.min(overdueAfterMs(owner), idleLimitMs) : overdueAfterMs(owner)

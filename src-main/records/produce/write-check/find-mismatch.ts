@@ -10,7 +10,7 @@ import { formatNames } from '../../../contract/envelope.ts'
 import { findInvalidUuid } from '../../../formats/decoders/avro/avro-write.ts'
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
 import type { Decoding, SchemaSources } from '../../../formats/decoders/decoding.ts'
-import { extraDecoders } from '../../../formats/decoders/schemas/find-decoders.ts'
+import { findSchemaDecoders } from '../../../formats/decoders/schemas/find-decoders.ts'
 import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts'
 import { createJsonCheck } from '../../../formats/decoders/schemas/json-validator.ts'
 import { toPoison } from '../../../formats/decoders/topic-format/poison-check.ts'
@@ -137,7 +137,7 @@ function findUuidMismatch(
 ): string | undefined {
   try {
     // The first decoder is that of the most likely schema, and its layout has the parsed Avro type.
-    const layout = extraDecoders(source, part, bytes, record)[0]?.layout?.(bytes)
+    const layout = findSchemaDecoders(source, part, bytes, record)[0]?.layout?.(bytes)
     const problem = layout?.format === 'avro' ? findInvalidUuid(layout.type, decoding.compact(part, bytes, record)) : undefined
     return problem && `may be rejected by consumers: ${problem}`
   } catch (error) {

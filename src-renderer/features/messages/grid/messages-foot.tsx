@@ -48,7 +48,7 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
       </span>
       {scan !== null && <SearchProgress scan={scan} onWholeTopic={expandToWholeTopic} />}
       {live !== null && <LiveStatus live={live} />}
-      {messages.isReading && <LoadedRange {...messages} isSorted={order.isByColumn} />}
+      {messages.isPaging && <LoadedRange {...messages} isSorted={order.isByColumn} />}
       <div className={styles.footActions}>
         <CopyRowsMenu
           choice={columns.choice}
@@ -72,7 +72,7 @@ function LoadedRange({
   session,
   rows,
   loaded: loadedRows,
-  filter,
+  typedText,
   isSorted,
 }: Messages & { readonly isSorted: boolean }) {
   const { atStart, atEnd } = session.window
@@ -80,7 +80,7 @@ function LoadedRange({
   const topic = useTopicSummary(context.connection, context.topic)
   // `session` is the state of the reading. Its own `session` is what the main process returned on opening, and is null until then.
   if (session.session === null) return session.isLoading && <span>{words.loading}</span>
-  const isFiltered = filter.trim() !== ''
+  const isFiltered = typedText.trim() !== ''
   // A search never looks before its start, so earlier rows are only offered when it runs backwards from the newest record.
   const offersEarlier = isFiltered ? context.start.kind === 'newest' : isSorted
   const rangeText = describeRange(atStart ? startText(session, zone) : null, atEnd && hasNewest(session))

@@ -92,7 +92,7 @@ export function revealingTop(index: number, rowHeightPx: number, topPx: number, 
 
 interface OpeningInput {
   readonly rows: readonly RecordRow[]
-  readonly isReading: boolean
+  readonly isPaging: boolean
   readonly isLive: boolean
   readonly isFiltered: boolean
   /** Whether matches, of a search or of a typed query, open at the newest one. */
@@ -110,7 +110,7 @@ export function openingRow(input: OpeningInput): 'start' | 'end' | number {
   if (input.isLive) return 'end'
   const selectedIndex = reopenAt === null ? -1 : rows.findIndex(row => rowKey(row) === reopenAt)
   if (selectedIndex >= 0) return selectedIndex
-  if (!input.isReading || input.isFiltered) return input.opensAtNewestMatch ? 'end' : 'start'
+  if (!input.isPaging || input.isFiltered) return input.opensAtNewestMatch ? 'end' : 'start'
   if (session === null) return 'start'
   if (session.firstDirection === 'backward') return 'end'
   // The anchor has the offset at which reading started, for each of the session's partitions.

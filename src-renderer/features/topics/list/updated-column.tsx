@@ -4,8 +4,8 @@ import { texts } from '../texts.ts'
 
 const words = texts.updated
 
-/** A figure younger than this counts as current. The rows on screen are polled again within this time. */
-export const currentMs = 30_000
+/** From this age on, a figure no longer counts as current. The rows on screen are polled again within this time. */
+export const staleAfterMs = 30_000
 
 /** Shows the age of a row's oldest figure. It is used for large clusters, which are polled a part at a time. */
 export const updatedColumn = <Row,>(nowMs: number, findAsOfMs: (row: Row) => number | null): Column<Row> => ({
@@ -18,7 +18,7 @@ export const updatedColumn = <Row,>(nowMs: number, findAsOfMs: (row: Row) => num
   value: findAsOfMs,
   render(row) {
     const asOfMs = findAsOfMs(row)
-    if (asOfMs !== null && nowMs - asOfMs >= currentMs) return formatAgo(asOfMs, nowMs)
+    if (asOfMs !== null && nowMs - asOfMs >= staleAfterMs) return formatAgo(asOfMs, nowMs)
     return <span className="faint">{asOfMs === null ? words.notRead : words.now}</span>
   },
 })

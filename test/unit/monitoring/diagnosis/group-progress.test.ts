@@ -31,18 +31,18 @@ it.each<[string, Sample, number | null]>([
 it.each([
   [false, 2_000],
   [true, 1_000],
-])('a single waiting offset that is confirmed as a record (%s) has waited since %i', (isRecord, sinceMs) => {
+])('a single waiting offset that is confirmed as a record (%s) has waited since %i', (isRecordConfirmed, sinceMs) => {
   const progress = track([[1, 10, 11]])
-  if (isRecord) progress.confirmRecord(orders)
+  if (isRecordConfirmed) progress.confirmRecord(orders)
   expect(track([[2, 10, 12]], progress).of(orders)?.waitingSinceMs).toBe(sinceMs)
 })
 
 it.each([
-  [50, { waitingSinceMs: 5_000, wasExcused: true }],
-  [10, { waitingSinceMs: null, wasExcused: false }],
+  [50, { waitingSinceMs: 5_000, wasBlocked: true }],
+  [10, { waitingSinceMs: null, wasBlocked: false }],
 ])('excusing a partition that ends at %i results in %j', (end, expected) => {
   const progress = track([[1, 10, end]])
-  progress.excuse(orders, 5_000)
+  progress.restartWait(orders, 5_000)
   expect(progress.of(orders)).toMatchObject(expected)
 })
 
@@ -51,9 +51,9 @@ it.each([
   [[89], 2_000, 2_000],
   [[50, 60], 2_000, 3_000],
   [[50, 95], null, 2_000],
-])('commits of %j out of 100 leave a backlog since %s', (offsets, behindSinceMs, workedOffMs) => {
+])('commits of %j out of 100 leave a backlog since %s', (offsets, behindSinceMs, lastBacklogCommitMs) => {
   const progress = track([0, ...offsets].map((offset, index) => [index + 1, offset, 100]))
-  expect(progress.of(orders)).toMatchObject({ behindSinceMs, workedOffMs })
+  expect(progress.of(orders)).toMatchObject({ behindSinceMs, lastBacklogCommitMs })
 })
 
 it('remembers the waits for the last eight commits', () => {

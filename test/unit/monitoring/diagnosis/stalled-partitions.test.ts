@@ -49,7 +49,7 @@ it.each<[string, number, Situation]>([
 it.each<[string, Situation]>([
   ['waits for an open transaction', { partition: { heldBy: { producerId: 7 } } }],
   ['keeps fetching without ever committing', { partition: { committed: null }, fetched: {} }],
-  ['is working off a backlog', { intervalMs: 1_000, partition: { progress: { workedOffMs: nowMs - 14_999 } } }],
+  ['is working off a backlog', { intervalMs: 1_000, partition: { progress: { lastBacklogCommitMs: nowMs - 14_999 } } }],
 ])('a member that %s is not stalled', (_, situation) => {
   expect(isStalled(situation, 3_600_000)).toBe(false)
 })

@@ -212,7 +212,7 @@ describe('scroll positions', () => {
       firstDirection: 'forward',
     } as never
     const rows = [row(0, 3), row(0, 4), row(0, 5)]
-    const input = { rows, isReading: true, isLive: false, isFiltered: false, session, reopenAt: null, opensAtNewestMatch: false }
+    const input = { rows, isPaging: true, isLive: false, isFiltered: false, session, reopenAt: null, opensAtNewestMatch: false }
     expect(openingRow(input)).toBe(2)
     expect(openingRow({ ...input, reopenAt: '0:4' })).toBe(1)
     expect(openingRow({ ...input, isLive: true })).toBe('end')

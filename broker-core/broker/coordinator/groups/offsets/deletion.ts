@@ -1,3 +1,5 @@
+// Decides about requests to delete offsets or groups. A decision has the records to write (`facts`), and the reply to the request
+// that the command's `ticket` identifies. Ids such as GRP-15 refer to docs/rules.
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { answer, replyTo } from '../../runtime/machine.ts'
@@ -15,17 +17,17 @@ export function decideDeleteOffsets(state: GroupsState, command: DeleteOffsetsCo
   const hasMembers = !isEmptyGroup(group)
   const hasKnownTopics = group.type === 'streams' || protocolTypeOf(group) === consumerProtocolType
   if (hasMembers && !hasKnownTopics) return answer(command.ticket, 'NON_EMPTY_GROUP')
-  const facts: GroupFact[] = []
+  const tombstones: GroupFact[] = []
   const errors = command.partitions.map(({ topic, partition }): KafkaErrorName => {
     if (hasMembers && maySubscribeTo(group, topic)) return 'GROUP_SUBSCRIBED_TO_TOPIC'
     const { groupId } = command
-    const isThere = state.offsets.get(groupId, topic, partition) !== undefined
-    if (isThere || state.offsets.isPending(groupId, topic, partition)) {
-      facts.push({ kind: 'offset', groupId, topic, partition, offset: undefined })
+    const isCommitted = state.offsets.get(groupId, topic, partition) !== undefined
+    if (isCommitted || state.offsets.isPending(groupId, topic, partition)) {
+      tombstones.push({ kind: 'offset', groupId, topic, partition, offset: undefined })
     }
     return 'NONE'
   })
-  return { facts, replies: [replyTo(command.ticket, errors)], timers: [], effects: [] }
+  return { facts: tombstones, replies: [replyTo(command.ticket, errors)], timers: [], effects: [] }
 }
 
 /** DeleteGroups: GRP-15. */
@@ -34,20 +36,21 @@ export function decideDeleteGroup(state: GroupsState, command: DeleteGroupComman
   if (command.groupId === '') return answer(command.ticket, 'INVALID_GROUP_ID')
   if (group === undefined) return answer(command.ticket, 'GROUP_ID_NOT_FOUND')
   if (!isEmptyGroup(group)) return answer(command.ticket, 'NON_EMPTY_GROUP')
+  // The caller then has the share coordinator delete the group's state, and tries again.
   if (group.type === 'share' && topicIdsIn(group.ledger).length > 0) return answer(command.ticket, 'has-share-state')
-  const facts = [...offsetTombstones(state, command.groupId), ...groupTombstones(group)]
-  return { facts, replies: [replyTo(command.ticket, 'NONE')], timers: [], effects: [] }
+  const tombstones = [...offsetTombstones(state, command.groupId), ...groupTombstones(group)]
+  return { facts: tombstones, replies: [replyTo(command.ticket, 'NONE')], timers: [], effects: [] }
 }
 
 /** Tombstones for the selected offsets of a group, committed or pending. */
 export function offsetTombstones(
   state: GroupsState,
   groupId: string,
-  isMeant: (topic: string, topicId: string) => boolean = () => true,
+  shouldDelete: (topic: string, topicId: string) => boolean = () => true,
 ): GroupFact[] {
-  const facts: GroupFact[] = []
+  const tombstones: GroupFact[] = []
   const remove = (topic: string, partition: number, topicId: string): void => {
-    if (isMeant(topic, topicId)) facts.push({ kind: 'offset', groupId, topic, partition, offset: undefined })
+    if (shouldDelete(topic, topicId)) tombstones.push({ kind: 'offset', groupId, topic, partition, offset: undefined })
   }
   for (const topic of state.offsets.topicsOf(groupId)) {
     for (const [partition, { topicId }] of state.offsets.partitionsOf(groupId, topic)) remove(topic, partition, topicId)
@@ -55,5 +58,5 @@ export function offsetTombstones(
   for (const [topic, partition, { topicId }] of state.offsets.pendingPartitions(groupId)) {
     if (state.offsets.get(groupId, topic, partition) === undefined) remove(topic, partition, topicId)
   }
-  return facts
+  return tombstones
 }
