@@ -40,32 +40,45 @@ export function selectUses(
   const consumerGroups = sources.groups
     .map(({ group, topics }) => ({ group, topics: topics.filter(topic => sources.topics.has(topic)) }))
     .filter(it => it.topics.length > 0)
-  const keepMatchingTopics = ({ group, topics }: GroupTopics) => ({
-    group,
-    topics: matches(group) ? topics : topics.filter(matches),
-  })
-  const matchingGroups = consumerGroups
-    .filter(it => !observedGroups.has(it.group))
-    .map(keepMatchingTopics)
-    .filter(it => it.topics.length > 0)
+  const unobservedGroups = consumerGroups.filter(it => !observedGroups.has(it.group))
+  const matchingGroups = filterGroups(unobservedGroups, matches)
   const chosenGroups = keepHighestLags(matchingGroups, usesMax, sources.findLag)
-  const topicsByGroup = new Map(chosenGroups.map(it => [it.group, new Set(it.topics)]))
-  // Observed groups have no entry in `topicsByGroup`, and keep all their topics.
-  const groupProgress = sources
-    .listProgress(new Set([...observedGroups, ...topicsByGroup.keys()]))
-    .filter(it => topicsByGroup.get(it.group)?.has(it.topic) ?? true)
-  const map = buildApplicationMap({ ...sources, groupProgress })
+  const map = buildApplicationMap({ ...sources, groupProgress: listChosenProgress(sources, chosenGroups, observedGroups) })
   const omittedUses = countUses(matchingGroups) - countUses(chosenGroups)
   const isWholeMap = searchText === '' && omittedUses === 0
   if (isWholeMap) return map
-  // Applies the search to the observed clients too.
+  // The observed clients and groups have not been filtered yet.
+  return { ...filterMap(map, matches), whole: { ...countAll(map, consumerGroups), omittedUses } }
+}
+
+type MapContent = Pick<ApplicationMap, 'applications' | 'uses'>
+
+/** A group whose name matches keeps all its topics. Any other keeps those whose names match, and is dropped if there are none. */
+function filterGroups(groups: readonly GroupTopics[], matches: (name: string) => boolean): GroupTopics[] {
+  return groups
+    .map(({ group, topics }) => ({ group, topics: matches(group) ? topics : topics.filter(matches) }))
+    .filter(it => it.topics.length > 0)
+}
+
+/** Lists the progress of the chosen groups in their chosen topics, and of the observed groups in all topics. */
+function listChosenProgress(
+  sources: SelectionSources,
+  chosenGroups: readonly GroupTopics[],
+  observedGroups: ReadonlySet<string>,
+): GroupTopicProgress[] {
+  const topicsByGroup = new Map(chosenGroups.map(it => [it.group, new Set(it.topics)]))
+  const progress = sources.listProgress(new Set([...observedGroups, ...topicsByGroup.keys()]))
+  return progress.filter(it => topicsByGroup.get(it.group)?.has(it.topic) ?? true)
+}
+
+/** Keeps the uses whose topic or application matches, and the applications that still have one. */
+function filterMap(map: MapContent, matches: (name: string) => boolean): MapContent {
   const namesById = new Map(map.applications.map(it => [it.id, it.name]))
   const uses = map.uses.filter(it => matches(it.topic) || matches(namesById.get(it.application) ?? ''))
   const usedApplicationIds = new Set(uses.map(it => it.application))
   return {
     applications: map.applications.filter(it => usedApplicationIds.has(it.id)),
     uses,
-    whole: { ...countAll(map, consumerGroups), omittedUses },
   }
 }
 
@@ -94,7 +107,7 @@ function keepHighestLags(groups: readonly GroupTopics[], usesMax: number, findLa
 }
 
 /** Counts the applications and topics of the unlimited map: those on the limited map, plus all groups and their topics. */
-function countAll({ applications, uses }: Pick<ApplicationMap, 'applications' | 'uses'>, consumerGroups: readonly GroupTopics[]) {
+function countAll({ applications, uses }: MapContent, consumerGroups: readonly GroupTopics[]) {
   const groups = new Set(consumerGroups.map(it => it.group))
   const topics = new Set(uses.map(it => it.topic))
   for (const consumer of consumerGroups) for (const topic of consumer.topics) topics.add(topic)

@@ -22,56 +22,71 @@ export function observeStreamsApplication(activity: ClientActivity, group: strin
     .map(it => ({ ...it, streamsId: parseStreamsClientId(it.clientId) }))
   // Several applications may have been given the same `client.id`. Only clients that are linked to no other group are used.
   const exclusiveClients = clients.filter(it => model.findGroupOfProducer(it.key) === group)
-  const threads = activity.members.flatMap(member => {
-    if (member.groupId !== group || member.end !== null) return []
+  const currentMembers = activity.members.filter(it => it.groupId === group && it.end === null)
+  const threads = currentMembers.flatMap(member => {
     const consumer = clients.find(it => it.key === member.client)
     if (consumer?.streamsId?.role !== 'consumer') return []
-    const { instance, thread } = consumer.streamsId
-    const threadClients = exclusiveClients.filter(
-      ({ streamsId, host }) => streamsId?.instance === instance && streamsId.thread === thread && host === consumer.host,
-    )
-    const producers = threadClients.filter(it => it.streamsId?.role === 'producer')
+    const producers = exclusiveClients.filter(it => it.streamsId?.role === 'producer' && isSameThread(it, consumer))
     return [observeThread(activity, member, producers)]
   })
   if (threads.length === 0) return undefined
-  const globalConsumers = new Set(exclusiveClients.filter(it => it.streamsId?.role === 'global-consumer').map(it => it.key))
-  const globalTopics = activity.consumed
-    .filter(it => globalConsumers.has(it.client) && it.positions.some(position => position.isConnected))
-    .map(it => it.topic)
   const usedTopics = new Set([
     ...activity.consumed.filter(it => groupClientKeys.has(it.client)).map(it => it.topic),
     ...threads.flatMap(it => it.outputs.map(output => output.topic)),
   ])
-  const producedByTopic = groupedBy(
-    activity.produced.filter(it => usedTopics.has(it.topic)),
-    it => it.topic,
-  )
-  return {
-    threads,
-    globalTopics: [...new Set(globalTopics)].sort(),
-    keys: new Map([...producedByTopic].map(([topic, rows]) => [topic, listKeys(rows)])),
-  }
+  return { threads, globalTopics: listGlobalTopics(activity, exclusiveClients), keys: collectSampledKeys(activity, usedTopics) }
+}
+
+type StreamsClient = ObservedClient & { readonly streamsId: ReturnType<typeof parseStreamsClientId> }
+
+const isSameThread = (one: StreamsClient, other: StreamsClient): boolean =>
+  one.host === other.host &&
+  one.streamsId?.instance === other.streamsId?.instance &&
+  one.streamsId?.thread === other.streamsId?.thread
+
+/** Lists the topics behind global tables and stores, which Kafka Streams reads with a separate consumer. */
+function listGlobalTopics({ consumed }: ClientActivity, clients: readonly StreamsClient[]): string[] {
+  const globalConsumers = new Set(clients.filter(it => it.streamsId?.role === 'global-consumer').map(it => it.key))
+  const rows = consumed.filter(it => globalConsumers.has(it.client) && it.positions.some(position => position.isConnected))
+  return [...new Set(rows.map(it => it.topic))].sort()
+}
+
+function collectSampledKeys({ produced }: ClientActivity, topics: ReadonlySet<string>): Map<string, ObservedKey[]> {
+  const relevantRows = produced.filter(it => topics.has(it.topic))
+  return new Map([...groupedBy(relevantRows, it => it.topic)].map(([topic, rows]) => [topic, listKeys(rows)]))
+}
+
+/** True if the brokers have seen everything that these producers have sent, so that the first observed output is really the first. */
+function isObservedFromStart(
+  activity: ClientActivity,
+  producers: readonly ObservedClient[],
+  produced: readonly ProducedTopic[],
+): boolean {
+  const hasEvictedActivity = activity.forgotten !== 0
+  if (hasEvictedActivity) return false
+  const firstWriteMs = Math.min(...produced.map(it => it.counts.records.firstMs))
+  // A new producer requests its id first, whereas one that merely reconnects may still have older records to send.
+  return producers.some(({ apis }) => apis.some(it => it.api === 'InitProducerId' && it.count.firstMs <= firstWriteMs))
+}
+
+/** Returns the time of the member's last rebalance. Only what has happened since then describes its current tasks. */
+function findRebalancedMs({ members }: ClientActivity, member: ObservedMember): number {
+  const isRunningAlongside = (other: ObservedMember) => other !== member && other.end === null && other.lastMs > member.firstMs
+  const sharesClientId = members.some(other => other.client === member.client && isRunningAlongside(other))
+  // Instances with the same `client.id` cannot be told apart, so none of their activity may be used.
+  if (sharesClientId) return Number.POSITIVE_INFINITY
+  return Math.max(member.firstMs, member.counts.joins.lastMs)
 }
 
 function observeThread(activity: ClientActivity, member: ObservedMember, producers: readonly ObservedClient[]): ObservedThread {
   const produced = activity.produced.filter(it => producers.some(({ key }) => key === it.client))
-  const firstWriteMs = Math.min(...produced.map(it => it.counts.records.firstMs))
-  // A new producer requests its id first, whereas one that merely reconnects may still have older records to send.
-  const isNewProducer = producers.some(({ apis }) =>
-    apis.some(it => it.api === 'InitProducerId' && it.count.firstMs <= firstWriteMs),
-  )
-  // Instances with the same `client.id` cannot be told apart, so nothing may be concluded from the tasks of one of them.
-  const overlaps = (other: ObservedMember) => other.end === null && other.lastMs > member.firstMs
-  const sharesClientId = activity.members.some(other => other !== member && other.client === member.client && overlaps(other))
   const inputs = activity.consumed.filter(it => it.client === member.client && it.counts.deliveries.total > 0)
-  // `forgotten` counts the rows that the brokers have evicted from their activity.
-  const isObservedFromStart = isNewProducer && activity.forgotten === 0
+  const knowsFirstInputs = isObservedFromStart(activity, producers, produced)
   return {
     memberId: member.memberId,
     joinedMs: member.firstMs,
-    // Only what happened after this time describes the current tasks, so Infinity rules out everything.
-    rebalancedMs: sharesClientId ? Number.POSITIVE_INFINITY : Math.max(member.firstMs, member.counts.joins.lastMs),
-    firstInputsMs: isObservedFromStart ? new Map(inputs.map(it => [it.topic, it.counts.deliveries.firstMs])) : undefined,
+    rebalancedMs: findRebalancedMs(activity, member),
+    firstInputsMs: knowsFirstInputs ? new Map(inputs.map(it => [it.topic, it.counts.deliveries.firstMs])) : undefined,
     outputs: produced
       .filter(it => it.lastMs >= member.firstMs)
       .map(({ topic, lastMs, counts, sample }) => ({

@@ -32,8 +32,8 @@ export function buildRecordHistory(given: RecordEvidence): RecordHistory {
   const hasConsumers = position !== null && outcome !== 'not-found'
   const judgedGroups = (hasConsumers ? evidence.groups : []).map(state => judgeGroup(record, state)).sort(mostTroubledFirst)
   const groups = judgedGroups.map(it => it.history)
-  const coveredByGroups = new Set(judgedGroups.flatMap(it => it.covered))
-  const consumers = hasConsumers && outcome !== 'marker' ? listOtherConsumers(record, coveredByGroups) : []
+  const responsesOfGroups = new Set(judgedGroups.flatMap(it => it.listedResponses))
+  const consumers = hasConsumers && outcome !== 'marker' ? listOtherConsumers(record, responsesOfGroups) : []
   const deadLetterEvents = evidence.deadLetters
     .filter(it => !groups.some(({ group }) => isConsumerOf(group, it.consumer)))
     .map(createDeadLetterEvent)
@@ -81,7 +81,7 @@ function chooseHeadline(conclusions: Conclusions): HistoryHeadline {
     return toHeadline(chooseRecordWording(fate.outcome, conclusions), describeOutcome(evidence, fate))
   const headline = chooseConsumerHeadline(conclusions)
   const isReassuring = headline.tone !== 'bad' && headline.tone !== 'warn'
-  return isReassuring && evidence.copies.length > 0 ? describeCopies(evidence, headline) : headline
+  return isReassuring && evidence.identicalRecords.length > 0 ? describeIdenticalRecords(evidence, headline) : headline
 }
 
 const hasCertainlyMissedRecord = ({ history }: JudgedGroup): boolean => history.deliveries.atMost === 0
@@ -125,13 +125,17 @@ function chooseUngroupedWording({ outcome, events }: ConsumerHistory): Wording {
   return recordCauseWordings[events.length > 1 ? 'no-group-repeated' : 'no-group']
 }
 
-/** A copy is a record with the same key and value. Each is delivered once, so only the log shows why the record arrives twice. */
-function describeCopies({ copies, findings }: RecordEvidence, { rest, group }: HistoryHeadline): HistoryHeadline {
-  const offsets = copies.map(it => it.offset).sort((one, other) => one - other)
+/** Each of several identical records is delivered once, so only the log shows why the record arrives twice. */
+function describeIdenticalRecords(
+  { identicalRecords, findings }: RecordEvidence,
+  { rest, group }: HistoryHeadline,
+): HistoryHeadline {
+  const offsets = identicalRecords.map(it => it.offset).sort((one, other) => one - other)
   const where = `${offsets.length === 1 ? 'offset' : 'offsets'} ${formatList(offsets.map(it => formatCount(it)))}`
   const summary = `The partition has the same key and value at ${where}.`
-  if (!copies.some(it => it.isLikeRetry)) return toHeadline({ ...recordCauseWordings.copied, consequence: rest }, summary, group)
-  // An application can also send equal records within a millisecond.
+  if (!identicalRecords.some(it => it.isLikeRetry))
+    return toHeadline({ ...recordCauseWordings.copied, consequence: rest }, summary, group)
+  // Without a finding that confirms the retry, the application may just have sent equal records within a millisecond.
   const tone = findings.some(it => it.id === 'duplicates-written') ? 'warn' : 'info'
   return toHeadline({ ...recordCauseWordings['retried-send'], tone }, summary)
 }
@@ -164,10 +168,12 @@ function explainMissingRecord(evidence: RecordEvidence, events: RecordFate['even
   if (position === null) return describeNoMatch(evidence)
   if (log === null) return 'The partition could not be read.'
   if (log.content === 'damaged') return 'The log is damaged at this offset.'
-  if (log.content === 'ended' || (log.content === 'committed' && position.offset === log.lastStableOffset))
-    return 'Its transaction has just ended.'
+  // A committed transaction stays at the last stable offset until its marker is replicated.
+  const isAwaitingMarker = log.content === 'committed' && position.offset === log.lastStableOffset
+  if (log.content === 'ended' || isAwaitingMarker) return 'Its transaction has just ended.'
   if (log.content === 'missing') return 'The log has no record at this offset, for an unknown reason.'
-  if (log.content !== 'outside') return `The record at this offset is from leader epoch ${log.leaderEpoch}.`
+  const isWithinLog = log.content !== 'outside'
+  if (isWithinLog) return `The record at this offset is from leader epoch ${log.leaderEpoch}.`
   if (events.some(it => it.kind === 'produced')) return 'A leader has accepted it, but consumers cannot fetch it yet.'
   return `The high watermark of ${topic}-${position.partition} is ${formatCount(log.highWatermark)}.`
 }

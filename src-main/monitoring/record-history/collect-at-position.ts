@@ -67,7 +67,10 @@ export const deadlineMs = 8_000
 const requestTimeoutMs = 3_000
 const anyRecord = { kind: 'query', text: 'offset>=0' } as const
 
-/** Reads the log, then the committed offsets, and then the observed requests, so that the requests include every append and commit that was read. */
+/**
+ * Reads the log, then the committed offsets, and then the observed requests, so that the requests include every append and
+ * commit that was read.
+ */
 export async function collectAtPosition(request: Request, given: EvidenceSources, target: Target): Promise<PositionEvidence> {
   const { position, match, readObserved } = target
   const collection = startCollection(request, given, position)
@@ -80,7 +83,7 @@ export async function collectAtPosition(request: Request, given: EvidenceSources
     readCommits(sources, at, notes).catch(noteFailure('the groups')),
     readFindings(collection),
   ])
-  const copies = await readIdenticalRecords(collection, row)
+  const identicalRecords = await readIdenticalRecords(collection, row)
   const observed = await readObserved(at)
 
   const lostEpochs = log === null ? [] : await findLostEpochs(collection, position.leaderEpoch, log, observed)
@@ -99,7 +102,7 @@ export async function collectAtPosition(request: Request, given: EvidenceSources
     retention: isDeleted ? await readRetentionEvents(collection) : [],
     newerOffset,
     deadLetters: deadLetters?.copies ?? [],
-    copies,
+    identicalRecords,
     findings: selectTopicFindings(findings, at.topic),
     notes: [...new Set(notes), ...(deadLetters?.notes ?? [])],
     asOfMs: sources.nowMs(),

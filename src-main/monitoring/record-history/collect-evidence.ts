@@ -31,7 +31,7 @@ const withoutRecord = {
   groups: [],
   retention: [],
   deadLetters: [],
-  copies: [],
+  identicalRecords: [],
   findings: [],
 } as const
 

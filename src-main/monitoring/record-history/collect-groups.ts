@@ -1,5 +1,4 @@
 // Collects, for each group that consumes the topic, its committed offset, its rate and whether it is stuck before the record.
-// `at` is the record's position. A committed offset is null if the group has none, and undefined if it is unknown.
 import { resultWithin } from '../../base/scheduling/time.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { Finding, GroupDiagnosis, PartitionPosition } from '../../contract/views/findings.ts'
@@ -27,46 +26,74 @@ const stallFindingIds = new Set(['member-stuck', 'record-not-accepted', 'record-
 /** Selects the groups that have committed offsets in the topic, or whose members are known to consume it. Adds gaps to `notes`. */
 export async function listGroupStates(
   sources: GroupStateSources,
-  at: PartitionPosition,
+  recordPosition: PartitionPosition,
   { commits, observed, findings }: KnownSoFar,
   notes: string[],
 ): Promise<GroupState[]> {
-  const { client, signal, sampler, diagnose } = sources
   const groupIds = addObservedConsumers(commits, observed)
-  let diagnosesRequested = 0
-  let diagnosesSkipped = 0
-  const diagnoseWithinLimits = async (group: string): Promise<GroupDiagnosis | null> => {
+  const diagnoser = new LimitedDiagnoser(sources)
+  const collection = { sources, recordPosition, commits, findings, diagnoser }
+  const states = await Promise.all([...groupIds].sort().map(group => readGroupState(collection, group)))
+  // The rates and stalls of the groups that are before the record come from the samples, so the sampler should read those groups first.
+  const groupsBeforeRecord = states.filter(
+    it => typeof it.committedOffset === 'number' && it.committedOffset <= recordPosition.offset,
+  )
+  sources.sampler?.show({ groups: groupsBeforeRecord.slice(0, diagnosesMax).map(it => it.group), isListed: true })
+  const { skippedCount } = diagnoser
+  if (skippedCount > 0) notes.push(`The check for stuck consumers has skipped ${plural(skippedCount, 'group')}.`)
+  return states
+}
+
+/** Diagnoses at most `diagnosesMax` groups, and waits only briefly for each. */
+class LimitedDiagnoser {
+  /** The number of groups that were over the limit, or whose diagnosis timed out. */
+  skippedCount = 0
+  #requestedCount = 0
+  readonly #sources: GroupStateSources
+
+  constructor(sources: GroupStateSources) {
+    this.#sources = sources
+  }
+
+  async diagnose(group: string): Promise<GroupDiagnosis | null> {
+    const { client, diagnose } = this.#sources
     if (diagnose === undefined) return null
-    diagnosesRequested += 1
-    const isWithinLimit = diagnosesRequested <= diagnosesMax
+    this.#requestedCount += 1
+    const isWithinLimit = this.#requestedCount <= diagnosesMax
     const diagnosis = isWithinLimit ? await resultWithin(client.env.timers, diagnosisTimeoutMs, diagnose(group)) : undefined
-    if (diagnosis === undefined) diagnosesSkipped += 1
+    if (diagnosis === undefined) this.skippedCount += 1
     return diagnosis ?? null
   }
-  const toState = async (group: string): Promise<GroupState> => {
-    const { committedOffset, pastEnd } = findCommittedOffset(commits, group)
-    const tracker = sampler?.group(group)
-    const isBeforeRecord = committedOffset !== undefined && (committedOffset ?? -1) <= at.offset
-    const diagnosis = isBeforeRecord ? await diagnoseWithinLimits(group) : null
-    const stall = diagnosis && findStall(diagnosis, at, committedOffset ?? null)
-    const readOptions = { signal, timeoutMs: readTimeoutMs }
-    return {
-      group,
-      committedOffset,
-      pastEnd,
-      hasMembers: commits?.groups.get(group)?.state !== 'Empty',
-      offsetsPerSecond: estimatePartitionRate(sampler, group, at.topic),
-      stall: stall && { ...stall, earlier: await readEarlierRecords(client, at, stall.offset, readOptions) },
-      findings: selectGroupFindings(diagnosis?.findings ?? findings, group, at),
-      jumps: tracker?.jumps.filter(it => isSamePartition(it, at)) ?? [],
-    }
+}
+
+interface GroupCollection extends Pick<KnownSoFar, 'commits' | 'findings'> {
+  readonly sources: GroupStateSources
+  readonly recordPosition: PartitionPosition
+  readonly diagnoser: LimitedDiagnoser
+}
+
+async function readGroupState(
+  { sources, recordPosition, commits, findings, diagnoser }: GroupCollection,
+  group: string,
+): Promise<GroupState> {
+  const { client, signal, sampler } = sources
+  const { committedOffset, pastEnd } = findCommittedOffset(commits, group)
+  const tracker = sampler?.group(group)
+  const isOffsetKnown = committedOffset !== undefined
+  const isBeforeRecord = isOffsetKnown && (committedOffset === null || committedOffset <= recordPosition.offset)
+  const diagnosis = isBeforeRecord ? await diagnoser.diagnose(group) : null
+  const stall = diagnosis && findStall(diagnosis, recordPosition, committedOffset ?? null)
+  const readOptions = { signal, timeoutMs: readTimeoutMs }
+  return {
+    group,
+    committedOffset,
+    pastEnd,
+    hasMembers: commits?.groups.get(group)?.state !== 'Empty',
+    offsetsPerSecond: estimatePartitionRate(sampler, group, recordPosition.topic),
+    stall: stall && { ...stall, earlier: await readEarlierRecords(client, recordPosition, stall.offset, readOptions) },
+    findings: selectGroupFindings(diagnosis?.findings ?? findings, group, recordPosition),
+    jumps: tracker?.jumps.filter(it => isSamePartition(it, recordPosition)) ?? [],
   }
-  const states = await Promise.all([...groupIds].sort().map(toState))
-  // The rates and stalls of the groups that are before the record come from the samples, so the sampler should read those groups first.
-  const groupsBeforeRecord = states.filter(it => typeof it.committedOffset === 'number' && it.committedOffset <= at.offset)
-  sampler?.show({ groups: groupsBeforeRecord.slice(0, diagnosesMax).map(it => it.group), isListed: true })
-  if (diagnosesSkipped > 0) notes.push(`The check for stuck consumers has skipped ${plural(diagnosesSkipped, 'group')}.`)
-  return states
 }
 
 /** The sampler keeps one rate for each topic. It is divided evenly among the partitions that have lag. */
@@ -101,10 +128,11 @@ function findCommittedOffset(commits: PartitionCommits | null, group: string): P
 /** Finds a stall at the record or before it. Without a committed offset, the diagnosis names the first offset that the group received. */
 function findStall(
   diagnosis: GroupDiagnosis,
-  at: PartitionPosition,
+  recordPosition: PartitionPosition,
   committedOffset: number | null,
 ): Omit<DiagnosedStall, 'earlier'> | null {
-  const isUpToRecord = (position: PartitionPosition) => isSamePartition(position, at) && position.offset <= at.offset
+  const isUpToRecord = (position: PartitionPosition) =>
+    isSamePartition(position, recordPosition) && position.offset <= recordPosition.offset
   const isNextToConsume = (position: PartitionPosition) =>
     isUpToRecord(position) && (committedOffset === null || position.offset === committedOffset)
   const stalledPosition = diagnosis.standing.find(isNextToConsume)

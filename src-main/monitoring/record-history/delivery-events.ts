@@ -21,8 +21,11 @@ export const byTime = (one: HistoryEvent, other: HistoryEvent): number =>
 
 type Certainty = 'delivered' | 'filtered' | 'unconfirmed' | 'unattributed'
 
-export function describeDelivery(certainty: Certainty, sent: SentRecord & { readonly memberId?: string | null }): HistoryEvent {
-  const { fetcher, memberId = null, time, hadRecord } = sent
+export function describeDelivery(
+  certainty: Certainty,
+  response: SentRecord & { readonly memberId?: string | null },
+): HistoryEvent {
+  const { fetcher, memberId = null, time, hadRecord } = response
   const name = clientName(fetcher.client)
   const details = { ...attributeToClient(fetcher.client), memberId, time }
   if (certainty === 'delivered') return createEvent('delivered', `Delivered to ${name}.`, details)

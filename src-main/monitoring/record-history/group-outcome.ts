@@ -11,7 +11,13 @@ import { formatSeconds, formatTimes, joinSentences } from '../diagnosis/wording.
 import { listConsumers, type ObservedRecord } from './attribute-deliveries.ts'
 import { byTime } from './delivery-events.ts'
 import { type GroupObservation, observeGroup } from './observe-group.ts'
-import { earliest, groupCauseWordings, groupWordings, interruptionWordings, type Wording } from './headline-wordings.ts'
+import {
+  earliestResetSetting,
+  groupCauseWordings,
+  groupWordings,
+  interruptionWordings,
+  type Wording,
+} from './headline-wordings.ts'
 import { type Interruption, type InterruptionCause, interruptionCauses } from './interruptions.ts'
 import type { SentRecord } from './partition-traffic.ts'
 import { createDeadLetterEvent, createEvent, type GroupState } from './record-evidence.ts'
@@ -23,7 +29,7 @@ export interface JudgedGroup {
   /** For a headline about this group. Its consequence follows the summary. */
   readonly wording: Wording
   /** The responses that are listed under this group. */
-  readonly covered: readonly SentRecord[]
+  readonly listedResponses: readonly SentRecord[]
 }
 
 /** One group and the record. */
@@ -31,16 +37,16 @@ interface GroupCase {
   readonly record: ObservedRecord
   readonly state: GroupState
   readonly observation: GroupObservation
-  /** True if the group's committed offset is past the record. */
-  readonly isPast: boolean
+  /** False for a lost record, because commits then refer to the record that has reused its offset. */
+  readonly isCommittedPast: boolean
 }
 
 export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGroup {
   const { group, committedOffset = null } = state
   const { evidence, fate, offset } = record
   const observation = observeGroup(record, state)
-  const isPast = (committedOffset ?? -1) > offset && fate.outcome !== 'lost'
-  const groupCase = { record, state, observation, isPast }
+  const isCommittedPast = (committedOffset ?? -1) > offset && fate.outcome !== 'lost'
+  const groupCase = { record, state, observation, isCommittedPast }
   const deadLetters = evidence.deadLetters.filter(it => isConsumerOf(group, it.consumer))
   const outcome = deadLetters.length > 0 ? 'dead-lettered' : findOutcome(groupCase)
   const events = [...observation.events, ...deadLetters.map(createDeadLetterEvent), ...describeOffset(outcome, groupCase)]
@@ -57,27 +63,34 @@ export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGro
     summary: `${group} ${summarize(outcome, groupCase, etaMs)}`,
     events: isMarker ? [] : events.sort(byTime),
   }
-  return { history, wording, covered: observation.covered }
+  return { history, wording, listedResponses: observation.listedResponses }
 }
 
 /** A sink connector's group is named after it. */
 export const isConsumerOf = (group: string, consumer: string | null): boolean =>
   consumer !== null && (group === consumer || group === `connect-${consumer}`)
 
+/** False if the committed offset could not be read, or refers to another record because this one was lost in a truncation. */
+const canJudgeByCommit = ({ record, state }: GroupCase): boolean =>
+  state.committedOffset !== undefined && record.fate.outcome !== 'lost'
+
 function findOutcome(groupCase: GroupCase): GroupOutcome {
-  const { record, state, observation, isPast } = groupCase
+  const { record, observation, isCommittedPast } = groupCase
   const { fate, evidence } = record
-  const { committedOffset, stall } = state
   const deliveryOutcome = findDeliveryOutcome(observation)
   if (fate.outcome === 'marker' || observation.isFiltered) return 'filtered'
-  if (fate.outcome === 'lost' || committedOffset === undefined || evidence.log === null) return deliveryOutcome ?? 'unknown'
-  if (isPast && observation.wasReset) return 'reset-past'
-  const isStuck = !isPast && stall !== null && isInLog(fate.outcome) && !observation.isDenied
-  if (isStuck) {
-    const isNextRecord = stall.earlier === 'none' || (stall.earlier === 'aborted' && observation.isReadCommitted)
-    return isNextRecord ? 'stuck-on' : 'stuck-before'
-  }
-  return deliveryOutcome ?? findOutcomeWithoutDelivery(groupCase, evidence.log.startOffset)
+  if (!canJudgeByCommit(groupCase) || evidence.log === null) return deliveryOutcome ?? 'unknown'
+  if (isCommittedPast && observation.wasReset) return 'reset-past'
+  return findStuckOutcome(groupCase) ?? deliveryOutcome ?? findOutcomeWithoutDelivery(groupCase, evidence.log.startOffset)
+}
+
+function findStuckOutcome({ record, state: { stall }, observation, isCommittedPast }: GroupCase): GroupOutcome | undefined {
+  if (stall === null || isCommittedPast || !isInLog(record.fate.outcome)) return undefined
+  // A group that is not authorized to fetch is held up by the ACLs, not by a record.
+  if (observation.isDenied) return undefined
+  // `earlier` describes the records between the committed offset and this record. With read_committed, aborted ones are skipped.
+  const isNextRecord = stall.earlier === 'none' || (stall.earlier === 'aborted' && observation.isReadCommitted)
+  return isNextRecord ? 'stuck-on' : 'stuck-before'
 }
 
 function findDeliveryOutcome({ deliveries }: GroupObservation): GroupOutcome | undefined {
@@ -87,14 +100,14 @@ function findDeliveryOutcome({ deliveries }: GroupObservation): GroupOutcome | u
 
 /** For a group that is not known to have received the record. */
 function findOutcomeWithoutDelivery(groupCase: GroupCase, logStartOffset: number): GroupOutcome {
-  const { record, state, observation, isPast } = groupCase
+  const { record, state, observation, isCommittedPast } = groupCase
   const { fate } = record
-  const hasStartedAfter = observation.start !== undefined && observation.start.firstOffset > logStartOffset
-  if (hasStartedAfter && (isPast || state.committedOffset === null)) return 'started-after'
-  if (fate.deletedByMs !== null && (!isPast || wasDeletedBeforeCommit(groupCase))) return 'deleted-unread'
+  const hasStartedAfter = observation.lateStart !== undefined && observation.lateStart.firstOffset > logStartOffset
+  if (hasStartedAfter && (isCommittedPast || state.committedOffset === null)) return 'started-after'
+  if (fate.deletedByMs !== null && (!isCommittedPast || wasDeletedBeforeCommit(groupCase))) return 'deleted-unread'
   const isUndelivered = observation.deliveries.atMost === 0
-  if (isPast) return isUndelivered ? 'skipped' : 'committed'
-  const isFetchingPastRecord = observation.aheadOffset !== null && fate.outcome === 'visible'
+  if (isCommittedPast) return isUndelivered ? 'skipped' : 'committed'
+  const isFetchingPastRecord = observation.fetchOffsetPastRecord !== null && fate.outcome === 'visible'
   return isUndelivered && isFetchingPastRecord ? 'skipped' : 'pending'
 }
 
@@ -105,11 +118,11 @@ function wasDeletedBeforeCommit({ record: { fate, offset, evidence }, state, obs
   return wasSampled || (observation.passedAfterMs !== null && observation.passedAfterMs >= (fate.deletedByMs ?? Infinity))
 }
 
-function describeOffset(outcome: GroupOutcome, { record, state, observation, isPast }: GroupCase): HistoryEvent[] {
+function describeOffset(outcome: GroupOutcome, { record, state, observation, isCommittedPast }: GroupCase): HistoryEvent[] {
   const { group, committedOffset = null, stall } = state
   const link = { kind: 'group', group } as const
   const offset = formatCount(committedOffset)
-  if (isPast && !observation.events.some(it => it.kind === 'committed') && !observation.wasReset)
+  if (isCommittedPast && !observation.events.some(it => it.kind === 'committed') && !observation.wasReset)
     return [createEvent('committed', `The committed offset is ${offset}, which is past it.`, { link })]
   if (outcome !== 'stuck-on' && outcome !== 'stuck-before') return []
   const sinceMs = stall?.sinceMs ?? null
@@ -132,67 +145,77 @@ function findWorstInterruption({ interruptions }: GroupObservation): Interruptio
 
 function chooseWording(outcome: GroupOutcome, groupCase: GroupCase): Wording {
   const { record, state, observation } = groupCase
-  const usual = groupWordings[outcome]
+  const defaultWording = groupWordings[outcome]
   switch (outcome) {
     case 'delivered':
     case 'redelivered':
       return explainDelivery(groupCase)
     case 'pending':
     case 'committed':
-      if (observation.fetches > 0) return explainDelivery(groupCase)
+      if (observation.fetchCount > 0) return explainDelivery(groupCase)
       if (outcome === 'pending' && observation.isDenied) return groupCauseWordings.denied
-      return outcome === 'pending' ? withFinding(usual, findObstacle(groupCase)) : usual
+      return outcome === 'pending' ? withFinding(defaultWording, findObstacle(groupCase)) : defaultWording
     case 'stuck-on':
     case 'stuck-before':
-      return explainStall(usual, groupCase)
+      return explainStall(defaultWording, groupCase)
     case 'skipped':
       if (observation.outOfRangeOffset !== null) return groupCauseWordings['out-of-range']
-      return observation.hasResumedWithoutOffset ? groupCauseWordings['resumed-at-end'] : usual
+      return observation.hasResumedWithoutOffset ? groupCauseWordings['resumed-at-end'] : defaultWording
     case 'deleted-unread':
-      return record.fate.events.some(it => it.cause === 'delete-records') ? groupCauseWordings['delete-records'] : usual
+      return record.fate.events.some(it => it.cause === 'delete-records') ? groupCauseWordings['delete-records'] : defaultWording
     case 'unknown':
-      return state.pastEnd === undefined ? usual : groupCauseWordings['past-end']
+      return state.pastEnd === undefined ? defaultWording : groupCauseWordings['past-end']
     default:
-      return usual
+      return defaultWording
   }
 }
 
+/** Client libraries spell auto.offset.reset=earliest differently. */
 function adaptSettingToLibrary(wording: Wording, client: Author | undefined): Wording {
   const library = client && identifyLibrary({ ...client, apis: [] })?.library
-  return wording.setting === earliest && library !== undefined
-    ? { ...wording, setting: resetToEarliest[library] ?? earliest }
+  return wording.setting === earliestResetSetting && library !== undefined
+    ? { ...wording, setting: resetToEarliest[library] ?? earliestResetSetting }
     : wording
 }
 
-/** Only this function returns the tone `good`, and only for one delivery with a commit and no sign of trouble. */
+/** The tone is `good` only for one delivery with a commit and no sign of trouble. */
 function explainDelivery(groupCase: GroupCase): Wording {
-  const { record, state, observation, isPast } = groupCase
+  const { state, observation, isCommittedPast } = groupCase
   const interruption = findWorstInterruption(observation)
-  const aboutRecord = findRecordFinding(groupCase)
   if (interruption !== undefined) return explainInterruption(interruption, groupCase)
-  if (observation.fetches > 1) return groupWordings.redelivered
-  if (record.fate.outcome === 'lost' || state.committedOffset === undefined) return { ...groupWordings.delivered, tone: 'info' }
-  if (!isPast) return withFinding(groupCauseWordings.uncommitted, aboutRecord ?? state.findings[0])
+  if (observation.fetchCount > 1) return groupWordings.redelivered
+  if (!canJudgeByCommit(groupCase)) return { ...groupWordings.delivered, tone: 'info' }
+  if (!isCommittedPast) return withFinding(groupCauseWordings.uncommitted, findRecordFinding(groupCase) ?? state.findings[0])
+  return explainCommittedDelivery(groupCase)
+}
+
+/** For a record that the group has committed, and is known to have fetched at most once. */
+function explainCommittedDelivery(groupCase: GroupCase): Wording {
+  const { observation } = groupCase
+  const recordFinding = findRecordFinding(groupCase)
   if (observation.stopAfterCommit !== undefined) {
     const wording = groupCauseWordings['stop-after-commit']
-    return withFinding({ ...wording, consequence: joinSentences(observation.stopAfterCommit, wording.consequence) }, aboutRecord)
+    return withFinding(
+      { ...wording, consequence: joinSentences(observation.stopAfterCommit, wording.consequence) },
+      recordFinding,
+    )
   }
   if (observation.deliveries.atLeast === 0) return groupWordings.committed
-  if (observation.mayHaveMore && observation.deliveries.atMost !== null)
-    return withFinding(groupCauseWordings.unsure, aboutRecord)
+  const areAllResponsesKnown = observation.deliveries.atMost !== null
+  if (observation.mayHaveMoreDeliveries && areAllResponsesKnown) return withFinding(groupCauseWordings.unsure, recordFinding)
   const consequence =
-    observation.oneOfSeveral &&
-    `It went only to the member ${observation.oneOfSeveral}, because the members of a group share its records.`
-  return withFinding({ ...groupWordings.delivered, consequence }, aboutRecord)
+    observation.receiverAmongSeveral &&
+    `It went only to the member ${observation.receiverAmongSeveral}, because the members of a group share its records.`
+  return withFinding({ ...groupWordings.delivered, consequence }, recordFinding)
 }
 
 function explainInterruption({ cause, text }: Interruption, groupCase: GroupCase): Wording {
   const { state, observation } = groupCase
   const wording = interruptionWordings[cause]
-  // Most of these headlines say that the record was delivered again, which may not have happened yet.
-  const fitsHeadline = observation.fetches > 1 || cause === 'restart-at-end'
+  // Except for `restart-at-end`, these headlines say that the record was delivered again, which may not have happened yet.
+  const isHeadlineTrue = observation.fetchCount > 1 || cause === 'restart-at-end'
   const uncommittedMain = wording.tone === 'warn' ? 'Delivered, but not committed.' : groupCauseWordings.uncommitted.main
-  const main = fitsHeadline ? wording.main : uncommittedMain
+  const main = isHeadlineTrue ? wording.main : uncommittedMain
   const groupFinding = cause === 'rebalance-without-commit' ? state.findings[0] : undefined
   const consequence = joinSentences(text, wording.consequence)
   return withFinding({ ...wording, main, consequence }, findRecordFinding(groupCase) ?? groupFinding)
@@ -207,14 +230,15 @@ const stallCauses = new Set<InterruptionCause | undefined>([
   'off-by-one',
 ])
 
-function explainStall(usual: Wording, { state, observation }: GroupCase): Wording {
+function explainStall(defaultWording: Wording, { state, observation }: GroupCase): Wording {
   const worst = findWorstInterruption(observation)
+  // A harmless interruption, such as a prefetch, does not explain a stall.
   const interruption = worst && interruptionWordings[worst.cause].tone === 'warn' ? worst : undefined
   const interruptionFix = interruption && interruptionWordings[interruption.cause].fix
   const stallFix = stallCauses.has(interruption?.cause) ? undefined : state.stall?.fix
-  const fix = stallFix ?? interruptionFix ?? usual.fix
+  const fix = stallFix ?? interruptionFix ?? defaultWording.fix
   const oddRecord = state.findings.find(it => it.id === 'odd-record')
-  return { ...withFinding({ ...usual, consequence: interruption?.text, fix }, oddRecord), tone: usual.tone }
+  return { ...withFinding({ ...defaultWording, consequence: interruption?.text, fix }, oddRecord), tone: defaultWording.tone }
 }
 
 function findRecordFinding({ record: { evidence, offset }, state }: GroupCase): Finding | undefined {
@@ -249,27 +273,27 @@ function summarize(outcome: GroupOutcome, groupCase: GroupCase, etaMs: number | 
     case 'dead-lettered':
       return 'sent it to a dead-letter topic.'
     case 'committed':
-      if (observation.fetches > 0) return summarizeDelivery(groupCase)
+      if (observation.fetchCount > 0) return summarizeDelivery(groupCase)
       return observation.possibleReceivers.length === 0
         ? 'has committed past it, but whether it was delivered is unknown.'
         : `has committed past it. ${describeReceivers(observation)}`
     case 'pending':
-      return observation.fetches > 0 ? summarizeDelivery(groupCase) : summarizeWait(groupCase, etaMs)
+      return observation.fetchCount > 0 ? summarizeDelivery(groupCase) : summarizeWait(groupCase, etaMs)
     case 'stuck-on':
-      return `is stuck on this record${observation.fetches > 1 ? `, and has fetched it ${formatTimes(observation.fetches)}` : ''}.`
+      return `is stuck on this record${observation.fetchCount > 1 ? `, and has fetched it ${formatTimes(observation.fetchCount)}` : ''}.`
     case 'stuck-before':
       return `is stuck before it, at offset ${formatCount(stall?.offset)}.`
     case 'started-after':
-      return `had no committed offset, and started after it, at offset ${formatCount(observation.start?.firstOffset)}.`
+      return `had no committed offset, and started after it, at offset ${formatCount(observation.lateStart?.firstOffset)}.`
     case 'reset-past':
       return `was moved past it by an offset reset${isUndelivered ? ', and never received it' : ''}.`
     case 'deleted-unread':
       return isUndelivered ? 'had not received it when it was deleted.' : 'had not committed it when it was deleted.'
     case 'skipped':
       return joinSentences(
-        groupCase.isPast
+        groupCase.isCommittedPast
           ? 'is past it, but never received it.'
-          : `never received it, and is now fetching from offset ${formatCount(observation.aheadOffset)}.`,
+          : `never received it, and is now fetching from offset ${formatCount(observation.fetchOffsetPastRecord)}.`,
         observation.outOfRangeOffset !== null &&
           `It was at offset ${formatCount(observation.outOfRangeOffset)}, which was out of range, and resumed after this record.`,
       )
@@ -287,14 +311,16 @@ function summarize(outcome: GroupOutcome, groupCase: GroupCase, etaMs: number | 
 const describeReceivers = ({ possibleReceivers }: GroupObservation): string =>
   `${formatList(possibleReceivers)} fetched it, possibly for this group.`
 
-function summarizeDelivery({ record, state, observation, isPast }: GroupCase): string {
-  const { fetches, deliveries } = observation
-  const verb = fetches === 1 && deliveries.atLeast === 1 ? 'received' : 'fetched'
-  const isExact = deliveries.atMost !== null && !observation.mayHaveMore
-  const count = `${verb} it ${isExact ? '' : 'at least '}${formatTimes(fetches)}`
-  if (record.fate.outcome === 'lost' || state.committedOffset === undefined) return `${count}.`
+function summarizeDelivery(groupCase: GroupCase): string {
+  const { observation, isCommittedPast } = groupCase
+  const { fetchCount, deliveries } = observation
+  const verb = fetchCount === 1 && deliveries.atLeast === 1 ? 'received' : 'fetched'
+  const isExact = deliveries.atMost !== null && !observation.mayHaveMoreDeliveries
+  const count = `${verb} it ${isExact ? '' : 'at least '}${formatTimes(fetchCount)}`
+  if (!canJudgeByCommit(groupCase)) return `${count}.`
+  // After such a restart, the committed offset is past the record without its consumer having committed it.
   if (observation.interruptions.some(it => it.cause === 'restart-at-end')) return `${count}.`
-  return isPast ? `${count}, and has committed it.` : `${count}, but has not committed it.`
+  return isCommittedPast ? `${count}, and has committed it.` : `${count}, but has not committed it.`
 }
 
 function summarizeWait({ record, state, observation }: GroupCase, etaMs: number | null): string {

@@ -16,7 +16,7 @@ export interface Wording {
 const endTransaction =
   'End the open transaction. If its producer is gone, abort it on the Transactions page, or wait for its timeout.'
 const replay = 'If the group needs the record, replay from its offset.'
-export const earliest = 'auto.offset.reset=earliest'
+export const earliestResetSetting = 'auto.offset.reset=earliest'
 
 export const recordWordings: Readonly<Record<Exclude<RecordOutcome, 'visible'>, Wording>> = {
   'open-transaction': { tone: 'warn', main: 'In an open transaction.', fix: endTransaction },
@@ -89,7 +89,7 @@ export const recordCauseWordings = {
     tone: 'warn',
     main: 'Older than the consumer’s start.',
     fix: 'Without committed offsets, a consumer starts where auto.offset.reset says, which is the end by default. If it needs earlier records, start at the earliest offset, or seek.',
-    setting: earliest,
+    setting: earliestResetSetting,
   },
 } as const satisfies Record<string, Wording>
 
@@ -116,7 +116,7 @@ export const groupWordings: Readonly<Record<GroupOutcome, Wording>> = {
     tone: 'warn',
     main: 'Older than the group’s start.',
     fix: `${replay} A group without a committed offset should start at the earliest one, and not seek to the end.`,
-    setting: earliest,
+    setting: earliestResetSetting,
   },
   skipped: {
     tone: 'warn',
@@ -145,14 +145,14 @@ export const groupCauseWordings = {
     tone: 'warn',
     main: 'Skipped after an offset was out of range.',
     fix: `${replay} With auto.offset.reset=latest, a consumer whose offset was deleted also skips the records that remain.`,
-    setting: earliest,
+    setting: earliestResetSetting,
   },
   'resumed-at-end': {
     tone: 'warn',
     main: 'Skipped in a rebalance.',
     consequence: 'It had no committed offset yet, so it resumed at the end of the partition.',
     fix: `${replay} A group without a committed offset should start at the earliest one.`,
-    setting: earliest,
+    setting: earliestResetSetting,
   },
   'delete-records': {
     tone: 'bad',
@@ -187,14 +187,14 @@ const commitNext = 'Commit the offset of the next record to consume: the offset 
 const oneShort = 'Either it commits the last offset instead of offset + 1, or it stopped before it had processed this record.'
 const ifOneShort = 'If its log shows that it processed the record, commit the offset of each processed record plus 1.'
 
-/** `main` is for a record that came back. */
+/** Most of these headlines (`main`) apply only once the record has been fetched again. */
 export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> = {
   'restart-at-end': {
     tone: 'warn',
     main: 'Abandoned in a restart.',
     consequence: 'The record is lost unless the application had finished it.',
     fix: `${replay} A group without a committed offset should start at the earliest one.`,
-    setting: earliest,
+    setting: earliestResetSetting,
   },
   'late-poll': {
     tone: 'warn',

@@ -2,8 +2,6 @@
 // application had processed the record by then, but they see how the consumer stopped. Each delivery begins a period that lasts until the
 // next one, and the first rule that fits explains that period. For example, a member that disconnects during the period without leaving
 // its group has crashed.
-// The brokers' observations are in `record.traffic`. A "move" is a run of consecutive commits by one client, a "lookup" is an OffsetFetch,
-// and a delivery's `fetcher` is the connection that received it.
 import { findSpan } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { Departure, Eviction } from '../../../broker-core/traffic/members.ts'
 import { formatCount, formatDuration } from '../../shared/text/numbers.ts'
@@ -58,7 +56,7 @@ interface DeliveryPeriod {
   readonly findings: GroupState['findings']
   readonly committedOffset: number | null
   readonly delivery: GroupDelivery
-  readonly next: GroupDelivery | undefined
+  readonly nextDelivery: GroupDelivery | undefined
   readonly untilMs: number
   /** What the explanation calls the consumer. */
   readonly name: string
@@ -87,14 +85,14 @@ export function listInterruptions(
   const { group, findings, committedOffset = null } = state
   const isCommitted = (committedOffset ?? noOffset) > record.offset
   return deliveries.flatMap((delivery, index) => {
-    const next = deliveries[index + 1]
-    const restart = next === undefined ? explainRestartAtEnd(record, group, delivery) : undefined
+    const nextDelivery = deliveries[index + 1]
+    const restart = nextDelivery === undefined ? explainRestartAtEnd(record, group, delivery) : undefined
     if (restart !== undefined) return { ...restart, delivery }
-    if (next === undefined && isCommitted) return []
-    const untilMs = next?.time.toMs ?? record.evidence.asOfMs
+    if (nextDelivery === undefined && isCommitted) return []
+    const untilMs = nextDelivery?.time.toMs ?? record.evidence.asOfMs
     const name = nameConsumer(delivery)
-    const resumeOffset = next?.resumeOffset ?? committedOffset
-    const explanation = explain({ record, group, findings, committedOffset, delivery, next, untilMs, name, resumeOffset })
+    const resumeOffset = nextDelivery?.resumeOffset ?? committedOffset
+    const explanation = explain({ record, group, findings, committedOffset, delivery, nextDelivery, untilMs, name, resumeOffset })
     return explanation === undefined ? [] : { ...explanation, delivery }
   })
 }
@@ -102,17 +100,16 @@ export function listInterruptions(
 /** Detects a group that is past the record only because a successor found no committed offset, and began after the record. */
 function explainRestartAtEnd(record: ObservedRecord, group: string, delivery: GroupDelivery): Explanation | undefined {
   const { offset, traffic } = record
-  const committedMs = traffic.moves.find(it => it.source.groupId === group && it.endOffset > offset)?.source.atMs ?? Infinity
-  // A consumer's `candidates` are the connections that may be its own.
+  const committedMs = traffic.commitRuns.find(it => it.source.groupId === group && it.endOffset > offset)?.source.atMs ?? Infinity
   const successor = listConsumers(record, group).find(
-    ({ atMs, committedOffset, candidates }) =>
+    ({ atMs, committedOffset, candidateConnections }) =>
       committedOffset === noOffset &&
       atMs > delivery.time.toMs &&
       atMs <= committedMs &&
-      candidates.every(it => it.firstOffset > offset),
+      candidateConnections.every(it => it.firstOffset > offset),
   )
   if (successor === undefined) return undefined
-  const restartOffset = formatCount(successor.candidates[0]?.firstOffset)
+  const restartOffset = formatCount(successor.candidateConnections[0]?.firstOffset)
   const text = `${nameConsumer(delivery)} stopped without a commit, and the group restarted after the record, at offset ${restartOffset}.`
   return { cause: 'restart-at-end', atMs: successor.atMs, text }
 }
@@ -151,51 +148,51 @@ function explain(period: DeliveryPeriod): Explanation | undefined {
 const isDuring = ({ delivery, untilMs }: DeliveryPeriod, atMs: number | null): atMs is number =>
   atMs !== null && atMs >= delivery.time.fromMs && atMs <= untilMs
 
-const listMoves = ({ record, group }: DeliveryPeriod) => record.traffic.moves.filter(it => it.source.groupId === group)
+const listCommitRuns = ({ record, group }: DeliveryPeriod) => record.traffic.commitRuns.filter(it => it.source.groupId === group)
 
 /** When the run of commits passed this offset. Undefined if the offset is not in the run. */
 const findCommitMs = (run: Parameters<typeof findSpan>[0], offset: number): number | undefined => findSpan(run, offset)?.time.toMs
 
-const listLookups = (period: DeliveryPeriod) =>
-  period.record.traffic.lookups.filter(
+const listOffsetFetches = (period: DeliveryPeriod) =>
+  period.record.traffic.offsetFetches.filter(
     it => it.groupId === period.group && it.atMs > period.delivery.time.fromMs && isDuring(period, it.atMs),
   )
 
-const explainRelease: Rule = ({ delivery, next, name }) => {
+const explainRelease: Rule = ({ delivery, nextDelivery, name }) => {
   const isShareConsumer = delivery.fetcher.share !== null
-  if (!isShareConsumer || next === undefined) return undefined
+  if (!isShareConsumer || nextDelivery === undefined) return undefined
   return { cause: 'released', atMs: null, text: `${name} released it, or its lock expired.` }
 }
 
 /** The committed offset was past the record, and was moved back. */
 const explainRewind: Rule = period => {
   const { offset } = period.record
-  const rewind = listMoves(period).find(
+  const rewind = listCommitRuns(period).find(
     ({ source, firstOffset }) => (source.previous ?? noOffset) > offset && firstOffset <= offset && isDuring(period, source.atMs),
   )
   if (rewind === undefined) return undefined
   const { client, memberId, atMs } = rewind.source
   const text = `${clientName(client)} moved the committed offset back to ${formatCount(rewind.firstOffset)}.`
-  // A member that seeks back on purpose commits its new position, and needs no lookup to fetch from there.
+  // A member that seeks back on purpose commits its new position, and needs no OffsetFetch request to fetch from there.
   const isByMember = memberId !== ''
-  const isAccident = isByMember && listLookups(period).some(it => it.atMs > atMs)
+  const isAccident = isByMember && listOffsetFetches(period).some(it => it.atMs > atMs)
   return { cause: isAccident ? 'commit-backwards' : 'reset', atMs, text }
 }
 
 /** The group had committed the record, and fetched it again nevertheless. */
 const explainReplay: Rule = period => {
-  const { record, next, name } = period
-  if (next === undefined) return undefined
-  const commitTimesMs = listMoves(period).flatMap(run => findCommitMs(run, record.offset) ?? [])
-  const hadCommitted = commitTimesMs.some(atMs => isDuring(period, atMs) && atMs < next.time.fromMs)
+  const { record, nextDelivery, name } = period
+  if (nextDelivery === undefined) return undefined
+  const commitTimesMs = listCommitRuns(period).flatMap(run => findCommitMs(run, record.offset) ?? [])
+  const hadCommitted = commitTimesMs.some(atMs => isDuring(period, atMs) && atMs < nextDelivery.time.fromMs)
   if (!hadCommitted) return undefined
-  const restartText = `offset ${formatCount(next.resumeOffset)}`
-  const emptyLookup = listLookups(period).find(it => it.offset < 0)
-  if (emptyLookup !== undefined) {
+  const restartText = `offset ${formatCount(nextDelivery.resumeOffset)}`
+  const emptyOffsetFetch = listOffsetFetches(period).find(it => it.offset < 0)
+  if (emptyOffsetFetch !== undefined) {
     const text = `${name} found the committed offset gone, and started over at ${restartText}.`
-    return { cause: 'offsets-lost', atMs: emptyLookup.atMs, text }
+    return { cause: 'offsets-lost', atMs: emptyOffsetFetch.atMs, text }
   }
-  if (next.fetcher.outOfRange?.to === next.resumeOffset)
+  if (nextDelivery.fetcher.outOfRange?.to === nextDelivery.resumeOffset)
     return {
       cause: 'out-of-range-back',
       atMs: null,
@@ -214,31 +211,38 @@ function confirmEviction({ disconnectedMs }: MemberAtBroker, { eviction, atMs }:
 }
 
 const explainEviction: Rule = period => {
-  const { delivery, next, name } = period
-  const { member } = delivery
+  const { member } = period.delivery
   if (member === null) return undefined
   const departure = findDeparture(period)
-  const isTakenOver = next !== undefined && next.member !== null && next.member.memberId !== member.memberId
-  const hasLostPartitionUnaware = isTakenOver && !wasRevoked(period)
-  // A blocked member learns of its eviction only later, when another one already has the partition.
-  const hasDeparted = departure !== undefined && (isDuring(period, departure.atMs) || hasLostPartitionUnaware)
-  const eviction = hasDeparted ? confirmEviction(member, departure) : null
-  const atMs = hasDeparted ? Math.min(departure.atMs, period.untilMs) : null
+  if (departure === undefined) {
+    const isUnresponsive = member.disconnectedMs === null && hasLostPartitionUnaware(period, member)
+    return isUnresponsive ? describeEviction(period.name, null, null) : undefined
+  }
+  // A blocked member learns of its eviction only after the period, when another member already has the partition.
+  const endsPeriod = isDuring(period, departure.atMs) || hasLostPartitionUnaware(period, member)
+  if (!endsPeriod) return undefined
+  const eviction = confirmEviction(member, departure)
+  if (eviction === null && departure.how !== 'expelled') return undefined
+  return describeEviction(period.name, eviction, Math.min(departure.atMs, period.untilMs))
+}
+
+/** `eviction` is null if it is unknown which timeout the member has exceeded. */
+function describeEviction(name: string, eviction: Eviction | null, atMs: number | null): Explanation {
   const evictedText = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
   const limitText = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
   if (eviction?.limit === 'poll-interval')
     return { cause: 'late-poll', atMs, text: `${evictedText}, because it exceeded its max.poll.interval.ms${limitText}.` }
-  if (eviction?.limit === 'session-timeout')
-    return {
-      cause: 'missed-heartbeats',
-      atMs,
-      text: `${evictedText}, because it sent no heartbeat within its session timeout${limitText}.`,
-    }
-  const isSilent = hasLostPartitionUnaware && departure === undefined && member.disconnectedMs === null
-  const isExpelled = hasDeparted && departure.how === 'expelled'
-  return isExpelled || isSilent
-    ? { cause: 'evicted', atMs, text: `${evictedText}, because it did not respond in time.` }
-    : undefined
+  if (eviction?.limit === 'session-timeout') {
+    const text = `${evictedText}, because it sent no heartbeat within its session timeout${limitText}.`
+    return { cause: 'missed-heartbeats', atMs, text }
+  }
+  return { cause: 'evicted', atMs, text: `${evictedText}, because it did not respond in time.` }
+}
+
+/** True if the next delivery went to another member, although this one never gave up the partition. */
+function hasLostPartitionUnaware(period: DeliveryPeriod, member: MemberAtBroker): boolean {
+  const nextMember = period.nextDelivery?.member ?? null
+  return nextMember !== null && nextMember.memberId !== member.memberId && !wasRevoked(period)
 }
 
 /** True if the member has accepted an assignment without the partition since the delivery. */
@@ -247,10 +251,10 @@ function wasRevoked(period: DeliveryPeriod): boolean {
 }
 
 const explainRejection: Rule = period => {
-  const { record, group, name, next } = period
+  const { record, group, name, nextDelivery } = period
   const rejected = record.traffic.rejectedCommits.find(it => it.source.groupId === group && isDuring(period, it.lastMs))
   // Libraries retry a commit, so a rejection matters only once the record has come back.
-  if (rejected === undefined || next === undefined) return undefined
+  if (rejected === undefined || nextDelivery === undefined) return undefined
   const text = `${name} tried to commit past it, but the coordinator responded with ${rejected.source.error}.`
   return { cause: 'commit-rejected', atMs: rejected.lastMs, text }
 }
@@ -282,14 +286,24 @@ const explainExit: Rule = period => {
   const { name, resumeOffset, record, findings } = period
   const { atMs } = exit
   const resumesAtRecord = resumeOffset === record.offset
-  const committedText = resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
   if (resumesAtRecord && findings.some(it => it.id === 'commit-off-by-one'))
     return {
       cause: 'off-by-one',
       atMs,
-      text: `${name} ${committedText}, the record’s own offset instead of offset + 1, and stopped.`,
+      text: `${name} ${describeCommit(period)}, the record’s own offset instead of offset + 1, and stopped.`,
     }
   if (exit.isCrash) return { cause: 'crash', atMs, text: `${name} crashed or was killed before it committed.` }
+  return explainOrderlyExit(period, atMs)
+}
+
+const describeCommit = ({ resumeOffset }: DeliveryPeriod): string =>
+  resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
+
+/** A consumer that commits as it closes has probably only prefetched the record. One that does not may have processed it. */
+function explainOrderlyExit(period: DeliveryPeriod, atMs: number): Explanation {
+  const { name, resumeOffset, record } = period
+  const resumesAtRecord = resumeOffset === record.offset
+  const committedText = describeCommit(period)
   const hasFinalCommit = hasCommittedJustBefore(period, atMs)
   if (resumesAtRecord && isLastReceived(period)) {
     const text = `${name} received no later record, ${committedText}, which is the record’s own, and stopped.`
@@ -313,7 +327,7 @@ const hasEverCommitted = ({ record, group, committedOffset }: DeliveryPeriod): b
 /** The consumer received nothing after the record, and then committed everything before it. */
 function isLastReceived(period: DeliveryPeriod): boolean {
   const { record, delivery } = period
-  const isCommittedSince = listMoves(period).some(run => isDuring(period, findCommitMs(run, record.offset - 1) ?? null))
+  const isCommittedSince = listCommitRuns(period).some(run => isDuring(period, findCommitMs(run, record.offset - 1) ?? null))
   return delivery.endOffset === record.offset + 1 && isCommittedSince
 }
 
@@ -325,8 +339,8 @@ function hasCommittedJustBefore(period: DeliveryPeriod, atMs: number): boolean {
   if (lastCommits.some(it => it.isTransactional && it.atMs >= delivery.fetcher.firstMs)) return true
   const isOwn = ({ memberId, client }: (typeof lastCommits)[number]) =>
     client.key === delivery.fetcher.client.key && memberId === (delivery.member?.memberId ?? '')
-  // A move without a member id only stands for an OffsetFetch.
-  const commits = listMoves(period).filter(it => it.source.memberId !== null)
+  // A run with a null member id records only the offset that an OffsetFetch request returned, and no commit.
+  const commits = listCommitRuns(period).filter(it => it.source.memberId !== null)
   const lastOffsetBeforeResume = (resumeOffset ?? 0) - 1
   const commitTimesMs = [
     ...lastCommits.filter(isOwn).map(it => it.atMs),
@@ -338,25 +352,25 @@ function hasCommittedJustBefore(period: DeliveryPeriod, atMs: number): boolean {
 }
 
 const explainRebalance: Rule = period => {
-  const { delivery, next, name } = period
-  if (next === undefined || delivery.member === null) return undefined
+  const { delivery, nextDelivery, name } = period
+  if (nextDelivery === undefined || delivery.member === null) return undefined
   const revokedMs = delivery.member.ownerships.find(it => it.isRevoked && isDuring(period, it.untilMs))?.untilMs
-  const atMs = revokedMs ?? listLookups(period)[0]?.atMs
+  const atMs = revokedMs ?? listOffsetFetches(period)[0]?.atMs
   if (atMs === undefined) return undefined
-  const text = `${name} went through a rebalance, after which the group resumed at offset ${formatCount(next.resumeOffset)}.`
+  const text = `${name} went through a rebalance, after which the group resumed at offset ${formatCount(nextDelivery.resumeOffset)}.`
   return { cause: hasCommittedJustBefore(period, atMs) ? 'prefetch' : 'rebalance-without-commit', atMs, text }
 }
 
-const explainRefetch: Rule = ({ record, delivery, next, name }) => {
-  if (next === undefined) return undefined
-  const isSameBrokerProcess = next.fetcher.brokerRun === delivery.fetcher.brokerRun
-  const isOtherConnection = next.fetcher !== delivery.fetcher && isSameBrokerProcess
-  const isStillConnected = (delivery.fetcher.connection.closedMs ?? Infinity) > next.time.toMs
+const explainRefetch: Rule = ({ record, delivery, nextDelivery, name }) => {
+  if (nextDelivery === undefined) return undefined
+  const isSameBrokerProcess = nextDelivery.fetcher.brokerIncarnation === delivery.fetcher.brokerIncarnation
+  const isOtherConnection = nextDelivery.fetcher !== delivery.fetcher && isSameBrokerProcess
+  const isStillConnected = (delivery.fetcher.connection.closedMs ?? Infinity) > nextDelivery.time.toMs
   if (isOtherConnection && delivery.member === null && isStillConnected)
     return { cause: 'concurrent', atMs: null, text: `${name} was fetching the partition at the same time as another consumer.` }
-  if (next.resumeOffset === record.offset && next.fetcher === delivery.fetcher)
+  if (nextDelivery.resumeOffset === record.offset && nextDelivery.fetcher === delivery.fetcher)
     return { cause: 'retry', atMs: null, text: `${name} went back to this record, as it would to retry it.` }
-  return { cause: 'seek-back', atMs: null, text: `${name} went back to offset ${formatCount(next.resumeOffset)}.` }
+  return { cause: 'seek-back', atMs: null, text: `${name} went back to offset ${formatCount(nextDelivery.resumeOffset)}.` }
 }
 
 /**
@@ -366,22 +380,24 @@ const explainRefetch: Rule = ({ record, delivery, next, name }) => {
 export function findStopAfterCommit(record: ObservedRecord, delivery: GroupDelivery): string | undefined {
   const { member, fetcher } = delivery
   if (member === null || !leavesOnClose(member)) return undefined
-  const lastRun = record.traffic.moves.findLast(
-    it => it.source.groupId === member.groupId && it.source.memberId === member.memberId,
-  )
-  if (lastRun === undefined) return undefined
-  const commit = findSpan(lastRun, record.offset)
-  const isLastCommit = commit !== undefined && commit.endOffset === lastRun.endOffset
-  if (!isLastCommit) return undefined
-  const name = clientName(fetcher.client)
-  const departure = member.departures.find(it => it.atMs >= commit.time.fromMs)
+  const commit = findFinalCommit(record, member)
   const { disconnectedMs, rebalanceTimeoutMs } = member
-  if (disconnectedMs === null || fetcher.connection.closedMs === null) return undefined
-  // After more than the poll interval, the application must have finished with the record, or it would have been evicted.
-  if (departure === undefined && disconnectedMs - commit.time.toMs < (rebalanceTimeoutMs ?? 0))
-    return `${name} crashed or was killed after this commit, which was its last.`
-  const hasStoppedAtRecord = commit.endOffset === record.offset + 1 && delivery.endOffset > commit.endOffset
-  return departure !== undefined && hasStoppedAtRecord
-    ? `${name} stopped right after this record, with later ones waiting.`
-    : undefined
+  if (commit === undefined || disconnectedMs === null || fetcher.connection.closedMs === null) return undefined
+  const name = clientName(fetcher.client)
+  const hasLeftGroup = member.departures.some(it => it.atMs >= commit.time.fromMs)
+  if (hasLeftGroup) {
+    const hasStoppedAtRecord = commit.endOffset === record.offset + 1 && delivery.endOffset > commit.endOffset
+    return hasStoppedAtRecord ? `${name} stopped right after this record, with later ones waiting.` : undefined
+  }
+  // The rebalance timeout is max.poll.interval.ms. An application that took longer over the record would have been evicted.
+  const mayHaveBeenProcessing = disconnectedMs - commit.time.toMs < (rebalanceTimeoutMs ?? 0)
+  return mayHaveBeenProcessing ? `${name} crashed or was killed after this commit, which was its last.` : undefined
+}
+
+/** Returns the time and the offset of the member's last commit, if that is the one that passed the record. */
+function findFinalCommit({ traffic, offset }: ObservedRecord, { groupId, memberId }: MemberAtBroker) {
+  const lastRun = traffic.commitRuns.findLast(it => it.source.groupId === groupId && it.source.memberId === memberId)
+  if (lastRun === undefined) return undefined
+  const commit = findSpan(lastRun, offset)
+  return commit?.endOffset === lastRun.endOffset ? commit : undefined
 }

@@ -7,7 +7,7 @@ import type { Author } from '../../../broker-core/traffic/record-history/authors
 import type { Ownership } from '../../../broker-core/traffic/members.ts'
 import type { ApplicationModel } from '../applications/application-model.ts'
 import { hasDefaultClientId } from '../applications/client-ids.ts'
-import type { FetchConnection, Lookup, MemberAtBroker, PartitionTraffic } from './partition-traffic.ts'
+import type { FetchConnection, OffsetFetch, MemberAtBroker, PartitionTraffic } from './partition-traffic.ts'
 
 /** A moment at which a consumer of a group was about to fetch the partition. */
 interface ConsumerStart {
@@ -24,7 +24,7 @@ interface ConsumerStart {
 
 export interface GroupConsumer extends ConsumerStart {
   /** One of these is its connection. There are several if consumers with one identity started together. */
-  readonly candidates: readonly FetchConnection[]
+  readonly candidateConnections: readonly FetchConnection[]
 }
 
 /** Enough to look up an offset, connect to the leader and fetch. A later start needs other evidence. */
@@ -39,7 +39,7 @@ export function matchConsumers(traffic: PartitionTraffic, nowMs: number): GroupC
   const starts = [...listMemberStarts(traffic, nowMs), ...listStandaloneStarts(traffic)].sort(byTime)
   const withCandidates = narrowCandidates(findCandidates(starts, fetchers))
   const matchedByStart = resolveSharedCandidates(withCandidates, traffic.applications)
-  const matched = new Set(matchedByStart.flatMap(it => it.candidates))
+  const matched = new Set(matchedByStart.flatMap(it => it.candidateConnections))
   const matchedByClientId = fetchers.filter(it => !matched.has(it)).flatMap(it => matchByClientId(it, traffic) ?? [])
   return [...matchedByStart, ...matchedByClientId].sort(byTime)
 }
@@ -47,24 +47,24 @@ export function matchConsumers(traffic: PartitionTraffic, nowMs: number): GroupC
 const byTime = (one: ConsumerStart, other: ConsumerStart): number => one.atMs - other.atMs
 
 /**
- * A consumer keeps its connection to the coordinator when it rejoins under a new member id. A `Lookup` is an OffsetFetch request, and
- * `brokerRun` identifies a broker between two restarts.
+ * A consumer keeps its connection to the coordinator when it rejoins under a new member id. Connection ids are unique only
+ * within one incarnation of a broker.
  */
-export const isSameProcess = (one: MemberAtBroker | Lookup, other: MemberAtBroker | Lookup): boolean =>
-  one.connectionId === other.connectionId && one.brokerRun === other.brokerRun && one.groupId === other.groupId
+export const isSameProcess = (one: MemberAtBroker | OffsetFetch, other: MemberAtBroker | OffsetFetch): boolean =>
+  one.connectionId === other.connectionId && one.brokerIncarnation === other.brokerIncarnation && one.groupId === other.groupId
 
 export const isOpenAt = ({ connection, firstMs }: FetchConnection, atMs: number): boolean =>
   firstMs <= atMs && (connection.closedMs ?? Infinity) > atMs
 
 /** A member starts with each OffsetFetch request while it owns the partition, or with the assignment if no request was seen. */
-function listMemberStarts({ members, lookups }: PartitionTraffic, nowMs: number): ConsumerStart[] {
-  const lookupsByGroup = groupedBy(lookups, it => it.groupId)
+function listMemberStarts({ members, offsetFetches }: PartitionTraffic, nowMs: number): ConsumerStart[] {
+  const offsetFetchesByGroup = groupedBy(offsetFetches, it => it.groupId)
   return members.flatMap(member =>
     member.ownerships.flatMap(ownership => {
       const { groupId, client } = member
-      const memberLookups = findLookups(member, ownership, lookupsByGroup.get(groupId) ?? [])
+      const memberOffsetFetches = findOffsetFetches(member, ownership, offsetFetchesByGroup.get(groupId) ?? [])
       const endMs = ownership.untilMs > nowMs ? Infinity : ownership.untilMs
-      const moments = memberLookups.length > 0 ? memberLookups : [{ atMs: ownership.sinceMs, offset: undefined }]
+      const moments = memberOffsetFetches.length > 0 ? memberOffsetFetches : [{ atMs: ownership.sinceMs, offset: undefined }]
       return moments.map(({ atMs, offset }, index) => {
         const untilMs = moments[index + 1]?.atMs ?? endMs
         return { groupId, client, member, atMs, untilMs, committedOffset: offset }
@@ -73,23 +73,30 @@ function listMemberStarts({ members, lookups }: PartitionTraffic, nowMs: number)
   )
 }
 
-/** Finds a member's OffsetFetch requests. Most libraries send them on the member's connection; otherwise the first after the assignment counts. */
-function findLookups(member: MemberAtBroker, { sinceMs, untilMs }: Ownership, lookups: readonly Lookup[]): readonly Lookup[] {
-  const byClient = lookups.filter(it => it.atMs >= sinceMs && it.atMs <= untilMs && it.client.key === member.client.key)
+/**
+ * Finds a member's OffsetFetch requests. Most libraries send them on the member's connection; otherwise the first after the
+ * assignment counts.
+ */
+function findOffsetFetches(
+  member: MemberAtBroker,
+  { sinceMs, untilMs }: Ownership,
+  offsetFetches: readonly OffsetFetch[],
+): readonly OffsetFetch[] {
+  const byClient = offsetFetches.filter(it => it.atMs >= sinceMs && it.atMs <= untilMs && it.client.key === member.client.key)
   const onMemberConnection = byClient.filter(it => isSameProcess(it, member))
   if (onMemberConnection.length > 0) return onMemberConnection
   return byClient.filter(it => it.atMs - sinceMs <= firstFetchWithinMs).slice(0, 1)
 }
 
 /**
- * The starts of consumers that assign partitions themselves. A lookup while a member of the group owns the partition does not count:
+ * The starts of consumers that assign partitions themselves. An OffsetFetch while a member of the group owns the partition does not count:
  * it may come from a script that only borrows the group id.
  */
-function listStandaloneStarts({ members, lookups }: PartitionTraffic): ConsumerStart[] {
+function listStandaloneStarts({ members, offsetFetches }: PartitionTraffic): ConsumerStart[] {
   const membersByGroup = groupedBy(members, it => it.groupId)
-  const isAssigned = ({ groupId, atMs }: Lookup) =>
+  const isAssigned = ({ groupId, atMs }: OffsetFetch) =>
     membersByGroup.get(groupId)?.some(member => member.ownerships.some(it => it.sinceMs <= atMs && atMs <= it.untilMs)) === true
-  return lookups
+  return offsetFetches
     .filter(it => !isAssigned(it))
     .map(({ groupId, client, atMs, offset }) => {
       return { groupId, client, member: null, atMs, untilMs: atMs + firstFetchWithinMs, committedOffset: offset }
@@ -104,10 +111,12 @@ function findCandidates(starts: readonly ConsumerStart[], fetchers: readonly Fet
     const previousOfSameProcess = consumers.findLast(
       it => member !== null && it.member !== null && isSameProcess(it.member, member),
     )
-    const isAlreadyConnected = ({ brokerRun, firstMs }: FetchConnection) =>
-      previousOfSameProcess?.candidates.some(it => it.brokerRun === brokerRun && isOpenAt(it, firstMs)) === true
-    const candidates = fetchers.filter(it => beginsAt(it, start) && !isAlreadyConnected(it))
-    if (candidates.length > 0) consumers.push({ ...start, candidates })
+    const isAlreadyConnected = ({ brokerIncarnation, firstMs }: FetchConnection) =>
+      previousOfSameProcess?.candidateConnections.some(
+        it => it.brokerIncarnation === brokerIncarnation && isOpenAt(it, firstMs),
+      ) === true
+    const candidateConnections = fetchers.filter(it => beginsAt(it, start) && !isAlreadyConnected(it))
+    if (candidateConnections.length > 0) consumers.push({ ...start, candidateConnections })
   }
   return consumers
 }
@@ -124,10 +133,12 @@ const isClosedBefore = ({ connection: { closedMs } }: FetchConnection, untilMs: 
 
 /** If a consumer has only one candidate, removes that connection from the candidates of the others. Repeats until nothing changes. */
 function narrowCandidates(consumers: readonly GroupConsumer[]): readonly GroupConsumer[] {
-  const taken = new Set(consumers.flatMap(it => (it.candidates.length === 1 ? it.candidates : [])))
+  const taken = new Set(consumers.flatMap(it => (it.candidateConnections.length === 1 ? it.candidateConnections : [])))
   const narrowed = consumers.map(consumer => {
-    const candidates = consumer.candidates.filter(it => !taken.has(it))
-    return candidates.length > 0 && candidates.length < consumer.candidates.length ? { ...consumer, candidates } : consumer
+    const candidateConnections = consumer.candidateConnections.filter(it => !taken.has(it))
+    return candidateConnections.length > 0 && candidateConnections.length < consumer.candidateConnections.length
+      ? { ...consumer, candidateConnections }
+      : consumer
   })
   const hasChanged = narrowed.some((it, index) => it !== consumers[index])
   return hasChanged ? narrowCandidates(narrowed) : consumers
@@ -143,17 +154,17 @@ interface Contest {
 /** Decides about consumers that have candidates in common. A consumer whose connection remains doubtful is left out. */
 function resolveSharedCandidates(consumers: readonly GroupConsumer[], applications: ApplicationModel): GroupConsumer[] {
   const claims = groupedBy(
-    consumers.flatMap(consumer => consumer.candidates.map(fetcher => ({ consumer, fetcher }))),
+    consumers.flatMap(consumer => consumer.candidateConnections.map(fetcher => ({ consumer, fetcher }))),
     it => it.fetcher,
   )
   const listClaimants = (fetcher: FetchConnection) => claims.get(fetcher)?.map(it => it.consumer) ?? []
   return consumers.flatMap(consumer => {
-    const rivals = [...new Set(consumer.candidates.flatMap(listClaimants))]
-    const contest = { rivals, connectionCount: new Set(rivals.flatMap(it => it.candidates)).size }
+    const rivals = [...new Set(consumer.candidateConnections.flatMap(listClaimants))]
+    const contest = { rivals, connectionCount: new Set(rivals.flatMap(it => it.candidateConnections)).size }
     if (areAllConnectionsOfGroup(consumer, contest, applications)) {
       // Each connection goes to the consumer that started last.
-      const ownConnections = consumer.candidates.filter(it => listClaimants(it).at(-1) === consumer)
-      return ownConnections.map(it => ({ ...consumer, candidates: [it] }))
+      const ownConnections = consumer.candidateConnections.filter(it => listClaimants(it).at(-1) === consumer)
+      return ownConnections.map(it => ({ ...consumer, candidateConnections: [it] }))
     }
     return isOneConnectionOfGroup(consumer, contest) ? [consumer] : []
   })
@@ -198,7 +209,7 @@ function matchByClientId(fetcher: FetchConnection, traffic: PartitionTraffic): G
   const isConcurrentConnection = (other: FetchConnection) =>
     other !== fetcher &&
     other.client.key === client.key &&
-    other.brokerRun === fetcher.brokerRun &&
+    other.brokerIncarnation === fetcher.brokerIncarnation &&
     (isOpenAt(other, firstMs) || isOpenAt(fetcher, other.firstMs))
   if (member === undefined) return undefined
   if (!opensSpareConnections(client) && traffic.fetchers.some(isConcurrentConnection)) return undefined
@@ -209,5 +220,5 @@ function matchByClientId(fetcher: FetchConnection, traffic: PartitionTraffic): G
     untilMs: member.untilMs ?? Infinity,
     committedOffset: undefined,
   }
-  return { ...start, member: presentMembers.length === 1 ? member : null, candidates: [fetcher] }
+  return { ...start, member: presentMembers.length === 1 ? member : null, candidateConnections: [fetcher] }
 }

@@ -1,14 +1,16 @@
 // Summarizes what one group did with the record: its deliveries, its commits and where it fetches. `group-outcome.ts` judges the result.
-// - A *delivery* is a Fetch response with the record. It is *attributed* if it is known to have gone to this group, and *doubtful* if it
-//   may have. The client library *drops* a delivered record that it must not return, such as an aborted one with read_committed.
-// - A *move* is a change of the committed offset. A *crossing* is a move that took the group past the record.
-// - The record's *fate* is what became of it in the log, for example `lost` in a truncation.
 import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import type { Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
-import { attributeDeliveries, type GroupDelivery, listConsumers, type ObservedRecord } from './attribute-deliveries.ts'
+import {
+  attributeDeliveries,
+  type DeliveryAttribution,
+  type GroupDelivery,
+  listConsumers,
+  type ObservedRecord,
+} from './attribute-deliveries.ts'
 import { describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
 import { findStopAfterCommit, isAfterExit, type Interruption, listInterruptions } from './interruptions.ts'
 import {
@@ -19,21 +21,21 @@ import {
   type SentRecord,
 } from './partition-traffic.ts'
 import { attributeToClient, createEvent, type GroupState } from './record-evidence.ts'
-import { type Crossing, listCrossings, describeOffsetChanges } from './offset-changes.ts'
+import { type PassingCommit, listPassingCommits, describeOffsetChanges } from './offset-changes.ts'
 
 /** What the requests and samples show of one group and the record. */
 export interface GroupObservation extends FetchPosition {
   readonly deliveries: DeliveryCount
   /** The number of responses that took the record to the group, even if their arrival is not confirmed. */
-  readonly fetches: number
+  readonly fetchCount: number
   /** True if the application may have got the record from yet another response. */
-  readonly mayHaveMore: boolean
+  readonly mayHaveMoreDeliveries: boolean
   /** The client id of the member that received it, if the group had other members at that time. */
-  readonly oneOfSeveral: string | undefined
+  readonly receiverAmongSeveral: string | undefined
   /** The names of the clients that may have received the record for the group. */
   readonly possibleReceivers: readonly string[]
   /** The responses that are listed under this group, and so need no separate entry. */
-  readonly covered: readonly SentRecord[]
+  readonly listedResponses: readonly SentRecord[]
   readonly interruptions: readonly Interruption[]
   /** One sentence, if the consumer stopped when it had just committed the record. */
   readonly stopAfterCommit: string | undefined
@@ -51,9 +53,9 @@ export interface GroupObservation extends FetchPosition {
 /** What the group's connections have requested. */
 interface FetchPosition {
   /** The connection that began after the record, when the group had no committed offset. */
-  readonly start: FetchConnection | undefined
+  readonly lateStart: FetchConnection | undefined
   /** The offset that the group is fetching now, if that is after the record. */
-  readonly aheadOffset: number | null
+  readonly fetchOffsetPastRecord: number | null
   /** Where the group's consumer was when it got OFFSET_OUT_OF_RANGE, if it then went on after the record. */
   readonly outOfRangeOffset: number | null
   /** True if a running consumer looked up its offset again after a rebalance, and the group still had none. */
@@ -62,54 +64,87 @@ interface FetchPosition {
   readonly isDenied: boolean
 }
 
+/** The Fetch responses with the record, by how certain it is that the group's application got the record from them. */
+interface GradedResponses {
+  /** Known to have been sent to the group. */
+  readonly attributed: readonly GroupDelivery[]
+  /** May have been sent to the group. */
+  readonly doubtful: readonly SentRecord[]
+  /** Attributed or doubtful. */
+  readonly possiblySent: readonly SentRecord[]
+  /** Possibly sent, and not dropped by the client library, as an aborted record is with read_committed. */
+  readonly possiblyReceived: readonly SentRecord[]
+  /** Attributed, and such that the application got the record if the response arrived. */
+  readonly fetched: readonly GroupDelivery[]
+  /** Fetched, and known to have arrived. */
+  readonly certainlyReceived: readonly GroupDelivery[]
+}
+
 export function observeGroup(record: ObservedRecord, state: GroupState): GroupObservation {
   const { fate, offset, traffic } = record
-  const { own: attributed, doubtful, covered } = attributeDeliveries(record, state)
+  const attribution = attributeDeliveries(record, state)
   // After a truncation, commits refer to the record that has reused the offset.
-  const moves = fate.outcome === 'lost' ? [] : traffic.moves.filter(it => it.source.groupId === state.group)
-  const crossings = listCrossings(record, moves)
-  const isDropped = (response: SentRecord) => isDroppedByClient(fate, response)
-  // Each of these four lists is a subset of the one before it.
-  const sent = [...attributed, ...doubtful]
-  const possiblyReceived = sent.filter(it => !isDropped(it))
-  const fetched = attributed.filter(it => it.hadRecord && !isDropped(it) && !mayBeDroppedByClient(fate, it) && !isAfterExit(it))
-  const certainlyReceived = fetched.filter(
-    it => it.hasArrived || (it === fetched.at(-1) && isConfirmedByCommit(it, crossings, possiblyReceived)),
-  )
+  const commitRuns = fate.outcome === 'lost' ? [] : traffic.commitRuns.filter(it => it.source.groupId === state.group)
+  const passingCommits = listPassingCommits(record, commitRuns)
+  const graded = gradeResponses(record, attribution, passingCommits)
+  const { attributed, possiblySent, possiblyReceived, fetched, certainlyReceived } = graded
+
   const deliveries = { atLeast: certainlyReceived.length, atMost: fate.isFullyObserved ? possiblyReceived.length : null }
-  const offsetChanges = describeOffsetChanges(record, state, { moves, crossings, sent, isUndelivered: deliveries.atMost === 0 })
-  const position = findFetchPosition(record, state.group, moves, possiblyReceived.length > 0)
+  const groupTraffic = { commitRuns, passingCommits, responses: possiblySent, isUndelivered: deliveries.atMost === 0 }
+  const offsetChanges = describeOffsetChanges(record, state, groupTraffic)
+  const position = findFetchPosition(record, state.group, commitRuns, possiblyReceived.length > 0)
   const interruptions = fate.outcome === 'lost' ? [] : listInterruptions(record, state, fetched)
   const isCommittedPastRecord = (state.committedOffset ?? -1) > offset
   const onlyDelivery = fetched.length === 1 ? fetched[0] : undefined
-  const hasPassedSentRecord = isCommittedPastRecord && fate.isFullyObserved && sent.length > 0
   return {
     ...offsetChanges,
     ...position,
     deliveries,
-    fetches: fetched.length,
+    fetchCount: fetched.length,
     // A response that was sent after its consumer had exited cannot have reached the application.
-    mayHaveMore: possiblyReceived.length - attributed.filter(isAfterExit).length > fetched.length,
-    oneOfSeveral: onlyDelivery && nameOneOfSeveral(record, onlyDelivery),
+    mayHaveMoreDeliveries: possiblyReceived.length - attributed.filter(isAfterExit).length > fetched.length,
+    receiverAmongSeveral: onlyDelivery && nameReceiverAmongSeveral(record, onlyDelivery),
     possibleReceivers: [...new Set(possiblyReceived.map(it => clientName(it.fetcher.client)))],
-    covered,
+    listedResponses: attribution.listedResponses,
     interruptions,
     stopAfterCommit: isCommittedPastRecord && onlyDelivery !== undefined ? findStopAfterCommit(record, onlyDelivery) : undefined,
     events: [
-      ...limitEvents(certainlyReceived.map(it => describeDelivery('delivered', it))),
-      ...limitEvents(listUncertainDeliveries(attributed, certainlyReceived, doubtful, isDropped)),
-      ...limitEvents(attributed.filter(isDropped).map(it => describeDelivery('filtered', it))),
+      ...describeResponses(record, graded),
       ...limitEvents(interruptions.flatMap(describeInterruption)),
       ...offsetChanges.events,
-      ...(position.start === undefined ? [] : [describeStart(position.start, 'Without a committed offset')]),
+      ...(position.lateStart === undefined ? [] : [describeStart(position.lateStart, 'Without a committed offset')]),
     ],
-    isReadCommitted: sent.length > 0 && sent.every(it => it.fetcher.isReadCommitted),
-    isFiltered: possiblyReceived.length === 0 && (attributed.some(isDropped) || hasPassedSentRecord),
+    isReadCommitted: possiblySent.length > 0 && possiblySent.every(it => it.fetcher.isReadCommitted),
+    isFiltered: wasAlwaysDropped(record, graded, isCommittedPastRecord),
   }
 }
 
+function gradeResponses(
+  { fate }: ObservedRecord,
+  { attributed, doubtful }: DeliveryAttribution,
+  passingCommits: readonly PassingCommit[],
+): GradedResponses {
+  const possiblySent = [...attributed, ...doubtful]
+  const possiblyReceived = possiblySent.filter(it => !isDroppedByClient(fate, it))
+  const fetched = attributed.filter(
+    it => it.hadRecord && !isDroppedByClient(fate, it) && !mayBeDroppedByClient(fate, it) && !isAfterExit(it),
+  )
+  const certainlyReceived = fetched.filter(
+    it => it.hasArrived || (it === fetched.at(-1) && isConfirmedByCommit(it, passingCommits, possiblyReceived)),
+  )
+  return { attributed, doubtful, possiblySent, possiblyReceived, fetched, certainlyReceived }
+}
+
+/** True if the group was sent the record, and its client library dropped it each time. */
+function wasAlwaysDropped({ fate }: ObservedRecord, graded: GradedResponses, isCommittedPastRecord: boolean): boolean {
+  const { attributed, doubtful, possiblyReceived } = graded
+  if (possiblyReceived.length > 0) return false
+  // If no request was missed and the group is past the record, one of the doubtful responses is taken to be its own.
+  return attributed.length > 0 || (doubtful.length > 0 && isCommittedPastRecord && fate.isFullyObserved)
+}
+
 /** Names the receiver if the group had other members then, because two services that share a group id miss each other's records. */
-function nameOneOfSeveral({ traffic }: ObservedRecord, { member, time }: GroupDelivery): string | undefined {
+function nameReceiverAmongSeveral({ traffic }: ObservedRecord, { member, time }: GroupDelivery): string | undefined {
   const isOther = ({ groupId, memberId, firstMs, untilMs }: MemberAtBroker) =>
     groupId === member?.groupId && memberId !== member.memberId && firstMs <= time.toMs && (untilMs ?? Infinity) > time.toMs
   return member !== null && traffic.members.some(isOther) ? clientName(member.client) : undefined
@@ -121,27 +156,31 @@ function nameOneOfSeveral({ traffic }: ObservedRecord, { member, time }: GroupDe
  */
 function isConfirmedByCommit(
   delivery: GroupDelivery,
-  crossings: readonly Crossing[],
+  passingCommits: readonly PassingCommit[],
   possiblyReceived: readonly SentRecord[],
 ): boolean {
   const { member, memberId, time, endOffset, fetcher } = delivery
   if (possiblyReceived.some(it => it !== delivery && it.fetcher === fetcher)) return false
   // A consumer that assigns partitions itself commits with an empty member id.
   const committerId = member === null && fetcher.share === null ? '' : memberId
-  const isWithinResponse = (commit: Crossing) => commit.time.toMs >= time.fromMs && commit.endOffset <= endOffset
-  return crossings.some(it => it.memberId === committerId && isWithinResponse(it))
+  const isWithinResponse = (commit: PassingCommit) => commit.time.toMs >= time.fromMs && commit.endOffset <= endOffset
+  return passingCommits.some(it => it.memberId === committerId && isWithinResponse(it))
 }
 
-function listUncertainDeliveries(
-  attributed: readonly GroupDelivery[],
-  certainlyReceived: readonly GroupDelivery[],
-  doubtful: readonly SentRecord[],
-  isDropped: (sent: SentRecord) => boolean,
+function describeResponses(
+  { fate }: ObservedRecord,
+  { attributed, doubtful, certainlyReceived }: GradedResponses,
 ): HistoryEvent[] {
-  const counted = new Set(certainlyReceived)
-  return [
-    ...attributed.filter(it => !counted.has(it) && !isDropped(it)).map(it => describeDelivery('unconfirmed', it)),
+  const isDropped = (response: SentRecord) => isDroppedByClient(fate, response)
+  const confirmed = new Set(certainlyReceived)
+  const uncertainEvents = [
+    ...attributed.filter(it => !confirmed.has(it) && !isDropped(it)).map(it => describeDelivery('unconfirmed', it)),
     ...doubtful.filter(it => !isDropped(it)).map(it => describeDelivery('unattributed', it)),
+  ]
+  return [
+    ...limitEvents(certainlyReceived.map(it => describeDelivery('delivered', it))),
+    ...limitEvents(uncertainEvents),
+    ...limitEvents(attributed.filter(isDropped).map(it => describeDelivery('filtered', it))),
   ]
 }
 
@@ -155,21 +194,19 @@ function describeInterruption({ cause, text, atMs, delivery }: Interruption): Hi
 function findFetchPosition(
   record: ObservedRecord,
   groupId: string,
-  moves: readonly Run<OffsetMove>[],
+  commitRuns: readonly Run<OffsetMove>[],
   mayBeDelivered: boolean,
 ): FetchPosition {
   const { offset } = record
   const consumers = listConsumers(record, groupId)
-  // A consumer's `candidates` are the connections that may be the one on which it fetches.
-  const openConnections = consumers.at(-1)?.candidates.filter(it => it.connection.closedMs === null) ?? []
+  const openConnections = consumers.at(-1)?.candidateConnections.filter(it => it.connection.closedMs === null) ?? []
   const isAhead = openConnections.length > 0 && openConnections.every(it => it.fetchOffset > offset)
-  // When the committed offset first moved past the record.
-  const passedMs = moves.find(it => it.endOffset > offset)?.source.atMs ?? Infinity
+  const firstCommitPastMs = commitRuns.find(it => it.endOffset > offset)?.source.atMs ?? Infinity
   return {
-    start: mayBeDelivered ? undefined : findStart(record, groupId, passedMs),
-    aheadOffset: isAhead ? Math.min(...openConnections.map(it => it.fetchOffset)) : null,
+    lateStart: mayBeDelivered ? undefined : findLateStart(record, groupId, firstCommitPastMs),
+    fetchOffsetPastRecord: isAhead ? Math.min(...openConnections.map(it => it.fetchOffset)) : null,
     outOfRangeOffset: findOutOfRangeOffset(record, groupId),
-    hasResumedWithoutOffset: hasResumedWithoutOffset(record, groupId, passedMs),
+    hasResumedWithoutOffset: hasResumedWithoutOffset(record, groupId, firstCommitPastMs),
     isDenied: openConnections.length > 0 && openConnections.every(isDenied),
   }
 }
@@ -178,19 +215,19 @@ function findOutOfRangeOffset(record: ObservedRecord, groupId: string): number |
   const { offset, fate } = record
   // A jump to the earliest offset also passes a deleted record, but is not the reason why the group missed it.
   if (fate.deletedByMs !== null) return null
-  const connections = listConsumers(record, groupId).flatMap(it => it.candidates)
+  const connections = listConsumers(record, groupId).flatMap(it => it.candidateConnections)
   const jumps = connections.flatMap(it => it.outOfRange ?? [])
   return jumps.find(({ from, to }) => from >= 0 && from <= offset && offset < to)?.from ?? null
 }
 
-function hasResumedWithoutOffset(record: ObservedRecord, groupId: string, passedMs: number): boolean {
+function hasResumedWithoutOffset(record: ObservedRecord, groupId: string, firstCommitPastMs: number): boolean {
   const { offset, traffic } = record
-  const startedBeforeRecord = listConsumers(record, groupId).find(({ candidates }) =>
-    candidates.every(it => it.firstOffset <= offset),
+  const startedBeforeRecord = listConsumers(record, groupId).find(({ candidateConnections }) =>
+    candidateConnections.every(it => it.firstOffset <= offset),
   )
-  const startedMs = startedBeforeRecord?.candidates[0]?.firstMs ?? Infinity
-  const emptyLookups = traffic.lookups.filter(it => it.groupId === groupId && it.offset < 0)
-  return emptyLookups.some(it => it.atMs > startedMs && it.atMs <= passedMs)
+  const startedMs = startedBeforeRecord?.candidateConnections[0]?.firstMs ?? Infinity
+  const emptyOffsetFetches = traffic.offsetFetches.filter(it => it.groupId === groupId && it.offset < 0)
+  return emptyOffsetFetches.some(it => it.atMs > startedMs && it.atMs <= firstCommitPastMs)
 }
 
 const isDenied = ({ errorCode }: FetchConnection): boolean => errorName(errorCode) === 'TOPIC_AUTHORIZATION_FAILED'
@@ -199,12 +236,13 @@ const isDenied = ({ errorCode }: FetchConnection): boolean => errorName(errorCod
  * Finds the connection that began after the record because the group had no committed offset. That can happen more than once: until its
  * first commit, and after its offsets have expired or been deleted.
  */
-function findStart(record: ObservedRecord, groupId: string, passedMs: number): FetchConnection | undefined {
+function findLateStart(record: ObservedRecord, groupId: string, firstCommitPastMs: number): FetchConnection | undefined {
   const { offset, evidence } = record
   // Before `sinceMs`, the first fetch may have gone to a broker whose requests are missing.
   const sinceMs = evidence.observed.sinceMs ?? Infinity
   const consumers = listConsumers(record, groupId)
-  const lastEarlierIndex = consumers.findLastIndex(it => it.candidates.some(fetcher => fetcher.firstOffset <= offset))
+  const lastEarlierIndex = consumers.findLastIndex(it => it.candidateConnections.some(fetcher => fetcher.firstOffset <= offset))
   const laterConsumers = consumers.slice(lastEarlierIndex + 1)
-  return laterConsumers.find(it => it.committedOffset === -1 && it.atMs >= sinceMs && it.atMs <= passedMs)?.candidates[0]
+  return laterConsumers.find(it => it.committedOffset === -1 && it.atMs >= sinceMs && it.atMs <= firstCommitPastMs)
+    ?.candidateConnections[0]
 }

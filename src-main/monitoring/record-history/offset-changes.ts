@@ -1,7 +1,5 @@
-// Follows a group's committed offset past the record and back, and tells commits from resets. A move is any change of that offset.
-// For a record at offset 7, a commit from 5 to 9 is a crossing, and a later one from 9 to 2 is a rewind. A jump is a change that was
-// not observed as a request, but only in the samples of the group's offsets. Consecutive moves are stored together as a run, whose
-// `source` is the first of them.
+// Follows a group's committed offset past the record and back, and tells commits from resets.
+// For a record at offset 7, a commit from 5 to 9 passes the record, and a later one from 9 to 2 rewinds the group.
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import { findSpan, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
@@ -14,16 +12,17 @@ import type { SentRecord } from './partition-traffic.ts'
 import { createEvent, type GroupState } from './record-evidence.ts'
 
 /** A commit that took the group past the record. */
-export interface Crossing extends OffsetMove {
+export interface PassingCommit extends OffsetMove {
   readonly time: Period
   readonly endOffset: number
 }
 
 interface GroupTraffic {
-  readonly moves: readonly Run<OffsetMove>[]
-  readonly crossings: readonly Crossing[]
+  /** Each run is a series of consecutive commits by one client. Its `source` describes the first of them. */
+  readonly commitRuns: readonly Run<OffsetMove>[]
+  readonly passingCommits: readonly PassingCommit[]
   /** The responses with the record that may have gone to the group. */
-  readonly sent: readonly SentRecord[]
+  readonly responses: readonly SentRecord[]
   /** True if the group is known never to have received the record. */
   readonly isUndelivered: boolean
 }
@@ -36,11 +35,14 @@ interface OffsetChanges {
   readonly passedAfterMs: number | null
 }
 
-export function listCrossings({ evidence, offset }: ObservedRecord, moves: readonly Run<OffsetMove>[]): Crossing[] {
+export function listPassingCommits(
+  { evidence, offset }: ObservedRecord,
+  commitRuns: readonly Run<OffsetMove>[],
+): PassingCommit[] {
   // Commits from before the record was produced are ignored. A proxy can have such commits from before a restore, or before the topic
   // was recreated unnoticed.
   const producedMs = evidence.source === 'proxy' ? (evidence.row?.timestampMs ?? 0) : 0
-  return moves.flatMap(run => {
+  return commitRuns.flatMap(run => {
     const span = findSpan(run, offset)
     return span !== undefined && span.time.toMs >= producedMs ? { ...run.source, ...span } : []
   })
@@ -48,24 +50,24 @@ export function listCrossings({ evidence, offset }: ObservedRecord, moves: reado
 
 export function describeOffsetChanges(record: ObservedRecord, state: GroupState, traffic: GroupTraffic): OffsetChanges {
   const { offset, fate } = record
-  const { moves, crossings, sent } = traffic
-  const isReset = (move: OffsetMove) => isMovedByTool(record, move, sent)
-  const provenCrossings = crossings.filter(it => isProvenCrossing(record, it, traffic))
-  const rewinds = moves.filter(it => isRewind(it, offset))
+  const { commitRuns, passingCommits, responses } = traffic
+  const isReset = (move: OffsetMove) => isMovedByTool(record, move, responses)
+  const provenCommits = passingCommits.filter(it => isProvenToPassRecord(record, it, traffic))
+  const rewinds = commitRuns.filter(it => isRewind(it, offset))
   // The samples only matter if the requests show no change of the offset.
-  const usesSamples = fate.outcome !== 'lost' && provenCrossings.length === 0 && rewinds.length === 0
-  const jumps = usesSamples ? state.jumps.filter(it => isJumpOverRecord(record, it)) : []
-  const hasOnlyResets =
-    provenCrossings.length > 0 && provenCrossings.length === crossings.length && provenCrossings.every(isReset)
-  const hasOneForwardJump = jumps.length === 1 && jumps.every(it => it.to > offset)
+  const usesSamples = fate.outcome !== 'lost' && provenCommits.length === 0 && rewinds.length === 0
+  const sampledJumps = usesSamples ? state.jumps.filter(it => isJumpOverRecord(record, it)) : []
+  const areAllCommitsProven = provenCommits.length === passingCommits.length
+  const hasOnlyResets = passingCommits.length > 0 && areAllCommitsProven && provenCommits.every(isReset)
+  const hasOneForwardJump = sampledJumps.length === 1 && sampledJumps.every(it => it.to > offset)
   return {
     events: [
-      ...limitEvents(provenCrossings.map(it => describeCrossing(state.group, it, isReset(it)))),
+      ...limitEvents(provenCommits.map(it => describePassingCommit(state.group, it, isReset(it)))),
       ...limitEvents(rewinds.map(it => describeRewind(state.group, it))),
-      ...jumps.map(it => describeJump(state.group, it)),
+      ...sampledJumps.map(it => describeJump(state.group, it)),
     ],
     wasReset: hasOnlyResets || hasOneForwardJump,
-    passedAfterMs: fate.isFullyObserved ? findFirstCrossingMs(crossings) : null,
+    passedAfterMs: fate.isFullyObserved ? findFirstPassingMs(passingCommits) : null,
   }
 }
 
@@ -73,26 +75,32 @@ export function describeOffsetChanges(record: ObservedRecord, state: GroupState,
  * Whether this very commit passed the record. If the previous offset is unknown, it may have come long after the one that did. It then
  * counts only if it is a reset that explains why the group never received the record.
  */
-function isProvenCrossing(record: ObservedRecord, crossing: Crossing, { moves, sent, isUndelivered }: GroupTraffic): boolean {
-  if (crossing.previous !== null) return true
-  if (!isUndelivered || !isMovedByTool(record, crossing, sent)) return false
+function isProvenToPassRecord(
+  record: ObservedRecord,
+  commit: PassingCommit,
+  { commitRuns, responses, isUndelivered }: GroupTraffic,
+): boolean {
+  if (commit.previous !== null) return true
+  if (!isUndelivered || !isMovedByTool(record, commit, responses)) return false
   // A new coordinator does not know the previous offset, but an earlier one may have seen the group past the record.
-  const wasAlreadyPast = moves.some(it => it.source.atMs < crossing.atMs && it.endOffset > record.offset)
+  const wasAlreadyPast = commitRuns.some(it => it.source.atMs < commit.atMs && it.endOffset > record.offset)
   return !wasAlreadyPast
 }
 
-/** Whether a move is a reset by a tool such as kafka-consumer-groups or Brokerbench itself, rather than a consumer's commit. */
+/** Whether an offset change is a reset by a tool such as kafka-consumer-groups or Brokerbench itself, rather than a consumer's commit. */
 function isMovedByTool(
   { traffic, fate }: ObservedRecord,
   { groupId, memberId, client }: OffsetMove,
-  sent: readonly SentRecord[],
+  responses: readonly SentRecord[],
 ): boolean {
+  // A tool commits without joining the group, so its member id is empty.
   if (memberId !== '') return false
   if (isOurOwn(client)) return true
+  // The signs below are requests that are absent, which proves nothing if some were missed.
   if (!fate.isFullyObserved) return false
   // A consumer that assigns partitions itself also commits without being a member.
   const hasNeverFetched = !traffic.fetchers.some(it => it.client.clientId === client.clientId)
-  const wasNeverSent = sent.length === 0
+  const wasNeverSent = responses.length === 0
   const hasMembers = traffic.members.some(it => it.groupId === groupId)
   // If the group has members, such a consumer is unlikely, so one of the two signs is enough.
   return hasMembers ? hasNeverFetched || wasNeverSent : hasNeverFetched && wasNeverSent
@@ -108,16 +116,16 @@ function isJumpOverRecord({ offset, evidence }: ObservedRecord, jump: OffsetJump
   return jump.cause !== 'deletion' && jump.fromMs >= evidence.createdMs && wasPast !== isPast
 }
 
-function findFirstCrossingMs(crossings: readonly Crossing[]): number | null {
-  if (crossings.length === 0 || crossings.some(it => it.previous === null)) return null
-  return crossings.reduce((least, it) => Math.min(least, it.time.fromMs), Infinity)
+function findFirstPassingMs(passingCommits: readonly PassingCommit[]): number | null {
+  if (passingCommits.length === 0 || passingCommits.some(it => it.previous === null)) return null
+  return passingCommits.reduce((least, it) => Math.min(least, it.time.fromMs), Infinity)
 }
 
-function describeCrossing(group: string, crossing: Crossing, isReset: boolean): HistoryEvent {
-  const name = clientName(crossing.client)
-  const details = toEventDetails(group, crossing, crossing.time)
+function describePassingCommit(group: string, commit: PassingCommit, isReset: boolean): HistoryEvent {
+  const name = clientName(commit.client)
+  const details = toEventDetails(group, commit, commit.time)
   if (isReset) return createEvent('offset-reset', `${name} reset the committed offset to a later record.`, details)
-  const withoutJoining = crossing.memberId ? '' : ', without joining the group'
+  const withoutJoining = commit.memberId ? '' : ', without joining the group'
   return createEvent('committed', `${name} committed an offset past it${withoutJoining}.`, details)
 }
 

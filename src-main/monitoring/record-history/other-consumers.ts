@@ -8,10 +8,10 @@ import { listConsumers, mayFetchForGroup, type ObservedRecord } from './attribut
 import { byTime, describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
 import { type FetchConnection, isDroppedByClient, mayBeDroppedByClient, type SentRecord } from './partition-traffic.ts'
 
-/** Lists the clients that fetched the partition for none of the listed groups. `covered` are the responses that those account for. */
-export function listOtherConsumers(record: ObservedRecord, covered: ReadonlySet<SentRecord>): ConsumerHistory[] {
-  const sent = record.traffic.sent.filter(it => !covered.has(it))
-  const sentByClient = groupedBy(sent, it => it.fetcher.client.key)
+/** Lists the clients that fetched the partition for none of the listed groups. Skips the responses that are listed under those groups. */
+export function listOtherConsumers(record: ObservedRecord, listedResponses: ReadonlySet<SentRecord>): ConsumerHistory[] {
+  const responses = record.traffic.responses.filter(it => !listedResponses.has(it))
+  const sentByClient = groupedBy(responses, it => it.fetcher.client.key)
   const nonReceiversByClient = groupedBy(
     listUngrouped(record).filter(it => !sentByClient.has(it.client.key)),
     it => it.client.key,
@@ -24,26 +24,29 @@ export function listOtherConsumers(record: ObservedRecord, covered: ReadonlySet<
 
 function listUngrouped(record: ObservedRecord): FetchConnection[] {
   const { groups } = record.evidence
-  const grouped = new Set(groups.flatMap(({ group }) => listConsumers(record, group).flatMap(it => it.candidates)))
+  const grouped = new Set(groups.flatMap(({ group }) => listConsumers(record, group).flatMap(it => it.candidateConnections)))
   const mayBeGrouped = (fetcher: FetchConnection) =>
     groups.some(state => mayFetchForGroup(record, state, fetcher, { fromMs: fetcher.firstMs, toMs: fetcher.firstMs }))
   return record.traffic.fetchers.filter(it => it.share === null && !grouped.has(it) && !mayBeGrouped(it))
 }
 
-/** Returns the subject of a summary. The restore consumer and the global consumer of Kafka Streams fetch outside their application's group. */
+/**
+ * Returns the subject of a summary. The restore consumer and the global consumer of Kafka Streams fetch outside their
+ * application's group.
+ */
 function describeClient({ traffic }: ObservedRecord, { client }: FetchConnection): string {
   // Such a consumer is a `sibling` of the group's members.
   const application = traffic.applications.listGroups(client.key).find(it => it.evidence === 'sibling')?.groupId
   return `${clientName(client)}, ${application === undefined ? 'without a known group' : `a part of ${application}`},`
 }
 
-function describeReceiver(record: ObservedRecord, sent: readonly SentRecord[]): ConsumerHistory[] {
+function describeReceiver(record: ObservedRecord, responses: readonly SentRecord[]): ConsumerHistory[] {
   const { fate } = record
-  const fetcher = sent[0]?.fetcher
+  const fetcher = responses[0]?.fetcher
   if (fetcher === undefined) return []
   const isCertain = (response: SentRecord) => response.hadRecord && response.hasArrived && !mayBeDroppedByClient(fate, response)
-  const undropped = sent.filter(it => !isDroppedByClient(fate, it))
-  const events = sent.map(response => {
+  const undropped = responses.filter(it => !isDroppedByClient(fate, it))
+  const events = responses.map(response => {
     if (isDroppedByClient(fate, response)) return describeDelivery('filtered', response)
     return describeDelivery(isCertain(response) ? 'delivered' : 'unconfirmed', response)
   })

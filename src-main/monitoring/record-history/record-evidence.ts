@@ -32,7 +32,7 @@ export interface RecordEvidence extends Pick<RecordHistory, 'asOfMs' | 'topic' |
   readonly logStarts?: readonly LogStart[] | null
   readonly deadLetters: readonly DeadLetterCopy[]
   /** The records nearby that have the same key and value. */
-  readonly copies: readonly IdenticalRecord[]
+  readonly identicalRecords: readonly IdenticalRecord[]
   /** The problems and risks that the doctor currently reports about the topic, its groups or groups that could not form. */
   readonly findings: readonly Finding[]
   /** What could not be checked, in whole sentences. */

@@ -34,29 +34,27 @@ export function judgeRecord(evidence: RecordEvidence): RecordFate {
   if (position === null) return judgeMissing(evidence)
   const { offset } = position
   const appends = listAppends(evidence, offset)
-  // If all observed appends were lost but the offset is below the high watermark, an unobserved record has taken it since.
-  const isReused = log !== null && offset < log.highWatermark
-  const survivingAppend = appends.find(it => !lostEpochs.includes(it.leaderEpoch))
-  const defaultAppend = survivingAppend ?? (isReused ? undefined : appends[0])
-  // The epoch identifies the record that is meant, since several may have had this offset.
-  const leaderEpoch = position.leaderEpoch ?? log?.leaderEpoch ?? defaultAppend?.leaderEpoch ?? null
+  // Several records may have had this offset. The epoch identifies the one that is meant.
+  const leaderEpoch = position.leaderEpoch ?? log?.leaderEpoch ?? inferLeaderEpoch(evidence, offset, appends)
   const append = appends.find(it => it.leaderEpoch === leaderEpoch)
   const isFullyObserved = append !== undefined && isObservedSince(evidence, append)
   const isLost = leaderEpoch !== null && lostEpochs.includes(leaderEpoch)
   const outcome = isLost ? 'lost' : findOutcome(log, offset, leaderEpoch)
-  const observedAppend = isFullyObserved ? append : undefined
-  const deletionEvents = outcome === 'deleted' ? explainDeletion(evidence, offset, observedAppend) : undefined
   const earlierLosses = lostEpochs.filter(it => it !== leaderEpoch).map(epoch => describeEarlierLoss(epoch, appends))
-  const outcomeEvents = deletionEvents ?? describeOutcome(evidence, outcome, append)
-  const events = [...earlierLosses, ...describeAppend(append, outcome), ...outcomeEvents]
-  return {
-    outcome,
-    events,
-    leaderEpoch,
-    acks: append?.acks ?? null,
-    isFullyObserved,
-    deletedByMs: deletionEvents ? (deletionEvents[0]?.time?.toMs ?? findDeletedByMs(evidence, offset)) : null,
-  }
+  const events = [...earlierLosses, ...describeAppend(append, outcome), ...describeOutcome(evidence, outcome, append)]
+  const fate = { outcome, events, leaderEpoch, acks: append?.acks ?? null, isFullyObserved, deletedByMs: null }
+  if (outcome !== 'deleted') return fate
+  const deletion = explainDeletion(evidence, offset, isFullyObserved ? append : undefined)
+  return { ...fate, events: [...events, deletion], deletedByMs: deletion.time?.toMs ?? findDeletedByMs(evidence, offset) }
+}
+
+/** For a record whose epoch neither the caller nor the log gives. Prefers the newest append that was not truncated. */
+function inferLeaderEpoch({ log, lostEpochs }: RecordEvidence, offset: number, appends: readonly TimedAppend[]): number | null {
+  const survivingAppend = appends.find(it => !lostEpochs.includes(it.leaderEpoch))
+  if (survivingAppend !== undefined) return survivingAppend.leaderEpoch
+  // All observed appends were lost. If the offset is below the high watermark, an unobserved record has taken it since.
+  const isReused = log !== null && offset < log.highWatermark
+  return isReused ? null : (appends[0]?.leaderEpoch ?? null)
 }
 
 /** The appends at this offset, newest leader epoch first. There are several if the offset was reused after a truncation. */
@@ -77,8 +75,10 @@ function isObservedSince({ source, observed }: RecordEvidence, append: TimedAppe
 function findOutcome(log: LogAtOffset | null, offset: number, leaderEpoch: number | null): RecordOutcome {
   if (log === null || log.content === 'damaged' || log.content === 'missing') return 'unknown'
   if (log.content === 'outside') return offset < log.startOffset ? 'deleted' : 'not-found'
-  if (log.leaderEpoch !== null && log.leaderEpoch !== leaderEpoch) return 'not-found'
+  const holdsOtherRecord = log.leaderEpoch !== null && log.leaderEpoch !== leaderEpoch
+  if (holdsOtherRecord) return 'not-found'
   if (log.content === 'open') return 'open-transaction'
+  // Its transaction has ended, but whether with a commit or an abort is unknown.
   if (log.content === 'ended') return offset > log.lastStableOffset ? 'behind-transaction' : 'unknown'
   if (log.content !== 'record' && log.content !== 'committed') return log.content
   // The transaction that begins at the last stable offset is the record's own, and its marker is not replicated yet.
@@ -142,31 +142,41 @@ function findDeletedByMs({ observed, asOfMs, source }: RecordEvidence, offset: n
 }
 
 /** Tells retention from DeleteRecords. That needs all requests since the `append`, because each later deletion covers the offset again. */
-function explainDeletion(evidence: RecordEvidence, offset: number, append: TimedAppend | undefined): HistoryEvent[] {
-  const { topic, log } = evidence
-  const link = { kind: 'topic-config', topic } as const
-  const logStartSentence = `The partition now starts at offset ${formatCount(log?.startOffset)}.`
-  const unexplained = createEvent('deleted', `Deleted by retention or by DeleteRecords. ${logStartSentence}`, { link })
-  if (append === undefined) return [unexplained]
+function explainDeletion(evidence: RecordEvidence, offset: number, append: TimedAppend | undefined): HistoryEvent {
+  if (append === undefined) return describeUnexplainedDeletion(evidence)
   const deletedByMs = findDeletedByMs(evidence, offset)
   const request = findFirstDeleteRequest(evidence, offset, append)
   const expiries = listRetentionEvents(evidence, offset, append)
-  if (request !== undefined) {
-    const mayHaveExpiredFirst = deletedByMs < request.time.fromMs || expiries.some(it => it.atMs < request.time.fromMs)
-    if (request.client === null || mayHaveExpiredFirst) return [unexplained]
-    const text = `${clientName(request.client)} deleted it with DeleteRecords. ${logStartSentence}`
-    return [createEvent('deleted', text, { ...attributeToClient(request.client), time: request.time, cause: 'delete-records' })]
-  }
-  const firstExpiry = expiries[0]
-  const expiryAtLeader = expiries.find(it => it.offset !== null && it.brokerId === log?.leaderId)
-  const toMs = Math.min(deletedByMs, expiryAtLeader?.atMs ?? deletedByMs)
-  const notBeforeMs = Math.max(append.time.fromMs, firstExpiry?.atMs ?? 0)
-  const time = { fromMs: Math.min(toMs, notBeforeMs), toMs }
-  const summarizesSeveralDeletions = firstExpiry?.offset === null
-  const reason = summarizesSeveralDeletions ? null : firstExpiry?.reason
-  const text = `Retention deleted it${reason ? `: ${reason}` : ''}. ${logStartSentence}`
-  return [createEvent('deleted', text, { time, cause: 'retention', link })]
+  if (request === undefined) return describeRetention(evidence, expiries, { fromMs: append.time.fromMs, toMs: deletedByMs })
+  const mayHaveExpiredFirst = deletedByMs < request.time.fromMs || expiries.some(it => it.atMs < request.time.fromMs)
+  if (request.client === null || mayHaveExpiredFirst) return describeUnexplainedDeletion(evidence)
+  const text = `${clientName(request.client)} deleted it with DeleteRecords. ${describeLogStart(evidence)}`
+  return createEvent('deleted', text, { ...attributeToClient(request.client), time: request.time, cause: 'delete-records' })
 }
+
+const describeLogStart = ({ log }: RecordEvidence): string =>
+  `The partition now starts at offset ${formatCount(log?.startOffset)}.`
+
+function describeUnexplainedDeletion(evidence: RecordEvidence): HistoryEvent {
+  const text = `Deleted by retention or by DeleteRecords. ${describeLogStart(evidence)}`
+  return createEvent('deleted', text, { link: { kind: 'topic-config', topic: evidence.topic } })
+}
+
+/** The record was deleted within `bounds`. The retention events narrow that down: not before the first, and not after the leader's. */
+function describeRetention(evidence: RecordEvidence, expiries: readonly TimelineEvent[], bounds: Period): HistoryEvent {
+  const { topic, log } = evidence
+  const firstExpiry = expiries[0]
+  const expiryAtLeader = expiries.find(it => !isSummary(it) && it.brokerId === log?.leaderId)
+  const toMs = Math.min(bounds.toMs, expiryAtLeader?.atMs ?? Infinity)
+  const notBeforeMs = Math.max(bounds.fromMs, firstExpiry?.atMs ?? 0)
+  const time = { fromMs: Math.min(toMs, notBeforeMs), toMs }
+  const reason = firstExpiry === undefined || isSummary(firstExpiry) ? null : firstExpiry.reason
+  const text = `Retention deleted it${reason ? `: ${reason}` : ''}. ${describeLogStart(evidence)}`
+  return createEvent('deleted', text, { time, cause: 'retention', link: { kind: 'topic-config', topic } })
+}
+
+/** A retention event that summarizes several deletions has no offset. */
+const isSummary = ({ offset }: TimelineEvent): boolean => offset === null
 
 function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, append: TimedAppend) {
   const runs = observed.brokers.flatMap(it => it.deletions)
@@ -179,7 +189,7 @@ function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, ap
   return relevant.sort((one, other) => one.time.fromMs - other.time.fromMs)[0]
 }
 
-/** The events that may have deleted the record. One that summarizes several deletions has no offset. */
+/** The events that may have deleted the record, including all summaries since it was appended. */
 function listRetentionEvents({ retention }: RecordEvidence, offset: number, append: TimedAppend): TimelineEvent[] {
   return retention.filter(it => (it.untilMs ?? it.atMs) >= append.time.fromMs && (it.offset ?? Infinity) > offset)
 }
@@ -216,7 +226,9 @@ function judgeMissing(evidence: RecordEvidence): RecordFate {
       time: { fromMs: atMs, toMs: atMs },
       error,
     })
-  const rejection = findRejection({ ...evidence, row: evidence.matches?.others[0] ?? null })
+  // No match was chosen as the record, so `others` has all of them, newest first.
+  const newestMatch = evidence.matches?.others[0] ?? null
+  const rejection = findRejection({ ...evidence, row: newestMatch })
   if (rejection !== undefined) return { ...unobserved, outcome: 'rejected', events: [describe(rejection, 'its batch')] }
   const recentRejections = listRejections(evidence.observed).slice(-rejectionsShown)
   const outcome = evidence.matches?.coverage.gaps.some(isFailedRead) ? 'unknown' : 'not-found'

@@ -1,110 +1,9 @@
 // Stores the events of a timeline as JSON lines, in one file per day. Files are only appended to: an event that changes is written again.
-// - An ongoing event has begun but not ended, such as a broker that is down. Its "span" is a name, such as `gone 2`, by which it is
-//   found again when it ends.
-// - A combined event stands for several similar ones, such as "1,200 partitions reassigned". Its `count` grows as more arrive.
-import { z } from 'zod'
-import { tryParseJson } from '../../shared/json/try-parse-json.ts'
+// Events change in two ways: an ongoing one ("broker 2 is down") ends, and a combined one ("1,200 partitions reassigned") grows.
 import { dayMs } from '../../shared/time/time-units.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { dayOfFile, type DayFiles } from './day-files.ts'
-import { timelineKind } from '../../contract/calls/timeline.ts'
-
-/** An event and, if it is ongoing, the span name by which it can be ended. */
-interface StoredEvent {
-  readonly event: TimelineEvent
-  readonly span?: string | undefined
-}
-
-/**
- * An event as it is stored. `formatEventLine` shows what the short names stand for. Fields with their default value are omitted, which
- * halves the file size. A later line with the same id replaces the earlier one.
- */
-const eventLine = z.object({
-  i: z.number(),
-  t: z.number(),
-  s: z.number().nullable().default(null),
-  u: z.number().nullable().default(null),
-  open: z.boolean().default(false),
-  k: timelineKind,
-  a: z.boolean().default(false),
-  l: z.enum(['info', 'warning', 'error']).default('info'),
-  x: z.string(),
-  r: z.string().nullable().default(null),
-  topic: z.string().nullable().default(null),
-  p: z.number().nullable().default(null),
-  o: z.number().nullable().default(null),
-  g: z.string().nullable().default(null),
-  b: z.number().nullable().default(null),
-  tx: z.string().nullable().default(null),
-  topics: z.array(z.string()).default([]),
-  n: z.number().default(1),
-  span: z.string().optional(),
-})
-
-/** How far the metadata log of a cluster has been read. */
-const positionLine = z.object({ cluster: z.string(), offset: z.number() })
-export type ReadPosition = z.output<typeof positionLine>
-
-const defaultValues: ReadonlySet<unknown> = new Set([null, false, 'info', undefined])
-
-export function formatEventLine({ event, span }: StoredEvent): string {
-  const fields = {
-    i: event.id,
-    t: event.atMs,
-    s: event.sinceMs,
-    u: event.untilMs,
-    open: event.isOpen,
-    k: event.kind,
-    a: event.isAccess,
-    l: event.level,
-    x: event.text,
-    r: event.reason,
-    topic: event.topic,
-    p: event.partition,
-    o: event.offset,
-    g: event.group,
-    b: event.brokerId,
-    tx: event.transactionalId,
-    span,
-    topics: event.topics.length === 0 ? undefined : event.topics,
-    n: event.count === 1 ? undefined : event.count,
-  }
-  const nonDefaultFields = Object.entries(fields).filter(([, value]) => !defaultValues.has(value))
-  return `${JSON.stringify(Object.fromEntries(nonDefaultFields))}\n`
-}
-
-const formatPositionLine = (position: ReadPosition): string => `${JSON.stringify(position)}\n`
-
-/** Undefined for an invalid line: a crash may have cut off the last one, and a newer version may write others. */
-export function parseEventLine(line: string): StoredEvent | ReadPosition | undefined {
-  const json = tryParseJson(line)
-  // Choosing the schema by the id field is twice as fast as trying both schemas.
-  const hasEventId = line.includes('"i":')
-  if (!hasEventId) return positionLine.safeParse(json).data
-  const fields = eventLine.safeParse(json).data
-  if (fields === undefined) return undefined
-  const event: TimelineEvent = {
-    id: fields.i,
-    atMs: fields.t,
-    sinceMs: fields.s,
-    untilMs: fields.u,
-    isOpen: fields.open,
-    kind: fields.k,
-    level: fields.l,
-    text: fields.x,
-    reason: fields.r,
-    topic: fields.topic,
-    partition: fields.p,
-    offset: fields.o,
-    group: fields.g,
-    brokerId: fields.b,
-    transactionalId: fields.tx,
-    topics: fields.topics,
-    ...(fields.a && { isAccess: fields.a }),
-    count: fields.n,
-  }
-  return { event, span: fields.span }
-}
+import { formatEventLine, formatPositionLine, parseEventLine, type ReadPosition, type StoredEvent } from './event-lines.ts'
 
 const daysKept = 14
 /** The size limit of a day's file. Near it, only combined events are added, and beyond it only warnings and errors. */
@@ -127,10 +26,10 @@ const allowedShare = { atStart: 0.2, growthPerDay: 0.7 }
 interface Day {
   readonly events: Map<number, StoredEvent>
   /** The ids of the events that are newer in memory than in the file. */
-  readonly unwritten: Set<number>
+  readonly unwrittenIds: Set<number>
   /** False until the day's file has been loaded. */
   isLoaded: boolean
-  usedMs: number
+  lastUsedMs: number
 }
 
 /** The state in which a combined or ongoing event was last written. */
@@ -145,8 +44,8 @@ interface LastWrite {
  * therefore needs no other file, except that an event may have ended later.
  */
 export class EventStore {
-  /** Ongoing events, by span name. */
-  readonly spans = new Map<string, TimelineEvent>()
+  /** By the name of their span, such as `gone 2`. */
+  readonly ongoingEvents = new Map<string, TimelineEvent>()
   readonly #files: DayFiles
   readonly #nowMs: () => number
   readonly #days = new Map<string, Day>()
@@ -156,6 +55,7 @@ export class EventStore {
   #position: ReadPosition | undefined
   #isPositionWritten = true
   #retryAtMs = 0
+  /** Caches the time of the first event of the oldest day. */
   #oldest: { readonly day: string; readonly atMs: number } | undefined
 
   constructor(files: DayFiles, nowMs: () => number) {
@@ -181,7 +81,7 @@ export class EventStore {
   }
 
   /** True if today's file has used more than its share of the size limit for this time of day. */
-  get isTight(): boolean {
+  get isOverBudget(): boolean {
     const elapsedShare = (this.#nowMs() % dayMs) / dayMs
     const allowedBytes = dayBytesMax * (allowedShare.atStart + allowedShare.growthPerDay * elapsedShare)
     return this.#files.sizeBytes(this.#today) > allowedBytes
@@ -192,23 +92,23 @@ export class EventStore {
     return this.#files.sizeBytes(this.#today) > dayBytesMax
   }
 
-  /** Adds an event, or replaces the one with its id. */
+  /** Adds an event, or replaces the one with its id. `span` names an event that is ongoing, or has just ended. */
   put(event: TimelineEvent, span?: string): void {
-    if (span !== undefined && event.isOpen) this.spans.set(span, event)
-    else if (span !== undefined) this.spans.delete(span)
+    if (span !== undefined && event.isOpen) this.ongoingEvents.set(span, event)
+    else if (span !== undefined) this.ongoingEvents.delete(span)
     for (const dayName of this.#listTouchedDays(event)) {
       const day = this.#getOrCreateDay(dayName)
       day.events.set(event.id, { event, span })
-      day.unwritten.add(event.id)
+      day.unwrittenIds.add(event.id)
       if (day.events.size > eventsInMemoryMax) evictOldest(day)
     }
   }
 
   /** Calls `visit` with the events of all days that the period touches, once each, in no order. */
   async visit(fromMs: number, toMs: number, visit: (event: TimelineEvent) => void): Promise<void> {
-    /** Events that are in the files of several days. */
+    // Only events that can be in the files of several days need to be remembered.
     const visitedIds = new Set<number>()
-    for (const event of this.spans.values()) {
+    for (const event of this.ongoingEvents.values()) {
       visitedIds.add(event.id)
       visit(event)
     }
@@ -238,7 +138,10 @@ export class EventStore {
     return null
   }
 
-  /** Writes new and changed events. With the scope 'due', it respects the backoff, and delays rewriting events that have changed only a little. */
+  /**
+   * Writes new and changed events. With the scope 'due', it respects the backoff, and delays rewriting events that have changed
+   * only a little.
+   */
   flush(scope: 'due' | 'all' = 'due'): void {
     const nowMs = this.#nowMs()
     if (dayOfFile(nowMs) !== this.#today) this.#beginDay(nowMs)
@@ -248,13 +151,13 @@ export class EventStore {
       this.#isPositionWritten = this.#append(this.#today, formatPositionLine(this.#position))
     for (const [dayName, day] of this.#days) {
       this.#write(dayName, day, nowMs, scope)
-      const isIdle = day.unwritten.size === 0 && nowMs - day.usedMs > idleMs
+      const isIdle = day.unwrittenIds.size === 0 && nowMs - day.lastUsedMs > idleMs
       if (isIdle && dayName !== this.#today) this.#days.delete(dayName)
     }
   }
 
   #write(dayName: string, day: Day, nowMs: number, scope: 'due' | 'all'): void {
-    const dueIds = [...day.unwritten].filter(id => scope === 'all' || this.#isDue(day.events.get(id), nowMs))
+    const dueIds = [...day.unwrittenIds].filter(id => scope === 'all' || this.#isDue(day.events.get(id), nowMs))
     if (dueIds.length === 0) return
     const isFull = this.#files.sizeBytes(dayName) > dayBytesMax
     const stored = dueIds.flatMap(id => day.events.get(id) ?? [])
@@ -264,7 +167,7 @@ export class EventStore {
       .join('')
     if (text !== '' && !this.#append(dayName, text)) return
     for (const { event } of stored) this.#rememberWrite(event, nowMs)
-    for (const id of dueIds) day.unwritten.delete(id)
+    for (const id of dueIds) day.unwrittenIds.delete(id)
   }
 
   #append(dayName: string, text: string): boolean {
@@ -295,7 +198,7 @@ export class EventStore {
     this.#today = dayOfFile(nowMs)
     this.#removeExpiredDays()
     this.#isPositionWritten = false
-    for (const [span, event] of this.spans) this.put(event, span)
+    for (const [span, event] of this.ongoingEvents) this.put(event, span)
   }
 
   #removeExpiredDays(): void {
@@ -314,13 +217,14 @@ export class EventStore {
     day.isLoaded = true
     for (const { event, span } of day.events.values()) {
       this.#lastId = Math.max(this.#lastId, event.id)
-      if (span !== undefined && event.isOpen) this.spans.set(span, event)
+      if (span !== undefined && event.isOpen) this.ongoingEvents.set(span, event)
     }
   }
 
   /** The days that an event touches, as far as they are kept. */
   #listTouchedDays({ atMs, untilMs, isOpen }: TimelineEvent): string[] {
     const nowMs = this.#nowMs()
+    // The limit keeps an end in the far future from creating a file for each day until then.
     const endMs = isOpen ? nowMs : Math.min(untilMs ?? atMs, nowMs + dayMs)
     const lastMs = Math.max(atMs, endMs)
     const days: string[] = []
@@ -334,7 +238,7 @@ export class EventStore {
     let count = 0
     for (const { events } of this.#days.values()) count += events.size
     const day = this.#days.get(dayJustRead)
-    if (count > pastEventsMax && day?.unwritten.size === 0 && dayJustRead !== this.#today) this.#days.delete(dayJustRead)
+    if (count > pastEventsMax && day?.unwrittenIds.size === 0 && dayJustRead !== this.#today) this.#days.delete(dayJustRead)
   }
 
   #listDays(): string[] {
@@ -344,14 +248,14 @@ export class EventStore {
   #getOrCreateDay(dayName: string): Day {
     const cachedDay = this.#days.get(dayName)
     if (cachedDay !== undefined) return cachedDay
-    const day: Day = { events: new Map(), unwritten: new Set(), isLoaded: false, usedMs: this.#nowMs() }
+    const day: Day = { events: new Map(), unwrittenIds: new Set(), isLoaded: false, lastUsedMs: this.#nowMs() }
     this.#days.set(dayName, day)
     return day
   }
 
   async #loadDay(dayName: string): Promise<Day> {
     const day = this.#getOrCreateDay(dayName)
-    day.usedMs = this.#nowMs()
+    day.lastUsedMs = this.#nowMs()
     if (day.isLoaded) return day
     const text = await this.#files.read(dayName)
     // Events in memory are newer than those in the file.
@@ -366,9 +270,9 @@ export class EventStore {
 
 const parseLines = (text: string) => text.split('\n').flatMap(line => (line === '' ? [] : (parseEventLine(line) ?? [])))
 
-function evictOldest({ events, unwritten }: Day): void {
+function evictOldest({ events, unwrittenIds }: Day): void {
   const [oldest] = events.keys()
   if (oldest === undefined) return
   events.delete(oldest)
-  unwritten.delete(oldest)
+  unwrittenIds.delete(oldest)
 }

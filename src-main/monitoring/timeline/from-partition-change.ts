@@ -59,7 +59,7 @@ function report(
 ): ReportedEvent {
   const event = newEvent(kind, `${topic}-${partition}: ${text}`, { atMs, topic, partition, ...about })
   const similar = { key: `${kind} ${many(0)} ${event.reason}`, text: many }
-  return kind === 'replicas' ? { event, similar } : { event, similar, isUndone: true }
+  return kind === 'replicas' ? { event, similar } : { event, similar, isRoutineInRestart: true }
 }
 
 const partitions = (count: number): string => plural(count, 'partition')
@@ -104,7 +104,7 @@ function uncleanElection(change: ChangedPartition): ReportedEvent {
     ? `its last leader ${to} leads again, and may lack records that were not on its disk yet`
     : `leader ${before.leader < 0 ? 'none' : before.leader} → ${to}, which was not in sync: records may be lost`
   const many = isLast ? 'with their last leader again, which may lack the newest records' : 'with a leader that may lack records'
-  const { isUndone: _, ...happened } = report(change, 'election', text, about, count => `${partitions(count)} ${many}`)
+  const { isRoutineInRestart: _, ...happened } = report(change, 'election', text, about, count => `${partitions(count)} ${many}`)
   return happened
 }
 

@@ -1,7 +1,7 @@
 import { baseOffsetsIn, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { findRecordIndex, openMetadataHistory } from '../../log-files/metadata/metadata-history.ts'
+import { findRecordIndex, type MetadataHistory, openMetadataHistory } from '../../log-files/metadata/metadata-history.ts'
 import { MetadataReader } from './from-metadata.ts'
 import { type EventEnd, type ReportedEvent, reportSkipped } from './reported-event.ts'
 
@@ -36,61 +36,73 @@ export interface MetadataTail {
  * has at least as much.
  */
 export function tailMetadataLog(directories: readonly string[], fromOffset: number): MetadataTail {
+  const chooseCopy = createCopyChooser(directories)
   let offset = fromOffset
-  /** The copy that is being read. Its history has the newest `recordsMax` records, and in `start` the metadata before them. */
   let openCopy: { readonly directory: string; readonly history: ReturnType<typeof openMetadataHistory> } | undefined
+  /** Knows the metadata at `offset`, and turns the records after it into events. */
   let reader: MetadataReader | undefined
-  /** For how many consecutive reads the current copy has been behind the majority. */
-  let readsBehind = 0
 
-  /**
-   * Returns the directory of the copy to read now, or undefined if the current copy is ahead of the majority and may have uncommitted
-   * records. Updates `readsBehind`.
-   */
-  function chooseCopy(): string | undefined {
-    const ends = directories.flatMap(directory => readLogEnd(directory) ?? []).sort((a, b) => compareEnds(b, a))
-    // The ends are sorted longest first, so a majority has reached the middle one: of three copies, the second longest.
-    const majorityEnd = ends[Math.floor(directories.length / 2)]
-    if (majorityEnd === undefined) return undefined
-    const currentEnd = ends.find(it => it.directory === openCopy?.directory)
-    if (currentEnd === undefined) return majorityEnd.directory
-    const order = compareEnds(currentEnd, majorityEnd)
-    const isBehind = order < 0
-    const isAhead = order > 0
-    readsBehind = isBehind ? readsBehind + 1 : 0
-    if (isAhead) return undefined
-    return readsBehind > switchAfterReads ? majorityEnd.directory : currentEnd.directory
+  /** Reads the newest `recordsMax` records of a copy. Discards the reader if it belongs to another copy or an earlier log. */
+  function readCopy(directory: string): MetadataHistory {
+    if (directory !== openCopy?.directory) {
+      openCopy = { directory, history: openMetadataHistory(directory, recordsMax) }
+      reader = undefined
+    }
+    const history = openCopy.history.read()
+    const wasReplacedByShorterLog = history.endOffset < offset
+    if (wasReplacedByShorterLog) {
+      offset = 0
+      reader = undefined
+    }
+    return history
   }
 
   return {
     read() {
-      const directory = chooseCopy()
+      const directory = chooseCopy(openCopy?.directory)
       if (directory === undefined) return undefined
-      if (directory !== openCopy?.directory) {
-        openCopy = { directory, history: openMetadataHistory(directory, recordsMax) }
-        reader = undefined
-      }
-      const history = openCopy.history.read()
-      // The log has been replaced by a shorter one, so start again.
-      if (history.endOffset < offset) {
-        offset = 0
-        reader = undefined
-      }
+      const history = readCopy(directory)
       const isOffsetBeforeHistory = history.start.offset > offset
-      const hasSkipped = offset > 0 && isOffsetBeforeHistory && history.records.length >= recordsMax
       if (reader === undefined || isOffsetBeforeHistory) {
-        // Replay the records that were already reported, so that the reader knows the metadata at `offset`.
+        // Replay the records that were already reported, on top of the metadata before the first of them.
         reader = new MetadataReader(history.start)
         reader.read(history.records.slice(0, findRecordIndex(history.records, offset)))
       }
       const newRecords = history.records.slice(findRecordIndex(history.records, offset))
+      const skipReports = reportSkippedRecords(history, offset, newRecords[0]?.atMs)
       offset = history.endOffset
-      const [firstRecord] = newRecords
-      if (firstRecord === undefined) return undefined
-      const skipReports = hasSkipped ? [reportSkipped('Some earlier changes', firstRecord.atMs)] : []
-      return { reports: [...skipReports, ...reader.read(newRecords)], offset }
+      return newRecords.length === 0 ? undefined : { reports: [...skipReports, ...reader.read(newRecords)], offset }
     },
     unhealthyPartitions: atMs => reader?.unhealthyPartitions(atMs),
+  }
+}
+
+/** Reports that more than `recordsMax` records were written since the last read, which ended at `offset`. */
+function reportSkippedRecords({ start, records }: MetadataHistory, offset: number, atMs: number | undefined): ReportedEvent[] {
+  const isFirstRead = offset === 0
+  const hasOverflowed = start.offset > offset && records.length >= recordsMax
+  return hasOverflowed && !isFirstRead && atMs !== undefined ? [reportSkipped('Some earlier changes', atMs)] : []
+}
+
+/**
+ * Returns a function that chooses the directory of the copy to read now. It returns undefined if there is no majority, or if the
+ * current copy is ahead of the majority and may have uncommitted records.
+ */
+function createCopyChooser(directories: readonly string[]): (currentDirectory: string | undefined) => string | undefined {
+  let consecutiveReadsBehind = 0
+  return currentDirectory => {
+    const ends = directories.flatMap(directory => readLogEnd(directory) ?? []).sort((a, b) => compareEnds(b, a))
+    // The ends are sorted longest first, so a majority has reached the middle one: of three copies, the second longest.
+    const majorityEnd = ends[Math.floor(directories.length / 2)]
+    if (majorityEnd === undefined) return undefined
+    const currentEnd = ends.find(it => it.directory === currentDirectory)
+    if (currentEnd === undefined) return majorityEnd.directory
+    const order = compareEnds(currentEnd, majorityEnd)
+    const isBehind = order < 0
+    const isAhead = order > 0
+    consecutiveReadsBehind = isBehind ? consecutiveReadsBehind + 1 : 0
+    if (isAhead) return undefined
+    return consecutiveReadsBehind > switchAfterReads ? majorityEnd.directory : currentEnd.directory
   }
 }
 

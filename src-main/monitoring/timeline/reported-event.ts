@@ -42,7 +42,7 @@ export interface ReportedEvent {
   /** Names an ongoing event, which an `EventEnd` with the same name ends. Such events are never combined. */
   readonly span?: string
   /** Set for events that every partition goes through when the whole cluster stops and starts again. */
-  readonly isUndone?: true
+  readonly isRoutineInRestart?: true
 }
 
 /** The end of an event that was reported with this `span`. */

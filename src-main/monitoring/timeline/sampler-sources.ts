@@ -208,7 +208,7 @@ type Settings = ReadonlyMap<string, string | null>
 
 const dynamicSources: ReadonlySet<string> = new Set(['topic', 'broker', 'brokersDefault'])
 
-/** The key of the cluster-wide broker defaults among the keys of topics. */
+/** The key under which the settings of the cluster-wide broker defaults are remembered, next to those of the topics. */
 const brokerDefaultsKey = 'broker '
 /** In DescribeConfigs, an empty broker name stands for the cluster-wide defaults. */
 const brokerDefaults: ConfigResource = { type: 'broker', name: '' }
@@ -218,19 +218,13 @@ export function createConfigPoll(
   client: KafkaClient,
 ): (cluster: ClusterMetadata, atMs: number, signal: AbortSignal) => Promise<ReportedEvent[]> {
   const lastSettings = new Map<string, { readonly settings: Settings; readonly atMs: number }>()
-  /** The topics that have been requested in this turn. An index would skip some, because the order of topics in the metadata changes. */
-  const requestedKeys = new Set<string>()
+  const takeNextTopics = createTopicRotation()
 
   return async (cluster, atMs, signal) => {
-    // The key includes the topic id, because a recreated topic is a different topic.
     const topics = [...cluster.topics.values()].map(({ name, topicId }) => ({ key: `${topicId} ${name}`, name }))
-    const existingKeys = new Set(topics.map(it => it.key))
-    for (const key of lastSettings.keys())
-      if (!key.startsWith(brokerDefaultsKey) && !existingKeys.has(key)) lastSettings.delete(key)
-    const startsNewTurn = topics.length <= topicsAtOnce || topics.every(it => requestedKeys.has(it.key))
-    if (startsNewTurn) requestedKeys.clear()
-    const topicsToRequest = topics.filter(it => !requestedKeys.has(it.key)).slice(0, topicsAtOnce)
-    for (const { key } of topicsToRequest) requestedKeys.add(key)
+    const existingKeys = new Set([brokerDefaultsKey, ...topics.map(it => it.key)])
+    for (const key of lastSettings.keys()) if (!existingKeys.has(key)) lastSettings.delete(key)
+    const topicsToRequest = takeNextTopics(topics)
     const resources: ConfigResource[] = [brokerDefaults, ...topicsToRequest.map(({ name }) => ({ type: 'topic' as const, name }))]
     const described = await describeConfigs(client, resources, { signal, timeoutMs: 5_000, synonyms: false })
     // Brokers list denied resources last, so results are matched by name.
@@ -244,6 +238,25 @@ export function createConfigPoll(
       lastSettings.set(key, { settings: after, atMs })
       return before === undefined ? [] : reportChanges(resource, before.settings, after, { sinceMs: before.atMs, atMs })
     })
+  }
+}
+
+interface KeyedTopic {
+  /** Includes the topic id, because a recreated topic is a different topic. */
+  readonly key: string
+  readonly name: string
+}
+
+/** Returns a function that picks the next `topicsAtOnce` topics, and starts over once all have been picked. */
+function createTopicRotation(): (topics: readonly KeyedTopic[]) => KeyedTopic[] {
+  // An index would skip some topics, because their order in the metadata changes.
+  const pickedKeys = new Set<string>()
+  return topics => {
+    const startsOver = topics.length <= topicsAtOnce || topics.every(it => pickedKeys.has(it.key))
+    if (startsOver) pickedKeys.clear()
+    const nextTopics = topics.filter(it => !pickedKeys.has(it.key)).slice(0, topicsAtOnce)
+    for (const { key } of nextTopics) pickedKeys.add(key)
+    return nextTopics
   }
 }
 

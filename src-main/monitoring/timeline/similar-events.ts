@@ -26,8 +26,8 @@ type Numbered = (event: NewEvent) => TimelineEvent
 
 /** Combines bursts of similar events to save space. Nothing is lost, because a combined event carries their count. */
 export interface EventCombiner {
-  /** Returns new events, and combined ones that have grown. With `isTight`, there is only room for combined events. */
-  take(reports: readonly ReportedEvent[], isTight: boolean): TimelineEvent[]
+  /** Returns new events, and combined ones that have grown. With `isOverBudget`, there is only room for combined events. */
+  take(reports: readonly ReportedEvent[], isOverBudget: boolean): TimelineEvent[]
 }
 
 export function createEventCombiner(numbered: Numbered): EventCombiner {
@@ -66,20 +66,22 @@ export function createEventCombiner(numbered: Numbered): EventCombiner {
     return []
   }
 
-  function takeMoment(reports: readonly ReportedEvent[], isTight: boolean): TimelineEvent[] {
+  function takeMoment(reports: readonly ReportedEvent[], isOverBudget: boolean): TimelineEvent[] {
     const changed: TimelineEvent[] = []
     const separate = groupsOf(reports, it => it.similar).flatMap(group =>
       combine(group, group.similar.always === true ? 0 : similarMax, changed),
     )
-    const left = groupsOf(separate, it => ofKind(it.event)).flatMap(group => combine(group, isTight ? 0 : ofKindMax, changed))
+    const left = groupsOf(separate, it => ofKind(it.event)).flatMap(group =>
+      combine(group, isOverBudget ? 0 : ofKindMax, changed),
+    )
     return [...changed, ...left.map(it => numbered(it.event))]
   }
 
   return {
-    take(reports, isTight) {
+    take(reports, isOverBudget) {
       // A combined event may grow in several moments. Return only its newest version.
       const newest = new Map<number, TimelineEvent>()
-      for (const moment of momentsIn(reports)) for (const event of takeMoment(moment, isTight)) newest.set(event.id, event)
+      for (const moment of momentsIn(reports)) for (const event of takeMoment(moment, isOverBudget)) newest.set(event.id, event)
       return [...newest.values()]
     },
   }

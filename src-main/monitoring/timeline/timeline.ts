@@ -10,7 +10,8 @@ import {
   type EventFilter,
   type EventWindowRequest,
 } from './events-in-window.ts'
-import type { ReadPosition, EventStore } from './event-store.ts'
+import type { ReadPosition } from './event-lines.ts'
+import type { EventStore } from './event-store.ts'
 import type { EventEnd, ReportedEvent } from './reported-event.ts'
 import { createEventCombiner } from './similar-events.ts'
 
@@ -37,11 +38,12 @@ export interface Timeline extends Omit<TimelineView, 'listGaps'> {
   add(...reported: readonly (ReportedEvent | EventEnd)[]): void
   /** Adds what was read from the metadata log up to `position`. Both are stored together, so that nothing is read twice. */
   addLogged(reported: readonly (ReportedEvent | EventEnd)[], position: ReadPosition): void
+  /** How far the metadata log has been read; undefined before the first read. */
   readonly position: ReadPosition | undefined
   /** Whether an event with this span name is ongoing. */
   isOngoing(span: string): boolean
   /** The span names of all ongoing events. */
-  spans(): string[]
+  listOngoingSpans(): string[]
   /** Writes the events that have changed since they were last written. Called regularly. */
   flush(): void
   close(): void
@@ -64,9 +66,9 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
     const reports = bufferedReports
     bufferedReports = []
     if (reports.length === 0) return
-    const instantEvents = reports.flatMap(it => findInstantEvent(it, store.spans) ?? [])
+    const instantEvents = reports.flatMap(it => findInstantEvent(it, store.ongoingEvents) ?? [])
     const spanReports = reports.filter(it => isEventEnd(it) || it.span !== undefined)
-    const combinedEvents = combiner.take(instantEvents, store.isTight)
+    const combinedEvents = combiner.take(instantEvents, store.isOverBudget)
     for (const event of combinedEvents) store.put(event)
     const changedEvents = [
       ...combinedEvents,
@@ -93,8 +95,11 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
     get position() {
       return store.position
     },
-    isOngoing: span => store.spans.has(span),
-    spans: () => [...store.spans.keys(), ...bufferedReports.flatMap(it => ('span' in it ? (it.span ?? []) : []))],
+    isOngoing: span => store.ongoingEvents.has(span),
+    listOngoingSpans: () => [
+      ...store.ongoingEvents.keys(),
+      ...bufferedReports.flatMap(it => ('span' in it ? (it.span ?? []) : [])),
+    ],
     async window(request) {
       processBuffer()
       const collector = windowCollector(request)
@@ -121,15 +126,15 @@ const isEventEnd = (report: ReportedEvent | EventEnd): report is EventEnd => 'fi
 /** Stores an ongoing event, and returns the events that have changed. */
 function beginSpan(store: EventStore, { event, span }: ReportedEvent, nowMs: () => number): TimelineEvent[] {
   // After a restart, a source may report an ongoing event again.
-  if (span === undefined || store.spans.has(span)) return []
-  const evictedEvents = store.spans.size >= spansMax ? finishOldestSpan(store, nowMs()) : []
+  if (span === undefined || store.ongoingEvents.has(span)) return []
+  const evictedEvents = store.ongoingEvents.size >= spansMax ? finishOldestSpan(store, nowMs()) : []
   const openEvent = { id: store.nextId(), ...event, isOpen: true }
   store.put(openEvent, span)
   return [...evictedEvents, openEvent]
 }
 
 function finishSpan(store: EventStore, { finished: spanName, atMs, ending = '', level }: EventEnd): TimelineEvent[] {
-  const event = store.spans.get(spanName)
+  const event = store.ongoingEvents.get(spanName)
   if (event === undefined) return []
   const text = `${event.text}${ending}`
   const endedEvent = { ...event, text, level: level ?? event.level, isOpen: false, untilMs: Math.max(atMs, event.atMs) }
@@ -138,7 +143,7 @@ function finishSpan(store: EventStore, { finished: spanName, atMs, ending = '', 
 }
 
 function finishOldestSpan(store: EventStore, atMs: number): TimelineEvent[] {
-  const [oldest] = store.spans.keys()
+  const [oldest] = store.ongoingEvents.keys()
   return oldest === undefined ? [] : finishSpan(store, { finished: oldest, atMs, ending: ' (its end is unknown)' })
 }
 

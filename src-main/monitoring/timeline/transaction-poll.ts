@@ -26,7 +26,14 @@ const entryBytes = { listed: 25, described: 45, partition: 10 }
 /** The name by which an ongoing event is found again when it ends. */
 const toSpanId = (transactionalId: string): string => `transaction ${transactionalId}`
 
-/** Of the transactions that start and end between two descriptions of their id, only the newest can be reported. */
+interface OpenTransactionChanges {
+  /** Open in both of the last two polls, and not reported yet. Only a description has their start time. */
+  readonly possiblyLong: readonly ListedTransaction[]
+  /** Reported as long, and no longer open. */
+  readonly endedLong: readonly ListedTransaction[]
+}
+
+/** If an id runs several transactions within one turn, only the newest is reported. */
 export class TransactionPoll {
   /** The pause before the next poll. */
   intervalMs = usualIntervalMs
@@ -41,9 +48,9 @@ export class TransactionPoll {
   #remainingInTurn: readonly ListedTransaction[] = []
   #idCount = 0
   /** The extra pause that the listing of all ids causes once per turn. */
-  #listingMs = 0
-  /** The interval of a poll without that listing. */
-  #pollMs = usualIntervalMs
+  #fullListingPauseMs = 0
+  /** The pause after a poll that does not list all ids. */
+  #ordinaryIntervalMs = usualIntervalMs
 
   constructor(client: KafkaClient) {
     this.#client = client
@@ -51,7 +58,7 @@ export class TransactionPoll {
 
   /** How long it takes until every id has been described. */
   get turnMs(): number {
-    return Math.max(1, Math.ceil(this.#idCount / idsPerPoll)) * this.#pollMs + this.#listingMs
+    return Math.max(1, Math.ceil(this.#idCount / idsPerPoll)) * this.#ordinaryIntervalMs + this.#fullListingPauseMs
   }
 
   async run(atMs: number, signal: AbortSignal): Promise<(ReportedEvent | EventEnd)[]> {
@@ -60,28 +67,36 @@ export class TransactionPoll {
     const onlyLong = { states: ['Ongoing'], openMs: longTransactionMs }
     const listed = await listTransactions(this.#client, startsTurn ? options : { ...options, ...onlyLong })
     if (startsTurn) this.#startTurn(listed)
-    const previouslyOpen = this.#openTransactions
-    this.#openTransactions = new Map(listed.filter(it => it.state === 'Ongoing').map(it => [it.transactionalId, it]))
-    const stillOpen = [...this.#openTransactions.values()].filter(
-      ({ transactionalId: id, producerId }) => previouslyOpen.get(id)?.producerId === producerId && !this.#reportedAsLong.has(id),
-    )
-    const endedLongTransactions = [...this.#reportedAsLong.values()].filter(it => !this.#openTransactions.has(it.transactionalId))
+    const { possiblyLong, endedLong } = this.#updateOpenTransactions(listed)
     const nextInTurn = this.#remainingInTurn.slice(0, idsPerPoll)
-    const toDescribe = new Map([...endedLongTransactions, ...nextInTurn, ...stillOpen].map(it => [it.transactionalId, it]))
+
+    const toDescribe = new Map([...endedLong, ...nextInTurn, ...possiblyLong].map(it => [it.transactionalId, it]))
     const described = await describeListedTransactions(this.#client, [...toDescribe.values()], options)
     this.#remainingInTurn = this.#remainingInTurn.slice(idsPerPoll)
     this.#adjustInterval(listed, [...described.values()], startsTurn)
-    const endedIds = new Set(endedLongTransactions.map(it => it.transactionalId))
+
+    const endedIds = new Set(endedLong.map(it => it.transactionalId))
     for (const id of endedIds) this.#reportedAsLong.delete(id)
-    return [
-      ...stillOpen.flatMap(it => this.#reportIfLong(it, described.get(it.transactionalId), atMs)),
-      ...[...endedIds].map(id => toEnd(id, described.get(id), atMs)),
-      ...nextInTurn.flatMap(({ transactionalId: id }) => {
-        const activity = this.#reportActivity(described.get(id), atMs)
-        // The end of a long transaction is reported above.
-        return endedIds.has(id) ? [] : activity
-      }),
-    ]
+    const longReports = possiblyLong.flatMap(it => this.#reportIfLong(it, described.get(it.transactionalId), atMs))
+    const endReports = [...endedIds].map(id => toEnd(id, described.get(id), atMs))
+    const activityReports = nextInTurn.flatMap(({ transactionalId: id }) => {
+      const activity = this.#recordActivity(described.get(id), atMs)
+      // The activity would repeat what `endReports` says.
+      return endedIds.has(id) ? [] : activity
+    })
+    return [...longReports, ...endReports, ...activityReports]
+  }
+
+  /** Replaces the open transactions with those of a new listing, and compares the two. */
+  #updateOpenTransactions(listed: readonly ListedTransaction[]): OpenTransactionChanges {
+    const previouslyOpen = this.#openTransactions
+    const nowOpen = new Map(listed.filter(it => it.state === 'Ongoing').map(it => [it.transactionalId, it]))
+    this.#openTransactions = nowOpen
+    const stillOpen = [...nowOpen.values()].filter(it => previouslyOpen.get(it.transactionalId)?.producerId === it.producerId)
+    return {
+      possiblyLong: stillOpen.filter(it => !this.#reportedAsLong.has(it.transactionalId)),
+      endedLong: [...this.#reportedAsLong.values()].filter(it => !nowOpen.has(it.transactionalId)),
+    }
   }
 
   #startTurn(listed: readonly ListedTransaction[]): void {
@@ -101,8 +116,8 @@ export class TransactionPoll {
     )
     const toIntervalMs = (bytes: number) => Math.max(usualIntervalMs, (1_000 * bytes) / bytesPerSecond)
     this.intervalMs = toIntervalMs(listedBytes + describedBytes)
-    this.#pollMs = startsTurn ? toIntervalMs(describedBytes) : this.intervalMs
-    if (startsTurn) this.#listingMs = this.intervalMs - this.#pollMs
+    this.#ordinaryIntervalMs = startsTurn ? toIntervalMs(describedBytes) : this.intervalMs
+    if (startsTurn) this.#fullListingPauseMs = this.intervalMs - this.#ordinaryIntervalMs
   }
 
   #reportIfLong(listed: ListedTransaction, description: TransactionDescription | undefined, atMs: number): ReportedEvent[] {
@@ -112,7 +127,8 @@ export class TransactionPoll {
     return [toLongTransaction(description)]
   }
 
-  #reportActivity(description: TransactionDescription | undefined, atMs: number): ReportedEvent[] {
+  /** Remembers the description, and reports what the id has done since the previous one. */
+  #recordActivity(description: TransactionDescription | undefined, atMs: number): ReportedEvent[] {
     if (description === undefined) return []
     const before = this.#lastDescriptions.get(description.transactionalId)
     const after = { ...description, seenMs: atMs }

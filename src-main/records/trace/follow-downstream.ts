@@ -1,9 +1,6 @@
 // Follows one record through the applications that consume it, and reports for each of their output topics whether it has arrived.
-// - The "link" connects a record with the records that it caused: its trace ID, its key or a field. `value` is its value in this record.
-// - A "hop" is one result: from a topic, through a consumer, to an output topic. Its outcome is found, pending, missing or unknown.
-// - A "step" is a record that was found and is followed further. A "row" is a record as a search returns it.
 // Example: order A-1 in `orders` is consumed by billing, which produces to `invoices`. If `invoices` has a later record with the key A-1,
-// the hop is found, and that record is followed next. If not, and billing has committed past the order, the hop may be missing.
+// the hop to `invoices` is found, and that record is followed next. If not, and billing has committed past the order, it may be missing.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { searchCalls } from '../../contract/calls/search.ts'
 import type { InputOf, ParsedOf } from '../../contract/contract.ts'
@@ -25,18 +22,21 @@ export interface DownstreamSources {
 }
 
 type DownstreamRequest = ParsedOf<'trace.downstream'>
+/** Whether the record has reached one output topic, with the matching records as evidence. */
 type Judgement = Pick<DownstreamHop, 'outcome' | 'text' | 'rows'>
 
 interface Context extends DownstreamSources {
   readonly connection: string
+  /** What connects a record with the records that it caused: its trace ID, its key or a field. */
   readonly link: RecordLink
+  /** The link's value in the record that the user follows, such as `A-1`. */
   readonly value: string
   /** The record that the user follows. */
-  readonly origin: Step
+  readonly origin: FollowedRecord
 }
 
 /** A record that is followed, with the topics that led to it. */
-interface Step {
+interface FollowedRecord {
   readonly topic: string
   readonly row: RecordRow
   readonly path: readonly string[]
@@ -81,86 +81,88 @@ export async function followDownstream(request: DownstreamRequest, sources: Down
   const [refoundRow] =
     value === undefined ? [] : await readAround(scanner, request, { neighbours: 0, query: link.toQuery(value) })
   if (value === undefined || refoundRow?.offset !== offset)
-    return { link: null, tone: 'muted', summary: `The record has no ${link.field ?? 'trace ID'} that can be followed.`, hops: [] }
+    return { link: null, tone: 'muted', summary: `The record has no ${nameLink(link)} that can be followed.`, hops: [] }
   const hops = await listHops({ ...scanner, link, value, origin: { topic, row, path: [topic] } })
   return { link: { field: link.field, value }, ...summarize(hops, sources), hops }
 }
 
 async function listHops(context: Context): Promise<DownstreamHop[]> {
-  const walk: Walk = { steps: [context.origin], hops: [], internalHops: new Set(), searches: 0 }
-  // Breadth first: `searchOutput` appends further steps while this loop is running.
-  for (const step of walk.steps)
-    for (const { consumer, outputs, repartitions } of listConsumers(context.map, step.topic)) {
-      const obstacle = await searchRepartitionTopics(context, walk, { step, consumer }, repartitions)
-      const route = { from: step.topic, consumer }
+  const walk: Walk = { followedRecords: [context.origin], hops: [], repartitionHops: new Set(), searches: 0 }
+  // Breadth first: `searchOutput` appends further records while this loop is running.
+  for (const followed of walk.followedRecords)
+    for (const { consumer, outputs, repartitions } of listConsumers(context.map, followed.topic)) {
+      const obstacle = await searchRepartitionTopics(context, walk, { followed, consumer }, repartitions)
+      const route = { from: followed.topic, consumer }
       if (outputs.length === 0)
         walk.hops.push({ ...route, topic: null, ...toUnknown(`It is not known where ${consumer} produces to.`) })
       for (const topic of outputs) {
-        const judgement = await searchOutput(context, walk, { step, consumer }, topic, obstacle)
+        const judgement = await searchOutput(context, walk, { followed, consumer }, topic, obstacle)
         walk.hops.push({ ...route, topic, ...judgement })
       }
     }
-  const outputHops = walk.hops.filter(hop => !walk.internalHops.has(hop))
+  const outputHops = walk.hops.filter(hop => !walk.repartitionHops.has(hop))
   return walk.hops.map(hop => allowForRouting(hop, outputHops))
 }
 
 /** The progress of following one record. */
 interface Walk {
-  readonly steps: Step[]
+  readonly followedRecords: FollowedRecord[]
+  /** Each hop leads from a topic, through a consumer, to an output topic. */
   readonly hops: DownstreamHop[]
-  /** The hops that lead to repartition topics. */
-  readonly internalHops: Set<DownstreamHop>
+  /** Those of the hops that lead to repartition topics. */
+  readonly repartitionHops: Set<DownstreamHop>
   searches: number
 }
 
 /** A followed record, and one of the applications that consume it. */
 interface Consumption {
-  readonly step: Step
+  readonly followed: FollowedRecord
   readonly consumer: string
 }
 
-const isBeyondLimit = (walk: Walk, step: Step): boolean => step.path.length > depthMax || walk.searches >= searchesMax
+const isBeyondLimit = (walk: Walk, followed: FollowedRecord): boolean =>
+  followed.path.length > depthMax || walk.searches >= searchesMax
 
 /** Adds a hop for each repartition topic that has the record. Returns the first reason why the output may not exist yet. */
 async function searchRepartitionTopics(
   context: Context,
   walk: Walk,
-  { step, consumer }: Consumption,
+  { followed, consumer }: Consumption,
   repartitions: readonly string[],
 ): Promise<Obstacle | undefined> {
   // The commit is checked before any search. If the consumer had committed by then, the search is certain to see its output.
-  let obstacle = checkCommit(context, consumer, toPosition(step))
+  let obstacle = checkCommit(context, consumer, toPosition(followed))
   for (const topic of repartitions) {
-    if (isBeyondLimit(walk, step) || walk.searches >= repartitionSearchesMax) return obstacle ?? toWaitingObstacle(topic)
+    if (isBeyondLimit(walk, followed) || walk.searches >= repartitionSearchesMax) return obstacle ?? toWaitingObstacle(topic)
     walk.searches += 1
-    const repartitionResult = await searchRepartition(context, step, consumer, topic)
+    const repartitionResult = await searchRepartition(context, followed, consumer, topic)
     obstacle ??= repartitionResult.obstacle
     if (repartitionResult.match === undefined) continue
-    const hop = { from: step.topic, consumer, topic, ...repartitionResult.match }
+    const hop = { from: followed.topic, consumer, topic, ...repartitionResult.match }
     walk.hops.push(hop)
-    walk.internalHops.add(hop)
+    walk.repartitionHops.add(hop)
   }
   return obstacle
 }
 
-/** Searches one output topic of a consumer. A record that is found there becomes a further step. */
+/** Searches one output topic of a consumer. A record that is found there is followed further. */
 async function searchOutput(
   context: Context,
   walk: Walk,
-  { step, consumer }: Consumption,
+  { followed, consumer }: Consumption,
   topic: string,
   obstacle: Obstacle | undefined,
 ): Promise<Judgement> {
-  if (step.path.includes(topic)) return toUnknown(`${consumer} produces back to ${topic}, which is not searched again.`)
-  if (isBeyondLimit(walk, step))
+  if (followed.path.includes(topic)) return toUnknown(`${consumer} produces back to ${topic}, which is not searched again.`)
+  if (isBeyondLimit(walk, followed))
     return toUnknown(`${topic} was not searched: the limit is ${depthMax} hops and ${searchesMax} topics.`)
   walk.searches += 1
-  const result = await searchTopic(context, step, topic)
-  const judgement = result.match ?? (await judgeAbsence(context, step, consumer, result, obstacle))
+  const result = await searchTopic(context, followed, topic)
+  const judgement = result.match ?? (await judgeAbsence(context, followed, consumer, result, obstacle))
   const row = judgement.rows.at(-1)
-  const isNewTopic = !walk.steps.some(it => it.topic === topic)
+  const isNewTopic = !walk.followedRecords.some(it => it.topic === topic)
   if (judgement.outcome === 'found' && row !== undefined && isNewTopic)
-    walk.steps.push({ topic, row, path: [...step.path, topic] })
+    walk.followedRecords.push({ topic, row, path: [...followed.path, topic] })
   return judgement
 }
 
@@ -203,7 +205,7 @@ function listConsumers({ applications, uses }: DownstreamSources['map'], source:
   })
 }
 
-const toPosition = ({ topic, row }: Pick<Step, 'topic' | 'row'>): PartitionPosition => ({
+const toPosition = ({ topic, row }: Pick<FollowedRecord, 'topic' | 'row'>): PartitionPosition => ({
   topic,
   partition: row.partition,
   offset: row.offset,
@@ -230,8 +232,8 @@ const toWaitingObstacle = (topic: string): Obstacle => ({ isPending: false, reas
  * Searches a repartition topic. Kafka Streams changes the keys there and purges what it has consumed, so an absent record is never
  * missing. It may still be waiting there under another key, unless the application has committed the whole searched range.
  */
-async function searchRepartition(context: Context, step: Step, consumer: string, topic: string) {
-  const { match, gap: incompleteReason, ranges } = await searchTopic(context, step, topic)
+async function searchRepartition(context: Context, followed: FollowedRecord, consumer: string, topic: string) {
+  const { match, incompleteReason, ranges } = await searchTopic(context, followed, topic)
   const row = match?.rows.at(-1)
   if (match?.outcome === 'unknown') return { match, obstacle: toWaitingObstacle(topic) }
   if (row !== undefined) return { match, obstacle: checkCommit(context, consumer, toPosition({ topic, row }), ` in ${topic}`) }
@@ -246,56 +248,72 @@ const toUnknown = (text: string, rows: readonly RecordRow[] = []): Judgement => 
 /** As in Kafka's records. A search from this time covers the whole topic. */
 const noTimestamp = -1
 
-/**
- * Searches a topic for the output of a step. `match` is undefined unless the topic has a record with the link that is, or may become,
- * the output. `gap` says why the search was incomplete, if it was.
- */
-async function searchTopic(context: Context, step: Step, topic: string) {
+interface TopicSearch extends SearchResult {
+  readonly topic: string
+  /** A record with an earlier timestamp cannot be the output. */
+  readonly sinceMs: number
+  readonly abortedRows: readonly RecordRow[]
+  /** Undefined unless the topic has a record with the link that is, or may become, the output. */
+  readonly match: Judgement | undefined
+}
+
+/** Searches a topic for the output that a followed record has caused. */
+async function searchTopic(context: Context, followed: FollowedRecord, topic: string): Promise<TopicSearch> {
   const { link, value } = context
   // A timestamp in the future says nothing about when the output was produced.
-  const isInFuture = step.row.timestampMs > context.map.asOfMs + clockSkewMs
-  const sinceMs = isInFuture ? noTimestamp : step.row.timestampMs
+  const isInFuture = followed.row.timestampMs > context.map.asOfMs + clockSkewMs
+  const sinceMs = isInFuture ? noTimestamp : followed.row.timestampMs
   // `transaction` is null unless the record's transaction is open or aborted.
   const isOutput = (row: RecordRow) => row.timestampMs >= sinceMs && row.transaction === null
   const result = await searchSince(context, topic, link.toQuery(value), sinceMs, isOutput)
   const laterRows = result.rows.filter(row => row.timestampMs >= sinceMs)
   const abortedRows = laterRows.filter(row => row.transaction === 'aborted').slice(0, abortedShownMax)
-  const conclude = (match: Judgement | undefined) => ({ ...result, topic, sinceMs, aborted: abortedRows, match })
-  const outputRow = result.rows.find(isOutput)
-  const linkName = link.field ?? 'trace ID'
-  if (outputRow !== undefined) {
-    // Kafka Streams gives its output the timestamp of the input.
-    const delay =
-      sinceMs < 0 || outputRow.timestampMs === sinceMs ? '' : `, ${formatDuration(outputRow.timestampMs - sinceMs)} later`
-    const text = `${topic} has the same ${linkName}${delay}`
-    // Check that no other record of the original topic has the same link. Later hops are only reached if that check has passed.
-    const otherSourceReason = step === context.origin ? await findOtherSource(context, sinceMs, outputRow) : undefined
-    const rows = [...abortedRows, outputRow]
-    return conclude(
-      otherSourceReason === undefined
-        ? { outcome: 'found', text: `${text}.`, rows }
-        : toUnknown(`${text}, but ${otherSourceReason}.`, rows),
-    )
-  }
+  const unjudged = { ...result, topic, sinceMs, abortedRows, match: undefined }
+
+  const outputRow = laterRows.find(isOutput)
+  if (outputRow !== undefined) return { ...unjudged, match: await judgeOutput(context, followed, unjudged, outputRow) }
   const openRow = laterRows.find(row => row.transaction === 'open')
-  const text = `${topic} has the same ${linkName} only in an open transaction, which read_committed consumers cannot see yet.`
-  return conclude(openRow && { outcome: 'pending', text, rows: [...abortedRows, openRow] })
+  if (openRow === undefined) return unjudged
+  const text = `${topic} has the same ${nameLink(link)} only in an open transaction, which read_committed consumers cannot see yet.`
+  return { ...unjudged, match: { outcome: 'pending', text, rows: [...abortedRows, openRow] } }
+}
+
+const nameLink = ({ field }: RecordLink): string => field ?? 'trace ID'
+
+/** Judges a record that has the link. The outcome is `found` unless another record may have caused it. */
+async function judgeOutput(
+  context: Context,
+  followed: FollowedRecord,
+  result: TopicSearch,
+  outputRow: RecordRow,
+): Promise<Judgement> {
+  const { topic, sinceMs, abortedRows } = result
+  // Kafka Streams gives its output the timestamp of the input.
+  const hasDelay = sinceMs >= 0 && outputRow.timestampMs !== sinceMs
+  const delay = hasDelay ? `, ${formatDuration(outputRow.timestampMs - sinceMs)} later` : ''
+  const text = `${topic} has the same ${nameLink(context.link)}${delay}`
+  const rows = [...abortedRows, outputRow]
+  // Later hops are only reached if the first one has passed this check.
+  const isFirstHop = followed.path.length === 1
+  const otherSourceReason = isFirstHop ? await findOtherSource(context, sinceMs, outputRow) : undefined
+  if (otherSourceReason !== undefined) return toUnknown(`${text}, but ${otherSourceReason}.`, rows)
+  return { outcome: 'found', text: `${text}.`, rows }
 }
 
 /** Judges a topic in which the record was not found. The outcome is `missing` only if every harmless explanation has been ruled out. */
 async function judgeAbsence(
   context: Context,
-  step: Step,
+  followed: FollowedRecord,
   consumer: string,
-  result: Awaited<ReturnType<typeof searchTopic>>,
+  result: TopicSearch,
   obstacle: Obstacle | undefined,
 ): Promise<Judgement> {
-  const { topic, sinceMs, aborted: rows } = result
-  const linkName = context.link.field ?? 'trace ID'
+  const { topic, sinceMs, abortedRows: rows } = result
+  const linkName = nameLink(context.link)
   if (obstacle?.isPending) return { outcome: 'pending', text: `${obstacle.reason}, so it may still reach ${topic}.`, rows }
   const toUncertainAbsence = (reason: string) => toUnknown(`Not found in ${topic}, but ${reason}.`, rows)
   if (obstacle !== undefined) return toUncertainAbsence(obstacle.reason)
-  if (result.gap !== undefined) return toUncertainAbsence(result.gap)
+  if (result.incompleteReason !== undefined) return toUncertainAbsence(result.incompleteReason)
   const olderRow = result.rows.findLast(row => row.timestampMs < sinceMs)
   if (olderRow !== undefined)
     return toUncertainAbsence(
@@ -304,7 +322,7 @@ async function judgeAbsence(
   if (await context.mayHaveRemoved(topic, result.ranges)) return toUncertainAbsence('retention or compaction may have removed it')
   const hasAbortedMatch = rows.length > 0
   if (hasAbortedMatch) return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows }
-  if (!(await carriesLink(context, toPosition(step), topic)))
+  if (!(await hasNeighboursInTopic(context, toPosition(followed), topic)))
     return toUncertainAbsence(`neither are its neighbours, so ${topic} may not keep the ${linkName}`)
   return { outcome: 'missing', text: `${topic} lacks it, although ${consumer} has committed past it.`, rows }
 }
@@ -332,7 +350,7 @@ async function findOtherSource(context: Context, sinceMs: number, output: Record
 }
 
 /** Whether the records around the source appear in the topic. If not, its consumer may change the key, or drop the field. */
-async function carriesLink(context: Context, source: PartitionPosition, topic: string): Promise<boolean> {
+async function hasNeighboursInTopic(context: Context, source: PartitionPosition, topic: string): Promise<boolean> {
   const { link } = context
   const neighbours = await readAround(context, source, { neighbours: neighboursPerSide })
   const values = new Set(neighbours.flatMap(row => link.read(row) ?? []))
@@ -362,26 +380,33 @@ async function readAround(
 const searchSince = (context: Scanner, topic: string, query: string, sinceMs: number, isEnough: (row: RecordRow) => boolean) =>
   search(context, query, { topic, start: { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMs) } }, isEnough)
 
-/** Scans until the range ends or `isEnough` accepts a match. If the search was incomplete, `gap` says why. */
+interface SearchResult {
+  readonly rows: readonly RecordRow[]
+  /** The offsets that were scanned. Empty if the search was stopped early. */
+  readonly ranges: readonly OffsetRange[]
+  readonly incompleteReason: string | undefined
+}
+
+/** Scans until the range ends or `isEnough` accepts a match. */
 async function search(
   { scan, connection, link }: Scanner,
   query: string,
   selection: Omit<InputOf<'records.scan'>, 'connection' | 'filter'>,
   isEnough: (row: RecordRow) => boolean,
-): Promise<{ rows: RecordRow[]; ranges: readonly OffsetRange[]; gap: string | undefined }> {
+): Promise<SearchResult> {
   const filter = { kind: 'query', text: query, caseSensitive: true }
   const input = { ...selection, connection, filter, fields: link.columns, isolation: 'read-uncommitted' }
   const rows: RecordRow[] = []
   for await (const item of scan(searchCalls['records.scan'].input.parse(input))) {
     if (item.kind === 'done') {
-      const gap = listGaps(item.coverage)[0] ?? (item.reason === 'range-done' ? undefined : 'the search ended early')
-      return { rows, ranges: item.partitions, gap }
+      const incompleteReason = listGaps(item.coverage)[0] ?? (item.reason === 'range-done' ? undefined : 'the search ended early')
+      return { rows, ranges: item.partitions, incompleteReason }
     }
     if (item.kind === 'hits') rows.push(...item.rows.filter(row => row.damage === undefined))
     const shouldStop = item.kind === 'hits' ? rows.some(isEnough) : item.scanned > scannedMax
     if (shouldStop) break
   }
-  return { rows, ranges: [], gap: `the search stopped after ${plural(scannedMax, 'record')}` }
+  return { rows, ranges: [], incompleteReason: `the search stopped after ${plural(scannedMax, 'record')}` }
 }
 
 function summarize(hops: readonly DownstreamHop[], { map }: DownstreamSources): Pick<Downstream, 'summary' | 'tone'> {

@@ -395,14 +395,14 @@ const repeats: readonly Case[] = [
   [
     'a retried batch',
     it => consume(it.member()).commit(10),
-    { copies: [{ offset: 7, isLikeRetry: true }], findings: [finding('duplicates-written')] },
+    { identicalRecords: [{ offset: 7, isLikeRetry: true }], findings: [finding('duplicates-written')] },
     'warn',
     /^Produced more than once.* offset 7.* idempotence/,
   ],
   [
     'a record that was sent again later',
     it => consume(it.member()).commit(10),
-    { copies: [{ offset: 7, isLikeRetry: false }] },
+    { identicalRecords: [{ offset: 7, isLikeRetry: false }] },
     'info',
     /^Produced more than once/,
   ],

@@ -24,7 +24,7 @@ const usual = {
   lostEpochs: [],
   retention: [],
   deadLetters: [],
-  copies: [],
+  identicalRecords: [],
   findings: [],
   notes: [],
 } as const

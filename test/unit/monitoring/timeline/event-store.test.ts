@@ -91,14 +91,14 @@ describe('stored events', () => {
     first.flush()
     nowMs = noon + 2 * dayMs
     const second = open()
-    const event = second.spans.get('down 2')
+    const event = second.ongoingEvents.get('down 2')
     expect(event?.text).toBe('broker 2 is down')
     // It is found in a period in which nothing else happened.
     expect(await textsIn(second, nowMs, nowMs + 1)).toEqual(['broker 2 is down'])
     second.put({ ...eventAt(noon, { id: 1 }), text: 'broker 2 was down', untilMs: nowMs }, 'down 2')
     second.flush()
     const third = open()
-    expect(third.spans.size).toBe(0)
+    expect(third.ongoingEvents.size).toBe(0)
     for (const day of [0, 1, 2])
       expect(await textsIn(third, noon + day * dayMs, noon + day * dayMs)).toEqual(['broker 2 was down'])
   })
@@ -127,9 +127,9 @@ describe('the limits of stored events', () => {
 
   it('are 2 MiB a day: first events should be combined, then only problems are written', async () => {
     const store = open()
-    expect(store.isTight).toBe(false)
+    expect(store.isOverBudget).toBe(false)
     writeFileSync(today(), '\n'.repeat(dayBytesMax * 0.6))
-    expect(store.isTight).toBe(true)
+    expect(store.isOverBudget).toBe(true)
     writeFileSync(today(), '\n'.repeat(dayBytesMax + 1))
     store.put(eventAt(noon, { id: 1, text: 'routine' }))
     store.put(eventAt(noon, { id: 2, text: 'a problem', level: 'error' }))

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { toFaultEvent } from '../../../../src-main/chaos/faults/cluster-faults.ts'
-import { formatEventLine, parseEventLine } from '../../../../src-main/monitoring/timeline/event-store.ts'
+import { formatEventLine, parseEventLine } from '../../../../src-main/monitoring/timeline/event-lines.ts'
 import { createEventPredicate } from '../../../../src-main/monitoring/timeline/events-in-window.ts'
 import { createBrokerEventReader, fromRefusal } from '../../../../src-main/monitoring/timeline/from-broker-events.ts'
 import { anyEvent } from './some-events.ts'

@@ -10,8 +10,8 @@ function collector() {
   const similar = createEventCombiner(event => ({ id: ++id, ...event }))
   return {
     events,
-    take(reports: Parameters<typeof similar.take>[0], isTight = false) {
-      const changed = similar.take(reports, isTight)
+    take(reports: Parameters<typeof similar.take>[0], isOverBudget = false) {
+      const changed = similar.take(reports, isOverBudget)
       for (const event of changed) events.set(event.id, event)
       return changed
     },

@@ -1,0 +1,147 @@
+// Produces the timeline events of the local cluster. Elections, ISR changes, topics and configs come from the metadata log, and the rest
+// from the brokers' log events. Both are exact and complete, so the sampler is not needed.
+import { join } from 'node:path'
+import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
+import { brokerDirectory } from '../../local-cluster/cluster-shape.ts'
+import { clusterOffSpan, createBrokerEventReader, faultSpanPrefix } from './from-broker-events.ts'
+import { fencedSpan } from './from-metadata.ts'
+import { type MetadataTail, tailMetadataLog } from './metadata-tail.ts'
+import { type EventEnd, newEvent, type ReportedEvent } from './reported-event.ts'
+import type { Timeline } from './timeline.ts'
+
+/** How long after its start the cluster counts as settled. Unhealthy partitions get more time to catch up. */
+const settleMs = { whenHealthy: 2_000, whenUnhealthy: 30_000 }
+
+/** How many broker events have been consumed, including by earlier timelines in this process. */
+const consumedEventCounts = new WeakMap<ClusterHost['log']['events'], number>()
+
+/** Starts following the brokers' log events. Returns a function that reads the metadata log, which the caller must call regularly. */
+export function startLocalSources(timeline: Timeline, host: ClusterHost, stopped: AbortSignal, nowMs: () => number): () => void {
+  const { events } = host.log
+  const isFirstSinceAppStart = !consumedEventCounts.has(events)
+  if (isFirstSinceAppStart) concludePreviousRun(timeline, host, nowMs)
+  void followBrokers(timeline, events, stopped)
+  return createMetadataPoll(timeline, host, nowMs)
+}
+
+/** Reports that the app is closing, which stops all brokers. */
+export function reportShutdown(timeline: Timeline, nowMs: () => number): void {
+  timeline.add(...endAllFaults(timeline, nowMs()), reportClusterOff(nowMs()))
+}
+
+/** Reports whether the app's previous run has crashed, and ends the faults that it left. */
+function concludePreviousRun(timeline: Timeline, host: ClusterHost, nowMs: () => number): void {
+  const hasReadLogBefore = timeline.position !== undefined
+  // A clean exit leaves an ongoing event that says that the cluster is off.
+  const hasCrashed = hasReadLogBefore && !timeline.isOngoing(clusterOffSpan)
+  if (hasCrashed) {
+    const restartedMs = host.log.events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0
+    timeline.add(reportStartAfterCrash(restartedMs))
+  }
+  timeline.add(...endAllFaults(timeline, nowMs()))
+}
+
+function createMetadataPoll(timeline: Timeline, host: ClusterHost, nowMs: () => number): () => void {
+  const settleTracker = new SettleTracker(host)
+  let tail: MetadataTail | undefined
+  return () => {
+    const { clusterId } = host.shape
+    const storedPosition = timeline.position
+    tail ??= tailMetadataLog(listVoterLogs(host), storedPosition?.cluster === clusterId ? storedPosition.offset : 0)
+    try {
+      settleTracker.resetIfClusterIsDown()
+      const { hasSettled } = settleTracker
+      const logged = tail.read()
+      if (logged !== undefined) {
+        const isPartOfRestart = (it: ReportedEvent | EventEnd) => !hasSettled && 'event' in it && it.isRoutineInRestart === true
+        const reports = logged.reports.filter(it => !isFencingOfStoppedBroker(it, host) && !isPartOfRestart(it))
+        timeline.addLogged(reports, { cluster: clusterId, offset: logged.offset })
+      }
+      const { unhealthyPartitions } = tail
+      for (const report of settleTracker.settleIfDue(nowMs(), () => unhealthyPartitions(nowMs()))) timeline.add(report)
+    } catch {
+      // The log is being created, replaced or deleted. The next read tries again from the stored position.
+      tail = undefined
+    }
+  }
+}
+
+/**
+ * Tracks whether the cluster has settled since its start. When all brokers restart, every partition loses its leader and in-sync replicas
+ * and gets them back. Those changes are not reported. Only partitions that are still unhealthy after a grace period are.
+ */
+class SettleTracker {
+  hasSettled = false
+  #runningSinceMs: number | undefined
+  readonly #host: ClusterHost
+
+  constructor(host: ClusterHost) {
+    this.#host = host
+  }
+
+  resetIfClusterIsDown(): void {
+    if (this.#host.view.value.brokers.some(broker => broker.state === 'running')) return
+    this.#runningSinceMs = undefined
+    this.hasSettled = false
+  }
+
+  /** At the end of the grace period, marks the cluster as settled and returns the reports of its unhealthy partitions. */
+  settleIfDue(nowMs: number, listUnhealthy: () => readonly ReportedEvent[] | undefined): readonly ReportedEvent[] {
+    this.resetIfClusterIsDown()
+    if (this.hasSettled || this.#host.view.value.state !== 'running') return []
+    this.#runningSinceMs ??= nowMs
+    const unhealthy = listUnhealthy()
+    if (unhealthy === undefined) return []
+    const graceMs = unhealthy.length === 0 ? settleMs.whenHealthy : settleMs.whenUnhealthy
+    if (nowMs - this.#runningSinceMs < graceMs) return []
+    this.hasSettled = true
+    return unhealthy
+  }
+}
+
+async function followBrokers(timeline: Timeline, events: ClusterHost['log']['events'], stopped: AbortSignal): Promise<void> {
+  const toReports = createBrokerEventReader()
+  // `events` keeps only its newest `items`, while `pushed` counts all. A first reader starts at the oldest one that is kept.
+  let count = consumedEventCounts.get(events) ?? Math.max(0, events.pushed - events.items.length)
+  for await (const event of events.read(stopped, count)) {
+    count += 1
+    consumedEventCounts.set(events, count)
+    timeline.add(...toReports(event))
+  }
+}
+
+/** Ends the events of all faults, since no fault outlives the app. */
+const endAllFaults = (timeline: Timeline, atMs: number): EventEnd[] =>
+  timeline
+    .listOngoingSpans()
+    .filter(span => span.startsWith(faultSpanPrefix))
+    .map(span => ({ finished: span, atMs }))
+
+/** Reports that the app was closed, and all brokers with it. */
+function reportClusterOff(atMs: number): ReportedEvent {
+  const eventFields = { atMs, isOpen: true, reason: 'Brokerbench was closed' }
+  return { event: newEvent('cluster', 'The cluster was off', eventFields), similar: similarRestarts, span: clusterOffSpan }
+}
+
+function reportStartAfterCrash(atMs: number): ReportedEvent {
+  const eventFields = { atMs, level: 'warning', reason: 'Brokerbench had exited without stopping its brokers' } as const
+  return {
+    event: newEvent('cluster', 'The cluster started again', eventFields),
+    similar: { ...similarRestarts, key: 'started again' },
+  }
+}
+
+/** How repeated restarts are combined into one event. An ongoing event is never combined, so it needs no key. */
+const similarRestarts = { key: '', text: (count: number) => `The cluster started again ${count} times` }
+
+const listVoterLogs = ({ shape }: ClusterHost): string[] =>
+  shape.ports.map((_, index) => join(brokerDirectory(shape.dataDirectory, index + 1), '__cluster_metadata-0'))
+
+/** A broker that is not running gets fenced too. That needs no event, because its stop was reported with the reason. */
+function isFencingOfStoppedBroker(report: ReportedEvent | EventEnd, host: ClusterHost): boolean {
+  if (!('event' in report) || report.span === undefined) return false
+  const { brokerId, atMs } = report.event
+  if (brokerId === null || report.span !== fencedSpan(brokerId)) return false
+  const broker = host.view.value.brokers.find(it => it.brokerId === brokerId)
+  return broker?.state !== 'running' || (broker.startedAtMs ?? 0) > atMs
+}
