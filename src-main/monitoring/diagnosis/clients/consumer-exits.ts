@@ -1,5 +1,5 @@
-// Finds consumers that disconnected soon after receiving a record, and so may have crashed on it. Such a disconnect is an "exit".
-// It is only reported if a record at that position is "odd": in another format than its neighbours, or at odds with its schema.
+// Finds consumers that disconnected soon after receiving a record, and so may have crashed on it. That is only reported if one of
+// the received records is in another format than its neighbours, or contradicts its schema.
 // Example: billing committed offset 40, received offsets 40 to 44 and disconnected. Offset 42 is malformed JSON, so it is reported.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
@@ -13,8 +13,9 @@ import {
   listCommitted,
   rowsOfGroup,
 } from './client-context.ts'
-import { findLoops } from './redeliveries.ts'
+import { findRetryLoops } from './retry-loops.ts'
 
+/** The position of a consumer when it disconnected. */
 interface Exit extends Stop {
   readonly consumed: ConsumedTopic
   readonly groupId: string | undefined
@@ -35,7 +36,8 @@ export const findExits = (context: ClientContext): Exit[] =>
 
 /**
  * Returns the exits at one fetch position. Consumers with the same client id share a position, even if they are in different
- * groups. So this considers the group that was active last, and the groups that were still connected when its consumer began to receive records.
+ * groups. So this considers the group that was active last, and the groups that were still connected when its consumer began
+ * to receive records.
  */
 function listExits(context: ClientContext, consumed: ConsumedTopic, position: Position): Exit[] {
   if (position.isConnected) return []
@@ -56,30 +58,51 @@ function findExit(
   const { partition, firstDelivery, deliveredMs, requestedMs } = position
   if (firstDelivery === null || deliveredMs === null) return undefined
   const groupId = ownCommit?.row.groupId
-  // The offset after the last received record. If `deliveredEnd` is unknown, a delivery at the position had at least one record.
-  const receivedEnd = Math.max(position.deliveredEnd, position.offset + Math.min(1, position.deliveries))
-  const committedOffset = groupId === undefined ? noOffset : findHighestCommit(context, groupId, consumed.topic, partition)
+  const receivedEnd = findReceivedEnd(position)
+  const groupOffset = groupId === undefined ? noOffset : findHighestCommit(context, groupId, consumed.topic, partition)
+
   // Another member has since committed past these records, so they can be processed.
-  const wasTakenOver = committedOffset >= receivedEnd && committedOffset > (ownCommit?.offset ?? noOffset)
-  // If a transactional producer commits on the consumer's behalf, the consumer's own commits say nothing about its progress.
-  const commitsInTransactions = rowsOfGroup(context.activity.commits, groupId ?? '').some(it => it.isTransactional)
-  if (wasTakenOver || commitsInTransactions) return undefined
-  const hasUncommittedRecords = committedOffset >= 0 && committedOffset < receivedEnd
+  const wasTakenOver = groupOffset >= receivedEnd && groupOffset > (ownCommit?.offset ?? noOffset)
+  if (wasTakenOver || commitsInTransactions(context, groupId)) return undefined
+
+  const hasUncommittedRecords = groupOffset >= 0 && groupOffset < receivedEnd
   const hasKeptFetching = requestedMs - deliveredMs > exitWithinMs
   if (!hasUncommittedRecords && hasKeptFetching) return undefined
-  const commitKind = groupId === undefined ? 'no-group' : classifyCommit(context, consumed, committedOffset)
-  const offset = committedOffset < 0 ? firstDelivery.offset : committedOffset
-  const ownMembers = rowsOfGroup(context.activity.members, groupId ?? '').filter(it => it.client === consumed.client)
-  const hasLeft = ownMembers.some(it => it.end?.how === 'left' && it.end.atMs >= deliveredMs)
+
   return {
     topic: consumed.topic,
     partition,
-    offset,
-    exit: { end: receivedEnd, commit: commitKind, hasLeft },
+    offset: groupOffset < 0 ? firstDelivery.offset : groupOffset,
+    exit: {
+      end: receivedEnd,
+      commit: groupId === undefined ? 'no-group' : classifyCommit(context, consumed, groupOffset),
+      hasLeft: hasLeftGroupSince(context, consumed, groupId, deliveredMs),
+    },
     consumed,
     groupId,
     atMs: requestedMs,
   }
+}
+
+/** The offset after the last received record. */
+function findReceivedEnd({ offset, deliveries, deliveredEnd }: Position): number {
+  // `deliveredEnd` is -1 if it is unknown, but a delivery at the position had at least one record.
+  const lowestEnd = deliveries > 0 ? offset + 1 : offset
+  return Math.max(deliveredEnd, lowestEnd)
+}
+
+/** If a transactional producer commits on the consumer's behalf, the consumer's own commits say nothing about its progress. */
+const commitsInTransactions = ({ activity }: ClientContext, groupId: string | undefined): boolean =>
+  rowsOfGroup(activity.commits, groupId ?? '').some(it => it.isTransactional)
+
+function hasLeftGroupSince(
+  { activity }: ClientContext,
+  { client }: ConsumedTopic,
+  groupId: string | undefined,
+  sinceMs: number,
+): boolean {
+  const ownMembers = rowsOfGroup(activity.members, groupId ?? '').filter(it => it.client === client)
+  return ownMembers.some(it => it.end?.how === 'left' && it.end.atMs >= sinceMs)
 }
 
 /** Returns the highest offset that any client has committed for the group, or `noOffset`. */
@@ -100,7 +123,7 @@ function classifyCommit(context: ClientContext, consumed: ConsumedTopic, committ
 
 /** A consumer that keeps coming back to the record is reported as `poison-record` instead. */
 export const exitAtOddRecord: Check = context => {
-  const loops = findLoops(context)
+  const loops = findRetryLoops(context)
   const isLooping = ({ groupId, topic, partition }: Exit) =>
     loops.some(it => it.groupId === groupId && it.topic === topic && it.partition === partition)
   return findExits(context)

@@ -6,7 +6,7 @@ import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'
-import { clientName, identifyLibrary, isTool } from '../libraries.ts'
+import { clientName, identifyLibrary, isTool, type Library } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct } from '../wording.ts'
 import {
@@ -105,31 +105,40 @@ export const missingCodec: Check = context =>
     return groups.length === 0 ? [draft] : groups.map(group => ({ ...draft, of: `${consumed.topic} ${group}`, groups: [group] }))
   })
 
-/**
- * Finds a position at which the consumer received a batch in a codec that its library needs an extra package for, and that it has
- * never read past. `hasStopped` is true if it behaves as that library does without the package, and false if that is only possible.
- */
-function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {
+interface UnreadCodec {
+  readonly codec: Position['codecs'][number]
+  readonly position: Position
+  /** True if the consumer behaves as its library does without the package, and false if that is only possible. */
+  readonly hasStopped: boolean
+}
+
+/** Finds a batch that the consumer has never read past, in a codec for which its library needs an extra package. */
+function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic): UnreadCodec | undefined {
   const library = identifyLibrary(context.clientOf(consumed))?.library
   if (library === undefined) return undefined
-  const needsPackage = (codec: Position['codecs'][number]) => library in settings.codecPackage(codec)
+  const needsPackage = (codec: UnreadCodec['codec']) => library in settings.codecPackage(codec)
   const hasReceivedRecords = consumed.counts.deliveries.total > 0
   const positions = consumed.positions.filter(it => it.isConnected || hasReceivedRecords)
   for (const position of positions) {
     const codec = position.codecs.find(it => needsPackage(it) && !consumed.codecsRead.includes(it))
     if (codec === undefined) continue
     const groupCommits = listCommitted(context, consumed, position.partition)
-    const hasCommittedPastIt = groupCommits.some(it => it.offset > position.offset)
-    if (hasCommittedPastIt) continue
-    // kafkajs gives up for good at the first such batch, and aiokafka fetches it again.
-    const keepsRefetching = position.repeat !== null && position.deliveries >= stuckDeliveriesMin
-    const hasStopped = library === 'kafkajs' ? !position.isConnected : keepsRefetching
-    const waitedMs = context.activity.asOfMs - (position.deliveredMs ?? context.activity.asOfMs)
-    const mayHaveStopped = library === 'kafka-python' && groupCommits.length > 0 && waitedMs >= codecPauseMinMs
-    if (hasStopped || mayHaveStopped) return { codec, position, hasStopped }
+    if (groupCommits.some(it => it.offset > position.offset)) continue
+    if (hasStoppedAtBatch(library, position)) return { codec, position, hasStopped: true }
+    const mayHaveStopped = library === 'kafka-python' && groupCommits.length > 0 && hasPausedAfterDelivery(context, position)
+    if (mayHaveStopped) return { codec, position, hasStopped: false }
   }
   return undefined
 }
+
+/** kafkajs disconnects for good at the first batch that it cannot decompress. The others, such as aiokafka, fetch it again. */
+function hasStoppedAtBatch(library: Library, { isConnected, repeat, deliveries }: Position): boolean {
+  if (library === 'kafkajs') return !isConnected
+  return repeat !== null && deliveries >= stuckDeliveriesMin
+}
+
+const hasPausedAfterDelivery = ({ activity }: ClientContext, { deliveredMs }: Position): boolean =>
+  deliveredMs !== null && activity.asOfMs - deliveredMs >= codecPauseMinMs
 
 /** A consumer looks up the latest offset soon after it has learned that its group has none. */
 const resetWithinMs = 10_000

@@ -7,8 +7,7 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import type { ClientError } from '../../../../broker-core/traffic/client-errors.ts'
-import type { TransactionalIdActivity } from '../../../../broker-core/traffic/transactional-ids.ts'
-import { formatBytes, formatDuration, plural } from '../../../shared/text/numbers.ts'
+import { formatBytes, formatDuration } from '../../../shared/text/numbers.ts'
 import { isStreamsThreadClient } from '../../applications/client-ids.ts'
 import { adviceFor } from '../error-table.ts'
 import type { Draft } from '../finding.ts'
@@ -30,6 +29,7 @@ import {
 } from './client-context.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 import { changeTopologyFix } from './streams-groups.ts'
+import { findExpiredTimeoutMs, findSuccessors } from './producer-fencing.ts'
 
 /** A retriable error is reported once it has recurred for this long. */
 const recurringMs = 5_000
@@ -39,6 +39,8 @@ const stillRecurringMs = 15_000
 const streamsTimeoutsMin = 3
 /** A client that disconnects after fewer failed attempts does not count as having given up. */
 const attemptsMin = 3
+/** A client has given up only if its last request came within this time of the error. */
+const givenUpWithinMs = 5_000
 
 /** A more specific cause than the error table can give. `sentence` gets the name, or the number, of the affected clients. */
 interface SpecificCause extends Pick<ClientDraft, 'id' | 'settings'> {
@@ -50,7 +52,7 @@ interface SpecificCause extends Pick<ClientDraft, 'id' | 'settings'> {
   /** Clients that cause the error without receiving it. */
   readonly causingClients?: readonly { readonly client: string }[]
   /** Reports a retriable error at its first occurrence. */
-  readonly isCertain?: boolean
+  readonly isReportedAtOnce?: boolean
   /** Keeps the finding a risk however long the error persists, with this harmless explanation. */
   readonly harmless?: string
 }
@@ -62,13 +64,7 @@ type Refinement = (error: ClientError, context: ClientContext) => SpecificCause 
 export const receivedErrors: Check = context => {
   const reportedErrors = context.activity.errors.flatMap(error => {
     const specificCause = refinements[error.error]?.(error, context)
-    const isRoutine = specificCause === undefined && adviceFor(error.error).errorClass === 'routine'
-    if (specificCause === 'harmless' || isRoutine || error.count.total === 0) return []
-    const isRecent = context.activity.asOfMs - error.count.lastMs < stillRecurringMs
-    const isRecurring = error.isOngoing && isRecent && error.persistedMs >= recurringMs
-    const isWorthReporting = isRecurring || specificCause?.isCertain === true || hasGivenUp(error, context)
-    const isHarmful = Harm.fromError(error) !== undefined
-    if (!isHarmful && !isWorthReporting) return []
+    if (specificCause === 'harmless' || !isWorthReporting(error, specificCause, context)) return []
     const subject = specificCause?.subject ?? [error.topic, error.groupId]
     return { error, specificCause, key: JSON.stringify([specificCause?.id ?? error.error, subject]) }
   })
@@ -80,11 +76,24 @@ export const receivedErrors: Check = context => {
   return drafts.sort((one, other) => (one.sinceMs ?? 0) - (other.sinceMs ?? 0))
 }
 
+/** Clients recover from most errors by retrying, so an error is reported only if it does harm or does not go away. */
+function isWorthReporting(error: ClientError, specificCause: SpecificCause | undefined, context: ClientContext): boolean {
+  const isRoutine = specificCause === undefined && adviceFor(error.error).errorClass === 'routine'
+  if (isRoutine || error.count.total === 0) return false
+  if (specificCause?.isReportedAtOnce === true || Harm.fromError(error) !== undefined) return true
+  return isRecurring(error, context) || hasGivenUp(error, context)
+}
+
+function isRecurring({ isOngoing, count, persistedMs }: ClientError, { activity }: ClientContext): boolean {
+  const isRecent = activity.asOfMs - count.lastMs < stillRecurringMs
+  return isOngoing && isRecent && persistedMs >= recurringMs
+}
+
 /** Whether the client retried for a while, never succeeded, and then disconnected. */
 function hasGivenUp(error: ClientError, { clientOf }: ClientContext): boolean {
   const { connections, lastMs } = clientOf(error)
   const hasRetried = error.count.total >= attemptsMin && (error.persistedMs >= recurringMs || error.api === 'Metadata')
-  const hasDisconnectedAfterError = connections === 0 && Math.abs(lastMs - error.count.lastMs) < recurringMs
+  const hasDisconnectedAfterError = connections === 0 && Math.abs(lastMs - error.count.lastMs) < givenUpWithinMs
   return error.isOngoing && hasRetried && hasDisconnectedAfterError
 }
 
@@ -237,7 +246,7 @@ const refineInvalidRequest: Refinement = ({ api, groupId, message }) => {
 const describeOtherProtocol = (groupId: string | null): SpecificCause => ({
   id: 'request-rejected',
   subject: `protocol of ${groupId}`,
-  isCertain: true,
+  isReportedAtOnce: true,
   sentence: () => `${groupId} rejects a client that uses another group protocol.`,
   cause:
     'The group belongs to a different protocol. Kafka Streams cannot switch between classic and streams in a rolling restart.',
@@ -273,11 +282,14 @@ const refineFencedInstance: Refinement = ({ groupId, instanceId }, { activity })
   causingClients: rowsOfGroup(activity.members, groupId).filter(it => instanceId !== null && it.instanceId === instanceId),
 })
 
+/** An eviction, for a late poll or for missed heartbeats, has its own finding, which also names the reason. */
+function wasEvicted(activity: ClientContext['activity'], client: string, groupId: string | null): boolean {
+  const counts = rowsOfClient(activity.groupIncidents, client).find(it => it.groupId === groupId)?.counts
+  return counts !== undefined && counts.latePolls.total + counts.silences.total + counts.absences.total > 0
+}
+
 const refineUnknownMember: Refinement = ({ api, client, count, groupId, isMember }, { activity }) => {
-  // An eviction has its own finding, which also names the reason.
-  const incidents = rowsOfClient(activity.groupIncidents, client).find(it => it.groupId === groupId)?.counts
-  if (incidents !== undefined && incidents.latePolls.total + incidents.silences.total + incidents.absences.total > 0)
-    return 'harmless'
+  if (wasEvicted(activity, client, groupId)) return 'harmless'
   if (api !== 'OffsetCommit' || isMember) return undefined
   // An offset reset tool is rejected in the same way, but fetches nothing.
   if (rowsOfClient(activity.consumed, client).length === 0) return 'harmless'
@@ -287,7 +299,7 @@ const refineUnknownMember: Refinement = ({ api, client, count, groupId, isMember
   if (wasMember && isBrief) return undefined
   return {
     id: 'assign-and-subscribe',
-    isCertain: true,
+    isReportedAtOnce: true,
     sentence: clientNames => `Commits from ${clientNames} are rejected: not a member of ${groupId}.`,
     cause: 'The consumer assigns its own partitions, while others subscribe with the same group id. Its progress is not saved.',
     fix: 'Give the consumer its own group id, and set the offsets of that group before it starts.',
@@ -312,11 +324,8 @@ const refineFencedProducer: Refinement = ({ error, transactionalId, count, ident
     }
   // A long rebalance outlasts the 10 s transactions of Kafka Streams, which then recovers by design.
   if (isStreamsThreadClient(identity.clientId) && count.seconds < streamsTimeoutsMin) return 'harmless'
-  const timeoutMs = rows.find(it => it.timeoutMs !== null)?.timeoutMs ?? 0
-  // A claim is an InitProducerId by a new instance. No transaction can have timed out sooner than `timeoutMs` after it.
-  const couldHaveTimedOut = rows.some(row => row.claims.some(claim => count.lastMs - claim.atMs >= timeoutMs))
-  const wasFenced = rows.some(it => it.fencings.length > 0)
-  if (timeoutMs <= 0 || !couldHaveTimedOut || !wasFenced) return undefined
+  const timeoutMs = findExpiredTimeoutMs(rows, count.lastMs)
+  if (timeoutMs === undefined) return undefined
   return {
     id: 'transaction-timeout',
     subject: transactionalId,
@@ -325,31 +334,6 @@ const refineFencedProducer: Refinement = ({ error, transactionalId, count, ident
     fix: 'Do less work in each transaction, or raise its timeout. Consumers with read_committed wait for as long as it is open.',
     settings: settings.transactionTimeout(raiseLimit(timeoutMs)),
   }
-}
-
-/**
- * Finds the producers that took over a transactional id while its owner was still running. A "claim" is the epoch that a new
- * instance got from InitProducerId, and a "fencing" is a request that was rejected for its epoch.
- * Example: B claims epoch 5, and then a request with epoch 4 is rejected, so B is a successor. After an ordinary restart there is
- * no fencing, and after a timeout no claim of a newer epoch precedes it.
- */
-function findSuccessors(rows: readonly TransactionalIdActivity[]): TransactionalIdActivity[] {
-  const fencings = rows.flatMap(it => it.fencings)
-  const claims = rows.flatMap(row => row.claims.map(claim => ({ ...claim, row }))).sort((one, other) => one.atMs - other.atMs)
-  const listFencingsBetween = (fromMs: number, untilMs = Number.POSITIVE_INFINITY) =>
-    fencings.filter(it => it.atMs >= fromMs && it.atMs <= untilMs)
-  const claimants = claims.flatMap(({ atMs, producerEpoch, producerId, row }, index) => {
-    const fencingsUntilNextClaim = listFencingsBetween(atMs, claims[index + 1]?.atMs)
-    const hasFenced = fencingsUntilNextClaim.some(it => it.producerId === producerId && it.producerEpoch < producerEpoch)
-    return hasFenced ? [row] : []
-  })
-  // A producer that has to wait for the abort of an open transaction fences its owner before it gets the id.
-  const hasAbortFenced = (abortMs: number) => {
-    const nextClaim = claims.find(it => it.atMs >= abortMs)
-    return listFencingsBetween(abortMs, nextClaim?.atMs).length > 0
-  }
-  const waitingProducers = rows.filter(row => row.abortsMs.some(hasAbortFenced))
-  return [...claimants, ...waitingProducers]
 }
 
 const refinements: Partial<Readonly<Record<KafkaErrorName, Refinement>>> = {
@@ -367,30 +351,4 @@ const refinements: Partial<Readonly<Record<KafkaErrorName, Refinement>>> = {
   PRODUCER_FENCED: refineFencedProducer,
   INVALID_PRODUCER_EPOCH: refineFencedProducer,
   INVALID_TXN_STATE: refineFencedProducer,
-}
-
-/** Reports the injected faults that have failed requests. They are at most a risk: the user injected them, and the application may cope. */
-export const injectedFaults: Check = ({ activity, clientOf }) => {
-  const failedRequests = activity.faultHits.filter(it => it.replacesResponse && it.count.total > 0)
-  return [...groupedBy(failedRequests, it => it.description)].map(([description, hits]) => {
-    const clients = [...new Set(hits.map(clientOf))]
-    const count = sumCounts(hits, it => it.count)
-    const apis = distinct(hits.map(it => it.api))
-    const error = hits[0]?.error ?? null
-    const requests = apis.length === 1 ? `${apis[0]} requests` : 'requests'
-    return clientDraft(clients, {
-      id: 'injected-fault',
-      sharedCause: description,
-      role: 'fault',
-      level: 'risk',
-      harmless: 'This is expected while you test with this fault.',
-      sentence: `An injected fault is failing ${requests} of ${nameOrCount(distinct(clients.map(clientName)), 'client')}.`,
-      evidence: `${description} It has hit ${plural(count.total, 'request')}.`,
-      cure: 'End the fault, and check that the application recovers.',
-      groups: distinct(clients.flatMap(it => rowsOfClient(activity.members, it.key).map(member => member.groupId))),
-      topics: distinct(hits.map(it => it.topic)),
-      ...(error !== null && { error: { api: formatList(apis), name: error, count: count.total } }),
-      ...toOccurrences(count),
-    })
-  })
 }

@@ -1,8 +1,7 @@
-// Finds topics that a group joins, but whose producers put the same key into different partitions.
-// A join is "declared" if the group uses the streams protocol, which sends its topology to the brokers. Otherwise it is "guessed"
-// from the subscription. The evidence is the keys that the brokers have sampled, and the partitioners that fit those keys.
+// Finds topics that a group joins, but whose producers put the same key into different partitions. The evidence is the keys that
+// the brokers have sampled.
 // Example: a group consumes orders and customers. The key "42" is in partition 1 of orders (Java, murmur2) and in partition 4 of
-// customers (librdkafka, CRC32), so the join misses that key. Such a key is called "split".
+// customers (librdkafka, CRC32), so the join misses that key.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
@@ -20,7 +19,7 @@ interface Join {
   readonly topics: readonly string[]
   readonly partitions: number
   /** Only the streams protocol tells the brokers what is joined. For the others, it is a guess from the subscription. */
-  readonly isDeclared: boolean
+  readonly isInTopology: boolean
   readonly isStreams: boolean
 }
 
@@ -33,8 +32,12 @@ interface Side {
 
 type ProducedKey = Side & SampledKey
 
-/** Two topics of a join that are partitioned differently. `split` is a key that was sampled in both, in different partitions. */
-type Mismatch = { readonly sides: readonly [Side, Side]; readonly split?: readonly [ProducedKey, ProducedKey] }
+/** Two topics of a join that are partitioned differently. */
+interface Mismatch {
+  readonly sides: readonly [Side, Side]
+  /** One key as it was sampled in each of the topics, in different partitions. */
+  readonly misplacedKey?: readonly [ProducedKey, ProducedKey]
+}
 
 /** These assignors give a member unrelated partitions of each topic, so an application that uses one cannot join by partition. */
 const scatteringAssignor = /round-?robin|sticky|^uniform$/i
@@ -48,13 +51,13 @@ export function listJoins({ activity, topics }: ClientContext): Join[] {
   return [...groupedBy(activeMembers, it => it.groupId)].flatMap(([groupId, members]) => {
     const newestMember = members.reduce((one, other) => (other.lastMs > one.lastMs ? other : one))
     const declaredTopicSets = newestMember.protocol === 'streams' ? copartitionedByGroup.get(groupId) : undefined
-    const isDeclared = declaredTopicSets !== undefined
+    const isInTopology = declaredTopicSets !== undefined
     const isStreams = isStreamsMember(newestMember)
     return (declaredTopicSets ?? [guessJoinedTopics(newestMember)]).flatMap(candidates => {
       const byPartitionCount = groupedBy(candidates, topic => topics.get(topic)?.partitions ?? 1)
       return [...byPartitionCount]
         .filter(([partitions, topicNames]) => partitions > 1 && topicNames.length > 1)
-        .map(([partitions, topicNames]) => ({ partitions, groupId, topics: distinct(topicNames), isDeclared, isStreams }))
+        .map(([partitions, topicNames]) => ({ partitions, groupId, topics: distinct(topicNames), isInTopology, isStreams }))
     })
   })
 }
@@ -75,7 +78,9 @@ export const joinedTopics: Check = context => {
     return keysByTopic.get(topic) ?? []
   }
   return listJoins(context).flatMap(join => {
-    const mismatch = join.isDeclared ? checkDeclared(sampleContext, join, listKeys) : checkGuessed(sampleContext, join, listKeys)
+    const mismatch = join.isInTopology
+      ? checkTopologyJoin(sampleContext, join, listKeys)
+      : checkGuessedJoin(sampleContext, join, listKeys)
     return mismatch === undefined ? [] : describeMismatch(join, mismatch)
   })
 }
@@ -86,8 +91,8 @@ const toKeyId = ({ hashes }: SampledKey): string => `${hashes.murmur2} ${hashes.
 /** Returns where each sampled key of a topic was last produced. */
 function listProducedKeys(context: ClientContext, topic: string): ProducedKey[] {
   const keys = rowsOfTopic(context.activity.produced, topic).flatMap(row => {
-    const partitioner = identifyPartitioner(row, context)[0]?.partitioner
-    // Keys that fit no partitioner may date from before the topic grew.
+    const partitioner = identifyPartitioner(row, context)?.partitioner
+    // Keys that match no partitioner may date from before the topic grew.
     if (partitioner === undefined && context.activity.grownTopics.includes(topic)) return []
     // Empty keys are left out, because libraries disagree on whether they are keys.
     return row.sample.keys
@@ -99,71 +104,79 @@ function listProducedKeys(context: ClientContext, topic: string): ProducedKey[] 
   return [...latestByKey.values()]
 }
 
-function findSplitKey(keys: readonly ProducedKey[]): Mismatch | undefined {
+function findKeyInTwoPartitions(keys: readonly ProducedKey[]): Mismatch | undefined {
   for (const [first, ...otherOccurrences] of groupedBy(keys, toKeyId).values()) {
     const second = otherOccurrences.find(it => it.partition !== first?.partition)
-    if (first !== undefined && second !== undefined) return { sides: [first, second], split: [first, second] }
+    if (first !== undefined && second !== undefined) return { sides: [first, second], misplacedKey: [first, second] }
   }
   return undefined
 }
 
 type KeyLister = (topic: string) => readonly ProducedKey[]
 
-/** For a declared join, either is enough: a split key, or producers of two topics that have no partitioner in common. */
-function checkDeclared(context: ClientContext, { topics }: Join, listKeys: KeyLister): Mismatch | undefined {
-  const split = findSplitKey(topics.flatMap(listKeys))
-  if (split !== undefined) return split
+/**
+ * For a join in a Streams topology, either is enough: a key in different partitions, or producers of two topics that have no
+ * partitioner in common.
+ */
+function checkTopologyJoin(context: ClientContext, { topics }: Join, listKeys: KeyLister): Mismatch | undefined {
+  const mismatch = findKeyInTwoPartitions(topics.flatMap(listKeys))
+  if (mismatch !== undefined) return mismatch
   // A producer whose keys have all been produced again by another one no longer matters.
   const producers = topics.flatMap(topic =>
     rowsOfTopic(context.activity.produced, topic)
       .filter(row => listKeys(topic).some(key => key.client.key === row.client))
-      .flatMap(row => identifyPartitioner(row, context).map(it => ({ ...it, topic }))),
+      .flatMap(row => identifyPartitioner(row, context) ?? [])
+      .map(producer => ({ ...producer, topic })),
   )
   const sides = findDisagreements(producers).find(([one, other]) => one.topic !== other.topic)
   return sides && { sides }
 }
 
-/** A guessed join needs stronger evidence: a key in different partitions, from two recognized partitioners. */
-function checkGuessed(context: ClientContext, { groupId, topics }: Join, listKeys: KeyLister): Mismatch | undefined {
+/**
+ * A join that is only guessed from a subscription needs stronger evidence: a key in different partitions, from two recognized
+ * partitioners.
+ */
+function checkGuessedJoin(context: ClientContext, { groupId, topics }: Join, listKeys: KeyLister): Mismatch | undefined {
   const model = modelApplications(context.activity)
   const keys = topics.flatMap(listKeys)
   const isProducedByGroup = (key: ProducedKey) => model.findGroupOfProducer(key.client.key) === groupId
   // If the group itself produces the keys of a mismatched topic again, it is repartitioning that topic, which solves the problem.
   const repartitionedKeyIds = new Set(keys.filter(isProducedByGroup).map(toKeyId))
-  const mismatch = findSplitKey(keys.filter(key => key.partitioner !== undefined && !isProducedByGroup(key)))
+  const mismatch = findKeyInTwoPartitions(keys.filter(key => key.partitioner !== undefined && !isProducedByGroup(key)))
   const isSolved = mismatch?.sides.some(({ topic }) => listKeys(topic).some(key => repartitionedKeyIds.has(toKeyId(key))))
   return isSolved === true ? undefined : mismatch
 }
 
-function describeMismatch({ groupId, partitions, isDeclared, isStreams }: Join, { sides, split }: Mismatch): Draft {
+function describeMismatch({ groupId, partitions, isInTopology, isStreams }: Join, { sides, misplacedKey }: Mismatch): Draft {
   const [one, other] = sides
   const bothTopics = `${one.topic} and ${other.topic}`
   const describeSide = ({ client, partitioner, topic }: Side) =>
     partitioner !== undefined && `${clientName(client)} produces to ${topic} with ${partitioner}.`
-  // A split key shows which side does not use murmur2, even if there are too few keys to identify that side's partitioner.
+  // A misplaced key shows which side does not use murmur2, even if there are too few keys to identify that side's partitioner.
   const sidesToChange =
-    split?.filter(key => key.hashes.murmur2 % partitions !== key.partition) ?? sides.filter(it => it.partitioner !== 'murmur2')
+    misplacedKey?.filter(key => key.hashes.murmur2 % partitions !== key.partition) ??
+    sides.filter(it => it.partitioner !== 'murmur2')
   return clientDraft([one.client, other.client], {
     id: 'join-partitioners-differ',
     sharedCause: `${groupId} ${bothTopics}`,
     level: 'hint',
     // Most plain consumers of several topics join nothing, so the guess must not become the headline of their group.
     role: isStreams ? 'other' : 'advice',
-    harmless: isDeclared
+    harmless: isInTopology
       ? ''
       : `This is harmless unless ${groupId} joins them, which is only a guess from their equal partition counts.`,
-    sentence: isDeclared
+    sentence: isInTopology
       ? `${groupId} joins ${bothTopics}, which are partitioned differently.`
       : `${groupId} consumes ${bothTopics}, which are partitioned differently.`,
     evidence: joinSentences(
       ...sides.map(describeSide),
-      split === undefined
+      misplacedKey === undefined
         ? 'No key was sampled in both topics.'
-        : `The key "${split[0].text}" is in partition ${split[0].partition} of ${one.topic} and in partition ${split[1].partition} of ${other.topic}.`,
+        : `The key "${misplacedKey[0].text}" is in partition ${misplacedKey[0].partition} of ${one.topic} and in partition ${misplacedKey[1].partition} of ${other.topic}.`,
       'A join only matches records with the same partition number, and misses the others without an error.',
     ),
     cure: joinSentences(
-      `${isDeclared ? 'Use' : 'If it joins them, use'} murmur2 for ${distinct(sidesToChange.map(it => it.topic)).join(' and ')}, and produce the existing records again.`,
+      `${isInTopology ? 'Use' : 'If it joins them, use'} murmur2 for ${distinct(sidesToChange.map(it => it.topic)).join(' and ')}, and produce the existing records again.`,
       isStreams && 'Or call repartition() before the join.',
     ),
     settings: settings.murmur2Partitioner,

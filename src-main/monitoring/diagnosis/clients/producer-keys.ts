@@ -1,6 +1,5 @@
-// Checks how producers map keys to partitions, from the keys that the brokers have sampled. Each check returns drafts of findings.
-// A sampled key has its partition and its hash for each known partitioner. A partitioner "fits" a producer if it explains the
-// partition of every key. A key is "split" if two producers have sent it to different partitions.
+// Checks how producers map keys to partitions. The brokers sample keys, each with its partition and its hash for each known
+// partitioner. Each check returns drafts of findings.
 // Example: with 6 partitions, two keys that are both where murmur2 puts them identify murmur2 for a Java producer, because the
 // odds against chance are 6² = 36. A partitioner that is not the library's default needs four such keys.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -28,7 +27,7 @@ export interface KeyedProducer {
   readonly client: ObservedClient
   readonly partitioner: PartitionerName
   /** All partitioners that are consistent with its sampled keys. */
-  readonly fitting: readonly PartitionerName[]
+  readonly possiblePartitioners: readonly PartitionerName[]
   readonly keys: readonly SampledKey[]
 }
 
@@ -41,51 +40,61 @@ const defaultPartitioners: Partial<Readonly<Record<Library, PartitionerName>>> =
  */
 const oddsNeeded = { libraryDefault: 8, libraryDefaultInOnePartition: 100, otherwise: 1_000 }
 
-/** Returns the producer with its partitioner, or an empty list if the sampled keys don't identify one. */
-export function identifyPartitioner(row: ProducedTopic, { clientOf, topics, activity }: ClientContext): KeyedProducer[] {
+/** Returns undefined if the sampled keys don't identify a partitioner. */
+export function identifyPartitioner(
+  row: ProducedTopic,
+  { clientOf, topics, activity }: ClientContext,
+): KeyedProducer | undefined {
   const partitions = topics.get(row.topic)?.partitions ?? 1
   // Libraries disagree on whether an empty key is a key.
   const keys = row.sample.keys.filter(key => key.text !== '')
-  const fittingPartitioners = partitionerNames.filter(partitioner =>
+  const possiblePartitioners = partitionerNames.filter(partitioner =>
     keys.every(key => key.hashes[partitioner] % partitions === key.partition),
   )
   const client = clientOf(row)
-  const library = identifyLibrary(client)?.library
-  const defaultPartitioner = library === undefined ? undefined : (defaultPartitioners[library] ?? 'murmur2')
-  const partitioner = fittingPartitioners.find(it => it === defaultPartitioner) ?? fittingPartitioners[0]
-  if (partitioner === undefined) return []
-  const distinctKeyCount = new Set(keys.map(key => key.hashes.murmur2)).size
-  const isInOnePartition = distinctKeyCount > 1 && new Set(keys.map(key => key.partition)).size === 1
+  const defaultPartitioner = findDefaultPartitioner(client)
+  const partitioner = possiblePartitioners.find(it => it === defaultPartitioner) ?? possiblePartitioners[0]
+  if (partitioner === undefined) return undefined
   const werePartitionsAdded = activity.grownTopics.includes(row.topic)
-  const isLikelyDefault = partitioner === defaultPartitioner && !werePartitionsAdded
-  // Keys that are all in one partition suggest that the application chose that partition, so they need more evidence.
-  const oddsForDefault = isInOnePartition ? oddsNeeded.libraryDefaultInOnePartition : oddsNeeded.libraryDefault
-  const oddsMin = isLikelyDefault ? oddsForDefault : oddsNeeded.otherwise
-  const oddsAgainstChance = partitions ** distinctKeyCount
-  return oddsAgainstChance >= oddsMin ? [{ client, partitioner, fitting: fittingPartitioners, keys }] : []
+  const oddsMin = partitioner === defaultPartitioner && !werePartitionsAdded ? chooseOddsForDefault(keys) : oddsNeeded.otherwise
+  const oddsAgainstChance = partitions ** countDistinctKeys(keys)
+  return oddsAgainstChance >= oddsMin ? { client, partitioner, possiblePartitioners, keys } : undefined
 }
+
+function findDefaultPartitioner(client: ObservedClient): PartitionerName | undefined {
+  const library = identifyLibrary(client)?.library
+  return library === undefined ? undefined : (defaultPartitioners[library] ?? 'murmur2')
+}
+
+/** Several keys that are all in one partition suggest that the application chose that partition, so they need more evidence. */
+function chooseOddsForDefault(keys: readonly SampledKey[]): number {
+  const areInOnePartition = countDistinctKeys(keys) > 1 && new Set(keys.map(key => key.partition)).size === 1
+  return areInOnePartition ? oddsNeeded.libraryDefaultInOnePartition : oddsNeeded.libraryDefault
+}
+
+const countDistinctKeys = (keys: readonly SampledKey[]): number => new Set(keys.map(key => key.hashes.murmur2)).size
 
 export const differentPartitioners: Check = context =>
   [...groupedBy(context.activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
-    const producers = produced.length < 2 ? [] : produced.flatMap(row => identifyPartitioner(row, context))
+    const producers = produced.length < 2 ? [] : produced.flatMap(row => identifyPartitioner(row, context) ?? [])
     const pairs = findDisagreements(producers.sort((one, other) => one.client.key.localeCompare(other.client.key)))
-    const pair = pairs.find(it => findSplitKey(...it) !== undefined) ?? pairs[0]
+    const pair = pairs.find(it => findKeyInTwoPartitions(...it) !== undefined) ?? pairs[0]
     return pair === undefined ? [] : [describeDisagreement(topic, ...pair, pairs.flat())]
   })
 
-/** Producers are compared in pairs, so only this many represent those that fit the same partitioners. */
+/** Producers are compared in pairs, so only this many represent those with the same possible partitioners. */
 const similarProducersMax = 8
 
-/** Finds pairs of producers that have no fitting partitioner in common. */
+/** Finds pairs of producers that have no possible partitioner in common. */
 export function findDisagreements<Producer extends KeyedProducer>(producers: readonly Producer[]): [Producer, Producer][] {
-  const byPartitioners = groupedBy(producers, it => `${it.partitioner} ${it.fitting.join()}`)
+  const byPartitioners = groupedBy(producers, it => `${it.partitioner} ${it.possiblePartitioners.join()}`)
   const comparedProducers = [...byPartitioners.values()].flatMap(similarProducers =>
     similarProducers.slice(0, similarProducersMax),
   )
   const pairs: [Producer, Producer][] = []
   for (const [index, one] of comparedProducers.entries()) {
     for (const other of comparedProducers.slice(index + 1)) {
-      const agree = one.fitting.some(partitioner => other.fitting.includes(partitioner))
+      const agree = one.possiblePartitioners.some(partitioner => other.possiblePartitioners.includes(partitioner))
       if (!agree) pairs.push([one, other])
     }
   }
@@ -93,7 +102,7 @@ export function findDisagreements<Producer extends KeyedProducer>(producers: rea
 }
 
 /** Finds a key that the two producers have sent to different partitions. */
-function findSplitKey(one: KeyedProducer, other: KeyedProducer): readonly [SampledKey, SampledKey] | undefined {
+function findKeyInTwoPartitions(one: KeyedProducer, other: KeyedProducer): readonly [SampledKey, SampledKey] | undefined {
   for (const key of one.keys) {
     const keyInOtherPartition = other.keys.find(it => isSameKey(it, key) && it.partition !== key.partition)
     if (keyInOtherPartition !== undefined) return [key, keyInOtherPartition]
@@ -111,21 +120,21 @@ function describeDisagreement(
   const formatName = ({ client }: KeyedProducer): string =>
     haveSameName ? `${clientName(client)} (${libraryText(client)})` : clientName(client)
   const partitionerText = `${formatName(one)} uses ${one.partitioner}, ${formatName(other)} uses ${other.partitioner}.`
-  const splitKey = findSplitKey(one, other)
-  const splitKeyText =
-    splitKey === undefined
+  const misplacedKey = findKeyInTwoPartitions(one, other)
+  const misplacedKeyText =
+    misplacedKey === undefined
       ? 'If both write the same key, it can end up in two partitions.'
-      : `The key "${splitKey[0].text}" is in partition ${splitKey[0].partition} from the first and in partition ${splitKey[1].partition} from the second.`
+      : `The key "${misplacedKey[0].text}" is in partition ${misplacedKey[0].partition} from the first and in partition ${misplacedKey[1].partition} from the second.`
   return clientDraft(
     allProducers.map(it => it.client),
     {
-      id: splitKey === undefined ? 'partitioners-differ' : 'key-in-two-partitions',
+      id: misplacedKey === undefined ? 'partitioners-differ' : 'key-in-two-partitions',
       sharedCause: topic,
       topics: [topic],
-      harm: Harm.fromState('records-misplaced', splitKey ?? []),
+      harm: Harm.fromState('records-misplaced', misplacedKey ?? []),
       harmless: 'This is harmless if their keys never overlap.',
       sentence: `The producers of ${topic} use different partitioners.`,
-      evidence: `${partitionerText} ${splitKeyText} Order, joins and compaction only work within a partition.`,
+      evidence: `${partitionerText} ${misplacedKeyText} Order, joins and compaction only work within a partition.`,
       cure: 'Use murmur2 in all producers. This moves the keys of the producer that changes, in all its topics, so stop it and let the consumers catch up first. Existing records stay where they are.',
       toChange: allProducers.filter(it => it.partitioner !== 'murmur2').map(it => it.client),
       settings: settings.murmur2Partitioner,

@@ -41,19 +41,25 @@ export function findPartitionProblems(cluster: ClusterState, onlyTopic?: TopicSt
   const leaderless = partitions.filter(hasNoLeader)
   const withLeader = partitions.filter(it => !hasNoLeader(it))
   const underMinIsr = withLeader.filter(isUnderMinIsr)
-  // The findings about unavailable partitions name their brokers that are down. Any other such broker needs its own finding.
-  const hasUnmentionedBroker = keepReplicaBrokers([...leaderless, ...underMinIsr], downBrokers).length < downBrokers.length
-  const withReplicaDown = withLeader.filter(it => it.replicas.some(id => downBrokers.includes(id)))
   const explainedBrokers = new Set([...downBrokers, ...brokersWithLostDisk])
   const withLaggingReplica = withLeader.filter(it => !isUnderMinIsr(it) && listLaggingReplicas(it, explainedBrokers).length > 0)
-  const leaderText = leaderless.length === 0 ? describeLeaders(withLeader, downBrokers) : ''
   return [
     leaderless.length > 0 && describeNoLeader(leaderless, downBrokers),
     underMinIsr.length > 0 && describeUnderMinIsr(underMinIsr, downBrokers),
-    hasUnmentionedBroker && describeBrokerDown(downBrokers, `${leaderText} ${describeMissingReplicas(withReplicaDown)}`.trim()),
-    brokersWithLostDisk.length > 0 && describeLostDisk(brokersWithLostDisk, leaderText),
+    ...checkBrokersDown(partitions, downBrokers),
+    brokersWithLostDisk.length > 0 && describeLostDisk(brokersWithLostDisk, describeLeaders(partitions, downBrokers)),
     withLaggingReplica.length > 0 && describeOutOfSync(withLaggingReplica, explainedBrokers),
   ].filter(it => it !== false)
+}
+
+/** The findings about unavailable partitions name their brokers that are down. This one is needed only if they leave one out. */
+function checkBrokersDown(partitions: readonly Partition[], downBrokers: readonly number[]): Draft[] {
+  const unavailable = partitions.filter(it => hasNoLeader(it) || isUnderMinIsr(it))
+  const alreadyNamedBrokers = keepReplicaBrokers(unavailable, downBrokers)
+  if (alreadyNamedBrokers.length === downBrokers.length) return []
+  const withReplicaDown = partitions.filter(it => !hasNoLeader(it) && it.replicas.some(id => downBrokers.includes(id)))
+  const evidence = `${describeLeaders(partitions, downBrokers)} ${describeMissingReplicas(withReplicaDown)}`.trim()
+  return [describeBrokerDown(downBrokers, evidence)]
 }
 
 /** Counts the unhealthy partitions. */
@@ -120,7 +126,9 @@ function describeCause(partitions: readonly Partition[], downBrokers: readonly n
   return brokerIds.length === 0 ? '' : `${brokersWithVerb(brokerIds, 'is', 'are')} down: `
 }
 
+/** Empty if a partition has no leader, which has its own finding. */
 function describeLeaders(partitions: readonly Partition[], downBrokers: readonly number[]): string {
+  if (partitions.some(hasNoLeader)) return ''
   const waitingCount = partitions.filter(it => downBrokers.includes(it.leaderId)).length
   return waitingCount === 0
     ? 'Every partition still has a leader.'

@@ -12,7 +12,7 @@ import type { ClientContext, TopicShape } from '../clients/client-context.ts'
 import { checkClients, summarizeScope, createClientContext } from '../clients/diagnose-clients.ts'
 import { findExits } from '../clients/consumer-exits.ts'
 import { listJoins } from '../clients/joined-topics.ts'
-import { findLoops } from '../clients/redeliveries.ts'
+import { findRetryLoops } from '../clients/retry-loops.ts'
 import { checkRegistry } from '../clients/registry-checks.ts'
 import { noOddRecords } from '../records/odd-records.ts'
 import { RecordInspector } from './record-inspector.ts'
@@ -224,7 +224,7 @@ export class ConnectionFindings {
     const oddRecords = this.#recordInspector ?? noOddRecords
     const context = createClientContext(activity, { topics, seesAllClients: host !== undefined, oddRecords })
     // The positions at which consumers keep retrying or have disconnected. Their records are read, to look for odd ones.
-    const stops = [...findLoops(context), ...findExits(context)]
+    const stops = [...findRetryLoops(context), ...findExits(context)]
     await this.#recordInspector?.inspect(stops, inspectedWithinMs[scope])
     const oddAtStops = stops.flatMap(it => oddRecords.at(it) ?? [])
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)

@@ -1,9 +1,5 @@
 // Decides which consumer groups to diagnose in each round, diagnoses them from the sampler's data, and caches the results.
-// - A suspect is a group that passes a cheap filter, for example because its lag is a few seconds old. Others have no findings.
-// - A troubled group is one whose members look wrong to the local brokers, whatever its lag. It is always a suspect.
-// - A draft is a finding that has not been ranked and worded yet.
-// - An obstacle is an open transaction or a transaction marker ahead of a stalled group. Checking for them costs requests.
-// - A large cluster (`budget.isLimited`) has a budget for requests, so each round admits only the suspects that it can afford.
+// Only suspects are examined: groups that pass a cheap filter, for example because their lag is a few seconds old.
 // Example: of 5,000 groups, 300 are suspects. A round examines the 200 most urgent. The other 100 keep their earlier results or,
 // if they have none, count as not checked yet.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -14,19 +10,20 @@ import { knownRecords, type Lag, unknownLag } from '../../../contract/lag.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { ClusterSample, ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
-import { type GroupLag, lateInTurnMs } from '../../../sampling/groups/group-lag.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { foregroundOffsetsMax } from '../../../sampling/polling/schedule.ts'
 import { type Draft, plainVerdict, isAdvice } from '../finding.ts'
-import { churnWindowMs, examineGroup } from '../groups/diagnose-group.ts'
+import { examineGroup } from '../groups/diagnose-group.ts'
+import { churnWindowMs } from '../groups/rebalances.ts'
 import type { ShareGroupActivity } from '../groups/group-input.ts'
 import { listTrendTotals } from '../groups/lag-trend.ts'
-import { isNotReady, isRebalancing } from '../groups/progress.ts'
+import { isRebalancing } from '../groups/progress.ts'
 import { FollowedGroups, obstacleFetchesPerRound } from './followed-groups.ts'
 import { mayBeStalled } from './possible-stall.ts'
 import { buildSampledDetail } from './sampled-detail.ts'
 import { isTroubled } from './share-group-collector.ts'
+import { findGroupsWithMemberIssues, hasLostPosition, isIncomplete, mayHaveFindings } from './suspect-groups.ts'
 
 type Sources = Pick<ConnectionMonitor, 'facts' | 'polling' | 'refusals' | 'sampler'>
 
@@ -38,6 +35,16 @@ interface Round {
   /** Cached so that a group's page shows exactly the same text as the list. */
   readonly examined: Map<string, Examination>
   readonly clientDrafts: ReadonlyMap<string, readonly { readonly draft: Draft }[]>
+}
+
+interface RoundPlan {
+  readonly sample: ClusterSample
+  readonly isLargeCluster: boolean
+  readonly suspects: readonly ListedSampledGroup[]
+  /** The suspects to examine in this round. */
+  readonly dueGroups: ReadonlySet<ListedSampledGroup>
+  /** The groups whose members look wrong to the local brokers, whatever their lag. */
+  readonly withMemberIssues: ReadonlySet<string>
 }
 
 type Examination = ReturnType<typeof examineGroup>
@@ -53,13 +60,7 @@ interface SuspectResult extends Examination {
 
 /** Younger records are not at risk of deletion, whatever the topic's retention. */
 const oldRecordMs = 15_000
-/** A member that has left keeps its group troubled for this long. */
-const recentlyLeftMs = 15_000
-/** A group without commits is troubled once it has had a member for this long. */
-const firstCommitWithinMs = 15_000
 const configsFreshMs = 60_000
-/** A group is diagnosed once its oldest unconsumed record is this old. */
-const lateMs = 3_000
 /** At most this many suspects are examined in one round. The others take turns. */
 const examinedPerRound = 200
 /** In a large cluster, a suspect waits for a description of its members that is at most this much older than its sample. */
@@ -69,8 +70,6 @@ const openGroupOverdraftBytes = 1_000_000
 const lastDiagnosisMaxAgeMs = 30_000
 /** How long a group's page waits for its first sample. */
 const firstRoundMs = 3_000
-/** A member is quiet after this long without a request. Heartbeats are usually 3 or 5 s apart. */
-const quietMs = 6_000
 
 /** Holds the results of the last round. Each call of `all` is one round. */
 export class GroupFindings {
@@ -92,42 +91,64 @@ export class GroupFindings {
     shareGroups: Round['shareGroups'] = new Map(),
     clientDrafts: readonly Draft[] = [],
   ): Promise<Draft[]> {
-    const { polling, sampler } = this.#sources
-    const troubledGroups = findTroubledGroups(activity)
-    for (const [group, shareGroup] of shareGroups) if (isTroubled(shareGroup)) troubledGroups.add(group)
-    // A large cluster selects its groups before checking their obstacles, because the budget does not allow checking all.
-    // Both of these are undefined for a small cluster, which checks the obstacles of all groups and selects afterwards.
-    const largeClusterSuspects = sampler.budget.isLimited ? this.#listSuspects(troubledGroups) : undefined
-    const admitted = largeClusterSuspects && this.#admit(largeClusterSuspects, troubledGroups)
-    await this.#checkObstacles(admitted ?? sampler.now.value.groups)
-    const sample = sampler.now.value
-    // Time spent behind an obstacle must not count as a stall.
-    this.#followed.restartWait(admitted ?? sample.groups, sample)
+    const withMemberIssues = findGroupsWithMemberIssues(activity)
+    for (const [group, shareGroup] of shareGroups) if (isTroubled(shareGroup)) withMemberIssues.add(group)
+    const isLargeCluster = this.#sources.sampler.budget.isLimited
+    const plan = isLargeCluster ? await this.#planWithinBudget(withMemberIssues) : await this.#planWithoutBudget(withMemberIssues)
+    const { sample } = plan
     const round: Round = { sample, activity, shareGroups, clientDrafts: indexByGroup(clientDrafts), examined: new Map() }
     this.#round = round
+    return await this.#runRound(round, plan)
+  }
+
+  /** Checking for obstacles, such as open transactions, costs requests. So a large cluster first selects the groups that it can afford. */
+  async #planWithinBudget(withMemberIssues: ReadonlySet<string>): Promise<RoundPlan> {
+    const suspects = this.#listSuspects(withMemberIssues)
+    const dueGroups = this.#selectAffordable(suspects, withMemberIssues)
+    await this.#checkObstacles(dueGroups)
+    const sample = this.#sources.sampler.now.value
+    this.#followed.restartWait(dueGroups, sample)
+    return { sample, suspects, dueGroups: new Set(dueGroups), isLargeCluster: true, withMemberIssues }
+  }
+
+  /** A small cluster checks the obstacles of all its groups, and selects afterwards. */
+  async #planWithoutBudget(withMemberIssues: ReadonlySet<string>): Promise<RoundPlan> {
+    const { sampler } = this.#sources
+    await this.#checkObstacles(sampler.now.value.groups)
+    const sample = sampler.now.value
+    this.#followed.restartWait(sample.groups, sample)
+    const suspects = this.#listSuspects(withMemberIssues)
+    const dueGroups = new Set(this.#takeMostUrgent(suspects, withMemberIssues))
+    return { sample, suspects, dueGroups, isLargeCluster: false, withMemberIssues }
+  }
+
+  /** Examines the groups that are due, and stores the results. The other suspects keep their earlier ones. */
+  async #runRound(round: Round, { suspects, dueGroups, isLargeCluster, withMemberIssues }: RoundPlan): Promise<Draft[]> {
+    const { polling, sampler } = this.#sources
     this.#roundCount += 1
     const roundNumber = this.#roundCount
-    const suspects = largeClusterSuspects ?? this.#listSuspects(troubledGroups)
-    const dueGroups = new Set(admitted ?? this.#takeMostUrgent(suspects, troubledGroups))
-    const isSmallCluster = admitted === undefined
     const results = new Map<string, SuspectResult>()
     const pauseIfDue = createTimeSlicer(polling.env)
     for (const group of suspects) {
-      if (dueGroups.has(group)) await pauseIfDue()
       const { group: name, revision } = group
-      const result = dueGroups.has(group)
-        ? { ...this.#conclude(group, round), roundNumber, revision }
-        : this.#lastResults.get(name)
+      const isDue = dueGroups.has(group)
+      if (isDue) await pauseIfDue()
+      const result = isDue ? { ...this.#conclude(group, round), roundNumber, revision } : this.#lastResults.get(name)
       if (result !== undefined) results.set(name, result)
-      const needsMembers = (result?.drafts.length ?? 0) > 0 || troubledGroups.has(name)
-      if (isSmallCluster && needsMembers) sampler.describeSoon(name)
+      // A large cluster requests the members before the examination instead: see `#checkReadiness`.
+      const needsMembers = (result?.drafts.length ?? 0) > 0 || withMemberIssues.has(name)
+      if (!isLargeCluster && needsMembers) sampler.describeSoon(name)
     }
     this.#lastResults = results
-    // Groups whose offsets were never read are left out here, because `unreadGroups` counts them.
-    const isUndecided = ({ group }: SampledGroup) =>
-      results.get(group)?.isConclusive !== true && sampler.group(group)?.now.asOfMs !== null
-    this.#uncheckedCount = suspects.filter(isUndecided).length + (sample.progress?.unreadGroups ?? 0)
+    this.#uncheckedCount = this.#countUndecided(suspects) + (round.sample.progress?.unreadGroups ?? 0)
     return [...results.values()].flatMap(it => it.drafts)
+  }
+
+  /** Leaves out the groups whose offsets were never read, because the sample's `unreadGroups` counts them. */
+  #countUndecided(suspects: readonly SampledGroup[]): number {
+    const isUndecided = ({ group }: SampledGroup) =>
+      this.#lastResults.get(group)?.isConclusive !== true && this.#sources.sampler.group(group)?.now.asOfMs !== null
+    return suspects.filter(isUndecided).length
   }
 
   /**
@@ -146,7 +167,7 @@ export class GroupFindings {
     const group = sampler.listed(name)
     if (round === undefined || group === undefined) return null
     // Without the round's check of its obstacles, a group that is waiting for a transaction would seem to be stuck.
-    const isLeftForLater = sampler.budget.isLimited && !round.examined.has(name) && this.#isSuspect(group)
+    const isLeftForLater = sampler.budget.isLimited && !round.examined.has(name) && mayHaveFindings(sampler, group)
     if (!isLeftForLater) return this.#examine(group, round).diagnosis
     const earlierResult =
       this.#lastResults.get(name) ?? createUnknownResult(round.sample, notChecked, sampler.group(name)?.now.lag)
@@ -164,7 +185,7 @@ export class GroupFindings {
     const lastResult = this.#lastResults.get(group.group)
     if (lastResult !== undefined) return lastResult.isConclusive
     const sampledMs = this.#sources.sampler.group(group.group)?.now.asOfMs ?? null
-    return sampledMs !== null && !this.#isSuspect(group)
+    return sampledMs !== null && !mayHaveFindings(this.#sources.sampler, group)
   }
 
   /** The groups that were unread in the last round, or that it has left for later. */
@@ -177,37 +198,22 @@ export class GroupFindings {
     return (this.#sources.sampler.group(group)?.partitionCount ?? 0) > foregroundOffsetsMax
   }
 
-  #listSuspects(troubledGroups: ReadonlySet<string>): ListedSampledGroup[] {
-    return this.#sources.sampler.now.value.groups.filter(it => troubledGroups.has(it.group) || this.#isSuspect(it))
-  }
-
-  /** A cheap filter: other groups cannot have findings. */
-  #isSuspect({ group, state }: SampledGroup): boolean {
+  #listSuspects(withMemberIssues: ReadonlySet<string>): ListedSampledGroup[] {
     const { sampler } = this.#sources
-    const lag = sampler.group(group)?.now
-    if (lag === undefined) return false
-    const { isLimited } = sampler.budget
-    if (isLimited && isIncomplete(lag)) return true
-    // A group that is sampled only now and then, in the background, gets a higher limit, unless its page is open.
-    const findLimitMs = () => (isLimited && !sampler.onScreen.groups.isOpen(group) ? lateInTurnMs : lateMs)
-    const isLate = (knownRecords(lag.lag) ?? 0) > 0 && (lag.lagMs === null || lag.lagMs >= findLimitMs())
-    const isWaitingForAssignment = state === 'PreparingRebalance' || isNotReady(state)
-    const rebalancedMs = sampler.recentRebalances(group)?.at(-1)?.atMs
-    const hasRebalanced = rebalancedMs !== undefined && (!isLimited || rebalancedMs > (lag.asOfMs ?? 0) - churnWindowMs)
-    return isLate || hasLostPosition(lag) || isWaitingForAssignment || hasRebalanced
+    return sampler.now.value.groups.filter(it => withMemberIssues.has(it.group) || mayHaveFindings(sampler, it))
   }
 
   /**
    * Returns the suspects to examine in this round, in this order:
-   * - groups whose page is open, and troubled groups;
+   * - groups whose page is open, and groups with member issues;
    * - new suspects that are visible in a list or have lost their position;
    * - other new suspects, highest lag first;
    * - suspects that were examined before, longest ago first.
    */
-  #takeMostUrgent(suspects: readonly ListedSampledGroup[], troubledGroups: ReadonlySet<string>): ListedSampledGroup[] {
+  #takeMostUrgent(suspects: readonly ListedSampledGroup[], withMemberIssues: ReadonlySet<string>): ListedSampledGroup[] {
     const { sampler } = this.#sources
     const measureUrgency = ({ group }: SampledGroup): number => {
-      if (sampler.onScreen.groups.isOpen(group) || troubledGroups.has(group)) return Number.POSITIVE_INFINITY
+      if (sampler.onScreen.groups.isOpen(group) || withMemberIssues.has(group)) return Number.POSITIVE_INFINITY
       const lastResult = this.#lastResults.get(group)
       // This is below 1, so every new suspect, with at least 2, comes first.
       if (lastResult !== undefined) return 1 / (1 + lastResult.roundNumber)
@@ -219,28 +225,28 @@ export class GroupFindings {
   }
 
   /** Chooses the suspects of a large cluster that need a new result, whose members are known, and whose obstacles the budget can afford. */
-  #admit(suspects: readonly ListedSampledGroup[], troubledGroups: ReadonlySet<string>): ListedSampledGroup[] {
+  #selectAffordable(suspects: readonly ListedSampledGroup[], withMemberIssues: ReadonlySet<string>): ListedSampledGroup[] {
     const { budget, onScreen } = this.#sources.sampler
     const needsNewResult = ({ group, revision }: ListedSampledGroup) =>
-      troubledGroups.has(group) ||
+      withMemberIssues.has(group) ||
       (onScreen.groups.isOpen(group) && !this.#hasManyPartitions(group)) ||
       this.#lastResults.get(group)?.revision !== revision
     const readySuspects = suspects.filter(group => needsNewResult(group) && this.#checkReadiness(group))
-    const admitted: ListedSampledGroup[] = []
+    const selected: ListedSampledGroup[] = []
     let bytesLeft = budget.available('findings')
     let fetchesLeft = obstacleFetchesPerRound
-    for (const group of this.#takeMostUrgent(readySuspects, troubledGroups)) {
+    for (const group of this.#takeMostUrgent(readySuspects, withMemberIssues)) {
       const { bytes, fetches } = this.#followed.estimateCheck(group)
       const hasBytes = bytesLeft > (onScreen.groups.isOpen(group.group) ? -openGroupOverdraftBytes : 0)
       // The first group that needs fetches gets them, even if it needs more than a round allows.
       const hasFetches = fetches <= fetchesLeft || fetchesLeft === obstacleFetchesPerRound
       const needsRequests = bytes > 0
       if (needsRequests && !(hasBytes && hasFetches)) continue
-      admitted.push(group)
+      selected.push(group)
       bytesLeft -= bytes
       fetchesLeft -= fetches
     }
-    return admitted
+    return selected
   }
 
   /** Returns whether enough is known to examine a group of a large cluster. If its members are missing, requests them. */
@@ -259,6 +265,7 @@ export class GroupFindings {
     return false
   }
 
+  /** Looks for open transactions and transaction markers ahead of stalled groups. Waiting behind those is not a stall. */
   async #checkObstacles(groups: readonly SampledGroup[]): Promise<void> {
     const { facts: topicDetails, sampler } = this.#sources
     const { cluster, failure } = sampler.now.value
@@ -344,11 +351,6 @@ function indexByGroup(clientDrafts: readonly Draft[]): Round['clientDrafts'] {
 
 const notChecked = 'It has not been checked yet.'
 
-const isIncomplete = ({ isStale, isPartlyRead }: GroupLag): boolean => isStale || isPartlyRead
-
-/** Whether a committed offset is outside its log: the records were deleted, or the offset is past the end. */
-const hasLostPosition = ({ removed, pastEnd }: GroupLag): boolean => removed > 0 || pastEnd !== null
-
 /** Whether a partition's lag consists only of transaction markers. */
 const hasOnlyMarkers = (at: PartitionLag | undefined): boolean => at !== undefined && (at.lag ?? 0) > 0 && !at.isBehind
 
@@ -356,20 +358,6 @@ const hasOnlyMarkers = (at: PartitionLag | undefined): boolean => at !== undefin
 export function findRetentionMs(details: Pick<Sources['facts'], 'config'>, topic: string): number | undefined {
   const limitMs = Number.parseInt(details.config(topic, 'retention.ms') ?? '', 10)
   return details.config(topic, 'cleanup.policy')?.includes('delete') === true && limitMs >= 0 ? limitMs : undefined
-}
-
-/** The groups that may have findings without any known lag: a member is quiet, has never committed, or members come and go. */
-function findTroubledGroups(activity: ClientActivity | undefined): Set<string> {
-  if (activity === undefined) return new Set()
-  const { asOfMs, members, commits } = activity
-  const committingGroups = new Set(commits.map(it => it.groupId))
-  const troubledMembers = members.filter(member => {
-    if (member.end !== null) return asOfMs - member.end.atMs < recentlyLeftMs
-    const isQuiet = member.disconnectedMs !== null || asOfMs - member.lastMs > quietMs
-    const hasNeverCommitted = !committingGroups.has(member.groupId) && asOfMs - member.firstMs > firstCommitWithinMs
-    return isQuiet || hasNeverCommitted
-  })
-  return new Set(troubledMembers.map(it => it.groupId))
 }
 
 const createUnknownResult = ({ asOfMs }: ClusterSample, why: string, lag: Lag = unknownLag): Examination => ({

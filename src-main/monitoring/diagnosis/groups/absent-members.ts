@@ -1,7 +1,8 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
-import { type MemberContext, type GroupContext, waitingIn, type MemberActivity } from './group-context.ts'
-import { type Draft } from '../finding.ts'
+import type { MemberContext, GroupContext, MemberActivity } from './group-context.ts'
+import { sumWaitingRecords } from './partition-state.ts'
+import type { Draft } from '../finding.ts'
 import { isStreamsMember } from '../libraries.ts'
 import { asSentence, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
 import { groupDraft, formatWaiting } from './group-draft.ts'
@@ -120,6 +121,6 @@ function describeHandover(
   const owned = partitions.filter(it => names.has(it.name))
   return joinSentences(
     `${when} another member ${hasOtherMembers ? 'will' : 'can'} take over ${formatList([...names])}.`,
-    waitingIn(owned) > 0 && asSentence(`${formatWaiting(owned)} there`),
+    sumWaitingRecords(owned) > 0 && asSentence(`${formatWaiting(owned)} there`),
   )
 }

@@ -1,141 +1,35 @@
 // The entry point of a group's diagnosis: runs the checks, and derives the verdict (the page's headline), the lag trend and the
 // state of each member. Checks return drafts, which are ranked and worded as findings.
-// A partition's `waiting` is its lag without transaction markers. It is "stalled" if its commit is overdue; the result calls
-// those partitions `standing`, and those that an open transaction blocks `held`.
 // Example: one member has not committed its partitions for minutes although records are waiting. It gets the state `stuck`, and
 // that finding becomes the verdict.
 import { knownRecords, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import type { GroupDiagnosis, MemberDiagnosis, StalledPartition } from '../../../contract/views/findings.ts'
 import { type Absence, describeAbsences, findAbsentMembers, findSessionEndMs } from './absent-members.ts'
-import type { GroupInput, Rebalance } from './group-input.ts'
-import {
-  commitsWithoutMembers,
-  findBlockedPartitions,
-  checkPastEnd,
-  checkDeleted,
-  describeDeleted,
-  checkRetention,
-  checkStopped,
-  checkTransactions,
-  checkUnassigned,
-} from './offsets.ts'
+import type { GroupInput } from './group-input.ts'
+import { commitsWithoutMembers, checkStopped, checkUnassigned } from './missing-consumers.ts'
+import { findBlockedPartitions, checkTransactions } from './blocking-transactions.ts'
+import { checkPastEnd, checkDeleted, describeDeleted, checkRetention } from './offsets.ts'
 import { isAwaitingCommit, judgeTrend } from './lag-trend.ts'
 import { isKeepingUp } from './keeping-up.ts'
 import { checkLag, checkNotReady, verdictWithoutFindings } from './pace.ts'
-import { checkDrops, checkShareGroup } from './share-groups.ts'
-import {
-  type PartitionState,
-  type MemberContext,
-  type GroupContext,
-  type JudgedContext,
-  buildGroupContext,
-} from './group-context.ts'
-import {
-  findMaxPollIntervalMs,
-  findStalledPartitions,
-  describeStuckMembers,
-  checkUnaccepted,
-  minStallThresholdMs,
-} from './stalled-partitions.ts'
+import { checkDrops } from './dropped-records.ts'
+import { checkShareGroup } from './share-groups.ts'
+import type { PartitionState } from './partition-state.ts'
+import { type MemberContext, type GroupContext, type JudgedContext, buildGroupContext } from './group-context.ts'
+import { findMaxPollIntervalMs, findStalledPartitions, describeStuckMembers, checkUnaccepted } from './stalled-partitions.ts'
 import { type Draft, toVerdict, toFindings } from '../finding.ts'
-import { formatSeconds, joinSentences, nameOrCount, distinct } from '../wording.ts'
-import { concatenate, groupDraft, toPartitionPosition } from './group-draft.ts'
-
-/** Churn means that members keep joining and leaving. It is looked for in this period. */
-export const churnWindowMs = 300_000
-/** A member that stays longer does not count as churn. */
-const shortStayMs = 120_000
-/** The number of consecutive short stays that count as churn. A deployment or a restart replaces each member only once. */
-const staysMin = 3
-/** Churn is over once no member has left for this long, and for twice the usual interval. */
-const calmAfterMinMs = 30_000
-
-/** Detects members that keep joining and leaving, interrupting the others each time. */
-function checkChurn(context: GroupContext): Draft[] {
-  const { nowMs, rebalances = [] } = context
-  const recentRebalances = rebalances.filter(it => it.atMs > nowMs - churnWindowMs)
-  const stays = findShortStays(recentRebalances)
-  const firstStay = stays[0]
-  const lastStay = stays.at(-1)
-  if (firstStay === undefined || lastStay === undefined || stays.length < staysMin || context.members.length === 0) return []
-  const everyMs = (lastStay.untilMs - firstStay.untilMs) / (stays.length - 1)
-  const hasCalmedDown = nowMs - lastStay.untilMs > Math.max(calmAfterMinMs, 2 * everyMs)
-  if (hasCalmedDown) return []
-  const sinceFirstStay = recentRebalances.filter(it => it.atMs >= firstStay.fromMs)
-  const draft = groupDraft(context, {
-    id: 'rebalances-repeat',
-    role: 'symptom',
-    level: 'risk',
-    harmless: 'This is harmless if instances are started and stopped on purpose.',
-    sentence: `${context.name} keeps rebalancing.`,
-    evidence: `It rebalanced ${sinceFirstStay.length} times in ${formatSeconds(nowMs - firstStay.fromMs)}. The last time: ${sinceFirstStay.at(-1)?.reason}.`,
-    cure: 'Find out why members come and go: an application that restarts, a new consumer for each request, or a consumer that polls too late.',
-    sinceMs: firstStay.fromMs,
-  })
-  return [{ ...draft, clients: distinct(stays.map(it => it.clientId)) }]
-}
-
-/** The time between a member's joining and leaving. */
-interface Stay {
-  readonly clientId: string
-  readonly fromMs: number
-  readonly untilMs: number
-}
-
-/** Finds short memberships that follow each other without overlap. */
-function findShortStays(rebalances: readonly Rebalance[]): Stay[] {
-  const joinedMs = new Map<string, number>()
-  const stays: Stay[] = []
-  for (const { atMs, joined, left, membersAfter } of rebalances) {
-    // No member is interrupted if none remains, as when each test of a suite starts its own consumer.
-    const hasNoRemainingMember = membersAfter !== null && membersAfter <= joined.length
-    for (const { memberId, clientId } of hasNoRemainingMember ? [] : left) {
-      const fromMs = joinedMs.get(memberId)
-      const followsLastStay = fromMs !== undefined && fromMs >= (stays.at(-1)?.untilMs ?? 0)
-      if (followsLastStay && atMs - fromMs <= shortStayMs) stays.push({ clientId, fromMs, untilMs: atMs })
-    }
-    for (const { memberId } of joined) joinedMs.set(memberId, atMs)
-  }
-  return stays
-}
-
-/** In the classic protocol, consumption stops until every member has rejoined. */
-function checkDelayedRebalance(context: GroupContext): Draft[] {
-  const { detail, nowMs, progress, members } = context
-  const waitedMs = nowMs - progress.settledSinceMs
-  // The detail can be newer than the last sample, and then `settledSinceMs` is the start of the previous state.
-  const isWaiting = detail.summary.state === 'PreparingRebalance' && progress.state === 'PreparingRebalance'
-  if (!isWaiting || waitedMs < minStallThresholdMs) return []
-  // These members are sending heartbeats, but have not sent their JoinGroup.
-  const lateMembers = members.filter(
-    ({ activity }) => activity?.member.joiningSinceMs === null && activity.member.counts.heartbeats.lastMs > 0,
-  )
-  const lateNames = lateMembers.map(it => it.name)
-  const awaitedMembers = lateMembers.length === 0 ? 'a member' : nameOrCount(lateNames, 'member')
-  return [
-    groupDraft(context, {
-      id: 'rebalance-held-up',
-      role: 'symptom',
-      level: 'risk',
-      harmless: 'This is harmless if it is finishing a long batch.',
-      sentence: `The rebalance of ${context.name} has waited ${formatSeconds(waitedMs)} for ${awaitedMembers}.`,
-      evidence:
-        lateMembers.length === 0
-          ? 'A member has not rejoined: it is busy with records, or it has exited without leaving the group.'
-          : 'A member rejoins only when it polls. Partitions that move are not consumed meanwhile.',
-      cure: 'Find out what keeps the member from polling.',
-      sinceMs: progress.settledSinceMs,
-      members: lateMembers,
-    }),
-  ]
-}
+import { joinSentences } from '../wording.ts'
+import { concatenate, toPartitionPosition } from './group-draft.ts'
+import { checkChurn, checkDelayedRebalance } from './rebalances.ts'
+import type { LagTotal } from './lag-points.ts'
 
 /** A member with its symptoms. */
 interface MemberSymptoms {
   readonly consumer: MemberContext
   /** Set if the member has disconnected or gone silent, but still has its partitions. */
   readonly absence: Absence | undefined
+  /** The partitions whose commit is overdue. */
   readonly stalled: readonly PartitionState[]
 }
 
@@ -194,32 +88,32 @@ function sumByTopic(partitions: readonly PartitionState[]): NonNullable<GroupDia
 
 /** Derives the lag trend and the consume rate. `stoppedCount` is the number of partitions that are stalled or blocked. */
 function judgePace(context: GroupContext, stoppedCount: number) {
-  const { detail, members, partitions, produceRate, totals = [] } = context
+  const { detail, members, produceRate } = context
   const hasNoConsumer = members.length === 0 && !commitsWithoutMembers(context)
   const hasStopped = hasNoConsumer || stoppedCount > 0
   // Once commits stop, the rate between the last ones is stale.
   const consumeRate = hasStopped ? (detail.summary.committedPerSecond ?? null) : context.consumeRate
   // A group that commits rarely keeps up although its lag grows most of the time.
   const isOnSchedule = !hasStopped && isKeepingUp(context)
-  const laggingPartitions = partitions.filter(it => it.waiting > 0)
-  // If the whole group has stopped, only the samples since then show its trend. Earlier ones would show the lag falling at commits.
-  const isAllStopped = hasNoConsumer || (hasStopped && stoppedCount >= laggingPartitions.length)
-  // `settledSinceMs` is when the group entered its current state.
-  const emptySinceMs = hasNoConsumer ? context.progress.settledSinceMs : 0
-  const lastCommitMs = laggingPartitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
-  const sinceMs = isAllStopped ? Math.max(emptySinceMs, lastCommitMs) : 0
-  const relevantSamples = sinceMs === 0 ? totals : totals.filter(it => it.atMs >= sinceMs)
-  const trend = judgeTrend(detail.summary, relevantSamples, {
-    isKeepingUp: isOnSchedule,
-    hasStopped,
-    consumeRate,
-    produceRate,
-  })
+  const samples = selectTrendSamples(context, hasNoConsumer, stoppedCount)
+  const trend = judgeTrend(detail.summary, samples, { isKeepingUp: isOnSchedule, hasStopped, consumeRate, produceRate })
   return { trend, isOnSchedule, consumeRate }
 }
 
+/** If the whole group has stopped, only the samples since then show its trend. Earlier ones would show the lag falling at commits. */
+function selectTrendSamples(context: GroupContext, hasNoConsumer: boolean, stoppedCount: number): readonly LagTotal[] {
+  const { partitions, progress, totals = [] } = context
+  const laggingPartitions = partitions.filter(it => it.waitingRecords > 0)
+  const areAllPartitionsStopped = stoppedCount > 0 && stoppedCount >= laggingPartitions.length
+  if (!hasNoConsumer && !areAllPartitionsStopped) return totals
+  const lastCommitMs = laggingPartitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
+  const emptySinceMs = hasNoConsumer ? progress.settledSinceMs : 0
+  const stoppedSinceMs = Math.max(emptySinceMs, lastCommitMs)
+  return stoppedSinceMs === 0 ? totals : totals.filter(it => it.atMs >= stoppedSinceMs)
+}
+
 function findSymptoms(context: GroupContext, consumer: MemberContext, absence: Absence | undefined): MemberSymptoms {
-  if (absence !== undefined) return { consumer, absence, stalled: consumer.partitions.filter(it => it.waiting > 0) }
+  if (absence !== undefined) return { consumer, absence, stalled: consumer.partitions.filter(it => it.waitingRecords > 0) }
   // A static member that has shut down cleanly keeps its partitions until it returns.
   const hasLeft = (consumer.activity?.member.end ?? null) !== null
   return { consumer, absence, stalled: hasLeft ? [] : findStalledPartitions(context, consumer) }
@@ -267,12 +161,12 @@ function classifyMember({ consumer, absence, stalled }: MemberSymptoms): MemberD
 function diagnoseMember({ nowMs }: GroupContext, symptoms: MemberSymptoms): MemberDiagnosis {
   const { consumer, stalled } = symptoms
   const { member, name, activity } = consumer
-  const toStalledPartition = ({ topic, partition, nextOffset, stalledMs, waiting }: PartitionState): StalledPartition => ({
+  const toStalledPartition = ({ topic, partition, nextOffset, stalledMs, waitingRecords }: PartitionState): StalledPartition => ({
     topic,
     partition,
     offset: nextOffset,
     sinceMs: nowMs - stalledMs,
-    waiting,
+    waiting: waitingRecords,
   })
   return {
     memberId: member.memberId,

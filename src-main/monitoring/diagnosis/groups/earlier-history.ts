@@ -1,5 +1,6 @@
 // Reconstructs a group's history from before its first sample, using the client activity that the local brokers have observed.
-// Sampling starts only with the first diagnosis, and a single call at the end of a test must find what continuous sampling would have found.
+// Sampling starts only with the first diagnosis, and a single call at the end of a test must find what continuous sampling
+// would have found.
 // Example: the first sample shows a lag. The brokers saw the last commit 60 s ago, and the oldest waiting record 50 s ago, so the
 // partition has already been waiting for 50 s rather than 0.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -27,6 +28,8 @@ function indexTopicCommits(rows: Offsets) {
   }
 }
 
+type TopicCommits = ReturnType<typeof indexTopicCommits>
+
 const indexCommits = oncePer((rows: Offsets) => {
   const byTopic = groupedBy(rows, it => it.topic)
   return new Map([...byTopic].map(([topic, topicRows]) => [topic, indexTopicCommits(topicRows)]))
@@ -45,28 +48,39 @@ export function withEarlierProgress(
   activity: ClientActivity,
 ): PartitionProgress {
   if (partition.lagMs === null || progress.waitingSinceMs === null) return progress
-  const topicCommits = indexCommits(rowsOfGroup(activity.offsets, summary.group)).get(partition.topic)
-  const commitsAtOffset =
-    topicCommits?.byPartition.get(partition.partition)?.filter(it => it.offset === partition.committed) ?? []
-  const producedCounts = indexProduced(rowsOfTopic(activity.produced, partition.topic)).get(partition.partition) ?? []
-  const { firstMs: firstProducedMs, lastMs: lastProducedMs } = sumCounts(producedCounts, it => it.count)
+  const produced = countProduced(partition, activity)
   // The application may set older timestamps, so a record cannot have waited for longer than the partition has been produced to.
-  const oldestRecordMs = Math.max(asOfMs - partition.lagMs, firstProducedMs, activity.sinceMs, activity.resumedMs)
-  const offsetFirstSeenMs =
-    commitsAtOffset.length === 0 ? null : commitsAtOffset.reduce((first, it) => Math.min(first, it.sinceMs), Infinity)
-  // A client may only have fetched the current offset at that time, unless a commit has advanced since.
-  const hasCommitted = offsetFirstSeenMs !== null && (topicCommits?.lastAdvanceMs ?? 0) >= offsetFirstSeenMs
-  const hasBacklog = hasCommitted && offsetFirstSeenMs - oldestRecordMs >= backlogMs
-  const wasProducedToSinceCommit = lastProducedMs > (offsetFirstSeenMs ?? 0) + backlogMs
+  // Nor does the time before the last reset of the activity count, or the time before the computer woke up.
+  const oldestRecordMs = Math.max(asOfMs - partition.lagMs, produced.firstMs, activity.sinceMs, activity.resumedMs)
+  const topicCommits = indexCommits(rowsOfGroup(activity.offsets, summary.group)).get(partition.topic)
+  const atOffsetSinceMs = findAtOffsetSinceMs(topicCommits, partition)
+  const lastCommitMs = wasCommittedAt(topicCommits, atOffsetSinceMs) ? atOffsetSinceMs : null
+  const hasBacklog = lastCommitMs !== null && lastCommitMs - oldestRecordMs >= backlogMs
+  const wasProducedToSinceCommit = produced.lastMs > (atOffsetSinceMs ?? 0) + backlogMs
   return {
     ...progress,
-    waitingSinceMs: Math.min(progress.waitingSinceMs, Math.max(oldestRecordMs, offsetFirstSeenMs ?? 0)),
-    lastCommitMs: hasCommitted ? offsetFirstSeenMs : null,
-    producedMs: progress.producedMs ?? (wasProducedToSinceCommit ? lastProducedMs : null),
-    behindSinceMs: hasBacklog ? oldestRecordMs : null,
-    lastBacklogCommitMs: hasBacklog ? offsetFirstSeenMs : null,
+    waitingSinceMs: Math.min(progress.waitingSinceMs, Math.max(oldestRecordMs, atOffsetSinceMs ?? 0)),
+    lastCommitMs,
+    producedMs: progress.producedMs ?? (wasProducedToSinceCommit ? produced.lastMs : null),
+    backlogSinceMs: hasBacklog ? oldestRecordMs : null,
+    lastBacklogCommitMs: hasBacklog ? lastCommitMs : null,
   }
 }
+
+function countProduced({ topic, partition }: GroupPartition, activity: ClientActivity): Count {
+  const countsByProducer = indexProduced(rowsOfTopic(activity.produced, topic)).get(partition) ?? []
+  return sumCounts(countsByProducer, it => it.count)
+}
+
+/** When a client first committed or fetched the partition's current committed offset. Null if none has. */
+function findAtOffsetSinceMs(topicCommits: TopicCommits | undefined, { partition, committed }: GroupPartition): number | null {
+  const sightings = topicCommits?.byPartition.get(partition)?.filter(it => it.offset === committed) ?? []
+  return sightings.length === 0 ? null : sightings.reduce((first, it) => Math.min(first, it.sinceMs), Infinity)
+}
+
+/** If no commit has advanced an offset of the topic at that time or later, the client had only fetched the offset. */
+const wasCommittedAt = (topicCommits: TopicCommits | undefined, atMs: number | null): boolean =>
+  atMs !== null && (topicCommits?.lastAdvanceMs ?? 0) >= atMs
 
 /** The average rates since the start, in records per second. Undefined until the group has committed for a while. */
 export function averageRates(

@@ -4,17 +4,18 @@ import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { formatLag, knownRecords, type Lag, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
 import type { Basis, Draft, DraftContent } from '../finding.ts'
 import { distinct, joinSentences } from '../wording.ts'
-import { type GroupContext, type MemberContext, type PartitionState, waitingIn } from './group-context.ts'
+import type { GroupContext, MemberContext } from './group-context.ts'
+import { type PartitionState, sumWaitingRecords } from './partition-state.ts'
 
 /** The records that are waiting in these partitions, without transaction markers. */
-function sumWaiting(partitions: readonly PartitionState[]): Lag {
-  const isExact = partitions.length > 0 && partitions.every(it => it.waiting > 0 || toPartitionLag(it).kind !== 'unknown')
-  return toTotalLag(waitingIn(partitions), isExact)
+function toWaitingLag(partitions: readonly PartitionState[]): Lag {
+  const isExact = partitions.length > 0 && partitions.every(it => it.waitingRecords > 0 || toPartitionLag(it).kind !== 'unknown')
+  return toTotalLag(sumWaitingRecords(partitions), isExact)
 }
 
 /** For example `3 records are waiting`, or `at least 1 record is waiting`. */
 export function formatWaiting(partitions: readonly PartitionState[], state = 'waiting'): string {
-  const waiting = sumWaiting(partitions)
+  const waiting = toWaitingLag(partitions)
   return `${formatLag(waiting, 'sentence')} ${knownRecords(waiting) === 1 ? 'is' : 'are'} ${state}`
 }
 
@@ -25,7 +26,7 @@ export function concatenate<Item>(lists: readonly (readonly Item[])[]): Item[] {
   return items
 }
 
-/** Uses the lag of the summary rather than `waiting`, so that sentences agree with the figure that the page shows below them. */
+/** Uses the lag of the summary rather than `waitingRecords`, so that sentences agree with the figure that the page shows below them. */
 export const describeLag = ({ detail }: GroupContext): string => formatLag(detail.summary.lag, 'sentence')
 
 export const formatRecordRate = (rate: number): string => pluralRate(rate, 'record')

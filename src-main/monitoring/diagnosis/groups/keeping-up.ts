@@ -1,14 +1,14 @@
-// Decides whether a group keeps up with its producers. `waiting` is lag without transaction markers, and `stalledMs` is how long it
-// has gone without a commit.
+// Decides whether a group keeps up with its producers.
 // Example: 100 records arrive per second, and 400 are waiting. That is less than 5 s of traffic, so "The group is keeping up."
 import type { Verdict } from '../../../contract/views/findings.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { plainVerdict } from '../finding.ts'
 import { formatSeconds, joinSentences } from '../wording.ts'
-import type { GroupContext, Owner } from './group-context.ts'
+import type { GroupContext } from './group-context.ts'
+import type { Committer } from './commit-interval.ts'
 import { describeLag, formatRecordRate } from './group-draft.ts'
-import { describeUnknownLag, explainEmptyLag, hasUnknownLag } from './offsets.ts'
+import { describeUnknownLag, explainEmptyLag, hasUnknownLag } from './lag-text.ts'
 import { fewRecords } from './progress.ts'
 import { minStallThresholdMs } from './stalled-partitions.ts'
 
@@ -43,9 +43,9 @@ interface CommitSchedule {
   readonly isRare: boolean
 }
 
-function findCommitSchedule({ members, unowned, progress }: GroupContext): CommitSchedule {
+function findCommitSchedule({ members, unassigned, progress }: GroupContext): CommitSchedule {
   // The partitions that no member owns may be committed by a consumer outside the group.
-  const committers = [...members, unowned]
+  const committers = [...members, unassigned]
   const usualIntervalMs = committers.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
   const lastIntervalMs = committers.reduce((most, it) => Math.max(most, it.lastCommitIntervalMs), 0)
   const isOnTime = committers.every(commitsOnTime)
@@ -53,10 +53,10 @@ function findCommitSchedule({ members, unowned, progress }: GroupContext): Commi
   return { usualIntervalMs, lastIntervalMs, isOnTime, isRare }
 }
 
-function commitsOnTime({ partitions, commitIntervalMs }: Owner): boolean {
-  return partitions.every(({ waiting, stalledMs, progress }) => {
-    if (waiting <= fewRecords) return true
-    const hasNoBacklog = progress?.behindSinceMs === null
+function commitsOnTime({ partitions, commitIntervalMs }: Committer): boolean {
+  return partitions.every(({ waitingRecords, stalledMs, progress }) => {
+    if (waitingRecords <= fewRecords) return true
+    const hasNoBacklog = progress?.backlogSinceMs === null
     return hasNoBacklog && commitIntervalMs !== null && stalledMs <= commitJitterFactor * commitIntervalMs + commitSlackMs
   })
 }
@@ -67,13 +67,16 @@ const findLongestStallMs = ({ partitions }: GroupContext): number =>
 /** Only a few records, or a few seconds of traffic, are waiting, and none for long. */
 function isLagSmall(context: GroupContext): boolean {
   const normalLag = Math.max(fewRecords, (context.produceRate ?? 0) * normalLagSeconds)
-  return context.waiting <= normalLag && findLongestStallMs(context) < minStallThresholdMs
+  return context.waitingRecords <= normalLag && findLongestStallMs(context) < minStallThresholdMs
 }
 
 /** No more records are waiting than arrive between two commits. */
-function fitsCommitInterval({ waiting, produceRate }: GroupContext, { isOnTime, usualIntervalMs }: CommitSchedule): boolean {
+function fitsCommitInterval(
+  { waitingRecords, produceRate }: GroupContext,
+  { isOnTime, usualIntervalMs }: CommitSchedule,
+): boolean {
   const recordsPerInterval = (produceRate ?? 0) * (usualIntervalMs / 1_000 + normalLagSeconds)
-  return isOnTime && waiting <= recordsPerInterval
+  return isOnTime && waitingRecords <= recordsPerInterval
 }
 
 /** Any number of records may be waiting for a commit that is rare but regular, for example after a burst. */
@@ -81,24 +84,25 @@ const isBetweenRareCommits = (context: GroupContext, { isRare, usualIntervalMs }
   isRare && findLongestStallMs(context) <= 2 * usualIntervalMs
 
 /** Explains a lag that is due to rare commits. Empty for any other lag. */
-function describeRareCommits({ detail, waiting }: GroupContext, { isRare, lastIntervalMs }: CommitSchedule): string {
-  if (waiting === 0 || isShareGroup(detail.summary)) return ''
+function describeRareCommits({ detail, waitingRecords }: GroupContext, { isRare, lastIntervalMs }: CommitSchedule): string {
+  if (waitingRecords === 0 || isShareGroup(detail.summary)) return ''
   const isStillRare = isRare && lastIntervalMs >= rareCommitIntervalMs
   return isStillRare ? `Last commit interval: ${formatSeconds(lastIntervalMs)}.` : ''
 }
 
 function describeConsumption(context: GroupContext): string {
-  const { partitions, consumeRate, waiting } = context
+  const { partitions, consumeRate, waitingRecords } = context
   if (consumeRate !== null && consumeRate > 0) return `It consumes ${formatRecordRate(consumeRate)}.`
-  if (waiting === 0) return `It has consumed all records of ${plural(partitions.length, 'partition')}.`
+  if (waitingRecords === 0) return `It has consumed all records of ${plural(partitions.length, 'partition')}.`
   return `Its lag is ${describeLag(context)}.`
 }
 
 /** Applies if the group has consumed everything up to an open transaction. One that blocks for too long has a finding instead. */
 function judgeTransactionWait(context: GroupContext): Verdict | undefined {
   const { partitions } = context
-  const transaction = partitions.find(it => it.heldBy !== undefined)?.heldBy
-  if (transaction === undefined || partitions.some(it => it.heldBy === undefined && it.waiting > fewRecords)) return undefined
+  const transaction = partitions.find(it => it.openTransaction !== undefined)?.openTransaction
+  if (transaction === undefined || partitions.some(it => it.openTransaction === undefined && it.waitingRecords > fewRecords))
+    return undefined
   if (hasUnknownLag(partitions)) return describePartlyUnknownLag(context)
   return transaction.transactionalId === null
     ? plainVerdict('info', 'The group is waiting for an open transaction.', `Its lag is ${describeLag(context)}.`)

@@ -21,26 +21,31 @@ export function listCommitLags(points: readonly LagPoint[], commitRate: number):
   const commits: CommitLag[] = []
   let burst = 0
   for (let index = 1; index < points.length; index++) {
-    const { atMs, records, change, stepMs, total } = points[index] as LagPoint
+    const point = points[index] as LagPoint
     const previous = points[index - 1] as LagPoint
-    const previousRisePerSecond = (previous.change * 1_000) / previous.stepMs
-    // An upper bound for the records that arrived since the previous sample, at the highest of the known rates.
-    const estimateArrived = (appendedPerSecond: number | null | undefined) => {
-      const rate = Math.max(commitRate, appendedPerSecond ?? 0, previousRisePerSecond)
-      return (errorMargin * rate * Math.min(stepMs, commitIntervalMaxMs)) / 1_000
-    }
-    const arrivedRecords = estimateArrived(total.appendedPerSecond)
     // The sample's own produce rate includes any burst, so the usual rise is estimated from the previous sample's.
-    const usualRise = estimateArrived(previous.total.appendedPerSecond ?? total.appendedPerSecond)
-    burst = Math.max(burst, change - usualRise)
-    // A commit shows as a fall of the lag or, if the commit rate covers only the time since the previous sample, in that rate.
-    const hasCommitted = change < 0 || (stepMs >= commitRateWindowMs && (total.committedPerSecond ?? 0) > 0)
-    // A sample without lag counts too, because everything has been committed.
-    if (!hasCommitted && records > 0) continue
-    commits.push({ atMs, low: Math.max(0, records - arrivedRecords), high: records, burst })
+    const usualProduceRate = previous.total.appendedPerSecond ?? point.total.appendedPerSecond ?? 0
+    const usualRise = estimateArrivedMax(previous, point, Math.max(commitRate, usualProduceRate))
+    burst = Math.max(burst, point.lagDelta - usualRise)
+    if (!showsCommit(point)) continue
+    const arrivedMax = estimateArrivedMax(previous, point, Math.max(commitRate, point.total.appendedPerSecond ?? 0))
+    commits.push({ atMs: point.atMs, low: Math.max(0, point.records - arrivedMax), high: point.records, burst })
     burst = 0
   }
   return commits
+}
+
+/** A commit shows as a fall of the lag, as no lag at all, or in a commit rate that covers only the time since the previous sample. */
+function showsCommit({ lagDelta, records, sincePreviousMs, total }: LagPoint): boolean {
+  if (lagDelta < 0 || records <= 0) return true
+  return sincePreviousMs >= commitRateWindowMs && (total.committedPerSecond ?? 0) > 0
+}
+
+/** An upper bound for the records that arrived between two samples: at `knownRate`, or as fast as the lag was rising before. */
+function estimateArrivedMax(previous: LagPoint, point: LagPoint, knownRate: number): number {
+  const previousRisePerSecond = (previous.lagDelta * 1_000) / previous.sincePreviousMs
+  const rate = Math.max(knownRate, previousRisePerSecond)
+  return (errorMargin * rate * Math.min(point.sincePreviousMs, commitIntervalMaxMs)) / 1_000
 }
 
 /** A run of commits in which each one has left a lower lag than the previous one. */

@@ -1,5 +1,4 @@
-// Measures whether a group's lag is growing, shrinking or steady, from its samples ("points"). A point has the lag (`records`), and the
-// difference in lag (`change`) and in time (`stepMs`) from the previous point.
+// Measures whether a group's lag is growing, shrinking or steady, from samples of its total lag.
 // Lag forms a sawtooth: it rises between commits and falls with each of them. So the trend is normally that of the lag right
 // after each commit. If the lag has stopped falling altogether, its rise is measured directly instead.
 // Example: lags of 100, 150 and 200 after commits 5 s apart give about +10 records/s, if the samples are precise enough.
@@ -21,7 +20,7 @@ import { computeMidpoint } from './slope-range.ts'
 export type LagChange = number | null
 
 /** A rise must exceed what the sawtooth explains, in duration or in height, by this factor. */
-const margin = 1.5
+const sawtoothMargin = 1.5
 /** A rise must last at least this long to count: two usual commit intervals. */
 const riseMinMs = 10_000
 /** A lag is steady once it has not moved for this long. Until then, it may be waiting for the next record of a slow producer. */
@@ -33,24 +32,31 @@ const estimateShareMax = 0.0015
 
 export function measureLagChange(points: readonly LagPoint[]): LagChange {
   if (points.length < 3) return null
-  const lastFallIndex = points.findLastIndex(it => it.change < 0)
   const commitRate = estimateCommitRate(points)
   const commits = listCommitLags(points, commitRate)
-  const sinceFall = points.slice(Math.max(0, lastFallIndex))
-  const hasStoppedFalling = lastFallIndex === -1 || isFallOverdue(points, sinceFall, estimateCycleMs(points))
-  if (hasStoppedFalling) {
-    const rise = measureRise(sinceFall)
-    // Samples that are far apart can show commits without a fall. This checks for a commit in the last two samples.
-    const isCommitting = (commits.at(-1)?.atMs ?? 0) > (sinceFall.at(-3) as LagPoint).atMs
-    if (rise !== null || !isCommitting) return rise
-  }
-  return measureChangeAtCommits(commits, commitRate)
+  const unbrokenRise = findUnbrokenRise(points)
+  if (unbrokenRise === undefined) return measureChangeAtCommits(commits, commitRate)
+  const change = measureRise(unbrokenRise)
+  if (change !== null) return change
+  // Samples that are far apart can show commits without a fall.
+  return hasCommitInLastTwoSamples(commits, unbrokenRise) ? measureChangeAtCommits(commits, commitRate) : null
 }
+
+/** Returns the points since the lag last fell, if the next fall is overdue. If it has never fallen, returns all points. */
+function findUnbrokenRise(points: readonly LagPoint[]): readonly LagPoint[] | undefined {
+  const lastFallIndex = points.findLastIndex(it => it.lagDelta < 0)
+  if (lastFallIndex === -1) return points
+  const sinceFall = points.slice(lastFallIndex)
+  return isFallOverdue(points, sinceFall, estimateCycleMs(points)) ? sinceFall : undefined
+}
+
+const hasCommitInLastTwoSamples = (commits: readonly CommitLag[], points: readonly LagPoint[]): boolean =>
+  (commits.at(-1)?.atMs ?? 0) > (points.at(-3) as LagPoint).atMs
 
 /** Averages over whole commit intervals, so that the result does not change from one sample to the next. */
 function estimateCommitRate(points: readonly LagPoint[]): number {
-  const firstFallIndex = points.findIndex(it => it.change < 0)
-  const lastFallIndex = points.findLastIndex(it => it.change < 0)
+  const firstFallIndex = points.findIndex(it => it.lagDelta < 0)
+  const lastFallIndex = points.findLastIndex(it => it.lagDelta < 0)
   return averageCommitRate(firstFallIndex < lastFallIndex ? points.slice(firstFallIndex + 1, lastFallIndex + 1) : points)
 }
 
@@ -93,9 +99,9 @@ function isFallOverdue(points: readonly LagPoint[], sinceFall: readonly LagPoint
   const rise = (sinceFall.at(-1) as LagPoint).records - fall.records
   const isOld = (point: LagPoint) => point.atMs < fall.atMs - commitIntervalMaxMs
   // A rise that is larger than every recent fall is suspicious after one commit interval. A smaller one may await a rare, large commit.
-  const exceedsRecentFalls = points.every(it => isOld(it) || -it.change < rise)
+  const exceedsRecentFalls = points.every(it => isOld(it) || -it.lagDelta < rise)
   const expectedWithinMs = exceedsRecentFalls ? Math.max(commitIntervalMs, riseMinMs) : commitIntervalMaxMs
-  return spanMs > margin * expectedWithinMs
+  return spanMs > sawtoothMargin * expectedWithinMs
 }
 
 /** The growth rate is measured over the last `latestRiseCount` rises, or over `rateOverMs` if that is longer. */
@@ -107,7 +113,7 @@ const rateOverMs = 30_000
  * has not risen for much longer than those. In between, the result is unknown.
  */
 function measureRise(points: readonly LagPoint[]): LagChange {
-  const rises = points.filter(it => it.change > 0)
+  const rises = points.filter(it => it.lagDelta > 0)
   const lastRise = rises.at(-1)
   if (lastRise === undefined) return computeSpanMs(points) >= quietMinMs ? 0 : null
   const latestRises = rises.filter(
@@ -117,7 +123,7 @@ function measureRise(points: readonly LagPoint[]): LagChange {
   const longestPauseMs = Math.max(0, ...pausesMs)
   const sinceLastRiseMs = (points.at(-1) as LagPoint).atMs - lastRise.atMs
   // One rise by a single record may be a very slow growth, or none.
-  if (rises.length === 1 && lastRise.change === 1) return null
+  if (rises.length === 1 && lastRise.lagDelta === 1) return null
   const hasStoppedRising = sinceLastRiseMs >= Math.max(quietMinMs, 3 * longestPauseMs)
   if (hasStoppedRising) return 0
   const isNextRiseLate = sinceLastRiseMs > 2 * longestPauseMs
@@ -136,10 +142,13 @@ function mayBeAliased(points: readonly LagPoint[]): boolean {
   const first = points[0] as LagPoint
   const last = points.at(-1) as LagPoint
   // The first point's rate covers the time before it.
-  const amplitude = estimateHiddenAmplitude(averageCommitRate(points.slice(1)), Math.max(first.stepMs, last.stepMs))
+  const amplitude = estimateHiddenAmplitude(
+    averageCommitRate(points.slice(1)),
+    Math.max(first.sincePreviousMs, last.sincePreviousMs),
+  )
   // The largest single rise is left out, because one burst on top of an aliased line is no growth either.
-  const burst = points.reduce((most, it) => Math.max(most, it.change), 0)
-  const fitsIntoSawtooth = last.records - first.records - burst < margin * amplitude
+  const burst = points.reduce((most, it) => Math.max(most, it.lagDelta), 0)
+  const fitsIntoSawtooth = last.records - first.records - burst < sawtoothMargin * amplitude
   return fitsIntoSawtooth && (points.length < irregularSamplesMin || isPeriodic(points))
 }
 
@@ -148,7 +157,7 @@ function mayBeAliased(points: readonly LagPoint[]): boolean {
  * samples. The newest sample is left out, because it may have been taken early.
  */
 function isPeriodic(points: readonly LagPoint[]): boolean {
-  const intervalsMs = points.slice(1, -1).map(it => it.stepMs)
+  const intervalsMs = points.slice(1, -1).map(it => it.sincePreviousMs)
   const shortestMs = intervalsMs.reduce((least, ms) => Math.min(least, ms))
   const medianMs = intervalsMs.toSorted((one, other) => one - other)[Math.floor(intervalsMs.length / 2)] as number
   const isMultiple = (ms: number, baseMs: number) => Math.abs(ms - Math.round(ms / baseMs) * baseMs) <= 0.1 * baseMs

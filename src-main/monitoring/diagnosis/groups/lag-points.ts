@@ -10,11 +10,12 @@ export type LagTotal = Pick<LagSample, 'atMs' | 'lag' | 'lagMs' | 'committedPerS
 /** A sample with an exact lag. */
 export interface LagPoint {
   readonly atMs: number
+  /** The total lag. */
   readonly records: number
   /** The change since the previous point; 0 for the first. */
-  readonly change: number
+  readonly lagDelta: number
   /** The time since the previous point; for the first, the time until the next. */
-  readonly stepMs: number
+  readonly sincePreviousMs: number
   readonly total: LagTotal
 }
 
@@ -37,13 +38,16 @@ export function toLagPoints(totals: readonly LagTotal[]): LagPoint[] {
     const { atMs, lag } = total
     if (lag.kind !== 'exact') continue
     const previousPoint = points.at(-1)
-    const stepMs = atMs - (previousPoint?.atMs ?? atMs)
-    const startsAnew = previousPoint === undefined || stepMs < 0 || stepMs > Math.max(gapMinMs, 3 * previousPoint.stepMs)
+    const sincePreviousMs = atMs - (previousPoint?.atMs ?? atMs)
+    const startsAnew =
+      previousPoint === undefined ||
+      sincePreviousMs < 0 ||
+      sincePreviousMs > Math.max(gapMinMs, 3 * previousPoint.sincePreviousMs)
     if (startsAnew) {
-      points = [{ atMs, records: lag.records, change: 0, stepMs: Number.POSITIVE_INFINITY, total }]
-    } else if (stepMs > 0) {
-      if (points.length === 1) previousPoint.stepMs = stepMs
-      points.push({ atMs, records: lag.records, change: lag.records - previousPoint.records, stepMs, total })
+      points = [{ atMs, records: lag.records, lagDelta: 0, sincePreviousMs: Number.POSITIVE_INFINITY, total }]
+    } else if (sincePreviousMs > 0) {
+      if (points.length === 1) previousPoint.sincePreviousMs = sincePreviousMs
+      points.push({ atMs, records: lag.records, lagDelta: lag.records - previousPoint.records, sincePreviousMs, total })
     }
   }
   return points
@@ -56,12 +60,12 @@ export const computeSlope = (from: LagPoint, to: LagPoint): number =>
 
 /** Returns the longest time for which the group had a lag before it fell. With periodic commits, that is their interval. */
 export function estimateCycleMs(points: readonly LagPoint[]): number {
-  const fallCount = points.filter(it => it.change < 0).length
+  const fallCount = points.filter(it => it.lagDelta < 0).length
   let cycleMs = 0
   let cycleStartMs = points[0]?.atMs ?? 0
-  for (const { atMs, records, change } of points) {
-    if (change < 0) cycleMs = Math.max(cycleMs, atMs - cycleStartMs)
-    if (change < 0 || records === 0) cycleStartMs = atMs
+  for (const { atMs, records, lagDelta } of points) {
+    if (lagDelta < 0) cycleMs = Math.max(cycleMs, atMs - cycleStartMs)
+    if (lagDelta < 0 || records === 0) cycleStartMs = atMs
   }
   const estimateMs = fallCount < 2 ? Math.max(cycleMs, assumedCommitIntervalMs) : cycleMs
   return Math.min(estimateMs, commitIntervalMaxMs)
@@ -71,10 +75,10 @@ export function estimateCycleMs(points: readonly LagPoint[]): number {
 export function averageCommitRate(points: readonly LagPoint[]): number {
   let sum = 0
   let knownMs = 0
-  for (const { total, stepMs } of points) {
+  for (const { total, sincePreviousMs } of points) {
     if (total.committedPerSecond === null) continue
-    sum += total.committedPerSecond * stepMs
-    knownMs += stepMs
+    sum += total.committedPerSecond * sincePreviousMs
+    knownMs += sincePreviousMs
   }
   return knownMs === 0 ? Number.POSITIVE_INFINITY : sum / knownMs
 }
@@ -83,8 +87,8 @@ export function averageCommitRate(points: readonly LagPoint[]): number {
  * The height of the largest sawtooth that fits between two samples. If the commit interval nearly divides the sampling interval, each
  * sample lands a little later after a commit than the previous one, and the samples form a straight line (aliasing).
  */
-export const estimateHiddenAmplitude = (commitRate: number, stepMs: number): number =>
-  stepMs < denseStepMaxMs ? 0 : (commitRate * Math.min(stepMs, commitIntervalMaxMs)) / 1_000
+export const estimateHiddenAmplitude = (commitRate: number, samplingIntervalMs: number): number =>
+  samplingIntervalMs < denseStepMaxMs ? 0 : (commitRate * Math.min(samplingIntervalMs, commitIntervalMaxMs)) / 1_000
 
 /** Returns the lowest point of each block of time that has samples, oldest first. The last block ends at the last point. */
 export function findTroughs(points: readonly LagPoint[], blockMs: number): LagPoint[] {

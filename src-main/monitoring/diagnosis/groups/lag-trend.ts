@@ -69,7 +69,7 @@ function nameTrend(perSecond: number): LagTrend {
 
 /** Whether the samples may all lie between two commits, where even a healthy lag rises. */
 function mayCommitSoon(points: readonly LagPoint[]): boolean {
-  const hasCommit = points.some(it => it.change < 0 || (it.total.committedPerSecond ?? 0) > 0)
+  const hasCommit = points.some(it => it.lagDelta < 0 || (it.total.committedPerSecond ?? 0) > 0)
   return !hasCommit && computeSpanMs(points) < assumedCommitIntervalMs
 }
 

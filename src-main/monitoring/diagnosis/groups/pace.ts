@@ -1,18 +1,11 @@
 // Words the verdict (the page's headline) of a group without findings, and reports a group that stays behind or is never ready.
-// `waiting` is lag without transaction markers, and `stalledMs` is how long it has gone without a commit.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
 import { secondsToCatchUp } from '../../../contract/lag.ts'
 import { commitJitterFactor, judgeKeepingUp, rareCommitIntervalMs } from './keeping-up.ts'
-import {
-  commitsWithoutMembers,
-  describeBacklog,
-  describeUnknownLag,
-  hasUnknownLag,
-  checkUnassigned,
-  mayBeBetweenCommits,
-} from './offsets.ts'
+import { commitsWithoutMembers, checkUnassigned, mayBeBetweenCommits } from './missing-consumers.ts'
+import { describeBacklog, describeUnknownLag, hasUnknownLag } from './lag-text.ts'
 import { isNotReady, isRebalancing } from './progress.ts'
 import type { JudgedContext, GroupContext } from './group-context.ts'
 import { fetchStatus, minStallThresholdMs } from './stalled-partitions.ts'
@@ -26,6 +19,7 @@ type Rule = (context: JudgedContext) => Verdict | undefined
 /** Each rule returns a verdict, or undefined if it doesn't apply. The first verdict is used. */
 const rules: readonly Rule[] = [
   judgeNotReady,
+  judgeUnreadableEndOffsets,
   judgeNoOffsets,
   judgeNoConsumers,
   judgeKeepingUpWithTrend,
@@ -55,8 +49,7 @@ function explainMissingPace({ consumeRate, partitions, trend }: JudgedContext): 
 
 /** Only reports a group that has been lagging for a while, since every group lags after a burst. */
 export function checkLag(context: JudgedContext): Draft[] {
-  // `behindSinceMs` is since when a partition's commits have failed to cover the records that were waiting.
-  const sinceMs = context.partitions.reduce((first, it) => Math.min(first, it.progress?.behindSinceMs ?? first), context.nowMs)
+  const sinceMs = context.partitions.reduce((first, it) => Math.min(first, it.progress?.backlogSinceMs ?? first), context.nowMs)
   if (context.nowMs - sinceMs < minStallThresholdMs) return []
   if (judgeNoConsumers(context) !== undefined || judgeKeepingUpWithTrend(context) !== undefined) return []
   const slowness = explainSlowness(context)
@@ -103,38 +96,43 @@ export function checkNotReady(context: GroupContext): Draft[] {
   ]
 }
 
+function judgeUnreadableEndOffsets({ partitions }: GroupContext): Verdict | undefined {
+  if (!hasCommittedOffsets(partitions) || partitions.some(it => it.lag !== null)) return undefined
+  return plainVerdict('warn', 'The lag is unknown.', 'The end offsets could not be read.')
+}
+
+const hasCommittedOffsets = (partitions: GroupContext['partitions']): boolean => partitions.some(it => it.committed !== null)
+
+/** The protocol type is empty if the group never had a member. */
+const consumingProtocolTypes = ['', 'consumer', 'streams']
+
 function judgeNoOffsets({ detail: { summary }, partitions, members }: GroupContext): Verdict | undefined {
-  if (partitions.some(it => it.committed !== null)) {
-    if (partitions.some(it => it.lag !== null)) return undefined
-    return plainVerdict('warn', 'The lag is unknown.', 'The end offsets could not be read.')
-  }
+  if (hasCommittedOffsets(partitions)) return undefined
   const connectedText =
     members.length === 0 ? '' : `${plural(members.length, 'member')} ${members.length === 1 ? 'is' : 'are'} connected`
-  if (isShareGroup(summary))
-    return plainVerdict('muted', 'The share group has no offsets yet.', connectedText && `${connectedText}.`)
-  const isForConsuming = ['', 'consumer', 'streams'].includes(summary.protocolType)
-  if (!isForConsuming) {
-    const clientKind =
-      summary.protocolType === 'connect' ? 'Workers of Kafka Connect' : `Clients of the type ${summary.protocolType}`
-    return plainVerdict(
-      'muted',
-      'This group consumes no records.',
-      joinSentences(`${clientKind} use it to share their work.`, connectedText && `${connectedText}.`),
-    )
-  }
+  const connectedSentence = connectedText && `${connectedText}.`
+  if (isShareGroup(summary)) return plainVerdict('muted', 'The share group has no offsets yet.', connectedSentence)
+  if (!consumingProtocolTypes.includes(summary.protocolType))
+    return describeNonConsumerGroup(summary.protocolType, connectedSentence)
   if (partitions.length > 0 && partitions.every(it => it.endOffset === null))
     return plainVerdict('muted', 'The lag is unknown.', 'Its topics could not be read. This user may lack Describe on them.')
   return plainVerdict('muted', 'No offset has been committed yet.', connectedText && `${connectedText}, and the lag is unknown.`)
 }
 
+function describeNonConsumerGroup(protocolType: string, connectedSentence: string): Verdict {
+  const clientKind = protocolType === 'connect' ? 'Workers of Kafka Connect' : `Clients of the type ${protocolType}`
+  const details = joinSentences(`${clientKind} use it to share their work.`, connectedSentence)
+  return plainVerdict('muted', 'This group consumes no records.', details)
+}
+
 function judgeNoConsumers(context: GroupContext): Verdict | undefined {
-  if (context.members.length > 0 || context.hasStandalone || commitsWithoutMembers(context)) return undefined
+  if (context.members.length > 0 || context.hasStandaloneConsumer || commitsWithoutMembers(context)) return undefined
   // Only a second commit can tell a reset from an application that commits without joining.
   const lastCommitMs = context.partitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
   const backlog = describeBacklog(context)
   if (context.nowMs - lastCommitMs < minStallThresholdMs && !isShareGroup(context.detail.summary))
     return plainVerdict('info', 'The group has no members, but its offsets have just changed.', backlog)
-  const tone = context.waiting === 0 ? 'muted' : 'info'
+  const tone = context.waitingRecords === 0 ? 'muted' : 'info'
   return mayBeBetweenCommits(context)
     ? plainVerdict(tone, 'The group has no members.', `${backlog} A job that commits without joining may still be running.`)
     : plainVerdict(tone, 'The group has no consumers.', backlog)

@@ -24,7 +24,7 @@ export interface PartitionProgress {
   /** When the end offset last grew. */
   producedMs: number | null
   /** Since when each commit has left records behind that were already waiting at the previous commit; null if the last one did not. */
-  behindSinceMs: number | null
+  backlogSinceMs: number | null
   /** The time of the last commit that left such a backlog. */
   lastBacklogCommitMs: number | null
 }
@@ -44,7 +44,7 @@ const column = {
   endAtWaitStart: 3,
   lastCommitMs: 4,
   producedMs: 5,
-  behindSinceMs: 6,
+  backlogSinceMs: 6,
   lastBacklogCommitMs: 7,
   flags: 8,
 } as const
@@ -86,7 +86,7 @@ export class ProgressRows {
     rows.set(row, column.endAtWaitStart, progress.endAtWaitStart)
     rows.set(row, column.lastCommitMs, progress.lastCommitMs)
     rows.set(row, column.producedMs, progress.producedMs)
-    rows.set(row, column.behindSinceMs, progress.behindSinceMs)
+    rows.set(row, column.backlogSinceMs, progress.backlogSinceMs)
     rows.set(row, column.lastBacklogCommitMs, progress.lastBacklogCommitMs)
     rows.set(
       row,
@@ -110,7 +110,7 @@ export class ProgressRows {
       waits: this.#waits[row] ?? noWaits,
       lastCommitMs: rows.get(row, column.lastCommitMs),
       producedMs: rows.get(row, column.producedMs),
-      behindSinceMs: rows.get(row, column.behindSinceMs),
+      backlogSinceMs: rows.get(row, column.backlogSinceMs),
       lastBacklogCommitMs: rows.get(row, column.lastBacklogCommitMs),
     }
   }

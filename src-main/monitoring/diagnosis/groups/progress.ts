@@ -127,7 +127,10 @@ export class GroupProgress {
     return { consumed: (last.committed - first.committed) / seconds, produced: Math.max(0, last.end - first.end) / seconds }
   }
 
-  /** Makes this the last sample. Returns true if the waits must start again: after a gap, a reset or a change of state, or in a rebalance. */
+  /**
+   * Makes this the last sample. Returns true if the waits must start again: after a gap, a reset or a change of state, or in a
+   * rebalance.
+   */
   #beginSample(sample: Omit<OffsetSample, 'partitions'>): boolean {
     const previousSample = this.#lastSample
     const stepMs = sample.atMs - (previousSample?.atMs ?? Number.NEGATIVE_INFINITY)
@@ -165,7 +168,7 @@ const restartProgress = ({ offset }: SampledPartition, previous: PartitionProgre
   waits: previous?.waits ?? noWaits,
   lastCommitMs: null,
   producedMs: null,
-  behindSinceMs: null,
+  backlogSinceMs: null,
   lastBacklogCommitMs: null,
 })
 
@@ -195,7 +198,7 @@ function advance(progress: PartitionProgress, { offset, lag }: SampledPartition,
   progress.end = end
   if (end === offset) {
     progress.waitingSinceMs = null
-    progress.behindSinceMs = null
+    progress.backlogSinceMs = null
   } else if (progress.waitingSinceMs === null || mayHaveBeenMarker) {
     progress.waitingSinceMs = atMs
     progress.endAtWaitStart = end
@@ -209,7 +212,7 @@ function noteCommit(progress: PartitionProgress, offset: number, { atMs, previou
   const wait = { fromMs: progress.waitingSinceMs ?? atMs, untilMs: isDistant ? previousMs : atMs }
   if (!isDistant || wait.untilMs > wait.fromMs) progress.waits = progress.waits.slice(-(waitsMax - 1)).concat(wait)
   const leavesBacklog = progress.waitingSinceMs !== null && offset + fewRecords < progress.endAtWaitStart
-  progress.behindSinceMs = leavesBacklog ? (progress.behindSinceMs ?? atMs) : null
+  progress.backlogSinceMs = leavesBacklog ? (progress.backlogSinceMs ?? atMs) : null
   if (leavesBacklog) progress.lastBacklogCommitMs = atMs
   progress.lastCommitMs = atMs
   progress.waitingSinceMs = null

@@ -1,31 +1,27 @@
-// Checks a share group for records that keep being redelivered, block their partition, lose their locks or are dropped. Each
-// check returns drafts of findings.
-// The records "in flight" in a partition lie between its start offset (everything before is done) and its end offset (the next
-// record to deliver). A "run" is a range of them with the same state. A "drop" is a range that the group has given up on.
+// Checks a share group for records that keep being redelivered, block their partition, or lose their locks. Each check returns
+// drafts of findings. As in KIP-932, the records in flight lie between the start offset and the end offset of a share partition.
 // Example: one member holds the record at the start offset, and all later ones are done. Once `recordLocksMax` records are in
 // flight, no more can be delivered, which gives "One record is blocking orders-0".
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
-import type { DroppedRecords, PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
+import type { PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { repeatedDeliveryMin, countRunRecords } from '../../../contract/views/in-flight.ts'
 import type { ShareGroupActivity } from './group-input.ts'
 import type { GroupContext } from './group-context.ts'
 import { indexByPartition } from './partition-index.ts'
-import { type Draft } from '../finding.ts'
+import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { formatSeconds, joinSentences } from '../wording.ts'
 import { groupDraft, formatPosition } from './group-draft.ts'
 
 /** A busy partition is always at its in-flight limit, but its start offset advances. */
 const blockedMinMs = 5_000
-/** If a larger fraction of the records is open (unfinished), the members are merely busy. */
-const openFractionMax = 0.1
+/** If a larger fraction of the records is unfinished, the members are merely busy. */
+const unfinishedFractionMax = 0.1
 /** A single expired lock is just a retry. */
 const expiredLocksMin = 2
-/** The number of drops that a leader keeps per partition. */
-const dropsKept = 20
 
 /** Whether more records are available, but the limit of records in flight keeps them from being delivered. */
 export const isAtLimit = ({ startOffset, endOffset, readableEndOffset, recordLocksMax }: PartitionInFlight): boolean =>
@@ -44,7 +40,11 @@ export function checkShareGroup(context: GroupContext): Draft[] {
   ]
 }
 
-const recordAt = ({ topic, partition }: PartitionInFlight, offset: number): PartitionPosition => ({ topic, partition, offset })
+export const recordAt = ({ topic, partition }: PartitionInFlight, offset: number): PartitionPosition => ({
+  topic,
+  partition,
+  offset,
+})
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, it) => all + it, 0)
 
 function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
@@ -52,6 +52,7 @@ function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActi
     .filter(isRedelivered)
     .flatMap(inFlight => {
       const run = inFlight.mostDelivered
+      // A record that is being archived will not be delivered again.
       return run === undefined || run.state === 'archiving' ? [] : { inFlight, run }
     })
     .sort((one, other) => other.run.deliveryCount - one.run.deliveryCount)
@@ -76,7 +77,13 @@ function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActi
   ]
 }
 
-const isOpen = ({ state }: RecordRun): boolean => state !== 'acknowledged' && state !== 'archived'
+const isUnfinished = ({ state }: RecordRun): boolean => state !== 'acknowledged' && state !== 'archived'
+
+/** `runs` are the records in flight, as ranges of offsets with the same state. */
+function isMerelyBusy({ runs, recordLocksMax }: PartitionInFlight): boolean {
+  const unfinishedRecords = sum(runs.filter(isUnfinished).map(countRunRecords))
+  return unfinishedRecords > recordLocksMax * unfinishedFractionMax
+}
 
 function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
   const atLimit = partitions.filter(isAtLimit)
@@ -92,9 +99,7 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
     // A renewed lock has a low age, so also consider how long the start offset has been stalled.
     const stalledAtStartMs = partition?.committed === startOffset ? partition.stalledMs : 0
     const heldMs = Math.max(lock.ageMs, stalledAtStartMs)
-    const openRecords = sum(runs.filter(isOpen).map(countRunRecords))
-    const isMerelyBusy = openRecords > recordLocksMax * openFractionMax
-    if (heldMs < blockedMinMs || isMerelyBusy) return []
+    if (heldMs < blockedMinMs || isMerelyBusy(inFlight)) return []
     const members = membersById.get(lock.memberId) ?? []
     const record = recordAt(inFlight, startOffset)
     const name = partitionName(inFlight.topic, inFlight.partition)
@@ -139,70 +144,6 @@ function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroup
       ),
       cure: 'Fetch fewer records at once, renew the locks, or raise share.record.lock.duration.ms of the group.',
       members: [consumer],
-    })
-  })
-}
-
-const dropKinds = {
-  lost: {
-    id: 'dead-letter-lost',
-    isLoss: true,
-    outcome: 'dropped and could not be dead-lettered',
-    cure: 'Make sure that the topic in errors.deadletterqueue.topic.name exists, has errors.deadletterqueue.group.enable=true, and accepts records of this size.',
-  },
-  failed: {
-    id: 'records-dropped',
-    isLoss: true,
-    outcome: 'dropped',
-    cure: 'Find out why the members fail. To keep track of such records, name a topic in errors.deadletterqueue.topic.name of the group.',
-  },
-  rejected: {
-    id: 'records-rejected',
-    isLoss: false,
-    outcome: 'rejected without a dead-letter topic',
-    cure: 'To keep track of such records, name a topic in errors.deadletterqueue.topic.name of the group.',
-  },
-  deadLettered: {
-    id: 'dead-letters',
-    isLoss: false,
-    outcome: 'sent to the dead-letter topic',
-    cure: 'Find out why the members fail, and replay what is still needed.',
-  },
-} as const
-
-function classifyDrop({ cause, deadLetter }: DroppedRecords): keyof typeof dropKinds {
-  if (deadLetter === 'none') return cause === 'rejected' ? 'rejected' : 'failed'
-  return deadLetter === 'lost' ? 'lost' : 'deadLettered'
-}
-
-function describeDropCause({ cause, deliveryCount }: DroppedRecords): string {
-  if (cause === 'rejected') return 'was rejected'
-  return `${cause === 'released' ? 'was released' : 'lost its lock'} in the last of its ${deliveryCount} deliveries,`
-}
-
-/** Reports recent drops, with one draft for each of the `dropKinds`. */
-export function checkDrops(context: GroupContext): Draft[] {
-  const { partitions = [], droppedWithinMs = 0 } = context.shareGroup ?? {}
-  const drops = partitions.flatMap(inFlight => {
-    const recentDrops = inFlight.dropped.filter(drop => drop.agoMs < droppedWithinMs)
-    return recentDrops.map(drop => ({ inFlight, drop }))
-  })
-  const byPartition = groupedBy(drops, it => it.inFlight)
-  // If all the drops that a leader keeps are recent, it may have forgotten further recent ones.
-  const mayBeMore = [...byPartition.values()].some(partitionDrops => partitionDrops.length >= dropsKept)
-  return [...groupedBy(drops, it => classifyDrop(it.drop))].map(([kind, dropsOfKind]) => {
-    const { inFlight, drop } = dropsOfKind.reduce((newest, it) => (it.drop.agoMs < newest.drop.agoMs ? it : newest))
-    const { outcome, isLoss, ...idAndCure } = dropKinds[kind]
-    const count = sum(dropsOfKind.map(it => countRunRecords(it.drop)))
-    const record = recordAt(inFlight, drop.lastOffset)
-    const memberIds = new Set(dropsOfKind.map(it => it.drop.memberId))
-    return groupDraft(context, {
-      ...idAndCure,
-      ...(isLoss ? { harm: Harm.fromState('records-lost', dropsOfKind) } : { level: 'hint' }),
-      sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
-      evidence: `${formatPosition(record)} ${describeDropCause(drop)} ${formatSeconds(drop.agoMs)} ago. It is not delivered to ${context.name} again.`,
-      members: context.members.filter(({ member }) => memberIds.has(member.memberId)),
-      records: [record],
     })
   })
 }

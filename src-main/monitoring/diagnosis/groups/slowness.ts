@@ -1,10 +1,10 @@
 // Explains why a group is not catching up: one member or one partition has most of the lag, or else the whole group is too slow.
-// `waiting` is lag without transaction markers. Example: with 800 of 1,000 waiting records in orders-3, one of six partitions, the
-// explanation is "orders-3 has most of the lag of billing."
+// Example: with 800 of 1,000 waiting records in orders-3, one of six partitions, it says "orders-3 has most of the lag of billing."
 import { isShareGroup, consumerNames } from '../../../shared/wording/member-name.ts'
 import { formatRate, formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import { isClearlyFaster, isWorkingOffBurst, mayBeCatchingUp } from './lag-trend.ts'
-import { findMostWaiting, type JudgedContext, type PartitionState, type GroupContext, waitingIn } from './group-context.ts'
+import { findHighestLag, type PartitionState, sumWaitingRecords } from './partition-state.ts'
+import type { JudgedContext, GroupContext } from './group-context.ts'
 import { describeLag, type GroupDraft, formatRecordRate } from './group-draft.ts'
 
 /** A partition with at least this share of its member's lag is named instead of the member. */
@@ -20,7 +20,7 @@ type Slowness = Pick<GroupDraft, 'sentence' | 'evidence' | 'cure' | 'members'>
 export function explainSlowness(context: JudgedContext): Slowness | undefined {
   const { members } = context
   const groupPace = describePace(context)
-  const mostLagging = findMostWaiting(context.partitions)
+  const mostLagging = findHighestLag(context.partitions)
   if (groupPace === undefined || mostLagging === undefined) return undefined
   const canUseMoreMembers = members.length < context.partitions.length || isShareGroup(context.detail.summary)
   const cure = canUseMoreMembers
@@ -58,30 +58,30 @@ function describePace(context: JudgedContext): Pick<Slowness, 'sentence' | 'evid
   }
 }
 
-function findSlowMember({ members, name, waiting }: GroupContext, mostLagging: PartitionState): Slowness | undefined {
-  const slowMember = members.find(it => hasMostOfLag(waitingIn(it.partitions) / waiting, members.length))
+function findSlowMember({ members, name, waitingRecords }: GroupContext, mostLagging: PartitionState): Slowness | undefined {
+  const slowMember = members.find(it => hasMostOfLag(sumWaitingRecords(it.partitions) / waitingRecords, members.length))
   if (slowMember === undefined) return undefined
-  const isCausedByOnePartition = mostLagging.waiting >= waitingIn(slowMember.partitions) * dominantPartitionShare
+  const isCausedByOnePartition = mostLagging.waitingRecords >= sumWaitingRecords(slowMember.partitions) * dominantPartitionShare
   if (isCausedByOnePartition) return undefined
-  const laggingPartitionCount = slowMember.partitions.filter(it => it.waiting > 0).length
+  const laggingPartitionCount = slowMember.partitions.filter(it => it.waitingRecords > 0).length
   return {
     sentence: `${slowMember.name} has most of the lag of ${name}.`,
-    evidence: `It has ${percent(waitingIn(slowMember.partitions) / waiting)} of the lag, on ${plural(laggingPartitionCount, 'partition')}.`,
+    evidence: `It has ${percent(sumWaitingRecords(slowMember.partitions) / waitingRecords)} of the lag, on ${plural(laggingPartitionCount, 'partition')}.`,
     cure: 'Either this member is slower than the others, or its partitions get more records.',
     members: [slowMember],
   }
 }
 
 function findHotPartition(
-  { detail, name, partitions, members, waiting }: GroupContext,
+  { detail, name, partitions, members, waitingRecords }: GroupContext,
   mostLagging: PartitionState,
 ): Slowness | undefined {
-  if (!hasMostOfLag(mostLagging.waiting / waiting, partitions.length)) return undefined
+  if (!hasMostOfLag(mostLagging.waitingRecords / waitingRecords, partitions.length)) return undefined
   const names = consumerNames(detail, mostLagging)
   const consumedBy = names.length === 1 ? `, and ${names[0]} consumes it` : `, and ${plural(names.length, 'member')} consume it`
   return {
     sentence: `${mostLagging.name} has most of the lag of ${name}.`,
-    evidence: `It has ${percent(mostLagging.waiting / waiting)} of the lag${names.length === 0 ? '' : consumedBy}.`,
+    evidence: `It has ${percent(mostLagging.waitingRecords / waitingRecords)} of the lag${names.length === 0 ? '' : consumedBy}.`,
     cure: 'Either a few keys have most of the records, or its records take longer.',
     members: members.filter(it => it.member.memberId === mostLagging.memberId),
   }

@@ -1,19 +1,13 @@
 // Finds the partitions of a group that are stalled: records are waiting, but the committed offset has not advanced for too long.
-// An "owner" is whoever commits a partition's offsets: a member, or a consumer outside the group.
 // Example: a member that usually commits every 5 s and has left records waiting for 15 s is stalled on that partition.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { identifyLibrary } from '../libraries.ts'
-import {
-  findMostWaiting,
-  mostWaitingFirst,
-  type Owner,
-  type PartitionState,
-  type MemberContext,
-  type GroupContext,
-} from './group-context.ts'
-import { type Draft } from '../finding.ts'
+import { findHighestLag, sortByHighestLag, type PartitionState } from './partition-state.ts'
+import type { Committer } from './commit-interval.ts'
+import type { MemberContext, GroupContext } from './group-context.ts'
+import type { Draft } from '../finding.ts'
 import { formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
 import { concatenate, groupDraft, formatWaiting, toPartitionPosition, formatPosition } from './group-draft.ts'
 import { formatList } from '../../../shared/text/lists.ts'
@@ -31,35 +25,50 @@ const formattedPositionsMax = 4
 /** A commit is overdue after two commit intervals plus this margin. */
 const commitMarginMs = 5_000
 
-/** How long records may wait before their commit is overdue. */
-export function overdueAfterMs({ commitIntervalMs, isCommitIntervalKnown }: Owner): number {
-  const minMs = isCommitIntervalKnown ? minStallThresholdMs : defaultStallThresholdMs
-  return Math.max(minMs, 2 * (commitIntervalMs ?? 0) + commitMarginMs)
+/** How long records may wait for a consumer with this commit interval, before their commit is overdue. */
+export const overdueForIntervalMs = (commitIntervalMs: number | null): number =>
+  Math.max(minStallThresholdMs, 2 * (commitIntervalMs ?? 0) + commitMarginMs)
+
+/** How long records may wait before their commit is overdue. It is longer while the commit interval is only a first estimate. */
+export function overdueAfterMs({ commitIntervalMs, isCommitIntervalKnown }: Committer): number {
+  const limitMs = overdueForIntervalMs(commitIntervalMs)
+  return isCommitIntervalKnown ? limitMs : Math.max(defaultStallThresholdMs, limitMs)
+}
+
+/** The shorter limit for a member that has also stopped fetching. */
+function idleOverdueAfterMs(member: MemberContext): number {
+  const idleLimitMs = Math.max(idleStallThresholdMs, 2 * (member.commitIntervalMs ?? 0))
+  return Math.min(overdueAfterMs(member), idleLimitMs)
 }
 
 /** Returns the partitions whose commit is overdue, highest lag first. */
-export function findStalledPartitions(context: GroupContext, owner: Owner | MemberContext): PartitionState[] {
-  const activity = 'activity' in owner ? owner.activity : undefined
-  // A consumer may process a backlog one partition at a time, while its other partitions wait. So each commit within a backlog
-  // restarts the timeout for all of its partitions.
-  const lastBacklogCommitMs = owner.partitions.reduce((last, it) => Math.max(last, it.progress?.lastBacklogCommitMs ?? 0), 0)
-  const hasStoppedFetching = 'activity' in owner && fetchStatus(context, owner) === 'stopped'
-  const idleLimitMs = Math.max(idleStallThresholdMs, 2 * (owner.commitIntervalMs ?? 0))
-  const limitMs = hasStoppedFetching ? Math.min(overdueAfterMs(owner), idleLimitMs) : overdueAfterMs(owner)
+export function findStalledPartitions(context: GroupContext, member: MemberContext): PartitionState[] {
+  const hasStoppedFetching = fetchStatus(context, member) === 'stopped'
+  const limitMs = hasStoppedFetching ? idleOverdueAfterMs(member) : overdueAfterMs(member)
+  const isWorkingOffBacklog = context.nowMs - findLastBacklogCommitMs(member) < limitMs
   const isOverdue = (partition: PartitionState): boolean => {
-    const position = activity?.position(partition)
-    const isRefetched = position?.offset === partition.nextOffset && position.deliveries >= refetchesMin
+    if (keepsRefetching(member, partition)) return partition.stalledMs >= minStallThresholdMs
     // A member that keeps fetching without ever committing has a finding of its own.
-    if (partition.committed === null && !hasStoppedFetching && !isRefetched) return false
-    if (isRefetched) return partition.stalledMs >= minStallThresholdMs
-    const sinceBacklogCommitMs = context.nowMs - lastBacklogCommitMs
-    return Math.min(partition.stalledMs, sinceBacklogCommitMs) >= limitMs
+    if (partition.committed === null && !hasStoppedFetching) return false
+    return partition.stalledMs >= limitMs && !isWorkingOffBacklog
   }
-  return mostWaitingFirst(owner.partitions.filter(it => !isHeldByTransaction(it) && isOverdue(it)))
+  return sortByHighestLag(member.partitions.filter(it => !isHeldByTransaction(it) && isOverdue(it)))
+}
+
+/**
+ * When the member last committed a part of a backlog, in any partition. A consumer may process a backlog one partition at a time,
+ * so such a commit excuses its other partitions too.
+ */
+const findLastBacklogCommitMs = ({ partitions }: MemberContext): number =>
+  partitions.reduce((last, it) => Math.max(last, it.progress?.lastBacklogCommitMs ?? 0), 0)
+
+function keepsRefetching({ activity }: MemberContext, partition: PartitionState): boolean {
+  const position = activity?.position(partition)
+  return position?.offset === partition.nextOffset && position.deliveries >= refetchesMin
 }
 
 /** A consumer that waits for an open transaction is not at fault. */
-const isHeldByTransaction = (partition: PartitionState): boolean => partition.heldBy !== undefined
+const isHeldByTransaction = (partition: PartitionState): boolean => partition.openTransaction !== undefined
 
 /** Ongoing fetches don't prove progress: some clients prefetch thousands of records while the application is blocked. */
 export function fetchStatus({ nowMs }: GroupContext, { partitions, activity }: MemberContext): 'active' | 'stopped' | 'unknown' {
@@ -86,7 +95,7 @@ interface StuckMember {
 export function describeStuckMembers(context: GroupContext, stuckMembers: readonly StuckMember[]): Draft[] {
   const [firstStuck] = stuckMembers
   if (firstStuck === undefined) return []
-  const stalled = mostWaitingFirst(concatenate(stuckMembers.map(it => it.stalled)))
+  const stalled = sortByHighestLag(concatenate(stuckMembers.map(it => it.stalled)))
   const stalledMs = stalled.reduce((least, it) => Math.min(least, it.stalledMs), Infinity)
   const names = stalled.map(it => it.name)
   const records = stalled.map(toPartitionPosition)
@@ -131,8 +140,8 @@ function describeLiveness(context: GroupContext, consumer: MemberContext): strin
 export function checkUnaccepted(context: GroupContext): Draft[] {
   if (!isShareGroup(context.detail.summary) || context.members.length === 0) return []
   const lockMs = context.shareGroup?.partitions[0]?.lockDurationMs
-  const limitMs = Math.max(minStallThresholdMs, 2 * (context.unowned.commitIntervalMs ?? 0), lockMs ?? 0)
-  const worstPartition = findMostWaiting(context.partitions.filter(it => !isHeldByTransaction(it) && it.stalledMs >= limitMs))
+  const limitMs = Math.max(minStallThresholdMs, 2 * (context.unassigned.commitIntervalMs ?? 0), lockMs ?? 0)
+  const worstPartition = findHighestLag(context.partitions.filter(it => !isHeldByTransaction(it) && it.stalledMs >= limitMs))
   if (worstPartition === undefined) return []
   return [
     groupDraft(context, {
@@ -142,7 +151,7 @@ export function checkUnaccepted(context: GroupContext): Draft[] {
       harmless: 'This is harmless if the record just takes long to process.',
       sentence: `${context.name} has not accepted ${formatPosition(toPartitionPosition(worstPartition))} for ${formatSeconds(worstPartition.stalledMs)}.`,
       evidence: joinSentences(
-        `The partition has a lag of ${plural(worstPartition.waiting, 'record')}.`,
+        `The partition has a lag of ${plural(worstPartition.waitingRecords, 'record')}.`,
         context.clientActivity === undefined && 'The brokers do not report which member holds the record.',
       ),
       cure: 'Check this record, and what the members do with it.',

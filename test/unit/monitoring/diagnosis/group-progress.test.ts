@@ -51,9 +51,9 @@ it.each([
   [[89], 2_000, 2_000],
   [[50, 60], 2_000, 3_000],
   [[50, 95], null, 2_000],
-])('commits of %j out of 100 leave a backlog since %s', (offsets, behindSinceMs, lastBacklogCommitMs) => {
+])('commits of %j out of 100 leave a backlog since %s', (offsets, backlogSinceMs, lastBacklogCommitMs) => {
   const progress = track([0, ...offsets].map((offset, index) => [index + 1, offset, 100]))
-  expect(progress.of(orders)).toMatchObject({ behindSinceMs, lastBacklogCommitMs })
+  expect(progress.of(orders)).toMatchObject({ backlogSinceMs, lastBacklogCommitMs })
 })
 
 it('remembers the waits for the last eight commits', () => {

@@ -1,9 +1,6 @@
 import { expect, it } from 'vitest'
-import type {
-  GroupContext,
-  MemberContext,
-  PartitionState,
-} from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
+import type { GroupContext, MemberContext } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
+import type { PartitionState } from '../../../../src-main/monitoring/diagnosis/groups/partition-state.ts'
 import { findStalledPartitions } from '../../../../src-main/monitoring/diagnosis/groups/stalled-partitions.ts'
 
 const nowMs = 10_000_000
@@ -17,7 +14,7 @@ interface Situation {
 }
 
 function isStalled({ intervalMs, partition, fetched }: Situation, stalledMs: number): boolean {
-  const state = { committed: 100, nextOffset: 100, waiting: 50, stalledMs, ...partition } as PartitionState
+  const state = { committed: 100, nextOffset: 100, waitingRecords: 50, stalledMs, ...partition } as PartitionState
   const position = () => ({ offset: 100, deliveries: 1, requestedMs: nowMs, ...fetched })
   const member = {
     partitions: [state],
@@ -47,7 +44,7 @@ it.each<[string, number, Situation]>([
 })
 
 it.each<[string, Situation]>([
-  ['waits for an open transaction', { partition: { heldBy: { producerId: 7 } } }],
+  ['waits for an open transaction', { partition: { openTransaction: { producerId: 7 } } }],
   ['keeps fetching without ever committing', { partition: { committed: null }, fetched: {} }],
   ['is working off a backlog', { intervalMs: 1_000, partition: { progress: { lastBacklogCommitMs: nowMs - 14_999 } } }],
 ])('a member that %s is not stalled', (_, situation) => {

@@ -1,0 +1,155 @@
+// Finds groups that receive the same record again and again. The brokers only see that a client id has fetched an offset
+// repeatedly, because a Fetch request names no group. The group is inferred from the committed offsets of that client's groups.
+// Example: the client "rdkafka" has fetched offset 42 five more times. Of its groups, billing is committed at 42 and audit at 90, so
+// the retries are attributed to billing.
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
+import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
+import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
+import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
+import type { Repeat } from '../../../../broker-core/traffic/positions.ts'
+import { type ClientContext, type CommittedPartition, listCommitted, rowsOfGroup } from './client-context.ts'
+
+/** Fewer redeliveries are ordinary retries or restarts. */
+export const repeatsMin = 3
+/** An automatic commit can follow the first failure by this long. */
+export const commitDelayMs = 10_000
+/** A deployment can restart a waiting consumer once. */
+const restartsMin = 2
+/** A consumer that delays a record on purpose pauses or sleeps, and so seeks back less often than this before the record is due. */
+export const intentionalRepeatsMax = 100
+/** An application that reloads a topic on purpose waits longer than this in between. */
+const reloadIntervalMinMs = 2_000
+
+/** The repeated deliveries of an offset to one client, attributed to one of its groups. */
+interface AttributedRepeat extends Repeat {
+  readonly consumed: ConsumedTopic
+  readonly partition: number
+  readonly groupId: string
+  /** Several groups are blamed, so the counts were divided between them. */
+  readonly isEstimate: boolean
+  /** Other groups to which the consumer may belong instead. */
+  readonly alternativeGroups: readonly string[]
+  /** The group cannot get past the offset, as opposed to reloading the topic on purpose. */
+  readonly isBlocked: boolean
+  readonly hasCommitted: boolean
+}
+
+/** The redeliveries of one offset to all clients of a group. */
+export interface RetryLoop extends AttributedRepeat {
+  readonly topic: string
+  readonly clients: readonly ObservedClient[]
+  readonly keepsRestarting: boolean
+  /** It looks like a tool that shows the same records on each run: it commits nothing, and leaves its group. */
+  readonly isPeeking: boolean
+}
+
+/** Counts by group and partition, because rebalances hand a failing record from one member to the next. */
+export function findRetryLoops(context: ClientContext): RetryLoop[] {
+  const redeliveries: AttributedRepeat[] = []
+  for (const consumed of context.activity.consumed) {
+    if (consumed.counts.repeats.total === 0) continue
+    for (const { partition, repeats } of consumed.positions)
+      for (const repeat of repeats) redeliveries.push(...attributeRepeat(context, consumed, partition, repeat))
+  }
+  const byRecord = groupedBy(redeliveries, it => JSON.stringify([it.groupId, it.consumed.topic, it.partition, it.offset]))
+  return [...byRecord.values()]
+    .map(recordRedeliveries => mergeIntoLoop(context, recordRedeliveries))
+    .filter(it => it.times >= repeatsMin)
+}
+
+function mergeIntoLoop(context: ClientContext, redeliveries: readonly AttributedRepeat[]): RetryLoop {
+  const first = redeliveries[0] as AttributedRepeat
+  const sum = (field: 'times' | 'reconnects') => redeliveries.reduce((total, it) => total + it[field], 0)
+  const sinceMs = Math.min(...redeliveries.map(it => it.sinceMs))
+  const members = rowsOfGroup(context.activity.members, first.groupId)
+  // `joins.seconds` is the number of distinct seconds in which the member has joined.
+  const keepsRejoining = members.some(
+    ({ counts: { joins } }) => joins.seconds > repeatsMin && joins.lastMs > sinceMs + commitDelayMs,
+  )
+  const hasReconnectedEachTime = sum('reconnects') === sum('times')
+  const haveAllLeft = members.length > 0 && members.every(it => it.end?.how === 'left')
+  return {
+    ...first,
+    topic: first.consumed.topic,
+    clients: redeliveries.map(it => context.clientOf(it.consumed)),
+    times: sum('times'),
+    sinceMs,
+    lastMs: Math.max(...redeliveries.map(it => it.lastMs)),
+    keepsRestarting: sum('reconnects') >= restartsMin || keepsRejoining,
+    isPeeking: !first.hasCommitted && hasReconnectedEachTime && haveAllLeft,
+  }
+}
+
+/** Attributes a client's repeated fetches to the likeliest groups, and divides the counts between them. */
+function attributeRepeat(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat): AttributedRepeat[] {
+  const { blamed, alternativeGroups } = chooseBlamed(listSuspects(context, consumed, partition, repeat), repeat)
+  const times = Math.floor(repeat.times / blamed.length)
+  return blamed.map(({ offset, row: { groupId } }) => {
+    const hasCommitted = offset >= 0
+    return {
+      ...repeat,
+      times,
+      reconnects: Math.floor(repeat.reconnects / blamed.length),
+      isEstimate: blamed.length > 1,
+      alternativeGroups,
+      consumed,
+      partition,
+      groupId,
+      isBlocked: hasCommitted || !mayBeReloading(repeat, times),
+      hasCommitted,
+    }
+  })
+}
+
+/**
+ * Several groups may share the client id and the committed offset of the likeliest one. As many of them are blamed as consumers took
+ * part in the repeat, plus any that keep restarting. The rest remain alternatives, unless restarts have identified the group.
+ */
+function chooseBlamed(suspects: readonly CommittedPartition[], repeat: Repeat) {
+  const likeliest = suspects.filter(it => it.offset === suspects[0]?.offset)
+  const blamed = likeliest.filter(({ row }, index) => index < repeat.consumers || isRestarting(row, repeat))
+  const hasRestarts = blamed.some(({ row }) => isRestarting(row, repeat))
+  return { blamed, alternativeGroups: hasRestarts ? [] : likeliest.slice(blamed.length).map(it => it.row.groupId) }
+}
+
+/** A group that never commits may be reloading the topic on purpose. It would then fetch beyond the offset, and pause between reloads. */
+function mayBeReloading({ deliveriesInPlace, sinceMs, lastMs }: Repeat, times: number): boolean {
+  const staysAtOffset = deliveriesInPlace > repeatsMin
+  const isTooRapid = times >= intentionalRepeatsMax && lastMs - sinceMs < times * reloadIntervalMinMs
+  return !staysAtOffset && !isTooRapid
+}
+
+/**
+ * Returns the groups that may have caused a repeat, the likeliest first. A deliberate replay also returns to an offset, but not to the
+ * one at which the group's commits have stopped.
+ */
+function listSuspects(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat): CommittedPartition[] {
+  // One entry for each of the client's groups. Its `row` has the client's commits and OffsetFetch requests for that group.
+  const groupCommits = listCommitted(context, consumed, partition)
+  const suspects = groupCommits.filter(it => hasStoppedAt(it, repeat) && wasActiveDuring(context, it.row, repeat))
+  const countClues = ({ offset, row }: CommittedPartition) => Number(isRestarting(row, repeat)) + Number(offset === repeat.offset)
+  return suspects.sort((one, other) => countClues(other) - countClues(one) || other.offset - one.offset)
+}
+
+/** Whether a group's commits have stopped at the repeated offset or before it, by about the time that the repeats began. */
+function hasStoppedAt({ offset, sinceMs }: CommittedPartition, repeat: Repeat): boolean {
+  // librdkafka stores the offset of a record when it hands the record over, so its automatic commit is one past the failing one.
+  if (offset > repeat.offset + 1) return false
+  const hasCommitted = offset >= 0
+  const allowedDelayMs = hasCommitted ? commitDelayMs : 0
+  return sinceMs <= repeat.sinceMs + allowedDelayMs
+}
+
+/** Whether the client was still acting for this group at the last repeat. */
+function wasActiveDuring({ activity }: ClientContext, row: OffsetActivity, repeat: Repeat): boolean {
+  const members = rowsOfGroup(activity.members, row.groupId).filter(it => it.client === row.client)
+  const endsMs = [row.closedMs, ...members.map(it => it.end?.atMs ?? it.disconnectedMs)]
+  // An end of null means that the connection or membership is still open.
+  if (endsMs.some(endMs => endMs === null || endMs >= repeat.lastMs)) return true
+  // A consumer that keeps crashing counts even if it happened to be down when another one caused the last repeat.
+  return isRestarting(row, repeat) && repeat.lastMs - row.lastMs < commitDelayMs
+}
+
+/** Whether the group's consumer keeps restarting: it reconnects, and requests its committed offsets (`lookups`) again and again. */
+const isRestarting = ({ counts: { lookups } }: OffsetActivity, repeat: Repeat): boolean =>
+  repeat.reconnects >= restartsMin && lookups.seconds > restartsMin && lookups.lastMs >= repeat.sinceMs

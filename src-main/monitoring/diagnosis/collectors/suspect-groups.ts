@@ -1,0 +1,62 @@
+// Cheap filters that pick the groups that are worth diagnosing. A group that passes none of them cannot have findings.
+import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
+import { knownRecords } from '../../../contract/lag.ts'
+import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
+import { type GroupLag, lateInTurnMs } from '../../../sampling/groups/group-lag.ts'
+import type { SampledGroup } from '../../../sampling/polling/probe.ts'
+import { churnWindowMs } from '../groups/rebalances.ts'
+import { isNotReady } from '../groups/progress.ts'
+
+type Sampler = ConnectionMonitor['sampler']
+
+/** A group is diagnosed once its oldest unconsumed record is this old. */
+const lateMs = 3_000
+/** A member that has left counts as an issue for this long. */
+const recentlyLeftMs = 15_000
+/** A member is expected to commit within this time. */
+const firstCommitWithinMs = 15_000
+/** A member is quiet after this long without a request. Heartbeats are usually 3 or 5 s apart. */
+const quietMs = 6_000
+
+/** Whether the last sample of a group shows anything unusual. */
+export function mayHaveFindings(sampler: Sampler, { group, state }: SampledGroup): boolean {
+  const lag = sampler.group(group)?.now
+  if (lag === undefined) return false
+  if (sampler.budget.isLimited && isIncomplete(lag)) return true
+  const isWaitingForAssignment = state === 'PreparingRebalance' || isNotReady(state)
+  return isLate(sampler, group, lag) || hasLostPosition(lag) || isWaitingForAssignment || hasRebalanced(sampler, group, lag)
+}
+
+function isLate(sampler: Sampler, group: string, { lag, lagMs }: GroupLag): boolean {
+  if ((knownRecords(lag) ?? 0) <= 0) return false
+  if (lagMs === null) return true
+  // The groups of a large cluster are sampled in turns, and get a higher limit, unless their page is open.
+  const isSampledInTurns = sampler.budget.isLimited && !sampler.onScreen.groups.isOpen(group)
+  return lagMs >= (isSampledInTurns ? lateInTurnMs : lateMs)
+}
+
+/** In a large cluster, only a rebalance that is recent enough to be part of churn counts. */
+function hasRebalanced(sampler: Sampler, group: string, { asOfMs }: GroupLag): boolean {
+  const rebalancedMs = sampler.recentRebalances(group)?.at(-1)?.atMs
+  if (rebalancedMs === undefined) return false
+  return !sampler.budget.isLimited || rebalancedMs > (asOfMs ?? 0) - churnWindowMs
+}
+
+export const isIncomplete = ({ isStale, isPartlyRead }: GroupLag): boolean => isStale || isPartlyRead
+
+/** Whether a committed offset is outside its log: the records were deleted, or the offset is past the end. */
+export const hasLostPosition = ({ removed, pastEnd }: GroupLag): boolean => removed > 0 || pastEnd !== null
+
+/** The groups that may have findings without any known lag: a member is quiet, has never committed, or members come and go. */
+export function findGroupsWithMemberIssues(activity: ClientActivity | undefined): Set<string> {
+  if (activity === undefined) return new Set()
+  const { asOfMs, members, commits } = activity
+  const committingGroups = new Set(commits.map(it => it.groupId))
+  const membersWithIssues = members.filter(member => {
+    if (member.end !== null) return asOfMs - member.end.atMs < recentlyLeftMs
+    const isQuiet = member.disconnectedMs !== null || asOfMs - member.lastMs > quietMs
+    const hasNeverCommitted = !committingGroups.has(member.groupId) && asOfMs - member.firstMs > firstCommitWithinMs
+    return isQuiet || hasNeverCommitted
+  })
+  return new Set(membersWithIssues.map(it => it.groupId))
+}

@@ -1,0 +1,100 @@
+// Estimates how often a consumer commits, which decides when its next commit is overdue.
+// Example: its records waited 4 s, 5 s and 3 s for the last three commits. Its commit interval is then known to be 5 s.
+import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
+import type { GroupInput, Rebalance } from './group-input.ts'
+import type { Wait } from './progress.ts'
+import type { MemberActivity } from './activity-index.ts'
+import type { PartitionState } from './partition-state.ts'
+
+/** Whoever commits the offsets of some partitions: a member, or a consumer outside the group. */
+export interface Committer {
+  readonly partitions: readonly PartitionState[]
+  /** The longest time that records have recently waited for a commit; null if no commit was seen. */
+  readonly commitIntervalMs: number | null
+  /** Whether enough commits were seen to tell when one is overdue. */
+  readonly isCommitIntervalKnown: boolean
+  /** The longest time that records waited for the last commit of their partition. */
+  readonly lastCommitIntervalMs: number
+}
+
+/** A commit interval counts as known after this many commits. */
+const knownAfterCommits = 3
+/** A commit within this time of a rebalance is probably caused by it, and says nothing about the commit interval. */
+const nearRebalanceMs = 4_000
+
+/**
+ * Estimates the commit interval of whoever owns these partitions, from how long their records waited for recent commits.
+ * While few such waits are known, the pauses between the owner's OffsetCommit requests are used as well. They are less reliable,
+ * because some libraries commit only when offsets have changed.
+ */
+export function buildCommitter(
+  partitions: readonly PartitionState[],
+  activity: Pick<MemberActivity, 'commits'> | undefined,
+  { rebalances = [] }: GroupInput,
+): Committer {
+  const waits = summarizePartitionWaits(partitions, rebalances)
+  const commitRequests = waits.count >= knownAfterCommits ? undefined : activity?.commits
+  const pauses = summarizeWaits(commitRequests === undefined ? [] : listCommitPauses(commitRequests), rebalances)
+  return {
+    partitions,
+    commitIntervalMs: waits.count + pauses.count === 0 ? null : Math.max(waits.longestMs, pauses.longestMs),
+    isCommitIntervalKnown: Math.max(waits.count, pauses.count) >= knownAfterCommits,
+    lastCommitIntervalMs: waits.lastMs,
+  }
+}
+
+interface WaitSummary {
+  count: number
+  longestMs: number
+  /** The duration of the most recent wait. */
+  lastMs: number
+}
+
+/** Takes the maximum of each figure over the partitions. The counts are not added, because one commit covers several partitions. */
+function summarizePartitionWaits(partitions: readonly PartitionState[], rebalances: readonly Rebalance[]): WaitSummary {
+  const maximum = { count: 0, longestMs: 0, lastMs: 0 }
+  for (const { progress } of partitions) {
+    if (progress === undefined || progress.waits.length === 0) continue
+    const { count, longestMs, lastMs } = summarizeWaits(progress.waits, rebalances)
+    maximum.count = Math.max(maximum.count, count)
+    maximum.longestMs = Math.max(maximum.longestMs, longestMs)
+    maximum.lastMs = Math.max(maximum.lastMs, lastMs)
+  }
+  return maximum
+}
+
+/** Turns the durations between the last commits, which end at `lastMs`, into periods with a start and an end. */
+function listCommitPauses({ lastMs, pausesMs }: CommitActivity): Wait[] {
+  let untilMs = lastMs - pausesMs.reduce((sum, ms) => sum + ms, 0)
+  return pausesMs.map(pauseMs => {
+    const fromMs = untilMs
+    untilMs += pauseMs
+    return { fromMs, untilMs }
+  })
+}
+
+/** Ignores the extra commits around a rebalance, and the part of a wait that belonged to the previous owner. */
+function summarizeWaits(waits: readonly Wait[], rebalances: readonly Rebalance[]): WaitSummary {
+  const summary = { count: 0, longestMs: 0, lastMs: 0 }
+  for (const { fromMs, untilMs } of waits) {
+    const rebalancedMs = findLastRebalanceMs(rebalances, untilMs + nearRebalanceMs)
+    const isNearRebalance = rebalancedMs >= untilMs - nearRebalanceMs
+    if (isNearRebalance) continue
+    summary.count += 1
+    summary.lastMs = untilMs - Math.max(fromMs, rebalancedMs)
+    summary.longestMs = Math.max(summary.longestMs, summary.lastMs)
+  }
+  return summary
+}
+
+/** A binary search for the last rebalance up to `untilMs`. */
+function findLastRebalanceMs(rebalances: readonly Rebalance[], untilMs: number): number {
+  let low = 0
+  let high = rebalances.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((rebalances[middle] as Rebalance).atMs <= untilMs) low = middle + 1
+    else high = middle
+  }
+  return low === 0 ? Number.NEGATIVE_INFINITY : (rebalances[low - 1] as Rebalance).atMs
+}

@@ -1,0 +1,79 @@
+// Reports records that a share group will not deliver again, because a member rejected them or they reached the delivery limit.
+// Example: a record is released in each of its five deliveries, and there is no dead-letter topic. That gives "1 record was dropped."
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
+import type { DroppedRecords } from '../../../../broker-core/kafka/model/records-in-flight.ts'
+import { plural } from '../../../shared/text/numbers.ts'
+import { countRunRecords } from '../../../contract/views/in-flight.ts'
+import type { GroupContext } from './group-context.ts'
+import type { Draft } from '../finding.ts'
+import { Harm } from '../harm.ts'
+import { formatSeconds } from '../wording.ts'
+import { groupDraft, formatPosition } from './group-draft.ts'
+import { recordAt } from './share-groups.ts'
+
+/** How many ranges of dropped records a leader remembers per partition. */
+const dropsKept = 20
+
+const dropKinds = {
+  lost: {
+    id: 'dead-letter-lost',
+    isLoss: true,
+    outcome: 'dropped and could not be dead-lettered',
+    cure: 'Make sure that the topic in errors.deadletterqueue.topic.name exists, has errors.deadletterqueue.group.enable=true, and accepts records of this size.',
+  },
+  failed: {
+    id: 'records-dropped',
+    isLoss: true,
+    outcome: 'dropped',
+    cure: 'Find out why the members fail. To keep track of such records, name a topic in errors.deadletterqueue.topic.name of the group.',
+  },
+  rejected: {
+    id: 'records-rejected',
+    isLoss: false,
+    outcome: 'rejected without a dead-letter topic',
+    cure: 'To keep track of such records, name a topic in errors.deadletterqueue.topic.name of the group.',
+  },
+  deadLettered: {
+    id: 'dead-letters',
+    isLoss: false,
+    outcome: 'sent to the dead-letter topic',
+    cure: 'Find out why the members fail, and replay what is still needed.',
+  },
+} as const
+
+function classifyDrop({ cause, deadLetter }: DroppedRecords): keyof typeof dropKinds {
+  if (deadLetter === 'none') return cause === 'rejected' ? 'rejected' : 'failed'
+  return deadLetter === 'lost' ? 'lost' : 'deadLettered'
+}
+
+function describeDropCause({ cause, deliveryCount }: DroppedRecords): string {
+  if (cause === 'rejected') return 'was rejected'
+  return `${cause === 'released' ? 'was released' : 'lost its lock'} in the last of its ${deliveryCount} deliveries,`
+}
+
+/** Reports recent drops, with one draft for each of the `dropKinds`. */
+export function checkDrops(context: GroupContext): Draft[] {
+  const { partitions = [], droppedWithinMs = 0 } = context.shareGroup ?? {}
+  const drops = partitions.flatMap(inFlight => {
+    const recentDrops = inFlight.dropped.filter(drop => drop.agoMs < droppedWithinMs)
+    return recentDrops.map(drop => ({ inFlight, drop }))
+  })
+  const byPartition = groupedBy(drops, it => it.inFlight)
+  // If all the drops that a leader keeps are recent, it may have forgotten further recent ones.
+  const mayBeMore = [...byPartition.values()].some(partitionDrops => partitionDrops.length >= dropsKept)
+  return [...groupedBy(drops, it => classifyDrop(it.drop))].map(([kind, dropsOfKind]) => {
+    const { inFlight, drop } = dropsOfKind.reduce((newest, it) => (it.drop.agoMs < newest.drop.agoMs ? it : newest))
+    const { outcome, isLoss, ...idAndCure } = dropKinds[kind]
+    const count = dropsOfKind.reduce((sum, it) => sum + countRunRecords(it.drop), 0)
+    const record = recordAt(inFlight, drop.lastOffset)
+    const memberIds = new Set(dropsOfKind.map(it => it.drop.memberId))
+    return groupDraft(context, {
+      ...idAndCure,
+      ...(isLoss ? { harm: Harm.fromState('records-lost', dropsOfKind) } : { level: 'hint' }),
+      sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
+      evidence: `${formatPosition(record)} ${describeDropCause(drop)} ${formatSeconds(drop.agoMs)} ago. It is not delivered to ${context.name} again.`,
+      members: context.members.filter(({ member }) => memberIds.has(member.memberId)),
+      records: [record],
+    })
+  })
+}

@@ -1,0 +1,44 @@
+// Sentences about a group's lag, shared by its findings and its headline.
+import { formatDuration } from '../../../shared/text/numbers.ts'
+import type { PartitionState } from './partition-state.ts'
+import type { GroupContext } from './group-context.ts'
+import { asSentence, joinSentences, countWithVerb } from '../wording.ts'
+import { formatWaiting } from './group-draft.ts'
+import { formatList } from '../../../shared/text/lists.ts'
+import { toPartitionLag } from '../../../contract/lag.ts'
+
+const isLagUnknown = (partition: PartitionState): boolean => toPartitionLag(partition).kind === 'unknown'
+export const hasUnknownLag = (partitions: readonly PartitionState[]): boolean => partitions.some(isLagUnknown)
+
+export function describeUnknownLag(partitions: readonly PartitionState[]): string {
+  const unknownPartitions = partitions.filter(isLagUnknown)
+  const names = formatList(unknownPartitions.map(it => it.name))
+  if (unknownPartitions.some(it => it.committed !== null || it.endOffset === null)) return `The lag of ${names} is unknown.`
+  const records = unknownPartitions.reduce((sum, it) => sum + (it.endOffset ?? 0) - (it.startOffset ?? 0), 0)
+  return `The lag of ${names} is unknown: ${countWithVerb(records, 'record', 'has', 'have')} no committed offset.`
+}
+
+/** Explains a lag that remains although no record is waiting. */
+export const explainEmptyLag = ({ partitions, waitingRecords }: GroupContext): string | false =>
+  waitingRecords === 0 &&
+  partitions.some(it => (it.lag ?? 0) > 0) &&
+  'Its lag consists of transaction markers or aborted records.'
+
+export function describeBacklog(context: GroupContext): string {
+  const { detail, partitions, waitingRecords } = context
+  if (waitingRecords === 0)
+    return joinSentences(
+      hasUnknownLag(partitions) ? describeUnknownLag(partitions) : 'No records are waiting.',
+      explainEmptyLag(context),
+    )
+  const ageMs = findOldestAgeMs(partitions) ?? detail.summary.lagMs
+  return asSentence(`${formatWaiting(partitions)}${ageMs === null ? '' : `, the oldest for ${formatDuration(ageMs)}`}`)
+}
+
+/** The age of the oldest waiting record. Undefined if no age is known. */
+function findOldestAgeMs(partitions: readonly PartitionState[]): number | undefined {
+  let oldestMs: number | undefined
+  for (const { waitingRecords, lagMs } of partitions)
+    if (waitingRecords > 0 && lagMs !== null && lagMs >= (oldestMs ?? 0)) oldestMs = lagMs
+  return oldestMs
+}

@@ -1,0 +1,110 @@
+// Works out how many records are waiting for a group in one partition, and for how long they have gone without a commit.
+// Example: a partition is committed at 90 and ends at 100, and has had lag without a commit for 40 s. It gets `nextOffset` 90,
+// `waitingRecords` 10 and `stalledMs` 40,000.
+import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
+import type { GroupPartition } from '../../../contract/views/groups.ts'
+import type { HeldPartition } from '../../../contract/views/transactions.ts'
+import { withEarlierProgress } from './earlier-history.ts'
+import type { GroupInput } from './group-input.ts'
+import type { PartitionIndex } from './partition-index.ts'
+import { GroupProgress, type PartitionProgress } from './progress.ts'
+import { indexAssigned, type MemberActivity } from './activity-index.ts'
+
+export interface PartitionState extends GroupPartition {
+  readonly name: string
+  /** The committed offset or, before the first commit, the first offset that the member received. */
+  readonly nextOffset: number
+  /** The lag, or 0 if only transaction markers follow. */
+  readonly waitingRecords: number
+  /** How long the current member has gone without committing the waiting records. */
+  readonly stalledMs: number
+  readonly progress: Readonly<PartitionProgress> | undefined
+  /** The open transaction that the group is waiting for in this partition. */
+  readonly openTransaction: HeldPartition | undefined
+}
+
+export function buildPartitionState(
+  partition: GroupPartition,
+  input: GroupInput,
+  groupProgress: GroupProgress,
+  activity: MemberActivity | undefined,
+  findHeld: PartitionIndex<HeldPartition>,
+): PartitionState {
+  const { asOfMs } = input.detail
+  const progress = findProgress(partition, input, groupProgress)
+
+  // Before the first commit, the lag counts from the first record that the member received.
+  const firstDelivery = partition.committed === null ? activity?.position(partition)?.firstDelivery : undefined
+  const nextOffset = partition.committed ?? firstDelivery?.offset ?? 0
+  const lag = firstDelivery ? Math.max(0, (partition.endOffset ?? 0) - nextOffset) : clampLag(partition)
+  const hasRecords = lag > 0 && (firstDelivery ? true : checkForRecords(partition, nextOffset, input))
+  // A single unchecked offset may be a transaction marker, which some libraries never commit.
+  const hasWorkToDo = hasRecords ?? lag > 1
+
+  const waitingSinceMs = progress?.waitingSinceMs ?? firstDelivery?.atMs ?? asOfMs
+  const stalledSinceMs = Math.max(waitingSinceMs, findConsumableSinceMs(partition, input, activity))
+  // A consumer that is known to use read_uncommitted is not blocked by transactions.
+  const mayAwaitTransaction = lag !== 0 && activity?.position(partition)?.isReadCommitted !== false
+  // The fields are copied one by one, because `...partition` would take several times as long as the rest of the diagnosis.
+  return {
+    topic: partition.topic,
+    partition: partition.partition,
+    committed: partition.committed,
+    startOffset: partition.startOffset,
+    endOffset: partition.endOffset,
+    lag: partition.lag,
+    lagMs: partition.lagMs,
+    memberId: partition.memberId,
+    metadata: partition.metadata,
+    name: partitionName(partition.topic, partition.partition),
+    nextOffset,
+    waitingRecords: hasRecords === false ? 0 : lag,
+    stalledMs: hasWorkToDo ? Math.max(0, asOfMs - stalledSinceMs) : 0,
+    progress,
+    openTransaction: mayAwaitTransaction ? findTransactionAhead(findHeld(partition), nextOffset, input) : undefined,
+  }
+}
+
+/** Records that were already waiting at the first sample may have waited for longer, which the client activity can tell. */
+function findProgress(
+  partition: GroupPartition,
+  { detail, clientActivity }: GroupInput,
+  groupProgress: GroupProgress,
+): PartitionState['progress'] {
+  const sampled = groupProgress.of(partition)
+  if (sampled === undefined || !clientActivity) return sampled
+  const wasWaitingAtFirstSample = sampled.waitingSinceMs === groupProgress.startedMs && !sampled.wasBlocked
+  return wasWaitingAtFirstSample ? withEarlierProgress(sampled, partition, detail, clientActivity) : sampled
+}
+
+/** False if only transaction markers and aborted records follow the offset. Undefined if that has not been checked. */
+const checkForRecords = ({ topic, partition }: GroupPartition, offset: number, input: GroupInput): boolean | undefined =>
+  input.hasRecordsFrom?.({ topic, partition, offset })
+
+/** A member can consume only once it has been assigned the partition, has restored its Streams state, and the computer is awake. */
+function findConsumableSinceMs(partition: GroupPartition, input: GroupInput, activity: MemberActivity | undefined): number {
+  const observedAssignment = activity && indexAssigned(activity.member)(partition)[0]
+  const assignedMs = observedAssignment?.sinceMs ?? input.rebalances?.at(-1)?.atMs ?? 0
+  return Math.max(assignedMs, activity?.restoredMs(partition) ?? 0, input.clientActivity?.resumedMs ?? 0)
+}
+
+/** Finds the open transaction that the group is waiting for. A group that has got past the last stable offset is not waiting. */
+function findTransactionAhead(
+  transactions: readonly HeldPartition[],
+  nextOffset: number,
+  { detail }: GroupInput,
+): HeldPartition | undefined {
+  return transactions.find(it => nextOffset <= it.lastStableOffset && it.waitingGroups.includes(detail.summary.group))
+}
+
+export const clampLag = ({ lag }: GroupPartition): number => Math.max(0, lag ?? 0)
+
+export const sumWaitingRecords = (partitions: readonly PartitionState[]): number =>
+  partitions.reduce((sum, it) => sum + it.waitingRecords, 0)
+export const sortByHighestLag = (partitions: readonly PartitionState[]): PartitionState[] =>
+  partitions.toSorted((one, other) => other.waitingRecords - one.waitingRecords)
+
+export function findHighestLag(partitions: readonly PartitionState[]): PartitionState | undefined {
+  if (partitions.length === 0) return undefined
+  return partitions.reduce((most, it) => (it.waitingRecords > most.waitingRecords ? it : most))
+}

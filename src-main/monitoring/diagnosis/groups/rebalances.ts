@@ -1,0 +1,97 @@
+// Reports rebalances that keep interrupting a group, or that one member is delaying. Each check returns drafts of findings.
+// Example: an instance crashes and restarts every minute, while the others keep running. That gives "billing keeps rebalancing."
+import type { Rebalance } from './group-input.ts'
+import type { GroupContext } from './group-context.ts'
+import { minStallThresholdMs } from './stalled-partitions.ts'
+import type { Draft } from '../finding.ts'
+import { formatSeconds, nameOrCount, distinct } from '../wording.ts'
+import { groupDraft } from './group-draft.ts'
+
+/** Churn means that members keep joining and leaving. It is looked for in this period. */
+export const churnWindowMs = 300_000
+/** A member that stays longer does not count as churn. */
+const shortStayMs = 120_000
+/** The number of consecutive short stays that count as churn. A deployment or a restart replaces each member only once. */
+const staysMin = 3
+/** Churn is over once no member has left for this long, and for twice the usual interval. */
+const calmAfterMinMs = 30_000
+
+/** Detects members that keep joining and leaving, interrupting the others each time. */
+export function checkChurn(context: GroupContext): Draft[] {
+  const { nowMs, rebalances = [] } = context
+  const recentRebalances = rebalances.filter(it => it.atMs > nowMs - churnWindowMs)
+  const stays = findShortStays(recentRebalances)
+  const firstStay = stays[0]
+  const lastStay = stays.at(-1)
+  if (firstStay === undefined || lastStay === undefined || stays.length < staysMin || context.members.length === 0) return []
+  const everyMs = (lastStay.untilMs - firstStay.untilMs) / (stays.length - 1)
+  const hasCalmedDown = nowMs - lastStay.untilMs > Math.max(calmAfterMinMs, 2 * everyMs)
+  if (hasCalmedDown) return []
+  const sinceFirstStay = recentRebalances.filter(it => it.atMs >= firstStay.fromMs)
+  const draft = groupDraft(context, {
+    id: 'rebalances-repeat',
+    role: 'symptom',
+    level: 'risk',
+    harmless: 'This is harmless if instances are started and stopped on purpose.',
+    sentence: `${context.name} keeps rebalancing.`,
+    evidence: `It rebalanced ${sinceFirstStay.length} times in ${formatSeconds(nowMs - firstStay.fromMs)}. The last time: ${sinceFirstStay.at(-1)?.reason}.`,
+    cure: 'Find out why members come and go: an application that restarts, a new consumer for each request, or a consumer that polls too late.',
+    sinceMs: firstStay.fromMs,
+  })
+  return [{ ...draft, clients: distinct(stays.map(it => it.clientId)) }]
+}
+
+/** The time between a member's joining and leaving. */
+interface Stay {
+  readonly clientId: string
+  readonly fromMs: number
+  readonly untilMs: number
+}
+
+/** Finds short memberships that follow each other without overlap. */
+function findShortStays(rebalances: readonly Rebalance[]): Stay[] {
+  const joinedMs = new Map<string, number>()
+  const stays: Stay[] = []
+  for (const { atMs, joined, left, membersAfter } of rebalances) {
+    // No member is interrupted if none remains, as when each test of a suite starts its own consumer.
+    const hasNoRemainingMember = membersAfter !== null && membersAfter <= joined.length
+    for (const { memberId, clientId } of hasNoRemainingMember ? [] : left) {
+      const fromMs = joinedMs.get(memberId)
+      const followsLastStay = fromMs !== undefined && fromMs >= (stays.at(-1)?.untilMs ?? 0)
+      if (followsLastStay && atMs - fromMs <= shortStayMs) stays.push({ clientId, fromMs, untilMs: atMs })
+    }
+    for (const { memberId } of joined) joinedMs.set(memberId, atMs)
+  }
+  return stays
+}
+
+/** In the classic protocol, consumption stops until every member has rejoined. */
+export function checkDelayedRebalance(context: GroupContext): Draft[] {
+  const { detail, nowMs, progress, members } = context
+  const waitedMs = nowMs - progress.settledSinceMs
+  // The detail can be newer than the last sample, and then `settledSinceMs` is the start of the previous state.
+  const isWaiting = detail.summary.state === 'PreparingRebalance' && progress.state === 'PreparingRebalance'
+  if (!isWaiting || waitedMs < minStallThresholdMs) return []
+  // These members are sending heartbeats, but have not sent their JoinGroup.
+  const lateMembers = members.filter(
+    ({ activity }) => activity?.member.joiningSinceMs === null && activity.member.counts.heartbeats.lastMs > 0,
+  )
+  const lateNames = lateMembers.map(it => it.name)
+  const awaitedMembers = lateMembers.length === 0 ? 'a member' : nameOrCount(lateNames, 'member')
+  return [
+    groupDraft(context, {
+      id: 'rebalance-held-up',
+      role: 'symptom',
+      level: 'risk',
+      harmless: 'This is harmless if it is finishing a long batch.',
+      sentence: `The rebalance of ${context.name} has waited ${formatSeconds(waitedMs)} for ${awaitedMembers}.`,
+      evidence:
+        lateMembers.length === 0
+          ? 'A member has not rejoined: it is busy with records, or it has exited without leaving the group.'
+          : 'A member rejoins only when it polls. Partitions that move are not consumed meanwhile.',
+      cure: 'Find out what keeps the member from polling.',
+      sinceMs: progress.settledSinceMs,
+      members: lateMembers,
+    }),
+  ]
+}
