@@ -36,16 +36,16 @@ export class ClusterOffsets {
   #cluster: ClusterMetadata | undefined
   #requestCount = 0
   /** The brokers that reported no partition in their last response. */
-  readonly #silentBrokers = new Set<number>()
-  /** Has one counter that stays at 0. Its rate is null until the recent polls span enough time for any rate to be known. */
-  readonly #polls = new RateWindow(pollWindowMs)
+  readonly #unresponsiveBrokers = new Set<number>()
+  /** Has only the times of the recent polls, and no counters. */
+  readonly #pollTimes = new RateWindow(pollWindowMs)
   /** The rate of each topic over the last minutes, for charts. */
   readonly #rateHistory = new TopicRateLines()
   /** The topics whose growth is ignored. Each entry lasts for the given number of further samples of its topic. */
   readonly #ignoredTopics = new Map<string, { samplesLeft: number }>()
 
-  /** `previousMs` is the time of the previous metadata, if that listed all topics. */
-  setMetadata(cluster: ClusterMetadata, previousMs?: number): void {
+  /** `lastFullListingMs` is when the previous metadata was read, if that had all topics. New topics were created after that time. */
+  setMetadata(cluster: ClusterMetadata, lastFullListingMs?: number): void {
     const isChanged = cluster.topics !== this.#cluster?.topics
     this.#cluster = cluster
     if (!isChanged) return
@@ -53,7 +53,7 @@ export class ClusterOffsets {
     for (const [name, metadata] of cluster.topics) {
       const knownTopic = this.topics.get(name)
       if (knownTopic?.metadata.topicId === metadata.topicId) knownTopic.metadata = metadata
-      else this.topics.set(name, new TopicOffsets(metadata, previousMs))
+      else this.topics.set(name, new TopicOffsets(metadata, lastFullListingMs))
     }
   }
 
@@ -77,15 +77,15 @@ export class ClusterOffsets {
         else respondingBrokers.add(leaderId)
       }
     }
-    for (const brokerId of brokersWithMissingOffsets) this.#silentBrokers.add(brokerId)
-    for (const brokerId of respondingBrokers) this.#silentBrokers.delete(brokerId)
+    for (const brokerId of brokersWithMissingOffsets) this.#unresponsiveBrokers.add(brokerId)
+    for (const brokerId of respondingBrokers) this.#unresponsiveBrokers.delete(brokerId)
   }
 
   /** Sums up the last known rate of each topic. Call it once per poll. */
   sumRates(atMs: number): ProduceRates {
-    const areRatesKnown = this.#countPoll(atMs)
+    this.#pollTimes.add(atMs, [])
     this.#rateHistory.add(atMs, this.topics)
-    if (!areRatesKnown) return { total: null, brokers: [] }
+    if (!this.#pollTimes.hasEnoughSamples) return { total: null, brokers: [] }
     const byBroker = new Map([...(this.#cluster?.brokers.keys() ?? [])].map(brokerId => [brokerId, 0]))
     let total = 0
     for (const { metadata, partitionRates, rate } of this.topics.values()) {
@@ -99,7 +99,7 @@ export class ClusterOffsets {
         total += perSecond
       }
     }
-    const respondingBrokers = [...byBroker].filter(([brokerId]) => !this.#silentBrokers.has(brokerId))
+    const respondingBrokers = [...byBroker].filter(([brokerId]) => !this.#unresponsiveBrokers.has(brokerId))
     return {
       total,
       brokers: respondingBrokers.map(([brokerId, recordsInPerSecond]) => ({
@@ -140,18 +140,11 @@ export class ClusterOffsets {
   }
 
   /** Returns the one object that all groups and members use for this partition, which saves memory. */
-  share({ topic, partition }: TopicPartition): TopicPartition {
+  intern({ topic, partition }: TopicPartition): TopicPartition {
     const knownTopic = this.topics.get(topic)
     return knownTopic !== undefined && partition >= 0 && partition < knownTopic.metadata.partitions.length
       ? knownTopic.partition(partition)
       : { topic, partition }
-  }
-
-  /** Notes the time of a poll, and returns whether the recent polls span enough time for a rate. */
-  #countPoll(atMs: number): boolean {
-    const counterIndex = 0
-    this.#polls.add(atMs, [0])
-    return this.#polls.perSecond(counterIndex) !== null
   }
 
   /** Returns whether the growth in this sample of the topic is ignored, and counts the sample. */

@@ -1,6 +1,6 @@
 // The sampler polls one cluster's metadata, end offsets and groups in the background. Every rate, lag and event in the app comes from it.
 // A small cluster is read completely in each poll. A large one has a traffic "budget" (`budget.isLimited`), so its groups and topics take
-// turns, and only some polls ("surveys") renew the totals. Those that the UI is showing (`onScreen`) are sampled first.
+// turns, and only some polls renew the totals. Those that the UI is showing (`onScreen`) are sampled first.
 // A `Watched` is a current value that can be followed, and a `Feed` is a stream of items that keeps its newest ones.
 import { setMaxListeners } from 'node:events'
 import type { Timers } from '../../broker-core/kafka/env/clock.ts'
@@ -125,14 +125,14 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     budget,
     onScreen,
     show,
-    surveyIntervalMs: () => poller.surveyIntervalMs,
+    surveyIntervalMs: () => poller.totalsIntervalMs,
     memberCount: group => rebalances.memberCount(group),
     description: rebalances.description,
     describedMs: rebalances.describedMs,
     describeSoon: rebalances.describeSoon,
     sampleSoon(name) {
       const group = groups.get(name)
-      if (group !== undefined) group.isAwaited = true
+      if (group !== undefined) group.isAwaitedByDiagnosis = true
     },
     recentRebalances: rebalances.recent,
     topic: topic => offsets.topics.get(topic),
@@ -219,6 +219,13 @@ export function pauseAfter(tookMs: number, isBackoffShort: boolean, intervalMs =
   return Math.min(pauseMaxMs, Math.max(intervalMs - tookMs, backoffMs))
 }
 
+function choosePauseMs({ budget, intervalMs }: ClusterPoller, tookMs: number, isFirstPoll: boolean): number {
+  // A large cluster's first poll has only read the names, so the user is still waiting for everything else.
+  if (isFirstPoll && budget.isLimited) return pollIntervalMs
+  const isBackoffShort = isFirstPoll || budget.isLimited
+  return pauseAfter(tookMs, isBackoffShort, intervalMs)
+}
+
 async function repeatPolls(poller: ClusterPoller, loop: PollLoop, options: SamplerOptions, signal: AbortSignal): Promise<void> {
   const { clock, timers, pause = (ms, wakeSignal) => pauseUntilWoken(timers, ms, wakeSignal) } = options
   for (let isFirst = true; !signal.aborted; isFirst = false) {
@@ -229,10 +236,7 @@ async function repeatPolls(poller: ClusterPoller, loop: PollLoop, options: Sampl
     for (const notify of [...loop.pollWaiters]) notify()
     const tookMs = clock.monotonicMs() - startMs
     const hasInjectedFaults = hadFaults || options.hasFaults?.() === true
-    // A large cluster's first poll has only read the names, so the user is still waiting for everything else.
-    const isStarting = isFirst && poller.budget.isLimited
-    const isBackoffShort = isFirst || poller.budget.isLimited
-    const pauseMs = hasInjectedFaults || isStarting ? pollIntervalMs : pauseAfter(tookMs, isBackoffShort, poller.intervalMs)
+    const pauseMs = hasInjectedFaults ? pollIntervalMs : choosePauseMs(poller, tookMs, isFirst)
     await pause(pauseMs, loop.wakeUp.signal)
   }
 }

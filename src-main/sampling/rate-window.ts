@@ -39,6 +39,13 @@ export class RateWindow {
     for (const row of this.#rows) row.fill(Number.NaN, firstCounterIndex + counter)
   }
 
+  /** Whether the samples span enough time for a rate. */
+  get hasEnoughSamples(): boolean {
+    const first = this.#rows[0]
+    const last = this.#rows.at(-1)
+    return first !== undefined && last !== undefined && readTimeMs(last) - readTimeMs(first) >= spanMinMs
+  }
+
   /** Never negative. Null until two samples are at least half a second apart. */
   perSecond(counter: number): number | null {
     const first = this.#rows.find(row => !Number.isNaN(readCounter(row, counter)))

@@ -27,25 +27,14 @@ export interface OverviewSources {
 /** Reads the current state of the cluster. Throws only if it cannot be reached at all. */
 export async function fetchClusterOverview(sources: OverviewSources): Promise<ClusterOverview> {
   const { client, facts: topicDetails, signal } = sources
-  /** What could not be read, with the reasons. */
-  const missing: string[] = []
-  // A log directory that was opened as a connection has no quorum, so a failed DescribeQuorum is expected there.
-  const isLogDirectory = sources.connection.kind === 'directory'
-  let isControllerIdReliable = isLogDirectory
-  const [{ topics }, clusterDescription, quorum] = await Promise.all([
+  const [{ topics }, clusterDescription, { quorum, isMetadataControllerReal, missing }] = await Promise.all([
     fetchAllTopics(client, { signal, timeoutMs: 10_000 }),
     describeCluster(client, { signal, timeoutMs: 10_000 }),
-    describeQuorum(client, { signal, timeoutMs: 3_000 }).catch((error: unknown) => {
-      if (!isLogDirectory && !isUnsupported(error)) missing.push(`quorum (${reasonOf(error)})`)
-      // A cluster without DescribeQuorum uses ZooKeeper, and its metadata names the real controller.
-      isControllerIdReliable ||= isUnsupported(error)
-      return null
-    }),
+    fetchQuorum(sources),
   ])
   await topicDetails.refresh(topics, cacheMaxAgeMs, detailsTimeoutMs)
   const { brokers: replicas, topicCount, internalTopicCount, partitionCount } = countReplicas(topics)
-  // In KRaft, the cluster metadata names any broker as the controller. Only the quorum knows the real one.
-  const controllerId = quorum?.leaderId ?? (isControllerIdReliable ? clusterDescription.controllerId : -1)
+  const controllerId = quorum?.leaderId ?? (isMetadataControllerReal ? clusterDescription.controllerId : -1)
   return {
     connection: sources.connection.id,
     asOfMs: sources.nowMs(),
@@ -59,6 +48,25 @@ export async function fetchClusterOverview(sources: OverviewSources): Promise<Cl
     internalTopicCount,
     partitionCount,
     missing: [...missing, ...topicDetails.missing],
+  }
+}
+
+interface QuorumResult {
+  readonly quorum: QuorumDescription | null
+  /** In KRaft, the cluster metadata names any broker as the controller. Only the quorum knows the real one. */
+  readonly isMetadataControllerReal: boolean
+  /** What could not be read, with the reason. */
+  readonly missing: readonly string[]
+}
+
+async function fetchQuorum({ client, connection, signal }: OverviewSources): Promise<QuorumResult> {
+  try {
+    return { quorum: await describeQuorum(client, { signal, timeoutMs: 3_000 }), isMetadataControllerReal: false, missing: [] }
+  } catch (error) {
+    // Neither a log directory that was opened as a connection nor a ZooKeeper cluster, which lacks DescribeQuorum, has a quorum.
+    const hasNoQuorum = connection.kind === 'directory' || isUnsupported(error)
+    if (hasNoQuorum) return { quorum: null, isMetadataControllerReal: true, missing: [] }
+    return { quorum: null, isMetadataControllerReal: false, missing: [`quorum (${reasonOf(error)})`] }
   }
 }
 

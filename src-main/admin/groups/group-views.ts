@@ -106,31 +106,14 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   const owners = indexOwners(description)
   const partitions = partitionsOfGroup.map(({ topic, partition }): GroupPartition => {
     const key = toPartitionKey(topic, partition)
-    const commit = commitsByPartition.get(key)
-    const committedOffset = commit === undefined || commit.offset < 0 ? null : commit.offset
-    const endOffset = endOffsets.get(key) ?? null
-    const startOffset = startOffsets.get(key) ?? null
-    const stall = sources.stalls.get(key)
-    const resumeOffset = findResumeOffset({ committed: committedOffset, startOffset })
-    // The end offsets were read after the committed ones, so a negative lag is real.
-    const offsetLag = committedOffset === null || endOffset === null ? null : endOffset - resumeOffset
-    // The broker reports a share group's lag itself. It can be lower, because records are acknowledged out of order.
-    const lag = offsetLag === null ? null : Math.min(offsetLag, commit?.shareLag ?? offsetLag)
-    const hasLag = lag !== null && lag > 0
-    const ageMs = hasLag ? estimateLagMs({ topic, partition, next: resumeOffset, endOffset }, ages) : null
-    const isStalled = hasLag && stall !== undefined && stall.offset === committedOffset
-    return {
-      topic,
-      partition,
-      committed: committedOffset,
-      startOffset,
-      endOffset,
-      lag,
-      lagMs: lag === 0 ? 0 : ageMs,
+    const state = {
+      commit: commitsByPartition.get(key),
+      startOffset: startOffsets.get(key) ?? null,
+      endOffset: endOffsets.get(key) ?? null,
       memberId: owners.get(key) ?? null,
-      metadata: commit === undefined || commit.metadata === '' ? null : commit.metadata,
-      stoodSinceMs: isStalled ? stall.fromMs : null,
+      stall: sources.stalls.get(key),
     }
+    return toGroupPartition({ topic, partition }, state, ages)
   })
   return {
     summary: summarizeFreshGroup(description, partitions, sources.lagTracker),
@@ -141,6 +124,42 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
     partitions,
     missing,
   }
+}
+
+interface PartitionState extends Pick<GroupPartition, 'startOffset' | 'endOffset' | 'memberId'> {
+  readonly commit: Committed | undefined
+  /** From the sampler's last poll, which may be older than `commit`. */
+  readonly stall: Stall | undefined
+}
+
+function toGroupPartition({ topic, partition }: TopicPartition, state: PartitionState, ages: SampledAges): GroupPartition {
+  const { commit, startOffset, endOffset, memberId, stall } = state
+  const committed = commit === undefined || commit.offset < 0 ? null : commit.offset
+  const resumeOffset = findResumeOffset({ committed, startOffset })
+  const lag = committed === null ? null : countLag(resumeOffset, state)
+  const hasLag = lag !== null && lag > 0
+  const ageMs = hasLag ? estimateLagMs({ topic, partition, next: resumeOffset, endOffset }, ages) : null
+  const isStillStalled = hasLag && stall !== undefined && stall.offset === committed
+  return {
+    topic,
+    partition,
+    committed,
+    startOffset,
+    endOffset,
+    lag,
+    lagMs: lag === 0 ? 0 : ageMs,
+    memberId,
+    metadata: commit === undefined || commit.metadata === '' ? null : commit.metadata,
+    stoodSinceMs: isStillStalled ? stall.fromMs : null,
+  }
+}
+
+/** Negative if the commit is past the end. That is no race, because the end offset was read after the committed one. */
+function countLag(resumeOffset: number, { commit, endOffset }: PartitionState): number | null {
+  if (endOffset === null) return null
+  const offsetLag = endOffset - resumeOffset
+  // The broker reports a share group's lag itself. It can be lower, because records are acknowledged out of order.
+  return Math.min(offsetLag, commit?.shareLag ?? offsetLag)
 }
 
 /** Returns the start or end offsets by partition key, and adds to `missing` what could not be read. */
@@ -160,7 +179,7 @@ async function fetchLogOffsets(
   })
   const failed = results.filter(it => it.error !== 'NONE')
   const names = formatList(failed.map(it => partitionName(it.topic, it.partition)))
-  // Errors of individual partitions are reported for the end offsets only.
+  // A partition usually fails both requests, so it is reported only for the end offsets.
   if (failed[0] !== undefined && at === 'latest') missing.push(`${offsetsLabel} of ${names} (${failed[0].error})`)
   return new Map(results.filter(it => it.error === 'NONE').map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
 }
@@ -201,36 +220,37 @@ function summarizeFreshGroup(
   const { groupId, state, type, protocolType, coordinatorId } = description
   const sampledSummary = summarizeGroup({ group: groupId, state, type, protocolType, coordinatorId, topics: [] }, lagTracker)
   const partitionsWithLag = partitions.filter(it => it.lag !== null)
-  const worstPartition = partitionsWithLag.reduce<GroupPartition | undefined>(
-    (highest, partition) => (nonNegativeLag(partition) > (highest?.lag ?? -1) ? partition : highest),
-    undefined,
-  )
   // An empty partition needs no commit, so it is not counted.
   const uncommittedCount = partitions.filter(it => it.committed === null && it.endOffset !== it.startOffset).length
   const lag = partitions.some(it => it.committed !== null) ? sumLags(partitions.map(toPartitionLag)) : unknownLag
   // A negative lag means that the committed offset is past the end offset.
   const partitionsWithinLog = partitionsWithLag.filter(it => (it.lag ?? 0) >= 0)
-  const recordsLostToRetention = partitionsWithLag.reduce(
-    (sum, it) => sum + Math.max(0, findResumeOffset(it) - (it.committed ?? 0)),
-    0,
-  )
   return {
     ...sampledSummary,
     ...(uncommittedCount > 0 && { uncommittedPartitions: uncommittedCount }),
     lagMs: lag.kind === 'unknown' ? null : findHighestAgeMs(partitionsWithinLog),
     secondsToCatchUp: secondsToCatchUp(lag, sampledSummary.lagGrowthPerSecond),
     pastEnd: summarizePastEnd(partitionsWithLag.map(it => ({ ...it, recordsPastEnd: Math.max(0, -(it.lag ?? 0)) }))),
-    removed: recordsLostToRetention,
+    removed: countRemovedRecords(partitionsWithLag),
     memberCount: description.members.length,
     topics: [...new Set(partitions.map(it => it.topic))],
     lag,
     totalLag: knownRecords(lag),
-    worstLag:
-      worstPartition === undefined
-        ? null
-        : { topic: worstPartition.topic, partition: worstPartition.partition, lag: nonNegativeLag(worstPartition) },
+    worstLag: findWorstLag(partitionsWithLag),
   }
 }
+
+function findWorstLag(partitions: readonly GroupPartition[]): GroupSummary['worstLag'] {
+  const worst = partitions.reduce<GroupPartition | undefined>(
+    (highest, partition) => (nonNegativeLag(partition) > (highest?.lag ?? -1) ? partition : highest),
+    undefined,
+  )
+  return worst === undefined ? null : { topic: worst.topic, partition: worst.partition, lag: nonNegativeLag(worst) }
+}
+
+/** Counts the records that retention deleted before the group consumed them. */
+const countRemovedRecords = (partitions: readonly GroupPartition[]): number =>
+  partitions.reduce((sum, it) => sum + Math.max(0, findResumeOffset(it) - (it.committed ?? 0)), 0)
 
 /** Where a consumer would resume, given that retention may have deleted the committed offset. */
 const findResumeOffset = ({ committed, startOffset }: Pick<GroupPartition, 'committed' | 'startOffset'>): number =>

@@ -1,8 +1,6 @@
 // Turns successive samples of a group's committed offsets and its topics' end offsets into its lag, rates and recent history.
 // Example: in 10 s, the committed offsets advance by 800 and the end offsets by 1,000 → 80 committed and 100 appended per second, so the
 // lag grows by 20 per second. `lag` counts records, and `lagMs` (the time lag) is the age of the oldest unconsumed record.
-// A "gap" is an interruption of the sampling, as when the computer sleeps. In a large cluster, the groups are sampled in turn, and a long
-// wait for a group's turn (`wasQueued`) is no gap.
 import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
 import { type Lag, knownRecords, secondsToCatchUp, sumLags, unknownLag } from '../../contract/lag.ts'
 import type { LagHistory, LagSample, PastEnd } from '../../contract/views/groups.ts'
@@ -24,7 +22,10 @@ import { gapAlwaysMs, RateWindow } from '../rate-window.ts'
 
 /** Rates are averages over this period. */
 const rateWindowMs = 10_000
-/** A longer interval between two samples is a gap, unless sampling is always that slow. Even a slow cluster is polled every 30 s. */
+/**
+ * A longer interval between two samples is a gap in the sampling, as when the computer sleeps, unless sampling is always that slow.
+ * Even a slow cluster is polled every 30 s.
+ */
 const gapMinMs = 10_000
 
 /** The totals of a group's last sample. */
@@ -33,7 +34,7 @@ export interface GroupTotals {
   readonly asOfMs: number | null
   /** The time since the sample before; Infinity if there was none. */
   readonly stepMs: number
-  /** True if the sampler was serving other groups during that time, so that it is no gap. */
+  /** True if the group spent that time waiting for its turn, as in a large cluster. A long interval is then no gap in the sampling. */
   readonly wasQueued: boolean
   /** The non-empty partitions of its topics that have no committed offset. Their lag is unknown. */
   readonly uncommitted: readonly TopicPartition[]
@@ -166,16 +167,19 @@ export class GroupLagTracker {
     const lags = sortedOffsets.map((it, index) =>
       computePartitionLag(atMs, it, ends, findAppendedAtMs(previous, previousLags[index], it)),
     )
-    const hasOtherPartitions = !areSamePartitions(previous.lags.partitions, lags)
     // Where possible, all groups share one object per partition, which saves memory.
-    const toSharedPartition = ends.share ?? toTopicPartition
-    const partitions = hasOtherPartitions ? lags.map(toSharedPartition) : previous.lags.partitions
-    if (hasOtherPartitions) this.#history.reorder(previous.lags.partitions, partitions)
-    const topics = hasOtherPartitions ? [...new Set(partitions.map(it => it.topic))] : previous.topics
+    const intern = ends.intern ?? toTopicPartition
+    const havePartitionsChanged = !areSamePartitions(previous.lags.partitions, lags)
+    const { partitions, topics } = havePartitionsChanged
+      ? this.#switchPartitions(lags.map(intern))
+      : { partitions: previous.lags.partitions, topics: previous.topics }
+
     const reset = this.#resets.between(previousLags, lags, { fromMs: this.#readAtMs, toMs: atMs })
     this.#readAtMs = atMs
-    this.#addToRates(atMs, lags, { hasOtherPartitions, reset, wasQueued: options.wasQueued === true })
-    const uncommitted = findUncommitted(lags, ends).map(toSharedPartition)
+    this.#addToRates(atMs, lags, { havePartitionsChanged, reset, wasQueued: options.wasQueued === true })
+
+    const uncommitted = findUncommitted(lags, ends).map(intern)
+    // The lag in a topic that the user may not describe is unknown, so the total is only a lower bound.
     const hasHiddenTopics = options.hiddenTopics?.some(topic => !topics.includes(topic)) === true
     const totals = { ...computeTotals(lags, uncommitted, this.#rates, hasHiddenTopics), ...this.#describeStep(atMs, options) }
     const topicRates = topics.map((_, index) => this.#rates.perSecond(counter.firstTopic + index))
@@ -184,7 +188,7 @@ export class GroupLagTracker {
       lags,
       options,
     )
-    return hasOtherPartitions ? undefined : sample
+    return havePartitionsChanged ? undefined : sample
   }
 
   /** Adds a sample in which the committed offsets could not be read. */
@@ -199,6 +203,12 @@ export class GroupLagTracker {
     )
   }
 
+  /** Rearranges the history for a new list of partitions, and returns that list with its topics. */
+  #switchPartitions(partitions: readonly TopicPartition[]) {
+    this.#history.reorder(this.#now.lags.partitions, partitions)
+    return { partitions, topics: [...new Set(partitions.map(it => it.topic))] }
+  }
+
   #describeStep(atMs: number, { wasQueued = false }: LagSampleOptions): Pick<GroupLag, 'asOfMs' | 'stepMs' | 'wasQueued'> {
     return { asOfMs: atMs, stepMs: atMs - (this.#now.asOfMs ?? Number.NEGATIVE_INFINITY), wasQueued }
   }
@@ -206,12 +216,12 @@ export class GroupLagTracker {
   #addToRates(
     atMs: number,
     lags: readonly PartitionLag[],
-    change: { hasOtherPartitions: boolean; reset: OffsetReset | null; wasQueued: boolean },
+    change: { havePartitionsChanged: boolean; reset: OffsetReset | null; wasQueued: boolean },
   ): void {
     const { reset } = change
     // The counters are sums over the partitions. They jump when a partition or its end offset appears or disappears, so the rates restart.
     const knownEndCount = lags.filter(it => it.endOffset !== null).length
-    if (change.hasOtherPartitions || knownEndCount !== this.#knownEndCount) this.#rates = new RateWindow(rateWindowMs)
+    if (change.havePartitionsChanged || knownEndCount !== this.#knownEndCount) this.#rates = new RateWindow(rateWindowMs)
     this.#knownEndCount = knownEndCount
     if (reset !== null) {
       this.#resetDistance += reset.forward - reset.back

@@ -29,7 +29,7 @@ export interface Ends {
   history(at: TopicPartition): (Pick<OffsetHistory, 'appendedAtMs'> & Partial<Pick<OffsetHistory, 'contradicts'>>) | undefined
   readonly partitionCount?: ((topic: string) => number) | undefined
   /** Returns the one object that all groups share for a partition, which saves memory. */
-  readonly share?: (at: TopicPartition) => TopicPartition
+  readonly intern?: (at: TopicPartition) => TopicPartition
   /** Details of the records that the group has not consumed. If absent, all logs are taken to start at offset 0. */
   readonly unread?: UnreadOffsets
 }
@@ -47,25 +47,15 @@ export interface UnreadOffsets {
 export function computePartitionLag(atMs: number, committed: Committed, ends: Ends, appendedAtMs?: number): PartitionLag {
   const { topic, partition, offset, shareLag } = committed
   const endOffset = ends.end(committed) ?? null
-  // The start offset only matters to a group that has not reached the end.
-  const isBeforeEnd = offset < (endOffset ?? 0)
-  const startOffset = isBeforeEnd && ends.unread !== undefined ? ends.unread.startOffset(committed) : 0
+  const startOffset = findRelevantStartOffset(committed, endOffset, ends)
   const nextOffset = Math.max(offset, startOffset ?? 0)
   // Without the start offset, deleted records would count as lag.
-  const isLagKnown = endOffset !== null && endOffset >= offset && startOffset !== undefined
-  const lag = isLagKnown ? Math.max(0, Math.min(endOffset - nextOffset, shareLag ?? Number.POSITIVE_INFINITY)) : null
-
-  const hasLag = lag !== null && lag > 0
-  const firstRecordOffset = hasLag ? (ends.unread?.pastMarkers(committed, nextOffset) ?? nextOffset) : nextOffset
-  const isBehind = hasLag && firstRecordOffset < (endOffset ?? 0)
-  // The time from an earlier sample only applies to the record at the committed offset.
-  const earlierResultMs = firstRecordOffset === offset ? appendedAtMs : undefined
-  const firstRecordAtMs = isBehind
-    ? findAppendedAtMs(committed, ends, { nextOffset, firstRecordOffset }, earlierResultMs)
-    : undefined
-  const ageMs = firstRecordAtMs === undefined ? null : Math.max(0, atMs - firstRecordAtMs)
+  const lag = startOffset === undefined ? null : countLag(committed, nextOffset, endOffset)
+  const waitingOffset = lag !== null && lag > 0 ? findWaitingOffset(committed, nextOffset, endOffset, ends) : undefined
+  const isBehind = waitingOffset !== undefined
+  const waitingSinceMs = isBehind ? findAppendedAtMs(committed, ends, { nextOffset, waitingOffset }, appendedAtMs) : undefined
+  const ageMs = waitingSinceMs === undefined ? null : Math.max(0, atMs - waitingSinceMs)
   const isCaughtUp = lag !== null && !isBehind
-
   return {
     topic,
     partition,
@@ -81,23 +71,50 @@ export function computePartitionLag(atMs: number, committed: Committed, ends: En
   }
 }
 
+/** The log start offset only matters to a group that has not reached the end, and counts as 0 otherwise. Undefined if it is unknown. */
+function findRelevantStartOffset(committed: Committed, endOffset: number | null, { unread }: Ends): number | undefined {
+  const isBeforeEnd = committed.offset < (endOffset ?? 0)
+  return isBeforeEnd && unread !== undefined ? unread.startOffset(committed) : 0
+}
+
+/** Null if the end offset is unknown, or if the commit is past it. */
+function countLag({ offset, shareLag }: Committed, nextOffset: number, endOffset: number | null): number | null {
+  const isCommitWithinLog = endOffset !== null && offset <= endOffset
+  if (!isCommitWithinLog) return null
+  // The broker reports a share group's lag itself. It can be lower, because records are acknowledged out of order.
+  return Math.max(0, Math.min(endOffset - nextOffset, shareLag ?? Number.POSITIVE_INFINITY))
+}
+
+/** Returns the offset of the first waiting record, or undefined if only transaction markers are left. */
+function findWaitingOffset(
+  at: TopicPartition,
+  nextOffset: number,
+  endOffset: number | null,
+  { unread }: Ends,
+): number | undefined {
+  const offsetAfterMarkers = unread?.pastMarkers(at, nextOffset) ?? nextOffset
+  return offsetAfterMarkers < (endOffset ?? 0) ? offsetAfterMarkers : undefined
+}
+
 /**
  * Returns when the first waiting record was appended, preferably from the sampled end offsets, and otherwise from its timestamp.
  * A timestamp is ignored if it is later than a sample that already had the record, because it would make a stuck group look as
  * if its records had just arrived.
  */
 function findAppendedAtMs(
-  at: TopicPartition,
+  at: Committed,
   ends: Ends,
-  { nextOffset, firstRecordOffset }: { readonly nextOffset: number; readonly firstRecordOffset: number },
-  earlierResultMs: number | undefined,
+  { nextOffset, waitingOffset }: { readonly nextOffset: number; readonly waitingOffset: number },
+  committedRecordAtMs: number | undefined,
 ): number | undefined {
   const history = ends.history(at)
-  const sampledMs = history?.appendedAtMs(at.partition, firstRecordOffset)
+  const sampledMs = history?.appendedAtMs(at.partition, waitingOffset)
   if (sampledMs !== undefined) return sampledMs
+  // The time from an earlier sample only applies to the record at the committed offset.
+  const earlierResultMs = waitingOffset === at.offset ? committedRecordAtMs : undefined
   const timestampMs = ends.unread?.timestampMs(at, nextOffset) ?? earlierResultMs
   if (timestampMs === undefined) return undefined
-  const isImplausible = history?.contradicts?.(at.partition, firstRecordOffset, timestampMs) === true
+  const isImplausible = history?.contradicts?.(at.partition, waitingOffset, timestampMs) === true
   return isImplausible ? undefined : timestampMs
 }
 

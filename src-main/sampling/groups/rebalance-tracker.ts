@@ -1,5 +1,5 @@
 // Detects rebalances by comparing consecutive descriptions of a group (its state, members and assignments). Describing all
-// groups in every poll would cost too much, so the tracker also chooses the groups to describe in each round, that is, in each call of `due`.
+// groups in every poll would cost too much, so the tracker also chooses the groups to describe after each poll.
 // Example: a group was stable with the members a and b, and is now stable with a, b and c. The result is one event, with the
 // partitions that moved and the reason "c joined (2 → 3 members)".
 import type { RebalanceEvent, RebalanceMember } from '../../contract/views/groups.ts'
@@ -18,8 +18,6 @@ const recentMax = 300
 /** An event lists at most this many moved partitions. */
 const movedMax = 100
 const memberNamesMax = 3
-/** The `lastDescribedRound` of a group that has not been described yet. */
-const neverDescribed = -1
 /** States of a rebalance that is not finished, so that the assignment is still changing. */
 const rebalancingStates: ReadonlySet<string> = new Set(['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling'])
 
@@ -35,9 +33,8 @@ interface GroupState {
   last: DescribedGroup | undefined
   /** Whether `describeSoon` was called since the last description. */
   isPrioritized: boolean
-  state: string
   rebalancingSinceMs: number | undefined
-  lastDescribedRound: number
+  lastDescribedRound: number | undefined
   /** The time of the last description. */
   describedMs: number | null
   recent: readonly RecentRebalance[] | undefined
@@ -46,13 +43,13 @@ interface GroupState {
 /** What the findings need to know about a rebalance. */
 type RecentRebalance = Pick<NoticedRebalance, 'atMs' | 'reason' | 'joined' | 'left' | 'membersAfter'>
 
-interface DueOptions<Group = GroupToDescribe> {
+interface RoundOptions<Group = GroupToDescribe> {
   /** The groups to choose from; all by default. */
   readonly candidates?: readonly Group[]
   /** Leaves out the groups that would only be described because it is their turn. */
   readonly isUrgentOnly?: boolean
-  /** Whether the user has the group's page open. Such groups come first. */
-  readonly isOpen?: (group: string) => boolean
+  /** Such groups come first in every round, for example because the user has their page open. */
+  readonly isAlwaysDue?: (group: string) => boolean
 }
 
 /** Remembers the members of each group and their partitions, and turns changes into events. Keeps one description per group. */
@@ -61,7 +58,7 @@ export interface RebalanceTracker {
    * Starts a round, and returns the groups to describe in it: those that have waited longest. A group that is rebalancing, or
    * was passed to `describeSoon`, counts as having waited longer. Groups that have become empty need no request, so they are all included.
    */
-  due<Group extends GroupToDescribe>(groups: readonly Group[], options?: DueOptions<Group>): readonly Group[]
+  startRound<Group extends GroupToDescribe>(groups: readonly Group[], options?: RoundOptions<Group>): readonly Group[]
   /** Stores a description, and emits an event if it shows that a rebalance has finished. */
   add(atMs: number, group: string, description: DescribedGroup): void
   /** The latest rebalances of all groups together. */
@@ -100,9 +97,7 @@ export function createRebalanceTracker(): RebalanceTracker {
     recent: group => groupStates.get(group)?.recent,
     memberCount(group) {
       const tracked = groupStates.get(group)
-      return tracked === undefined || tracked.lastDescribedRound === neverDescribed
-        ? null
-        : (tracked.lastStable?.members.length ?? null)
+      return tracked?.last === undefined ? null : (tracked.lastStable?.members.length ?? null)
     },
     description: group => groupStates.get(group)?.last,
     describedMs: group => groupStates.get(group)?.describedMs ?? null,
@@ -110,13 +105,14 @@ export function createRebalanceTracker(): RebalanceTracker {
       const tracked = groupStates.get(group)
       if (tracked !== undefined) tracked.isPrioritized = true
     },
-    due(groups, options = {}) {
+    startRound(groups, options = {}) {
       round += 1
+      // The caller passes the same array until a group is added or removed.
       if (groups !== listedGroups) syncGroupList(groups)
       const { candidates = groups } = options
       // A group that is still empty has not changed.
       const newlyEmptyGroups = candidates.filter(
-        it => it.state === 'Empty' && it.error === null && groupStates.get(it.group)?.state !== 'Empty',
+        it => it.state === 'Empty' && it.error === null && groupStates.get(it.group)?.last?.state !== 'Empty',
       )
       const score = (it: GroupToDescribe) => measureUrgency(it, groupStates.get(it.group) as GroupState, round, options)
       return [...takeHighest(candidates, describedPerRound, score), ...newlyEmptyGroups]
@@ -125,37 +121,47 @@ export function createRebalanceTracker(): RebalanceTracker {
       const tracked = groupStates.get(group)
       if (tracked === undefined) return
       const sinceMs = tracked.describedMs
-      Object.assign(tracked, {
-        last: description,
-        isPrioritized: false,
-        state: description.state,
-        lastDescribedRound: round,
-        describedMs: atMs,
-      })
+      tracked.last = description
+      tracked.isPrioritized = false
+      tracked.lastDescribedRound = round
+      tracked.describedMs = atMs
       if (rebalancingStates.has(description.state)) {
         tracked.rebalancingSinceMs ??= atMs
         return
       }
-      const unsettledMs = tracked.rebalancingSinceMs === undefined ? null : atMs - tracked.rebalancingSinceMs
-      const event = tracked.lastStable === undefined ? undefined : detectRebalance(tracked.lastStable, description)
-      tracked.lastStable = description
-      tracked.rebalancingSinceMs = undefined
-      if (event === undefined) return
-      events.push({ id: events.pushed + 1, atMs, sinceMs, group, unsettledMs, ...event })
-      const { reason, joined, left, membersAfter } = event
-      const earlierRebalances = tracked.recent?.filter(it => atMs - it.atMs < recentMs) ?? []
-      tracked.recent = [...earlierRebalances.slice(-(recentMax - 1)), { atMs, reason, joined, left, membersAfter }]
+      const rebalance = finishRebalance(tracked, description, atMs)
+      if (rebalance === undefined) return
+      events.push({ id: events.pushed + 1, atMs, sinceMs, group, ...rebalance })
+      rememberRebalance(tracked, atMs, rebalance)
     },
   }
+}
+
+/** Stores a description in which no rebalance is running, and returns what has changed since the previous such description. */
+function finishRebalance(
+  tracked: GroupState,
+  description: DescribedGroup,
+  atMs: number,
+): (Change & Pick<NoticedRebalance, 'unsettledMs'>) | undefined {
+  const { lastStable, rebalancingSinceMs } = tracked
+  tracked.lastStable = description
+  tracked.rebalancingSinceMs = undefined
+  const change = lastStable === undefined ? undefined : detectRebalance(lastStable, description)
+  if (change === undefined) return undefined
+  return { unsettledMs: rebalancingSinceMs === undefined ? null : atMs - rebalancingSinceMs, ...change }
+}
+
+function rememberRebalance(tracked: GroupState, atMs: number, { reason, joined, left, membersAfter }: Change): void {
+  const earlierRebalances = tracked.recent?.filter(it => atMs - it.atMs < recentMs) ?? []
+  tracked.recent = [...earlierRebalances.slice(-(recentMax - 1)), { atMs, reason, joined, left, membersAfter }]
 }
 
 const createGroupState = (lastStable: DescribedGroup | undefined): GroupState => ({
   lastStable,
   last: undefined,
   isPrioritized: false,
-  state: '',
   rebalancingSinceMs: undefined,
-  lastDescribedRound: neverDescribed,
+  lastDescribedRound: undefined,
   describedMs: null,
   recent: undefined,
 })
@@ -165,14 +171,15 @@ function measureUrgency(
   { group, state, error }: GroupToDescribe,
   tracked: GroupState,
   round: number,
-  options: DueOptions,
+  options: RoundOptions,
 ): number {
   if (error !== null || state === 'Empty') return 0
-  if (options.isOpen?.(group) === true) return Number.POSITIVE_INFINITY
-  const hasStateChanged = tracked.lastDescribedRound !== neverDescribed && tracked.state !== state
+  if (options.isAlwaysDue?.(group) === true) return Number.POSITIVE_INFINITY
+  const hasStateChanged = tracked.last !== undefined && tracked.last.state !== state
   const isStateChanging = rebalancingStates.has(state) || hasStateChanged
   if (options.isUrgentOnly === true && !isStateChanging && !tracked.isPrioritized) return 0
-  const waitedRounds = round - tracked.lastDescribedRound
+  // A group that was never described has waited longer than any other.
+  const waitedRounds = tracked.lastDescribedRound === undefined ? round + 1 : round - tracked.lastDescribedRound
   return waitedRounds * (isStateChanging ? priorityFactor : 1) * (tracked.isPrioritized ? priorityFactor : 1)
 }
 

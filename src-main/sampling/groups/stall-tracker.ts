@@ -36,6 +36,7 @@ const columnCount = Object.keys(column).length
 
 interface GroupWaits {
   readonly atMs: number
+  /** A compact table of numbers, with one row for each partition. */
   readonly rows: PartitionRows<Column>
   /** By row, how long records waited for each of the last commits. */
   readonly recentWaitsMs: (readonly number[] | undefined)[]
@@ -55,10 +56,7 @@ export function createStallTracker(): StallTracker {
       for (const [group, tracker] of groups) {
         const before = waitsByGroup.get(group)
         const hasNewSample = tracker.latest !== undefined && tracker.latest.atMs !== before?.atMs
-        if (hasNewSample) {
-          const onEnded = (row: number) => endedStalls.push(toStall(group, before as GroupWaits, row))
-          waitsByGroup.set(group, applySample(before, tracker, onEnded))
-        }
+        if (hasNewSample) waitsByGroup.set(group, applySample(group, before, tracker, endedStalls))
         // The waits of a healthy group that is only sampled rarely are not worth their memory.
         if (isKeepingUpInTurn(tracker.now)) waitsByGroup.delete(group)
       }
@@ -70,15 +68,19 @@ export function createStallTracker(): StallTracker {
   }
 }
 
-/** Returns the waits after a group's newest sample. `onEnded` is called with each row of `before` whose stall has ended. */
+/** Returns the waits after a group's newest sample, and adds the stalls that this sample ends to `endedStalls`. */
 function applySample(
+  group: string,
   before: GroupWaits | undefined,
   { latest, now }: GroupLagTracker,
-  onEnded: (row: number) => void,
+  endedStalls: Stall[],
 ): GroupWaits {
-  const atMs = now.asOfMs as number
   const isAfterGap = latest?.gapSinceMs !== undefined
-  const next: GroupWaits = { atMs, rows: new PartitionRows(now.lags.partitions, columnCount), recentWaitsMs: [] }
+  const next: GroupWaits = {
+    atMs: now.asOfMs as number,
+    rows: new PartitionRows(now.lags.partitions, columnCount),
+    recentWaitsMs: [],
+  }
   for (const [row, current] of now.lags.list().entries()) {
     const earlierRow = before?.rows.find(current, row) ?? -1
     initializeRow(next, row, current)
@@ -86,28 +88,30 @@ function applySample(
     const recentWaitsMs = before.recentWaitsMs[earlierRow]
     if (recentWaitsMs !== undefined) next.recentWaitsMs[row] = recentWaitsMs
 
-    const earlierOffset = before.rows.get(earlierRow, column.offset) as number
-    const isOffsetUnchanged = current.offset === earlierOffset && !isAfterGap
-    const isStillWaiting = current.isBehind && isWaiting(before, earlierRow)
-    const isLagUnknown = current.lag === null
-    if (isOffsetUnchanged && (isLagUnknown || isStillWaiting)) {
-      // The earlier wait continues, so it keeps its start.
+    if (!isAfterGap && isWaitUnchanged(before, earlierRow, current)) {
       next.rows.set(row, column.fromMs, before.rows.get(earlierRow, column.fromMs))
-      // A sample in which the lag is unknown neither extends a wait nor ends it.
-      if (isLagUnknown) next.rows.set(row, column.untilMs, before.rows.get(earlierRow, column.untilMs))
+      // A sample in which the lag is unknown does not extend the wait.
+      if (current.lag === null) next.rows.set(row, column.untilMs, before.rows.get(earlierRow, column.untilMs))
       continue
     }
-
-    // The earlier wait, if there was one, is over.
-    if (isStalled(before, earlierRow)) onEnded(earlierRow)
-    const waitedMs = measureWaitMs(before, earlierRow)
-    const hasCommitted = current.offset > earlierOffset && !isAfterGap
-    // A wait of zero says nothing about the commit interval if the samples are far apart.
-    const isWaitMeaningful = waitedMs > 0 || now.stepMs <= closeSamplesMs
-    if (hasCommitted && isWaitMeaningful)
-      next.recentWaitsMs[row] = (recentWaitsMs ?? []).slice(-(recentWaitsMax - 1)).concat(waitedMs)
+    if (isStalled(before, earlierRow)) endedStalls.push(toStall(group, before, earlierRow))
+    const hasCommitted = !isAfterGap && current.offset > readOffset(before, earlierRow)
+    if (hasCommitted) rememberWait(next, row, measureWaitMs(before, earlierRow), now.stepMs)
   }
   return next
+}
+
+/** Whether the current sample neither starts nor ends a wait. Without a commit, that includes a sample in which the lag is unknown. */
+function isWaitUnchanged(before: GroupWaits, row: number, current: PartitionLag): boolean {
+  if (current.offset !== readOffset(before, row)) return false
+  return current.lag === null || (current.isBehind && isWaiting(before, row))
+}
+
+/** Adds a wait that a commit has ended to the partition's recent ones. */
+function rememberWait({ recentWaitsMs }: GroupWaits, row: number, waitedMs: number, sampleIntervalMs: number): void {
+  // A wait of zero says nothing about the commit interval if the samples are far apart.
+  const isMeaningful = waitedMs > 0 || sampleIntervalMs <= closeSamplesMs
+  if (isMeaningful) recentWaitsMs[row] = (recentWaitsMs[row] ?? []).slice(-(recentWaitsMax - 1)).concat(waitedMs)
 }
 
 /** Writes the committed offset into a row, and starts a new wait if the partition has lag. */
@@ -116,6 +120,8 @@ function initializeRow({ atMs, rows }: GroupWaits, row: number, { offset, isBehi
   rows.set(row, column.fromMs, isBehind ? atMs : null)
   rows.set(row, column.untilMs, isBehind ? atMs : null)
 }
+
+const readOffset = ({ rows }: GroupWaits, row: number): number => rows.get(row, column.offset) as number
 
 const isWaiting = ({ rows }: GroupWaits, row: number): boolean => rows.get(row, column.fromMs) !== null
 

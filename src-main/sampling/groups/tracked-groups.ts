@@ -25,13 +25,13 @@ export class TrackedGroup implements SampledGroup {
   /** The number of committed offsets; undefined until a response has shown it. */
   committedCount: number | undefined
   /** True if another sample in a few seconds would tell the age of its lag. */
-  needsRecheck = false
+  needsSampleForLagAge = false
   /** True if a finding (a diagnosed problem) cannot be decided until the group's next sample. */
-  isAwaited = false
+  isAwaitedByDiagnosis = false
   /** The topics in its members' assignments that the cluster's metadata did not have. */
   hiddenTopics: readonly string[] | undefined
   /** True if the group has lag, and the timestamps of its next records may still have to be read. */
-  needsTimes = false
+  needsTimestamps = false
 
   constructor(group: string) {
     this.group = group

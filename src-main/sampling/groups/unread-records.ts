@@ -26,7 +26,7 @@ interface NextRecord {
   readonly retryAtMs?: number
 }
 
-export interface TimesRequest {
+export interface TimestampsRequest {
   readonly atMs: number
   /** The most important come first. */
   readonly groups: readonly TrackedGroup[]
@@ -60,8 +60,8 @@ export class UnreadRecords {
     return this.#find(at, offset)?.markersUpTo ?? offset
   }
 
-  /** Reads a few records. Groups that still lack some keep `needsTimes`, and get them in later polls. */
-  async readTimes(request: TimesRequest): Promise<void> {
+  /** Reads a few records. Groups that still lack some keep `needsTimestamps`, and get them in later polls. */
+  async readTimestamps(request: TimestampsRequest): Promise<void> {
     const { atMs, probe, signal, concurrency, mayRead } = request
     await mapConcurrently([...this.#chooseReads(request)], concurrency, async ([key, { group, at: partitionLag }]) => {
       if (!mayRead(group)) return
@@ -73,16 +73,16 @@ export class UnreadRecords {
       )
       setNewest(this.#nextRecords, key, nextRecord, this.entriesMax)
       // The result only counts from the group's next sample on.
-      group.needsRecheck = true
+      group.needsSampleForLagAge = true
     })
   }
 
-  /** Returns the reads for this poll, by cache key. Also updates `needsTimes` of each group that it checks. */
-  #chooseReads(request: TimesRequest): Map<string, { readonly group: TrackedGroup; readonly at: PartitionLag }> {
+  /** Returns the reads for this poll, by cache key. Also updates `needsTimestamps` of each group that it checks. */
+  #chooseReads(request: TimestampsRequest): Map<string, { readonly group: TrackedGroup; readonly at: PartitionLag }> {
     const reads = new Map<string, { readonly group: TrackedGroup; readonly at: PartitionLag }>()
     for (const group of request.groups.filter(request.mayRead)) {
       const unreadPartitions = group.lag.now.lags.list().filter(at => this.#needsRead(at, request))
-      group.needsTimes = unreadPartitions.length > 0
+      group.needsTimestamps = unreadPartitions.length > 0
       for (const at of unreadPartitions) {
         reads.set(this.#toKey(at, findNextOffset(at)), { group, at })
         if (reads.size === readsPerPoll) return reads
@@ -91,7 +91,7 @@ export class UnreadRecords {
     return reads
   }
 
-  #needsRead(partitionLag: PartitionLag, { atMs, markersAfterMs }: TimesRequest): boolean {
+  #needsRead(partitionLag: PartitionLag, { atMs, markersAfterMs }: TimestampsRequest): boolean {
     if (!partitionLag.isBehind) return false
     const nextOffset = findNextOffset(partitionLag)
     // Only a lag that has lasted is checked for markers. A busy group has a new offset in every poll, and would use up the read budget.

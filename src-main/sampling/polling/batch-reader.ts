@@ -1,9 +1,6 @@
-// Samples a batch of groups and topics: first the committed offsets, then the end offsets, then the start offsets that the lag
-// depends on. A lookup is one round of ListOffsets requests, for about 8,000 partitions at most. A coordinator is silent if it does not respond.
-// The lag is only right if the end offsets are read soon after the committed offsets, within the pairing window. In a long
-// batch, topics whose end offsets miss that window are late, and their groups are left for a later batch.
-// Example: a batch needs three lookups, and the window closes after the second. The groups that consume a topic of the third
-// lookup get no sample. An oversized group, whose topics alone fill a lookup, gets one anyway, because a later batch would be no faster.
+// Samples a batch of groups and topics: first the committed offsets, then the end offsets, then the start offsets that the lag depends on.
+// A lag is only right if the end offsets are read soon after the committed offsets. A background batch may need several rounds of
+// ListOffsets requests, so a `PairingWindow` decides which rounds are in time. Groups that depend on a later round wait for another batch.
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { comparePartitions, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Time } from '../../base/scheduling/time.ts'
@@ -22,9 +19,9 @@ import { toKnownOffset } from '../topics/topic-offsets.ts'
 import type { TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 import type { UnreadRecords } from '../groups/unread-records.ts'
 
-/** More partitions in one request to their leaders would block the process for too long. */
-const partitionsPerLookup = 8_000
-const startsMaxAgeMs = 10_000
+/** More partitions in one round of ListOffsets requests to their leaders would block the process for too long. */
+const partitionsPerRound = 8_000
+const startsRenewalMs = 10_000
 /** If a start offset cannot be renewed for this long, the lag that depends on it is unknown. */
 const startsValidMs = 60_000
 
@@ -45,14 +42,13 @@ export interface ReadOptions {
   readonly signal: AbortSignal
   /** A group with more committed offsets is left for a later batch. */
   readonly offsetsMax?: number
-  /** True if the batch may take long. The pairing window then applies, and the samples get the time of the committed offsets. */
-  readonly isLong?: boolean
+  /** A background batch may take long. The pairing window then applies, and the samples get the time of the committed offsets. */
+  readonly isBackground?: boolean
 }
 
 export interface SampledBatch {
   readonly atMs: number
-  /** The coordinators that did not respond. */
-  readonly silent: readonly number[]
+  readonly unresponsiveCoordinators: readonly number[]
 }
 
 type EndsByTopic = EndsResponse['ends']
@@ -64,12 +60,12 @@ interface GroupResult {
 
 interface EndsRequest {
   readonly topics: ReadonlySet<string>
-  /** These topics are not requested once the pairing window has no room for another lookup. */
+  /** These topics are not requested once the pairing window has no room for another round. */
   readonly skippableTopics: ReadonlySet<string>
   readonly window: PairingWindow | undefined
 }
 
-interface FoundEnds {
+interface FetchedEnds {
   /** The time of the last response. */
   readonly atMs: number
   readonly ends: EndsByTopic
@@ -97,6 +93,26 @@ function indexEnds(topics: readonly TopicMetadata[], endOffsets: readonly number
   return new Map(topics.map(({ name, partitions }) => [name, partitions.map(takeEnd)]))
 }
 
+/** The groups in `mustSample` get their end offsets even after the window has closed. */
+function planEndsRequest(
+  batch: Batch,
+  groupResults: readonly GroupResult[],
+  mustSample: readonly GroupResult[],
+  window: PairingWindow | undefined,
+): EndsRequest {
+  const consumedTopics = listTopics(groupResults)
+  const skippableTopics = new Set(consumedTopics)
+  for (const topic of listTopics(mustSample)) skippableTopics.delete(topic)
+  // The topics are in the order of their groups, so that the first round completes the first groups.
+  return { topics: new Set([...consumedTopics, ...batch.topics]), skippableTopics, window }
+}
+
+const hasLateEnds = (result: GroupResult, { lateTopics }: FetchedEnds): boolean =>
+  listCommitted(result).some(({ topic }) => lateTopics.has(topic))
+
+const listUnresponsiveCoordinators = (results: readonly GroupResult[]): number[] =>
+  results.filter(it => it.result.kind === 'silent').flatMap(it => it.group.coordinatorId ?? [])
+
 export class BatchReader {
   readonly #targets: BatchTargets
   readonly #window: PairingWindow
@@ -109,24 +125,18 @@ export class BatchReader {
   async read(batch: Batch, options: ReadOptions): Promise<SampledBatch> {
     const { clock, offsets } = this.#targets
     const requestNumber = offsets.nextRequestNumber()
-    const window = options.isLong === true && batch.groups.length > 0 ? this.#window : undefined
+    const window = options.isBackground === true && batch.groups.length > 0 ? this.#window : undefined
     window?.open()
     const groupResults = await this.#readCommitted(batch.groups, options)
     const committedAtMs = clock.nowMs()
 
-    const oversizedGroups = window === undefined ? [] : groupResults.filter(result => this.#isOversized(result))
-    const consumedTopics = listTopics(groupResults)
-    // The topics are in the order of their groups, so that the first lookup completes the first groups.
-    const topics = new Set([...consumedTopics, ...batch.topics])
-    const skippableTopics = new Set(consumedTopics)
-    for (const topic of listTopics(oversizedGroups)) skippableTopics.delete(topic)
-    const foundEnds = await this.#readEnds({ topics, skippableTopics, window }, options)
+    const mustSample = window === undefined ? [] : groupResults.filter(result => this.#fillsWholeRound(result))
+    const fetchedEnds = await this.#readEnds(planEndsRequest(batch, groupResults, mustSample, window), options)
+    const usableResults = groupResults.filter(it => mustSample.includes(it) || !hasLateEnds(it, fetchedEnds))
 
-    const hasLateEnds = (result: GroupResult) => listCommitted(result).some(({ topic }) => foundEnds.lateTopics.has(topic))
-    const usableResults = groupResults.filter(it => oversizedGroups.includes(it) || !hasLateEnds(it))
     const committed = usableResults.map(listCommitted)
-    const atMs = options.isLong === true ? committedAtMs : foundEnds.atMs
-    const ends = this.#viewEnds(atMs, foundEnds.ends)
+    const atMs = options.isBackground === true ? committedAtMs : fetchedEnds.atMs
+    const ends = this.#createLogsView(atMs, fetchedEnds.ends)
     await this.readStarts(await this.#findDueStarts(committed, ends, atMs), options)
 
     const pauseIfDue = createTimeSlicer(this.#targets)
@@ -134,15 +144,14 @@ export class BatchReader {
       // Another batch may have sampled the group in the meantime.
       const isNewestSample = group.requestNumber < requestNumber
       if (isNewestSample) this.#addSample(group, result, atMs, ends)
-      if (options.isLong === true) await pauseIfDue()
+      if (options.isBackground === true) await pauseIfDue()
     }
-    const withoutResponse = usableResults.filter(it => it.result.kind === 'silent')
-    return { atMs, silent: withoutResponse.flatMap(it => it.group.coordinatorId ?? []) }
+    return { atMs, unresponsiveCoordinators: listUnresponsiveCoordinators(usableResults) }
   }
 
   /** Records that the groups could not be read. */
   fail(groups: readonly TrackedGroup[], atMs: number): void {
-    const ends = this.#viewEnds(atMs, new Map())
+    const ends = this.#createLogsView(atMs, new Map())
     for (const group of groups) this.#addSample(group, { kind: 'silent' }, atMs, ends)
   }
 
@@ -152,11 +161,11 @@ export class BatchReader {
     { probe, signal }: Pick<ReadOptions, 'probe' | 'signal'>,
   ): Promise<void> {
     const { clock, offsets } = this.#targets
-    for (let from = 0; from < partitions.length; from += partitionsPerLookup) {
-      const lookup = partitions.slice(from, from + partitionsPerLookup)
-      const starts = await probe.starts(lookup, signal).catch(() => [])
+    for (let from = 0; from < partitions.length; from += partitionsPerRound) {
+      const roundPartitions = partitions.slice(from, from + partitionsPerRound)
+      const starts = await probe.starts(roundPartitions, signal).catch(() => [])
       const atMs = clock.nowMs()
-      for (const [index, { topic, partition }] of lookup.entries()) {
+      for (const [index, { topic, partition }] of roundPartitions.entries()) {
         const start = starts[index] ?? Number.NaN
         if (!Number.isNaN(start)) offsets.topics.get(topic)?.setStart(partition, start, atMs)
       }
@@ -178,20 +187,20 @@ export class BatchReader {
     })
   }
 
-  /** Whether the group's topics alone fill a lookup. */
-  #isOversized(result: GroupResult): boolean {
+  /** A group whose topics alone fill a round is sampled even if its end offsets are late, because another batch would be no faster. */
+  #fillsWholeRound(result: GroupResult): boolean {
     let partitions = 0
     for (const topic of listTopics([result]))
       partitions += this.#targets.offsets.topics.get(topic)?.metadata.partitions.length ?? 0
-    return partitions >= partitionsPerLookup
+    return partitions >= partitionsPerRound
   }
 
-  async #readEnds({ topics: names, skippableTopics, window }: EndsRequest, { probe, signal }: ReadOptions): Promise<FoundEnds> {
+  async #readEnds({ topics: names, skippableTopics, window }: EndsRequest, { probe, signal }: ReadOptions): Promise<FetchedEnds> {
     const { clock, offsets, wasQueuedSince } = this.#targets
     const endsByTopic = new Map<string, readonly number[]>()
     let atMs = clock.nowMs()
     const lateTopics = new Set<string>()
-    for (const plannedTopics of this.#splitIntoLookups(names)) {
+    for (const plannedTopics of this.#splitIntoRounds(names)) {
       const hasRoom = window?.hasRoom ?? true
       const topics = hasRoom ? plannedTopics : plannedTopics.filter(({ name }) => !skippableTopics.has(name))
       const requestNumber = offsets.nextRequestNumber()
@@ -209,20 +218,20 @@ export class BatchReader {
     return { atMs, ends: endsByTopic, lateTopics }
   }
 
-  #splitIntoLookups(names: ReadonlySet<string>): TopicMetadata[][] {
-    const lookups: TopicMetadata[][] = []
-    let partitionsInLookup = 0
+  #splitIntoRounds(names: ReadonlySet<string>): TopicMetadata[][] {
+    const rounds: TopicMetadata[][] = []
+    let partitionsInRound = 0
     for (const name of names) {
       const metadata = this.#targets.offsets.topics.get(name)?.metadata
       if (metadata === undefined) continue
-      if (lookups.length === 0 || partitionsInLookup >= partitionsPerLookup) {
-        lookups.push([])
-        partitionsInLookup = 0
+      if (rounds.length === 0 || partitionsInRound >= partitionsPerRound) {
+        rounds.push([])
+        partitionsInRound = 0
       }
-      lookups.at(-1)?.push(metadata)
-      partitionsInLookup += metadata.partitions.length
+      rounds.at(-1)?.push(metadata)
+      partitionsInRound += metadata.partitions.length
     }
-    return lookups
+    return rounds
   }
 
   /** The partitions in which a group has lag or no commit, unless their start offset is recent. */
@@ -233,7 +242,7 @@ export class BatchReader {
       const topic = offsets.topics.get(at.topic)
       const end = ends.end(at)
       if (topic === undefined || end === undefined) return
-      const isRecent = Math.abs(atMs - (topic.startAsOfMs(at.partition) ?? Number.NEGATIVE_INFINITY)) < startsMaxAgeMs
+      const isRecent = Math.abs(atMs - (topic.startAsOfMs(at.partition) ?? Number.NEGATIVE_INFINITY)) < startsRenewalMs
       // A start offset beyond the end belongs to a log that has since been replaced.
       const isStartBeyondEnd = (topic.start(at.partition) ?? 0) > end
       if (!isRecent || isStartBeyondEnd) duePartitions.add(topic.partition(at.partition))
@@ -251,13 +260,13 @@ export class BatchReader {
    * Returns what the lag calculation needs to know about the logs. It uses the end offsets of this batch, because another batch
    * may replace those in `offsets` before their start offsets are read.
    */
-  #viewEnds(atMs: number, ends: EndsByTopic): Ends {
+  #createLogsView(atMs: number, ends: EndsByTopic): Ends {
     const { offsets, unread } = this.#targets
     return {
       end: at => toKnownOffset(ends.get(at.topic)?.[at.partition]),
       history: at => offsets.topics.get(at.topic)?.history,
       partitionCount: topic => offsets.topics.get(topic)?.metadata.partitions.length ?? 0,
-      share: at => offsets.share(at),
+      intern: at => offsets.intern(at),
       unread: {
         startOffset: at => offsets.topics.get(at.topic)?.start(at.partition, atMs - startsValidMs),
         timestampMs: (at, offset) => unread.timestampMs(at, offset),
@@ -266,7 +275,6 @@ export class BatchReader {
     }
   }
 
-  /** Adds the result to the group's lag, and updates the flags that decide what is read next for the group. */
   #addSample(group: TrackedGroup, result: CommittedResult, atMs: number, ends: Ends): void {
     const { clock, groups, offsets, resets, wasQueuedSince, isThinned } = this.#targets
     const { asOfMs: previousMs } = group.lag.now
@@ -279,15 +287,22 @@ export class BatchReader {
       if (result.kind === 'offsets') lag.add(atMs, result.committed, ends, options)
       else lag.addFailure(atMs, options)
     })
+    // Without a response from the coordinator ('silent'), the last error may still apply.
     if (result.kind !== 'silent') group.error = result.kind === 'error' ? result.reason : null
     group.requestNumber = offsets.nextRequestNumber()
-    const { lag, lagMs, stepMs, reset } = group.lag.now
-    group.isAwaited = false
-    const hasLag = (knownRecords(lag) ?? 0) > 0
-    group.needsTimes = hasLag
-    // If the age of the lag is unknown because the last two samples are far apart, another sample soon can tell it.
-    const areSamplesDistant = stepMs > closeSamplesMs
-    group.needsRecheck = hasLag && lagMs === null && areSamplesDistant && group.state !== 'Empty'
+    updateSchedulingFlags(group)
+    const { reset } = group.lag.now
     if (reset !== null) resets.push({ ...reset, group: group.group, atMs, sinceMs: previousMs ?? atMs })
   }
+}
+
+/** Decides from a group's new sample what has to be read next for it. */
+function updateSchedulingFlags(group: TrackedGroup): void {
+  const { lag, lagMs, stepMs } = group.lag.now
+  const hasLag = (knownRecords(lag) ?? 0) > 0
+  group.isAwaitedByDiagnosis = false
+  group.needsTimestamps = hasLag
+  // If the age of the lag is unknown because the last two samples are far apart, another sample soon can tell it.
+  const areSamplesDistant = stepMs > closeSamplesMs
+  group.needsSampleForLagAge = hasLag && lagMs === null && areSamplesDistant && group.state !== 'Empty'
 }

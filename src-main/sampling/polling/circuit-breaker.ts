@@ -1,5 +1,5 @@
-// Keeps one unresponsive broker from delaying a whole poll. A broker is silent from the moment that a request to it times out,
-// until it responds again. Meanwhile, requests to it fail at once.
+// Keeps one unresponsive broker from delaying a whole poll. Once a request to it has timed out, further requests fail
+// at once until it responds again.
 // Example: broker 2 freezes. The first request to it fails after the timeout, and those of later polls fail immediately. One
 // request at a time is still sent, and the first response marks the broker as responsive.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -20,8 +20,8 @@ interface BrokerState {
   readonly responseTimesMs: Map<string, number>
   inFlight: number
   receivedBytes: number
-  isSilent: boolean
-  silentAtMs?: number
+  isUnresponsive: boolean
+  lastTimeoutAtMs?: number
 }
 
 export interface CircuitBreaker {
@@ -29,18 +29,18 @@ export interface CircuitBreaker {
    * Wraps the client so that requests to an unresponsive broker fail immediately with TIMED_OUT. One request stays in flight, and its
    * response marks the broker as responsive again.
    */
-  skipping(client: KafkaClient): KafkaClient
+  failingFast(client: KafkaClient): KafkaClient
   /** Whether this broker is not responding to group requests. */
-  isCoordinatorSilent(brokerId: number): boolean
+  isCoordinatorUnresponsive(brokerId: number): boolean
   /**
    * Shortens the retry period after a broker was unresponsive. Leaders and coordinators are moving then, and the next poll retries anyway.
    */
-  retryForMs(client: KafkaClient, usualMs: number): number
+  chooseRetryMs(client: KafkaClient, usualMs: number): number
   readonly receivedBytes: number
 }
 
 /**
- * A request times out after the base timeout plus twice the broker's last response time, so that a slow broker does not count as silent.
+ * A request times out after the base timeout plus twice the broker's last response time, so that a slow broker is not skipped.
  */
 export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBreaker {
   const statesByConnection = new Map<string, BrokerState>()
@@ -51,7 +51,7 @@ export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBr
       responseTimesMs: new Map(),
       inFlight: 0,
       receivedBytes: 0,
-      isSilent: false,
+      isUnresponsive: false,
     }
     statesByConnection.set(key, state)
     return state
@@ -60,13 +60,13 @@ export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBr
     get receivedBytes() {
       return [...statesByConnection.values()].reduce((bytes, state) => bytes + state.receivedBytes, 0)
     },
-    isCoordinatorSilent: nodeId => getState(toKey({ to: 'broker', nodeId }, 'OffsetFetch')).isSilent,
-    retryForMs({ env }, usualMs) {
+    isCoordinatorUnresponsive: nodeId => getState(toKey({ to: 'broker', nodeId }, 'OffsetFetch')).isUnresponsive,
+    chooseRetryMs({ env }, usualMs) {
       const sinceMs = env.clock.monotonicMs() - recoveryPeriodMs
-      const wasRecentlySilent = ({ silentAtMs }: BrokerState) => silentAtMs !== undefined && silentAtMs > sinceMs
-      return [...statesByConnection.values()].some(wasRecentlySilent) ? recoveryRetryMs : usualMs
+      const hasRecentTimeout = ({ lastTimeoutAtMs }: BrokerState) => lastTimeoutAtMs !== undefined && lastTimeoutAtMs > sinceMs
+      return [...statesByConnection.values()].some(hasRecentTimeout) ? recoveryRetryMs : usualMs
     },
-    skipping: client =>
+    failingFast: client =>
       withSend(client, (api, body, to, options) => {
         const state = getState(toKey(to, api.name))
         const onBytes: OnBytes = (bytes, direction) => {
@@ -85,7 +85,7 @@ interface TimedRequest {
   readonly baseTimeoutMs: number
 }
 
-/** Sends a request unless the broker is silent, and updates `state` with the outcome. */
+/** Sends a request unless the broker is unresponsive, and updates `state` with the outcome. */
 function sendWithTimeout<T>(
   { env }: KafkaClient,
   state: BrokerState,
@@ -93,25 +93,25 @@ function sendWithTimeout<T>(
   send: () => Promise<T>,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
-    const failAsSilent = () => {
-      state.isSilent = true
-      state.silentAtMs = env.clock.monotonicMs()
+    const failWithTimeout = () => {
+      state.isUnresponsive = true
+      state.lastTimeoutAtMs = env.clock.monotonicMs()
       reject(new KafkaClientError('TIMED_OUT', { api }, 'it is silent'))
     }
-    if (state.isSilent) {
-      failAsSilent()
+    if (state.isUnresponsive) {
+      failWithTimeout()
       // The caller has its error. The request is only sent if no other one is in flight, to notice when the broker responds again.
       if (state.inFlight > 0) return
     }
     const sentAtMs = env.clock.monotonicMs()
     const timeoutMs = baseTimeoutMs + 2 * (state.responseTimesMs.get(api) ?? 0)
     const timeout = { timers: env.timers, timeoutMs, countBytes: () => state.receivedBytes }
-    const cancelTimer = afterStandstill(timeout, progressBytesMin, failAsSilent)
+    const cancelTimer = afterStandstill(timeout, progressBytesMin, failWithTimeout)
     const finishRequest = ({ hasResponded }: { readonly hasResponded: boolean }) => {
       cancelTimer()
       state.inFlight--
       if (!hasResponded) return
-      state.isSilent = false
+      state.isUnresponsive = false
       state.responseTimesMs.set(api, env.clock.monotonicMs() - sentAtMs)
     }
     state.inFlight++

@@ -1,9 +1,6 @@
-// Polls a cluster for its topics, groups and offsets, and publishes the results. In a small cluster, each poll reads
-// everything. A large cluster (`budget.isLimited`) has a traffic budget, so the work is split:
-// - A poll reads only the groups and topics on screen. One is "open" if the user is on its page, and not just seeing it in a list.
-// - A survey is a poll that also reads the groups with the worst lag, and recomputes the totals. In a small cluster, every poll is one.
-// - A turn is a batch of the other groups and topics, which is read in the background.
-// A standstill timeout only expires if next to nothing is transferred, so that a large response can cross a slow link.
+// Polls a cluster for its topics, groups and offsets, and publishes the results. In a small cluster, each poll reads everything and
+// renews the cluster's totals. A large cluster (`budget.isLimited`) has a traffic budget: a poll reads little more than what is on
+// screen, only some polls renew the totals, and the other groups and topics are read in background batches.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { pauseUnlessAborted, type Time } from '../../base/scheduling/time.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
@@ -11,7 +8,7 @@ import { feed, watched } from '../../base/scheduling/watch.ts'
 import type { Failure } from '../../contract/failure.ts'
 import { knownRecords, type Lag, unknownLag } from '../../contract/lag.ts'
 import type { ClusterEvent, RateSample } from '../../contract/views/cluster.ts'
-import { BatchReader } from './batch-reader.ts'
+import { BatchReader, type SampledBatch } from './batch-reader.ts'
 import { clusterStopped, diffCluster } from '../cluster-changes.ts'
 import { ClusterOffsets } from '../cluster-offsets.ts'
 import {
@@ -45,14 +42,14 @@ const eventsMax = 1_000
 const liveHistoryNumbersMax = 4_000_000
 /** The memory that a sample needs besides one number for each partition, in the same unit. */
 const sampleOverheadNumbers = 27
-/** In a large cluster, each poll requests the metadata of an open topic, unless it has more partitions than this. */
+/** In a large cluster, each poll requests the metadata of a topic whose page is open, unless it has more partitions than this. */
 const refreshedPartitionsMax = 200
-/** The longest interval between polls while no group or topic is open. It suffices for lists, and to notice a broker that has gone. */
+/** The longest interval between polls while no page of a group or topic is open. It suffices for lists, and to notice a lost broker. */
 const quietIntervalMaxMs = 6_000
-/** After a turn, listeners are notified of this many groups at a time. */
+/** After a background batch, listeners are notified of this many groups at a time. */
 const groupsPerSlice = 50
-/** A slow broker may take this long for its part of a turn. */
-const turnTimeoutMs = 60_000
+/** A slow broker may take this long for its part of a background batch. */
+const backgroundTimeoutMs = 60_000
 /** The `asOfMs` of a cluster before its first successful poll. */
 const neverPolledMs = 0
 
@@ -90,11 +87,10 @@ export class ClusterPoller {
   readonly #schedule: Schedule
   readonly #lister: GroupLister
   readonly #followUps: FollowUps
-  /** The start of the current run of successful polls without a gap. */
-  #watchedSinceMs = 0
+  #pollingWithoutGapSinceMs = 0
   #areHistoriesLarge = false
-  #isReadingTurns = false
-  #surveyedAtMs = Number.NEGATIVE_INFINITY
+  #isReadingInBackground = false
+  #totalsRenewedAtMs = Number.NEGATIVE_INFINITY
 
   constructor(options: PollerOptions, stopped: AbortSignal) {
     const { probe, clock, timers, budget = new PollingBudget(clock) } = options
@@ -116,26 +112,26 @@ export class ClusterPoller {
       clock,
       timers,
       // Waiting for a turn does not count as a gap in the sampling.
-      wasQueuedSince: asOfMs => budget.isLimited && asOfMs >= this.#watchedSinceMs && !this.#isAfterGap(),
+      wasQueuedSince: asOfMs => budget.isLimited && asOfMs >= this.#pollingWithoutGapSinceMs && !this.#isAfterGap(),
       isThinned: ({ group }) => this.#areHistoriesLarge && !onScreen.groups.has(group),
     })
   }
 
-  get surveyIntervalMs(): number {
-    return this.#schedule.surveyIntervalMs
+  get totalsIntervalMs(): number {
+    return this.#schedule.totalsIntervalMs
   }
 
-  /** The shortest time between the starts of two polls. A large cluster needs frequent ones only for a group or topic that is open. */
+  /** The shortest time between the starts of two polls. A large cluster needs frequent ones only for the page of a group or topic. */
   get intervalMs(): number {
     const { groups, topics } = this.onScreen
     return groups.hasOpen || topics.hasOpen
       ? pollIntervalMs
-      : Math.min(quietIntervalMaxMs, Math.max(pollIntervalMs, this.#schedule.surveyIntervalMs))
+      : Math.min(quietIntervalMaxMs, Math.max(pollIntervalMs, this.#schedule.totalsIntervalMs))
   }
 
   /** Polls the cluster once, and publishes the result or the failure. */
   async poll(): Promise<void> {
-    await this.#untilStandstill(pollTimeoutMs, async signal => {
+    await this.#runWithIdleTimeout(pollTimeoutMs, async signal => {
       try {
         await this.#readAndPublish(signal)
       } catch (error) {
@@ -150,7 +146,7 @@ export class ClusterPoller {
   /** Reads log start offsets for a topic's details. */
   async readStarts(partitions: readonly TopicPartition[]): Promise<void> {
     const { probe } = this.#options
-    // The probe charges all offset requests to the budget for turns. These are for the topic details, so their cost is moved there.
+    // The probe charges all offset requests to one budget. These are for the topic details, so their cost is moved to 'details'.
     this.#schedule.moveCharge('details', partitions.length * listedOffsetBytes)
     await this.#reader.readStarts(partitions, {
       probe: this.budget.isLimited ? probe.inBackground : probe,
@@ -160,37 +156,53 @@ export class ClusterPoller {
 
   async #readAndPublish(signal: AbortSignal): Promise<void> {
     const { probe, clock } = this.#options
-    // The cluster can be reached if its metadata arrives, so a timeout of the other requests does not fail the poll.
-    const ignoreTimeout = (error: unknown): undefined => {
-      const isTimeout = signal.aborted && !this.#stopped.aborted
-      if (!isTimeout) throw error
-    }
-
-    // First, the topics and groups are listed. A large cluster lists its groups in the background instead.
+    // A small cluster lists its groups together with the metadata. A large one does so in the background.
     const wasLimited = this.budget.isLimited
     const metadata = this.#readMetadata(signal)
     const listing = wasLimited
       ? undefined
       : this.#lister.list(metadata, signal, () => this.#publishEarly({ groups: this.groups.all }))
-    const [cluster, controllerId] = await Promise.all([metadata, probe.controllerId(signal), listing?.catch(ignoreTimeout)])
-    if (this.#isAfterGap()) this.#watchedSinceMs = clock.nowMs()
+    const [cluster, controllerId] = await Promise.all([
+      metadata,
+      probe.controllerId(signal),
+      listing?.catch(error => this.#ignoreTimeout(error, signal)),
+    ])
+    if (this.#isAfterGap()) this.#pollingWithoutGapSinceMs = clock.nowMs()
     this.#storeMetadata(cluster, wasLimited)
-    const isSurvey = this.#startSurveyIfDue()
-    if (isSurvey) this.#adaptTo(cluster)
+    const renewsTotals = this.#startTotalsIfDue()
+    if (renewsTotals) this.#adaptTo(cluster)
     if (wasLimited) this.#lister.listInBackground(cluster, this.#stopped)
 
-    // Then the offsets are read. `result` is undefined if the poll has timed out.
-    const { batch, unreadable } = this.#splitOffUnreadable(this.#schedule.planPoll(isSurvey))
-    const offsetsMax = this.budget.isLimited ? foregroundOffsetsMax : Number.POSITIVE_INFINITY
-    const result = signal.aborted ? undefined : await this.#reader.read(batch, { probe, signal, offsetsMax }).catch(ignoreTimeout)
-    const atMs = result?.atMs ?? clock.nowMs()
-    // After a timeout, a large cluster keeps its older figures, because it shows the age of each.
-    const haveAllFailed = result === undefined && !this.budget.isLimited
-    this.#reader.fail(haveAllFailed ? this.groups.all : unreadable, atMs)
-    const groupsFailure = result === undefined ? tooSlow : this.#findGroupsFailure(result.silent)
+    const { batch, unreadable } = this.#splitOffUnreadable(this.#schedule.planPoll(renewsTotals))
+    const sampled = signal.aborted ? undefined : await this.#readOffsets(batch, signal)
+    const outcome = sampled === undefined ? this.#recordOffsetsTimeout(unreadable) : this.#recordOffsetsRead(sampled, unreadable)
+    this.#publishSample({ ...outcome, cluster, controllerId, renewsTotals })
+    this.#startBackgroundWork(outcome.atMs, renewsTotals)
+  }
 
-    this.#publishSample({ atMs, cluster, controllerId, groupsFailure, hasOffsets: result !== undefined, isSurvey })
-    this.#startBackgroundWork(atMs, isSurvey)
+  /** The cluster can be reached if its metadata arrives, so a timeout of the other requests does not fail the poll. */
+  #ignoreTimeout(error: unknown, pollSignal: AbortSignal): undefined {
+    const isTimeout = pollSignal.aborted && !this.#stopped.aborted
+    if (!isTimeout) throw error
+  }
+
+  /** Resolves to undefined if the poll times out. */
+  #readOffsets(batch: Batch, signal: AbortSignal): Promise<SampledBatch | undefined> {
+    const { probe } = this.#options
+    const offsetsMax = this.budget.isLimited ? foregroundOffsetsMax : Number.POSITIVE_INFINITY
+    return this.#reader.read(batch, { probe, signal, offsetsMax }).catch(error => this.#ignoreTimeout(error, signal))
+  }
+
+  #recordOffsetsRead({ atMs, unresponsiveCoordinators }: SampledBatch, unreadable: readonly TrackedGroup[]): OffsetsOutcome {
+    this.#reader.fail(unreadable, atMs)
+    return { atMs, hasOffsets: true, groupsFailure: this.#findGroupsFailure(unresponsiveCoordinators) }
+  }
+
+  #recordOffsetsTimeout(unreadable: readonly TrackedGroup[]): OffsetsOutcome {
+    const atMs = this.#options.clock.nowMs()
+    // A large cluster keeps its older figures, because it shows the age of each.
+    this.#reader.fail(this.budget.isLimited ? unreadable : this.groups.all, atMs)
+    return { atMs, hasOffsets: false, groupsFailure: tooSlow }
   }
 
   #storeMetadata(cluster: ListedTopics, wasLimited: boolean): void {
@@ -200,11 +212,11 @@ export class ClusterPoller {
     this.offsets.setMetadata(cluster, hadAllTopics ? previousMs : undefined)
   }
 
-  /** Starts reading the members of groups and the timestamps of records, and in a large cluster also the turns. */
-  #startBackgroundWork(atMs: number, isSurvey: boolean): void {
+  /** Starts reading the members of groups and the timestamps of records, and in a large cluster also the background batches. */
+  #startBackgroundWork(atMs: number, renewsTotals: boolean): void {
     const canReadGroups = this.#lister.failure === null || this.budget.isLimited
-    if (canReadGroups) this.#followUps.start(atMs, { isSurvey, isMeasuring: this.#schedule.isMeasuring })
-    if (this.budget.isLimited) this.#startTurnsUnlessRunning()
+    if (canReadGroups) this.#followUps.start(atMs, { renewsTotals, isWarmingUp: this.#schedule.isWarmingUp })
+    if (this.budget.isLimited) this.#startBackgroundBatches()
   }
 
   /** Why the groups may be incomplete: their listing failed, or some coordinators did not respond to it or to OffsetFetch. */
@@ -213,10 +225,10 @@ export class ClusterPoller {
     return this.#lister.failure ?? describeSilentCoordinators(new Map([...withReasons, ...this.#lister.silent]))
   }
 
-  #startTurnsUnlessRunning(): void {
-    if (this.#isReadingTurns) return
-    this.#isReadingTurns = true
-    void this.#readTurns().finally(() => (this.#isReadingTurns = false))
+  #startBackgroundBatches(): void {
+    if (this.#isReadingInBackground) return
+    this.#isReadingInBackground = true
+    void this.#readBackgroundBatches().finally(() => (this.#isReadingInBackground = false))
   }
 
   async #readMetadata(signal: AbortSignal): Promise<ListedTopics> {
@@ -231,14 +243,15 @@ export class ClusterPoller {
     return cluster
   }
 
-  #startSurveyIfDue(): boolean {
+  /** Returns whether this poll renews the totals, and if so, restarts their interval. */
+  #startTotalsIfDue(): boolean {
     const nowMs = this.#options.clock.monotonicMs()
     const { failure, groupsFailure } = this.now.value
     // Polls don't start exactly on time.
-    const isDue = nowMs - this.#surveyedAtMs >= this.#schedule.surveyIntervalMs - pollIntervalMs
+    const isDue = nowMs - this.#totalsRenewedAtMs >= this.#schedule.totalsIntervalMs - pollIntervalMs
     const hasLastPollFailed = failure !== null || groupsFailure === tooSlow
     if (!isDue && !hasLastPollFailed) return false
-    this.#surveyedAtMs = nowMs
+    this.#totalsRenewedAtMs = nowMs
     return true
   }
 
@@ -261,18 +274,18 @@ export class ClusterPoller {
   }
 
   /** Reads what is due in the background, batch by batch. The polls publish the results. */
-  async #readTurns(): Promise<void> {
+  async #readBackgroundBatches(): Promise<void> {
     const { probe, clock, timers } = this.#options
     while (!this.#stopped.aborted && this.now.value.failure === null) {
-      const batch = this.#schedule.planTurn()
+      const batch = this.#schedule.planBackgroundBatch()
       if (batch === undefined) return
       const startMs = clock.monotonicMs()
-      const read = (signal: AbortSignal) => this.#reader.read(batch, { probe: probe.inBackground, signal, isLong: true })
-      const result = await this.#untilStandstill(turnTimeoutMs, read).catch(() => undefined)
+      const read = (signal: AbortSignal) => this.#reader.read(batch, { probe: probe.inBackground, signal, isBackground: true })
+      const result = await this.#runWithIdleTimeout(backgroundTimeoutMs, read).catch(() => undefined)
       // The polls report a cluster that cannot be reached. The batch is planned again after the next poll.
       if (result === undefined) return
       await this.#notifyInSlices()
-      // Pausing for half as long as the turn took leaves a third of the bandwidth and of the CPU time to the user.
+      // Pausing for half as long as the batch took leaves a third of the bandwidth and of the CPU time to the user.
       await pauseUnlessAborted(timers, (clock.monotonicMs() - startMs) / 2, this.#stopped)
     }
   }
@@ -291,7 +304,8 @@ export class ClusterPoller {
     for (const listener of this.listeners) listener(atMs, sampled, total, removed)
   }
 
-  #untilStandstill<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  /** The timeout only expires if next to nothing is transferred, so that a large response can cross a slow link. */
+  #runWithIdleTimeout<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { probe, timers } = this.#options
     return untilStandstill({ timers, timeoutMs, countBytes: () => probe.transferredBytes() }, this.#stopped, work)
   }
@@ -308,10 +322,9 @@ export class ClusterPoller {
   }
 
   #publishSample(result: PollResult): void {
-    const { atMs, cluster, controllerId, groupsFailure, isSurvey } = result
-    // Only a survey renews the totals. Other polls repeat the last ones.
+    const { atMs, cluster, controllerId, groupsFailure, renewsTotals } = result
     const lastBrokers = this.rates.items.at(-1)?.brokers ?? []
-    const { brokers, ...totals } = isSurvey ? this.#computeTotals(result) : { brokers: lastBrokers }
+    const { brokers, ...totals } = renewsTotals ? this.#computeTotals(result) : { brokers: lastBrokers }
     this.#publish(atMs, brokers, {
       ...this.now.value,
       ...totals,
@@ -330,8 +343,8 @@ export class ClusterPoller {
     // produce rate is only zero if the cluster really has no topics.
     const areTopicsHidden = !this.offsets.hasAnyEnd() && (cluster.topics.size > 0 || controllerId === -1)
     // If only some topics and groups have been sampled, their rates must not be shown as those of the whole cluster.
-    // `isMeasuring` is true until each of them has two samples.
-    const isPartial = this.#schedule.isMeasuring || !hasOffsets
+    // `isWarmingUp` is true until each of them has two samples.
+    const isPartial = this.#schedule.isWarmingUp || !hasOffsets
     const produced = areTopicsHidden || isPartial ? { total: null, brokers: [] } : this.offsets.sumRates(atMs)
     return {
       brokers: produced.brokers,
@@ -352,13 +365,16 @@ export class ClusterPoller {
     const before = this.now.value
     if (next.asOfMs > neverPolledMs) this.#recordTotals(atMs, brokers, next)
     // The first poll has nothing to compare with, so it creates no events.
-    if (before.asOfMs > neverPolledMs)
-      for (const change of diffCluster(before, next)) {
-        // Brokers are listed in every poll, but the topics of a large cluster less often.
-        const sinceMs = change.kind.startsWith('broker-') ? before.asOfMs : (before.progress?.topicsAsOfMs ?? before.asOfMs)
-        this.events.push({ id: this.events.pushed + 1, atMs, sinceMs, ...change })
-      }
+    if (before.asOfMs > neverPolledMs) this.#emitChanges(atMs, before, next)
     this.now.set(next)
+  }
+
+  #emitChanges(atMs: number, before: ClusterSample, next: ClusterSample): void {
+    for (const change of diffCluster(before, next)) {
+      // Brokers are listed in every poll, but the topics of a large cluster less often.
+      const sinceMs = change.kind.startsWith('broker-') ? before.asOfMs : (before.progress?.topicsAsOfMs ?? before.asOfMs)
+      this.events.push({ id: this.events.pushed + 1, atMs, sinceMs, ...change })
+    }
   }
 
   /** Passes the new group samples to the listeners, and adds the cluster's totals to `rates`. */
@@ -383,10 +399,12 @@ interface PollResult {
   readonly cluster: ListedTopics
   readonly controllerId: number | undefined
   readonly groupsFailure: Failure | null
-  /** False if the totals of the previous poll are to be kept. */
-  readonly isSurvey: boolean
+  /** If false, the totals of the previous poll are repeated. */
+  readonly renewsTotals: boolean
   /** False if reading the offsets took too long. */
   readonly hasOffsets: boolean
 }
+
+type OffsetsOutcome = Pick<PollResult, 'atMs' | 'hasOffsets' | 'groupsFailure'>
 
 type Totals = Pick<RateSample, 'brokers'> & Pick<ClusterSample, 'lag' | 'recordsInPerSecond' | 'progress' | keyof ConsumeRates>

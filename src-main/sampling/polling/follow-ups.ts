@@ -32,8 +32,8 @@ const membersReserveBytes = 20_000
 const markersAfterMs = 10_000
 /** The cache of timestamps has an entry for each committed offset, and this many more. */
 const spareCacheEntries = 1_000
-/** Ranks for reading timestamps. The groups on screen rank above any that is ranked by its lag. */
-const ranks = { open: 2 * Number.MAX_SAFE_INTEGER, listed: Number.MAX_SAFE_INTEGER, skipped: 0 } as const
+/** Ranks for reading timestamps. Groups that are not on screen are ranked by their lag: from 1 up with members, and below 1 if empty. */
+const ranks = { open: 2 * Number.MAX_SAFE_INTEGER, listed: Number.MAX_SAFE_INTEGER, withMembersMin: 1, skipped: 0 } as const
 
 export interface FollowUpSources extends Time {
   readonly probe: Probe
@@ -56,14 +56,15 @@ export class FollowUps {
   }
 
   /**
-   * `isSurvey` is true for a poll that considers all groups, not only those on screen. `isMeasuring` is true while a large
+   * After a poll that `renewsTotals`, all groups are considered, not only those on screen. `isWarmingUp` is true while a large
    * cluster gets its first samples. The user is waiting for those, so an overdrawn budget does not delay the descriptions.
    */
-  start(atMs: number, { isSurvey, isMeasuring }: { readonly isSurvey: boolean; readonly isMeasuring: boolean }): void {
+  start(atMs: number, { renewsTotals, isWarmingUp }: { readonly renewsTotals: boolean; readonly isWarmingUp: boolean }): void {
     const { budget, groups, onScreen, unread } = this.#sources
-    const candidates = isSurvey ? groups.all : onScreen.groups.list().flatMap(name => groups.get(name) ?? [])
-    if (isMeasuring) budget.forgive('members')
-    if (isSurvey) unread.entriesMax = groups.all.reduce((count, group) => count + (group.committedCount ?? 0), spareCacheEntries)
+    const candidates = renewsTotals ? groups.all : onScreen.groups.list().flatMap(name => groups.get(name) ?? [])
+    if (isWarmingUp) budget.forgive('members')
+    if (renewsTotals)
+      unread.entriesMax = groups.all.reduce((count, group) => count + (group.committedCount ?? 0), spareCacheEntries)
     this.#startUnlessRunning('members', () => this.#describeGroups(atMs, candidates))
     this.#startUnlessRunning('ages', () => this.#readTimestamps(atMs, candidates))
   }
@@ -81,9 +82,9 @@ export class FollowUps {
     // An open group is described in every poll, unless it has thousands of partitions, which would use up the budget of all others.
     const isAlwaysDue = (group: string) =>
       onScreen.groups.isOpen(group) && (groups.get(group)?.committedCount ?? 0) <= foregroundOffsetsMax
-    const dueGroups = rebalances.due(groups.all, {
+    const dueGroups = rebalances.startRound(groups.all, {
       isUrgentOnly: availableBytes < membersReserveBytes,
-      isOpen: isAlwaysDue,
+      isAlwaysDue,
       candidates,
     })
     const timeout = { timers, timeoutMs: pollTimeoutMs, countBytes: () => probe.transferredBytes() }
@@ -98,8 +99,11 @@ export class FollowUps {
 
   #addDescription(atMs: number, group: TrackedGroup, description: DescribedGroup): void {
     const { budget, offsets, rebalances } = this.#sources
-    // `share` replaces each partition with one object that all groups use, which saves memory.
-    const members = description.members.map(member => ({ ...member, assignment: member.assignment.map(at => offsets.share(at)) }))
+    // `intern` replaces each partition with one object that all groups use, which saves memory.
+    const members = description.members.map(member => ({
+      ...member,
+      assignment: member.assignment.map(at => offsets.intern(at)),
+    }))
     rebalances.add(atMs, group.group, { ...description, members })
     // An assigned topic that the metadata lacks may be one that the user is not allowed to describe.
     const hiddenPartitions = members.flatMap(member => member.assignment.filter(at => !offsets.topics.has(at.topic)))
@@ -120,7 +124,7 @@ export class FollowUps {
     const mayRead = (group: string) => budget.available('ages') > -findOverdraftBytes(group)
     const mayReadAny = budget.available('ages') > 0 || onScreen.groups.list().some(mayRead)
     if (!mayReadAny) return
-    await unread.readTimes({
+    await unread.readTimestamps({
       atMs,
       groups: takeHighest(candidates, isLimited ? timestampGroupsMax : candidates.length, group =>
         this.#rankForTimestamps(group),
@@ -134,18 +138,24 @@ export class FollowUps {
   }
 
   /** Groups with a higher rank get their timestamps first: those on screen, then those with members, then the empty ones. */
-  #rankForTimestamps({ group, needsTimes, needsRecheck, lag, state }: TrackedGroup): number {
+  #rankForTimestamps({ group, needsTimestamps, needsSampleForLagAge, lag, state }: TrackedGroup): number {
     const { budget, onScreen } = this.#sources
-    if (!needsTimes) return ranks.skipped
+    if (!needsTimestamps) return ranks.skipped
     if (onScreen.groups.isOpen(group)) return ranks.open
     if (onScreen.groups.has(group)) return ranks.listed
     // A second sample soon also tells the age of a healthy group's lag, and is much cheaper than a fetch from each partition.
-    const isRecheckPending = needsRecheck && state !== 'Empty' && lag.now.stepMs > closeSamplesMs
-    if (budget.isLimited && isRecheckPending) return ranks.skipped
-    // A group's age needs a read from each partition, so one with thousands of them must not hold up the others.
-    const meanLag = (knownRecords(lag.now.lag) ?? 0) / lag.partitionCount
-    const benefitPerRead = meanLag / lag.partitionCount
-    // An empty group ranks below 1, and so after every group with members.
-    return state === 'Empty' ? benefitPerRead / (1 + benefitPerRead) : 1 + benefitPerRead
+    const isSamplePending = needsSampleForLagAge && state !== 'Empty' && lag.now.stepMs > closeSamplesMs
+    if (budget.isLimited && isSamplePending) return ranks.skipped
+    const lagPerRead = measureLagPerRead(lag)
+    return state === 'Empty' ? scaleBelowOne(lagPerRead) : ranks.withMembersMin + lagPerRead
   }
 }
+
+/** A group's age needs a read from each partition. Dividing by their number keeps a group with thousands from holding up the others. */
+function measureLagPerRead({ now, partitionCount }: TrackedGroup['lag']): number {
+  const meanLag = (knownRecords(now.lag) ?? 0) / partitionCount
+  return meanLag / partitionCount
+}
+
+/** Maps a value that is not negative into the range from 0 to 1, and preserves the order. */
+const scaleBelowOne = (value: number): number => value / (1 + value)

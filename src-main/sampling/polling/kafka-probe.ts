@@ -1,8 +1,6 @@
-// The probe sends all requests of the sampler to a Kafka cluster. Its clients are wrapped in up to three layers:
-// - `metered` charges the traffic to a purpose of the budget, such as 'members'. All offset requests are charged to 'turn'.
-// - `onConnection` uses separate connections in a large cluster (`budget.isLimited`): 'foreground' for what is on screen, and
-// 'background' for everything else.
-// - `breaker.skipping` makes requests to a silent (unresponsive) broker fail at once, so that it does not delay the others.
+// Sends all requests of the sampler to a Kafka cluster. Their traffic is charged to the budget, and a circuit breaker keeps an
+// unresponsive broker from delaying the others. A large cluster (`budget.isLimited`) gets separate connections for what is on
+// screen and for the background work.
 import { describeQuorum } from '../../../broker-core/client/admin/cluster.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets, committedOffsetsAt, type CommittedOffset } from '../../../broker-core/client/admin/group-offsets.ts'
@@ -30,12 +28,12 @@ const groupsAtOnce = 16
 /** How many groups are in one request to their coordinator. */
 const groupsPerRequest = 200
 /** A broker that sends nothing for this long is skipped. In a large cluster, the sampler's other requests may be filling the link. */
-const silenceMs = { small: 1_000, large: 10_000 }
+const idleTimeoutMs = { small: 1_000, large: 10_000 }
 /** Errors reveal a leader that has moved, so its metadata need not be requested again before each ListOffsets. */
 const metadataMaxAgeMs = 3_600_000
 /** How long each kind of request is retried. */
 const retryMs = { metadata: 10_000, listGroups: 5_000, offsetFetch: 3_000, listOffsets: 1_500, describe: 1_500 } as const
-/** An OffsetFetch for many groups is retried for this many times the `silenceMs`. */
+/** An OffsetFetch for many groups is retried for this many times the `idleTimeoutMs`. */
 const batchRetryFactor = 3
 const unknownLeaderId = -1
 
@@ -45,20 +43,23 @@ export function createKafkaProbe(
   denials: DenialCache = createDenialCache(() => baseClient().env.clock.nowMs()),
   budget?: PollingBudget,
 ): Probe {
-  const findSilenceMs = () => (budget?.isLimited === true ? silenceMs.large : silenceMs.small)
-  const breaker = createCircuitBreaker(findSilenceMs)
-  const backgroundBreaker = createCircuitBreaker(findSilenceMs)
-  const metered = (purpose: Purpose) => budget?.meter(baseClient(), purpose) ?? baseClient()
+  const findIdleTimeoutMs = () => (budget?.isLimited === true ? idleTimeoutMs.large : idleTimeoutMs.small)
+  const breaker = createCircuitBreaker(findIdleTimeoutMs)
+  const backgroundBreaker = createCircuitBreaker(findIdleTimeoutMs)
+  const chargedTo = (purpose: Purpose) => budget?.meter(baseClient(), purpose) ?? baseClient()
   const toRetryOptions = (usualMs: number, signal: AbortSignal) => ({
     signal,
-    timeoutMs: breaker.retryForMs(baseClient(), usualMs),
+    timeoutMs: breaker.chooseRetryMs(baseClient(), usualMs),
   })
+  // One offset request may serve several purposes, so all of them are charged to 'turn', the budget for the background work.
+  const backgroundClient = () => withOwnConnections(chargedTo('turn'), 'background')
   // On the shared connection, a large response to another part of the app would make a broker look unresponsive.
-  const foregroundClient = () => (budget?.isLimited === true ? onConnection(metered('turn'), 'foreground') : metered('turn'))
+  const foregroundClient = () =>
+    budget?.isLimited === true ? withOwnConnections(chargedTo('turn'), 'foreground') : chargedTo('turn')
   let quorumLeaderId = unknownLeaderId
   return {
-    ...createOffsetProbe(foregroundClient, breaker, findSilenceMs),
-    inBackground: createOffsetProbe(() => onConnection(metered('turn'), 'background'), backgroundBreaker, findSilenceMs),
+    ...createOffsetProbe(foregroundClient, breaker, findIdleTimeoutMs),
+    inBackground: createOffsetProbe(backgroundClient, backgroundBreaker, findIdleTimeoutMs),
     transferredBytes: () => baseClient().metadataBytes() + breaker.receivedBytes + backgroundBreaker.receivedBytes,
     async metadata(signal, { isLimited, current } = { isLimited: false, current: [] }) {
       const client = baseClient()
@@ -67,10 +68,11 @@ export function createKafkaProbe(
       return isLimited ? { ...cluster, asOfMs: findTopicsAsOfMs(client) } : cluster
     },
     timeOfNext: (position, signal) =>
-      denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(metered('ages'), position, signal)),
+      denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(chargedTo('ages'), position, signal)),
     async controllerId(signal) {
       try {
-        quorumLeaderId = (await describeQuorum(breaker.skipping(baseClient()), toRetryOptions(retryMs.describe, signal))).leaderId
+        const quorum = await describeQuorum(breaker.failingFast(baseClient()), toRetryOptions(retryMs.describe, signal))
+        quorumLeaderId = quorum.leaderId
       } catch (error) {
         if (isUnsupported(error)) return undefined
         // After other errors, keep the last leader so that the next response can be compared with it.
@@ -78,12 +80,12 @@ export function createKafkaProbe(
       }
       return quorumLeaderId
     },
-    describeGroup: (group, signal) => fetchDescription(metered('members'), group, signal),
+    describeGroup: (group, signal) => fetchDescription(chargedTo('members'), group, signal),
     async groups(signal) {
       const client =
         budget?.isLimited === true
-          ? backgroundBreaker.skipping(onConnection(metered('listing'), 'background'))
-          : breaker.skipping(metered('listing'))
+          ? backgroundBreaker.failingFast(withOwnConnections(chargedTo('listing'), 'background'))
+          : breaker.failingFast(chargedTo('listing'))
       const { groups, silentBrokers } = await listGroups(client, toRetryOptions(retryMs.listGroups, signal))
       return {
         groups: groups.map(({ groupId, state, type, protocolType, coordinatorId }) => ({
@@ -100,16 +102,16 @@ export function createKafkaProbe(
 }
 
 /** Sends requests on connections with this name: one for each kind of request, as the polling client does. */
-const onConnection = (client: KafkaClient, name: string): KafkaClient =>
+const withOwnConnections = (client: KafkaClient, name: string): KafkaClient =>
   withSend(client, (api, body, to, options) =>
     client.send(api, body, to, { ...options, connectionName: `${name} ${connectionFor(api.name) ?? 'offsets'}` }),
   )
 
-function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreaker, findSilenceMs: () => number): OffsetProbe {
-  const client = () => breaker.skipping(baseClient())
+function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreaker, findIdleTimeoutMs: () => number): OffsetProbe {
+  const client = () => breaker.failingFast(baseClient())
   const toRetryOptions = (usualMs: number, signal: AbortSignal) => ({
     signal,
-    timeoutMs: breaker.retryForMs(baseClient(), usualMs),
+    timeoutMs: breaker.chooseRetryMs(baseClient(), usualMs),
   })
   return {
     ends: (partitions, signal) => fetchOffsetsAt('latest', client(), partitions, toRetryOptions(retryMs.listOffsets, signal)),
@@ -117,13 +119,13 @@ function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreake
     async committed(groups, signal) {
       const offsetsByGroup = await fetchOffsetsInBatches(client(), groups, {
         signal,
-        timeoutMs: batchRetryFactor * findSilenceMs(),
+        timeoutMs: batchRetryFactor * findIdleTimeoutMs(),
       })
       return await mapConcurrently(groups, groupsAtOnce, async (group): Promise<CommittedResult> => {
         const batchedOffsets = offsetsByGroup.get(group.group)
         if (batchedOffsets !== undefined) return { kind: 'offsets', committed: toCommitted(batchedOffsets) }
         // The batches did not return this group, so it is requested on its own, unless its coordinator is not responding.
-        if (breaker.isCoordinatorSilent(group.coordinatorId ?? -1)) return { kind: 'silent' }
+        if (breaker.isCoordinatorUnresponsive(group.coordinatorId ?? -1)) return { kind: 'silent' }
         return await fetchCommitted(client(), group, toRetryOptions(retryMs.offsetFetch, signal))
       })
     },

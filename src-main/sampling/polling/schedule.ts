@@ -1,10 +1,6 @@
-// Decides which groups and topics (together: items) to sample next. A small cluster is read completely in each poll. A large
-// one (`budget.isLimited`) has a traffic budget, and its items are read in three ways:
-// - Each poll reads the items on screen, such as the group whose page is open.
-// - A survey, which is a poll every few seconds, also reads the 25 groups with the worst lag, and the rechecks: groups that
-// need a second sample soon to tell the age of their lag.
-// - A turn is a background batch of the items that have waited longest. Of 5,000 groups, most are only read in turns.
-// A rate needs two samples. Until every item has had them, the schedule is "measuring", and the turns ignore the budget.
+// Decides which groups and topics to sample next. A small cluster is read completely in each poll. A large one (`budget.isLimited`)
+// has a traffic budget: a poll reads only what is on screen, and every few seconds also the groups with the worst lag. Everything
+// else takes turns in background batches.
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
@@ -40,27 +36,29 @@ const requestsForEndsAndStarts = 2
 /** What a topic's entry in a request or response needs besides its name. */
 const topicFramingBytes = 4
 
-/** A survey walks all items, so its interval grows by a millisecond for this many of them. It then uses about 1% of a core. */
+/** Renewing the totals walks all groups and topics. Its interval grows by 1 ms for this many of them, so it uses about 1% of a core. */
 const itemsPerMs = 2
-const surveyIntervalMaxMs = 12_000
+const totalsIntervalMaxMs = 12_000
 
 const samplesForRate = 2
 /** An item on screen is overdue by its age divided by its interval. These limits keep that ratio finite. */
 const overdueAgeMaxMs = 60_000
 const overdueIntervalMinMs = 500
 
+/** `takeHighest` leaves out the items with this score. */
+const skippedScore = 0
 const worstGroupsMax = 25
 const worstIntervalMs = 4_000
 /** Most clients commit every 5 s, so a healthy group has moved on by then. */
-const recheckAfterMs = 7_000
-const turnIntervalMinMs = 5_000
+const secondSampleAfterMs = 7_000
+const backgroundIntervalMinMs = 5_000
 /** Smaller batches would spend the budget on framing. */
-const turnBytesMin = 500_000
+const backgroundBatchBytesMin = 500_000
 /** More groups and topics than this do not fit into the budget of one batch. */
-const turnItemsMax = 3_000
-/** The size of a turn while the schedule is measuring. */
-const measuringBytes = 1_500_000
-/** If this many groups appear at once, for example because a broker missed the first listing, the schedule starts measuring again. */
+const backgroundBatchItemsMax = 3_000
+/** The size of a background batch until all groups and topics have the two samples that a rate needs. */
+const warmUpBatchBytes = 1_500_000
+/** If this many groups appear at once, for example because a broker missed the first listing, the warm-up starts again. */
 const manyNewGroups = 500
 /**
  * A group gets its turn this many times as often if its last sample failed, if a finding (a diagnosed problem) is waiting for
@@ -85,30 +83,30 @@ export interface ScheduleSources {
   readonly clock: Pick<Clock, 'monotonicMs'>
 }
 
-type Item = TrackedGroup | TopicOffsets
+type GroupOrTopic = TrackedGroup | TopicOffsets
 
-const isGroup = (item: Item): item is TrackedGroup => 'group' in item
+const isGroup = (item: GroupOrTopic): item is TrackedGroup => 'group' in item
 
 export class Schedule {
   readonly #sources: ScheduleSources
   #brokerCount = 1
   #groupCount = 0
-  /** The items that still need a first or second sample since the schedule started measuring. */
-  #unmeasuredItems: readonly Item[] = []
+  /** The groups and topics that still need a first or second sample since the warm-up began. */
+  #itemsWithoutRate: readonly GroupOrTopic[] = []
 
   constructor(sources: ScheduleSources) {
     this.#sources = sources
   }
 
   /** True until every item of a large cluster has two samples. The budget is ignored meanwhile, because the user is waiting for them. */
-  get isMeasuring(): boolean {
-    return this.#unmeasuredItems.length > 0
+  get isWarmingUp(): boolean {
+    return this.#itemsWithoutRate.length > 0
   }
 
   /** How often it is affordable to walk all groups and topics, for the totals and priorities. 0 in a small cluster. */
-  get surveyIntervalMs(): number {
+  get totalsIntervalMs(): number {
     const { budget, groups, offsets } = this.#sources
-    return budget.isLimited ? Math.min(surveyIntervalMaxMs, (groups.all.length + offsets.topics.size) / itemsPerMs) : 0
+    return budget.isLimited ? Math.min(totalsIntervalMaxMs, (groups.all.length + offsets.topics.size) / itemsPerMs) : 0
   }
 
   /** Decides whether the cluster counts as large, and sets `budget.isLimited` accordingly. */
@@ -119,32 +117,32 @@ export class Schedule {
     budget.isLimited = this.#doesCompletePollExceed(cluster, wasLimited ? smallAgainBytes : completePollBytesMax)
     const hasManyNewGroups = groups.all.length - this.#groupCount >= manyNewGroups
     this.#groupCount = groups.all.length
-    if (!budget.isLimited) this.#unmeasuredItems = []
-    else if (!wasLimited || hasManyNewGroups) this.#unmeasuredItems = [...groups.all, ...offsets.topics.values()]
-    this.#pruneUnmeasured()
+    if (!budget.isLimited) this.#itemsWithoutRate = []
+    else if (!wasLimited || hasManyNewGroups) this.#itemsWithoutRate = [...groups.all, ...offsets.topics.values()]
+    this.#pruneItemsWithoutRate()
   }
 
-  /** Without `isSurvey`, a large cluster's poll only has what is on screen. */
-  planPoll(isSurvey: boolean): Batch {
+  /** In a large cluster, a poll has what is on screen. If it `renewsTotals`, it also has the groups with the worst lag. */
+  planPoll(renewsTotals: boolean): Batch {
     const { budget, groups, offsets } = this.#sources
     if (!budget.isLimited) return { groups: groups.all, topics: [...offsets.topics.keys()] }
     const batch = new BatchBuilder(offsets, this.#brokerCount)
-    this.#addWithinBudget(batch, 'shown', this.#listShown())
-    if (isSurvey) this.#addWithinBudget(batch, 'worst', this.#listWorst())
+    this.#addWithinBudget(batch, 'shown', this.#listDueOnScreen())
+    if (renewsTotals) this.#addWithinBudget(batch, 'worst', this.#listLagging())
     return batch.finish()
   }
 
   /** Undefined if nothing is due, or if the budget is spent. */
-  planTurn(): Batch | undefined {
+  planBackgroundBatch(): Batch | undefined {
     const { budget, offsets } = this.#sources
-    // The traffic for measuring must not delay the later turns, so its overdraft is cancelled.
-    if (this.isMeasuring) budget.forgive('turn')
-    this.#pruneUnmeasured()
-    const bytesMax = this.isMeasuring ? measuringBytes : budget.available('turn')
-    if (!budget.isLimited || bytesMax < turnBytesMin) return undefined
+    // The budget 'turn' pays for the background batches. The warm-up must not delay later batches, so its overdraft is cancelled.
+    if (this.isWarmingUp) budget.forgive('turn')
+    this.#pruneItemsWithoutRate()
+    const bytesMax = this.isWarmingUp ? warmUpBatchBytes : budget.available('turn')
+    if (!budget.isLimited || bytesMax < backgroundBatchBytesMin) return undefined
     const batch = new BatchBuilder(offsets, this.#brokerCount)
-    batch.addUpTo(bytesMax, this.isMeasuring ? this.#listUnmeasured() : this.#listInTurn())
-    return batch.bytes === 0 ? undefined : batch.finish()
+    batch.addUpTo(bytesMax, this.isWarmingUp ? this.#listWarmUpItems() : this.#listLongestWaiting())
+    return batch.isEmpty ? undefined : batch.finish()
   }
 
   /** The probe charges all offsets to `turn`, because one request may serve several purposes. This moves an estimate from there. */
@@ -163,24 +161,26 @@ export class Schedule {
     return bytes > bytesMax
   }
 
-  #pruneUnmeasured(): void {
+  #pruneItemsWithoutRate(): void {
     const { groups, offsets } = this.#sources
-    const exists = (item: Item) => item === (isGroup(item) ? groups.get(item.group) : offsets.topics.get(item.metadata.name))
-    this.#unmeasuredItems = this.#unmeasuredItems.filter(item => item.sampleCount < samplesForRate && exists(item))
+    // A group or topic that was recreated is a new object with the same name.
+    const exists = (item: GroupOrTopic) =>
+      item === (isGroup(item) ? groups.get(item.group) : offsets.topics.get(item.metadata.name))
+    this.#itemsWithoutRate = this.#itemsWithoutRate.filter(item => item.sampleCount < samplesForRate && exists(item))
   }
 
-  #addWithinBudget(batch: BatchBuilder, purpose: Purpose, items: readonly Item[]): void {
+  #addWithinBudget(batch: BatchBuilder, purpose: Purpose, items: readonly GroupOrTopic[]): void {
     this.moveCharge(purpose, batch.addUpTo(this.#sources.budget.available(purpose), items))
   }
 
-  #ageMs(item: Item): number {
+  #ageMs(item: GroupOrTopic): number {
     return this.#sources.clock.monotonicMs() - item.sampledAtMs
   }
 
   /**
    * Returns the items on screen that are due. The most overdue come first, so that each is read even if the budget is too small for all.
    */
-  #listShown(): Item[] {
+  #listDueOnScreen(): GroupOrTopic[] {
     const { groups, offsets, onScreen } = this.#sources
     const shownItems = [
       ...onScreen.groups.list().map(name => ({ item: groups.get(name), intervalMs: onScreen.groups.findIntervalMs(name) })),
@@ -198,46 +198,51 @@ export class Schedule {
     return dueItems.sort((a, b) => b.overdueRatio - a.overdueRatio).map(it => it.item)
   }
 
-  /** Returns the due groups with the highest lag and the due rechecks, least recently sampled first. */
-  #listWorst(): Item[] {
-    const candidates = this.#sources.groups.all
-    const worstGroups = takeHighest(candidates, worstGroupsMax, group => (isTooLargeForPoll(group) ? 0 : measureActiveLag(group)))
-    const isRecheckDue = (group: TrackedGroup) =>
-      group.needsRecheck && !isTooLargeForPoll(group) && this.#ageMs(group) >= recheckAfterMs
-    // The most recently sampled groups rank highest, because a recheck is only useful soon after the previous sample.
-    const rechecks = takeHighest(candidates, worstGroupsMax, group => (isRecheckDue(group) ? 1 / this.#ageMs(group) : 0))
-    const dueItems = worstGroups.filter(group => this.#ageMs(group) >= worstIntervalMs)
-    return [...dueItems, ...rechecks].sort((a, b) => a.sampledAtMs - b.sampledAtMs)
+  /** Returns the lagging groups that are due, least recently sampled first. */
+  #listLagging(): TrackedGroup[] {
+    return [...this.#listHighestLag(), ...this.#listAwaitingLagAge()].sort((a, b) => a.sampledAtMs - b.sampledAtMs)
+  }
+
+  #listHighestLag(): TrackedGroup[] {
+    const score = (group: TrackedGroup) => (isTooLargeForPoll(group) ? skippedScore : measureActiveLag(group))
+    return takeHighest(this.#sources.groups.all, worstGroupsMax, score).filter(group => this.#ageMs(group) >= worstIntervalMs)
+  }
+
+  /** Prefers the most recently sampled groups, because a second sample only tells the age of a lag soon after the first. */
+  #listAwaitingLagAge(): TrackedGroup[] {
+    const isDue = (group: TrackedGroup) =>
+      group.needsSampleForLagAge && !isTooLargeForPoll(group) && this.#ageMs(group) >= secondSampleAfterMs
+    return takeHighest(this.#sources.groups.all, worstGroupsMax, group => (isDue(group) ? 1 / this.#ageMs(group) : skippedScore))
   }
 
   /**
    * Returns the items without any sample, and once there are none, those whose second sample is due. Groups come first, because
    * reading a group also reads its topics. For the second sample, groups with the same topic are put together, so that they share its requests.
    */
-  #listUnmeasured(): Item[] {
-    const unsampledItems = this.#unmeasuredItems.filter(item => item.sampleCount === 0)
+  #listWarmUpItems(): GroupOrTopic[] {
+    const unsampledItems = this.#itemsWithoutRate.filter(item => item.sampleCount === 0)
     if (unsampledItems.length > 0) return unsampledItems
-    const dueItems = this.#unmeasuredItems.filter(item => this.#ageMs(item) >= recheckAfterMs)
+    const dueItems = this.#itemsWithoutRate.filter(item => this.#ageMs(item) >= secondSampleAfterMs)
     const byFirstTopic = groupedBy(dueItems.filter(isGroup), group => group.topics[0])
     const groups = [...byFirstTopic.values()].flat()
     return [...groups, ...dueItems.filter(item => !isGroup(item))]
   }
 
   /** Returns the items that have waited longest, where the wait is multiplied by the item's weight. */
-  #listInTurn(): Item[] {
+  #listLongestWaiting(): GroupOrTopic[] {
     const { groups, offsets } = this.#sources
     const items = [...groups.all, ...offsets.topics.values()]
-    return takeHighest(items, turnItemsMax, item => {
+    return takeHighest(items, backgroundBatchItemsMax, item => {
       const ageMs = this.#ageMs(item)
-      if (ageMs < turnIntervalMinMs) return 0
-      return item.sampleCount < samplesForRate ? Number.POSITIVE_INFINITY : ageMs * this.#findTurnWeight(item) * findJitter(item)
+      if (ageMs < backgroundIntervalMinMs) return skippedScore
+      return item.sampleCount < samplesForRate ? Number.POSITIVE_INFINITY : ageMs * this.#findWaitWeight(item) * findJitter(item)
     })
   }
 
-  #findTurnWeight(item: Item): number {
+  #findWaitWeight(item: GroupOrTopic): number {
     const { onScreen } = this.#sources
     if (!isGroup(item)) return onScreen.topics.has(item.metadata.name) ? shownWeight : 1
-    if (item.isAwaited) return awaitedWeight
+    if (item.isAwaitedByDiagnosis) return awaitedWeight
     if (onScreen.groups.has(item.group)) return shownWeight
     const { now } = item.lag
     // The last sample failed. An unresponsive broker may soon be back, but an error such as a missing permission will last.
@@ -251,12 +256,12 @@ export class Schedule {
  * Returns a factor between 0.75 and 1.25 that differs from sample to sample. Lag rises between commits and falls with each one,
  * and at a fixed sampling interval that sawtooth could look like slow growth.
  */
-function findJitter({ sampleCount }: Item): number {
+function findJitter({ sampleCount }: GroupOrTopic): number {
   const goldenRatio = 0.618_034
   return 0.75 + ((sampleCount * goldenRatio) % 1) / 2
 }
 
-const isTooLargeForPoll = (item: Item): boolean =>
+const isTooLargeForPoll = (item: GroupOrTopic): boolean =>
   (isGroup(item) ? (item.committedCount ?? 0) : item.metadata.partitions.length) > foregroundOffsetsMax
 
 /** An abandoned group may have a huge lag, but sampling it often shows nothing new. */
@@ -275,7 +280,7 @@ class BatchBuilder {
   readonly #brokerCount: number
   readonly #groups = new Set<TrackedGroup>()
   readonly #topics = new Set<string>()
-  bytes = 0
+  #bytes = 0
 
   constructor(offsets: ClusterOffsets, brokerCount: number) {
     this.#offsets = offsets
@@ -283,14 +288,18 @@ class BatchBuilder {
   }
 
   /** Adds items until their traffic reaches `bytesMax`, and returns that traffic. The last one may exceed it. */
-  addUpTo(bytesMax: number, items: readonly Item[]): number {
-    const bytesBefore = this.bytes
+  addUpTo(bytesMax: number, items: readonly GroupOrTopic[]): number {
+    const bytesBefore = this.#bytes
     for (const item of items) {
-      if (this.bytes - bytesBefore >= bytesMax) break
+      if (this.#bytes - bytesBefore >= bytesMax) break
       if (isGroup(item)) this.#addGroup(item)
       else this.#addTopic(item.metadata.name, requestsForEnds)
     }
-    return this.bytes - bytesBefore
+    return this.#bytes - bytesBefore
+  }
+
+  get isEmpty(): boolean {
+    return this.#groups.size === 0 && this.#topics.size === 0
   }
 
   finish(): Batch {
@@ -300,9 +309,9 @@ class BatchBuilder {
   #addGroup(group: TrackedGroup): void {
     if (this.#groups.has(group)) return
     this.#groups.add(group)
-    this.bytes += estimateCommittedBytes(group)
+    this.#bytes += estimateCommittedBytes(group)
     const areTopicsUnknown = group.committedCount === undefined || group.sampleCount === 0
-    if (areTopicsUnknown) this.bytes += unknownTopicsBytes
+    if (areTopicsUnknown) this.#bytes += unknownTopicsBytes
     // A group with lag also needs the start offsets.
     const isCaughtUp = knownRecords(group.lag.now.lag) === 0
     const requestCount = isCaughtUp ? requestsForEnds : requestsForEndsAndStarts
@@ -315,7 +324,7 @@ class BatchBuilder {
     const partitions = this.#offsets.topics.get(topic)?.metadata.partitions.length ?? 0
     // Each leader's request and response repeat the name.
     const nameBytes = 2 * (topic.length + topicFramingBytes) * Math.min(partitions, this.#brokerCount)
-    // The extra byte keeps a batch with only unknown topics from counting as empty.
-    this.bytes += requestCount * (partitions * listedOffsetBytes + nameBytes) + 1
+    // The extra byte gives a cost even to a topic whose partitions are unknown.
+    this.#bytes += requestCount * (partitions * listedOffsetBytes + nameBytes) + 1
   }
 }

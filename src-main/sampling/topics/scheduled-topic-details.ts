@@ -1,9 +1,6 @@
-// Reads the details of a large cluster's topics (configs, sizes and start offsets) within the traffic budget.
-// The topics on screen ("shown") are read every 10 to 20 s. Everything else is read in the background, one turn at a time. A
-// turn reads one of three things, whichever is the most outdated: the configs of some topics, the sizes of all replicas on one
-// broker, or the start offsets of some topics. So after connecting, all configs are read first, then the sizes broker by
-// broker, and then the start offsets.
-// Volumes are the state and free space of the brokers' log directories. An entry holds the details of one topic.
+// Reads the details of a large cluster's topics (configs, sizes and start offsets) within the traffic budget. The topics on screen
+// are read every 10 to 20 s. For the others, a background loop repeatedly reads whatever is the most outdated: the configs of some
+// topics, the sizes of all replicas on one broker, or the start offsets of some topics. After connecting, it reads them in that order.
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { takeHighest } from '../../base/take-highest.ts'
 import { resultWithin } from '../../base/scheduling/time.ts'
@@ -19,12 +16,12 @@ const listedIntervalMs = 20_000
 /** How often the producers of a topic on screen are described, to learn whether it has transactions. */
 const producersIntervalMs = 300_000
 const retryAfterMs = 30_000
-/** The details of the topics on screen earn this much traffic per second, and can save up to `shownBytesMax`. */
-const shownBytesPerSecond = 15_000
-const shownBytesMax = 300_000
+/** The details of the topics on screen earn this much traffic per second, and can save up to `onScreenBytesMax`. */
+const onScreenBytesPerSecond = 15_000
+const onScreenBytesMax = 300_000
 /** Smaller batches would spend the budget on framing. */
-const turnBytesMin = 30_000
-const turnTopicsMax = 500
+const backgroundBytesMin = 30_000
+const backgroundTopicsMax = 500
 /** The age of a topic's configs is multiplied by this if a finding (a diagnosed problem) depends on them. */
 const priorityWeight = 8
 /** The age of a value that was never requested. It is finite, so that weights still apply. */
@@ -35,10 +32,24 @@ const replicaSizeBytes = 26
 const configsBytesWithoutName = 150
 const estimateConfigBytes = ({ metadata }: TopicEntry): number => configsBytesWithoutName + 2 * metadata.name.length
 
-interface Turn {
-  /** The age of its most overdue value. */
+interface BackgroundRead {
+  /** The age of its most overdue value, or 0 if nothing is due. */
   readonly ageMs: number
   readonly read: () => Promise<unknown>
+}
+
+/** A token bucket for the traffic of the topics on screen. It starts full, and may be overdrawn. */
+class OnScreenBudget {
+  /** When the balance was zero, on the monotonic clock. This is in the future while it is overdrawn. */
+  #emptyAtMs = Number.NEGATIVE_INFINITY
+
+  findBalance(nowMs: number): number {
+    return Math.min(onScreenBytesMax, ((nowMs - this.#emptyAtMs) * onScreenBytesPerSecond) / 1_000)
+  }
+
+  setBalance(bytes: number, nowMs: number): void {
+    this.#emptyAtMs = nowMs - (1_000 * bytes) / onScreenBytesPerSecond
+  }
 }
 
 export class ScheduledTopicDetails implements TopicDetails {
@@ -47,14 +58,10 @@ export class ScheduledTopicDetails implements TopicDetails {
   readonly #prioritizedEntries = new WeakSet<TopicEntry>()
   /** When a request last failed: for the configs, or for a broker's sizes. */
   readonly #failedAtMs = new Map<'configs' | number, number>()
-  /**
-   * The saved traffic for the topics on screen, expressed as the monotonic time at which it was zero. For example, a time 2 s
-   * ago means that 30,000 bytes are available. A time in the future means that the balance is overdrawn.
-   */
-  #shownBalanceZeroAtMs = Number.NEGATIVE_INFINITY
-  #volumesAtMs = Number.NEGATIVE_INFINITY
-  #readingVolumes: Promise<void> | undefined
-  #isTakingTurns = false
+  readonly #onScreenBudget = new OnScreenBudget()
+  #logDirectoriesAtMs = Number.NEGATIVE_INFINITY
+  #readingLogDirectories: Promise<void> | undefined
+  #isReadingInBackground = false
 
   constructor(sources: DetailsSources) {
     this.#sources = sources
@@ -118,19 +125,19 @@ export class ScheduledTopicDetails implements TopicDetails {
     if (failure !== null || !hasBeenPolled) return
     this.#reader.setTopics(cluster.topics)
     const intervalMs = Math.max(intervalMinMs, maxAgeMs)
-    const reading = Promise.all([this.#readVolumes(intervalMs), this.#readShown(intervalMs)])
-    if (!this.#isTakingTurns) {
-      this.#isTakingTurns = true
-      void this.#takeTurns().finally(() => (this.#isTakingTurns = false))
+    const reading = Promise.all([this.#readLogDirectories(intervalMs), this.#readOnScreen(intervalMs)])
+    if (!this.#isReadingInBackground) {
+      this.#isReadingInBackground = true
+      void this.#readInBackground().finally(() => (this.#isReadingInBackground = false))
     }
     await resultWithin(timers, withinMs, reading)
   }
 
-  /** Makes the next refresh read the volumes and the topics on screen again. */
+  /** Makes the next refresh read the log directories and the topics on screen again. */
   expire(): void {
-    this.#volumesAtMs = Number.NEGATIVE_INFINITY
+    this.#logDirectoriesAtMs = Number.NEGATIVE_INFINITY
     for (const entry of this.#findEntries(this.#sources.sampler.onScreen.topics.list()))
-      entry.shownAtMs = Number.NEGATIVE_INFINITY
+      entry.readForScreenAtMs = Number.NEGATIVE_INFINITY
   }
 
   #findEntries(topics: Iterable<string>): TopicEntry[] {
@@ -141,34 +148,34 @@ export class ScheduledTopicDetails implements TopicDetails {
     return Math.min(unreadAgeMs, Math.abs(this.#sources.clock.nowMs() - atMs))
   }
 
-  async #readVolumes(intervalMs: number): Promise<void> {
-    if (this.#readingVolumes !== undefined || this.#ageMs(this.#volumesAtMs) < intervalMs) return
-    this.#volumesAtMs = this.#sources.clock.nowMs()
-    this.#readingVolumes = this.#reader.readVolumes().finally(() => (this.#readingVolumes = undefined))
-    await this.#readingVolumes
+  async #readLogDirectories(intervalMs: number): Promise<void> {
+    if (this.#readingLogDirectories !== undefined || this.#ageMs(this.#logDirectoriesAtMs) < intervalMs) return
+    this.#logDirectoriesAtMs = this.#sources.clock.nowMs()
+    this.#readingLogDirectories = this.#reader.readLogDirectories().finally(() => (this.#readingLogDirectories = undefined))
+    await this.#readingLogDirectories
   }
 
-  async #readShown(intervalMs: number): Promise<void> {
-    const { clock, sampler } = this.#sources
-    const reader = this.#reader
-    const shownTopics = sampler.onScreen.topics
-    const isDue = ({ metadata, shownAtMs }: TopicEntry) => {
-      const dueAfterMs = shownTopics.isOpen(metadata.name) ? intervalMs : Math.max(intervalMs, listedIntervalMs)
-      return this.#ageMs(shownAtMs) >= dueAfterMs
+  /** Returns the topics on screen whose details are due, most outdated first. */
+  #listDueOnScreen(intervalMs: number): TopicEntry[] {
+    const topicsOnScreen = this.#sources.sampler.onScreen.topics
+    const isDue = ({ metadata, readForScreenAtMs }: TopicEntry) => {
+      const dueAfterMs = topicsOnScreen.isOpen(metadata.name) ? intervalMs : Math.max(intervalMs, listedIntervalMs)
+      return this.#ageMs(readForScreenAtMs) >= dueAfterMs
     }
-    const dueEntries = this.#findEntries(shownTopics.list())
+    return this.#findEntries(topicsOnScreen.list())
       .filter(isDue)
-      .sort((a, b) => this.#ageMs(b.shownAtMs) - this.#ageMs(a.shownAtMs))
-    const savedBytes = ((clock.monotonicMs() - this.#shownBalanceZeroAtMs) * shownBytesPerSecond) / 1_000
-    const bytesMax = Math.min(shownBytesMax, savedBytes)
-    const { entries, bytes } = takeUpTo(bytesMax, dueEntries, entry => {
-      const sizeBytes = reader.estimateNameBytes(entry) + entry.metadata.partitions.length * replicaSizeBytes
-      return this.#estimateStartBytes(entry) + sizeBytes + estimateConfigBytes(entry)
-    })
+      .sort((a, b) => this.#ageMs(b.readForScreenAtMs) - this.#ageMs(a.readForScreenAtMs))
+  }
+
+  async #readOnScreen(intervalMs: number): Promise<void> {
+    const { clock } = this.#sources
+    const reader = this.#reader
+    const dueEntries = this.#listDueOnScreen(intervalMs)
+    const balance = this.#onScreenBudget.findBalance(clock.monotonicMs())
+    const { entries, bytes } = takeUpTo(balance, dueEntries, entry => this.#estimateAllDetailsBytes(entry))
     if (entries.length === 0) return
-    const unspentBytes = bytesMax - bytes
-    this.#shownBalanceZeroAtMs = clock.monotonicMs() - (1_000 * unspentBytes) / shownBytesPerSecond
-    for (const entry of entries) entry.shownAtMs = clock.nowMs()
+    this.#onScreenBudget.setBalance(balance - bytes, clock.monotonicMs())
+    for (const entry of entries) entry.readForScreenAtMs = clock.nowMs()
     await Promise.all([
       reader.readConfigs(entries, 'shown'),
       reader.readStarts(entries, 'shown'),
@@ -177,20 +184,20 @@ export class ScheduledTopicDetails implements TopicDetails {
     ])
   }
 
-  async #takeTurns(): Promise<void> {
+  async #readInBackground(): Promise<void> {
     const { budget, now, stopped } = this.#sources.sampler
     while (budget.isLimited && !stopped.aborted && now.value.failure === null) {
       const bytesMax = budget.available('details')
-      if (bytesMax < turnBytesMin) return
-      const turns = [this.#planConfigs(bytesMax), this.#planBrokerSizes(), this.#planStarts(bytesMax)]
-      // A turn with an age of 0 is not due, and `takeHighest` leaves it out.
-      const [turn] = takeHighest(turns, 1, it => it?.ageMs ?? 0)
-      if (turn === undefined) return
-      await turn.read()
+      if (bytesMax < backgroundBytesMin) return
+      const possibleReads = [this.#planConfigs(bytesMax), this.#planBrokerSizes(), this.#planStarts(bytesMax)]
+      // `takeHighest` leaves out the reads with an age of 0.
+      const [mostOverdue] = takeHighest(possibleReads, 1, it => it?.ageMs ?? 0)
+      if (mostOverdue === undefined) return
+      await mostOverdue.read()
     }
   }
 
-  #planConfigs(bytesMax: number): Turn | undefined {
+  #planConfigs(bytesMax: number): BackgroundRead | undefined {
     if (this.#hasRecentlyFailed('configs')) return undefined
     // Whether an under-replicated partition still accepts records depends on its min.insync.replicas.
     const underReplicatedTopics = new Set(countReplicas(this.#sources.sampler.now.value.cluster.topics).underReplicatedTopics)
@@ -206,19 +213,19 @@ export class ScheduledTopicDetails implements TopicDetails {
     return { ageMs, read }
   }
 
-  #planBrokerSizes(): Turn | undefined {
+  #planBrokerSizes(): BackgroundRead | undefined {
     const brokers = this.#reader.listBrokers().filter(it => !this.#hasRecentlyFailed(it.brokerId))
     const [broker] = takeHighest(brokers, 1, it => this.#findDueAgeMs(it.atMs))
     if (broker === undefined) return undefined
     const read = async () => {
-      const hasSucceeded = await this.#reader.readBroker(broker.brokerId)
+      const hasSucceeded = await this.#reader.readBrokerSizes(broker.brokerId)
       if (!hasSucceeded) this.#failedAtMs.set(broker.brokerId, this.#sources.clock.nowMs())
     }
     return { ageMs: this.#findDueAgeMs(broker.atMs), read }
   }
 
-  /** The sampler renews the start offsets that a lag depends on, so those topics need no turn. */
-  #planStarts(bytesMax: number): Turn {
+  /** The sampler renews the start offsets that a lag depends on, so those topics need no background read. */
+  #planStarts(bytesMax: number): BackgroundRead {
     const measureAgeMs = ({ metadata, startsAtMs }: TopicEntry) => {
       const sampledTopic = this.#sources.sampler.topic(metadata.name)
       const sampledAtMs = findOldestMs(metadata.partitions.length, partition => sampledTopic?.startAsOfMs(partition))
@@ -230,12 +237,12 @@ export class ScheduledTopicDetails implements TopicDetails {
 
   /** Returns the most outdated entries that fit into `bytesMax`, and the age of the first. */
   #takeOldest(bytesMax: number, estimateBytes: (entry: TopicEntry) => number, measureAgeMs: (entry: TopicEntry) => number) {
-    const oldestEntries = takeHighest(this.#reader.entries.values(), turnTopicsMax, measureAgeMs)
+    const oldestEntries = takeHighest(this.#reader.entries.values(), backgroundTopicsMax, measureAgeMs)
     const { entries } = takeUpTo(bytesMax, oldestEntries, estimateBytes)
     return { entries, ageMs: entries[0] === undefined ? 0 : measureAgeMs(entries[0]) }
   }
 
-  /** 0 if the value is too recent for a turn. */
+  /** 0 if the value is too recent to be read again. */
   #findDueAgeMs(atMs: number): number {
     const ageMs = this.#ageMs(atMs)
     return ageMs < intervalMinMs ? 0 : ageMs
@@ -243,6 +250,11 @@ export class ScheduledTopicDetails implements TopicDetails {
 
   #hasRecentlyFailed(request: 'configs' | number): boolean {
     return this.#ageMs(this.#failedAtMs.get(request)) < retryAfterMs
+  }
+
+  #estimateAllDetailsBytes(entry: TopicEntry): number {
+    const sizeBytes = this.#reader.estimateNameBytes(entry) + entry.metadata.partitions.length * replicaSizeBytes
+    return this.#estimateStartBytes(entry) + sizeBytes + estimateConfigBytes(entry)
   }
 
   #estimateStartBytes(entry: TopicEntry): number {

@@ -1,6 +1,5 @@
 // Sends the requests for the details of a large cluster's topics (configs, sizes, start offsets and producers), and stores the
-// results. Another class decides what to read when. Volumes are the brokers' log directories without their replicas: only their
-// state and free space.
+// results. `ScheduledTopicDetails` decides what to read when.
 import { describeLogDirectories, type DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
@@ -39,7 +38,7 @@ export class TopicEntry {
   startsAtMs = neverMs
   producersAtMs = neverMs
   /** When everything was last requested, because the topic was on screen. */
-  shownAtMs = neverMs
+  readForScreenAtMs = neverMs
 
   constructor(metadata: TopicMetadata) {
     this.metadata = metadata
@@ -56,7 +55,8 @@ export class TopicDetailsReader {
   readonly #sources: DetailsSources
   readonly #clients: Readonly<Record<Purpose, KafkaClient>>
   #topics: Topics | undefined
-  #volumes: readonly DescribedLogDir[] | undefined
+  /** Only their state and free space, without replicas. */
+  #logDirectories: readonly DescribedLogDir[] | undefined
   /** Each broker's log directories with the total size of their replicas, and when that was read. */
   readonly #diskUsageByBroker = new Map<number, { readonly atMs: number; readonly directories: readonly SampledLogDirectory[] }>()
 
@@ -88,31 +88,31 @@ export class TopicDetailsReader {
     }
   }
 
-  /** Returns the volumes, each with the size of its replicas if that has been read. */
+  /** Returns the log directories, each with the size of its replicas if that has been read. */
   listDirectories(): SampledLogDirectory[] | undefined {
-    return this.#volumes?.map(({ replicas: _none, ...volume }) => {
-      const usage = this.#diskUsageByBroker.get(volume.brokerId)
-      const logBytes = usage?.directories.find(it => it.path === volume.path)?.logBytes ?? null
-      if (usage === undefined || logBytes === null) return { ...volume, logBytes }
-      return { ...volume, logBytes, logBytesAsOfMs: usage.atMs }
+    return this.#logDirectories?.map(({ replicas: _none, ...directory }) => {
+      const usage = this.#diskUsageByBroker.get(directory.brokerId)
+      const logBytes = usage?.directories.find(it => it.path === directory.path)?.logBytes ?? null
+      if (usage === undefined || logBytes === null) return { ...directory, logBytes }
+      return { ...directory, logBytes, logBytesAsOfMs: usage.atMs }
     })
   }
 
-  /** The brokers that have described their volumes, with the time at which the sizes of all their replicas were read. */
+  /** The brokers that have described their log directories, with the time at which the sizes of all their replicas were read. */
   listBrokers(): { readonly brokerId: number; readonly atMs: number }[] {
-    const brokerIds = new Set(this.#volumes?.map(it => it.brokerId))
+    const brokerIds = new Set(this.#logDirectories?.map(it => it.brokerId))
     return [...brokerIds].map(brokerId => ({ brokerId, atMs: this.#diskUsageByBroker.get(brokerId)?.atMs ?? neverMs }))
   }
 
   /** Reads the state and free space of all log directories. That is cheap, because no replicas are listed. */
-  async readVolumes(): Promise<void> {
+  async readLogDirectories(): Promise<void> {
     const options = { partitions: [], timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
-    const volumes = await this.#recordOutcome('sizes', describeLogDirectories(this.#clients.shown, options))
-    if (volumes !== undefined) this.#volumes = volumes
+    const logDirectories = await this.#recordOutcome('sizes', describeLogDirectories(this.#clients.shown, options))
+    if (logDirectories !== undefined) this.#logDirectories = logDirectories
   }
 
   /** Reads the sizes of all replicas of a broker with one request, so that its disk usage is never a partial sum. */
-  async readBroker(brokerId: number): Promise<boolean> {
+  async readBrokerSizes(brokerId: number): Promise<boolean> {
     const { clock, sampler } = this.#sources
     const options = { brokerIds: [brokerId], timeoutMs: brokerTimeoutMs, signal: sampler.stopped }
     const directories = await describeLogDirectories(this.#clients.details, options).catch(() => undefined)

@@ -26,14 +26,14 @@ const description = (members: readonly DescribedMember[], state = 'Stable', epoc
 
 function trackerOf(group: string) {
   const book = createRebalanceTracker()
-  book.due([listed(group)])
+  book.startRound([listed(group)])
   return book
 }
 
 describe('rebalances', () => {
   it('of a group that appears after the first round start with its first member', () => {
     const book = trackerOf('other')
-    book.due([listed('g')])
+    book.startRound([listed('g')])
     book.add(5, 'g', description([member('a', [0])]))
     expect(book.events.items.map(it => it.reason)).toEqual(['a joined (0 → 1 members)'])
   })
@@ -75,7 +75,7 @@ describe('rebalances', () => {
     const book = createRebalanceTracker()
     const groups = [...Array.from({ length: 60 }, (_, at) => listed(`g${at}`)), listed('empty', 'Empty')]
     const lookRound = (all: readonly SampledGroup[]) => {
-      const due = book.due(all)
+      const due = book.startRound(all)
       for (const it of due) book.add(1, it.group, description([], it.state))
       return due.map(it => it.group)
     }
@@ -89,13 +89,13 @@ describe('rebalances', () => {
     const tracker = createRebalanceTracker()
     const groups = Array.from({ length: 90 }, (_, at) => listed(`g${at}`, 'PreparingRebalance'))
     for (let round = 0; round < 3; round++)
-      for (const it of tracker.due(groups)) tracker.add(1, it.group, description([], it.state))
+      for (const it of tracker.startRound(groups)) tracker.add(1, it.group, description([], it.state))
     expect(groups.filter(it => tracker.description(it.group) === undefined)).toEqual([])
   })
 
   it('of one group are remembered, however many another group has', () => {
     const tracker = createRebalanceTracker()
-    tracker.due([listed('calm'), listed('restless')])
+    tracker.startRound([listed('calm'), listed('restless')])
     for (const members of [[], [member('a', [0])]]) tracker.add(1, 'calm', description(members))
     for (let epoch = 0; epoch < 5_000; epoch++) tracker.add(2, 'restless', description([], 'Stable', epoch))
     expect(tracker.recent('calm')?.map(it => it.reason)).toEqual(['a joined (0 → 1 members)'])

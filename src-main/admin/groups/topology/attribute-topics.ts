@@ -1,6 +1,6 @@
 // Infers which subtopology of a Kafka Streams application produces to each topic, which the classic protocol does not tell.
 // Every subtopology starts as a *candidate*. A *clue* is a predicate that rules candidates out, based on topic names (`name-clues.ts`)
-// or on observed requests (`traffic-clues.ts`). A *write* is what one stream thread has produced to one topic.
+// or on observed requests (`traffic-clues.ts`).
 //
 // Example: a thread with tasks of subtopologies 0 and 1 writes to `shop-totals-changelog`, so both are candidates. Subtopology 1 consumes
 // `shop-totals-repartition`, which is named after the same store. That clue leaves ['1'], and the result is marked as a guess.
@@ -8,12 +8,12 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { Clue, TopologyEvidence } from './evidence.ts'
 import { matchJoinName, matchOrder, matchStoreName, matchTaskCount } from './name-clues.ts'
 import {
-  findKeySources,
-  isCurrent,
+  findCandidatesByKeys,
+  isSinceLastRebalance,
   matchFlushes,
   matchFirstInput,
   matchTasks,
-  type Owners,
+  type OwnersByChangelog,
   type ThreadOutput,
 } from './traffic-clues.ts'
 
@@ -31,21 +31,24 @@ export function attributeTopics(
   changelogs: readonly string[],
   repartitionTopics: readonly string[],
 ): { readonly stores: readonly TopicAttribution[]; readonly sinks: readonly TopicAttribution[] } {
-  const allWrites = evidence.observed?.threads.flatMap(thread => thread.outputs.map(output => ({ ...output, thread }))) ?? []
-  const writesByTopic = groupedBy(allWrites, it => it.topic)
-  const stores = changelogs.map(topic => attributeChangelog(topic, writesByTopic.get(topic) ?? [], evidence))
+  const allThreadOutputs =
+    evidence.observed?.threads.flatMap(thread => thread.outputs.map(output => ({ ...output, thread }))) ?? []
+  const threadOutputsByTopic = groupedBy(allThreadOutputs, it => it.topic)
+  const stores = changelogs.map(topic => attributeChangelog(topic, threadOutputsByTopic.get(topic) ?? [], evidence))
   const changelogOwners = new Map(stores.map(it => [it.topic, it.candidates]))
   const internalTopics = new Set([...changelogs, ...repartitionTopics])
-  const outputTopics = [...writesByTopic.keys()].filter(topic => !internalTopics.has(topic)).sort()
+  const outputTopics = [...threadOutputsByTopic.keys()].filter(topic => !internalTopics.has(topic)).sort()
   const attributeProducers = (topic: string) => {
-    const attributionsOfThreads = (writesByTopic.get(topic) ?? []).map(write => attributeOutput(write, evidence, changelogOwners))
+    const attributionsOfThreads = (threadOutputsByTopic.get(topic) ?? []).map(output =>
+      attributeOutput(output, evidence, changelogOwners),
+    )
     return mergeProducers(attributionsOfThreads)
   }
   return {
     stores,
     sinks: [
       ...repartitionTopics.map(topic =>
-        attributeRepartitionTopic(topic, writesByTopic.get(topic) ?? [], evidence, changelogOwners),
+        attributeRepartitionTopic(topic, threadOutputsByTopic.get(topic) ?? [], evidence, changelogOwners),
       ),
       ...outputTopics.flatMap(attributeProducers),
     ],
@@ -62,12 +65,12 @@ function narrow(candidates: readonly string[], clues: readonly Clue[]): readonly
 /** Keeps the subtopologies that have an active task on every thread that currently writes to the topic. If none has, all remain. */
 function attributeByTasks(
   topic: string,
-  writes: readonly ThreadOutput[],
+  threadOutputs: readonly ThreadOutput[],
   evidence: TopologyEvidence,
   { isChangelog } = { isChangelog: false },
 ): TopicAttribution {
-  const allSubtopologies = [...evidence.sources.keys()]
-  const taskClues = writes.filter(isCurrent).map(it => matchTasks(it, evidence, isChangelog))
+  const allSubtopologies = [...evidence.inputsBySubtopology.keys()]
+  const taskClues = threadOutputs.filter(isSinceLastRebalance).map(it => matchTasks(it, evidence, isChangelog))
   const provenCandidates = allSubtopologies.filter(id => taskClues.every(clue => clue(id)))
   return {
     topic,
@@ -76,29 +79,29 @@ function attributeByTasks(
   }
 }
 
-function attributeChangelog(topic: string, writes: readonly ThreadOutput[], evidence: TopologyEvidence): TopicAttribution {
-  const attributionByTasks = attributeByTasks(topic, writes, evidence, { isChangelog: true })
+function attributeChangelog(topic: string, threadOutputs: readonly ThreadOutput[], evidence: TopologyEvidence): TopicAttribution {
+  const attributionByTasks = attributeByTasks(topic, threadOutputs, evidence, { isChangelog: true })
   const candidates = narrow(attributionByTasks.candidates, [
     matchJoinName(topic, evidence),
     matchStoreName(topic, evidence),
     matchTaskCount(topic, evidence),
-    ...writes.map(it => matchFirstInput(it, evidence)),
+    ...threadOutputs.map(it => matchFirstInput(it, evidence)),
   ])
-  return { ...attributionByTasks, candidates: findKeySources(topic, candidates, evidence) ?? candidates }
+  return { ...attributionByTasks, candidates: findCandidatesByKeys(topic, candidates, evidence) ?? candidates }
 }
 
 function attributeRepartitionTopic(
   topic: string,
-  writes: readonly ThreadOutput[],
+  threadOutputs: readonly ThreadOutput[],
   evidence: TopologyEvidence,
-  changelogOwners: Owners,
+  changelogOwners: OwnersByChangelog,
 ): TopicAttribution {
-  const attributionByTasks = attributeByTasks(topic, writes, evidence)
+  const attributionByTasks = attributeByTasks(topic, threadOutputs, evidence)
   const candidates = narrow(attributionByTasks.candidates, [
     matchJoinName(topic, evidence),
     matchOrder(topic, evidence),
-    ...writes.map(it => matchFirstInput(it, evidence)),
-    ...writes.map(it => matchFlushes(it, evidence, changelogOwners)),
+    ...threadOutputs.map(it => matchFirstInput(it, evidence)),
+    ...threadOutputs.map(it => matchFlushes(it, evidence, changelogOwners)),
     excludeSelfLoop(topic, evidence, changelogOwners),
   ])
   return { ...attributionByTasks, candidates }
@@ -108,9 +111,14 @@ function attributeRepartitionTopic(
  * A subtopology with several inputs can produce to a repartition topic that it also consumes. This clue rules that out only if the topic
  * is the consumer's only repartition topic and every store may belong to the consumer, as when a stream is rekeyed for a join.
  */
-function excludeSelfLoop(topic: string, { sources, consumers }: TopologyEvidence, changelogOwners: Owners): Clue {
-  const consumer = consumers.get(topic) ?? ''
-  const isOnlyRepartitionTopic = sources.get(consumer)?.every(it => it === topic || !it.endsWith('-repartition')) === true
+function excludeSelfLoop(
+  topic: string,
+  { inputsBySubtopology, subtopologyByInput }: TopologyEvidence,
+  changelogOwners: OwnersByChangelog,
+): Clue {
+  const consumer = subtopologyByInput.get(topic) ?? ''
+  const isOnlyRepartitionTopic =
+    inputsBySubtopology.get(consumer)?.every(it => it === topic || !it.endsWith('-repartition')) === true
   const hasOtherStores = [...changelogOwners.values()].some(candidates => !candidates.includes(consumer))
   const mayFeedItself = !isOnlyRepartitionTopic || hasOtherStores
   return id => id !== consumer || mayFeedItself
@@ -120,14 +128,14 @@ function excludeSelfLoop(topic: string, { sources, consumers }: TopologyEvidence
  * Attributes one thread's write to an output topic. The main clue is a write at the same time as a store's flush. Equal keys in input and
  * output prove nothing alone, because any subtopology can rekey its output, so they only confirm or contradict that clue.
  */
-function attributeOutput(write: ThreadOutput, evidence: TopologyEvidence, changelogOwners: Owners): TopicAttribution {
-  const attributionByTasks = attributeByTasks(write.topic, [write], evidence)
-  const possibleProducers = narrow(attributionByTasks.candidates, [matchFirstInput(write, evidence)])
-  const flushingProducers = possibleProducers.filter(matchFlushes(write, evidence, changelogOwners))
+function attributeOutput(output: ThreadOutput, evidence: TopologyEvidence, changelogOwners: OwnersByChangelog): TopicAttribution {
+  const attributionByTasks = attributeByTasks(output.topic, [output], evidence)
+  const possibleProducers = narrow(attributionByTasks.candidates, [matchFirstInput(output, evidence)])
+  const flushingProducers = possibleProducers.filter(matchFlushes(output, evidence, changelogOwners))
   if (flushingProducers.length === 0) return { ...attributionByTasks, candidates: possibleProducers }
-  const keySources = findKeySources(write.topic, possibleProducers, evidence) ?? flushingProducers
-  const doKeysConfirmFlush = keySources.every(id => flushingProducers.includes(id))
-  return { ...attributionByTasks, candidates: doKeysConfirmFlush ? keySources : possibleProducers }
+  const candidatesByKeys = findCandidatesByKeys(output.topic, possibleProducers, evidence) ?? flushingProducers
+  const doKeysConfirmFlush = candidatesByKeys.every(id => flushingProducers.includes(id))
+  return { ...attributionByTasks, candidates: doKeysConfirmFlush ? candidatesByKeys : possibleProducers }
 }
 
 /**

@@ -41,10 +41,9 @@ export interface ObservedKey {
 /** Everything from which the producer of a topic can be inferred. */
 export interface TopologyEvidence {
   readonly group: string
-  /** The source topics of each subtopology. */
-  readonly sources: ReadonlyMap<string, readonly string[]>
-  /** The subtopology that consumes each topic. */
-  readonly consumers: ReadonlyMap<string, string>
+  /** The topics that each subtopology consumes, and the reverse lookup. */
+  readonly inputsBySubtopology: ReadonlyMap<string, readonly string[]>
+  readonly subtopologyByInput: ReadonlyMap<string, string>
   readonly tasks: readonly StreamsTask[]
   readonly countPartitions: (topic: string) => number | undefined
   readonly observed: ObservedApplication | undefined

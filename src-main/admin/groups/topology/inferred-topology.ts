@@ -54,9 +54,9 @@ interface ClassicApplication extends Pick<TopologyEvidence, 'group' | 'countPart
 export function inferTopology(application: ClassicApplication): Omit<StreamsTopology, 'topics'> {
   const { group, internalTopics } = application
   const evidence = collectEvidence(application)
-  const { sources: topicsBySubtopology, consumers: subtopologyByTopic, tasks, observed } = evidence
-  const repartitionTopics = internalTopics.filter(it => !it.endsWith('-changelog') && subtopologyByTopic.has(it))
-  const changelogs = internalTopics.filter(it => it.endsWith('-changelog') && !subtopologyByTopic.has(it))
+  const { inputsBySubtopology, subtopologyByInput, tasks, observed } = evidence
+  const repartitionTopics = internalTopics.filter(it => !it.endsWith('-changelog') && subtopologyByInput.has(it))
+  const changelogs = internalTopics.filter(it => it.endsWith('-changelog') && !subtopologyByInput.has(it))
   const { stores, sinks } = attributeTopics(evidence, changelogs, repartitionTopics)
   const isAttributedTo = (id: string) => (it: TopicAttribution) => it.candidates.length === 1 && it.candidates[0] === id
   const isUnattributed = (it: TopicAttribution) => it.candidates.length !== 1
@@ -68,7 +68,7 @@ export function inferTopology(application: ClassicApplication): Omit<StreamsTopo
   return {
     isInferred: true,
     isObserved: observed !== undefined,
-    subtopologies: [...topicsBySubtopology].map(([id, topics]) => ({
+    subtopologies: [...inputsBySubtopology].map(([id, topics]) => ({
       id,
       sources: topics,
       sinks: sinks.filter(isAttributedTo(id)).map(({ topic, isGuess }) => ({ topic, isGuess })),
@@ -98,8 +98,8 @@ function collectEvidence({ group, members, committedTopics, countPartitions, obs
   const tasksById = new Map(assignedTasks.map(({ task }) => [`${task.memberId} ${task.subtopology}_${task.partition}`, task]))
   return {
     group,
-    sources: new Map([...sources].map(([id, topics]) => [id, [...new Set(topics)].sort()])),
-    consumers: new Map(inputs.map(it => [it.topic, it.id])),
+    inputsBySubtopology: new Map([...sources].map(([id, topics]) => [id, [...new Set(topics)].sort()])),
+    subtopologyByInput: new Map(inputs.map(it => [it.topic, it.id])),
     tasks: [...tasksById.values()],
     countPartitions,
     observed: observed && threads.length > 0 ? { ...observed, threads } : undefined,

@@ -1,7 +1,6 @@
 // Clues to the subtopology that produces to an internal Kafka Streams topic, from the names, ids and partition counts that Streams chooses.
 // Each `match…` function returns a *clue*: a predicate that is true for the ids of the subtopologies that could be the producer.
 // For example, `shop-totals-changelog` is produced by the subtopology that consumes `shop-totals-repartition`.
-// In the evidence, `consumers` maps a topic to the subtopology that consumes it, and `sources` maps a subtopology to its input topics.
 import type { Clue, TopologyEvidence } from './evidence.ts'
 
 type JoinPart = 'registration' | 'response' | 'store'
@@ -9,8 +8,9 @@ type JoinPart = 'registration' | 'response' | 'store'
 /** The two topics of a foreign-key join, and which part of the join a given topic is. */
 interface ForeignKeyJoin {
   readonly part: JoinPart
-  readonly registration: string
-  readonly response: string
+  /** Undefined if the topic has a generated name that could not be found. */
+  readonly registrationTopic: string | undefined
+  readonly responseTopic: string | undefined
 }
 
 /** Matches `shop-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic`. */
@@ -27,8 +27,8 @@ function findNamedJoin(topic: string): ForeignKeyJoin | undefined {
   if (name === undefined) return undefined
   return {
     part: part as JoinPart,
-    registration: `${name}-subscription-registration-topic`,
-    response: `${name}-subscription-response-topic`,
+    registrationTopic: `${name}-subscription-registration-topic`,
+    responseTopic: `${name}-subscription-response-topic`,
   }
 }
 
@@ -41,14 +41,14 @@ function parseGeneratedName(
 }
 
 /** For a join with generated names. Streams numbers its registration topic first, and its response topic last. */
-function findNumberedJoin(topic: string, { consumers: consumersByTopic }: TopologyEvidence): ForeignKeyJoin | undefined {
+function findNumberedJoin(topic: string, { subtopologyByInput }: TopologyEvidence): ForeignKeyJoin | undefined {
   const parsedName = parseGeneratedName(topic)
   if (parsedName === undefined) return undefined
-  const joinTopics = [...consumersByTopic.keys()].sort().flatMap(name => parseGeneratedName(name) ?? [])
+  const joinTopics = [...subtopologyByInput.keys()].sort().flatMap(name => parseGeneratedName(name) ?? [])
   return {
     part: parsedName.part,
-    registration: joinTopics.findLast(it => it.part === 'registration' && it.number <= parsedName.number)?.topic ?? '',
-    response: joinTopics.find(it => it.part === 'response' && it.number >= parsedName.number)?.topic ?? '',
+    registrationTopic: joinTopics.findLast(it => it.part === 'registration' && it.number <= parsedName.number)?.topic,
+    responseTopic: joinTopics.find(it => it.part === 'response' && it.number >= parsedName.number)?.topic,
   }
 }
 
@@ -58,30 +58,33 @@ function findNumberedJoin(topic: string, { consumers: consumersByTopic }: Topolo
  */
 export function matchJoinName(topic: string, evidence: TopologyEvidence): Clue {
   const join = findNamedJoin(topic) ?? findNumberedJoin(topic, evidence)
-  const producer = join && evidence.consumers.get(join.part === 'registration' ? join.response : join.registration)
+  const oppositeTopic = join?.part === 'registration' ? join.responseTopic : join?.registrationTopic
+  const producer = oppositeTopic === undefined ? undefined : evidence.subtopologyByInput.get(oppositeTopic)
   return id => id === producer
 }
 
 /** An aggregation names its repartition topic after its store, and a table names its store after its source topic. */
-export function matchStoreName(changelog: string, { group, consumers: consumersByTopic }: TopologyEvidence): Clue {
+export function matchStoreName(changelog: string, { group, subtopologyByInput }: TopologyEvidence): Clue {
   const source = tableChangelogName.exec(changelog.slice(group.length + 1))?.groups?.source
-  const owner = consumersByTopic.get(changelog.replace(/-changelog$/, '-repartition')) ?? consumersByTopic.get(source ?? '')
+  const owner = subtopologyByInput.get(changelog.replace(/-changelog$/, '-repartition')) ?? subtopologyByInput.get(source ?? '')
   return id => id === owner
 }
 
 /** A changelog has one partition for each task. */
-export function matchTaskCount(changelog: string, { sources, countPartitions }: TopologyEvidence): Clue {
+export function matchTaskCount(changelog: string, { inputsBySubtopology, countPartitions }: TopologyEvidence): Clue {
   return id => {
-    const partitionCounts = (sources.get(id) ?? []).map(topic => countPartitions(topic) ?? Number.NaN)
-    // A subtopology has as many tasks as its largest input topic has partitions. NaN stands for an unknown count.
-    const taskCount = Math.max(...partitionCounts)
-    return Number.isNaN(taskCount) || taskCount === countPartitions(changelog)
+    const inputTopics = inputsBySubtopology.get(id) ?? []
+    const partitionCounts = inputTopics.flatMap(topic => countPartitions(topic) ?? [])
+    const isAnyCountUnknown = partitionCounts.length < inputTopics.length
+    if (isAnyCountUnknown) return true
+    // A subtopology has as many tasks as its largest input topic has partitions.
+    return Math.max(...partitionCounts) === countPartitions(changelog)
   }
 }
 
 /** Subtopologies are numbered by their first node, so one that begins at a repartition topic comes after that topic's producer. */
-export function matchOrder(topic: string, { sources, consumers: consumersByTopic }: TopologyEvidence): Clue {
-  const consumer = consumersByTopic.get(topic) ?? ''
-  const isOnlyInput = sources.get(consumer)?.length === 1
+export function matchOrder(topic: string, { inputsBySubtopology, subtopologyByInput }: TopologyEvidence): Clue {
+  const consumer = subtopologyByInput.get(topic) ?? ''
+  const isOnlyInput = inputsBySubtopology.get(consumer)?.length === 1
   return id => !isOnlyInput || Number(id) < Number(consumer)
 }

@@ -24,8 +24,8 @@ function buildEvidence(sources: readonly (readonly string[])[], threads: readonl
     ({ memberId, subtopology: id.slice(0, 1), partition: Number(id.slice(2)), role: 'active', restore: null }) as const
   return {
     group: 'app',
-    sources: new Map(sources.map((topics, id) => [String(id), topics])),
-    consumers: new Map(sources.flatMap((topics, id) => topics.map(topic => [topic, String(id)]))),
+    inputsBySubtopology: new Map(sources.map((topics, id) => [String(id), topics])),
+    subtopologyByInput: new Map(sources.flatMap((topics, id) => topics.map(topic => [topic, String(id)]))),
     tasks: threads.flatMap((thread, index) => thread.tasks.map(id => toTask(id, `m${index}`))),
     countPartitions: () => 2,
     observed: { threads: threads.map(toThread), globalTopics: [], keys: new Map() },

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { longestTransactionMs } from '../../../../broker-core/client/admin/hanging-transactions.ts'
-import { firstOpen, describeHolder } from '../../../../src-main/admin/transactions/open-transactions.ts'
+import { describeHolder } from '../../../../src-main/admin/transactions/open-transactions.ts'
+import { findOldestOpen } from '../../../../src-main/admin/transactions/partition-holders.ts'
 import { ProducerActivityTracker } from '../../../../src-main/admin/transactions/producer-activity.ts'
 
 const ends = { topic: 'orders', partition: 1, lastStableOffset: 10, endOffset: 25 }
@@ -28,8 +29,8 @@ const held = (producerId: number, quietMs = 0) =>
   describeHolder({ ends, producer: producer(producerId, 10, quietMs) }, transactions, nowMs())
 
 it('the oldest open transaction blocks a partition', () => {
-  expect(firstOpen([producer(9, -1), producer(8, 20), producer(7, 10)])?.producerId).toBe(7)
-  expect(firstOpen([producer(7, -1)])).toBeUndefined()
+  expect(findOldestOpen([producer(9, -1), producer(8, 20), producer(7, 10)])?.producerId).toBe(7)
+  expect(findOldestOpen([producer(7, -1)])).toBeUndefined()
 })
 
 it('finds the transaction that includes the partition', () => {

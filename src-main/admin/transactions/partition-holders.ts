@@ -1,0 +1,87 @@
+// Asks the partition leaders where open transactions hold back read_committed consumers, and whose transactions those are.
+// Example: orders-0 ends at offset 120, and producer 7 has had a transaction open since offset 100, which is the last stable offset.
+import { listOffsets, type OffsetAnswer } from '../../../broker-core/client/admin/offsets.ts'
+import { type ActiveProducer, describeProducersOn } from '../../../broker-core/client/admin/transactions.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { type ClusterMetadata, isElsewhere } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
+
+const concurrency = 16
+const requestTimeoutMs = 5_000
+
+export interface PartitionEnds extends TopicPartition {
+  readonly lastStableOffset: number
+  readonly endOffset: number
+}
+
+/** The producer whose open transaction holds back a partition's last stable offset. */
+export interface Holder {
+  readonly ends: PartitionEnds
+  readonly producer: ActiveProducer
+}
+
+export const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
+
+/** Finds the partitions whose last stable offset is below their end offset. */
+export async function findUnstablePartitions(
+  client: KafkaClient,
+  { topics }: ClusterMetadata,
+  signal: AbortSignal,
+): Promise<{ readonly unstablePartitions: readonly PartitionEnds[]; readonly failedPartitions: readonly TopicPartition[] }> {
+  // An opened log directory has only one broker's partitions, so the others are skipped.
+  const queries = [...topics].flatMap(([topic, { partitions }]) =>
+    partitions.filter(it => !isElsewhere(it)).map(({ partition }) => ({ topic, partition, at: 'latest' }) as const),
+  )
+  const options = { signal, timeoutMs: requestTimeoutMs }
+  // End offsets come first. Otherwise, a transaction that ends in between would look as if it held something back.
+  const endOffsets = await listOffsets(client, queries, { ...options, isolation: 'read_uncommitted' })
+  const stableOffsets = await listOffsets(client, queries, { ...options, isolation: 'read_committed' })
+  const unstablePartitions = endOffsets.flatMap(({ topic, partition, offset: endOffset }, index) => {
+    const lastStableOffset = stableOffsets[index]?.offset ?? -1
+    return lastStableOffset >= 0 && lastStableOffset < endOffset ? { topic, partition, lastStableOffset, endOffset } : []
+  })
+  // A topic that has been deleted since the last poll blocks nobody.
+  const hasFailed = (it: OffsetAnswer | undefined) => it?.error !== 'NONE' && it?.error !== 'UNKNOWN_TOPIC_OR_PARTITION'
+  return {
+    unstablePartitions,
+    failedPartitions: endOffsets.filter((it, index) => hasFailed(it) || hasFailed(stableOffsets[index])),
+  }
+}
+
+/**
+ * Finds the holder of each partition, with one DescribeProducers request per leader. An unresponsive leader must not hide the
+ * results of the others.
+ */
+export async function findHolders(
+  client: KafkaClient,
+  unstablePartitions: readonly PartitionEnds[],
+  { topics }: ClusterMetadata,
+  signal: AbortSignal,
+): Promise<{ readonly holders: readonly Holder[]; readonly unreadablePartitions: readonly PartitionEnds[] }> {
+  const unreadablePartitions: PartitionEnds[] = []
+  const findLeader = ({ topic, partition }: PartitionEnds) => topics.get(topic)?.partitions[partition]?.leaderId ?? -1
+  const leaders = [...new Set(unstablePartitions.map(findLeader))].filter(nodeId => nodeId >= 0)
+  const responses = await mapConcurrently(leaders, concurrency, async nodeId => {
+    const partitionsOfLeader = unstablePartitions.filter(it => findLeader(it) === nodeId)
+    const options = { signal, timeoutMs: requestTimeoutMs }
+    const response = await describeProducersOn(client, nodeId, partitionsOfLeader, options).catch(() => [])
+    signal.throwIfAborted()
+    const producers = new Map(response.map(it => [partitionName(it.topic, it.partition), it.producers]))
+    return partitionsOfLeader.flatMap(ends => {
+      if (!producers.has(toPartitionName(ends))) unreadablePartitions.push(ends)
+      const producer = findOldestOpen(producers.get(toPartitionName(ends)) ?? [])
+      return producer === undefined ? [] : [{ ends, producer }]
+    })
+  })
+  return { holders: responses.flat(), unreadablePartitions }
+}
+
+/**
+ * Returns the producer whose open transaction started first, which determines the last stable offset. Undefined if all have ended in the
+ * meantime.
+ */
+export function findOldestOpen(producers: readonly ActiveProducer[]): ActiveProducer | undefined {
+  const openProducers = producers.filter(it => it.transactionStartOffset >= 0)
+  return openProducers.sort((a, b) => a.transactionStartOffset - b.transactionStartOffset)[0]
+}

@@ -1,0 +1,91 @@
+// Parses the lag history in format 1, which releases up to 0.3.0 wrote: JSON lines with short field names. For example,
+// `{"t":1795262400000,"g":"billing","l":[0,7],"a":900,"c":12,"e":12}` is a sample with a lag of 7 in billing's second partition.
+import { z } from 'zod'
+import { tryParseJson } from '../../shared/json/try-parse-json.ts'
+
+const timeSchema = z.number().min(0).max(Number.MAX_SAFE_INTEGER).transform(Math.round)
+const amountSchema = z.number().nullable()
+const lagSchema = z.union([
+  z.object({ kind: z.enum(['exact', 'at-least']), records: z.number() }),
+  z.object({ kind: z.literal('unknown') }),
+])
+
+const groupSampleSchema = z
+  .object({
+    t: timeSchema,
+    g: z.string(),
+    l: z.array(amountSchema),
+    a: amountSchema,
+    c: amountSchema,
+    e: amountSchema,
+    u: timeSchema.optional(),
+    m: z.number().optional(),
+  })
+  .transform(line => ({
+    kind: 'group-sample' as const,
+    atMs: line.t,
+    group: line.g,
+    partitionLags: line.l,
+    lagMs: line.a,
+    committedPerSecond: line.c,
+    appendedPerSecond: line.e,
+    gapSinceMs: line.u,
+    hasFurtherUnknownLags: line.m !== undefined,
+  }))
+
+const clusterTotalSchema = z
+  .object({ t: timeSchema, total: lagSchema })
+  .transform(line => ({ kind: 'cluster-total' as const, atMs: line.t, total: line.total }))
+
+const partitionListSchema = z.object({ g: z.string(), p: z.array(z.tuple([z.string(), z.int()])) }).transform(line => ({
+  kind: 'partition-list' as const,
+  group: line.g,
+  partitions: line.p.map(([topic, partition]) => ({ topic, partition })),
+}))
+
+const stallSchema = z
+  .object({ g: z.string(), s: z.tuple([z.string(), z.int(), z.number(), timeSchema, timeSchema]) })
+  .transform(line => {
+    const [topic, partition, offset, fromMs, untilMs] = line.s
+    return { kind: 'stall' as const, stall: { group: line.g, topic, partition, offset, fromMs, untilMs } }
+  })
+
+const appStartSchema = z
+  .object({ start: timeSchema })
+  .transform(line => ({ kind: 'app-start' as const, startedAtMs: line.start }))
+
+/** The schema of each kind of line, under the name of a field that only this kind has. */
+const lineSchemas = {
+  l: groupSampleSchema,
+  total: clusterTotalSchema,
+  p: partitionListSchema,
+  s: stallSchema,
+  start: appStartSchema,
+}
+
+export type Line = z.output<(typeof lineSchemas)[keyof typeof lineSchemas]>
+
+/** All lines of one poll have the same time. */
+export type PollLine = Extract<Line, { kind: 'group-sample' | 'cluster-total' }>
+
+export const isPollLine = (line: Line): line is PollLine => line.kind === 'group-sample' || line.kind === 'cluster-total'
+
+function findSchema(json: unknown) {
+  if (!(json instanceof Object)) return undefined
+  for (const [field, schema] of Object.entries(lineSchemas)) if (field in json) return schema
+  return undefined
+}
+
+/** Skips invalid lines. */
+export function* parseLines(bytes: Buffer): Generator<Line, void> {
+  for (let start = 0, end = 0; start < bytes.length; start = end + 1) {
+    end = bytes.indexOf('\n', start)
+    if (end === -1) end = bytes.length
+    const text = bytes.toString('utf8', start, end)
+    // After a crash, the line for the next start of the app may follow an incomplete line without a line break.
+    const jsonStart = Math.max(0, text.lastIndexOf('{"start":'))
+    const json = tryParseJson(text.slice(jsonStart))
+    const line = findSchema(json)?.safeParse(json).data
+    if (line !== undefined) yield line
+  }
+}
