@@ -1,10 +1,8 @@
-// Finds field values and search words in Avro bytes without decoding them. The schema is compiled into a tree of `Step`s, which
-// `walk` follows for each record. Example: for {id: long, note: string} and the path `id`, it reads `id` and skips `note`.
-// - A path is a field that the query needs. A needle is a search word; sets of needles are bit masks.
-// - The walk reports needles that the decoded JSON may contain although the bytes don't, as in field names or numbers.
-// - A value is quiet if no path or needle concerns it, so that it is only skipped.
-// - For a damaged or unusual value, the walk returns the position `unsure`, which is beyond every value. The caller then uses the
-//   plain decoder, which builds the whole text.
+// Searches Avro bytes without decoding them, for the values at a query's field paths and for its search words (needles).
+// The schema is compiled into a tree of `Step`s, which `walk` follows for each record. Example: for {id: long, note: string} and
+// the path `id`, it reads `id` and skips `note`.
+// The walk reports only those needles that the decoded JSON may contain although the bytes don't, as in field names or numbers.
+// It gives up on a damaged or unusual value. The caller then uses the plain decoder, which builds the whole JSON text.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import { avroReader } from '../decoders/avro/avro.ts'
 import { AvroCursor } from '../decoders/avro/avro-cursor.ts'
@@ -22,45 +20,50 @@ import {
   indentChars,
   memberChars,
   readDouble,
-  unsure,
+  giveUpPosition,
   walkDepthMax,
 } from './field-scan.ts'
 import type { Needles } from './needles.ts'
 
-/** How a value is encoded. `sizedOp` is a length followed by bytes. Those from `recordOp` on contain other values. */
-const fixedOp = 0
+/** How a value is encoded. The scalars come first. */
+const fixedSizeOp = 0
 const varintOp = 1
-const sizedOp = 2
+const lengthPrefixedOp = 2
 const enumOp = 3
 const recordOp = 4
 const unionOp = 5
 const arrayOp = 6
 const mapOp = 7
 
+const isScalar = (step: Step): boolean => step.op < recordOp
+
 /** What to do with a value of one type at one node of the paths. All steps have the same shape, which keeps the walk fast. */
 class Step {
   readonly type: AvroType
-  op = fixedOp
-  /** For `fixedOp`, the size in bytes. For `enumOp`, the number of symbols. */
-  size = 0
-  /** A record's fields, a union's branches, an array's element, or a map's value and key. */
+  op = fixedSizeOp
+  /** Only for `fixedSizeOp`. */
+  sizeBytes = 0
+  /** A record's fields, a union's branches, an array's element, or a map's value. */
   children: Step[] = []
+  /** Only for `mapOp`. */
+  mapKey: Step | undefined = undefined
   /** Set if the paths need this value as a whole. */
   path: PathTree | undefined = undefined
-  /** The needles in the names and constants that the value always shows. */
-  fixedNeedles = 0
+  /** The needles in the names and constants that the value always shows. Like all sets of needles, this is a bit mask. */
+  certainNeedles = 0
   /** The needles in the name of each enum symbol or union branch. */
-  fixedNeedlesByIndex: number[] = []
+  certainNeedlesByIndex: number[] = []
   /** The needles for which the value's text must be checked. */
   possibleNeedles = 0
-  /** Whether it is enough to skip a scalar, or a union of scalars. A string with `possibleNeedles` must also have no escapes. */
-  isQuiet = false
+  /** Whether no path or needle concerns this scalar, or union of scalars. `trySkip` still checks strings for escapes. */
+  isSkippable = false
   isString = false
   isDouble = false
   logical: NumberLogical | undefined = undefined
+  /** The JSON of each enum symbol. */
   symbols: readonly string[] = []
   /** An upper bound for the text of a record's fields, or of one element. The walk gives up if the text would be too long. */
-  chars = 0
+  charsMax = 0
 
   constructor(type: AvroType) {
     this.type = type
@@ -90,24 +93,32 @@ class AvroCompiler {
     this.#steps.set(type, path, step)
     if (type.kind === 'record') this.#compileRecord(step, type, path)
     else if (type.kind === 'union') this.#compileUnion(step, type, path)
-    else if (type.kind === 'array') {
-      // Either the path continues into each element, or it needs the array as a whole.
-      const entersElements = path !== undefined && selectsEveryElement(path)
-      step.op = arrayOp
-      step.path = entersElements ? undefined : path
-      step.chars = estimateChars(type.items)
-      step.children = [this.compile(type.items, entersElements ? path.children.get(everyElement) : undefined)]
-    } else if (type.kind === 'map') {
-      step.op = mapOp
-      step.path = path
-      step.chars = estimateChars(type.values)
-      step.children = [this.compile(type.values, undefined), this.compile(mapKey, undefined)]
-    } else {
+    else if (type.kind === 'array') this.#compileArray(step, type.items, path)
+    else if (type.kind === 'map') this.#compileMap(step, type.values, path)
+    else {
       step.path = path
       this.#compileScalar(step)
     }
-    step.isQuiet = path === undefined && isQuiet(step)
+    step.isSkippable = path === undefined && isSkippable(step)
     return step
+  }
+
+  #compileArray(step: Step, elementType: AvroType, path: PathTree | undefined): void {
+    // Either the path continues into each element, or it needs the array as a whole.
+    const entersElements = path !== undefined && selectsEveryElement(path)
+    step.op = arrayOp
+    step.path = entersElements ? undefined : path
+    step.charsMax = estimateChars(elementType)
+    step.children = [this.compile(elementType, entersElements ? path.children.get(everyElement) : undefined)]
+  }
+
+  /** The walk does not follow paths into a map, so they need the map as a whole. */
+  #compileMap(step: Step, valueType: AvroType, path: PathTree | undefined): void {
+    step.op = mapOp
+    step.path = path
+    step.charsMax = estimateChars(valueType)
+    step.children = [this.compile(valueType, undefined)]
+    step.mapKey = this.compile(mapKeyType, undefined)
   }
 
   #compileRecord(step: Step, { fields }: AvroRecord, path: PathTree | undefined): void {
@@ -117,8 +128,8 @@ class AvroCompiler {
     step.op = recordOp
     step.path = pathIntoFields === undefined ? path : undefined
     for (const field of fields) {
-      step.fixedNeedles |= this.#needles.findInName(field.name)
-      step.chars += JSON.stringify(field.name).length + estimateChars(field.type)
+      step.certainNeedles |= this.#needles.findInName(field.name)
+      step.charsMax += JSON.stringify(field.name).length + estimateChars(field.type)
       const isLastOfName = lastFieldByName.get(field.name) === field
       const fieldPath = isLastOfName ? pathIntoFields?.children.get(field.name) : undefined
       step.children.push(this.compile(field.type, fieldPath))
@@ -129,13 +140,14 @@ class AvroCompiler {
     const { predict } = createBranchNaming(type)
     // For each branch, whether the JSON shows its type name: 'never', 'always' or 'sometimes'.
     const namings = type.branches.map((_, index) => predict(index))
+    // A path can be followed only if the schema alone tells whether it must go through a branch's name.
     const entersBranches =
       path !== undefined && namings.every(it => it === 'never' || (it === 'always' && namesOnlyMembers(path)))
     step.op = unionOp
     step.path = entersBranches ? undefined : path
     for (const [index, branch] of type.branches.entries()) {
       const name = namings[index] === 'never' ? undefined : branchName(branch)
-      step.fixedNeedlesByIndex.push(name === undefined ? 0 : this.#needles.findInName(name))
+      step.certainNeedlesByIndex.push(name === undefined ? 0 : this.#needles.findInName(name))
       // A branch that is shown with its name, as in `{"long": 5}`, adds a step to the path.
       const branchPath = name === undefined ? path : path?.children.get(name)
       step.children.push(this.compile(branch, entersBranches ? branchPath : undefined))
@@ -147,16 +159,16 @@ class AvroCompiler {
     const needles = this.#needles
     switch (type.kind) {
       case 'null':
-        step.fixedNeedles = needles.findIn('null')
+        step.certainNeedles = needles.findIn('null')
         return
       case 'boolean':
-        step.size = 1
+        step.sizeBytes = 1
         step.possibleNeedles = needles.findIn('true false')
         return
       case 'float':
       case 'double':
         step.isDouble = type.kind === 'double'
-        step.size = step.isDouble ? 8 : 4
+        step.sizeBytes = step.isDouble ? 8 : 4
         step.possibleNeedles = needles.selectInFloats()
         return
       case 'int':
@@ -166,35 +178,35 @@ class AvroCompiler {
         step.possibleNeedles = type.logical === undefined ? needles.selectInIntegers() : needles.selectInTimes()
         return
       case 'string':
-        step.op = sizedOp
+        step.op = lengthPrefixedOp
         step.isString = true
         step.possibleNeedles = this.#escapeNeedles
         return
       case 'bytes':
       case 'fixed':
-        step.op = type.kind === 'bytes' ? sizedOp : fixedOp
-        step.size = type.kind === 'bytes' ? 0 : Math.min(type.sizeBytes, unsure)
+        step.op = type.kind === 'bytes' ? lengthPrefixedOp : fixedSizeOp
+        step.sizeBytes = type.kind === 'bytes' ? 0 : Math.min(type.sizeBytes, giveUpPosition)
         step.possibleNeedles = needles.selectInHex() | (type.logical === undefined ? 0 : needles.select(decimalUuidOrDuration))
         return
       case 'enum':
         step.op = enumOp
-        step.size = type.symbols.length
         step.symbols = type.symbols.map(symbol => JSON.stringify(symbol))
-        step.fixedNeedlesByIndex = type.symbols.map(symbol => needles.findInName(symbol))
+        step.certainNeedlesByIndex = type.symbols.map(symbol => needles.findInName(symbol))
         return
       default:
     }
   }
 }
 
-function isQuiet({ op, fixedNeedles, possibleNeedles, fixedNeedlesByIndex, isString, children }: Step): boolean {
-  const hasFixedNeedles = fixedNeedles !== 0 || fixedNeedlesByIndex.some(mask => mask !== 0)
+function isSkippable(step: Step): boolean {
+  const { op, certainNeedles, possibleNeedles, certainNeedlesByIndex, isString, children } = step
+  const hasCertainNeedles = certainNeedles !== 0 || certainNeedlesByIndex.some(mask => mask !== 0)
   const needsText = possibleNeedles !== 0 && !isString
-  if (hasFixedNeedles || needsText) return false
-  return op < recordOp || (op === unionOp && children.every(branch => branch.isQuiet && branch.op < recordOp))
+  if (hasCertainNeedles || needsText) return false
+  return isScalar(step) || (op === unionOp && children.every(branch => branch.isSkippable && isScalar(branch)))
 }
 
-const mapKey: AvroType = { kind: 'string', attributes: {} }
+const mapKeyType: AvroType = { kind: 'string', attributes: {} }
 /** Matches the needles that could occur in the text of a decimal, a UUID or a duration. */
 const decimalUuidOrDuration = /^[\da-fpymths.+-]+$/
 
@@ -211,15 +223,17 @@ function estimateChars(type: AvroType): number {
   return memberChars + fractionDigitsMax
 }
 
-// Avro writes integers, lengths and indexes in zigzag encoding: 0, -1, 1, -2 become 0, 1, 2, 3. So below, `zigzag & 1` is the
-// sign, and `zigzag >> 1` is the value of a number that is not negative.
+// Avro writes integers, lengths and indexes in zigzag encoding: 0, -1, 1, -2 become 0, 1, 2, 3.
+const isNegative = (zigzag: number): boolean => (zigzag & 1) === 1
+const decodeNonNegative = (zigzag: number): number => zigzag >> 1
+const decodeAbsolute = (zigzag: number): number => (zigzag + 1) >> 1
 
-/** Returns the position after the value. It is beyond the end of the scan if the value is damaged or unusual. */
+/** Returns the position after the value. Giving up returns `giveUpPosition`, which is beyond the end of any value. */
 function walk(scan: FieldScan, step: Step, from: number, depth: number): number {
-  const to = step.op < recordOp ? skipScalar(scan, step, from) : walkContainer(scan, step, from, depth)
-  if (to > scan.to) return unsure
-  scan.foundNeedles |= step.fixedNeedles
-  if (step.op === enumOp) scan.foundNeedles |= step.fixedNeedlesByIndex[scan.readShortVarint(from) >> 1] as number
+  const to = isScalar(step) ? skipScalar(scan, step, from) : walkContainer(scan, step, from, depth)
+  if (to > scan.to) return giveUpPosition
+  scan.foundNeedles |= step.certainNeedles
+  if (step.op === enumOp) scan.foundNeedles |= step.certainNeedlesByIndex[decodeNonNegative(scan.readShortVarint(from))] as number
   if (step.path !== undefined) scan.emit(step.path, readToken(scan, step, from, to))
   const needlesToCheck = step.possibleNeedles & ~scan.foundNeedles
   if (needlesToCheck === 0) return to
@@ -228,88 +242,87 @@ function walk(scan: FieldScan, step: Step, from: number, depth: number): number 
   return to
 }
 
-/** Skips a quiet value without changing the scan. Returns `unsure` for anything unusual, and the caller then uses `walk`. */
-function skipQuiet(bytes: Uint8Array, outerStep: Step, start: number, to: number): number {
+/** The fast path for skippable values. Leaves the scan unchanged, so that the caller can use `walk` if this gives up. */
+function trySkip(bytes: Uint8Array, outerStep: Step, start: number, to: number): number {
   let step = outerStep
   let from = start
   if (step.op === unionOp) {
     const index = readTinyCount(bytes, from, to)
-    if (index >= step.children.length) return unsure
+    if (index >= step.children.length) return giveUpPosition
     step = step.children[index] as Step
     from += 1
   }
-  if (step.op === fixedOp) return from + step.size
+  if (step.op === fixedSizeOp) return from + step.sizeBytes
   if (step.op === varintOp) return afterVarint(bytes, from, to)
   const lengthOrIndex = readTinyCount(bytes, from, to)
-  if (step.op === enumOp) return lengthOrIndex < step.size ? from + 1 : unsure
+  if (step.op === enumOp) return lengthOrIndex < step.symbols.length ? from + 1 : giveUpPosition
   const end = from + 1 + lengthOrIndex
-  if (end > to) return unsure
-  return step.possibleNeedles !== 0 && hasControls(bytes, from + 1, end) ? unsure : end
+  if (end > to) return giveUpPosition
+  return step.possibleNeedles !== 0 && hasControls(bytes, from + 1, end) ? giveUpPosition : end
 }
 
 const continuationAndSignBits = 0b1000_0001
 
-/** Reads a number from 0 to 63, which takes one byte. Returns `unsure` for all others. */
+/** Reads a number from 0 to 63, which takes one byte. Returns `giveUpPosition` for all others. */
 function readTinyCount(bytes: Uint8Array, at: number, to: number): number {
-  if (at >= to) return unsure
+  if (at >= to) return giveUpPosition
   const zigzag = bytes[at] as number
-  return (zigzag & continuationAndSignBits) === 0 ? zigzag >> 1 : unsure
+  return (zigzag & continuationAndSignBits) === 0 ? decodeNonNegative(zigzag) : giveUpPosition
 }
 
 function skipScalar(scan: FieldScan, step: Step, from: number): number {
-  if (step.op === fixedOp) return from + step.size
+  if (step.op === fixedSizeOp) return from + step.sizeBytes
   if (step.op === varintOp) return scan.skipVarint(from)
   // This is the length of a string or bytes, or the index of an enum symbol. Reading it moves `scan.at` behind it.
   const zigzag = scan.readShortVarint(from)
-  if ((zigzag & 1) === 1 || zigzag === unsure) return unsure
-  if (step.op === sizedOp) return scan.at + (zigzag >> 1)
-  return zigzag >> 1 < step.size ? scan.at : unsure
+  if (isNegative(zigzag) || zigzag === giveUpPosition) return giveUpPosition
+  if (step.op === lengthPrefixedOp) return scan.at + decodeNonNegative(zigzag)
+  return decodeNonNegative(zigzag) < step.symbols.length ? scan.at : giveUpPosition
 }
 
 function walkContainer(scan: FieldScan, step: Step, from: number, depth: number): number {
-  if (depth > walkDepthMax) return unsure
+  if (depth > walkDepthMax) return giveUpPosition
   if (step.op === recordOp) return walkRecord(scan, step, from, depth + 1)
   if (step.op !== unionOp) return walkBlocks(scan, step, from, depth + 1)
   const zigzag = scan.readShortVarint(from)
-  const index = zigzag >> 1
-  if ((zigzag & 1) === 1 || index >= step.children.length) return unsure
+  const index = decodeNonNegative(zigzag)
+  if (isNegative(zigzag) || index >= step.children.length) return giveUpPosition
   const branch = step.children[index] as Step
-  scan.foundNeedles |= step.fixedNeedlesByIndex[index] as number
+  scan.foundNeedles |= step.certainNeedlesByIndex[index] as number
   return walk(scan, branch, scan.at, depth)
 }
 
-function walkRecord(scan: FieldScan, { children, chars }: Step, from: number, depth: number): number {
-  if (chars > scan.charsLeft) return unsure
-  scan.charsLeft -= chars + children.length * depth * indentChars
+function walkRecord(scan: FieldScan, { children, charsMax }: Step, from: number, depth: number): number {
+  if (charsMax > scan.charsLeft) return giveUpPosition
+  scan.charsLeft -= charsMax + children.length * depth * indentChars
   const { bytes, to } = scan
   let at = from
   for (let index = 0; index < children.length && at <= to; index += 1) {
     const field = children[index] as Step
-    const end = field.isQuiet ? skipQuiet(bytes, field, at, to) : unsure
+    const end = field.isSkippable ? trySkip(bytes, field, at, to) : giveUpPosition
     at = end <= to ? end : walk(scan, field, at, depth)
   }
   return at
 }
 
 /** Walks an array or a map, which Avro writes in blocks that start with their count. */
-function walkBlocks(scan: FieldScan, { op, children, chars }: Step, from: number, depth: number): number {
+function walkBlocks(scan: FieldScan, { op, children, mapKey, charsMax }: Step, from: number, depth: number): number {
   const element = children[0] as Step
   let at = from
   for (;;) {
     const zigzag = scan.readShortVarint(at)
     if (zigzag === 0) return scan.at
     // A negative count is followed by the size in bytes.
-    at = (zigzag & 1) === 1 ? scan.skipVarint(scan.at) : scan.at
-    // The absolute value of the count.
-    let count = (zigzag + 1) >> 1
-    const blockChars = count * (chars + depth * indentChars)
-    if (count > scan.elementsLeft || blockChars > scan.charsLeft) return unsure
+    at = isNegative(zigzag) ? scan.skipVarint(scan.at) : scan.at
+    let count = decodeAbsolute(zigzag)
+    const blockChars = count * (charsMax + depth * indentChars)
+    if (count > scan.elementsLeft || blockChars > scan.charsLeft) return giveUpPosition
     scan.elementsLeft -= count
     scan.charsLeft -= blockChars
     for (; count > 0 && at <= scan.to; count -= 1) {
       // The key of a map entry comes before its value.
-      if (op === mapOp) at = walk(scan, children[1] as Step, at, depth)
-      const end = element.isQuiet ? skipQuiet(scan.bytes, element, at, scan.to) : unsure
+      if (op === mapOp) at = walk(scan, mapKey as Step, at, depth)
+      const end = element.isSkippable ? trySkip(scan.bytes, element, at, scan.to) : giveUpPosition
       at = end <= scan.to ? end : walk(scan, element, at, depth)
     }
   }
@@ -322,11 +335,12 @@ const exactVarintBytesMax = 7
 function readToken(scan: FieldScan, step: Step, from: number, to: number): JsonToken {
   if (step.isString) return scan.readString(scan.skipVarint(from), to)
   if (step.isDouble) return toNumberToken(readDouble(scan.bytes, from))
-  if (step.op === enumOp) return step.symbols[scan.readShortVarint(from) >> 1] as string
-  if (step.op === fixedOp && step.type.kind === 'null') return 'null'
+  if (step.op === enumOp) return step.symbols[decodeNonNegative(scan.readShortVarint(from))] as string
+  if (step.op === fixedSizeOp && step.type.kind === 'null') return 'null'
   if (step.op !== varintOp || to - from > exactVarintBytesMax)
     return avroReader(step.type)(new AvroCursor(scan.bytes.subarray(scan.from, scan.to), from - scan.from))
   const zigzag = scan.readVarint(from, to)
-  const value = ((scan.bytes[from] as number) & 1) === 0 ? zigzag / 2 : -(zigzag + 1) / 2
+  // The number may exceed 32 bits, so it is divided instead of shifted.
+  const value = isNegative(scan.bytes[from] as number) ? -(zigzag + 1) / 2 : zigzag / 2
   return step.logical?.show(value) ?? value
 }

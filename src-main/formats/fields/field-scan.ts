@@ -11,7 +11,7 @@ import { Needles } from './needles.ts'
 export type FieldWalk = (scan: FieldScan, from: number) => boolean
 
 /** The position that a walk returns when it gives up. It is beyond the end of any value, so one comparison checks for both. */
-export const unsure = 0x3000_0000
+export const giveUpPosition = 0x3000_0000
 /** Deeper values are left to the plain decoders, which have limits of their own. */
 export const walkDepthMax = 64
 
@@ -32,11 +32,11 @@ export function hasControls(bytes: Uint8Array, from: number, to: number): boolea
   return false
 }
 
-/** Returns the position after a varint, or `unsure`. */
+/** Returns the position after a varint, or `giveUpPosition`. */
 export function afterVarint(bytes: Uint8Array, from: number, to: number): number {
   const end = Math.min(to, from + varintBytesMax)
   for (let at = from; at < end; at += 1) if ((bytes[at] as number) < continuationBit) return at + 1
-  return unsure
+  return giveUpPosition
 }
 
 /** Little-endian. */
@@ -140,7 +140,7 @@ export class FieldScan {
     return this.#jsonTokens.read(this.bytes, from, to)
   }
 
-  /** Reads a varint of up to four bytes, and sets `at`. Returns `unsure` for a longer one. */
+  /** Reads a varint of up to four bytes, and sets `at`. Returns `giveUpPosition` for a longer one. */
   readShortVarint(from: number): number {
     // Most varints have one byte. The longer ones have their own method, so that V8 can inline this one.
     const first = from < this.to ? (this.bytes[from] as number) : continuationBit
@@ -159,8 +159,8 @@ export class FieldScan {
       this.at = at + 1
       return value
     }
-    this.at = unsure
-    return unsure
+    this.at = giveUpPosition
+    return giveUpPosition
   }
 
   /** Reads a varint of up to seven bytes, which a double holds exactly. */

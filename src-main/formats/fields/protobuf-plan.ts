@@ -1,9 +1,7 @@
-// Compiles a Protobuf schema into plans: tables that let `protobuf-walk.ts` search a message's bytes without decoding them.
-// - A path is a field that the query needs. A needle is a search word; sets of needles are bit masks.
-// - Fixed needles occur in text that comes from the schema, such as a field name. Possible needles depend on the field's value.
-// - A field is quiet if no path or needle concerns it, so that the walk only skips it.
-// - The plain decoder builds the whole JSON text. It is slower, and takes over what a plan cannot handle.
-// Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, field 1 gets a `path` and field 2 is quiet.
+// Compiles a Protobuf schema into plans: tables that let `protobuf-walk.ts` search a message's bytes, without decoding them, for
+// the values at a query's field paths and for its search words (needles). What a plan cannot handle is left to the slower plain
+// decoder, which builds the whole JSON text.
+// Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, field 1 gets a `path` and field 2 is skipped.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import { scalarWireType } from '../decoders/protobuf/proto-source.ts'
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
@@ -15,7 +13,7 @@ import type { Needles } from './needles.ts'
 
 const varintWire = 0
 const fixed64Wire = 1
-const sizedWire = 2
+const lengthDelimitedWire = 2
 const groupWire = 3
 const fixed32Wire = 5
 
@@ -28,67 +26,65 @@ export class FieldPlan {
   readonly isString: boolean
   /** An integer without zigzag encoding. */
   readonly isPlainInteger: boolean
-  /** The schema doesn't define the field's type. */
-  readonly isMissing: boolean
+  readonly hasUndefinedType: boolean
   /** The message that the field contains, or that each entry of its map is. */
   message: MessagePlan | undefined = undefined
   /** Set if the paths need each scalar of this field. */
   path: PathTree | undefined = undefined
-  /** Whether the plain decoder reads the field for the paths. */
-  isDecoded = false
+  /** Set if a path leads into the field, but the walk cannot follow it there. */
+  needsPlainDecoder = false
   /** The bit by which the walk marks the field, or its oneof, as seen. 0 if none is needed, or if the message has run out of bits. */
-  bit = 0
+  seenBit = 0
   /** Set if no bit was left for the field. The walk then rules out a duplicate by requiring ascending field numbers. */
-  needsOrder = false
-  /** The needles in the field's name. */
-  fixedNeedles = 0
+  requiresAscendingNumbers = false
+  /** The needles in the field's name. Like all sets of needles, this is a bit mask. */
+  certainNeedles = 0
   /** The needles for which the field's values must be checked. */
   possibleNeedles = 0
   /** For an enum, the JSON and the needles of each number that takes one byte. */
-  symbols: readonly { readonly text: string; readonly fixedNeedles: number }[] = []
-  /** Whether it is enough to skip a value. */
+  symbols: readonly { readonly text: string; readonly certainNeedles: number }[] = []
+  /** Whether no path or needle concerns the field's values. */
   isSkipped = false
   /** An upper bound for the text of one value that doesn't come from its bytes. */
-  chars = 0
+  charsMax = 0
 
   constructor(field: FieldType) {
     this.field = field
     // Only a map has a `keyType`.
-    this.wireType = field.keyType === undefined ? field.wireType : sizedWire
-    this.isPackable = field.isRepeated && field.wireType !== sizedWire && field.wireType !== groupWire
+    this.wireType = field.keyType === undefined ? field.wireType : lengthDelimitedWire
+    this.isPackable = field.isRepeated && field.wireType !== lengthDelimitedWire && field.wireType !== groupWire
     this.isString = field.type === 'string' && field.keyType === undefined
     this.isPlainInteger = typeof field.type === 'string' && /^u?int/.test(field.type)
-    this.isMissing = typeof field.type === 'object' && field.type.kind === 'missing'
+    this.hasUndefinedType = typeof field.type === 'object' && field.type.kind === 'missing'
   }
 }
 
 /** The default value that the JSON shows for a field without presence (as in proto3) if the field is not in the bytes. */
-interface ImpliedDefault {
-  readonly bit: number
+interface FieldDefault {
+  readonly seenBit: number
   readonly text: string
   readonly path: PathTree | undefined
-  readonly fixedNeedles: number
+  readonly certainNeedles: number
 }
 
-/** The kinds of quiet fields, which tell the walk how to skip them. */
-export const notQuiet = 0
-export const quietVarint = 1
-const quietSized = 2
-/** A string that is quiet unless it has escapes. */
-export const quietText = 3
-/** These two are also the size of the value in bytes. */
-const quietFixed32 = 4
-const quietFixed64 = 8
-const quietKindsByWireType: Readonly<Record<number, number>> = {
-  [varintWire]: quietVarint,
-  [fixed64Wire]: quietFixed64,
-  [sizedWire]: quietSized,
-  [fixed32Wire]: quietFixed32,
+/** Skip modes, which tell the walk how to pass over a field that no path or needle concerns. */
+export const cannotSkip = 0
+export const skipsVarint = 1
+const skipsLengthDelimited = 2
+/** A string with escapes cannot be skipped, because they may complete a needle. */
+export const skipsUnescapedString = 3
+export const skipsFixed32 = 4
+export const skipsFixed64 = 5
+const skipModesByWireType: Readonly<Record<number, number>> = {
+  [varintWire]: skipsVarint,
+  [fixed64Wire]: skipsFixed64,
+  [lengthDelimitedWire]: skipsLengthDelimited,
+  [fixed32Wire]: skipsFixed32,
 }
 
 /** How many fields and oneofs of one message can have a bit. */
 const bitsMax = 30
-const denseNumbersMax = 4_096
+const smallNumbersMax = 4_096
 /** Fields with a lower number have a tag of one byte. */
 const firstTwoByteTagNumber = 16
 /** How many numbers a varint of one byte can hold. */
@@ -98,61 +94,72 @@ const oneByteNumbers = 0x80
 export class MessagePlan {
   /** Undefined for the entry of a map. */
   readonly type: MessageType | undefined
-  /** Fills in the plan. Undefined once it has been called. */
-  complete: (() => void) | undefined = undefined
-  /** The fields by number: an array for small numbers, and a map for the others. */
-  readonly dense: (FieldPlan | undefined)[] = []
-  readonly sparse = new Map<number, FieldPlan>()
-  readonly implied: ImpliedDefault[] = []
-  /** For each one-byte tag, how to skip its field, or `notQuiet`. */
-  readonly quiet = new Uint8Array(256)
-  /** The highest `chars` of a quiet field. */
-  quietChars = 0
-  /** Whether a message that has only quiet fields needs no other work. */
-  isQuiet = false
+  readonly isMapEntry: boolean
+  readonly fieldsBySmallNumber: (FieldPlan | undefined)[] = []
+  readonly fieldsByLargeNumber = new Map<number, FieldPlan>()
+  readonly defaults: FieldDefault[] = []
+  /** Has an entry for every byte, but only one-byte tags can have another mode than `cannotSkip`. */
+  readonly skipModesByTag = new Uint8Array(256)
+  /** The highest `charsMax` of the fields that have a skip mode. */
+  skippedFieldCharsMax = 0
+  /** Whether the message needs no other work if all of its fields can be skipped. */
+  isSkippable = false
   /** Set if the paths need the whole message from the plain decoder. */
   wholePath: PathTree | undefined = undefined
-  /** The paths into the fields with `isDecoded`, if there are any. */
+  /** The paths into the fields with `needsPlainDecoder`, if there are any. */
   decodedPath: PathTree | undefined = undefined
   /** The needles that the message always shows. */
-  fixedNeedles = 0
+  certainNeedles = 0
   /** The needles that the special JSON form of a well-known type may show. */
   possibleNeedles = 0
   /** The needles that an unknown field may show. */
   unknownFieldNeedles = 0
   /** An upper bound for the text of the default values. */
-  chars = 0
+  charsMax = 0
   /** False if only the plain decoder can read the message, as when two fields have the same number. */
   isSupported = true
+  isAny = false
   /** For an `Any`, finds the plan for a type URL that is given as a JSON string. */
-  findInner: ((url: string) => MessagePlan | undefined) | undefined = undefined
+  findPlanOfTypeUrl: ((url: string) => MessagePlan | undefined) | undefined = undefined
 
-  constructor(type: MessageType | undefined) {
+  #pendingCompilation: ((plan: MessagePlan) => void) | undefined
+
+  constructor(type: MessageType | undefined, compile?: (plan: MessagePlan) => void) {
     this.type = type
+    this.isMapEntry = type === undefined
+    this.#pendingCompilation = compile
+  }
+
+  ensureCompiled(): void {
+    const compile = this.#pendingCompilation
+    if (compile === undefined) return
+    this.#pendingCompilation = undefined
+    compile(this)
   }
 
   add(field: FieldPlan): void {
     const { number } = field.field
     const hasOneByteTag = number > 0 && number < firstTwoByteTagNumber
-    const quietKind = hasOneByteTag ? findQuietKind(field) : notQuiet
-    if (quietKind !== notQuiet) {
+    const skipMode = hasOneByteTag ? chooseSkipMode(field) : cannotSkip
+    if (skipMode !== cannotSkip) {
       const tag = number * 8 + field.wireType
-      this.quiet[tag] = quietKind
-      this.quietChars = Math.max(this.quietChars, field.chars)
+      this.skipModesByTag[tag] = skipMode
+      this.skippedFieldCharsMax = Math.max(this.skippedFieldCharsMax, field.charsMax)
     }
-    if (number >= denseNumbersMax || !(number > 0)) {
-      this.sparse.set(number, field)
+    if (number >= smallNumbersMax || !(number > 0)) {
+      this.fieldsByLargeNumber.set(number, field)
       return
     }
-    while (this.dense.length <= number) this.dense.push(undefined)
-    this.dense[number] = field
+    while (this.fieldsBySmallNumber.length <= number) this.fieldsBySmallNumber.push(undefined)
+    this.fieldsBySmallNumber[number] = field
   }
 }
 
-function findQuietKind(plan: FieldPlan): number {
-  if (plan.bit !== 0 || plan.needsOrder || plan.isDecoded) return notQuiet
-  if (plan.isSkipped) return quietKindsByWireType[plan.wireType] ?? notQuiet
-  return plan.isString && plan.path === undefined && plan.fixedNeedles === 0 ? quietText : notQuiet
+/** A field whose occurrence must be tracked is never skipped. */
+function chooseSkipMode(plan: FieldPlan): number {
+  if (plan.seenBit !== 0 || plan.requiresAscendingNumbers || plan.needsPlainDecoder) return cannotSkip
+  if (plan.isSkipped) return skipModesByWireType[plan.wireType] ?? cannotSkip
+  return plan.isString && plan.path === undefined && plan.certainNeedles === 0 ? skipsUnescapedString : cannotSkip
 }
 
 const typeUrlsMax = 1_000
@@ -173,27 +180,27 @@ export class ProtobufCompiler {
   compile(type: MessageType, path: PathTree | undefined): MessagePlan {
     const cachedPlan = this.#plans.get(type, path)
     if (cachedPlan !== undefined) return cachedPlan
-    const plan = new MessagePlan(type)
+    const plan = new MessagePlan(type, emptyPlan => this.#compileMessage(emptyPlan, type, path))
     this.#plans.set(type, path, plan)
-    plan.complete = () => {
-      plan.complete = undefined
-      this.#compileMessage(plan, type, path)
-    }
     return plan
   }
 
   #compileMessage(plan: MessagePlan, type: MessageType, path: PathTree | undefined): void {
     const pathIntoFields = path !== undefined && canFollow(type, path) ? path : undefined
     const decodedPath: PathTree = { ends: [], children: new Map() }
-    const assignedBits = new Map<string | number, number>()
+    const assignedBits: AssignedBits = new Map()
     const isOnPath = (field: FieldType) => pathIntoFields?.children.has(field.name) === true
     // The fields on a path are compiled first, so that they get their bits before the bits run out.
     for (const field of type.fields.toSorted((a, b) => Number(isOnPath(b)) - Number(isOnPath(a)))) {
       const fieldPath = pathIntoFields?.children.get(field.name)
       const fieldPlan = this.#compileField(field, fieldPath)
-      if (fieldPath !== undefined && fieldPlan.isDecoded) decodedPath.children.set(field.name, fieldPath)
-      this.#assignBit(plan, fieldPlan, fieldPlan.isDecoded ? undefined : fieldPath, assignedBits)
-      plan.chars += field.implied === undefined ? 0 : fieldPlan.chars
+      if (fieldPath !== undefined && fieldPlan.needsPlainDecoder) decodedPath.children.set(field.name, fieldPath)
+      this.#trackOccurrence(plan, fieldPlan, fieldPlan.needsPlainDecoder ? undefined : fieldPath, assignedBits)
+      // A field with a default appears in the JSON even if it is not in the bytes.
+      if (field.implied !== undefined) {
+        plan.certainNeedles |= fieldPlan.certainNeedles
+        plan.charsMax += fieldPlan.charsMax
+      }
       plan.add(fieldPlan)
     }
     plan.isSupported = new Set(type.fields.map(({ number }) => number)).size === type.fields.length
@@ -201,57 +208,53 @@ export class ProtobufCompiler {
     plan.decodedPath = decodedPath.children.size === 0 ? undefined : decodedPath
     plan.unknownFieldNeedles = this.#needles.selectInHex() | this.#needles.findIn('$fixed32 $fixed64')
     if (isWellKnown(type)) this.#compileWellKnown(plan, type)
-    else plan.isQuiet = plan.isSupported && path === undefined && plan.implied.every(({ fixedNeedles }) => fixedNeedles === 0)
+    else
+      plan.isSkippable =
+        plan.isSupported && path === undefined && plan.defaults.every(({ certainNeedles }) => certainNeedles === 0)
   }
 
-  /**
-   * Gives a field a bit if the walk must notice that it is absent (and shows its default) or occurs twice (and is merged or
-   * replaced). Also registers its default value. Updates `plan`, `fieldPlan` and `assignedBits`.
-   */
-  #assignBit(
-    plan: MessagePlan,
-    fieldPlan: FieldPlan,
-    path: PathTree | undefined,
-    assignedBits: Map<string | number, number>,
-  ): void {
-    const { field } = fieldPlan
-    const mayRepeat = field.isRepeated || field.keyType !== undefined
-    const defaultNeedles = field.implied === undefined ? 0 : this.#needles.findIn(field.implied)
-    if (field.implied !== undefined) plan.fixedNeedles |= fieldPlan.fixedNeedles
-    const mustBeUnique = path !== undefined || fieldPlan.isDecoded || fieldPlan.message !== undefined || field.oneof !== undefined
-    if (mayRepeat || (!mustBeUnique && defaultNeedles === 0)) return
-    const bitOwner = field.oneof ?? field.number
-    if (!assignedBits.has(bitOwner) && assignedBits.size < bitsMax) assignedBits.set(bitOwner, 1 << assignedBits.size)
-    fieldPlan.bit = assignedBits.get(bitOwner) ?? 0
-    fieldPlan.needsOrder = fieldPlan.bit === 0
-    if (fieldPlan.needsOrder) plan.fixedNeedles |= defaultNeedles
-    else if (field.implied !== undefined)
-      plan.implied.push({ bit: fieldPlan.bit, text: field.implied, path, fixedNeedles: defaultNeedles })
+  /** Lets the walk notice that a field is absent or occurs twice, if that would affect a path or a needle. */
+  #trackOccurrence(plan: MessagePlan, fieldPlan: FieldPlan, path: PathTree | undefined, assignedBits: AssignedBits): void {
+    const { oneof, number, implied: defaultJson } = fieldPlan.field
+    const defaultNeedles = defaultJson === undefined ? 0 : this.#needles.findIn(defaultJson)
+    if (!needsTracking(fieldPlan, path, defaultNeedles)) return
+    const seenBit = assignBit(assignedBits, oneof ?? number)
+    if (seenBit === undefined) {
+      fieldPlan.requiresAscendingNumbers = true
+      // Without a bit, the walk cannot tell whether the field is absent, so it assumes that the default is shown.
+      plan.certainNeedles |= defaultNeedles
+      return
+    }
+    fieldPlan.seenBit = seenBit
+    if (defaultJson !== undefined) plan.defaults.push({ seenBit, text: defaultJson, path, certainNeedles: defaultNeedles })
   }
 
   #compileField(field: FieldType, path: PathTree | undefined): FieldPlan {
     const { type, keyType } = field
     const plan = new FieldPlan(field)
     // The walk follows paths neither into maps nor to single elements of a repeated field.
-    plan.isDecoded = path !== undefined && (keyType !== undefined || (field.isRepeated && !selectsEveryElement(path)))
+    plan.needsPlainDecoder = path !== undefined && (keyType !== undefined || (field.isRepeated && !selectsEveryElement(path)))
     const elementPath = field.isRepeated ? path?.children.get(everyElement) : path
-    const valuePath = plan.isDecoded ? undefined : elementPath
-    plan.fixedNeedles = this.#needles.findInName(field.name)
-    const symbols = typeof type === 'object' && type.kind === 'enum' ? [...type.names.values()] : []
-    plan.chars = memberChars + field.key.length + symbols.reduce((max, { length }) => Math.max(max, length), 0)
+    const valuePath = plan.needsPlainDecoder ? undefined : elementPath
+    plan.certainNeedles = this.#needles.findInName(field.name)
+    plan.charsMax = estimateChars(field)
     if (keyType !== undefined) plan.message = this.#compileEntry(field, keyType)
     else if (typeof type === 'object' && type.kind === 'message') plan.message = this.compile(type, valuePath)
-    else {
-      plan.path = valuePath
-      plan.possibleNeedles = this.#selectInScalars(type)
-      const needsValue = valuePath !== undefined || plan.possibleNeedles !== 0
-      plan.isSkipped = !needsValue && plan.fixedNeedles === 0 && !plan.isMissing && !plan.isPackable
-      if (needsValue && typeof type === 'object' && type.kind === 'enum') {
-        const texts = Array.from({ length: oneByteNumbers }, (_, number) => enumText(type, number))
-        plan.symbols = texts.map(text => ({ text, fixedNeedles: this.#needles.findIn(text) }))
-      }
-    }
+    else this.#compileScalar(plan, valuePath)
     return plan
+  }
+
+  #compileScalar(plan: FieldPlan, path: PathTree | undefined): void {
+    const { type } = plan.field
+    plan.path = path
+    plan.possibleNeedles = this.#selectInScalars(type)
+    const needsValue = path !== undefined || plan.possibleNeedles !== 0
+    // Packed values must still be validated one by one.
+    plan.isSkipped = !needsValue && plan.certainNeedles === 0 && !plan.hasUndefinedType && !plan.isPackable
+    if (needsValue && typeof type === 'object' && type.kind === 'enum') {
+      const texts = Array.from({ length: oneByteNumbers }, (_, number) => enumText(type, number))
+      plan.symbols = texts.map(text => ({ text, certainNeedles: this.#needles.findIn(text) }))
+    }
   }
 
   /** On the wire, a map entry is a message with the key as field 1 and the value as field 2. */
@@ -260,7 +263,7 @@ export class ProtobufCompiler {
     const valueField = { ...field, number: 2, keyType: undefined, isRepeated: false }
     plan.add(this.#compileField({ ...valueField, number: 1, type: keyType, wireType: scalarWireType(keyType) }, undefined))
     plan.add(this.#compileField(valueField, undefined))
-    plan.fixedNeedles = this.#needles.findIn(`${defaultText(keyType)} ${defaultText(field.type)}`)
+    plan.certainNeedles = this.#needles.findIn(`${defaultText(keyType)} ${defaultText(field.type)}`)
     return plan
   }
 
@@ -285,18 +288,22 @@ export class ProtobufCompiler {
     if (name === 'Timestamp' || name === 'Duration' || name === 'Decimal') {
       plan.possibleNeedles = needles.selectInTimes()
       // A decimal may have a scale of 1,000.
-      plan.chars += name === 'Decimal' ? 1_000 : 0
+      plan.charsMax += name === 'Decimal' ? 1_000 : 0
     } else if (name === 'FieldMask') {
       plan.possibleNeedles = needles.all
       plan.isSupported &&= firstField?.type === 'string' && firstField.isRepeated
     } else if (name === 'Any') {
-      plan.fixedNeedles |= needles.findIn('@type value')
-      plan.findInner = this.#createInnerLookup(type)
+      plan.certainNeedles |= needles.findIn('@type value')
+      plan.isAny = true
+      plan.findPlanOfTypeUrl = this.#createTypeUrlLookup(type)
       plan.isSupported &&= isSingle(firstField, 'string') && isSingle(type.numbered(2), 'bytes')
-    } else plan.possibleNeedles = needles.findIn(`null ${defaultText(type.fields[0]?.type ?? 'bytes')}`)
+    } else {
+      // The remaining types, such as Int32Value and Struct, may show null or the default of their first field.
+      plan.possibleNeedles = needles.findIn(`null ${defaultText(type.fields[0]?.type ?? 'bytes')}`)
+    }
   }
 
-  #createInnerLookup({ types }: MessageType): MessagePlan['findInner'] {
+  #createTypeUrlLookup({ types }: MessageType): MessagePlan['findPlanOfTypeUrl'] {
     const plansByUrl = new Map<string, MessagePlan | undefined>()
     return url => {
       if (plansByUrl.has(url)) return plansByUrl.get(url)
@@ -306,6 +313,33 @@ export class ProtobufCompiler {
       return plan
     }
   }
+}
+
+function needsTracking(
+  { field, message, needsPlainDecoder }: FieldPlan,
+  path: PathTree | undefined,
+  defaultNeedles: number,
+): boolean {
+  const mayRepeat = field.isRepeated || field.keyType !== undefined
+  if (mayRepeat) return false
+  // In Protobuf, a second occurrence replaces a scalar or a oneof's value, and is merged into a message. The walk does neither.
+  const mustBeUnique = path !== undefined || needsPlainDecoder || message !== undefined || field.oneof !== undefined
+  return mustBeUnique || defaultNeedles !== 0
+}
+
+/** The bits of one message, by the name of a oneof or the number of a field. */
+type AssignedBits = Map<string | number, number>
+
+/** Returns undefined if no bit is left. */
+function assignBit(assignedBits: AssignedBits, oneofOrNumber: string | number): number | undefined {
+  if (!assignedBits.has(oneofOrNumber) && assignedBits.size < bitsMax) assignedBits.set(oneofOrNumber, 1 << assignedBits.size)
+  return assignedBits.get(oneofOrNumber)
+}
+
+/** Allows for the field's name, and for a number or the longest enum symbol. */
+function estimateChars({ key: nameJson, type }: FieldType): number {
+  const symbols = typeof type === 'object' && type.kind === 'enum' ? [...type.names.values()] : []
+  return memberChars + nameJson.length + symbols.reduce((max, { length }) => Math.max(max, length), 0)
 }
 
 const isSingle = (field: FieldType | undefined, type: 'string' | 'bytes'): boolean =>

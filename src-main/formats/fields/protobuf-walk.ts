@@ -1,12 +1,8 @@
-// Finds field values and search words in Protobuf bytes without decoding them, by following the plans of `protobuf-plan.ts`.
-// - A path is a field that the query needs. A needle is a search word; sets of needles are bit masks.
-// - The walk reports needles that the decoded JSON may contain although the bytes don't, as in field names or numbers.
-// - A plan's `fixedNeedles` are in its JSON whatever the value is. Its `possibleNeedles` may be, so they have to be searched for.
-// - A plan's `chars` is an upper bound for the JSON that doesn't come from the bytes, such as names and default values.
-// - A field is quiet if no path or needle concerns it, so that it is only skipped.
-// - For a damaged or unusual message, the walk gives up by returning false, or the position `unsure`, which is beyond every
-//   value. The caller then uses the plain decoder, which builds the whole text. It also gives up if that text would exceed `scan.charsLeft`.
+// Searches Protobuf bytes without decoding them, for the values at a query's field paths and for its search words (needles).
 // Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, it reads field 1 and skips field 2.
+// The walk reports only those needles that the decoded JSON may contain although the bytes don't, as in field names or numbers.
+// It gives up on a damaged or unusual message, and on one whose JSON might be too long. The caller then uses the plain decoder,
+// which builds the whole JSON text.
 import type { MessageType } from '../decoders/protobuf/proto-types.ts'
 import { ProtobufBytes } from '../decoders/protobuf/protobuf-bytes.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
@@ -22,11 +18,20 @@ import {
   indentChars,
   memberChars,
   readDouble,
-  unsure,
+  giveUpPosition,
   walkDepthMax,
 } from './field-scan.ts'
 import type { Needles } from './needles.ts'
-import { type FieldPlan, type MessagePlan, notQuiet, ProtobufCompiler, quietText, quietVarint } from './protobuf-plan.ts'
+import {
+  type FieldPlan,
+  type MessagePlan,
+  cannotSkip,
+  ProtobufCompiler,
+  skipsFixed32,
+  skipsFixed64,
+  skipsUnescapedString,
+  skipsVarint,
+} from './protobuf-plan.ts'
 
 const varintWire = 0
 const fixed64Wire = 1
@@ -48,134 +53,146 @@ export function compileProtobufWalk(type: MessageType, paths: PathTree, needles:
 
 /** Returns false if the message is damaged or unusual. */
 function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
-  // A plan is filled in on first use.
-  plan.complete?.()
+  plan.ensureCompiled()
   if (depth > walkDepthMax || !plan.isSupported) return false
-  // The fields with small numbers are in the array `dense`, and the others in the map `sparse`.
-  const { dense } = plan
+  const { fieldsBySmallNumber } = plan
   let seenFieldBits = 0
   let highestNumber = 0
-  let chars = plan.chars
+  // An upper bound for the JSON that doesn't come from the bytes, such as names and default values.
+  let charsMax = plan.charsMax
   // The range of the fields that the plain decoder must read.
   let decodedFrom = to
   let decodedTo = to
   for (let at = from; at < to; ) {
-    at = skipQuietFields(scan, plan, at, to, depth)
+    at = skipFields(scan, plan, at, to, depth)
     if (at === to) break
     const tag = scan.readShortVarint(at)
-    if (tag < tagMin || tag === unsure) return false
+    if (tag < tagMin || tag === giveUpPosition) return false
     const number = tag >> wireTypeBits
     const wireType = tag & wireTypeMask
     const valueAt = scan.at
     const end = skipValue(scan, wireType, valueAt)
     if (end > to) return false
-    const field = number < dense.length ? dense[number] : plan.sparse.get(number)
-    const matchesSchema =
-      field !== undefined && (wireType === field.wireType || (wireType === lengthDelimitedWire && field.isPackable))
-    if (matchesSchema) {
+    const field = number < fieldsBySmallNumber.length ? fieldsBySmallNumber[number] : plan.fieldsByLargeNumber.get(number)
+    if (field !== undefined && acceptsWireType(field, wireType)) {
       // A field that occurs twice is merged or replaced, which only the plain decoder does.
-      const mayBeDuplicate = (seenFieldBits & field.bit) !== 0 || (field.needsOrder && number <= highestNumber)
+      const mayBeDuplicate = (seenFieldBits & field.seenBit) !== 0 || (field.requiresAscendingNumbers && number <= highestNumber)
       if (mayBeDuplicate) return false
       if (!field.isSkipped && !walkField(scan, field, wireType, valueAt, end, depth)) return false
-      seenFieldBits |= field.bit
+      seenFieldBits |= field.seenBit
       if (number > highestNumber) highestNumber = number
-      if (field.isDecoded) {
+      if (field.needsPlainDecoder) {
         decodedFrom = Math.min(decodedFrom, at)
         decodedTo = end
       }
     } else {
       // A field with the wrong wire type is shown like an unknown one, except in a map entry or if its type is not defined.
-      const isMapEntry = plan.type === undefined
-      if (field !== undefined && (isMapEntry || field.isMissing)) return false
+      if (field !== undefined && (plan.isMapEntry || field.hasUndefinedType)) return false
       scan.foundNeedles |= plan.unknownFieldNeedles
     }
-    chars += (field?.chars ?? memberChars) + depth * indentChars
+    charsMax += (field?.charsMax ?? memberChars) + depth * indentChars
     at = end
   }
-  if (chars > scan.charsLeft) return false
-  scan.charsLeft -= chars
-  const isAny = plan.findInner !== undefined
-  if (isAny && !walkAny(scan, plan, from, to, depth)) return false
+  if (charsMax > scan.charsLeft) return false
+  scan.charsLeft -= charsMax
+  if (plan.isAny && !walkAny(scan, plan, from, to, depth)) return false
   if (plan.decodedPath !== undefined) scan.emit(plan.decodedPath, decodeMessage(scan, plan, decodedFrom, decodedTo))
-  scan.foundNeedles |= plan.fixedNeedles
-  if (plan.implied.length > 0 || plan.wholePath !== undefined || plan.possibleNeedles !== 0)
-    finishMessage(scan, plan, seenFieldBits, from, to)
+  scan.foundNeedles |= plan.certainNeedles
+  if (plan.defaults.length > 0) reportAbsentFields(scan, plan, seenFieldBits)
+  if (plan.wholePath !== undefined || plan.possibleNeedles !== 0) visitWholeMessage(scan, plan, from, to)
   return true
 }
 
-/** Skips the fields that need no other work, which most are. Stops before the first other one, and before anything unusual. */
-function skipQuietFields(scan: FieldScan, { quiet, quietChars }: MessagePlan, from: number, to: number, depth: number): number {
+const acceptsWireType = (field: FieldPlan, wireType: number): boolean =>
+  wireType === field.wireType || (wireType === lengthDelimitedWire && field.isPackable)
+
+/** Skips the fields that no path or needle concerns, which most are. Stops before the first other one, and before anything unusual. */
+function skipFields(
+  scan: FieldScan,
+  { skipModesByTag, skippedFieldCharsMax }: MessagePlan,
+  from: number,
+  to: number,
+  depth: number,
+): number {
   const { bytes } = scan
   let at = from
   let count = 0
   for (; at + 1 < to; count += 1) {
-    const kind = quiet[bytes[at] as number] as number
-    if (kind === notQuiet) break
-    // The tag takes one byte. For fixed32 and fixed64, the kind equals the size of the value.
-    let end = at + 1 + kind
-    if (kind === quietVarint) end = afterVarint(bytes, at + 1, to)
-    else if (kind <= quietText) {
-      // The remaining kinds up to `quietText` start with their length. Only a length of one byte is handled here.
-      const length = bytes[at + 1] as number
-      end = length < 0x80 ? at + 2 + length : unsure
+    const mode = skipModesByTag[bytes[at] as number] as number
+    if (mode === cannotSkip) break
+    // Only tags of one byte have a skip mode.
+    const valueAt = at + 1
+    let end: number
+    if (mode === skipsVarint) end = afterVarint(bytes, valueAt, to)
+    else if (mode === skipsFixed64) end = valueAt + 8
+    else if (mode === skipsFixed32) end = valueAt + 4
+    else {
+      const length = bytes[valueAt] as number
+      const isOneByteLength = length < 0x80
+      if (!isOneByteLength) break
+      end = valueAt + 1 + length
     }
-    if (end > to || (kind === quietText && hasControls(bytes, at + 2, end))) break
+    if (end > to || (mode === skipsUnescapedString && hasControls(bytes, valueAt + 1, end))) break
     at = end
   }
-  scan.charsLeft -= count * (quietChars + depth * indentChars)
+  scan.charsLeft -= count * (skippedFieldCharsMax + depth * indentChars)
   return at
 }
 
-/** Returns true if the message has only quiet fields. Leaves `scan.at` unchanged, so that the caller can fall back to `walkMessage`. */
-function skipQuietMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
-  if (!plan.isQuiet || depth > walkDepthMax || skipQuietFields(scan, plan, from, to, depth) !== to) return false
-  scan.foundNeedles |= plan.fixedNeedles
-  scan.charsLeft -= plan.chars
+/** Returns true if all fields could be skipped. Leaves `scan.at` unchanged, so that the caller can fall back to `walkMessage`. */
+function trySkipMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
+  if (!plan.isSkippable || depth > walkDepthMax || skipFields(scan, plan, from, to, depth) !== to) return false
+  scan.foundNeedles |= plan.certainNeedles
+  scan.charsLeft -= plan.charsMax
   return scan.charsLeft >= 0
 }
 
-/** Reports the default values of absent fields, and decodes the whole message if a path or a needle requires that. */
-function finishMessage(scan: FieldScan, plan: MessagePlan, seenFieldBits: number, from: number, to: number): void {
-  // `implied` has the default values that the JSON shows for absent fields.
-  for (let index = 0; index < plan.implied.length; index += 1) {
-    const { bit, text, path, fixedNeedles } = plan.implied[index]!
-    if ((seenFieldBits & bit) !== 0) continue
-    scan.foundNeedles |= fixedNeedles
+/** The JSON shows an absent field with its default value. */
+function reportAbsentFields(scan: FieldScan, { defaults }: MessagePlan, seenFieldBits: number): void {
+  for (let index = 0; index < defaults.length; index += 1) {
+    const { seenBit, text, path, certainNeedles } = defaults[index]!
+    if ((seenFieldBits & seenBit) !== 0) continue
+    scan.foundNeedles |= certainNeedles
     if (path !== undefined) scan.emit(path, text)
   }
+}
+
+/** Decodes the message for a path that needs all of it, and for the needles that the JSON of a well-known type may contain. */
+function visitWholeMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number): void {
   if (plan.wholePath !== undefined) scan.emit(plan.wholePath, decodeMessage(scan, plan, from, to))
   const needles = plan.possibleNeedles & ~scan.foundNeedles
   if (needles !== 0) scan.search(decodeMessage(scan, plan, from, to), needles)
 }
 
+/** Returns the position after the value, or `giveUpPosition`, which is beyond the end of any message. */
 function skipValue(scan: FieldScan, wireType: number, from: number): number {
   if (wireType === lengthDelimitedWire) {
     const length = scan.readShortVarint(from)
-    return length === unsure ? unsure : scan.at + length
+    return length === giveUpPosition ? giveUpPosition : scan.at + length
   }
   if (wireType === varintWire) return scan.skipVarint(from)
   if (wireType === fixed64Wire) return from + 8
-  return wireType === fixed32Wire ? from + 4 : unsure
+  return wireType === fixed32Wire ? from + 4 : giveUpPosition
 }
 
 /** Must be called directly after `skipValue`, which leaves `scan.at` at the start of a length-delimited value's content. */
 function walkField(scan: FieldScan, field: FieldPlan, wireType: number, from: number, to: number, depth: number): boolean {
-  scan.foundNeedles |= field.fixedNeedles
+  scan.foundNeedles |= field.certainNeedles
   const { message } = field
   if (message !== undefined)
-    return skipQuietMessage(scan, message, scan.at, to, depth + 1) || walkMessage(scan, message, scan.at, to, depth + 1)
-  if (field.isMissing) return false
+    return trySkipMessage(scan, message, scan.at, to, depth + 1) || walkMessage(scan, message, scan.at, to, depth + 1)
+  if (field.hasUndefinedType) return false
   if (wireType !== field.wireType) return walkPacked(scan, field, scan.at, to, depth)
   if (field.path !== undefined || field.possibleNeedles !== 0) visitScalar(scan, field, from, to)
   return true
 }
 
 function walkPacked(scan: FieldScan, field: FieldPlan, from: number, to: number, depth: number): boolean {
-  const chars = field.chars + depth * indentChars
+  const charsMax = field.charsMax + depth * indentChars
   for (let at = from; at < to; ) {
     const end = skipValue(scan, field.wireType, at)
-    if (end > to || chars > scan.charsLeft) return false
-    scan.charsLeft -= chars
+    if (end > to || charsMax > scan.charsLeft) return false
+    scan.charsLeft -= charsMax
     if (field.path !== undefined || field.possibleNeedles !== 0) visitScalar(scan, field, at, end)
     at = end
   }
@@ -188,7 +205,7 @@ function visitScalar(scan: FieldScan, field: FieldPlan, from: number, to: number
   const symbol = field.symbols.length > 0 && to - from === 1 ? field.symbols[scan.bytes[from] as number] : undefined
   if (field.path !== undefined) scan.emit(field.path, symbol?.text ?? readToken(scan, field, from, to))
   if (symbol !== undefined) {
-    scan.foundNeedles |= symbol.fixedNeedles
+    scan.foundNeedles |= symbol.certainNeedles
     return
   }
   const needles = field.possibleNeedles & ~scan.foundNeedles
@@ -219,7 +236,7 @@ function walkAny(scan: FieldScan, plan: MessagePlan, from: number, to: number, d
   for (let at = from; at < to; ) {
     const tag = scan.readShortVarint(at)
     at = skipValue(scan, tag & wireTypeMask, scan.at)
-    if (tag === typeUrlTag) inner = plan.findInner?.(scan.readString(scan.at, at))
+    if (tag === typeUrlTag) inner = plan.findPlanOfTypeUrl?.(scan.readString(scan.at, at))
     else if (tag === anyValueTag) {
       innerFrom = scan.at
       innerTo = at

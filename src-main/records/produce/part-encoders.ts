@@ -44,36 +44,59 @@ export async function loadRequestEncoders(
   return { get: fieldName => encoders.get(fieldName), registeredSchema: typed => schemas.get(typed) }
 }
 
+interface PartTarget {
+  readonly topic: string
+  readonly part: 'key' | 'value' | 'header'
+}
+
 /** Returns undefined if the encoding needs no schema or custom decoder, or if none is available. */
 async function loadEncoder(
   typed: TypedPart,
-  target: { readonly topic: string; readonly part: 'key' | 'value' | 'header' },
+  target: PartTarget,
   sources: EncoderSources,
 ): Promise<(PartEncoder & Partial<RegistryEncoder>) | undefined> {
-  const { local: localSchemas, custom: findCustomDecoder } = sources
-  // A header is encoded like a value.
-  const encodedAs = target.part === 'header' ? 'value' : target.part
-  const needsTopicEnvelope = target.part !== 'header' && typed.envelope === undefined
-  const listUsualEnvelopes = async (decoder: ChosenDecoder) =>
-    needsTopicEnvelope ? ((await sources.listEnvelopes?.(encodedAs, decoder)) ?? []) : []
-  // Adds the envelope, if there is one, to an encoder that does not use the registry.
-  const addEnvelope = async (decoder: ChosenDecoder, encode: PartEncoder['encode']): Promise<PartEncoder> => {
-    const envelope = typed.envelope ?? (await listUsualEnvelopes(decoder)).find(it => it.localSchema !== undefined)
-    if (envelope === undefined) return { encode }
-    const { wrap, headers } = createEnvelopeWriter(envelope, encodedAs)
-    return { encode: text => wrap(encode(text)), headers, envelope }
+  const listRecentEnvelopes = async (decoder: ChosenDecoder) => {
+    if (target.part === 'header' || typed.envelope !== undefined) return []
+    return (await sources.listEnvelopes?.(target.part, decoder)) ?? []
   }
-  const { encoding, schema, decoder: decoderName } = typed
-  if (encoding === 'registry')
-    return await loadRegistryEncoder(typed, { ...target, part: encodedAs, usual: await listUsualEnvelopes('auto') }, sources)
-  if (encoding === 'schema' && schema !== undefined) {
-    const encode = localSchemas?.encoder(schema.slice('schema:'.length))
-    return encode && (await addEnvelope(schema, encode))
+  if (typed.encoding === 'registry') {
+    const recentEnvelopes = await listRecentEnvelopes('auto')
+    return await loadRegistryEncoder(typed, { ...target, part: toKeyOrValue(target), recentEnvelopes }, sources)
   }
-  if (encoding !== 'custom' || !decoderName || findCustomDecoder === undefined) return undefined
-  const hasRegistryEnvelope = typed.envelope !== undefined && typed.envelope.localSchema === undefined
-  if (hasRegistryEnvelope) throw badInput(`${target.part}: a custom decoder cannot write this envelope`)
-  return await addEnvelope(`custom:${decoderName}`, text =>
-    findCustomDecoder(decoderName).encode(text, target, typed.envelope?.localSchema),
-  )
+  const encoder = findLocalSchemaEncoder(typed, sources) ?? findCustomEncoder(typed, target, sources)
+  if (encoder === undefined) return undefined
+  const { encode, decoder } = encoder
+  const envelope = typed.envelope ?? (await listRecentEnvelopes(decoder)).find(it => !isRegistryEnvelope(it))
+  if (envelope === undefined) return { encode }
+  const { wrap, headers } = createEnvelopeWriter(envelope, toKeyOrValue(target))
+  return { encode: text => wrap(encode(text)), headers, envelope }
+}
+
+/** A header is encoded like a value. */
+const toKeyOrValue = ({ part }: PartTarget): 'key' | 'value' => (part === 'header' ? 'value' : part)
+
+const isRegistryEnvelope = (envelope: Envelope): boolean => envelope.localSchema === undefined
+
+/** Writes only the payload, without an envelope. */
+interface PayloadEncoder {
+  readonly encode: PartEncoder['encode']
+  /** Reads the same format. It is needed to recognize the envelopes of the topic's records. */
+  readonly decoder: ChosenDecoder
+}
+
+function findLocalSchemaEncoder({ encoding, schema }: TypedPart, { local }: EncoderSources): PayloadEncoder | undefined {
+  if (encoding !== 'schema' || schema === undefined) return undefined
+  const encode = local?.encoder(schema.slice('schema:'.length))
+  return encode && { encode, decoder: schema }
+}
+
+function findCustomEncoder(
+  { encoding, decoder: name, envelope }: TypedPart,
+  target: PartTarget,
+  { custom: findCustomDecoder }: EncoderSources,
+): PayloadEncoder | undefined {
+  if (encoding !== 'custom' || !name || findCustomDecoder === undefined) return undefined
+  if (envelope !== undefined && isRegistryEnvelope(envelope))
+    throw badInput(`${target.part}: a custom decoder cannot write this envelope`)
+  return { encode: text => findCustomDecoder(name).encode(text, target, envelope?.localSchema), decoder: `custom:${name}` }
 }

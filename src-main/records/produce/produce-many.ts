@@ -8,15 +8,9 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { ProduceProgress } from '../../contract/views/records.ts'
 import { badInput, notFound } from '../../base/failures.ts'
 import { seededRandom } from '../../base/random.ts'
-import {
-  createRunCounts,
-  type RunCounts,
-  producerFor,
-  createRecordFactory,
-  readFirstLine,
-  sendAll,
-  type ProduceManyRequest,
-} from './run.ts'
+import { createRecordFactory } from './record-factory.ts'
+import { createRunProducer, readFirstLine, sendAll, type ProduceManyRequest } from './run.ts'
+import { createRunCounts, type RunCounts } from './run-counts.ts'
 import type { WriteCheck } from './write-check/write-check.ts'
 
 const progressEveryMs = 250
@@ -63,7 +57,7 @@ export function createProduceRuns({ nowMs, pathOf }: ProduceRunsOptions): Produc
       const stop = new AbortController()
       const runSignal = AbortSignal.any([signal, stop.signal])
       const produceRun = await prepareRun(client, request, {
-        run: runId,
+        runId,
         path: resolveFile(request, pathOf),
         nowMs,
         signal: runSignal,
@@ -97,7 +91,7 @@ function resolveFile(request: ProduceManyRequest, pathOf: (path: string) => stri
 }
 
 interface ProduceRun {
-  readonly run: string
+  readonly runId: string
   readonly request: ProduceManyRequest
   readonly producer: KafkaProducer
   readonly counts: RunCounts
@@ -106,7 +100,7 @@ interface ProduceRun {
 }
 
 interface RunOptions {
-  readonly run: string
+  readonly runId: string
   readonly path: string | null
   readonly nowMs: () => number
   readonly signal: AbortSignal
@@ -116,7 +110,7 @@ interface RunOptions {
 
 /** Checks the whole request before the first record is sent. */
 async function prepareRun(client: KafkaClient, request: ProduceManyRequest, options: RunOptions): Promise<ProduceRun> {
-  const { run: runId, path, nowMs, signal, check } = options
+  const { runId, path, nowMs, signal, check } = options
   const encoders = await check.loadEncoders(request)
   const createRecord = createRecordFactory(request, encoders)
   const random = seededRandom(request.seed ?? randomInt(2 ** 32))
@@ -129,15 +123,15 @@ async function prepareRun(client: KafkaClient, request: ProduceManyRequest, opti
   const { partitions } = await client.topic(request.topic, { signal })
   if (request.partition !== null && request.partition >= partitions.length)
     throw badInput(`there is no partition ${request.partition}`, `The topic has ${partitions.length} partitions.`)
-  const producer = producerFor(client, request, runId)
+  const producer = createRunProducer(client, request, runId)
   const counts = createRunCounts(() => performance.now())
-  const job = { request, producer, make: createRecord, check, random, nowMs, counts, signal, path }
-  return { run: runId, request, producer, counts, warnings, send: () => sendAll(job) }
+  const job = { request, producer, createRecord, check, random, nowMs, counts, signal, path }
+  return { runId, request, producer, counts, warnings, send: () => sendAll(job) }
 }
 
 /** Sends the records and ends their transaction, yielding the progress. */
 async function* executeRun(
-  { run: runId, request, producer, counts, warnings, send }: ProduceRun,
+  { runId, request, producer, counts, warnings, send }: ProduceRun,
   decide: (requested: Outcome | 'ask') => Promise<Outcome>,
 ): AsyncGenerator<ProduceProgress, void> {
   // A file may have fewer lines than requested.

@@ -7,7 +7,7 @@ import type { Produced } from '../../contract/views/records.ts'
 import { badInput } from '../../base/failures.ts'
 import { encodeTypedRecord, isEncodedByFormat, encodePart } from './encode-record.ts'
 import type { WriteCheck } from './write-check/write-check.ts'
-import { createRecordFactory } from './run.ts'
+import { createRecordFactory } from './record-factory.ts'
 import { partitionOfKey } from '../../../broker-core/client/producer/partitioners.ts'
 
 /** Returns the partition that a key maps to. It is called on every keystroke, so it skips keys that must be encoded in a worker. */

@@ -1,6 +1,6 @@
 // Builds the encoder for a key or value whose schema is in a registry. An "envelope" is what a serializer adds to name the schema: its
 // framing (such as Confluent's prefix or Apicurio's headers), the schema id and, for Protobuf, the message type.
-// The "template" is the envelope that the new one is modelled on: the one in the request, or else that of a recent record.
+// The new envelope is modelled on the one in the request, or else on that of a recent record.
 // Example: the user chooses version 3 of `orders-value`, and recent records have a GUID in a header → so has the new one, for version 3.
 import { badInput } from '../../base/failures.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
@@ -23,8 +23,8 @@ export interface RegistryEncoder extends PartEncoder {
 interface EncodingTarget {
   readonly topic: string
   readonly part: 'key' | 'value'
-  /** The envelopes of the topic's recent records, newest first. */
-  readonly usual: readonly Envelope[]
+  /** Newest first. */
+  readonly recentEnvelopes: readonly Envelope[]
 }
 
 interface Registries {
@@ -43,23 +43,14 @@ export async function loadRegistryEncoder(
   target: EncodingTarget,
   registries: Registries,
 ): Promise<RegistryEncoder> {
-  const { usual: recentEnvelopes } = target
-  const template = request.envelope ?? chooseTemplate(request, recentEnvelopes)
+  const template = request.envelope ?? chooseTemplate(request, target.recentEnvelopes)
   const subject = request.subject ?? template.subject ?? `${target.topic}-${target.part}`
   if (request.envelope === undefined && request.subject === undefined)
     throw badInput(`${target.part}: choose a subject of the schema registry`)
-  const isSameSubject = request.subject === undefined || request.subject === template.subject
-  const isSameVersion = request.version === undefined || request.version === template.version
-  const isSameSchema = isSameSubject && isSameVersion
-  // An envelope in the request names an exact schema by its id. AWS Glue schemas can be looked up only by id.
-  const prefersId = request.envelope !== undefined || template.framing === 'glue'
-  const isLookedUpById = isSameSchema && template.id !== undefined && prefersId
-  const envelopeVersion = isSameSchema ? request.envelope?.version : undefined
-  const version = request.version ?? envelopeVersion ?? 'latest'
   try {
-    const { envelope, schema } = isLookedUpById
+    const { envelope, schema } = isLookedUpById(request, template)
       ? await readById(template, target, registries)
-      : await readVersion(template, { subject, version }, requireRegistry(registries))
+      : await readVersion(template, { subject, version: chooseVersion(request, template) }, requireRegistry(registries))
     const message = chooseMessage(request, schema)
     const completeEnvelope = withMessage(envelope, template, message, target.part)
     return { ...createSchemaEncoder(completeEnvelope, schema, target.part), schema }
@@ -68,6 +59,25 @@ export async function loadRegistryEncoder(
     const schemaLabel = request.version === undefined ? 'the schema' : `version ${request.version}`
     throw badInput(`cannot get ${schemaLabel} of subject ${JSON.stringify(subject)}: ${(error as Error).message}`)
   }
+}
+
+/** Whether the request leaves the template's subject and version as they are. */
+function keepsTemplateSchema({ subject, version }: TypedPart, template: Envelope): boolean {
+  const isSameSubject = subject === undefined || subject === template.subject
+  const isSameVersion = version === undefined || version === template.version
+  return isSameSubject && isSameVersion
+}
+
+/** An envelope in the request names an exact schema by its id. AWS Glue schemas can be looked up only by id. */
+function isLookedUpById(request: TypedPart, template: Envelope): boolean {
+  if (template.id === undefined || !keepsTemplateSchema(request, template)) return false
+  return request.envelope !== undefined || template.framing === 'glue'
+}
+
+/** The version in the request's envelope does not apply to another subject. */
+function chooseVersion(request: TypedPart, template: Envelope): number | 'latest' {
+  const envelopeVersion = keepsTemplateSchema(request, template) ? request.envelope?.version : undefined
+  return request.version ?? envelopeVersion ?? 'latest'
 }
 
 function requireRegistry({ registry }: Registries): HttpAddress {
@@ -84,10 +94,8 @@ function chooseTemplate({ subject, version, message }: TypedPart, recentEnvelope
   const withSameVersion = withSameSubject.filter(it => version === undefined || it.version === version)
   const closestEnvelope =
     withSameVersion.find(it => it.message?.name === message?.name) ?? withSameVersion[0] ?? withSameSubject[0]
-  return (
-    closestEnvelope ??
-    recentEnvelopes.find(it => it.framing !== 'single-object' && it.framing !== 'bare') ?? { framing: 'confluent' }
-  )
+  const hasRegistryFraming = ({ framing }: Envelope) => framing !== 'single-object' && framing !== 'bare'
+  return closestEnvelope ?? recentEnvelopes.find(hasRegistryFraming) ?? { framing: 'confluent' }
 }
 
 /** Reads the schema with the envelope's id. Unlike a version number, an id still resolves after its version has been deleted. */
@@ -118,6 +126,7 @@ async function readVersion(
 ): Promise<ChosenSchema> {
   if (template.framing === 'glue') throw new Error('of AWS Glue, only versions that recent records use can be written')
   const schema = await schemaReader(registryClient(registry)).version(subject, version)
+  // The template's headers and its way of naming messages are specific to Avro, Protobuf or JSON Schema.
   const isSameFormat = template.format === schema.type
   const envelope: Envelope = {
     framing: template.framing,
@@ -150,13 +159,7 @@ function chooseMessage({ message, envelope }: TypedPart, schema: RegisteredSchem
   return { name: registeredMessage(schema).type.fullName }
 }
 
-/** `outer` is the package and any enclosing classes, as in `com.shop.Orders$`. */
-const javaClassName = /^(?<outer>.*[.$])?(?<simple>.*)$/
-
-/**
- * Sets the envelope's message type, and adjusts Apicurio's header with the Java class: `com.shop.Orders$Placed` becomes
- * `com.shop.Orders$Paid` for the message `Paid`. The header is dropped if the template is of another subject.
- */
+/** Sets the envelope's Protobuf message type, and updates Apicurio's header that names the message's Java class. */
 function withMessage(
   envelope: Envelope,
   template: Envelope,
@@ -169,12 +172,19 @@ function withMessage(
   const message = chosenMessage === undefined || chosenMessage.name === templateMessage?.name ? templateMessage : chosenMessage
   const headers = envelope.headers?.flatMap(header => {
     if (header.name !== envelopeHeaders[part].javaClass) return [header]
+    // The Java class of another subject's records is unknown.
     if (!isSameSubject) return []
-    const className = javaClassName.exec(header.text)?.groups
-    const outer = className?.outer ?? ''
-    const namesTemplateMessage =
-      templateMessage !== undefined && message !== undefined && className?.simple === toSimpleName(templateMessage.name)
-    return [namesTemplateMessage ? { ...header, text: outer + toSimpleName(message.name) } : header]
+    if (templateMessage === undefined || message === undefined) return [header]
+    return [{ ...header, text: renameJavaClass(header.text, templateMessage.name, message.name) }]
   })
   return { ...envelope, message, headers }
+}
+
+/** `outer` is the package and any enclosing classes, as in `com.shop.Orders$`. */
+const javaClassName = /^(?<outer>.*[.$])?(?<simple>.*)$/
+
+/** Turns `com.shop.Orders$Placed` into `com.shop.Orders$Paid`. A class that is not named after `oldMessage` stays as it is. */
+function renameJavaClass(className: string, oldMessage: string, newMessage: string): string {
+  const { outer = '', simple } = javaClassName.exec(className)?.groups ?? {}
+  return simple === toSimpleName(oldMessage) ? outer + toSimpleName(newMessage) : className
 }

@@ -1,71 +1,15 @@
-// A "run" produces many records from one request. This file creates the records, paces them, limits those in flight, and counts them.
-// The key, value and headers are templates whose placeholders, such as `{{uuid}}` or `{{line}}`, are filled in for each record.
+// Sends the records of a run, which produces many records from one request: at the requested rate, and with a limit on those in flight.
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
-import type { ProducerRecord, RecordMetadata } from '../../../broker-core/client/producer/producer-types.ts'
+import type { RecordMetadata } from '../../../broker-core/client/producer/producer-types.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { badInput } from '../../base/failures.ts'
 import { openTextFile, textLines } from '../../base/files/text-file.ts'
-import { type EncodedRecord, encodePart, type PartEncoders, type TypedPart, withEnvelopeHeaders } from './encode-record.ts'
-import { compileTemplate, type TemplateContext, type Template } from './template.ts'
-import { startGenerating } from './samples/generated-parts.ts'
-import type { ProduceProgress } from '../../contract/views/records.ts'
+import type { BytesToSend } from './record-factory.ts'
+import type { RunCounts } from './run-counts.ts'
+import type { TemplateContext } from './template.ts'
 import type { WriteCheck } from './write-check/write-check.ts'
-
-/** The percentiles are computed from at most this many of the latest records. */
-const latenciesMax = 2_000
-
-/** Counts the records of a run and measures the latency of the most recent ones. */
-export interface RunCounts {
-  /** Counts the record as sent now, and as acknowledged when `delivery` resolves. */
-  sent(delivery: Promise<RecordMetadata>, bytes: number): Promise<RecordMetadata>
-  progress(options: Pick<ProduceProgress, 'run' | 'state' | 'total' | 'outcome'>): ProduceProgress
-}
-
-export function createRunCounts(monotonicMs: () => number): RunCounts {
-  const startMs = monotonicMs()
-  /** A ring buffer, indexed by the number of acknowledged records. */
-  const latencies: number[] = []
-  let sent = 0
-  let acked = 0
-  let bytes = 0
-  let last: ProduceProgress['last'] = null
-  let lastAckMs = startMs
-  /** The value of `acked` at the last call of `progress`. */
-  let ackedAtLastProgress = 0
-  return {
-    async sent(delivery, size) {
-      const sentMs = monotonicMs()
-      sent += 1
-      bytes += size
-      const metadata = await delivery
-      lastAckMs = monotonicMs()
-      latencies[acked % latenciesMax] = lastAckMs - sentMs
-      acked += 1
-      last = { partition: metadata.partition, offset: metadata.offset }
-      return metadata
-    },
-    progress(options) {
-      const seconds = Math.max(lastAckMs - startMs, 1) / 1_000
-      const tookMs = monotonicMs() - startMs
-      const recentLatencies = Array.from(
-        { length: Math.min(latenciesMax, acked - ackedAtLastProgress) },
-        (_, stepsBack) => latencies[(acked - 1 - stepsBack) % latenciesMax] ?? 0,
-      )
-      ackedAtLastProgress = acked
-      const latency = { latencyMs: computePercentiles(latencies), recentLatencyMs: computePercentiles(recentLatencies) }
-      return { ...options, sent, acked, bytes, ratePerSecond: acked / seconds, ...latency, last, tookMs }
-    },
-  }
-}
-
-function computePercentiles(latencies: readonly number[]): ProduceProgress['latencyMs'] {
-  if (latencies.length === 0) return null
-  const sorted = [...latencies].sort((a, b) => a - b)
-  const findPercentile = (share: number) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] as number
-  return { median: findPercentile(0.5), p99: findPercentile(0.99) }
-}
 
 /**
  * Limits the records in flight: few enough to bound memory, but enough to fill batches. After a send fails, the next waiting call throws
@@ -85,6 +29,7 @@ const inFlightBytesMax = 33_554_432
 export function createInFlightLimiter(): InFlightLimiter {
   let count = 0
   let bytes = 0
+  /** Holds at most the first error. */
   const failures: unknown[] = []
   let wake = () => {}
   const waitUntil = async (isDone: () => boolean) => {
@@ -136,68 +81,21 @@ export async function waitUntilDue(
   }
 }
 
-type BytesToSend = Omit<ProducerRecord<Uint8Array, Uint8Array>, keyof EncodedRecord> & EncodedRecord
 export type ProduceManyRequest = ParsedOf<'records.produceMany'>
 
 /** Large batches, because a run is about throughput. */
 const batchBytes = 262_144
 /** The brokers' default for transaction.max.timeout.ms. */
 const transactionTimeoutMs = 900_000
-/** `sendAll` yields to the event loop after this time. */
+/** `sendAll` yields to the event loop after this time, so that acknowledgements and cancellation get through. */
 const yieldIntervalMs = 5
 
-/**
- * Returns a function that creates the records of a run. Throws BAD_INPUT for invalid templates immediately, and for invalid results later.
- */
-export function createRecordFactory(
-  request: Pick<ProduceManyRequest, 'topic' | 'partition' | 'key' | 'value' | 'headers'> &
-    Partial<Pick<ProduceManyRequest, 'generate' | 'seed'>>,
-  encoders?: PartEncoders,
-): (context: TemplateContext) => BytesToSend {
-  // A part is the key or the value. `typed` is the part as the user typed it: a text and its encoding.
-  const compilePart = (name: 'key' | 'value') => {
-    const typed = request[name]
-    const isGeneratedFromSchema = request.generate?.includes(name) === true
-    if (!isGeneratedFromSchema) return compileTypedPart(typed, name, encoders)
-    const generate = startGenerating({ name, typed, seed: request.seed ?? null }, encoders)
-    return ({ nowMs }: TemplateContext) => encodePart(typed && { ...typed, text: generate(nowMs) }, name, encoders)
-  }
-  const createKey = compilePart('key')
-  const createValue = compilePart('value')
-  const headers = request.headers.map(({ name, value: typed }, index) => ({
-    name,
-    value: compileTypedPart(typed, `headers.${index}.value`, encoders),
-  }))
-  const partitionField = request.partition === null ? {} : { partition: request.partition }
-  return context => ({
-    topic: request.topic,
-    key: createKey(context),
-    value: createValue(context),
-    headers: withEnvelopeHeaders(
-      headers.map(header => ({ key: header.name, value: header.value(context) })),
-      encoders,
-    ),
-    timestamp: context.nowMs,
-    ...partitionField,
-  })
-}
-
-function compileTypedPart(
-  typed: TypedPart | null,
-  fieldName: string,
-  encoders: PartEncoders | undefined,
-): (context: TemplateContext) => Uint8Array | null {
-  if (typed === null) return () => null
-  const template: Template = compileTemplate(typed.text, fieldName)
-  return context => encodePart({ ...typed, text: template(context) }, fieldName, encoders)
-}
-
-export function producerFor(client: KafkaClient, request: ProduceManyRequest, run: string): KafkaProducer {
+export function createRunProducer(client: KafkaClient, request: ProduceManyRequest, runId: string): KafkaProducer {
   const { acks, compression, transaction } = request
   const properties = { acks, 'compression.type': compression, 'linger.ms': chooseLingerMs(request), 'batch.size': batchBytes }
   if (transaction === null) return new KafkaProducer(properties, client)
   if (acks !== 'all') throw badInput('a transaction needs acks=all')
-  const transactionProperties = { 'transactional.id': `brokerbench-${run}`, 'transaction.timeout.ms': transactionTimeoutMs }
+  const transactionProperties = { 'transactional.id': `brokerbench-${runId}`, 'transaction.timeout.ms': transactionTimeoutMs }
   return new KafkaProducer({ ...properties, ...transactionProperties }, client)
 }
 
@@ -210,7 +108,7 @@ function chooseLingerMs({ ratePerSecond }: ProduceManyRequest): number {
 export interface SendJob {
   readonly request: ProduceManyRequest
   readonly producer: { send(record: BytesToSend): Promise<RecordMetadata> }
-  readonly make: (context: TemplateContext) => BytesToSend
+  readonly createRecord: (context: TemplateContext) => BytesToSend
   /** Rejects records that would skip a schema rule. */
   readonly check: WriteCheck
   readonly random: () => number
@@ -242,10 +140,10 @@ export async function sendAll(job: SendJob): Promise<void> {
         lastYieldMs = performance.now()
       }
       signal.throwIfAborted()
-      const record = job.make({ index, line, nowMs: job.nowMs(), random: job.random })
+      const record = job.createRecord({ index, line, nowMs: job.nowMs(), random: job.random })
       if (job.check.mayReject) await job.check.admit(record)
       const bytes = (record.key?.length ?? 0) + (record.value?.length ?? 0)
-      limiter.add(counts.sent(job.producer.send(record), bytes), bytes)
+      limiter.add(counts.track(job.producer.send(record), bytes), bytes)
     }
     await limiter.drain()
   } finally {
@@ -253,6 +151,7 @@ export async function sendAll(job: SendJob): Promise<void> {
   }
 }
 
+/** Skips blank lines. Returns an empty string if there are no others. */
 export async function readFirstLine(path: string): Promise<string> {
   for await (const { text } of textLines(await openTextFile(path))) if (text.trim() !== '') return text
   return ''

@@ -64,12 +64,21 @@ export class CopiedSchemas {
   }
 
   /** Collects the schemas of these records for `register`. */
-  async see(records: readonly LogRecord[]): Promise<void> {
+  async collect(records: readonly LogRecord[]): Promise<void> {
     await this.#framed(records)
   }
 
-  /** Checks the compatibility of the collected schemas or registers them, oldest version first. Throws REFUSED. */
-  async register(registers: boolean): Promise<void> {
+  /** Tests whether the target's registry would accept the collected schemas, without changing it. Throws REFUSED. */
+  checkCompatibility(): Promise<void> {
+    return this.#resolveInTarget({ registers: false })
+  }
+
+  /** Registers the collected schemas that the target's registry lacks, oldest version first. Throws REFUSED. */
+  register(): Promise<void> {
+    return this.#resolveInTarget({ registers: true })
+  }
+
+  async #resolveInTarget({ registers }: { readonly registers: boolean }): Promise<void> {
     const waiting = this.#used().filter(it => it.inTarget === undefined)
     const { signal } = this.#context
     for (const used of waiting.toSorted((a, b) => (a.ownVersion ?? 0) - (b.ownVersion ?? 0) || a.schema.id - b.schema.id)) {
@@ -90,7 +99,7 @@ export class CopiedSchemas {
   /** Registers the schemas of these records in the target registry, and returns the records with the target's ids. */
   async rewrite(records: readonly LogRecord[]): Promise<readonly LogRecord[]> {
     const framed = await this.#framed(records)
-    await this.register(true)
+    await this.register()
     return records.map((record, index) => {
       let rewritten = record
       for (const found of framed[index] ?? [])
@@ -99,7 +108,8 @@ export class CopiedSchemas {
     })
   }
 
-  sentences(): string[] {
+  /** Returns a sentence for each collected schema, which says what it becomes in the target. */
+  describe(): string[] {
     const sentences = this.#used().map(({ schema: { id, references }, subject, inTarget }) => {
       const along = references.length === 0 ? '' : `, with ${plural(references.length, 'reference')}`
       if (inTarget === undefined) return `Schema ${id} will be registered under ${subject}${along}.`

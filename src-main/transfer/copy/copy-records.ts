@@ -1,7 +1,6 @@
 // Copies records from one topic to another, so that an interrupted copy can resume without duplicates.
-// The records are read and written in rounds of up to a few thousand. The position is everything that is needed to resume: the
-// `ranges` of source offsets that remain, the records of the current round that are in flight (`sending`), and those of them
-// that are known to have `arrived`. An unfinished copy reports it as `rest`, and the next run gets it as `continueFrom`.
+// The records are read and written in rounds of up to a few thousand. A `CopyPosition` has everything that is needed to resume: the
+// source offsets that remain, and the records of the current round that are in flight or known to have arrived.
 // Example: a copy fails while offsets 100 to 199 are in flight. The next run finds that 100 to 149 have arrived, and skips them.
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
@@ -19,7 +18,7 @@ import { assertSameCluster } from '../arrived-records.ts'
 import { advancePosition, resolveInFlight, withCounts, withLastRead } from './copy-position.ts'
 import { readRounds, type Round } from './copy-source.ts'
 import { type CopyTarget, createTarget, limitOf } from './copy-target.ts'
-import type { CopyContext, SourceRecord } from './copy-context.ts'
+import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
 import { type CopyCheck, checkCopy } from './preview-copy.ts'
 import { checkCopiedRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
@@ -38,7 +37,7 @@ export interface CopyReports {
 
 /**
  * Copies records, preserving the order within each source partition. Writes nothing if the check of the first records fails. Resolves
- * when it is stopped and rejects on failure; either way, the last report has `rest` if writing had started.
+ * when it is stopped and rejects on failure; either way, if writing had started, the last report has the position to resume from.
  */
 export async function copyRecords(context: CopyContext, reports: CopyReports): Promise<void> {
   const copy = new RunningCopy(context, reports)
@@ -82,12 +81,14 @@ class RunningCopy {
   readonly #reports: CopyReports
   readonly #startMs = performance.now()
   #reportedAtMs = 0
+  /** The report with the position to resume from must remain the last one, even if acknowledgements still arrive. */
+  #hasReportedInterruption = false
   #bytes = 0
   #position: CopyPosition | undefined
   #writeState: WriteState | undefined
   /** The counts of the round that is being written. */
   #roundCounts: { readonly offsets: number; readonly records: number; acknowledged: number } | undefined
-  #isWriting = false
+  #activeSide: 'source' | 'target' = 'source'
 
   constructor(context: CopyContext, reports: CopyReports) {
     this.#context = context
@@ -109,80 +110,64 @@ class RunningCopy {
       explanation,
       filterNotes,
     } = await readRounds(this.#context, check.from, async round => {
-      this.#isWriting = true
+      this.#activeSide = 'target'
       await this.#write(writeState, round)
-      this.#isWriting = false
+      this.#activeSide = 'source'
       const shouldContinue = true
       return shouldContinue
     })
     await writeState.writer.close()
     const { warnings, schemas } = check
-    const notes = [...new Set([...warnings, ...filterNotes, ...schemas.notes(), ...schemas.sentences()])]
+    const notes = [...new Set([...warnings, ...filterNotes, ...schemas.notes(), ...schemas.describe()])]
     const coverage = toCoverage(check.coverage.gaps, readCoverage.gaps)
     this.#report({ done: true, notes, coverage, explanation, ...(masker && { masking: masker.summarize().reports[0] }) })
   }
 
   /** Returns undefined if the copy failed before it started writing. */
   failedSide(): 'source' | 'target' | undefined {
-    if (this.#writeState === undefined) return undefined
-    return this.#isWriting ? 'target' : 'source'
+    return this.#writeState === undefined ? undefined : this.#activeSide
   }
 
   /** Reports the position from which the copy can resume. */
   async interrupt(): Promise<CopyProgress> {
     const writer = this.#writeState?.writer
     if (writer !== undefined && this.#position !== undefined) {
-      // A failed write has already closed the writer.
-      if (this.#roundCounts === undefined) await writer.close()
+      // A write that fails closes the writer itself.
+      const hasWriteFailed = this.#roundCounts !== undefined
+      if (!hasWriteFailed) await writer.close()
       const written = writer.position()
       const counts = new Map(written.partitions.map(it => [it.partition, it.records]))
       this.#position = { ...withCounts(this.#position, counts), written, targetEnds: [...(this.#writeState?.targetEnds ?? [])] }
     }
-    return this.#report(this.#position === undefined ? {} : { rest: this.#position })
+    if (this.#position === undefined) return this.#report({})
+    this.#hasReportedInterruption = true
+    return this.#report({ rest: this.#position })
   }
 
   /** Creates the target topic and its schemas if necessary, opens the writer, and sets the position at which writing starts. */
   async #prepare(check: CopyCheck): Promise<WriteState> {
     const context = this.#context
     const { request, signal } = context
-    if (this.#position !== undefined) assertSameTarget(this.#position, check.target, request.to.topic)
+    const interruptedPosition = this.#position
+    if (interruptedPosition !== undefined) assertSameTarget(interruptedPosition, check.target, request.to.topic)
     if (check.problem !== undefined) throw check.problem
-    if (this.#position !== undefined) await assertSameLogs(context, this.#position)
-    const resumedPosition = this.#position && (await resolveInFlight(context, this.#position))
-    // The check has only tested the compatibility of the schemas.
-    const writesToRegistry = true
-    await check.schemas.register(writesToRegistry)
+    if (interruptedPosition !== undefined) await assertSameLogs(context, interruptedPosition)
+    const resumedPosition = interruptedPosition && (await resolveInFlight(context, interruptedPosition))
+    await check.schemas.register()
     const target = check.target.exists ? check.target : await createTarget(context, check.target)
-    const { client } = context.target
-    const { topic } = request.to
-    const rules = await rulesOfTopic(client, topic, check.keepsPartitions, signal)
-    const targetRanges = await offsetRanges(
-      client,
-      Array.from({ length: rules.partitionCount }, (_, partition) => ({ topic, partition })),
-      { signal },
-    )
+    const rules = await rulesOfTopic(context.target.client, request.to.topic, check.keepsPartitions, signal)
+    const targetEnds = await readTargetEnds(context, rules.partitionCount)
     const writer = await createWriter(context, { ...check, target, rules }, resumedPosition)
-    const targetEnds = targetRanges.map(it => it.endOffset)
-    const { sourceId, ranges } = check.from
-    const initialPosition = {
-      sourceId,
-      ranges: [...ranges],
-      offsetsTotal: countOffsets(ranges),
-      arrived: [],
-      leftOut: [],
-      expired: 0,
-    }
-    const targetId = target.id === zeroUuid ? null : target.id
-    const sourceClusterId = context.source.client.cluster().clusterId
     this.#position = {
-      ...(resumedPosition ?? initialPosition),
-      sourceClusterId,
-      targetId,
+      ...(resumedPosition ?? createInitialPosition(check.from)),
+      sourceClusterId: context.source.client.cluster().clusterId,
+      // A broker that has no topic ids reports the zero UUID.
+      targetId: target.id === zeroUuid ? null : target.id,
       sending: [],
       written: writer.position(),
       targetEnds,
+      ...(context.masker && { masking: context.masker.state() }),
     }
-    if (context.masker !== undefined) this.#position = { ...this.#position, masking: context.masker.state() }
     return { check, target, writer, partitionOf: newPartitioner(rules), targetEnds }
   }
 
@@ -226,6 +211,7 @@ class RunningCopy {
   }
 
   #reportIfDue(): void {
+    if (this.#hasReportedInterruption) return
     if (performance.now() - this.#reportedAtMs >= progressIntervalMs) this.#report({})
   }
 
@@ -249,12 +235,24 @@ class RunningCopy {
       done: false,
       ...overrides,
     }
-    // The report with `rest` must remain the last one, even if acknowledgements still arrive. After Infinity, no report is ever due.
-    const isFinalReport = overrides.rest !== undefined
-    this.#reportedAtMs = isFinalReport ? Number.POSITIVE_INFINITY : performance.now()
+    this.#reportedAtMs = performance.now()
     this.#reports.emit(progress)
     return progress
   }
+}
+
+const createInitialPosition = ({ sourceId, ranges }: CopyRanges) => ({
+  sourceId,
+  ranges: [...ranges],
+  offsetsTotal: countOffsets(ranges),
+  arrived: [],
+  leftOut: [],
+  expired: 0,
+})
+
+async function readTargetEnds({ target, request, signal }: CopyContext, partitionCount: number): Promise<number[]> {
+  const partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic: request.to.topic, partition }))
+  return (await offsetRanges(target.client, partitions, { signal })).map(it => it.endOffset)
 }
 
 const countWrittenRecords = (position: CopyPosition | undefined): number =>

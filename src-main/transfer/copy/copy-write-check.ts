@@ -13,8 +13,8 @@ export interface CopyWriteCheck {
   readonly target: WriteCheck
   /** Throws REFUSED if a record would skip a rule of the target. */
   admit(records: readonly LogRecord[]): Promise<void>
-  /** `isRenumbered` says that the records will get the ids of the target's registry. */
-  findWarnings(records: readonly LogRecord[], isRenumbered: boolean): Promise<WriteWarning[]>
+  /** `getsNewSchemaIds` means that the schemas will be registered in the target's registry. */
+  findWarnings(records: readonly LogRecord[], getsNewSchemaIds: boolean): Promise<WriteWarning[]>
 }
 
 export async function openCopyWriteCheck({ source, target, request }: CopyContext): Promise<CopyWriteCheck> {
@@ -31,12 +31,12 @@ export async function openCopyWriteCheck({ source, target, request }: CopyContex
     async admit(records) {
       if (check.mayReject) for (const record of records) await check.admit(toEncodedRecord(record), ruleOrigin)
     },
-    async findWarnings(records, isRenumbered) {
+    async findWarnings(records, getsNewSchemaIds) {
       const originalRecords = records.map(toEncodedRecord)
       const recordsToSend =
         request.encode === true ? await Promise.all(originalRecords.map(it => check.encode(it))) : originalRecords
       const locate = (index: number) => `at offset ${records[index]?.offset}`
-      return await check.findWarnings(recordsToSend, { locate, origin: isRenumbered ? origin : undefined })
+      return await check.findWarnings(recordsToSend, { locate, origin: getsNewSchemaIds ? origin : undefined })
     },
   }
 }

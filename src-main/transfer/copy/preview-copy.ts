@@ -48,15 +48,10 @@ export interface CopyCheck {
 /** Reads the first records, or all, and checks them and their schemas against the target. Writes nothing. */
 export async function checkCopy(context: CopyContext, { readsAll }: { readonly readsAll: boolean }): Promise<CopyCheck> {
   const { request, source, signal } = context
-  // A resumed copy reads what is left of its ranges.
-  const { coverage, ...from } =
-    request.continueFrom === undefined
-      ? (context.ranges ?? (await resolveCopyRanges(context)))
-      : { ...request.continueFrom, coverage: fullCoverage }
+  const { coverage, ...from } = await findRangesToCopy(context)
   const target = await findTarget(context)
   const { partitions } = await source.client.topic(request.topic, { signal })
-  const selectedPartitions = request.ranges?.map(it => it.partition) ?? request.partitions ?? partitions.map(it => it.partition)
-  const keepsPartitions = request.keepPartition && selectedPartitions.every(partition => partition < target.partitionCount)
+  const keepsPartitions = request.keepPartition && hasAllSelectedPartitions(target, request, partitions)
   const schemas = new CopiedSchemas(context)
   const writeCheck = await openCopyWriteCheck(context)
   const retentionMs = hasPolicy(target, 'delete') ? limitOf(target, 'retention.ms') : Number.POSITIVE_INFINITY
@@ -66,31 +61,12 @@ export async function checkCopy(context: CopyContext, { readsAll }: { readonly r
   if (!target.exists && !request.createsTopic)
     problems.add(notFound(`the target has no topic ${request.to.topic}`, undefined, 'TARGET_TOPIC_MISSING'))
 
-  const untilMs = performance.now() + checkTimeoutMs
-  let codec: CompressionName | undefined
-  const { filterNotes } = await readRounds(context, from, async ({ records, ranges: remainingRanges }) => {
-    if (records.length > 0) codec ??= codecOf(records[0]?.record)
-    const checked = await checkCopiedRecords(context, { target, codec: codec ?? 'none' }, records)
-    if (checked.refusal !== undefined && counts.refused === 0) problems.add(checked.refusal)
-    counts.add(checked, { isLastRound: remainingRanges.length === 0 })
-    const keptRecords = checked.kept.map(it => it.record)
-    if (!problems.hasSchemaProblem) await writeCheck.admit(keptRecords).catch(problems.addSchemaProblem)
-    if (!problems.hasSchemaProblem) await schemas.see(keptRecords).catch(problems.addSchemaProblem)
-    const shouldContinue = readsAll || (counts.records < readRecordsMax && performance.now() < untilMs)
-    return shouldContinue
-  })
-  // This only tests whether the target's registry would accept the schemas.
-  const writesToRegistry = false
-  await schemas.register(writesToRegistry).catch(problems.addSchemaProblem)
+  const dryRun = { target, schemas, writeCheck, counts, problems }
+  const { codec, filterNotes } = await checkRecords(context, from, dryRun, { readsAll })
+  await schemas.checkCompatibility().catch(problems.addSchemaProblem)
+  const formatSummary = await compareFormats(context, dryRun)
 
-  // The format of the first records is compared with that of the records in the target, unless the copy is being resumed.
-  const comparesFormat = target.exists && request.continueFrom === undefined
-  const firstRecords = comparesFormat ? counts.firstRecords.map(it => it.record) : []
-  const schemaDescriptions = schemas.sentences()
-  const getsNewSchemaIds = schemaDescriptions.length > 0
-  const writeWarnings = await writeCheck.findWarnings(firstRecords, getsNewSchemaIds).catch(problems.addSchemaProblem)
-  const formatSummary = summarizeWarnings(writeWarnings ?? [])
-  const results = { from, target, keepsPartitions, codec: codec ?? 'none', schemas, writeCheck, counts, problem: problems.first }
+  const results = { from, target, keepsPartitions, codec, schemas, writeCheck, counts, problem: problems.first }
   const differences = [
     ...formatSummary.warnings,
     ...warnOfPartitions(context, results, partitions.length),
@@ -103,6 +79,61 @@ export async function checkCopy(context: CopyContext, { readsAll }: { readonly r
     coverage,
     filterNotes,
   }
+}
+
+async function findRangesToCopy(context: CopyContext): Promise<CopyRanges & { readonly coverage: Coverage }> {
+  const { continueFrom } = context.request
+  // A resumed copy reads what is left of its ranges.
+  if (continueFrom !== undefined) return { ...continueFrom, coverage: fullCoverage }
+  // A masked copy has already resolved its ranges, to survey their records.
+  return context.ranges ?? (await resolveCopyRanges(context))
+}
+
+function hasAllSelectedPartitions(
+  target: CopyTarget,
+  request: CopyContext['request'],
+  sourcePartitions: readonly { readonly partition: number }[],
+): boolean {
+  const selected = request.ranges?.map(it => it.partition) ?? request.partitions ?? sourcePartitions.map(it => it.partition)
+  return selected.every(partition => partition < target.partitionCount)
+}
+
+/** What the steps of the check share. They add their findings to `schemas`, `counts` and `problems`. */
+interface DryRun extends Pick<CopyCheck, 'target' | 'schemas' | 'writeCheck' | 'counts'> {
+  readonly problems: Problems
+}
+
+/** Reads the source, and checks its records against the target's configs and schema rules. */
+async function checkRecords(
+  context: CopyContext,
+  from: CopyRanges,
+  { target, schemas, writeCheck, counts, problems }: DryRun,
+  { readsAll }: { readonly readsAll: boolean },
+): Promise<Pick<CopyCheck, 'codec' | 'filterNotes'>> {
+  const untilMs = performance.now() + checkTimeoutMs
+  let codec: CompressionName | undefined
+  const { filterNotes } = await readRounds(context, from, async ({ records, ranges: remainingRanges }) => {
+    if (records.length > 0) codec ??= codecOf(records[0]?.record)
+    const checked = await checkCopiedRecords(context, { target, codec: codec ?? 'none' }, records)
+    const isFirstRejection = checked.refusal !== undefined && counts.rejected === 0
+    if (isFirstRejection) problems.add(checked.refusal)
+    counts.add(checked, { isLastRound: remainingRanges.length === 0 })
+    const keptRecords = checked.kept.map(it => it.record)
+    if (!problems.hasSchemaProblem) await writeCheck.admit(keptRecords).catch(problems.addSchemaProblem)
+    if (!problems.hasSchemaProblem) await schemas.collect(keptRecords).catch(problems.addSchemaProblem)
+    const shouldContinue = readsAll || (counts.records < readRecordsMax && performance.now() < untilMs)
+    return shouldContinue
+  })
+  return { codec: codec ?? 'none', filterNotes }
+}
+
+/** Compares the format of the first records with that of the records in the target, unless the copy is being resumed. */
+async function compareFormats({ request }: CopyContext, { target, schemas, writeCheck, counts, problems }: DryRun) {
+  const isCompared = target.exists && request.continueFrom === undefined
+  const firstRecords = isCompared ? counts.firstRecords.map(it => it.record) : []
+  const getsNewSchemaIds = schemas.describe().length > 0
+  const warnings = await writeCheck.findWarnings(firstRecords, getsNewSchemaIds).catch(problems.addSchemaProblem)
+  return summarizeWarnings(warnings ?? [])
 }
 
 /** Collects the errors that prevent the copy. Only the first is reported. */
@@ -134,12 +165,12 @@ class Problems {
 /** What the check has found in the records that it has read. */
 class Counts {
   records = 0
-  refused = 0
+  /** Records that the target would reject. */
+  rejected = 0
   tombstones = 0
   /** Records that the target's retention would delete. */
   beyondRetention = 0
-  /** True if all selected records were read. */
-  isWhole = false
+  hasReadAll = false
   leftOut: CopyPosition['leftOut'] = []
   /** At most `checkedRecordsMax` records, for the preview and the comparison of formats. */
   readonly firstRecords: SourceRecord[] = []
@@ -151,12 +182,12 @@ class Counts {
 
   add({ kept, refused, leftOut }: CheckedRecords, { isLastRound }: { readonly isLastRound: boolean }): void {
     this.records += kept.length
-    this.refused += refused
+    this.rejected += refused
     this.tombstones += kept.filter(({ record }) => record.value === null).length
     this.beyondRetention += kept.filter(
       ({ record }) => record.timestampMs >= 0 && record.timestampMs < this.#retainedFromMs,
     ).length
-    this.isWhole = isLastRound
+    this.hasReadAll = isLastRound
     this.leftOut = sumLeftOut(this.leftOut, leftOut)
     this.firstRecords.push(...kept.slice(0, checkedRecordsMax - this.firstRecords.length))
   }
@@ -193,7 +224,7 @@ function warnOfSettings({ request }: CopyContext, { target, counts }: CheckResul
         : 'This user may not read the settings of the source, so the target gets its cluster’s defaults.',
     ]
   const describeCount = (count: number, singular: string, pluralForm: string) =>
-    `${counts.isWhole ? '' : 'At least '}${plural(count, singular, pluralForm)}`
+    `${counts.hasReadAll ? '' : 'At least '}${plural(count, singular, pluralForm)}`
   const retention = formatDuration(limitOf(target, 'retention.ms'))
   const warnings: string[] = []
   if (request.keepTimestamp && usesLogAppendTime(target))
@@ -215,22 +246,22 @@ export async function previewCopy(context: CopyContext, readsAll = false): Promi
   const { from, target, keepsPartitions, counts, schemas, warnings, problem } = check
   const failure = problem === undefined ? undefined : toFailure(problem)
   if (failure?.code === 'BUG') throw problem
-  const wouldStopAtRejectedRecord = counts.refused > 0 && !context.request.skipsRefused
+  const wouldStopAtRejectedRecord = counts.rejected > 0 && !context.request.skipsRefused
   const leftOut = wouldStopAtRejectedRecord ? [] : counts.leftOut
   const shownRecords = counts.firstRecords.slice(0, rowsShown)
   await context.decoding.prepare(shownRecords.map(it => it.record))
   return {
     records: counts.records,
-    isWhole: counts.isWhole,
+    isWhole: counts.hasReadAll,
     offsetsTotal: countOffsets(from.ranges),
     target: { exists: target.exists, partitionCount: target.partitionCount, keepsPartitions },
     problem: failure === undefined ? null : [`${failure.message}.`, failure.hint].filter(Boolean).join(' '),
     ...(failure?.reason && { problemReason: failure.reason }),
-    refused: counts.refused,
+    refused: counts.rejected,
     ...(check.encodeAs !== undefined && { encodeAs: check.encodeAs }),
     ...(context.masker && { masking: context.masker.summarize().reports[0] }),
     warnings: [...warnings, ...check.filterNotes, ...leftOut.map(leftOutText)],
-    schemas: failure === undefined ? schemas.sentences() : [],
+    schemas: failure === undefined ? schemas.describe() : [],
     rows: shownRecords.map(sourceRecord => toPreviewRow(context, check, sourceRecord)),
   }
 }

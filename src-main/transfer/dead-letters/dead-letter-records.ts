@@ -116,14 +116,14 @@ export async function* fetchDeadLetters(source: DeadLetterReader, ids: readonly 
 export const isSystemTopic = (topic: string): boolean =>
   isInternal({ name: topic, isInternal: false }) || /^(__|_confluent)|-(changelog|repartition)$/.test(topic)
 
-/** A share group's dead-letter record lacks the original headers, and may lack the key and value too. */
-export const needsOriginal = ({ writer }: DeadLetter): boolean => writer === 'Share group'
+/** A share group's dead-letter record lacks the original headers, and may lack the key and value too. A replay needs the original. */
+export const isFromShareGroup = ({ writer }: DeadLetter): boolean => writer === 'Share group'
 
 /** Whether the dead-letter record itself has a key or value to replay. */
-export const holdsRecord = (deadLetter: FoundDeadLetter): boolean =>
-  !needsOriginal(deadLetter) || deadLetter.record.key !== null || deadLetter.record.value !== null
+export const hasOwnContent = (deadLetter: FoundDeadLetter): boolean =>
+  !isFromShareGroup(deadLetter) || deadLetter.record.key !== null || deadLetter.record.value !== null
 
-const haveEqualBytes = (one: Uint8Array | null, other: Uint8Array | null): boolean =>
+export const haveEqualBytes = (one: Uint8Array | null, other: Uint8Array | null): boolean =>
   one === null || other === null ? one === other : Buffer.compare(one, other) === 0
 
 export const hasSameBytes = (one: LogRecord, other: LogRecord): boolean =>
@@ -138,9 +138,9 @@ export const clockSkewMs = 60_000
  */
 function isOriginal(candidate: LogRecord, deadLetter: FoundDeadLetter): boolean {
   // A share group copies the key and value exactly, if it copies them at all.
-  if (needsOriginal(deadLetter) && holdsRecord(deadLetter)) return hasSameBytes(candidate, deadLetter.record)
+  if (isFromShareGroup(deadLetter) && hasOwnContent(deadLetter)) return hasSameBytes(candidate, deadLetter.record)
   const isEarlier = candidate.timestampMs <= deadLetter.record.timestampMs + clockSkewMs
-  return isEarlier || (holdsRecord(deadLetter) && hasSameBytes(candidate, deadLetter.record))
+  return isEarlier || (hasOwnContent(deadLetter) && hasSameBytes(candidate, deadLetter.record))
 }
 
 /** Pairs dead-letter records that come from the same topic with their originals, or with undefined if the original is gone. */

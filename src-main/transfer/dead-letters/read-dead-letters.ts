@@ -23,12 +23,12 @@ import { type DeadLetter, parseReplayHeader, parseDeadLetter } from './error-hea
 import {
   type FoundDeadLetter,
   hasSameBytes,
-  holdsRecord,
+  hasOwnContent,
   isSystemTopic,
   clockSkewMs,
   deadLetterId,
   fetchDeadLetters,
-  needsOriginal,
+  isFromShareGroup,
   withOriginals,
   createChunkHandler,
   selectCommitted,
@@ -138,7 +138,7 @@ class DeadLetterCollector {
     const cause = this.#registerCause(deadLetter)
     const replayOf = parseReplayHeader(record.headers)?.id
     const isAfterFirstReplay = record.timestampMs >= this.#source.firstReplayAtMs - clockSkewMs
-    if (needsOriginal(deadLetter) && isAfterFirstReplay) {
+    if (isFromShareGroup(deadLetter) && isAfterFirstReplay) {
       const { topic } = deadLetter.origin
       const replaysOfTopic = this.#possibleReplays.get(topic) ?? []
       replaysOfTopic.push({ ...deadLetter, id, record })
@@ -227,8 +227,8 @@ export async function describeDeadLetter(source: DeadLetterReader, id: string): 
 /** Returns which record a replay would send, or null if neither has the content. */
 function chooseReplayedRecord(deadLetter: FoundDeadLetter, original: DeadLetterDetail['original']): DeadLetterDetail['sends'] {
   const hasOriginal = original === 'same' || original === 'there'
-  if (needsOriginal(deadLetter) && hasOriginal) return 'original'
-  return holdsRecord(deadLetter) ? 'letter' : null
+  if (isFromShareGroup(deadLetter) && hasOriginal) return 'original'
+  return hasOwnContent(deadLetter) ? 'letter' : null
 }
 
 /** Omits the middle of a long trace, because its end has the root cause. */

@@ -1,9 +1,8 @@
 // Plans a replay, which produces dead-letter records again: to the topic and partition that they came from (their origin), or
-// to a topic that the user chose (`to`). `letters` are the ids of the selected dead-letter records.
+// to a topic that the user chose.
 // A replayed record loses its error headers, and gets a header that identifies the dead-letter record. That header and the
 // local journal of replays prevent duplicates. Example: of 10 selected records, 2 are in the journal and 1 is found in the
 // target, replayed by a colleague. The plan then has 7 records, and `leftOut` is `{ sent: 2, elsewhere: 1 }`.
-// A share group's dead-letter record lacks the headers, so its original, the record that failed, is replayed instead if it still exists.
 import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { badInput, notFound, reasonOf } from '../../base/failures.ts'
@@ -14,10 +13,11 @@ import type { ImportedRecord } from '../imported-record.ts'
 import { parseReplayHeader, replayHeader, replayHeaderValue } from './error-headers.ts'
 import {
   type FoundDeadLetter,
-  holdsRecord,
+  hasOwnContent,
+  haveEqualBytes,
   isSystemTopic,
   fetchDeadLetters,
-  needsOriginal,
+  isFromShareGroup,
   withOriginals,
   type DeadLetterReader,
   createChunkHandler,
@@ -44,7 +44,7 @@ export interface ReplayRecord {
 }
 
 /** Limits how many dead-letter records and originals are held in memory. */
-const inMemoryLimits = { letters: 500, bytes: 8_000_000 }
+const inMemoryLimits = { records: 500, bytes: 8_000_000 }
 
 /** Decides which of the selected records are replayed to which topic. Both the confirmation and the replay itself use it. */
 export class ReplayPlanner {
@@ -66,21 +66,22 @@ export class ReplayPlanner {
 
   /** Returns the record ids for each target topic. Throws if the user chose a target that can't be used. */
   async targets(): Promise<ReadonlyMap<string, readonly string[]>> {
-    const { letters, to, client } = this.#selection
-    if (to !== null) await this.#checkChosenTarget(to)
+    const { letters: selectedIds, to: chosenTopic, client } = this.#selection
+    if (chosenTopic !== null) await this.#checkChosenTarget(chosenTopic)
     const targets = new Map<string, string[]>()
-    let missingCount = new Set(letters).size
+    let missingCount = new Set(selectedIds).size
     // No replay can be older than the oldest selected record, so the search in the targets starts there.
     let sinceMs = client.env.clock.nowMs()
-    for await (const deadLetter of fetchDeadLetters(this.#selection, letters)) {
+    for await (const deadLetter of fetchDeadLetters(this.#selection, selectedIds)) {
       missingCount -= 1
       sinceMs = Math.min(sinceMs, deadLetter.record.timestampMs)
-      const target = to ?? deadLetter.origin.topic ?? ''
-      const originProblem = to === null ? await this.#findOriginProblem(deadLetter) : undefined
+      const originProblem = chosenTopic === null ? await this.#findOriginProblem(deadLetter) : undefined
       if (originProblem !== undefined) {
         this.#skip(originProblem)
         continue
       }
+      // A record without an origin has just been skipped.
+      const target = chosenTopic ?? (deadLetter.origin.topic as string)
       const ids = targets.get(target) ?? []
       ids.push(deadLetter.id)
       targets.set(target, ids)
@@ -102,21 +103,22 @@ export class ReplayPlanner {
   }
 
   async *#findRecords(ids: readonly string[]): AsyncGenerator<ReplayRecord> {
-    // The records that need their originals are collected, so that those of one topic are fetched together.
+    // A share group's dead-letter record lacks the headers, so its original, the record that failed, is replayed instead.
+    // Consecutive ones from the same topic are collected, so that their originals are fetched together.
     let awaitingOriginals: FoundDeadLetter[] = []
     let bytes = 0
     let missingCount = ids.length
     for await (const deadLetter of fetchDeadLetters(this.#selection, ids)) {
-      const isFull = awaitingOriginals.length >= inMemoryLimits.letters || bytes >= inMemoryLimits.bytes
+      const isFull = awaitingOriginals.length >= inMemoryLimits.records || bytes >= inMemoryLimits.bytes
       const isOtherTopic = awaitingOriginals[0]?.origin.topic !== deadLetter.origin.topic
-      if (isFull || isOtherTopic || !needsOriginal(deadLetter)) {
+      if (isFull || isOtherTopic || !isFromShareGroup(deadLetter)) {
         yield* this.#fromOriginals(awaitingOriginals)
         awaitingOriginals = []
         bytes = 0
       }
       missingCount -= 1
       bytes += sizeOf(deadLetter.record)
-      if (needsOriginal(deadLetter)) awaitingOriginals.push(deadLetter)
+      if (isFromShareGroup(deadLetter)) awaitingOriginals.push(deadLetter)
       else yield this.#createRecord(deadLetter, deadLetter.record)
     }
     yield* this.#fromOriginals(awaitingOriginals)
@@ -125,25 +127,25 @@ export class ReplayPlanner {
 
   async *#fromOriginals(deadLetters: readonly FoundDeadLetter[]): AsyncGenerator<ReplayRecord> {
     for await (const [deadLetter, original] of withOriginals(this.#selection, deadLetters)) {
-      const isEdited = this.#editedRecord !== undefined
-      const fallsBackToDeadLetter = original === undefined && holdsRecord(deadLetter) && !isEdited
-      if (fallsBackToDeadLetter) this.withoutHeaders += 1
-      const hasContent = original !== undefined || holdsRecord(deadLetter) || isEdited
-      if (hasContent) yield this.#createRecord(deadLetter, original ?? deadLetter.record)
-      else this.#skip('original-gone')
+      if (original !== undefined) yield this.#createRecord(deadLetter, original)
+      else if (this.#editedRecord !== undefined) yield this.#createRecord(deadLetter, deadLetter.record)
+      else if (hasOwnContent(deadLetter)) {
+        this.withoutHeaders += 1
+        yield this.#createRecord(deadLetter, deadLetter.record)
+      } else this.#skip('original-gone')
     }
   }
 
   #createRecord({ id, origin, isErrorHeader }: FoundDeadLetter, source: LogRecord): ReplayRecord {
-    const { topic, to } = this.#selection
+    const { topic, to: chosenTopic } = this.#selection
     const edited = this.#editedRecord
     const { key, value } = edited ?? source
     const allHeaders = edited?.headers ?? source.headers.map(header => ({ key: header.name, value: header.value }))
     const replayMark = { key: replayHeader, value: new TextEncoder().encode(replayHeaderValue(topic, id)) }
     const headers = [...allHeaders.filter(header => !isErrorHeader(header.key)), replayMark]
-    const isSameKey = key === null || source.key === null ? key === source.key : Buffer.compare(key, source.key) === 0
+    const isSameKey = haveEqualBytes(key, source.key)
     // A record returns to its original partition, unless it goes to another topic or its key was edited.
-    const partition = to === null && isSameKey ? (origin.partition ?? undefined) : undefined
+    const partition = chosenTopic === null && isSameKey ? (origin.partition ?? undefined) : undefined
     return { id, record: { partition, timestampMs: undefined, key, value, headers } }
   }
 
@@ -183,25 +185,30 @@ export class ReplayPlanner {
     return this.#partitionCounts.get(topic) ?? 0
   }
 
-  /**
-   * Skips the records that were already replayed, according to the local journal or to the target topic itself. Replays that are
-   * found in the target are added to the journal. `again` lists the journal states that the user wants to replay anyway.
-   */
-  async #withoutReplayed(to: string, ids: readonly string[], sinceMs: number): Promise<string[]> {
-    const { journal, again, topic } = this.#selection
-    const unconfirmedIds = ids.filter(id => journal.stateOf(id) !== 'sent')
-    const search = unconfirmedIds.length === 0 ? undefined : await searchTarget({ ...this.#selection, topic: to }, topic, sinceMs)
-    if (search?.unchecked !== undefined) this.unchecked.push(search.unchecked)
-    const idsFoundInTarget = unconfirmedIds.filter(id => search?.replayTimesById.has(id))
-    const replayedByOthers = new Set(idsFoundInTarget.filter(id => journal.stateOf(id) === undefined))
-    const atMs = idsFoundInTarget.reduce((latest, id) => Math.max(latest, search?.replayTimesById.get(id) ?? 0), 0)
-    journal.add({ state: 'sent', atMs, to, letters: idsFoundInTarget })
+  /** Skips the records that were already replayed, according to the local journal or to the target topic itself. */
+  async #withoutReplayed(target: string, ids: readonly string[], sinceMs: number): Promise<string[]> {
+    const { journal, again: statesToReplayAgain } = this.#selection
+    const replayedByOthers = await this.#updateJournalFromTarget(target, ids, sinceMs)
     return ids.filter(id => {
       const state = journal.stateOf(id)
-      if (state === undefined || again.includes(state)) return true
+      if (state === undefined || statesToReplayAgain.includes(state)) return true
       this.#skip(replayedByOthers.has(id) ? 'elsewhere' : state)
       return false
     })
+  }
+
+  /** Records the replays that are found in the target as sent. Returns the ids of those that the journal did not know at all. */
+  async #updateJournalFromTarget(target: string, ids: readonly string[], sinceMs: number): Promise<ReadonlySet<string>> {
+    const { journal, topic } = this.#selection
+    const unconfirmedIds = ids.filter(id => journal.stateOf(id) !== 'sent')
+    const { replayTimesById, unchecked } =
+      unconfirmedIds.length === 0 ? emptySearch : await searchTarget({ ...this.#selection, topic: target }, topic, sinceMs)
+    if (unchecked !== undefined) this.unchecked.push(unchecked)
+    const foundIds = unconfirmedIds.filter(id => replayTimesById.has(id))
+    const replayedByOthers = new Set(foundIds.filter(id => journal.stateOf(id) === undefined))
+    const latestReplayMs = foundIds.reduce((latest, id) => Math.max(latest, replayTimesById.get(id) ?? 0), 0)
+    journal.add({ state: 'sent', atMs: latestReplayMs, to: target, letters: foundIds })
+    return replayedByOthers
   }
 
   #skip(reason: LeftOut, count = 1): void {
@@ -238,6 +245,8 @@ interface TargetSearch {
   /** Why the search may be incomplete. */
   readonly unchecked: string | undefined
 }
+
+const emptySearch: TargetSearch = { replayTimesById: new Map(), unchecked: undefined }
 
 /** Searches the newest records of a target topic for replays from a dead-letter topic, including those by other users. */
 async function searchTarget(target: DeadLetterReader, deadLetterTopic: string, sinceMs: number): Promise<TargetSearch> {

@@ -1,8 +1,7 @@
 // Exports the selected records of a topic to a file. Fetched chunks are turned into lines, which go either straight to the file
-// or, if an order was requested, through a sorter first. The file is written as `NAME.part`, and only renamed to `NAME` once it is complete.
-import { createWriteStream, existsSync, mkdirSync, openSync, type WriteStream } from 'node:fs'
+// or, if an order was requested, through a sorter first.
+import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { finished } from 'node:stream/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -12,12 +11,19 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { RecordSearch } from '../../records/search/record-search.ts'
-import { createSearch, rangeGroups, readRange, resolveSelection } from '../../records/search/record-selection.ts'
+import {
+  createSearch,
+  rangeGroups,
+  readRange,
+  type ResolvedSelection,
+  resolveSelection,
+} from '../../records/search/record-selection.ts'
 import { LineBuffer } from './line-buffer.ts'
+import { type ExportFile, openExportFile, toDiskFailure, toPartPath } from './export-file.ts'
 import { createExportLines, type ExportLines } from './export-lines.ts'
 import { RecordSorter, type SortLimits } from './record-sorter.ts'
 import { openScratchFile } from './scratch-file.ts'
-import { fileExists, writeFailure } from '../../base/files/file-errors.ts'
+import { fileExists } from '../../base/files/file-errors.ts'
 import { discardPath, renamePath } from '../../base/files/file-operations.ts'
 import { findCaseConflict } from '../../base/files/letter-case.ts'
 import { listHintMessages, noExplanation } from '../../shared/query/explanation.ts'
@@ -30,7 +36,6 @@ const progressIntervalMs = 250
 const writeBytesMin = 1_048_576
 /** The buffer has room for the lines that exceed that size, so that it rarely has to grow. */
 const bufferBytes = writeBytesMin * 1.25
-const ownerOnlyMode = 0o600
 
 export interface ExportContext {
   readonly client: KafkaClient
@@ -65,16 +70,13 @@ function listGuesses({ request, decoding }: ExportContext): string[] {
   return guesses.map(({ text }) => text)
 }
 
-/** The temporary path of an export while it is being written. */
-const toPartPath = (path: string): string => `${path}.part`
-
 export function assertCanOverwrite({ request, path }: Pick<ExportContext, 'request' | 'path'>): void {
   if (!request.overwrite && existsSync(path)) throw fileExists(path)
 }
 
 /** Memory use doesn't depend on the size of the topic. */
 export async function exportRecords(context: ExportContext): Promise<void> {
-  const { request, path, emit } = context
+  const { request, path } = context
   assertCanOverwrite(context)
   const startMs = performance.now()
   const needsDecoding = request.format !== 'raw' || request.order !== undefined
@@ -82,42 +84,16 @@ export async function exportRecords(context: ExportContext): Promise<void> {
   const search = createSearch(request, context, decodedParts)
   const lines = createExportLines(request, context.decoding)
   const sorter = createSorter(context)
-  const {
-    ranges,
-    recordsAbout: estimatedRecords,
-    unreadable,
-    read,
-    coverage: computeCoverage,
-  } = await resolveSelection(request, context)
+  const selection = await resolveSelection(request, context)
+  const { unreadable } = selection
   if (unreadable !== null) throw refused(unreadable, 'Wait until the partition has a leader, or export the other partitions.')
   const file = openExportFile(path)
   const counts: Counts = { records: 0, bytes: 0, reportedAtMs: startMs, uncommitted: new UncommittedRecords() }
-  const report = ({ done }: { readonly done: boolean }) => {
-    const damaged = search.damaged.summary()
-    const coverage = computeCoverage(search.gaps())
-    const explanation = done ? search.explain().explanation : noExplanation
-    const notes = done
-      ? [...listGaps(coverage), ...listHintMessages(explanation), ...counts.uncommitted.notes(), ...listGuesses(context)]
-      : []
-    emit({
-      path,
-      records: counts.records,
-      scanned: search.scanned,
-      bytes: counts.bytes,
-      recordsTotal: Math.max(estimatedRecords, search.scanned),
-      tookMs: performance.now() - startMs,
-      ...(done || counts.sorted === undefined ? {} : { sorted: counts.sorted }),
-      ...(damaged === undefined ? {} : { damaged }),
-      ...(notes.length === 0 ? {} : { notes }),
-      coverage,
-      explanation,
-      done,
-    })
-  }
+  const reporter = createReporter(context, { search, selection, counts, startMs })
   try {
     await file.write(Buffer.from(lines.header))
-    const writer = createChunkWriter(context, search, { file, lines, sorter }, counts, () => report({ done: false }))
-    for (const group of rangeGroups(ranges)) await read(group.map(readRange), writer.take)
+    const writer = createChunkWriter(context, search, { file, lines, sorter }, counts, reporter.reportProgress)
+    for (const group of rangeGroups(selection.ranges)) await selection.read(group.map(readRange), writer.write)
     const failure = search.failure()
     if (failure !== null) throw badInput(failure)
     await writer.finish()
@@ -125,12 +101,65 @@ export async function exportRecords(context: ExportContext): Promise<void> {
     // Writing the sorted lines sends no requests, which would have noticed a cancellation.
     if (sorter !== undefined) context.signal.throwIfAborted()
     await renamePath(toPartPath(path), path)
-    report({ done: true })
+    reporter.reportCompletion()
   } catch (error) {
     await file.abandon()
     throw toDiskFailure(error, path, { isSorted: sorter !== undefined })
   } finally {
     await sorter?.close()
+  }
+}
+
+interface ProgressSources {
+  readonly search: RecordSearch
+  readonly selection: ResolvedSelection
+  readonly counts: Counts
+  readonly startMs: number
+}
+
+function createReporter(context: ExportContext, { search, selection, counts, startMs }: ProgressSources) {
+  const { path, emit } = context
+  const { recordsAbout: estimatedRecords } = selection
+  const measure = () => ({
+    path,
+    records: counts.records,
+    scanned: search.scanned,
+    bytes: counts.bytes,
+    recordsTotal: Math.max(estimatedRecords, search.scanned),
+    tookMs: performance.now() - startMs,
+  })
+  return {
+    reportProgress: (): void => {
+      const { sorted } = counts
+      const damaged = search.damaged.summary()
+      emit({
+        ...measure(),
+        ...(sorted !== undefined && { sorted }),
+        ...(damaged !== undefined && { damaged }),
+        coverage: selection.coverage(search.gaps()),
+        explanation: noExplanation,
+        done: false,
+      })
+    },
+    reportCompletion: (): void => {
+      const damaged = search.damaged.summary()
+      const coverage = selection.coverage(search.gaps())
+      const { explanation } = search.explain()
+      const notes = [
+        ...listGaps(coverage),
+        ...listHintMessages(explanation),
+        ...counts.uncommitted.notes(),
+        ...listGuesses(context),
+      ]
+      emit({
+        ...measure(),
+        ...(damaged !== undefined && { damaged }),
+        ...(notes.length > 0 && { notes }),
+        coverage,
+        explanation,
+        done: true,
+      })
+    },
   }
 }
 
@@ -183,7 +212,7 @@ function createChunkWriter(
     counts.reportedAtMs = nowMs
     report()
   }
-  const write = async (chunk: FetchedChunk) => {
+  const writeChunk = async (chunk: FetchedChunk) => {
     await search.read(chunk, {
       found(record) {
         if (record.damage !== undefined || isWanted?.(chunk.partition, record) === false) return
@@ -211,8 +240,8 @@ function createChunkWriter(
     }
   }
   return {
-    async take(chunk: FetchedChunk): Promise<boolean> {
-      const thisWrite = lastWrite.then(() => write(chunk))
+    async write(chunk: FetchedChunk): Promise<boolean> {
+      const thisWrite = lastWrite.then(() => writeChunk(chunk))
       lastWrite = thisWrite
       await thisWrite
       return true
@@ -223,58 +252,6 @@ function createChunkWriter(
       counts.bytes += await file.write(buffer.take())
     },
   }
-}
-
-interface ExportFile {
-  /** Resolves with the number of bytes written, once the stream can accept more. */
-  write(bytes: Buffer): Promise<number>
-  close(): Promise<void>
-  /** Deletes the partial file. */
-  abandon(): Promise<void>
-}
-
-function openExportFile(finalPath: string): ExportFile {
-  const path = toPartPath(finalPath)
-  let fd: number
-  try {
-    // Only the last folder is created. If more are missing, the path is probably mistyped, so the export fails.
-    if (!existsSync(dirname(path))) mkdirSync(dirname(path))
-    // If the stream opened the file asynchronously, it could be created after an early failure has already cleaned up.
-    fd = openSync(path, 'w', ownerOnlyMode)
-  } catch (error) {
-    throw toDiskFailure(error, finalPath)
-  }
-  const stream: WriteStream = createWriteStream(path, { fd })
-  const streamFailure = new Promise<never>((_resolve, reject) => stream.once('error', reject))
-  // Prevents an unhandled rejection if no write is waiting when the stream fails.
-  streamFailure.catch(() => undefined)
-  return {
-    async write(bytes) {
-      if (bytes.length === 0) return 0
-      const canAcceptMore = stream.write(bytes)
-      if (!canAcceptMore)
-        await Promise.race([new Promise<void>(resolve => void stream.once('drain', () => resolve())), streamFailure])
-      return bytes.length
-    },
-    async close() {
-      stream.end()
-      // `finished` reports a failure of the last write; the callback of `end` would not.
-      await finished(stream)
-    },
-    async abandon() {
-      await finished(stream.destroy()).catch(() => undefined)
-      await discardPath(path)
-    },
-  }
-}
-
-function toDiskFailure(error: unknown, path: string, { isSorted = false } = {}): unknown {
-  const { code, syscall } = error as NodeJS.ErrnoException
-  const context = `${path} cannot be written`
-  if (code === 'ENOTDIR' || code === 'ENOENT') return refused(`${context}: its folder does not exist`)
-  const hint = `Free some space, or export fewer records.${isSorted ? ' Sorting needs at least twice the size of the file.' : ''}`
-  const isFileSystemError = syscall !== undefined
-  return isFileSystemError ? writeFailure(error, context, hint) : error
 }
 
 const pathsInUse = new Set<string>()

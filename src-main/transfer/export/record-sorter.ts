@@ -1,9 +1,5 @@
 // An external merge sort for the lines of an export. An entry is a line with its sort key. Entries are sorted in memory,
 // written (spilled) to a scratch file as sorted runs, and merged at the end.
-// Without a query, the Messages table keeps each partition in offset order, and merges the partitions by time. To get that
-// order from a sort, each entry's timestamp is replaced by its merge time: the highest timestamp in its partition so far. For
-// example, the timestamps 10, 30, 20, 40 become 10, 30, 30, 40. A single timestamp far in the future is ignored, which can only
-// be decided once the next few records are known. Until then, an entry waits in the tail of its partition.
 import type { ViewOrder } from '../../contract/calls/view-layout.ts'
 import { findColumnSource } from '../../shared/fields/view-columns.ts'
 import { compareByTime, compareSortKeys, type SortKey, toSortKey } from '../../shared/fields/view-order.ts'
@@ -43,7 +39,12 @@ export interface SorterOptions {
   readonly limits?: SortLimits | undefined
 }
 
-/** The most recent entries of a partition. */
+/**
+ * Without a query, a sort must keep each partition in offset order. So each entry's timestamp is replaced by its merge time: the
+ * highest timestamp in its partition so far. For example, the timestamps 10, 30, 20, 40 become 10, 30, 30, 40.
+ * A single timestamp far in the future is ignored, which can only be decided once the next few records are known. Until then, an
+ * entry waits in the tail of its partition.
+ */
 interface PartitionTail {
   /** The entries whose merge time depends on records that are still to come. */
   readonly pending: SortEntry[]
@@ -70,7 +71,7 @@ export class RecordSorter {
   readonly #tails = new Map<number, PartitionTail>()
   readonly #runs: FileSpan[] = []
   #entries: SortEntry[] = []
-  #addedBytes = 0
+  #bytesSinceSpill = 0
   #file: Promise<ScratchFile> | undefined
   #isClosed = false
 
@@ -91,13 +92,13 @@ export class RecordSorter {
   add(partition: number, record: LogRecord, line: Buffer): void {
     const key = detachKey(toSortKey(this.#sortCells?.preview(partition, record)[0] ?? null))
     const entry = { key, timestampMs: record.timestampMs, partition, offset: record.offset, line }
-    this.#addedBytes += entryOverheadBytes + line.length + (typeof key === 'string' ? key.length * bytesPerChar : 0)
+    this.#bytesSinceSpill += entryOverheadBytes + line.length + (typeof key === 'string' ? key.length * bytesPerChar : 0)
     if (this.#options.hasQuery) this.#entries.push(entry)
     else this.#addToTail(entry)
   }
 
   async spillIfFull(): Promise<void> {
-    if (this.#addedBytes >= this.#limits.runBytes) await this.#spill()
+    if (this.#bytesSinceSpill >= this.#limits.runBytes) await this.#spill()
   }
 
   /** Yields all lines in order, several at a time. */
@@ -129,7 +130,8 @@ export class RecordSorter {
 
   /** Takes the oldest entry out of the tail, gives it its merge time, and adds it to the entries to sort. */
   #releaseOldest(tail: PartitionTail): void {
-    tail.mergeTimeMs = Math.max(tail.mergeTimeMs, sortKeyAt(tail.pending, oldestIndex, forward))
+    const timestampWithoutOutliers = sortKeyAt(tail.pending, oldestIndex, forward)
+    tail.mergeTimeMs = Math.max(tail.mergeTimeMs, timestampWithoutOutliers)
     const entry = tail.pending.shift() as SortEntry
     entry.timestampMs = tail.mergeTimeMs
     this.#entries.push(entry)
@@ -156,7 +158,7 @@ export class RecordSorter {
         entry.line = await file.append(entry.line)
     this.#runs.push(await writeRun(file, [this.#entries.sort(this.#compare)], this.#limits.blockBytes))
     this.#entries = []
-    this.#addedBytes = 0
+    this.#bytesSinceSpill = 0
   }
 
   async #sortAll(): Promise<AsyncIterable<readonly SortEntry[]> | Iterable<readonly SortEntry[]>> {

@@ -1,8 +1,8 @@
 // Reads the records to import from a JSON file. Each JSON value is either an exported record, such as
 // `{"key":"A-1","value":{"total":5}}`, or is itself the whole value of a record, such as `{"total":5}`. Exports of kcat and
 // Redpanda Console are understood too.
-// `fields` says which member holds the key, the value and so on. Unless the user has set it in `reading` (the parse options),
-// it is detected from the first values. If that is not certain, `unclear` has the reason, and the import waits for the user's choice.
+// Unless the user has said which member holds the key, the value and so on, that is detected from the first values. If the
+// result is ambiguous, the import waits for the user's choice.
 // Members are kept as their JSON text, so that no digit of a number is lost.
 import { minifyJson, splitChildren } from '../../shared/json/json-scanner.ts'
 import { isObject } from '../../shared/json/is-object.ts'
@@ -37,21 +37,26 @@ import { formatQuotedList } from '../../shared/text/lists.ts'
 const sampleMax = 100
 
 /** Opens a file of JSON values: either exported records, or objects each of which becomes the value of a record. */
-export async function openJsonRecords(file: TextFile, reading: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
+export async function openJsonRecords(file: TextFile, options: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
   const sample = await sampleFirstValues(file)
   const names = [...new Set(sample.flatMap(it => it.names))]
-  const detected = reading.fields === null ? detectFields(sample, names) : { fields: reading.fields, unclear: null }
-  const times: TimesOfFile = { timeZone: reading.timeZone ?? 'UTC', dateOrder: reading.dateOrder, notes: new Set() }
-  const areFieldsDetected = reading.fields === null && detected.unclear === null
+  const detected = options.fields === null ? detectFields(sample, names) : { fields: options.fields, ambiguity: null }
+  const times: TimesOfFile = { timeZone: options.timeZone ?? 'UTC', dateOrder: options.dateOrder, notes: new Set() }
+  const areFieldsDetected = options.fields === null && detected.ambiguity === null
   const acceptedNames = new Set(names)
   const fields = dropUnusedFields(detected.fields, keep)
   const offsetOrder = new OffsetOrderCheck()
+  const checkOffsetOrder = (members: Members, line: number) => {
+    const partition = toPlainText(members.get(detected.fields.partition ?? ''))
+    offsetOrder.observe(partition, toPlainText(members.get('offset')), line)
+  }
   const toRecord = ({ text, number }: TextLine) => {
     try {
-      return parseRecord(text, fields, times, members => {
-        if (areFieldsDetected) rejectUnknownFields(members.keys(), acceptedNames)
-        offsetOrder.observe(toPlainText(members.get(detected.fields.partition ?? '')), toPlainText(members.get('offset')), number)
-      })
+      if (fields.value === 'whole') return parseWholeValue(text, fields, times)
+      const members = splitObject(text)
+      if (areFieldsDetected) rejectUnknownFields(members.keys(), acceptedNames)
+      checkOffsetOrder(members, number)
+      return parseExportedRecord(members, fields, times)
     } catch (error) {
       const { message } = error as Error
       throw badInput(`line ${number}: ${error instanceof SyntaxError ? `not JSON: ${message}` : message}`)
@@ -59,14 +64,14 @@ export async function openJsonRecords(file: TextFile, reading: ImportParseOption
   }
   return {
     file,
-    reading: { ...reading, fields: detected.fields },
+    reading: { ...options, fields: detected.fields },
     names,
     offsetOrder,
     async *records() {
       offsetOrder.restart()
       for await (const value of readJsonValues(file)) yield { record: toRecord(value), line: value.number, bytes: value.bytes }
     },
-    unclear: () => detected.unclear,
+    unclear: () => detected.ambiguity,
     findings: () => ({ warnings: [...times.notes], totalRowLine: null, apostropheLine: null }),
   }
 }
@@ -97,7 +102,8 @@ function listFieldNames(text: string): string[] {
 
 interface DetectedFields {
   readonly fields: ImportedFields
-  readonly unclear: string | null
+  /** Why the fields are only a guess. Null if they are certain. */
+  readonly ambiguity: string | null
 }
 
 const wholeValue: ImportedFields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null }
@@ -105,20 +111,21 @@ const wholeValue: ImportedFields = { key: null, value: 'whole', headers: null, p
 function detectFields(sample: readonly SampleValue[], names: readonly string[]): DetectedFields {
   const matched = findFields(names)
   // This may be the export of an empty topic.
-  if (sample.length === 0) return { fields: wholeValue, unclear: null }
+  if (sample.length === 0) return { fields: wholeValue, ambiguity: null }
   const firstLine = sample[0]?.line ?? 1
   // A member with a name such as "message" may just be a field of the value. It only counts as the value if there is a key too.
   const isValueDoubtful = matched?.isAmbiguous === true && matched.fields.key === null
   if (matched === undefined || isValueDoubtful) {
     const problem = names.length === 0 ? 'is not an object' : `has ${formatQuotedList(names)}, but no “value”`
-    return { fields: wholeValue, unclear: `line ${firstLine} ${problem}` }
+    return { fields: wholeValue, ambiguity: `line ${firstLine} ${problem}` }
   }
   // Later lines may have keys and headers, even if the first ones do not.
   const fields = { ...matched.fields, key: matched.fields.key ?? 'key', headers: matched.fields.headers ?? 'headers' }
-  if (matched.unknown.length === 0) return { fields, unclear: null }
+  if (matched.unknown.length === 0) return { fields, ambiguity: null }
   const line = sample.find(it => it.names.some(name => matched.unknown.includes(name)))?.line ?? firstLine
-  const unclear = `line ${line} has ${formatQuotedList(matched.unknown)}: records have no such fields`
-  return { fields: matched.fields.key === null ? wholeValue : fields, unclear }
+  const ambiguity = `line ${line} has ${formatQuotedList(matched.unknown)}: records have no such fields`
+  // With unknown fields and no key, the line is more likely a plain object than an exported record.
+  return { fields: matched.fields.key === null ? wholeValue : fields, ambiguity }
 }
 
 /** Rejects an unknown field that the sampled lines did not have, because the lines may not be exported records after all. */
@@ -132,19 +139,7 @@ function rejectUnknownFields(names: Iterable<string>, acceptedNames: Set<string>
   }
 }
 
-/**
- * Turns a JSON value of a file into a record. Values keep their exact text, so that no digit of a number is lost. Throws for JSON that does not
- * fit the fields; `checkMembers` may throw as well.
- */
-function parseRecord(
-  text: string,
-  fields: ImportedFields,
-  times: TimesOfFile,
-  checkMembers: (members: Members) => void,
-): ImportedRecord {
-  if (fields.value === 'whole') return parseWholeValue(text, fields, times)
-  const members = splitObject(text)
-  checkMembers(members)
+function parseExportedRecord(members: Members, fields: ImportedFields, times: TimesOfFile): ImportedRecord {
   rejectKcatErrors(members)
   return { ...readAllButValue(members, fields, times), value: readValue(members, fields), ...readEnvelopes(members, fields) }
 }

@@ -1,8 +1,7 @@
-// Reads the records to import from a CSV file. `fields` says which column holds the key, the value and so on. Options that the
-// user has not set in `reading` are detected from the start of the file: with the header `key,value,timestamp`, each row is one record.
-// If a guess is not certain, `unclear` has the reason, and the import waits for the user's choice. Two such cases come from
-// spreadsheets: a last row such as `Total,1500` may be a sum rather than a record, and the apostrophe in `'=1+1` may only be
-// there to disable a formula.
+// Reads the records to import from a CSV file. Options that the user has not set, such as which column holds the key, are detected
+// from the start of the file: with the header `key,value,timestamp`, each row is one record.
+// If a guess is ambiguous, the import waits for the user's choice. Two such cases come from spreadsheets: a last row such as
+// `Total,1500` may be a sum rather than a record, and the apostrophe in `'=1+1` may only be there to disable a formula.
 import type { ImportParseOptions } from '../../contract/views/transfer.ts'
 import { CsvParser, type CsvRow } from '../../shared/csv/csv-parser.ts'
 import { findLayout, isTotalName, type TableLayout } from '../../shared/csv/table.ts'
@@ -17,21 +16,21 @@ import type { ReadRecord, RecordFile } from './record-file.ts'
 import { formatQuotedList } from '../../shared/text/lists.ts'
 
 /** Opens a CSV table, whose column names say what each column contains. */
-export async function openTableRecords(file: TextFile, reading: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
+export async function openTableRecords(file: TextFile, options: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
   const firstChunk = await readFirstChunk(file)
   // The layout has the separator and the first row (`head`).
-  const layout = findLayout(firstChunk, countKnown, reading.separator ?? undefined)
-  const hasNames = reading.hasNames ?? looksLikeNames(layout)
+  const layout = findLayout(firstChunk, countKnown, options.separator ?? undefined)
+  const hasNames = options.hasNames ?? looksLikeNames(layout)
   const names = columnNames(layout, hasNames)
   const detected =
-    reading.fields === null ? detectFields(names, layout, firstChunk) : { fields: reading.fields, unclear: null, unused: [] }
-  const dateOrder = reading.dateOrder ?? detectDateOrder(firstChunk, layout, names.indexOf(detected.fields.timestamp ?? ''))
+    options.fields === null ? detectFields(names, layout, firstChunk) : { fields: options.fields, ambiguity: null, unused: [] }
+  const dateOrder = options.dateOrder ?? detectDateOrder(firstChunk, layout, names.indexOf(detected.fields.timestamp ?? ''))
   const table: CsvTable = {
     layout,
     names,
     fields: dropUnusedFields(detected.fields, keep),
-    times: { timeZone: reading.timeZone ?? 'UTC', dateOrder, notes: new Set() },
-    keepApostrophes: reading.apostrophes === 'keep',
+    times: { timeZone: options.timeZone ?? 'UTC', dateOrder, notes: new Set() },
+    keepApostrophes: options.apostrophes === 'keep',
     kinds: new ColumnKinds(),
     traces: new SpreadsheetTraces(),
   }
@@ -41,7 +40,7 @@ export async function openTableRecords(file: TextFile, reading: ImportParseOptio
     offset: names.findIndex(name => name.toLowerCase() === 'offset'),
   }
   const state: ReadState = {
-    totalRow: reading.totalRow,
+    totalRow: options.totalRow,
     totalLine: null,
     hasRecords: false,
     hasValues: false,
@@ -52,18 +51,18 @@ export async function openTableRecords(file: TextFile, reading: ImportParseOptio
   return {
     file,
     reading: {
-      ...reading,
+      ...options,
       separator: layout.separator,
       hasNames,
       fields: detected.fields,
       dateOrder,
-      apostrophes: reading.apostrophes ?? 'remove',
-      totalRow: reading.totalRow ?? 'leave-out',
+      apostrophes: options.apostrophes ?? 'remove',
+      totalRow: options.totalRow ?? 'leave-out',
     },
     names,
     offsetOrder,
     records: () => readRecords(file, table, hasNames, state),
-    unclear: () => detected.unclear ?? describeUnclearRows(reading, table, state),
+    unclear: () => detected.ambiguity ?? describeUnclearRows(options, table, state),
     findings: () => ({
       warnings: [
         ...(detected.unused.length === 0 ? [] : [`Not imported: ${formatQuotedList(detected.unused)}.`]),
@@ -97,15 +96,16 @@ function looksLikeNames({ head }: TableLayout): boolean {
 
 interface DetectedFields {
   readonly fields: ImportedFields
-  readonly unclear: string | null
+  /** Why the fields are only a guess. Null if they are certain. */
+  readonly ambiguity: string | null
   readonly unused: readonly string[]
 }
 
 function detectFields(names: readonly string[], { head }: TableLayout, firstChunk: string): DetectedFields {
   /** The fallback, in which the whole row becomes the value. */
-  const useWholeRow = (unclear: string, key: string | null = null): DetectedFields => ({
+  const useWholeRow = (ambiguity: string, key: string | null = null): DetectedFields => ({
     fields: { key, value: 'whole', headers: null, partition: null, timestamp: null },
-    unclear,
+    ambiguity,
     unused: [],
   })
   if (head === null) return useWholeRow('the file is empty')
@@ -121,15 +121,15 @@ function detectFields(names: readonly string[], { head }: TableLayout, firstChun
   // Redpanda Console replaces commas by semicolons in its CSV, and the original text cannot be restored.
   const isRedpandaExport = names.includes('partitionID') && names.includes('valueSize')
   if (isRedpandaExport) {
-    const unclear = 'Redpanda Console replaces every comma with a semicolon in CSV: export as JSON instead'
-    return { fields, unclear, unused }
+    const ambiguity = 'Redpanda Console replaces every comma with a semicolon in CSV: export as JSON instead'
+    return { fields, ambiguity, unused }
   }
   if (matched.isAmbiguous && unused.length > 0) {
     const valueColumn = (fields.value as { field: string }).field
-    const unclear = `the value could be ${formatQuotedList([valueColumn])}, or the whole row with ${formatQuotedList(unused)}`
-    return { fields, unclear, unused }
+    const ambiguity = `the value could be ${formatQuotedList([valueColumn])}, or the whole row with ${formatQuotedList(unused)}`
+    return { fields, ambiguity, unused }
   }
-  return { fields, unclear: null, unused }
+  return { fields, ambiguity: null, unused }
 }
 
 /** Such as `31/12/2026` or `12-31-26`. */
@@ -230,9 +230,9 @@ async function* readRows(file: TextFile, { separator }: TableLayout): AsyncGener
 const isTotal = (row: CsvRow): boolean => isTotalName(row.cells.find(cell => cell.text.trim() !== '')?.text ?? '')
 
 /** Returns the first doubt that reading the rows has raised, unless the user has already decided it. */
-function describeUnclearRows(reading: ImportParseOptions, { names, traces }: CsvTable, state: ReadState): string | null {
-  const missingValues = reading.fields === null ? describeMissingValues(state, names) : null
-  const unclearApostrophes = reading.apostrophes === null ? describeUnclearApostrophes(traces) : null
+function describeUnclearRows(options: ImportParseOptions, { names, traces }: CsvTable, state: ReadState): string | null {
+  const missingValues = options.fields === null ? describeMissingValues(state, names) : null
+  const unclearApostrophes = options.apostrophes === null ? describeUnclearApostrophes(traces) : null
   return missingValues ?? unclearApostrophes ?? describeUnclearTotal(state)
 }
 

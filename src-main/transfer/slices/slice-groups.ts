@@ -78,31 +78,39 @@ async function readShareGroup({ client, directory, signal }: SliceContext, name:
 
 /** Groups that cannot be read are left out, with a note for the user. */
 async function readAllGroups(context: SliceContext): Promise<SlicedGroup[]> {
-  const { client, signal, note } = context
-  const createFailureHandler = (what: string) => (error: unknown) => {
-    if (signal.aborted || !(error instanceof KafkaClientError)) throw error
-    note(`${what} cannot be read: ${reasonOf(error)}.`)
-    return undefined
+  const { client, signal } = context
+  const groups = await listReadableGroups(context)
+  const consumerGroups = groups.filter(it => it.type !== 'share')
+  const offsetsByConsumerGroup = await readOffsetsOfGroups(client, consumerGroups, { signal })
+  const readGroup = async (groupId: string): Promise<SlicedGroup> => {
+    const offsetsOrError = offsetsByConsumerGroup.get(groupId)
+    const isShareGroup = offsetsOrError === undefined
+    if (isShareGroup) return await readShareGroup(context, groupId)
+    if (offsetsOrError instanceof KafkaClientError) throw offsetsOrError
+    return toConsumerGroup(groupId, offsetsOrError)
   }
-  const listing = await listGroups(client, { signal }).catch(createFailureHandler('The list of groups'))
-  const { groups, silentBrokers } = listing ?? { groups: [], silentBrokers: [] }
-  for (const { brokerId, error } of silentBrokers) createFailureHandler(`The groups of broker ${brokerId}`)(error)
-  const groupsWithId = groups.filter(it => it.groupId !== '')
-  const offsets = await readOffsetsOfGroups(
-    client,
-    groupsWithId.filter(it => it.type !== 'share'),
-    { signal },
-  )
   const slicedGroups: SlicedGroup[] = []
-  for (const { groupId } of groupsWithId) {
-    const result = offsets.get(groupId)
-    const onFailure = createFailureHandler(`The positions of ${groupId}`)
-    if (result instanceof KafkaClientError) onFailure(result)
-    else {
-      // Only share groups have no result, because they were left out of the request above.
-      const group = result ? toConsumerGroup(groupId, result) : await readShareGroup(context, groupId).catch(onFailure)
-      if (group !== undefined) slicedGroups.push(group)
+  for (const { groupId } of groups)
+    try {
+      slicedGroups.push(await readGroup(groupId))
+    } catch (error) {
+      noteUnreadable(context, `The positions of ${groupId}`, error)
     }
-  }
   return slicedGroups
+}
+
+/** Lists the groups that have an id, from the brokers that respond. */
+async function listReadableGroups(context: SliceContext) {
+  const listing = await listGroups(context.client, { signal: context.signal }).catch((error: unknown) => {
+    noteUnreadable(context, 'The list of groups', error)
+    return { groups: [], silentBrokers: [] }
+  })
+  for (const { brokerId, error } of listing.silentBrokers) noteUnreadable(context, `The groups of broker ${brokerId}`, error)
+  return listing.groups.filter(it => it.groupId !== '')
+}
+
+/** Turns an error of the cluster into a note. Rethrows any other error, and every error after a cancellation. */
+function noteUnreadable({ signal, note }: SliceContext, subject: string, error: unknown): void {
+  if (signal.aborted || !(error instanceof KafkaClientError)) throw error
+  note(`${subject} cannot be read: ${reasonOf(error)}.`)
 }

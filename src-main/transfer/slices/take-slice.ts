@@ -6,13 +6,14 @@ import { listHintMessages, noExplanation, withoutValues } from '../../shared/que
 import { existsSync, statSync } from 'node:fs'
 import { pause } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import { badInput, cancelled, reasonOf, toFailure, refused, plainReason } from '../../base/failures.ts'
+import { badInput, cancelled, reasonOf, toFailure, refused } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { SliceContents, SlicedGroup, SlicedTopic } from '../../contract/slice-contents.ts'
 import type { SliceWriter } from './bundle/slice.ts'
 import { countDataRecords, readTopic, type TakenBatches, type TopicReadOptions } from './read-topic.ts'
 import { resolveTopics, offsetsIn, planTopics, type PlannedTopic, selectionIn, type SliceSelection } from './plan-slice.ts'
+import { readTopicSettings, type Settings } from './slice-configs.ts'
 import { readGroups } from './slice-groups.ts'
 import { SecretFinder, withoutConnectConfigs } from './slice-secrets.ts'
 import type { MaskSummary } from '../masking/shared-summary.ts'
@@ -24,9 +25,6 @@ import type { SliceProgress } from '../../contract/views/slices.ts'
 import { createBundleWriter } from './bundle/bundle-writer.ts'
 import { createStagingWriter } from './bundle/staged-slice.ts'
 import { fileExists } from '../../base/files/file-errors.ts'
-import { describeConfigs, type ConfigValue } from '../../../broker-core/client/admin/configs.ts'
-import { storedTopicSettings } from '../../storage-inspection/forecast/stored-settings.ts'
-import { findMetadataLog } from '../../log-files/metadata/find-metadata-log.ts'
 
 export interface SliceRequest extends SliceSelection, Pick<ParsedOf<'slices.take'>, 'groups' | 'bytesPerSecond'> {
   readonly recordsPerSecond?: number | null
@@ -39,6 +37,7 @@ export interface SliceMask {
   /** Describes the batches so far. */
   summarize(): MaskSummary
   summarizeForSharing(): MaskSummary
+  /** True if everything is masked, not just the fields that rules name. */
   readonly masksEverything: boolean
   /** Moves a time along with the timestamps of the records. */
   moveTimestamp(timestampMs: number): number
@@ -94,19 +93,15 @@ export async function takeSlice(
 
 const defaultTimeoutMs = 30_000
 
-/** Returns two tables of contents: one for the user, and one to store, which reveals less about what was masked. */
 async function readSlice(
   request: SliceRequest,
   context: SliceContext,
   { writer, secrets }: Pick<SinkOptions, 'writer' | 'secrets'>,
   options: TakeOptions,
-): Promise<{ contents: SliceContents; storedContents: SliceContents }> {
+): Promise<TablesOfContents> {
   const { clock } = context.client.env
   const meter = new SliceMeter(context.client.env, options)
   const takenAtMs = clock.nowMs()
-  const { start, untilMs, untilOffset, newest, filter = null } = request
-  const hasLimitOrFilter = (untilMs ?? untilOffset ?? newest ?? filter) !== null
-  const isPartial = start.kind !== 'oldest' || hasLimitOrFilter
   const takesAllTopics = request.topics === null
   const resolvedNames = await resolveTopics(context, request.topics)
   const topicNames = takesAllTopics ? await withoutConnectConfigs(context, resolvedNames) : resolvedNames
@@ -117,37 +112,67 @@ async function readSlice(
   const reader = { context, request, meter, timeoutMs: options.timeoutMs ?? defaultTimeoutMs }
   const mask = await options.maskFor?.(createScan(reader, plannedTopics))
   const schemas = await createSchemaCollector(context, takesAllTopics)
-  const isUnfiltered = filter === null
+  const isUnfiltered = (request.filter ?? null) === null
   meter.beginReading(offsetsIn(plannedTopics.flatMap(it => it.ranges)), isUnfiltered)
-  const writeBatches = createBatchSink({ ...reader, writer, mask, schemas, secrets })
-  const topics: SlicedTopic[] = []
-  let damagedRecords = 0
-  for (const topic of plannedTopics) {
-    const topicResult = await readSelected(reader, topic, writeBatches)
-    topics.push({ name: topic.name, settings: settings.get(topic.name) ?? {}, partitions: topicResult.partitions })
-    damagedRecords += topicResult.damaged
-    const explanation = mask === undefined ? topicResult.explanation : withoutValues(topicResult.explanation)
-    for (const hint of listHintMessages(explanation)) context.note(`${topic.name}: ${hint}`)
-    if (isPartial && topicResult.partitions.every(it => it.records === 0)) context.note(`No record of ${topic.name} was taken.`)
-  }
+  const { topics, damagedRecords } = await writeTopics({ ...reader, writer, mask, schemas, secrets }, plannedTopics, settings)
   meter.beginDescribing()
-  const damagedEntries = damagedRecords === 0 ? [] : [{ reason: 'they are damaged at the source', records: damagedRecords }]
   const usedSchemas = await schemas.fetch()
   // Records that are not masked may contain passwords or keys, so the user is warned about those that were found.
   if (mask === undefined) for (const sentence of await secrets.describe(usedSchemas)) context.note(sentence)
-  const buildContents = ({ masked = [], reports }: Partial<MaskSummary> = {}): SliceContents => ({
-    takenAtMs,
-    source: context.name,
-    topics,
-    schemas: usedSchemas,
+  return buildContents({ takenAtMs, source: context.name, topics, schemas: usedSchemas, groups }, damagedRecords, mask)
+}
+
+async function writeTopics(
+  options: SinkOptions,
+  plannedTopics: readonly PlannedTopic[],
+  settings: ReadonlyMap<string, Settings>,
+): Promise<{ topics: SlicedTopic[]; damagedRecords: number }> {
+  const { context, request, mask } = options
+  const writeBatches = createBatchSink(options)
+  const topics: SlicedTopic[] = []
+  let damagedRecords = 0
+  for (const topic of plannedTopics) {
+    const { name } = topic
+    const { partitions, damaged, explanation } = await readSelected(options, topic, writeBatches)
+    topics.push({ name, settings: settings.get(name) ?? {}, partitions })
+    damagedRecords += damaged
+    // The hints about the filter may quote values, which a masked slice must not reveal.
+    const hints = listHintMessages(mask === undefined ? explanation : withoutValues(explanation))
+    for (const hint of hints) context.note(`${name}: ${hint}`)
+    if (!selectsAllRecords(request) && partitions.every(it => it.records === 0)) context.note(`No record of ${name} was taken.`)
+  }
+  return { topics, damagedRecords }
+}
+
+function selectsAllRecords({ start, untilMs, untilOffset, newest, filter }: SliceRequest): boolean {
+  const hasLimitOrFilter = (untilMs ?? untilOffset ?? newest ?? filter ?? null) !== null
+  return start.kind === 'oldest' && !hasLimitOrFilter
+}
+
+interface TablesOfContents {
+  /** For the user. */
+  readonly contents: SliceContents
+  /** For the slice itself, which may be shared. It reveals less about what was masked. */
+  readonly storedContents: SliceContents
+}
+
+function buildContents(
+  taken: Pick<SliceContents, 'takenAtMs' | 'source' | 'topics' | 'schemas' | 'groups'>,
+  damagedRecords: number,
+  mask: SliceMask | undefined,
+): TablesOfContents {
+  const { takenAtMs, groups } = taken
+  const damagedEntries = damagedRecords === 0 ? [] : [{ reason: 'they are damaged at the source', records: damagedRecords }]
+  const withSummary = ({ masked = [], reports }: Partial<MaskSummary> = {}): SliceContents => ({
+    ...taken,
     groups: mask?.masksEverything === true ? groups.map(withoutMetadata) : groups,
     masked,
     leftOut: [...damagedEntries, ...(reports ?? []).flatMap(it => it.dropped)],
     ...(reports && { masking: reports }),
   })
   // The real time of the slice, compared with its newest shifted timestamp, would reveal the shift.
-  const storedContents = { ...buildContents(mask?.summarizeForSharing()), takenAtMs: mask?.moveTimestamp(takenAtMs) ?? takenAtMs }
-  return { contents: buildContents(mask?.summarize()), storedContents }
+  const storedContents = { ...withSummary(mask?.summarizeForSharing()), takenAtMs: mask?.moveTimestamp(takenAtMs) ?? takenAtMs }
+  return { contents: withSummary(mask?.summarize()), storedContents }
 }
 
 /** Applications may store anything in the metadata of a committed offset, including private data. */
@@ -252,47 +277,6 @@ function toSourceFailure(error: unknown, source: string): unknown {
   const location = topic === undefined ? source : `${topic}${partitionSuffix} of ${source}`
   const hint = 'Nothing was kept. Try again when the source answers.'
   return new FailureError({ code: 'UNREACHABLE', message: `cannot read ${location}: ${reasonOf(error)}`, hint })
-}
-
-type Settings = Record<string, string>
-
-/** Configs that affect applications, and are therefore included even if the topic inherits them from its brokers. */
-const clientVisibleSettings: ReadonlySet<string> = new Set([
-  'cleanup.policy',
-  'compression.type',
-  'max.message.bytes',
-  'message.timestamp.type',
-  'message.timestamp.after.max.ms',
-  'message.timestamp.before.max.ms',
-])
-
-const isIncluded = ({ name, source, isSensitive }: ConfigValue): boolean =>
-  !isSensitive && (source === 'topic' || (source !== 'default' && clientVisibleSettings.has(name)))
-
-/** Reads the configs of each topic. Failures are reported as notes. */
-async function readTopicSettings(context: SliceContext, topics: readonly string[]): Promise<ReadonlyMap<string, Settings>> {
-  const { client, directory, signal, note } = context
-  if (directory !== null) return readStoredSettings(context, directory, topics)
-  const resources = topics.map(name => ({ type: 'topic', name }) as const)
-  const results = await describeConfigs(client, resources, { signal }).catch((error: unknown) => {
-    if (signal.aborted || !(error instanceof KafkaClientError)) throw error
-    note(`The settings of the topics are not in the slice: ${reasonOf(error)}.`)
-    return []
-  })
-  return new Map(
-    results.map(({ resource, error, configs }) => {
-      if (error !== 'NONE') note(`The settings of ${resource.name} are not in the slice: ${plainReason(error)}.`)
-      const entries = configs.filter(isIncluded).flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const]))
-      return [resource.name, Object.fromEntries(entries)]
-    }),
-  )
-}
-
-function readStoredSettings({ note }: SliceContext, directory: string, topics: readonly string[]): ReadonlyMap<string, Settings> {
-  const metadataLog = findMetadataLog(directory)
-  if (metadataLog === undefined) note('The settings of the topics are not in the slice: the directory has no metadata log.')
-  const findSettings = storedTopicSettings(metadataLog)
-  return new Map(topics.map(topic => [topic, findSettings(topic)]))
 }
 
 type SliceFiles = { readonly path: string; readonly overwrite: boolean } | { readonly stagingFolder: string }

@@ -1,8 +1,7 @@
 // Creates a sample value for a JSON Schema by trial: it builds a candidate, validates it, and tries again if it is invalid.
-// The "parts" of a value are all schemas that apply to it, and `collect(parts, 'minItems')` returns their values for one keyword.
-// `values` makes all choices, either for one fixed example (`isExample`) or for random records. `Nesting` ends recursion and limits the size.
+// `SampleValues` makes all choices, either for one fixed example (`isExample`) or for random records.
 // Example: for { if: { required: ['card'] }, then: { required: ['cvv'] } }, the candidate { card } is invalid. The `then` schema is added
-// to the parts, and the next candidate is { card, cvv }.
+// to the value's constraints, and the next candidate is { card, cvv }.
 import { validate, type Schema } from '@cfworker/json-schema'
 import { seededRandom } from '../../../base/random.ts'
 import { isObject } from '../../../shared/json/is-object.ts'
@@ -17,7 +16,7 @@ import {
   listSuppliedValues,
   listTypes,
 } from './json-keywords.ts'
-import { collect, createNumber, createString } from './json-scalars.ts'
+import { listKeywordValues, createNumber, createString } from './json-scalars.ts'
 import { endlessReason, Nesting } from './nesting.ts'
 import { SampleValues } from './sample-values.ts'
 
@@ -35,9 +34,13 @@ export function createJsonSample(schema: ResolvedJsonSchema, values: SampleValue
 }
 
 /** Returns the reason why a value does not match, or undefined if it does. */
-export function findViolation(value: unknown, node: Node, { draft, parts }: ResolvedJsonSchema): string | undefined {
+export function findViolation(
+  value: unknown,
+  node: Node,
+  { draft, parts: schemasByUri }: ResolvedJsonSchema,
+): string | undefined {
   try {
-    const { valid, errors } = validate(value, node, draft, parts)
+    const { valid, errors } = validate(value, node, draft, schemasByUri)
     return valid ? undefined : (errors.at(-1)?.error ?? 'It does not match.')
   } catch (error) {
     return `The schema cannot be checked: ${(error as Error).message}`
@@ -52,19 +55,25 @@ interface Field {
   readonly values: SampleValues
 }
 
-/** The schemas of one value, while its alternatives and conditions are being decided. Not related to the drafts of JSON Schema. */
-interface Draft {
-  readonly parts: readonly Schema[]
-  /** The lists of alternatives that have been chosen from, and the schemas whose conditions have been applied. */
-  readonly decided: readonly unknown[]
+/** What one value must satisfy. It grows as alternatives are chosen and conditions are applied. */
+interface Constraints {
+  /** All of these apply to the value. */
+  readonly schemas: readonly Schema[]
+  /** The `oneOf` and `anyOf` lists from which an alternative has been added to `schemas`. */
+  readonly decidedAlternatives: readonly (readonly Node[])[]
+  /** The schemas whose conditional requirements have been added to `schemas`. */
+  readonly appliedConditions: readonly Schema[]
   /** The candidate that met a condition. Its properties are kept where possible, so that the condition still holds. */
-  readonly previous?: unknown
+  readonly previousCandidate?: unknown
 }
+
+const noConstraints: Constraints = { schemas: [], decidedAlternatives: [], appliedConditions: [] }
 
 class JsonSampler {
   /** Why the most recent value could not be created. */
   failure = endlessReason
   readonly #schema: ResolvedJsonSchema
+  /** Ends recursion, and leaves out optional values once the sample is large. */
   readonly #nesting: Nesting
   /** For further attempts, which must differ from the first even in an example. */
   readonly #randomValues: SampleValues
@@ -83,7 +92,7 @@ class JsonSampler {
       let isWorthRetrying = false
       const attemptField = attempt === 0 ? field : { ...field, values: this.#randomValues }
       const isLastAttempt = attempt === attemptsMax - 1
-      for (const candidate of this.#generateWithSchemas({ parts: [], decided: [] }, nodes, attemptField, isLastAttempt)) {
+      for (const candidate of this.#generateWithSchemas(noConstraints, nodes, attemptField, isLastAttempt)) {
         this.#candidateCount += 1
         if (this.#candidateCount > candidatesMax)
           throw new Error(this.#describeFailure(field, 'Its constraints are too complex.'))
@@ -106,8 +115,13 @@ class JsonSampler {
     return nodes.map(node => findViolation(value, node, this.#schema)).find(violation => violation !== undefined)
   }
 
-  /** Adds schemas to the draft, and yields its candidates. An example and the last attempt start with the schemas' defaults and examples. */
-  *#generateWithSchemas(draft: Draft, nodes: readonly Node[], field: Field, isLastAttempt = false): Generator<unknown, void> {
+  /** Adds schemas to the constraints, and yields candidates. An example and the last attempt start with their defaults and examples. */
+  *#generateWithSchemas(
+    constraints: Constraints,
+    nodes: readonly Node[],
+    field: Field,
+    isLastAttempt = false,
+  ): Generator<unknown, void> {
     const flattened = flattenSchemas(nodes, this.#schema.parts)
     if (flattened === undefined) {
       this.failure = this.#describeFailure(field, 'The schema allows none.')
@@ -119,63 +133,75 @@ class JsonSampler {
       return
     }
     try {
-      if (field.values.isExample || isLastAttempt) yield* listSuppliedValues(flattened.parts)
-      yield* this.#generateCandidates({ ...draft, parts: [...draft.parts, ...flattened.parts] }, field, isLastAttempt)
+      if (field.values.isExample || isLastAttempt) yield* listSuppliedValues(flattened.schemas)
+      yield* this.#generateCandidates(
+        { ...constraints, schemas: [...constraints.schemas, ...flattened.schemas] },
+        field,
+        isLastAttempt,
+      )
     } finally {
       this.#nesting.leave(flattened.references)
     }
   }
 
-  /** Yields the draft's candidates. Each `oneOf` and `anyOf` is decided first, one at a time, unless an `enum` lists the values. */
-  *#generateCandidates(draft: Draft, field: Field, isLastAttempt: boolean): Generator<unknown, void> {
-    const { parts, decided } = draft
-    const alternatives = [...collect(parts, 'oneOf'), ...collect(parts, 'anyOf')].find(list => !decided.includes(list))
-    if (alternatives !== undefined && collect(parts, 'enum').length === 0) {
+  /** Yields the candidates. Each `oneOf` and `anyOf` is decided first, one at a time, unless an `enum` lists the values. */
+  *#generateCandidates(constraints: Constraints, field: Field, isLastAttempt: boolean): Generator<unknown, void> {
+    const { schemas, decidedAlternatives } = constraints
+    const alternatives = [...listKeywordValues(schemas, 'oneOf'), ...listKeywordValues(schemas, 'anyOf')].find(
+      list => !decidedAlternatives.includes(list),
+    )
+    if (alternatives !== undefined && listKeywordValues(schemas, 'enum').length === 0) {
       const isNull = (node: Node) => typeof node === 'object' && node.type === 'null'
       const alternativeField = { ...field, isOptional: field.isOptional || alternatives.some(isNull) }
       for (const node of orderAlternatives(alternatives, isNull, field.values))
         yield* this.#generateWithSchemas(
-          { ...draft, decided: [...decided, alternatives] },
+          { ...constraints, decidedAlternatives: [...decidedAlternatives, alternatives] },
           [node],
           alternativeField,
           isLastAttempt,
         )
       return
     }
-    for (const value of this.#generateValues(draft, field)) {
+    for (const value of this.#generateValues(constraints, field)) {
       yield value
-      yield* this.#repairConditions(value, draft, field)
+      yield* this.#repairConditions(value, constraints, field)
     }
   }
 
   /** If a value breaks an `if` or a dependency, yields candidates that also have the schemas that those conditions require. */
-  *#repairConditions(value: unknown, { parts, decided }: Draft, field: Field): Generator<unknown, void> {
+  *#repairConditions(value: unknown, constraints: Constraints, field: Field): Generator<unknown, void> {
+    const { schemas, appliedConditions } = constraints
     const matches = (node: Node) => this.#findViolation(value, [node]) === undefined
-    const brokenParts = parts.filter(
-      part => !decided.includes(part) && !findConditionalSchemas(part, value, matches).every(matches),
+    const violatedSchemas = schemas.filter(
+      schema => !appliedConditions.includes(schema) && !findConditionalSchemas(schema, value, matches).every(matches),
     )
-    const requiredSchemas = brokenParts.flatMap(part => findConditionalSchemas(part, value, matches))
+    const requiredSchemas = violatedSchemas.flatMap(schema => findConditionalSchemas(schema, value, matches))
     if (requiredSchemas.length === 0) return
-    yield* this.#generateWithSchemas({ parts, decided: [...decided, ...brokenParts], previous: value }, requiredSchemas, field)
+    yield* this.#generateWithSchemas(
+      { ...constraints, appliedConditions: [...appliedConditions, ...violatedSchemas], previousCandidate: value },
+      requiredSchemas,
+      field,
+    )
   }
 
-  /** Yields the constants that the draft allows, or else one value of each allowed type. */
-  *#generateValues(draft: Draft, field: Field): Generator<unknown, void> {
-    const { parts } = draft
-    const constant = parts.find(part => part.const !== undefined)
-    const allowedValues: unknown[] | undefined = constant === undefined ? collect(parts, 'enum').at(-1) : [constant.const]
+  /** Yields the constants that the constraints allow, or else one value of each allowed type. */
+  *#generateValues(constraints: Constraints, field: Field): Generator<unknown, void> {
+    const { schemas } = constraints
+    const constant = schemas.find(schema => schema.const !== undefined)
+    const allowedValues: unknown[] | undefined =
+      constant === undefined ? listKeywordValues(schemas, 'enum').at(-1) : [constant.const]
     if (allowedValues !== undefined) {
       // Prefer the constants that match the chosen alternative. Another constant might pass the final validation through a different
       // alternative, only because that one's `format` is not validated here.
-      const validValues = allowedValues.filter(value => this.#findViolation(value, parts) === undefined)
+      const validValues = allowedValues.filter(value => this.#findViolation(value, schemas) === undefined)
       return yield* orderAlternatives(validValues.length > 0 ? validValues : allowedValues, value => value === null, field.values)
     }
-    const { types, isDeclared } = listTypes(parts)
+    const { types, isDeclared } = listTypes(schemas)
     if (types.length === 0) this.failure = this.#describeFailure(field, 'No type matches all of its schemas.')
     const isOptional = field.isOptional || (isDeclared && types.includes('null'))
     const orderedTypes = isDeclared ? orderAlternatives(types, it => it === 'null', field.values) : types
     for (const type of orderedTypes) {
-      const value = this.#createOfType(type, draft, { ...field, isOptional })
+      const value = this.#createOfType(type, constraints, { ...field, isOptional })
       if (value !== undefined) yield value
       // Without a declared type, any type is valid. But if the likely type has no value, as when an object contains itself, a string
       // in its place would only surprise the consumers.
@@ -183,7 +209,7 @@ class JsonSampler {
     }
   }
 
-  #createOfType(type: string, draft: Draft, field: Field): unknown {
+  #createOfType(type: string, constraints: Constraints, field: Field): unknown {
     const { name, values } = field
     switch (type) {
       case 'null':
@@ -192,31 +218,28 @@ class JsonSampler {
         return values.boolean()
       case 'integer':
       case 'number':
-        return createNumber(draft.parts, type === 'integer', name, values)
+        return createNumber(constraints.schemas, type === 'integer', name, values)
       case 'array':
-        return values.isExample || this.#nesting.admit(field.isOptional) ? this.#createArray(draft.parts, field) : undefined
+        return values.isExample || this.#nesting.admit(field.isOptional)
+          ? this.#createArray(constraints.schemas, field)
+          : undefined
       case 'object':
-        return this.#nesting.admit(field.isOptional) ? this.#createObject(draft, field) : undefined
+        return this.#nesting.admit(field.isOptional) ? this.#createObject(constraints, field) : undefined
       default:
-        return createString(draft.parts, name, values)
+        return createString(constraints.schemas, name, values)
     }
   }
 
-  #createArray(parts: readonly Schema[], { name, path, isOptional, values }: Field): unknown[] | undefined {
-    // One schema for each item that `contains` and `minContains` require.
-    const containsSchemas = parts.flatMap(({ contains, minContains = 1 }) =>
-      contains === undefined ? [] : Array.from({ length: Math.min(minContains, candidatesMax) }, () => contains),
-    )
-    const prefixCount = countPrefixItems(parts)
-    const minItems = Math.max(0, ...collect(parts, 'minItems'), containsSchemas.length)
-    const isPlainList = prefixCount === 0 && collect(parts, 'items').length > 0
-    const usualCount = isPlainList ? values.count() + Math.max(0, minItems - 1) : prefixCount + containsSchemas.length
-    const count = Math.min(...collect(parts, 'maxItems'), Math.max(minItems, usualCount))
-    const isUnique = collect(parts, 'uniqueItems').includes(true)
+  #createArray(schemas: readonly Schema[], { name, path, isOptional, values }: Field): unknown[] | undefined {
+    const containsSchemas = listContainsSchemas(schemas)
+    const prefixCount = countPrefixItems(schemas)
+    const minItems = Math.max(0, ...listKeywordValues(schemas, 'minItems'), containsSchemas.length)
+    const count = chooseItemCount(schemas, { minItems, containsCount: containsSchemas.length }, values)
+    const isUnique = listKeywordValues(schemas, 'uniqueItems').includes(true)
     const items: unknown[] = []
     for (let index = 0; index < count; index += 1) {
       // The last items satisfy `contains`.
-      const nodes = [...findItemSchemas(parts, index), ...containsSchemas.slice(count - 1 - index, count - index)]
+      const nodes = [...findItemSchemas(schemas, index), ...containsSchemas.slice(count - 1 - index, count - index)]
       const itemName = index < prefixCount ? name : name.replace(/s$/, '')
       const field = { name: itemName, path: [...path, index], isOptional: index >= minItems, values }
       const item = isUnique && index > 0 ? this.#createDistinctItem(nodes, field, items) : this.create(nodes, field)
@@ -225,7 +248,7 @@ class JsonSampler {
     }
     if (items.length < minItems) return undefined
     // An example leaves out an array without items, unless the schema says that it may be empty.
-    const isLeftOutIfOptional = values.isExample && items.length === 0 && collect(parts, 'minItems').length === 0
+    const isLeftOutIfOptional = values.isExample && items.length === 0 && listKeywordValues(schemas, 'minItems').length === 0
     return isLeftOutIfOptional && isOptional ? undefined : items
   }
 
@@ -242,48 +265,55 @@ class JsonSampler {
     return isUsable ? numberedItem : this.create(distinctSchemas, field)
   }
 
-  #createObject({ parts, previous }: Draft, field: Field): unknown {
-    // In the first versions of JSON Schema, `required` was a boolean in each property.
-    const requiredNames = new Set(collect(parts, 'required').filter(Array.isArray).flat() as string[])
-    const declaredNames = new Set([...collect(parts, 'properties').flatMap(Object.keys), ...requiredNames])
-    const minProperties = Math.max(0, ...collect(parts, 'minProperties'))
-    // Without `maxProperties`, this is Infinity.
-    let optionalSlotsLeft = Math.min(...collect(parts, 'maxProperties')) - requiredNames.size
+  #createObject(constraints: Constraints, field: Field): unknown {
+    const { schemas, previousCandidate } = constraints
+    const requiredNames = listRequiredNames(schemas)
+    const declaredNames = new Set([...listKeywordValues(schemas, 'properties').flatMap(Object.keys), ...requiredNames])
+    const minProperties = Math.max(0, ...listKeywordValues(schemas, 'minProperties'))
+    const isOmitted = (name: string) =>
+      isObject(previousCandidate) ? !Object.hasOwn(previousCandidate, name) : field.values.omits()
+    let optionalSlotsLeft = Math.min(Infinity, ...listKeywordValues(schemas, 'maxProperties')) - requiredNames.size
     const members = new Map<string, unknown>()
     for (const name of declaredNames) {
       const isOptional = !requiredNames.has(name)
-      const isOmitted = () => (isObject(previous) ? !Object.hasOwn(previous, name) : field.values.omits())
-      if (isOptional && (optionalSlotsLeft <= 0 || isOmitted())) continue
-      const nodes = findPropertySchemas(parts, name)
-      const keepsPrevious =
-        isObject(previous) && Object.hasOwn(previous, name) && this.#findViolation(previous[name], nodes) === undefined
-      const value = keepsPrevious
-        ? previous[name]
-        : this.create(nodes, { ...field, name, path: [...field.path, name], isOptional })
+      if (isOptional && (optionalSlotsLeft <= 0 || isOmitted(name))) continue
+      const value = this.#createProperty(constraints, { ...field, name, path: [...field.path, name], isOptional })
       if (value === undefined && !isOptional) return undefined
       if (value === undefined) continue
       members.set(name, value)
       if (isOptional) optionalSlotsLeft -= 1
     }
     // An object without named properties that has a schema for arbitrary ones is a map, and gets a few entries.
-    const isMap = collect(parts, 'additionalProperties').some(isObject) || collect(parts, 'patternProperties').length > 0
-    const mapSize = isMap && members.size === 0 ? Math.min(optionalSlotsLeft, field.values.count()) : 0
-    this.#addEntries(members, Math.max(minProperties, mapSize), parts, field)
+    const isMap = members.size === 0 && describesArbitraryProperties(schemas)
+    const mapSize = isMap ? Math.min(optionalSlotsLeft, field.values.count()) : 0
+    this.#addEntries(members, Math.max(minProperties, mapSize), schemas, field)
     return Object.fromEntries(members)
   }
 
+  /** Reuses the previous candidate's value for the property if that is still valid. */
+  #createProperty({ schemas, previousCandidate }: Constraints, property: Field): unknown {
+    const { name } = property
+    const nodes = findPropertySchemas(schemas, name)
+    const hasPreviousValue = isObject(previousCandidate) && Object.hasOwn(previousCandidate, name)
+    if (hasPreviousValue && this.#findViolation(previousCandidate[name], nodes) === undefined) return previousCandidate[name]
+    return this.create(nodes, property)
+  }
+
   /** Adds properties that the schemas do not name, until the object has `size` of them or no more can be found. */
-  #addEntries(members: Map<string, unknown>, size: number, parts: readonly Schema[], { path, values }: Field): void {
-    const patterns = collect(parts, 'patternProperties').flatMap(Object.keys)
+  #addEntries(members: Map<string, unknown>, size: number, schemas: readonly Schema[], { path, values }: Field): void {
+    const patterns = listKeywordValues(schemas, 'patternProperties').flatMap(Object.keys)
     while (members.size < size) {
       const pattern = values.pick(patterns)
-      const keySchemas: Node[] = [{ type: 'string', not: { enum: [...members.keys()] } }, ...collect(parts, 'propertyNames')]
+      const keySchemas: Node[] = [
+        { type: 'string', not: { enum: [...members.keys()] } },
+        ...listKeywordValues(schemas, 'propertyNames'),
+      ]
       if (pattern !== undefined) keySchemas.push({ pattern })
       const plainKey = values.key()
       const isUsable = this.#findViolation(plainKey, keySchemas) === undefined
       const key = isUsable ? plainKey : this.create(keySchemas, { name: 'key', path, isOptional: true, values })
       if (typeof key !== 'string') return
-      const value = this.create(findPropertySchemas(parts, key), {
+      const value = this.create(findPropertySchemas(schemas, key), {
         name: 'value',
         path: [...path, key],
         isOptional: true,
@@ -294,6 +324,31 @@ class JsonSampler {
     }
   }
 }
+
+/** Returns one schema for each item that `contains` and `minContains` require. */
+const listContainsSchemas = (schemas: readonly Schema[]): Node[] =>
+  schemas.flatMap(({ contains, minContains = 1 }) =>
+    contains === undefined ? [] : Array.from({ length: Math.min(minContains, candidatesMax) }, () => contains),
+  )
+
+/** A list gets a few items. Any other array, such as a tuple, gets only those that it has schemas for. */
+function chooseItemCount(
+  schemas: readonly Schema[],
+  { minItems, containsCount }: { readonly minItems: number; readonly containsCount: number },
+  values: SampleValues,
+): number {
+  const prefixCount = countPrefixItems(schemas)
+  const isList = prefixCount === 0 && listKeywordValues(schemas, 'items').length > 0
+  const preferredCount = isList ? values.count() + Math.max(0, minItems - 1) : prefixCount + containsCount
+  return Math.min(...listKeywordValues(schemas, 'maxItems'), Math.max(minItems, preferredCount))
+}
+
+/** Ignores the `required` of the first versions of JSON Schema, which was a boolean in each property. */
+const listRequiredNames = (schemas: readonly Schema[]): Set<string> =>
+  new Set(listKeywordValues(schemas, 'required').filter(Array.isArray).flat() as string[])
+
+const describesArbitraryProperties = (schemas: readonly Schema[]): boolean =>
+  listKeywordValues(schemas, 'additionalProperties').some(isObject) || listKeywordValues(schemas, 'patternProperties').length > 0
 
 /** Null comes last, because a value shows more of the schema, unless this value is one of those that are left out. */
 function orderAlternatives<T>(items: readonly T[], isNull: (item: T) => boolean, values: SampleValues): readonly T[] {

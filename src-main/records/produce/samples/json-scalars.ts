@@ -1,4 +1,4 @@
-// Creates candidates for numbers and strings that have to match several JSON schemas, the `parts`. The caller validates them.
+// Creates candidates for numbers and strings that have to match several JSON schemas. The caller validates them.
 // `values` supplies a value that suits the property's name, either for one fixed example or for random records. `values.vary(a, f)` and
 // `values.between(a, from, to)` return `a` for the example, and otherwise a random value.
 // Example: `price` with { maximum: 10, multipleOf: 0.5 } → the usual 12.99 is clamped to 10.
@@ -8,12 +8,12 @@ import { randomWholeNumber, type NextFraction } from '../../../base/random.ts'
 import type { SampleValues } from './sample-values.ts'
 
 /** Returns the values that the schemas have for a keyword. */
-export const collect = <K extends keyof Schema>(parts: readonly Schema[], keyword: K): NonNullable<Schema[K]>[] =>
-  parts.map(part => part[keyword]).filter(value => value !== undefined && value !== null)
+export const listKeywordValues = <K extends keyof Schema>(schemas: readonly Schema[], keyword: K): NonNullable<Schema[K]>[] =>
+  schemas.map(schema => schema[keyword]).filter(value => value !== undefined && value !== null)
 
 /** Returns a number that suits the name, or else one within the bounds. */
-export function createNumber(parts: readonly Schema[], isInteger: boolean, name: string, values: SampleValues): number {
-  const { low, high } = findBounds(parts, isInteger)
+export function createNumber(schemas: readonly Schema[], isInteger: boolean, name: string, values: SampleValues): number {
+  const { low, high } = findBounds(schemas, isInteger)
   const preferred = isInteger ? values.integer(name) : values.float(name)
   const clamped = Math.min(high, Math.max(low, preferred))
   const bounded = values.vary(clamped, random => {
@@ -24,7 +24,7 @@ export function createNumber(parts: readonly Schema[], isInteger: boolean, name:
     if (isInteger) return low + (preferred % (high - low + 1))
     return low + random() * (high - low)
   })
-  return roundToMultiple(bounded, parts, { low, high }, isInteger)
+  return roundToMultiple(bounded, schemas, { low, high }, isInteger)
 }
 
 interface Bounds {
@@ -33,8 +33,8 @@ interface Bounds {
 }
 
 /** Returns a nearby number within the bounds that satisfies `multipleOf`, or `bounded` itself if there is none. */
-function roundToMultiple(bounded: number, parts: readonly Schema[], { low, high }: Bounds, isInteger: boolean): number {
-  const divisors = [...new Set(collect(parts, 'multipleOf'))].filter(divisor => divisor > 0)
+function roundToMultiple(bounded: number, schemas: readonly Schema[], { low, high }: Bounds, isInteger: boolean): number {
+  const divisors = [...new Set(listKeywordValues(schemas, 'multipleOf'))].filter(divisor => divisor > 0)
   if (divisors.length === 0) return bounded
   const step = divisors.reduce((product, divisor) => product * divisor)
   const firstFactor = Math.ceil(bounded / step)
@@ -49,17 +49,17 @@ function roundToMultiple(bounded: number, parts: readonly Schema[], { low, high 
 const trimRoundingError = (number: number): number => (Number.isInteger(number) ? number : Number(number.toPrecision(15)))
 
 /** Both bounds are inclusive. */
-function findBounds(parts: readonly Schema[], isInteger: boolean): Bounds {
+function findBounds(schemas: readonly Schema[], isInteger: boolean): Bounds {
   // In draft 4, the exclusive keywords are flags for `minimum` and `maximum`.
   function listExclusiveBound(exclusive: unknown, inclusive: number | undefined): number[] {
     if (typeof exclusive === 'number') return [exclusive]
     return exclusive === true && inclusive !== undefined ? [inclusive] : []
   }
-  const exclusiveMinimum = Math.max(...parts.flatMap(part => listExclusiveBound(part.exclusiveMinimum, part.minimum)))
-  const exclusiveMaximum = Math.min(...parts.flatMap(part => listExclusiveBound(part.exclusiveMaximum, part.maximum)))
-  const isInt32 = collect(parts, 'format').includes('int32')
-  const minimum = Math.max(...collect(parts, 'minimum'), isInt32 ? -(2 ** 31) : -Infinity)
-  const maximum = Math.min(...collect(parts, 'maximum'), isInt32 ? 2 ** 31 - 1 : Infinity)
+  const exclusiveMinimum = Math.max(...schemas.flatMap(schema => listExclusiveBound(schema.exclusiveMinimum, schema.minimum)))
+  const exclusiveMaximum = Math.min(...schemas.flatMap(schema => listExclusiveBound(schema.exclusiveMaximum, schema.maximum)))
+  const isInt32 = listKeywordValues(schemas, 'format').includes('int32')
+  const minimum = Math.max(...listKeywordValues(schemas, 'minimum'), isInt32 ? -(2 ** 31) : -Infinity)
+  const maximum = Math.min(...listKeywordValues(schemas, 'maximum'), isInt32 ? 2 ** 31 - 1 : Infinity)
   if (isInteger)
     return {
       low: Math.max(Math.ceil(minimum), Math.floor(exclusiveMinimum) + 1),
@@ -74,14 +74,14 @@ function findBounds(parts: readonly Schema[], isInteger: boolean): Bounds {
 const charsMax = 100_000
 
 /** Creates a string that suits the property's name and the schemas' format, pattern and length. */
-export function createString(parts: readonly Schema[], name: string, values: SampleValues): string {
-  const minLength = Math.min(charsMax, Math.max(0, ...collect(parts, 'minLength')))
-  const maxLength = Math.min(...collect(parts, 'maxLength'))
-  const isBase64 = parts.some(part => part['contentEncoding'] === 'base64')
-  const formattedText = formats.get(isBase64 ? 'byte' : collect(parts, 'format').at(-1))?.(values)
+export function createString(schemas: readonly Schema[], name: string, values: SampleValues): string {
+  const minLength = Math.min(charsMax, Math.max(0, ...listKeywordValues(schemas, 'minLength')))
+  const maxLength = Math.min(...listKeywordValues(schemas, 'maxLength'))
+  const isBase64 = schemas.some(schema => schema['contentEncoding'] === 'base64')
+  const formattedText = formats.get(isBase64 ? 'byte' : listKeywordValues(schemas, 'format').at(-1))?.(values)
   // Cutting or padding would break a format, and the validator does not know them all.
   const preferredText = formattedText ?? values.text(name).padEnd(minLength, 'x').slice(0, maxLength)
-  const pattern = values.pick(collect(parts, 'pattern'))
+  const pattern = values.pick(listKeywordValues(schemas, 'pattern'))
   return pattern === undefined ? preferredText : (createMatch(pattern, preferredText, minLength, values) ?? preferredText)
 }
 

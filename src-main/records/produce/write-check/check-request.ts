@@ -3,7 +3,8 @@ import type { ParsedOf } from '../../../contract/contract.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { WriteVerdict } from '../../../contract/views/records.ts'
 import { encodeTypedRecord } from '../encode-record.ts'
-import { createRecordFactory, readFirstLine } from '../run.ts'
+import { createRecordFactory } from '../record-factory.ts'
+import { readFirstLine } from '../run.ts'
 import type { WriteCheck } from './write-check.ts'
 
 /** Checks a typed record without sending it. Text that cannot be encoded is not reported, because it may be half typed. */

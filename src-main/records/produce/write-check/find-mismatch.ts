@@ -1,9 +1,6 @@
-// Finds out whether a key or value (a "part") that is about to be produced would break the topic's consumers.
+// Finds out whether a key or value (a "part") that is about to be produced would break the topic's consumers. Its format is compared
+// with a sample of the topic's records, and with the topic's subject in the registry.
 // Example: plain JSON for a topic of Avro records → "is plain JSON, but the topic’s recent values are Avro…".
-// The part's format is compared with a sample of the topic (`usage`), which is read in "windows" from several positions:
-// - `usage.expected` is the format by which the record list marks unfit records as "poison";
-// - `usage.typical` is the most frequent recent format;
-// - `usage.isEstablished` means that the sample is large enough to count for more than the topic's subject in the registry.
 // A part is "framed", or has an "envelope", if a prefix or a header names its schema.
 import { contextPrefix } from '../../../connections/registry/schema-reader.ts'
 import { formatNames } from '../../../contract/envelope.ts'
@@ -13,6 +10,7 @@ import type { Decoding, SchemaSources } from '../../../formats/decoders/decoding
 import { findSchemaDecoders } from '../../../formats/decoders/schemas/find-decoders.ts'
 import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts'
 import { createJsonCheck } from '../../../formats/decoders/schemas/json-validator.ts'
+import type { RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
 import { toPoison } from '../../../formats/decoders/topic-format/poison-check.ts'
 import { isDominant } from '../../../formats/decoders/topic-format/usual-format.ts'
 import { describePart, type PartFormat, type WrittenBytes } from './part-format.ts'
@@ -22,50 +20,59 @@ import type { PartUsage } from './topic-usage.ts'
 /** What is known about the keys or the values of a topic, and how to read those that are about to be written. */
 export interface MismatchContext {
   readonly part: 'key' | 'value'
+  /** What a sample of the topic's records shows. */
   readonly usage: PartUsage
   readonly subject: SubjectOfPart
   readonly decoding: Decoding
   /** The records are a copy, whose schemas will be registered for the target. */
-  readonly isRenumbered: boolean
+  readonly getsNewSchemaIds: boolean
   /** The schemas of `decoding`. For a copy, the topic is the source. */
   readonly source: SchemaSources & { readonly topic: string }
 }
 
-/**
- * Says why a key or value does not fit the topic, completing "the value…". Undefined if it fits. JSON, text and schema ids are judged as in
- * the list of records. The other checks cover what the list does not mark.
- */
+/** Says why a key or value does not fit the topic, completing "the value…". Undefined if it fits. */
 export function findTopicMismatch(record: WrittenBytes, context: MismatchContext): string | undefined {
-  const { part, usage, decoding } = context
+  const { part, decoding } = context
   const bytes = record[part]
   const format = describePart(decoding, part, record)
   if (bytes === null || format === undefined) return undefined
-  const poison = toPoison(decoding.checkFormat(part, bytes, record))
-  // In a tiny JSON topic, one more record would change the expected format, so nothing counts as poison there.
-  const isExpectationReliable = usage.isEstablished || usage.expected.kind !== 'json'
-  if (poison !== undefined && isExpectationReliable) {
-    const lacksFraming = format.kind === 'text' && usage.expected.kind === 'framed'
-    const conflict = lacksFraming ? describeConflict(format, context) : undefined
-    return conflict ?? poison.problem
-  }
   return (
+    findPoisonProblem(format, bytes, record, context) ??
     findFormatMismatch(format, context) ??
     findSubjectMismatch(format, record, context) ??
     (format.envelope?.format === 'AVRO' ? findUuidMismatch(bytes, record, context) : undefined)
   )
 }
 
-const describeConflict = (format: PartFormat, { part, usage: { typical } }: MismatchContext): string | undefined =>
-  typical && `is ${format.label}, but the topic’s recent ${part}s are ${typical.label}`
+/** Applies the check by which the record list marks a record as poison: it lacks the JSON or the schema id that the others have. */
+function findPoisonProblem(
+  format: PartFormat,
+  bytes: Uint8Array,
+  record: WrittenBytes,
+  context: MismatchContext,
+): string | undefined {
+  const { part, usage, decoding } = context
+  const poison = toPoison(decoding.checkFormat(part, bytes, record))
+  if (poison === undefined) return undefined
+  // In a tiny JSON topic, one more record would change the expected format.
+  if (usage.expected.kind === 'json' && !usage.isConclusive) return undefined
+  // For text without a schema id, it helps more to name the topic's format.
+  const lacksFraming = format.kind === 'text' && usage.expected.kind === 'framed'
+  return (lacksFraming ? describeConflict(format, context) : undefined) ?? poison.problem
+}
+
+const describeConflict = (format: PartFormat, { part, usage: { mostFrequent } }: MismatchContext): string | undefined =>
+  mostFrequent && `is ${format.label}, but the topic’s recent ${part}s are ${mostFrequent.label}`
 
 /** The record list can show every framing and binary format, but a consumer reads only the topic's usual one. */
 function findFormatMismatch(format: PartFormat, context: MismatchContext): string | undefined {
-  const { typical, windows, isEstablished, expected } = context.usage
-  if (typical === undefined || !isEstablished) return undefined
-  if (format.problem !== undefined && typical.kind === 'envelope') return `cannot be read with its schema: ${format.problem}`
+  const { mostFrequent, windows, isConclusive, expected } = context.usage
+  if (mostFrequent === undefined || !isConclusive) return undefined
+  if (format.problem !== undefined && mostFrequent.kind === 'envelope') return `cannot be read with its schema: ${format.problem}`
   // A topic that is migrating to a schema still has plain records.
   if (expected.kind === 'partly-framed' && format.kind === 'text') return undefined
-  const isConflict = conflicts(format, typical) && isDominant(windows, sampled => conflicts(format, sampled))
+  // The sample has windows from several positions in the topic. The conflict must hold for them too, not just for the newest records.
+  const isConflict = conflicts(format, mostFrequent) && isDominant(windows, sampled => conflicts(format, sampled))
   return isConflict ? describeConflict(format, context) : undefined
 }
 
@@ -95,22 +102,29 @@ function findSubjectMismatch(format: PartFormat, record: WrittenBytes, context: 
     // Apicurio's headers also accompany Avro in its JSON encoding, which is plain JSON.
     if (hasEnvelopeHeader(part, record.headers)) return undefined
     if (latestSchema.type === 'JSON') {
-      const checkResult = createJsonCheck(
-        latestSchema.schema,
-        latestSchema.references,
-      )(Buffer.from(record[part] ?? []).toString('utf8'))
-      return checkResult !== undefined && 'misfit' in checkResult
-        ? `does not match the subject ${subjectName}: ${checkResult.misfit}`
-        : undefined
+      const violation = findJsonSchemaViolation(record[part], latestSchema)
+      return violation === undefined ? undefined : `does not match the subject ${subjectName}: ${violation}`
     }
   }
-  // If the topic has enough records without a schema id, its subject is probably unused. Binary records are the exception, because they
-  // may be the subject's Avro without an id.
-  const isSubjectInUse = !usage.isEstablished || usage.typical?.kind === 'binary'
-  const lacksSchema = format.kind === 'text' || usage.typical === undefined
-  return isSubjectInUse && lacksSchema
+  return needsSchemaId(format, usage)
     ? `is ${format.label}, but the topic has the ${formatNames[latestSchema.type]} subject ${subjectName}`
     : undefined
+}
+
+function findJsonSchemaViolation(bytes: Uint8Array | null, { schema, references }: RegisteredSchema): string | undefined {
+  const check = createJsonCheck(schema, references)
+  const result = check(Buffer.from(bytes ?? []).toString('utf8'))
+  return result !== undefined && 'misfit' in result ? result.misfit : undefined
+}
+
+/** Whether a part without a schema id should have one, given that the topic has a subject. */
+function needsSchemaId(format: PartFormat, { isConclusive, mostFrequent }: PartUsage): boolean {
+  // If the topic has enough records without a schema id, its subject is probably unused. Binary records are the exception, because they
+  // may be the subject's Avro without an id.
+  const isSubjectInUse = !isConclusive || mostFrequent?.kind === 'binary'
+  // A binary part may be such Avro too, unless the topic has no records that suggest it.
+  const mayBeBareAvro = format.kind !== 'text' && mostFrequent !== undefined
+  return isSubjectInUse && !mayBeBareAvro
 }
 
 /** Removes the registry context from a subject: `:.staging:orders-value` → `orders-value`. */
@@ -119,11 +133,11 @@ const removeContext = (subject: string): string => subject.slice(contextPrefix(s
 /** Reports a part that uses another subject than the topic's own, unless sampled records do so too. */
 function findForeignSubject(
   usedSubject: string | undefined,
-  { part, usage, subject, isRenumbered }: MismatchContext,
+  { part, usage, subject, getsNewSchemaIds }: MismatchContext,
 ): string | undefined {
   if (usedSubject === undefined || removeContext(usedSubject) === subject.name) return undefined
   // A copy moves a schema to the target's subject, unless its subject is named after the record.
-  if (isRenumbered && usedSubject.endsWith(`-${part}`)) return undefined
+  if (getsNewSchemaIds && usedSubject.endsWith(`-${part}`)) return undefined
   const sampledSubjects = usage.windows.flat().flatMap(it => it.envelope?.subject ?? [])
   const sampleUsesOnlyTopicSubject = sampledSubjects.every(it => removeContext(it) === subject.name)
   return sampleUsesOnlyTopicSubject ? `uses the subject ${usedSubject}, but the topic’s subject is ${subject.name}` : undefined

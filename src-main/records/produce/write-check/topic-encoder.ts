@@ -1,6 +1,5 @@
 // Encodes text, as from an imported file, in the format that a topic's keys or values usually have.
-// JSON does not say which schema it belongs to, so candidate encodings are tried in "tiers". The first tier has every type that the topic
-// is known to have, and each further tier an older version of its subject. The first tier in which a type fits is used.
+// JSON does not say which schema it belongs to, so candidate encodings are tried in tiers, from the current schemas to older ones.
 // Example: a topic has the Protobuf messages Placed and Paid, and `{"paidAt": …}` fits only Paid → it is encoded as Paid.
 // An "envelope" is what a serializer adds to name the schema: the framing, the schema id and the message type. An export can store it
 // beside each record, and nothing needs to be guessed then.
@@ -21,12 +20,12 @@ import { toSimpleName } from '../../../formats/decoders/schemas/write-envelope.t
 import { hasControlBytes } from '../../../formats/decoders/text.ts'
 import { type EncodedRecord, encodePart, type PartEncoders, withEnvelopeHeaders } from '../encode-record.ts'
 import { type EncoderSources, loadRequestEncoders } from '../part-encoders.ts'
-import type { TopicUsage } from './topic-usage.ts'
+import type { PartUsage, TopicUsage } from './topic-usage.ts'
 
 const olderVersionsMax = 10
 const exportedEnvelopesMax = 1_000
 /** The binary encodings that need no schema. */
-const plainEncodings = ['msgpack', 'cbor', 'int32', 'int64', 'uuid'] as const
+const schemalessEncodings = ['msgpack', 'cbor', 'int32', 'int64', 'uuid'] as const
 
 /** A record whose key and value may be decoded text. */
 export interface TextRecord extends EncodedRecord {
@@ -79,12 +78,9 @@ export class TopicEncoder {
   async #encodePart(record: TextRecord): Promise<EncodedText | undefined> {
     const { headers, envelopes } = record
     const bytes = record[this.#part]
-    const exportedEnvelope = envelopes?.[this.#part]
-    if (exportedEnvelope !== undefined && bytes !== null && isUtf8(bytes)) {
-      const loadingEncoder =
-        this.#byExportedEnvelope.get(exportedEnvelope) ?? this.#loadExportedEncoding(parseEnvelope(exportedEnvelope, this.#part))
-      setNewest(this.#byExportedEnvelope, exportedEnvelope, loadingEncoder, exportedEnvelopesMax)
-      const encode = await loadingEncoder
+    const envelopeJson = envelopes?.[this.#part]
+    if (envelopeJson !== undefined && bytes !== null && isUtf8(bytes)) {
+      const encode = await this.#getExportedEncoding(envelopeJson)
       return await encode(Buffer.from(bytes).toString())
     }
     const text = readEncodable(bytes)
@@ -94,23 +90,39 @@ export class TopicEncoder {
     return await this.encodeText(text, messageHeader ? Buffer.from(messageHeader).toString() : undefined)
   }
 
+  /** Caches the most recently used encoders, because the records of an export share a few envelopes. */
+  #getExportedEncoding(envelopeJson: string): Promise<EncodeText> {
+    const loading =
+      this.#byExportedEnvelope.get(envelopeJson) ?? this.#loadExportedEncoding(parseEnvelope(envelopeJson, this.#part))
+    setNewest(this.#byExportedEnvelope, envelopeJson, loading, exportedEnvelopesMax)
+    return loading
+  }
+
   /**
    * Returns the encoder for an envelope from an export. The export may come from another registry, whose ids mean other schemas here. In
    * that case, only the envelope's subject and message name are used.
    */
   async #loadExportedEncoding(envelope: Envelope): Promise<EncodeText> {
-    const { subject, localSchema } = envelope
+    const { subject } = envelope
     const exactEncoding = toEncoding(envelope)
-    const loaded = await this.#load(exactEncoding).catch((error: unknown) => {
-      if (!hasCode(error, 'BAD_INPUT') || subject === undefined) throw error
-    })
-    const isSameSchema = loaded !== undefined && (localSchema !== undefined || loaded.schema?.registeredAs?.subject === subject)
-    if (isSameSchema) return text => this.#encode(exactEncoding, text)
+    if (await this.#resolvesToSameSchema(exactEncoding, envelope)) return text => this.#encode(exactEncoding, text)
     const message = envelope.message && { name: envelope.message.name }
     // A subject such as `orders-value` belongs to the exported topic, so this topic's own schemas apply instead.
     if (subject === undefined || subject.endsWith(`-${this.#part}`)) return text => this.encodeText(text, message?.name)
     const subjectEncoding: PartEncoding = { encoding: 'registry', subject, message }
     return text => this.#encode(subjectEncoding, text)
+  }
+
+  /** Whether an exported envelope names the same schema here. An id does if it still belongs to the same subject. */
+  async #resolvesToSameSchema(encoding: PartEncoding, { subject, localSchema }: Envelope): Promise<boolean> {
+    try {
+      const { schema } = await this.#load(encoding)
+      return localSchema !== undefined || schema?.registeredAs?.subject === subject
+    } catch (error) {
+      // The id is unknown here, but the subject may still lead to a schema.
+      if (hasCode(error, 'BAD_INPUT') && subject !== undefined) return false
+      throw error
+    }
   }
 
   /** Encodes text with the one type that it fits, or with the named message. Throws BAD_INPUT if it fits none or several. */
@@ -173,22 +185,20 @@ export class TopicEncoder {
     return loading
   }
 
+  /** The first tier has every type that the topic is known to have. Each further tier has an older version of its subject. */
   async #listTiers(): Promise<PartEncoding[][]> {
-    const { typical, isText, isEstablished, expected } = await this.#usage.describe(this.#part)
+    const usage = await this.#usage.describe(this.#part)
+    const { mostFrequent, isText, isConclusive } = usage
     // A topic with enough plain text records needs no encoding.
-    if (isText && isEstablished) return []
+    if (isText && isConclusive) return []
     const sampledEncodings = await this.#listSampledEncodings()
-    const plainEncoding = plainEncodings.find(it => it === typical?.decoder)
-    if (sampledEncodings.length === 0 && plainEncoding !== undefined) return [[{ encoding: plainEncoding }]]
+    const schemalessEncoding = schemalessEncodings.find(it => it === mostFrequent?.decoder)
+    if (sampledEncodings.length === 0 && schemalessEncoding !== undefined) return [[{ encoding: schemalessEncoding }]]
     const knownEncodings = [...sampledEncodings, ...(await this.#listOtherMessages(sampledEncodings))]
     const { name: subject, latest } = await this.#usage.findSubject(this.#part)
     if (latest === undefined) return [knownEncodings]
-    // The topic's subject is tried if its records use it, or if the topic is empty or has only a few text records. Plain JSON with a
-    // JSON Schema subject is the exception: such a topic may be meant to have no schema ids.
-    const isPlainJsonSubject = expected.kind === 'json' && latest.type === 'JSON'
-    const mayStartUsingSubject = typical === undefined || (isText && !isPlainJsonSubject)
     const usesSubject = sampledEncodings.some(it => it.subject === subject)
-    if (!mayStartUsingSubject && !usesSubject) return [knownEncodings]
+    if (!usesSubject && !mayStartUsingSubject(usage, latest)) return [knownEncodings]
     const [latestTier = [], ...olderTiers] = listSubjectTiers(subject, latest)
     return [[...knownEncodings, ...latestTier], ...olderTiers]
   }
@@ -220,8 +230,16 @@ export class TopicEncoder {
     let format = envelope?.format
     if (format === undefined && encoding === 'registry') format = (await this.#usage.findSubject(this.#part)).latest?.type
     if (format !== undefined) return format === 'JSON' ? 'JSON with its schema id' : formatNames[format]
-    return findDecoderInfo(plainEncodings.find(it => it === encoding) ?? 'hex')?.title ?? encoding
+    return findDecoderInfo(schemalessEncodings.find(it => it === encoding) ?? 'hex')?.title ?? encoding
   }
+}
+
+/** A topic that is empty, or has only a few text records, may be about to get records with its subject's schema. */
+function mayStartUsingSubject({ mostFrequent, isText, expected }: PartUsage, latest: RegisteredSchema): boolean {
+  const isEmpty = mostFrequent === undefined
+  // A topic with plain JSON and a JSON Schema subject may be meant to have no schema ids.
+  const isPlainJsonSubject = expected.kind === 'json' && latest.type === 'JSON'
+  return isEmpty || (isText && !isPlainJsonSubject)
 }
 
 /** Returns one tier for the latest version of a subject, and one for each older version. A Protobuf tier has an encoding per message. */

@@ -8,7 +8,7 @@ export interface PartRules {
   /** The latest version of the topic's subject, if it has rules. Every key or value must have been written under them. */
   readonly subjectSchema?: RegisteredSchema | undefined
   /** A recent record's schema with rules, from another subject. Its rules forbid data that has no schema. */
-  readonly recordSchema?: RegisteredSchema | undefined
+  readonly recentSchema?: RegisteredSchema | undefined
   /** Why the rules are unknown, although the topic's records use the registry. */
   readonly lookupProblem?: string | undefined
 }
@@ -32,7 +32,7 @@ export async function readRules(usage: TopicUsage, part: 'key' | 'value'): Promi
   const isSuperseded = (schema: RegisteredSchema) => latest !== undefined && schema.registeredAs?.subject === subjectName
   return {
     subjectSchema: latest?.rules === undefined ? undefined : latest,
-    recordSchema: usedSchemas.find(it => it.rules !== undefined && !isSuperseded(it)),
+    recentSchema: usedSchemas.find(it => it.rules !== undefined && !isSuperseded(it)),
     lookupProblem: usesRegistry || usesTopicSubject ? (subjectProblem ?? schemaProblem) : undefined,
   }
 }

@@ -1,11 +1,7 @@
-// Finds out which format a topic's keys and values have, before a record is produced to it. The evidence is a sample of its records and
-// its subjects in the registry. Example: the sampled values have Confluent's prefix with an Avro schema → new values should have it too.
-// - A "part" is the key or the value of a record.
-// - A "window" is a run of consecutive records. The sample has windows from several positions in the topic.
-// - A "framing" is how a part names its schema, such as a prefix or a header. An "envelope" is a framing with the schema that it names.
-// - A "decoding" detects the formats of records and decodes them.
-// - The "usual format" is the one that most of the sample has. The "typical" part is an example of the format that is the most frequent
-//   among the newest records.
+// Finds out which format a topic's keys and values (its records' parts) have, before a record is produced to it. The evidence is a
+// sample of its records and its subjects in the registry.
+// Example: the sampled values have Confluent's prefix with an Avro schema → new values should have it too.
+// A framing is how a part names its schema, such as by that prefix or a header. An envelope is a framing with the schema that it names.
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { once } from '../../../base/once.ts'
@@ -30,7 +26,7 @@ import { getSubjectLookup, type SubjectOfPart } from './subject-lookup.ts'
 import { establishingRecordsMin, readWriteSample } from './write-sample.ts'
 
 type Part = 'key' | 'value'
-/** Runs of records from several positions in the topic, oldest first. */
+/** The sample: runs of consecutive records from several positions in the topic, oldest first. */
 type Windows = readonly (readonly WrittenBytes[])[]
 
 /** A topic that is about to be written to. */
@@ -56,19 +52,19 @@ export interface RecordOrigin {
 
 /** What the sample says about a topic's keys or values. */
 export interface PartUsage {
-  /** The format by which the record list marks poison records. */
+  /** The format that most of the sample has. The record list marks the records that lack it as poison. */
   readonly expected: UsualFormat
   /** The newest parts of each window. If schema ids are expected, parts without one are left out. */
   readonly windows: readonly (readonly PartFormat[])[]
   /** The newest part of the format that is now the most frequent. */
-  readonly typical: PartFormat | undefined
+  readonly mostFrequent: PartFormat | undefined
   /** The records show the topic's format clearly enough to count for more than its subject in the registry. */
-  readonly isEstablished: boolean
+  readonly isConclusive: boolean
   /** Nearly all are JSON or text. */
   readonly isText: boolean
 }
 
-/** The number of newest records that decide the typical format. */
+/** The number of newest records among which the most frequent format is found. */
 const recentRecords = 40
 /** Describing a part means decoding all of it, which is too slow for the whole sample before each record. */
 const describedPerWindow = 20
@@ -78,7 +74,7 @@ export class TopicUsage {
   readonly target: WriteTarget
   readonly schemas: SchemaSources
   /** True if the records could not be read, although the topic may have some. */
-  isUnread = false
+  hasSamplingFailed = false
   /** Decodes and judges records that are about to be written. */
   readonly openDecoding = once(() => this.#openDecoding({ key: 'auto', value: 'auto' }))
   readonly #readSample = once(() => this.#readWindows())
@@ -134,20 +130,20 @@ export class TopicUsage {
     return decoding
   }
 
-  /** The valid envelopes of up to `perWindow` records from each window: the typical framing first, and otherwise newest first. */
+  /** The valid envelopes of up to `perWindow` records from each window: the most frequent framing first, and otherwise newest first. */
   async listEnvelopes(part: Part, decoder: ChosenDecoder, perWindow = describedPerWindow): Promise<readonly Envelope[]> {
-    const { isText, typical } = await this.describe(part)
+    const { isText, mostFrequent } = await this.describe(part)
     if (decoder === 'auto' && isText) return []
     const decoding = await this.#openPartDecoding(part, decoder)
     const formats = (await this.#describeWindows(decoding, part, perWindow)).flat().toReversed()
     const validFormats = formats.filter(it => it.envelope !== undefined && it.problem === undefined)
-    const typicalSignature = findMostFrequent(validFormats.slice(0, recentRecords))?.signature
+    const mostFrequentSignature = findMostFrequent(validFormats.slice(0, recentRecords))?.signature
     const orderedFormats = [
-      ...validFormats.filter(it => it.signature === typicalSignature),
-      ...validFormats.filter(it => it.signature !== typicalSignature),
+      ...validFormats.filter(it => it.signature === mostFrequentSignature),
+      ...validFormats.filter(it => it.signature !== mostFrequentSignature),
     ]
     // Binary records may be the subject's Avro without any framing.
-    const mayBeBareAvro = decoder === 'auto' && orderedFormats.length === 0 && typical?.kind === 'binary'
+    const mayBeBareAvro = decoder === 'auto' && orderedFormats.length === 0 && mostFrequent?.kind === 'binary'
     if (!mayBeBareAvro) return orderedFormats.flatMap(it => it.envelope ?? [])
     const { latest } = await this.findSubject(part)
     return latest?.type === 'AVRO' ? await this.listEnvelopes(part, 'subject', perWindow) : []
@@ -160,15 +156,15 @@ export class TopicUsage {
     const windows = allWindows
       .map(window => window.filter(it => expected.kind !== 'framed' || it.kind === 'envelope'))
       .filter(window => window.length > 0)
-    const typical = findMostFrequent(windows.flat().toReversed().slice(0, recentRecords))
+    const mostFrequent = findMostFrequent(windows.flat().toReversed().slice(0, recentRecords))
     // A single record with a schema id is enough, even if its schema is unavailable (`unknown`).
-    const hasSchemaIds = typical?.kind === 'envelope' || typical?.class === 'unknown'
+    const hasSchemaIds = mostFrequent?.kind === 'envelope' || mostFrequent?.class === 'unknown'
     return {
       expected,
       windows,
-      typical,
-      isEstablished: hasSchemaIds || allWindows.flat().length >= establishingRecordsMin,
-      isText: expected.kind === 'json' || (typical?.kind === 'text' && isDominant(windows, it => it.kind === 'text')),
+      mostFrequent,
+      isConclusive: hasSchemaIds || allWindows.flat().length >= establishingRecordsMin,
+      isText: expected.kind === 'json' || (mostFrequent?.kind === 'text' && isDominant(windows, it => it.kind === 'text')),
     }
   }
 
@@ -209,7 +205,7 @@ export class TopicUsage {
     try {
       return await readSample()
     } catch (error) {
-      this.isUnread = !(error instanceof KafkaClientError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION')
+      this.hasSamplingFailed = !(error instanceof KafkaClientError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION')
       return []
     }
   }

@@ -3,7 +3,6 @@
 //   skip them is rejected.
 // - Format: a part that does not look like the topic's records, such as plain JSON in an Avro topic, gets a warning, if possible with an
 //   "offer" to encode it in the topic's format.
-// The topic's "usage" is what a sample of its records and its subjects show about its format.
 // An "envelope" or "framing" is how a part names its schema, such as Confluent's magic byte and schema id.
 import { namesApicurioApi } from '../../../connections/registry/client.ts'
 import { FailureError } from '../../../contract/failure.ts'
@@ -32,6 +31,7 @@ type Part = (typeof recordParts)[number]
 export class WriteCheck {
   /** If false, `admit` accepts everything, and need not be awaited for each record. */
   readonly mayReject: boolean
+  /** What a sample of the topic's records and its subjects show about its format. */
   readonly #usage: TopicUsage
   readonly #rules: Readonly<Record<Part, PartRules>>
   readonly #sources: EncoderSources
@@ -67,8 +67,9 @@ export class WriteCheck {
       const needsTopicFraming = request[part]?.encoding === 'registry' && request[part].envelope === undefined
       if (!needsTopicFraming) continue
       // Without a sampled record, Confluent's framing is assumed. That is doubtful if the topic is unreadable or the registry is Apicurio.
-      const mayNeedOtherFraming = this.#usage.isUnread || (registry !== null && namesApicurioApi(registry))
-      if (mayNeedOtherFraming && (await this.#usage.describe(part)).typical === undefined) this.#partsWithAssumedFraming.add(part)
+      const mayNeedOtherFraming = this.#usage.hasSamplingFailed || (registry !== null && namesApicurioApi(registry))
+      if (mayNeedOtherFraming && (await this.#usage.describe(part)).mostFrequent === undefined)
+        this.#partsWithAssumedFraming.add(part)
     }
     return encoders
   }
@@ -78,20 +79,10 @@ export class WriteCheck {
     if (!this.mayReject) return
     for (const part of recordParts) {
       if (record[part] === null) continue
-      const { subjectSchema, recordSchema: recentSchema, lookupProblem } = this.#rules[part]
-      if (lookupProblem !== undefined && isPlainText(part, record))
-        throw new FailureError({
-          code: 'UNREACHABLE',
-          message: `cannot check the rules of the topic’s schemas: ${lookupProblem}`,
-          hint: 'Check the schema registry and your permissions in it.',
-        })
-      if (subjectSchema === undefined && recentSchema === undefined) continue
-      const ownSchema = await findSchema(origin, part, toBytes(record))
-      // The rules of the topic's subject apply to every record. Those of another recent schema apply only to records without a schema.
-      const schemaWithRules = subjectSchema ?? (ownSchema === undefined ? recentSchema : undefined)
-      const isApplied = (rule: WriteRule) => ownSchema?.rules?.some(it => it.name === rule.name && it.type === rule.type) === true
-      const skippedRules = schemaWithRules?.rules?.filter(rule => !isApplied(rule)) ?? []
-      if (skippedRules.length > 0) throw rejectForRules(skippedRules, schemaWithRules?.registeredAs?.subject)
+      const rules = this.#rules[part]
+      assertRulesAreKnown(rules, part, record)
+      if (!hasRules(rules)) continue
+      assertRulesAreApplied(rules, await findSchema(origin, part, toBytes(record)))
     }
   }
 
@@ -118,7 +109,7 @@ export class WriteCheck {
         part,
         decoding,
         source,
-        isRenumbered: origin !== undefined,
+        getsNewSchemaIds: origin !== undefined,
         subject: await usage.findSubject(part),
         usage: await usage.describe(part),
       }
@@ -201,8 +192,28 @@ export function summarizeWarnings(warnings: readonly WriteWarning[]): { warnings
   return { warnings: warnings.map(it => it.text), ...(encodeAs !== undefined && { encodeAs }) }
 }
 
-const mayHaveRules = ({ subjectSchema, recordSchema, lookupProblem }: PartRules): boolean =>
-  subjectSchema !== undefined || recordSchema !== undefined || lookupProblem !== undefined
+const hasRules = ({ subjectSchema, recentSchema }: PartRules): boolean =>
+  subjectSchema !== undefined || recentSchema !== undefined
+
+const mayHaveRules = (rules: PartRules): boolean => hasRules(rules) || rules.lookupProblem !== undefined
+
+/** If the rules could not be read, plain text is rejected: no serializer has processed it, so it would skip any rule that exists. */
+function assertRulesAreKnown({ lookupProblem }: PartRules, part: Part, record: EncodedRecord): void {
+  if (lookupProblem === undefined || !isPlainText(part, record)) return
+  throw new FailureError({
+    code: 'UNREACHABLE',
+    message: `cannot check the rules of the topic’s schemas: ${lookupProblem}`,
+    hint: 'Check the schema registry and your permissions in it.',
+  })
+}
+
+/** The rules of the topic's subject apply to every record. Those of another recent schema apply only to records without a schema. */
+function assertRulesAreApplied({ subjectSchema, recentSchema }: PartRules, ownSchema: RegisteredSchema | undefined): void {
+  const schemaWithRules = subjectSchema ?? (ownSchema === undefined ? recentSchema : undefined)
+  const isApplied = (rule: WriteRule) => ownSchema?.rules?.some(it => it.name === rule.name && it.type === rule.type) === true
+  const skippedRules = schemaWithRules?.rules?.filter(rule => !isApplied(rule)) ?? []
+  if (skippedRules.length > 0) throw rejectForRules(skippedRules, schemaWithRules?.registeredAs?.subject)
+}
 
 const isPlainText = (part: Part, record: EncodedRecord): boolean =>
   readEncodable(record[part]) !== undefined && !hasEnvelopeHeader(part, toBytes(record).headers)

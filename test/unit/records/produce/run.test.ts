@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { openEmptyCheck } from '../../../helpers/write-check.ts'
-import { createRunCounts, type ProduceManyRequest, sendAll } from '../../../../src-main/records/produce/run.ts'
+import { type ProduceManyRequest, sendAll } from '../../../../src-main/records/produce/run.ts'
+import { createRunCounts } from '../../../../src-main/records/produce/run-counts.ts'
 
 it('rejects with the reason why it was stopped, also while it waits for the next record', async () => {
   const stop = new AbortController()
@@ -17,7 +18,7 @@ it('rejects with the reason why it was stopped, also while it waits for the next
         return { topic: 't', partition: 0, offset: 0, timestamp: 0 }
       },
     },
-    make: () => ({ topic: 't', key: null, value: null, headers: [] }),
+    createRecord: () => ({ topic: 't', key: null, value: null, headers: [] }),
     check: await openEmptyCheck({} as KafkaClient),
     random: () => 0,
     nowMs: () => 0,
@@ -48,7 +49,7 @@ it('sends the lines of a file in any encoding, and rejects an ambiguous one befo
           return await Promise.resolve({ topic: 't', partition: 0, offset: 0, timestamp: 0 })
         },
       },
-      make: ({ line }) => ({ topic: 't', key: null, value: Buffer.from(line), headers: [] }),
+      createRecord: ({ line }) => ({ topic: 't', key: null, value: Buffer.from(line), headers: [] }),
       check: await openEmptyCheck({} as KafkaClient),
       random: () => 0,
       nowMs: () => 0,
@@ -71,7 +72,7 @@ it('reports the latency of the records since the last report, for the chart', as
   const report = () => counts.progress({ run: 'r', state: 'sending', total: null, outcome: null })
   const send = async (records: number, tookMs: number) => {
     const sent = Array.from({ length: records }, () =>
-      counts.sent(Promise.resolve({ topic: 't', partition: 0, offset: 0, timestamp: 0 }), 1),
+      counts.track(Promise.resolve({ topic: 't', partition: 0, offset: 0, timestamp: 0 }), 1),
     )
     nowMs += tookMs
     await Promise.all(sent)

@@ -7,7 +7,8 @@ import type { WrittenBytes } from '../../../../src-main/records/produce/write-ch
 import { toEncodedRecord, WriteCheck } from '../../../../src-main/records/produce/write-check/write-check.ts'
 import { writingTools } from '../../../../src-main/cli/mcp/mcp-writing.ts'
 import type { ToolContext } from '../../../../src-main/cli/mcp/mcp-tool.ts'
-import { createRunCounts, sendAll, type SendJob } from '../../../../src-main/records/produce/run.ts'
+import { sendAll, type SendJob } from '../../../../src-main/records/produce/run.ts'
+import { createRunCounts } from '../../../../src-main/records/produce/run-counts.ts'
 import { RecordWriter, type WriterOptions } from '../../../../src-main/transfer/record-writer.ts'
 import { readByGlobalId } from '../../../../src-main/connections/registry/apicurio.ts'
 import { readSchemas } from '../../../../src-main/formats/decoders/schemas/local-schemas.ts'
@@ -194,7 +195,12 @@ it('rejects a skipped rule in runs, transfers and MCP', async () => {
   const record = { ...withValue('{"n":1}'), topic: 't', partition: 0, timestampMs: 0 }
   const { signal } = new AbortController()
   const client = { env: { crc32c: () => 0 } } as unknown as KafkaClient
-  const job = { request: { count: 1, ratePerSecond: null }, make: () => record, nowMs: () => 0, counts: createRunCounts(() => 0) }
+  const job = {
+    request: { count: 1, ratePerSecond: null },
+    createRecord: () => record,
+    nowMs: () => 0,
+    counts: createRunCounts(() => 0),
+  }
   await expect(sendAll({ ...job, check, signal, path: null } as unknown as SendJob)).rejects.toThrow('encryptPii')
   const rules = { partitionCount: 1, keyless: [0], keepPartition: true }
   const options: WriterOptions = { client, topic: 't', check, rules, keepTimestamp: false, signal }

@@ -1,0 +1,57 @@
+// Measures the throughput and latency of a run, which produces many records from one request.
+import type { RecordMetadata } from '../../../broker-core/client/producer/producer-types.ts'
+import type { ProduceProgress } from '../../contract/views/records.ts'
+
+/** The percentiles are computed from at most this many of the latest records. */
+const latenciesMax = 2_000
+
+/** Counts the records of a run and measures the latency of the most recent ones. */
+export interface RunCounts {
+  /** Counts the record as sent now, and as acknowledged when `delivery` resolves. */
+  track(delivery: Promise<RecordMetadata>, bytes: number): Promise<RecordMetadata>
+  progress(options: Pick<ProduceProgress, 'run' | 'state' | 'total' | 'outcome'>): ProduceProgress
+}
+
+export function createRunCounts(monotonicMs: () => number): RunCounts {
+  const startMs = monotonicMs()
+  /** A ring buffer, indexed by the number of acknowledged records. */
+  const latencies: number[] = []
+  let sent = 0
+  let acked = 0
+  let bytes = 0
+  let last: ProduceProgress['last'] = null
+  let lastAckMs = startMs
+  /** The value of `acked` at the last call of `progress`. */
+  let ackedAtLastProgress = 0
+  return {
+    async track(delivery, size) {
+      const sentMs = monotonicMs()
+      sent += 1
+      bytes += size
+      const metadata = await delivery
+      lastAckMs = monotonicMs()
+      latencies[acked % latenciesMax] = lastAckMs - sentMs
+      acked += 1
+      last = { partition: metadata.partition, offset: metadata.offset }
+      return metadata
+    },
+    progress(options) {
+      const seconds = Math.max(lastAckMs - startMs, 1) / 1_000
+      const tookMs = monotonicMs() - startMs
+      const recentLatencies = Array.from(
+        { length: Math.min(latenciesMax, acked - ackedAtLastProgress) },
+        (_, stepsBack) => latencies[(acked - 1 - stepsBack) % latenciesMax] ?? 0,
+      )
+      ackedAtLastProgress = acked
+      const latency = { latencyMs: computePercentiles(latencies), recentLatencyMs: computePercentiles(recentLatencies) }
+      return { ...options, sent, acked, bytes, ratePerSecond: acked / seconds, ...latency, last, tookMs }
+    },
+  }
+}
+
+function computePercentiles(latencies: readonly number[]): ProduceProgress['latencyMs'] {
+  if (latencies.length === 0) return null
+  const sorted = [...latencies].sort((a, b) => a - b)
+  const findPercentile = (share: number) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] as number
+  return { median: findPercentile(0.5), p99: findPercentile(0.99) }
+}

@@ -1,0 +1,51 @@
+// Reads the topic configs that a slice includes, from a cluster or from the metadata log of a log directory.
+import { describeConfigs, type ConfigValue } from '../../../broker-core/client/admin/configs.ts'
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import { plainReason, reasonOf } from '../../base/failures.ts'
+import { findMetadataLog } from '../../log-files/metadata/find-metadata-log.ts'
+import { storedTopicSettings } from '../../storage-inspection/forecast/stored-settings.ts'
+import type { SliceContext } from './slice-source.ts'
+
+export type Settings = Record<string, string>
+
+/** Configs that affect applications, and are therefore included even if the topic inherits them from its brokers. */
+const clientVisibleSettings: ReadonlySet<string> = new Set([
+  'cleanup.policy',
+  'compression.type',
+  'max.message.bytes',
+  'message.timestamp.type',
+  'message.timestamp.after.max.ms',
+  'message.timestamp.before.max.ms',
+])
+
+const isIncluded = ({ name, source, isSensitive }: ConfigValue): boolean =>
+  !isSensitive && (source === 'topic' || (source !== 'default' && clientVisibleSettings.has(name)))
+
+/** Reads the configs of each topic. Failures are reported as notes. */
+export async function readTopicSettings(
+  context: SliceContext,
+  topics: readonly string[],
+): Promise<ReadonlyMap<string, Settings>> {
+  const { client, directory, signal, note } = context
+  if (directory !== null) return readStoredSettings(context, directory, topics)
+  const resources = topics.map(name => ({ type: 'topic', name }) as const)
+  const results = await describeConfigs(client, resources, { signal }).catch((error: unknown) => {
+    if (signal.aborted || !(error instanceof KafkaClientError)) throw error
+    note(`The settings of the topics are not in the slice: ${reasonOf(error)}.`)
+    return []
+  })
+  return new Map(
+    results.map(({ resource, error, configs }) => {
+      if (error !== 'NONE') note(`The settings of ${resource.name} are not in the slice: ${plainReason(error)}.`)
+      const entries = configs.filter(isIncluded).flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const]))
+      return [resource.name, Object.fromEntries(entries)]
+    }),
+  )
+}
+
+function readStoredSettings({ note }: SliceContext, directory: string, topics: readonly string[]): ReadonlyMap<string, Settings> {
+  const metadataLog = findMetadataLog(directory)
+  if (metadataLog === undefined) note('The settings of the topics are not in the slice: the directory has no metadata log.')
+  const findSettings = storedTopicSettings(metadataLog)
+  return new Map(topics.map(topic => [topic, findSettings(topic)]))
+}
