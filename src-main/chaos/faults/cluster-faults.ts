@@ -1,6 +1,5 @@
 // Injects faults into the local cluster. Most faults, such as an error for Produce requests, are applied by the brokers, which all get the
-// list of active faults. Others are carried out here and have an *undo* function: `{ broker: 2, kill: true }` kills broker 2, and its undo
-// restarts it. A *hit* is one occasion on which a fault took effect. The *journal* is shared memory in which brokers record client requests.
+// list of active faults. Others are carried out here, and undone when they end: a killed broker is then restarted.
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { type ActiveFault, countHits, delayByFault, takeHit } from '../../../broker-core/traffic/faults/active-fault.ts'
 import { FaultList, type FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
@@ -41,12 +40,13 @@ class ClusterFaultInjector implements FaultInjector {
   readonly #env = nodeEnv()
   readonly #members: () => Members
   readonly #security: FaultTarget['security']
-  readonly #running = new Map<number, BrokerHandle>()
-  /** By fault id. Each promise resolves with the undo function once the fault has taken effect. */
-  readonly #undo = new Map<number, Promise<Undo | undefined>>()
+  readonly #runningBrokers = new Map<number, BrokerHandle>()
+  /** Each promise resolves with the undo function once the fault has taken effect. */
+  readonly #undoByFaultId = new Map<number, Promise<Undo | undefined>>()
   /** Aborted when the whole cluster stops. */
   #lifetime = new AbortController()
   #hasRegistry = false
+  /** The shared memory in which the brokers record client requests during a scenario. */
   #journal: SharedArrayBuffer | undefined
 
   constructor({ members, security, log, traffic }: FaultTarget) {
@@ -68,7 +68,7 @@ class ClusterFaultInjector implements FaultInjector {
       forRegistry: () => this.#forRegistry(),
       keepJournal: (memory: SharedArrayBuffer | undefined) => {
         this.#journal = memory
-        return this.#updateAll()
+        return this.#sendFaultsToAll()
       },
     })
   }
@@ -79,19 +79,19 @@ class ClusterFaultInjector implements FaultInjector {
       const brokerId = Number(properties.get('node.id'))
       const handle = run(properties, ...callbacks)
       // A restarted broker has a new handle, which the end of this one must not remove.
-      const isCurrent = () => this.#running.get(brokerId) === handle
+      const isCurrent = () => this.#runningBrokers.get(brokerId) === handle
       const stop: BrokerHandle['stop'] = (...stopArguments) => {
         const activeFaults = this.#list.active()
         if (isCurrent()) {
-          this.#running.delete(brokerId)
+          this.#runningBrokers.delete(brokerId)
           // A pause or a slow disk would hold up the shutdown, so the broker loses those faults first.
-          if (activeFaults.length > 0) void this.#update(brokerId, handle, activeFaults.filter(letsBrokerShutDown))
+          if (activeFaults.length > 0) void this.#sendFaults(brokerId, handle, activeFaults.filter(letsBrokerShutDown))
         }
         return handle.stop(...stopArguments)
       }
-      this.#running.set(brokerId, handle)
+      this.#runningBrokers.set(brokerId, handle)
       void handle.ended.then(() => {
-        if (isCurrent()) this.#running.delete(brokerId)
+        if (isCurrent()) this.#runningBrokers.delete(brokerId)
       })
       this.#onBrokerStart(brokerId)
       return { ...handle, stop }
@@ -111,6 +111,7 @@ class ClusterFaultInjector implements FaultInjector {
     return async isClientGone => {
       for (const active of this.#list.active()) {
         const { registry } = active.fault
+        // `takeHit` decides whether the fault affects this request, and counts it if so.
         if (registry === undefined || !takeHit(active)) continue
         if (registry !== 'slow') return registry
         await delayByFault(active, delayMsOf(active.fault), this.#env, isClientGone)
@@ -122,25 +123,25 @@ class ClusterFaultInjector implements FaultInjector {
   #onBrokerStart(brokerId: number): void {
     const activeFaults = this.#list.active()
     // Update every broker, because a new broker has ports that the others do not know yet.
-    if (activeFaults.length > 0 || this.#journal !== undefined) void this.#updateAll()
+    if (activeFaults.length > 0 || this.#journal !== undefined) void this.#sendFaultsToAll()
     // A fault that has killed or stopped this broker is over now that the broker is running again.
     for (const { id, fault } of activeFaults)
       if ((fault.kill ?? fault.stop) === true && fault.broker === brokerId) void this.#list.remove(id)
   }
 
   async #begin(active: ActiveFault): Promise<void> {
-    const pendingUndo = this.#apply(active, this.#lifetime.signal)
-    this.#undo.set(
+    const pendingUndo = this.#carryOut(active, this.#lifetime.signal)
+    this.#undoByFaultId.set(
       active.id,
       pendingUndo.catch(() => undefined),
     )
-    await Promise.all([pendingUndo, this.#updateAll()])
+    await Promise.all([pendingUndo, this.#sendFaultsToAll()])
   }
 
   async #end({ id, fault }: ActiveFault): Promise<void> {
-    const pendingUndo = this.#undo.get(id)
-    this.#undo.delete(id)
-    await this.#updateAll()
+    const pendingUndo = this.#undoByFaultId.get(id)
+    this.#undoByFaultId.delete(id)
+    await this.#sendFaultsToAll()
     if (isSecurityFault(fault)) await resultWithin(nodeTimers, updateTimeoutMs, this.#security.endFault(fault))
     // Errors are ignored here, because a broker that fails to restart reports that itself.
     await resultWithin(
@@ -150,31 +151,41 @@ class ClusterFaultInjector implements FaultInjector {
     )
   }
 
-  async #apply(active: ActiveFault, signal: AbortSignal): Promise<Undo | undefined> {
+  /** Does what the brokers cannot do by themselves. Returns undefined if there is nothing to undo. */
+  async #carryOut(active: ActiveFault, signal: AbortSignal): Promise<Undo | undefined> {
     if (isSecurityFault(active.fault)) {
       const injection = this.#security.injectFault(active.fault)
-      // A paused broker applies it when it resumes.
+      // A paused broker applies it only when it resumes, so the wait is limited. The race passes on a rejection.
       await Promise.race([injection, resultWithin(nodeTimers, updateTimeoutMs, injection)])
       return undefined
     }
-    const { broker: brokerId, coordinator, disk, kill, stop } = active.fault
-    const broker = this.#members()
-      .all()
-      .find(({ view }) => view.brokerId === brokerId)
+    const { coordinator, disk, kill, stop } = active.fault
+    if (kill === true || stop === true || disk === 'full') return await this.#takeBrokerDown(active, signal)
+    return coordinator === undefined ? undefined : await this.#moveCoordinator(coordinator, signal)
+  }
+
+  /** Kills or stops a broker, or lets it fail on a full disk. The returned function restarts it. */
+  async #takeBrokerDown(active: ActiveFault, signal: AbortSignal): Promise<Undo | undefined> {
+    const { broker: brokerId, kill, stop } = active.fault
+    const listBrokers = () => this.#members().all()
+    const broker = listBrokers().find(({ view }) => view.brokerId === brokerId)
+    if (broker === undefined) return undefined
     const restart: Undo = async () => {
-      const shouldRestart = !signal.aborted && broker !== undefined && this.#members().all().includes(broker)
-      if (shouldRestart && hasEnded(broker)) await broker.start()
+      const isStillInCluster = !signal.aborted && listBrokers().includes(broker)
+      if (isStillInCluster && hasEnded(broker)) await broker.start()
     }
-    if (kill === true) return await broker?.kill().then(() => restart)
-    if (stop === true) return await broker?.stop(handOverTimeoutMs).then(() => restart)
-    // The broker simulates the full disk itself. If that has failed a write, the broker needs a restart afterwards.
-    if (disk === 'full')
-      return async () => {
-        if (countHits(active) === 0 || broker?.view.state === 'stopped') return
-        await broker?.stop(stopTimeoutMs)
-        await restart()
-      }
-    if (coordinator === undefined) return undefined
+    if (kill === true) return await broker.kill().then(() => restart)
+    if (stop === true) return await broker.stop(handOverTimeoutMs).then(() => restart)
+    // The broker simulates the full disk itself, and needs a restart only if a write has failed.
+    return async () => {
+      const hasFailedWrite = countHits(active) !== 0
+      if (!hasFailedWrite || broker.view.state === 'stopped') return
+      await broker.stop(stopTimeoutMs)
+      await restart()
+    }
+  }
+
+  async #moveCoordinator(coordinator: NonNullable<Fault['coordinator']>, signal: AbortSignal): Promise<Undo> {
     const { moveCoordinator } = await import('./move-coordinator.ts')
     const originalCoordinator = await moveCoordinator(this.#members().shape, coordinator, signal)
     return async () => {
@@ -182,12 +193,12 @@ class ClusterFaultInjector implements FaultInjector {
     }
   }
 
-  async #updateAll(): Promise<void> {
+  async #sendFaultsToAll(): Promise<void> {
     const faults = this.#list.active()
-    await Promise.all([...this.#running].map(([brokerId, handle]) => this.#update(brokerId, handle, faults)))
+    await Promise.all([...this.#runningBrokers].map(([brokerId, handle]) => this.#sendFaults(brokerId, handle, faults)))
   }
 
-  async #update(brokerId: number, handle: BrokerHandle, faults: readonly ActiveFault[]): Promise<void> {
+  async #sendFaults(brokerId: number, handle: BrokerHandle, faults: readonly ActiveFault[]): Promise<void> {
     const ports = listPortsByBroker(this.#members().shape)
     await resultWithin(nodeTimers, updateTimeoutMs, handle.setFaults({ brokerId, faults, ports, journal: this.#journal }))
   }
@@ -219,20 +230,28 @@ const listPortsByBroker = (shape: ClusterShape): Map<number, number[]> =>
 /** Throws FaultRefused unless the cluster supports this fault in addition to the active ones. */
 function validateForCluster(fault: Fault, otherFaults: readonly Fault[], members: Members, hasRegistry: boolean): void {
   if (isSecurityFault(fault)) validateSecurityFault(fault, members.shape.security)
+  validateBrokers(fault, members)
+  if (kindOf(fault) === 'registry' && !hasRegistry) throw new FaultRefused('this cluster has no schema registry')
+  rejectConflicts(fault, otherFaults)
+}
+
+function validateBrokers(fault: Fault, members: Members): void {
   const brokers = new Map(members.all().map(broker => [broker.view.brokerId, broker]))
-  const cutIds = fault.cut === 'all' ? [] : (fault.cut ?? [])
-  const unknownBrokerId = [fault.broker ?? [], cutIds].flat().find(id => !brokers.has(id))
-  const kind = kindOf(fault)
-  const broker = brokers.get(fault.broker ?? -1)
+  const disconnectedIds = fault.cut === 'all' ? [] : (fault.cut ?? [])
+  const unknownBrokerId = [fault.broker ?? [], disconnectedIds].flat().find(id => !brokers.has(id))
   if (unknownBrokerId !== undefined)
     throw new FaultRefused(`the cluster has no broker ${unknownBrokerId}, only ${[...brokers.keys()].join(', ')}`)
+  const kind = kindOf(fault)
   if (['cut', 'follower', 'coordinator'].includes(kind) && brokers.size === 1)
     throw new FaultRefused(`"${kind}" needs a cluster with several brokers`)
-  if (kind === 'registry' && !hasRegistry) throw new FaultRefused('this cluster has no schema registry')
-  const isRunning = broker?.view.state === 'running'
+  const isRunning = fault.broker !== undefined && brokers.get(fault.broker)?.view.state === 'running'
   if (kind === 'kill' && !isRunning) throw new FaultRefused(`broker ${fault.broker} is not running, so it cannot be killed`)
   if (kind === 'stop' && !isRunning) throw new FaultRefused(`broker ${fault.broker} is not running, so it cannot be stopped`)
-  if (kind === 'coordinator' && otherFaults.some(other => other.coordinator === fault.coordinator))
+}
+
+/** Two such faults would undo each other's changes when the first one ends. */
+function rejectConflicts(fault: Fault, otherFaults: readonly Fault[]): void {
+  if (kindOf(fault) === 'coordinator' && otherFaults.some(other => other.coordinator === fault.coordinator))
     throw new FaultRefused(`another fault has already moved the coordinator of ${fault.coordinator}: remove it first`)
   if (isSecurityFault(fault) && otherFaults.some(isSecurityFault))
     throw new FaultRefused('a security fault is already active: remove it first')

@@ -6,7 +6,7 @@ import { heartbeatApis } from '../../../broker-core/kafka/protocol/group-heartbe
 import { nameHash } from '../../../broker-core/traffic/journal/journal.ts'
 import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
 import type { ApplicationFault } from './scenario.ts'
-import type { RunEvidence } from './verdicts/run-evidence.ts'
+import { type RunEvidence, isFromApplication } from './verdicts/run-evidence.ts'
 
 export interface Zombie {
   readonly isRunning: boolean
@@ -94,7 +94,7 @@ export async function playApplicationFault(fault: ApplicationFault, stage: Fault
   application.start(1)
   // The fault lasts until the application is back, so that deadlines do not include its startup time.
   const isBack = await stage.waitFor(({ assignments, fetched, produced }) =>
-    [...assignments, ...fetched, ...produced].some(it => it.isApplication === 1 && it.atMs > restartedMs),
+    [...assignments, ...fetched, ...produced].some(it => isFromApplication(it) && it.atMs > restartedMs),
   )
   return isBack ? undefined : 'The application did not resume its work after the restart. --wait gives it more time to start.'
 }

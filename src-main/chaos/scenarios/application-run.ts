@@ -5,7 +5,7 @@ import type { Guard } from '../../base/process/child-processes.ts'
 import { waitFor } from '../../base/scheduling/wait-for.ts'
 import { durationText } from '../../shared/text/amounts.ts'
 import { plural } from '../../shared/text/numbers.ts'
-import type { ExpectationView } from '../../contract/views/scenarios.ts'
+import type { ScenarioRunView } from '../../contract/views/scenarios.ts'
 import type { RunTools } from '../../local-cluster/run-tools.ts'
 import { secondInstanceFailure } from './application-faults.ts'
 import { ScenarioApplication, type ApplicationExit } from './application.ts'
@@ -13,7 +13,7 @@ import type { BaselineRun } from './baseline/baseline.ts'
 import { type CommandOptions, UserCommands } from './baseline/user-commands.ts'
 import { clockText, type Report, withOutcome } from './report.ts'
 import { type RunOptions, ScenarioRun } from './scenario-run.ts'
-import { signalledFaults } from './scenario.ts'
+import { type Scenario, signalledFaults } from './scenario.ts'
 import { timedOut } from './verdicts/verdict.ts'
 
 interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers' | 'registry' | 'loadSource'>, CommandOptions {
@@ -41,7 +41,8 @@ export class ApplicationRun {
   readonly #commands: UserCommands
   /** How the application exited, if it did so before the timeline began. */
   #earlyExit: string | undefined
-  #lastCrash: string | undefined
+  /** Describes the latest crash after which the application was not restarted. */
+  #finalCrashSentence: string | undefined
   #restartCount = 0
 
   constructor(options: Options) {
@@ -80,23 +81,20 @@ export class ApplicationRun {
     void this.#application.end()
   }
 
-  /** Stops the application. One that crashed and stayed down fails an implicit expectation. */
+  /** Stops the application, and returns the fields of the report. */
   async finish(): Promise<Omit<Report, 'about' | 'version' | 'findings'>> {
     await this.#application.end()
-    const view = this.#run.view()
-    const crashSentence = this.isSkipped ? undefined : this.#lastCrash
-    const crashExpectations: ExpectationView[] =
-      crashSentence === undefined
-        ? []
-        : [{ title: 'The application keeps running', ...this.#run.overload.review(timedOut(crashSentence)) }]
-    const finalView =
-      crashExpectations.length === 0
-        ? view
-        : withOutcome({ ...view, expectations: [...crashExpectations, ...view.expectations] }, undefined)
-    const { report: _report, phase: _phase, ...reportFields } = finalView
+    const { report: _report, phase: _phase, ...reportFields } = this.#addCrashFailure(this.#run.view())
     const restartNotes =
       this.#restartCount === 0 ? [] : [`The application was restarted ${plural(this.#restartCount, 'time')} after a crash.`]
     return { ...reportFields, notes: [...(this.#options.baseline?.notes ?? []), ...this.#run.notes, ...restartNotes] }
+  }
+
+  /** An application that crashed and stayed down fails an implicit expectation. */
+  #addCrashFailure(view: ScenarioRunView): ScenarioRunView {
+    if (this.isSkipped || this.#finalCrashSentence === undefined) return view
+    const failure = { title: 'The application keeps running', ...this.#run.overload.review(timedOut(this.#finalCrashSentence)) }
+    return withOutcome({ ...view, expectations: [failure, ...view.expectations] }, undefined)
   }
 
   #say(line: string): void {
@@ -104,10 +102,8 @@ export class ApplicationRun {
   }
 
   async #start(tools: RunTools, client: KafkaClient): Promise<void> {
-    const { brokers, startTimeoutMs, scenario, group } = this.#options
-    const unsupported = scenario.faults.find(it => it.application !== undefined && signalledFaults.includes(it.application))
-    if (process.platform === 'win32' && unsupported !== undefined)
-      throw new Error(`Windows has no signal to ${unsupported.application} an application. Run this scenario in WSL`)
+    const { scenario, group } = this.#options
+    assertSignalsSupported(scenario)
     // A share consumer cannot choose where it starts, and would skip the records that arrive before it has reached every broker.
     await alterConfigs(client, { type: 'group', name: group }, [
       { name: 'share.auto.offset.reset', operation: 'set', value: 'earliest' },
@@ -115,45 +111,76 @@ export class ApplicationRun {
     await this.#commands.reset(tools.signal)
     this.#application.start(this.#options.instance ?? 1)
     this.wasStarted = true
-    const startMs = Date.now()
-    let connectedMs: number | undefined
-    const isWorking = async () => {
-      const earlyExit = this.#earlyExit
-      const nowMs = Date.now()
-      const clients = (await brokers.traffic.activity('all')).clients.filter(it => matchesClient(undefined, it.clientId))
-      if (earlyExit !== undefined) throw new Error(`the application exited ${earlyExit} before the timeline began`)
-      if (clients.length === 0 && nowMs - startMs > startTimeoutMs)
-        throw new Error(
-          `the application did not connect within ${durationText(startTimeoutMs)}. It finds the brokers in KAFKA_BOOTSTRAP_SERVERS; --wait gives it more time`,
-        )
-      if (clients.length > 0) connectedMs ??= nowMs
-      const hasStarted = clients.some(it => it.apis.some(({ api }) => workingApis.has(api)))
-      const hasWaitedLongEnough = nowMs - (connectedMs ?? nowMs) > workTimeoutMs
-      // Undefined makes `waitFor` keep waiting.
-      return hasStarted || hasWaitedLongEnough || undefined
-    }
-    await waitFor(tools, 'the application', isWorking, Number.POSITIVE_INFINITY)
+    await this.#waitUntilWorking(tools)
     this.#say('The application has connected.')
     if (scenario.feeds.length > 0) await this.#commands.checkEmpty(tools.signal)
   }
 
-  /** Returns whether to restart the application. A fenced zombie is right to exit, so a crash counts only if no instance is left. */
-  #onExit({ how, hasCrashed, wasLast }: ApplicationExit): boolean {
+  /** Waits until the application produces or fetches, or has been connected for `workTimeoutMs`. Throws if it exits or never connects. */
+  async #waitUntilWorking(tools: RunTools): Promise<void> {
+    const { startTimeoutMs } = this.#options
+    const startMs = Date.now()
+    let connectedAtMs: number | undefined
+    const isWorking = async (): Promise<boolean> => {
+      const earlyExit = this.#earlyExit
+      const nowMs = Date.now()
+      const clients = await this.#listApplicationClients()
+      if (earlyExit !== undefined) throw new Error(`the application exited ${earlyExit} before the timeline began`)
+      if (clients.length > 0) connectedAtMs ??= nowMs
+      else if (nowMs - startMs > startTimeoutMs)
+        throw new Error(
+          `the application did not connect within ${durationText(startTimeoutMs)}. It finds the brokers in KAFKA_BOOTSTRAP_SERVERS; --wait gives it more time`,
+        )
+      if (clients.some(it => it.apis.some(({ api }) => workingApis.has(api)))) return true
+      return connectedAtMs !== undefined && nowMs - connectedAtMs > workTimeoutMs
+    }
+    // `waitFor` polls until the result is defined.
+    await waitFor(tools, 'the application', async () => (await isWorking()) || undefined, Number.POSITIVE_INFINITY)
+  }
+
+  async #listApplicationClients() {
+    const { clients } = await this.#options.brokers.traffic.activity('all')
+    // Without a pattern, every client matches except Brokerbench's own.
+    return clients.filter(it => matchesClient(undefined, it.clientId))
+  }
+
+  /** Records an exit, and returns whether to restart the application. */
+  #onExit(exit: ApplicationExit): boolean {
     const { phase, elapsedMs } = this.#run.view()
-    if (phase === 'preparing') this.#earlyExit = how
+    if (phase === 'preparing') this.#earlyExit = exit.how
     if (phase === 'preparing' || phase === 'ended') return false
-    const isDown = hasCrashed && wasLast
-    // Kafka Streams exits with status 0 after a fatal error, so a scenario that provokes one restarts after any exit.
-    const wantsRestart = this.#options.scenario.restarts ? wasLast : isDown && this.#options.restarts
-    const willRestart = wantsRestart && this.#restartCount < restartsMax
-    const sentence = `${wasLast ? 'The application' : 'One instance'} ${isDown ? 'crashed' : 'exited'} ${how} at ${clockText(elapsedMs)}.`
-    this.#say(willRestart ? `${sentence} Restarting it.` : sentence)
-    if (willRestart) {
+    const sentence = describeExit(exit, elapsedMs)
+    if (this.#shouldRestart(exit)) {
+      this.#say(`${sentence} Restarting it.`)
       this.#restartCount += 1
       this.#run.expireSessions()
+      this.#run.notes.push(sentence)
+      return true
     }
-    if (isDown && !willRestart) this.#lastCrash = sentence
+    this.#say(sentence)
+    if (isApplicationCrash(exit)) this.#finalCrashSentence = sentence
     else this.#run.notes.push(sentence)
-    return willRestart
+    return false
   }
+
+  #shouldRestart(exit: ApplicationExit): boolean {
+    if (this.#restartCount >= restartsMax) return false
+    // Kafka Streams exits with status 0 after a fatal error, so a scenario that provokes one restarts after any exit.
+    if (this.#options.scenario.restarts) return exit.wasLast
+    return this.#options.restarts && isApplicationCrash(exit)
+  }
+}
+
+/** A fenced zombie is right to exit with an error, so a crash counts only if no other instance is left. */
+const isApplicationCrash = ({ hasCrashed, wasLast }: ApplicationExit): boolean => hasCrashed && wasLast
+
+function describeExit(exit: ApplicationExit, elapsedMs: number): string {
+  const subject = exit.wasLast ? 'The application' : 'One instance'
+  return `${subject} ${isApplicationCrash(exit) ? 'crashed' : 'exited'} ${exit.how} at ${clockText(elapsedMs)}.`
+}
+
+function assertSignalsSupported({ faults }: Scenario): void {
+  const signalledFault = faults.find(it => it.application !== undefined && signalledFaults.includes(it.application))
+  if (process.platform === 'win32' && signalledFault !== undefined)
+    throw new Error(`Windows has no signal to ${signalledFault.application} an application. Run this scenario in WSL`)
 }

@@ -135,13 +135,9 @@ function readScenarioFields(
   const faults = readEach('faults', 'A fault', readFault)
   const expectations = readEach('expect', 'An expectation', readExpectation)
   if (file.list('expect').length === 0) file.refuse('expect', 'A scenario needs "expect", with an entry such as "- never: lost".')
-  const fedRecords = feeds.reduce((sum, it) => sum + ('rate' in it ? (it.rate * it.forMs) / 1_000 : 1), 0)
-  if (fedRecords > recordsMax)
-    file.refuse('feed', `A scenario can compare at most ${formatCount(recordsMax)} records, and this feeds more.`)
+  assertFeedSize(file, feeds)
   const lengthMs = readLength(file, feeds, faults)
-  // Surplus output is harmless if an exactly-once scenario is run for at-least-once.
-  const allowsSurplus = format >= 3 && fileGuarantee === 'exactly-once' && requestedGuarantee === 'at-least-once'
-  const requiredExpectations = allowsSurplus ? expectations.filter(it => !forbidsSurplus(it)) : expectations
+  const isGuaranteeRelaxed = fileGuarantee === 'exactly-once' && requestedGuarantee === 'at-least-once'
   return {
     format,
     guarantee: fileGuarantee,
@@ -160,19 +156,33 @@ function readScenarioFields(
     ),
     topics,
     feeds,
-    // A cluster fault without `for` lasts until the end of the scenario.
-    faults: faults
-      .map(it => (it.fault !== undefined && it.fault.for === undefined ? { ...it, untilMs: lengthMs } : it))
-      .toSorted((a, b) => a.atMs - b.atMs),
-    // A scenario needs at least one expectation, so they all stay if none would remain.
-    expectations: requiredExpectations.length > 0 ? requiredExpectations : expectations,
+    faults: faults.map(it => extendIfUnlimited(it, lengthMs)).toSorted((a, b) => a.atMs - b.atMs),
+    // Files in older formats keep all their expectations.
+    expectations: isGuaranteeRelaxed && format >= 3 ? relaxToAtLeastOnce(expectations) : expectations,
     lengthMs,
     timeoutMs: file.timeMs('patience', defaultTimeoutMs),
   }
 }
 
-/** Surplus output means duplicates, and records from aborted transactions. */
-const forbidsSurplus = ({ kind }: Expectation): boolean => kind === 'duplicated' || kind === 'read-aborted'
+function assertFeedSize(file: YamlFields, feeds: readonly ScenarioFeed[]): void {
+  // A feed has either a rate, or a single poison record.
+  const recordCount = feeds.reduce((sum, it) => sum + ('rate' in it ? (it.rate * it.forMs) / 1_000 : 1), 0)
+  if (recordCount > recordsMax)
+    file.refuse('feed', `A scenario can compare at most ${formatCount(recordsMax)} records, and this feeds more.`)
+}
+
+/** A cluster fault without `for` lasts until the end of the scenario. */
+function extendIfUnlimited(planned: PlannedFault, scenarioLengthMs: number): PlannedFault {
+  const isUnlimited = planned.fault !== undefined && planned.fault.for === undefined
+  return isUnlimited ? { ...planned, untilMs: scenarioLengthMs } : planned
+}
+
+/** At-least-once allows duplicates, and records from aborted transactions. */
+function relaxToAtLeastOnce(expectations: Expectation[]): Expectation[] {
+  const remainingExpectations = expectations.filter(({ kind }) => kind !== 'duplicated' && kind !== 'read-aborted')
+  // A scenario needs at least one expectation, so they all stay if none would remain.
+  return remainingExpectations.length > 0 ? remainingExpectations : expectations
+}
 
 /** `catches` may be a list or a single text. */
 function readCatches(file: YamlFields): string[] {
@@ -282,15 +292,24 @@ function readFault(entry: YamlFields, declared: Declared): PlannedFault {
   requireFormat2(entry, declared.format, ['application', 'when'])
   const trigger = readTrigger(entry, declared)
   if (entry.has('application')) {
-    const application = entry.word('application', applicationFaults)
-    if (application === 'replace' && declared.format < 3)
-      entry.refuse('application', '"replace" needs "format: 3" at the top of the file.')
-    const hasDuration = application !== 'start' && application !== 'replace'
-    entry.only(['at', 'application', 'when', ...(trigger ? ['topic'] : []), ...(hasDuration ? ['for'] : [])])
+    const application = readApplicationFault(entry, declared, trigger)
     return { atMs, untilMs: atMs + entry.timeMs('for', 0), trigger, application }
   }
   const { fault, warning } = readClusterFault(entry)
-  // These two reads only check that the topic and the broker are declared.
+  assertTargetsDeclared(entry, fault, declared)
+  return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), trigger, fault, warning }
+}
+
+function readApplicationFault(entry: YamlFields, { format }: Declared, trigger: Trigger | undefined) {
+  const application = entry.word('application', applicationFaults)
+  if (application === 'replace' && format < 3) entry.refuse('application', '"replace" needs "format: 3" at the top of the file.')
+  const hasDuration = application !== 'start' && application !== 'replace'
+  entry.only(['at', 'application', 'when', ...(trigger ? ['topic'] : []), ...(hasDuration ? ['for'] : [])])
+  return application
+}
+
+/** Throws unless the scenario has the topic and the brokers that a cluster fault needs. */
+function assertTargetsDeclared(entry: YamlFields, fault: NormalizedFault['fault'], declared: Declared): void {
   if (fault.topic !== undefined) readTopicName(entry, 'topic', declared)
   if (fault.broker !== undefined) entry.whole('broker', 1, declared.brokers)
   if (fault.cut !== 'all' && fault.cut?.some(id => id < 1 || id > declared.brokers) === true)
@@ -298,7 +317,6 @@ function readFault(entry: YamlFields, declared: Declared): PlannedFault {
   const kind = kindOf(fault)
   if (declared.brokers === 1 && ['cut', 'follower', 'coordinator'].includes(kind))
     entry.refuse(kind, `"${kind}" needs a cluster with several brokers.`)
-  return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), trigger, fault, warning }
 }
 
 /** With `when`, a fault waits for a protocol event, such as the application's next commit. */
@@ -348,8 +366,8 @@ function readExpectation(entry: YamlFields, declared: Declared): Expectation {
       withinMs: entry.timeMs('within'),
     }
   const defaultTimes = declared.format === 1 || declared.guarantee === 'exactly-once' ? 'once' : 'at-least-once'
-  const isOnce = entry.word('times', ['once', 'at-least-once'], defaultTimes) === 'once'
-  return { kind: 'keys', ...readFlow(entry, 'keys', 'reach', declared), isOnce }
+  const isExactlyOnce = entry.word('times', ['once', 'at-least-once'], defaultTimes) === 'once'
+  return { kind: 'keys', ...readFlow(entry, 'keys', 'reach', declared), isExactlyOnce }
 }
 
 function readNeverExpectation(entry: YamlFields, declared: Declared): Expectation {

@@ -1,6 +1,6 @@
-// Runs one failure scenario in three phases. *Preparing* creates its topics. *Running* plays its *timeline*, which produces the input and
-// injects the faults, while the brokers record the clients' requests in a *journal* in shared memory. *Judging* reads the logs and the
-// journal (together the *evidence*), and gives each expectation a *verdict*: `met` (passed), `missed` (failed), `unknown` or `waiting`.
+// Runs one failure scenario. It creates the topics, and then plays the timeline, which produces the input and injects the faults.
+// Meanwhile, the brokers record the clients' requests in a journal in shared memory. Finally, each expectation is judged by that journal
+// and by the records in the logs.
 import { setTimeout as pause } from 'node:timers/promises'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
@@ -37,7 +37,7 @@ import { planFaults, ScenarioTimeline } from './timeline.ts'
 import { type RunEvidence, partitionKey, readRunEvidence, type TopicLog, type Offsets } from './verdicts/run-evidence.ts'
 import { applyTimeout, judge } from './verdicts/judge.ts'
 import { loadSampleEveryMs, OverloadDetector, sampleLoad } from './verdicts/overload.ts'
-import { type Evidence, inconclusive, type ScenarioVerdict, waiting } from './verdicts/verdict.ts'
+import { type Evidence, inconclusive, type ScenarioVerdict, waiting, hasFailed } from './verdicts/verdict.ts'
 
 export interface RunOptions {
   readonly name: string | null
@@ -123,7 +123,7 @@ export class ScenarioRun {
         : fault,
     )
     const expectations = scenario.expectations.map((expectation, index) => {
-      const { awaited: _, ...verdict } = this.overload.review(this.#verdicts?.[index] ?? this.#describeProgress(expectation))
+      const { pendingCount: _, ...verdict } = this.overload.review(this.#verdicts?.[index] ?? this.#describeProgress(expectation))
       return { title: describeExpectation(expectation), ...verdict }
     })
     const run = {
@@ -200,26 +200,14 @@ export class ScenarioRun {
     }
   }
 
-  /** Records are decoded only if their keys may not be enough to link outputs to inputs. */
+  /** Returns the decoder for the fields of a topic's records, or undefined if the verdicts don't need them. */
   #createFieldReaders(): (topic: string) => ScenarioFieldReader | undefined {
-    const { scenario, registry, loadSource } = this.#options
     const readersByTopic = new Map<string, ScenarioFieldReader>()
-    const findReader = (topic: string) => {
-      if (!readersByTopic.has(topic)) readersByTopic.set(topic, createScenarioFieldReader(topic, registry))
+    return topic => {
+      if (!needsDecoding(topic, this.#options)) return undefined
+      if (!readersByTopic.has(topic)) readersByTopic.set(topic, createScenarioFieldReader(topic, this.#options.registry))
       return readersByTopic.get(topic)
     }
-    // A run with a fixed input compares the content of all its outputs.
-    if (scenario.inputSize !== undefined) return findReader
-    // A feed generates the input of one topic. Unless it limits the number of `keys`, each record gets its own.
-    const hasUniqueKeys = scenario.feeds.length > 0 && scenario.feeds.every(it => 'poison' in it || it.keys === undefined)
-    const hasGeneratedInput = loadSource === undefined
-    // In version 1 of the scenario file, the records of a key are only counted, so keys may repeat.
-    const mayRepeatKeys = scenario.format === 1
-    const areKeysEnough = hasGeneratedInput && (hasUniqueKeys || mayRepeatKeys)
-    if (scenario.link === undefined && areKeysEnough) return () => undefined
-    // Otherwise, only the topics of expectations that compare an output (`to`) with an input (`from`) are decoded.
-    const topics = scenario.expectations.flatMap(it => ('from' in it ? [it.from, it.to] : []))
-    return topic => (topics.includes(topic) ? findReader(topic) : undefined)
   }
 
   /** Returns the application's result so far, or undefined unless the scenario compares one. */
@@ -243,49 +231,47 @@ export class ScenarioRun {
     startOffsets: Offsets,
     readJournal: () => RunEvidence,
   ): Promise<void> {
-    const { scenario, doubt, application } = this.#options
+    const { scenario, doubt } = this.#options
     const { expectations, timeoutMs } = scenario
     const findFieldReader = this.#createFieldReaders()
-    const endMs = Date.now()
-    const constantEvidence = {
-      endMs,
-      ends: await readAllEndOffsets(client),
+    const readAllLogs = () => readLogs({ client, signal: this.#abort.signal }, startOffsets, findFieldReader)
+    const timelineEvidence: TimelineEvidence = {
+      endMs: Date.now(),
+      endOffsets: await readAllEndOffsets(client),
       startMs: timeline.clock.startMs,
       disruptions: timeline.disruptions,
     }
-    let fewestAwaited = Number.POSITIVE_INFINITY
-    let lastProgressMs = endMs
+    const progress = new ProgressTracker(timelineEvidence.endMs)
     for (;;) {
-      const currentEvidence = {
-        ...constantEvidence,
-        nowMs: Date.now(),
-        isApplicationGone: application?.isRunning === false,
-        lags: this.#measures?.lags ?? new Map(),
-        history: readJournal(),
-        names: this.#journal.names(),
-        logs: await readLogs({ client, signal: this.#abort.signal }, startOffsets, findFieldReader),
-      }
-      const evidence: Evidence = { ...currentEvidence, result: await this.#observeResult(currentEvidence.logs) }
+      const evidence = await this.#collectEvidence(timelineEvidence, readJournal, readAllLogs)
       this.evidence = evidence
       // The inputs are read again, so that they include the input of every output in the evidence.
-      const comparesWithInputs = expectations.some(it => 'from' in it)
-      const logs = comparesWithInputs
-        ? await readLogs({ client, signal: this.#abort.signal }, startOffsets, findFieldReader)
-        : evidence.logs
+      const logs = expectations.some(it => 'from' in it) ? await readAllLogs() : evidence.logs
       const verdicts = expectations.map(it => judge(it, evidence, { ...scenario, logs, poison: timeline.poison }))
-      // The timeout restarts at any progress: fewer records are awaited than ever, the application is restarting, or its result has changed.
-      // A verdict's `awaited` is the number of records whose arrival could still change it.
-      const awaitedCount = verdicts.reduce((sum, it) => sum + (it.awaited ?? 0), 0)
-      if (awaitedCount < fewestAwaited || timeline.isRestarting) lastProgressMs = evidence.nowMs
-      lastProgressMs = Math.max(lastProgressMs, evidence.result?.changedMs ?? 0)
-      fewestAwaited = Math.min(fewestAwaited, awaitedCount)
-      const wait = { waitedMs: evidence.nowMs - endMs, idleMs: evidence.nowMs - lastProgressMs, timeoutMs }
-      this.#verdicts = verdicts
-        .map(it => applyTimeout(it, wait))
-        .map(it => (it.state === 'met' && doubt !== undefined ? { ...it, ...inconclusive(doubt) } : it))
+      progress.update(verdicts, evidence, timeline.isRestarting)
+      const wait = { waitedMs: evidence.nowMs - evidence.endMs, idleMs: evidence.nowMs - progress.lastProgressMs, timeoutMs }
+      this.#verdicts = verdicts.map(it => applyDoubt(applyTimeout(it, wait), doubt))
       if (this.#verdicts.every(it => it.state !== 'waiting')) return
       await pause(judgeEveryMs, undefined, { signal: this.#abort.signal })
     }
+  }
+
+  /** The journal is read before the logs, so that the logs contain every record that it shows as acknowledged. */
+  async #collectEvidence(
+    timelineEvidence: TimelineEvidence,
+    readJournal: () => RunEvidence,
+    readAllLogs: () => Promise<TopicLog[]>,
+  ): Promise<Evidence> {
+    const evidence = {
+      ...timelineEvidence,
+      nowMs: Date.now(),
+      isApplicationGone: this.#options.application?.isRunning === false,
+      lags: this.#measures?.lags ?? new Map(),
+      history: readJournal(),
+      names: this.#journal.names(),
+      logs: await readAllLogs(),
+    }
+    return { ...evidence, result: await this.#observeResult(evidence.logs) }
   }
 
   async #end(): Promise<void> {
@@ -294,11 +280,55 @@ export class ScenarioRun {
     await Promise.all([this.#tools.close(), this.#options.brokers.faults.keepJournal(undefined)])
     this.#verdicts = this.#options.scenario.expectations.map((_, index) => {
       const verdict = this.#verdicts?.[index]
-      if (verdict?.state === 'missed') return verdict
+      // A failure remains valid even if the run did not finish.
+      if (verdict !== undefined && hasFailed(verdict)) return verdict
       return verdict === undefined || this.failure !== undefined ? inconclusive('The run did not finish.') : verdict
     })
     this.#phase = 'ended'
   }
+}
+
+/** The evidence that is fixed once the timeline has ended. */
+type TimelineEvidence = Pick<Evidence, 'startMs' | 'endMs' | 'endOffsets' | 'disruptions'>
+
+/** Notes when the application last made progress after the end of the timeline. The scenario's timeout counts from then. */
+class ProgressTracker {
+  lastProgressMs: number
+  #lowestPendingCount = Number.POSITIVE_INFINITY
+
+  constructor(timelineEndMs: number) {
+    this.lastProgressMs = timelineEndMs
+  }
+
+  /** Progress means that fewer records are pending than ever, that the application is restarting, or that its result has changed. */
+  update(verdicts: readonly ScenarioVerdict[], { nowMs, result }: Evidence, isRestarting: boolean): void {
+    const pendingCount = verdicts.reduce((sum, it) => sum + (it.pendingCount ?? 0), 0)
+    const isProgressing = pendingCount < this.#lowestPendingCount || isRestarting
+    this.lastProgressMs = Math.max(isProgressing ? nowMs : this.lastProgressMs, result?.changedMs ?? 0)
+    this.#lowestPendingCount = Math.min(this.#lowestPendingCount, pendingCount)
+  }
+}
+
+/** A pass (`met`) proves nothing if the faults may have had too little effect. */
+const applyDoubt = (verdict: ScenarioVerdict, doubt: string | undefined): ScenarioVerdict =>
+  verdict.state === 'met' && doubt !== undefined ? { ...verdict, ...inconclusive(doubt) } : verdict
+
+function needsDecoding(topic: string, options: RunOptions): boolean {
+  const { inputSize, link, expectations } = options.scenario
+  // A run with a fixed input compares the content of all its outputs.
+  if (inputSize !== undefined) return true
+  if (link === undefined && canMatchByKey(options)) return false
+  return expectations.some(it => 'from' in it && (it.from === topic || it.to === topic))
+}
+
+/** Whether the keys alone show which output record belongs to which input record. */
+function canMatchByKey({ scenario: { format, feeds }, loadSource }: RunOptions): boolean {
+  // The user's own records may have any keys.
+  if (loadSource !== undefined) return false
+  // In format 1 of the scenario file, the records of a key are only counted, so keys may repeat.
+  if (format === 1) return true
+  // A feed gives each record its own key, unless it limits the number of `keys`.
+  return feeds.length > 0 && feeds.every(it => 'poison' in it || it.keys === undefined)
 }
 
 /** Creates a client whose client id is exempt from faults. */

@@ -97,18 +97,18 @@ interface Flow {
   readonly from: string
   readonly to: string
   /** Inputs without an output are left out, because the application filters or routes them. */
-  readonly isPartial?: boolean
+  readonly mayDropInputs?: boolean
 }
 
 /** The expectations that a run with a baseline adds. `topics` are the output topics, and no `input` means a pure producer. */
 type ResultExpectation = { readonly input: string | undefined; readonly topics: readonly string[] | undefined } & (
   | { readonly kind: 'baseline' }
-  | { readonly kind: 'result'; readonly isOnce: boolean; readonly parts: readonly ExpectedPart[] }
+  | { readonly kind: 'result'; readonly isExactlyOnce: boolean; readonly parts: readonly ExpectedPart[] }
 )
 
 /** An expectation that compares the records of an output topic with those of an input topic. */
 export type FlowExpectation =
-  | (Flow & { readonly kind: 'keys'; readonly isOnce: boolean })
+  | (Flow & { readonly kind: 'keys'; readonly isExactlyOnce: boolean })
   | (Flow & { readonly kind: 'reordered' | 'read-aborted' })
   | (Flow & { readonly kind: 'committed-early'; readonly group: string })
 
@@ -133,9 +133,9 @@ export function describeExpectation(it: Expectation): string {
     case 'baseline':
       return 'The application has a stable result without faults'
     case 'result':
-      return it.isOnce ? 'The result equals the baseline' : 'Nothing of the baseline is missing from the result'
+      return it.isExactlyOnce ? 'The result equals the baseline' : 'Nothing of the baseline is missing from the result'
     case 'keys':
-      return `Every record of ${it.from} reaches ${it.to} ${it.isOnce ? 'once' : 'at least once'}`
+      return `Every record of ${it.from} reaches ${it.to} ${it.isExactlyOnce ? 'once' : 'at least once'}`
     case 'reordered':
       return `The records of each key reach ${it.to} in order`
     case 'committed-early':

@@ -25,8 +25,8 @@ export interface Setting {
   readonly isContainer?: boolean
   /** The title of an ini section that groups settings instead of naming a cluster, such as `sasl`. It acts as a prefix of the name. */
   readonly subject?: string
-  /** Only in properties and variables: an empty object that is shared by settings with no empty line or comment between them. */
-  readonly paragraph?: object
+  /** Only in properties and variables: equal for settings with no empty line or comment between them. */
+  readonly paragraphId?: symbol
   /** Only in properties: true if no equals sign follows the name. Java accepts such a line, but it may also be arbitrary text. */
   readonly isBare?: boolean
   /** True for an argument of a command that is never applied, although its name may be known. */
@@ -35,6 +35,9 @@ export interface Setting {
 
 /** Whether a setting is in a Spring profile or in a named section of an ini file. */
 export const isInProfile = ({ section }: Setting): boolean => section?.startsWith('[') === true
+
+/** Whether a setting comes from a properties file or a list of variables, the only formats that have paragraphs. */
+export const isPropertyOrVariable = ({ paragraphId }: Setting): boolean => paragraphId !== undefined
 
 /** The settings of a pasted text, and the format that they were found in. */
 export interface SettingsText {
@@ -70,6 +73,16 @@ export interface NamedFile {
   keyPassword?: string
 }
 
+export interface RegistryLoginOptions {
+  /** The values of `basic.auth.credentials.source` and `bearer.auth.credentials.source`. */
+  basicSource?: string
+  bearerSource?: string
+  tokenUrl?: string
+  clientId?: string
+  clientSecret?: string
+  scope?: string
+}
+
 /** The settings that were recognized so far. */
 export interface ConnectionDraft {
   bootstrap?: readonly string[]
@@ -80,6 +93,8 @@ export interface ConnectionDraft {
   readonly oauth: Changeable<OauthSettings>
   /** OAuth options by name. Their meaning depends on each other and on the brokers, so they are resolved last. */
   readonly oauthOptions: Map<string, string>
+  /** The Java class that the text names as its SASL callback handler, unless it is Amazon's. */
+  callbackHandlerClass?: string
   readonly aws: Changeable<AwsSettings>
   readonly kerberos: Changeable<KerberosSettings> & {
     /** The principal from librdkafka's settings or a kinit command. It is used only if there is also a keytab. */
@@ -105,8 +120,8 @@ export interface ConnectionDraft {
     registryClientSecret?: string
   }
   readonly registry: Changeable<PastedConnection['registry']>
-  /** The registry's login options by name. They may refer to the login at the brokers, so they are resolved last. */
-  readonly registryOptions: Map<string, string>
+  /** The registry's login options. They may refer to the login at the brokers, so they are resolved last. */
+  readonly registryOptions: RegistryLoginOptions
   readonly trustStore: NamedFile
   readonly tokenTrustStore: NamedFile
   readonly keyStore: NamedFile
@@ -130,7 +145,7 @@ export const createDraft = (): ConnectionDraft => ({
   kerberos: {},
   secrets: {},
   registry: {},
-  registryOptions: new Map(),
+  registryOptions: {},
   trustStore: {},
   keyStore: {},
   caFile: {},

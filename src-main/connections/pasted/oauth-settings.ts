@@ -95,9 +95,7 @@ async function resolveTokenSource(draft: ConnectionDraft, host: string): Promise
 
 /** An application's own callback class cannot be run here, so it is a problem unless a cloud login replaces it. */
 function checkCallbackHandler(draft: ConnectionDraft): void {
-  const { oauth, oauthOptions, problems } = draft
-  // The SASL handlers store the value of `sasl.login.callback.handler.class` under this name.
-  const handler = oauthOptions.get('callback.handler')
+  const { oauth, callbackHandlerClass: handler, problems } = draft
   if (handler === undefined || standardCallbackClass.test(handler)) return
   const usesCloudCli = oauth.method === 'az' || oauth.method === 'gcloud'
   const usesAzureEndpoint = hasAzureOptions(draft) && Boolean(oauth.tokenUrl)
@@ -232,37 +230,51 @@ function resolveAzureImds({ oauth, oauthOptions: options, problems }: Connection
  * often use a callback class of their own for these clouds.
  */
 function resolveCloud(draft: ConnectionDraft, host: string): void {
-  const { security, oauth, oauthOptions: options } = draft
+  const { security, oauth, callbackHandlerClass: handler = '' } = draft
   if (security.mechanism !== 'OAUTHBEARER') return
-  const handler = options.get('callback.handler') ?? ''
   if (isGoogleKafkaHost(host) || handler.endsWith('.GcpLoginCallbackHandler')) oauth.method = 'gcloud'
   else if (eventHubsAuthority(host) !== undefined || /\.(AzureEntraLogin|KafkaOAuth2Authenticate)CallbackHandler$/.test(handler))
     resolveAzure(draft, host)
 }
 
 /** Prefers a client secret to a managed identity, and falls back on the Azure CLI. */
-function resolveAzure({ security, secrets, oauth, oauthOptions: options, problems }: ConnectionDraft, host: string): void {
-  const clientId = options.get('azure.credential.client.id')
+function resolveAzure(draft: ConnectionDraft, host: string): void {
+  const { oauthOptions: options } = draft
   const secret = options.get('azure.credential.client.secret')
-  const tenant = options.get('azure.profile.tenant.id')
+  const enablesManagedIdentity = options.get('azure.credential.managed.identity.enabled')?.toLowerCase() === 'true'
+  const isEventHubsHost = eventHubsAuthority(host) !== undefined
+  if (secret !== undefined) applyAzureSecret(draft, host, secret)
+  else if (enablesManagedIdentity && isEventHubsHost) applyManagedIdentity(draft, host)
+  else applyAzureCli(draft)
+}
+
+function applyAzureSecret(
+  { security, secrets, oauth, oauthOptions, problems }: ConnectionDraft,
+  host: string,
+  secret: string,
+): void {
+  const clientId = oauthOptions.get('azure.credential.client.id')
+  const tenant = oauthOptions.get('azure.profile.tenant.id')
   const authority = eventHubsAuthority(host)
-  const usesManagedIdentity = options.get('azure.credential.managed.identity.enabled')?.toLowerCase() === 'true'
-  if (secret !== undefined) {
-    if (clientId === undefined || tenant === undefined || authority === undefined) {
-      problems.push('An Azure client secret also needs the client id, the tenant id and the address of the Event Hubs namespace.')
-      return
-    }
-    security.username = clientId
-    secrets.password = secret
-    oauth.tokenUrl = `https://${authority}/${encodeURIComponent(tenant)}/oauth2/v2.0/token`
-    oauth.scope = `https://${host}/.default`
-  } else if (usesManagedIdentity && authority !== undefined) {
-    const query = { 'api-version': '2018-02-01', resource: `https://${host}`, ...(clientId ? { client_id: clientId } : {}) }
-    oauth.method = 'managed-identity'
-    oauth.tokenUrl = `${imdsUrl}?${new URLSearchParams(query)}`
-  } else {
-    oauth.method = 'az'
-    if (options.has('azure.credential.client.certificate.path'))
-      problems.push('The client certificate is not used directly: pass it to “az login”, and get the token from the Azure CLI.')
+  if (clientId === undefined || tenant === undefined || authority === undefined) {
+    problems.push('An Azure client secret also needs the client id, the tenant id and the address of the Event Hubs namespace.')
+    return
   }
+  security.username = clientId
+  secrets.password = secret
+  oauth.tokenUrl = `https://${authority}/${encodeURIComponent(tenant)}/oauth2/v2.0/token`
+  oauth.scope = `https://${host}/.default`
+}
+
+function applyManagedIdentity({ oauth, oauthOptions }: ConnectionDraft, host: string): void {
+  const clientId = oauthOptions.get('azure.credential.client.id')
+  const query = { 'api-version': '2018-02-01', resource: `https://${host}`, ...(clientId ? { client_id: clientId } : {}) }
+  oauth.method = 'managed-identity'
+  oauth.tokenUrl = `${imdsUrl}?${new URLSearchParams(query)}`
+}
+
+function applyAzureCli({ oauth, oauthOptions, problems }: ConnectionDraft): void {
+  oauth.method = 'az'
+  if (oauthOptions.has('azure.credential.client.certificate.path'))
+    problems.push('The client certificate is not used directly: pass it to “az login”, and get the token from the Azure CLI.')
 }

@@ -7,13 +7,14 @@
 import type { KerberosSettings } from '../../contract/views/app.ts'
 import type { PastedConnection, SettingSource } from '../../contract/views/pasted.ts'
 import { tidyPem } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
-import { type ConnectionDraft, createDraft, type Setting } from './connection-draft.ts'
+import { type ConnectionDraft, createDraft, isPropertyOrVariable, type Setting } from './connection-draft.ts'
 import { readSettingsText } from './formats/settings-text.ts'
 import { readJaasFile } from './java-options.ts'
 import { resolveKerberos } from './kerberos-settings.ts'
 import { resolveOauth } from './oauth-settings.ts'
 import { resolveRegistryLogin } from './registry-settings.ts'
-import { type PastedClusterSettings, separateRepeatedAddresses, splitByCluster } from './cluster-settings.ts'
+import { type PastedClusterSettings, splitByCluster } from './cluster-settings.ts'
+import { separateRepeatedAddresses } from './repeated-addresses.ts'
 import { removeConflicts } from './setting-conflicts.ts'
 import { describeSetting, isJavaProperty, type KnownSetting, lookUpSetting } from './setting-names.ts'
 import { findUnreadable, isPublic, runsIntoSecret } from './preview-secrets.ts'
@@ -26,12 +27,9 @@ import { checkTlsHints, findUnusedTls, inferProtocol } from './security-protocol
 
 /** In a properties file or a list of variables, the last value of a name wins. */
 function removeOverridden(settings: readonly Setting[]): readonly Setting[] {
-  const lastSettingByKey = new Map<string | Setting, Setting>()
-  for (const setting of settings) {
-    // Only the readers of these two formats set `paragraph`.
-    const isPropertyOrVariable = setting.paragraph !== undefined
-    // Any other setting is its own key, so that it is never replaced.
-    const key = isPropertyOrVariable ? `${setting.section} ${setting.subject} ${setting.name}` : setting
+  const lastSettingByKey = new Map<string | number, Setting>()
+  for (const [index, setting] of settings.entries()) {
+    const key = isPropertyOrVariable(setting) ? `${setting.section} ${setting.subject} ${setting.name}` : index
     lastSettingByKey.set(key, setting)
   }
   return [...lastSettingByKey.values()]

@@ -2,7 +2,7 @@
 // value in the draft of the connection. `resolveRegistryLogin` then completes the login from its credentials source.
 // Example: with `basic.auth.credentials.source=SASL_INHERIT`, the registry gets the user and password of the brokers.
 import { addressInUrl } from '../registry/client.ts'
-import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
+import { type ConnectionDraft, type RegistryLoginOptions, type SettingHandler, storing } from './connection-draft.ts'
 
 const applyUserInfo: SettingHandler = (value, { registry, secrets }, { name }) => {
   const colonIndex = value.indexOf(':')
@@ -14,10 +14,10 @@ const applyUserInfo: SettingHandler = (value, { registry, secrets }, { name }) =
 }
 
 const storeUrl = storing(({ registry }, value) => (registry.url = value))
-const storeOption = (name: string): SettingHandler =>
+const storeOption = (name: keyof RegistryLoginOptions): SettingHandler =>
   storing(({ registryOptions }, value) => {
     // Java prints unset properties as null.
-    if (value !== '' && value !== 'null') registryOptions.set(name, value)
+    if (value !== '' && value !== 'null') registryOptions[name] = value
   })
 const storeUser = storing(({ registry }, value) => (registry.username = value))
 const storePassword = storing(({ secrets }, value) => (secrets.registryPassword = value))
@@ -26,8 +26,8 @@ export const registrySettings: Readonly<Record<string, SettingHandler>> = {
   'schema.registry.url': storeUrl,
   'schema.registry': storeUrl,
   'basic.auth.user.info': applyUserInfo,
-  'basic.auth.credentials.source': storeOption('basic'),
-  'bearer.auth.credentials.source': storeOption('bearer'),
+  'basic.auth.credentials.source': storeOption('basicSource'),
+  'bearer.auth.credentials.source': storeOption('bearerSource'),
   'bearer.auth.issuer.endpoint.url': storeOption('tokenUrl'),
   'bearer.auth.client.id': storeOption('clientId'),
   'bearer.auth.client.secret': storeOption('clientSecret'),
@@ -64,9 +64,9 @@ const fromSaslPassword: CredentialsSource = ({ registry, security: { mechanism, 
 /** Uses an OAuth token endpoint. As in Confluent's client, the registry's own options take precedence over inherited ones. */
 function fromEndpoint(
   draft: ConnectionDraft,
-  inheritedOptions: Readonly<Record<string, string | null | undefined>> = {},
+  inheritedOptions: { readonly [Name in keyof RegistryLoginOptions]?: string | null | undefined } = {},
 ): string | undefined {
-  const getOption = (name: string) => draft.registryOptions.get(name) ?? inheritedOptions[name] ?? null
+  const getOption = (name: keyof RegistryLoginOptions) => draft.registryOptions[name] ?? inheritedOptions[name] ?? null
   const tokenUrl = getOption('tokenUrl')
   const clientId = getOption('clientId')
   const secret = getOption('clientSecret')
@@ -78,7 +78,9 @@ function fromEndpoint(
 
 const fromSaslEndpoint: CredentialsSource = draft => {
   const { security, secrets, oauth, registry } = draft
-  if (security.mechanism !== 'OAUTHBEARER' || oauth.method !== undefined) return 'needs OAUTHBEARER with a client id and secret'
+  // Client credentials are the default method.
+  const usesClientCredentials = security.mechanism === 'OAUTHBEARER' && oauth.method === undefined
+  if (!usesClientCredentials) return 'needs OAUTHBEARER with a client id and secret'
   registry.identityPool ??= oauth.extensions?.['identityPoolId']
   return fromEndpoint(draft, {
     tokenUrl: oauth.tokenUrl,
@@ -101,14 +103,20 @@ const credentialsSources: ReadonlyMap<string, CredentialsSource> = new Map([
   ['bearer SASL_OAUTHBEARER_INHERIT', fromSaslEndpoint],
 ])
 
-/** Applies the `credentials.source` of Confluent's clients. Without one, the settings that are present decide. */
+/** Without a `credentials.source`, any OAuth option implies bearer authentication. Otherwise the URL may contain a user. */
+function chooseSource({ basicSource, bearerSource, ...oauthOptions }: RegistryLoginOptions): {
+  kind: 'basic' | 'bearer'
+  source: string
+} {
+  if (bearerSource !== undefined) return { kind: 'bearer', source: bearerSource.toUpperCase() }
+  if (basicSource !== undefined) return { kind: 'basic', source: basicSource.toUpperCase() }
+  return Object.keys(oauthOptions).length > 0 ? { kind: 'bearer', source: 'OAUTHBEARER' } : { kind: 'basic', source: 'URL' }
+}
+
+/** Applies the `credentials.source` of Confluent's clients. */
 export function resolveRegistryLogin(draft: ConnectionDraft): void {
-  const { registryOptions: options, registry, warnings } = draft
-  // `basic` and `bearer` hold the two `credentials.source` settings. All other stored options are for bearer authentication.
-  const hasOnlyBearerOptions = options.size > 0 && !options.has('basic')
-  const kind = options.has('bearer') || hasOnlyBearerOptions ? 'bearer' : 'basic'
-  const defaultSource = kind === 'bearer' ? 'OAUTHBEARER' : 'URL'
-  const source = options.get(kind)?.toUpperCase() ?? defaultSource
+  const { registryOptions, registry, warnings } = draft
+  const { kind, source } = chooseSource(registryOptions)
   const resolve = credentialsSources.get(`${kind} ${source}`)
   const problem = resolve === undefined ? 'is not supported' : resolve(draft)
   if (problem !== undefined)

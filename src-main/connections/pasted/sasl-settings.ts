@@ -125,9 +125,9 @@ const loginModuleHandlers: Readonly<Record<string, LoginModuleHandler>> = {
   Krb5LoginModule: applyKerberosModule,
 }
 
-const applyCallbackHandler: SettingHandler = (value, { security, oauthOptions }) => {
-  if (/\.IAM(Client|OAuthBearerLogin)CallbackHandler$/.test(value)) security.mechanism = 'AWS_MSK_IAM'
-  else if (value !== '') oauthOptions.set('callback.handler', value)
+const applyCallbackHandler: SettingHandler = (value, draft) => {
+  if (/\.IAM(Client|OAuthBearerLogin)CallbackHandler$/.test(value)) draft.security.mechanism = 'AWS_MSK_IAM'
+  else if (value !== '') draft.callbackHandlerClass = value
   return undefined
 }
 

@@ -19,13 +19,13 @@ export function findKafkaAnchors(knownSettings: readonly KnownSetting[], allSett
   const addresses = clientSettings.filter(it => it.kind === 'address')
   const kafkaSettings = clientSettings.filter(isKafkaSetting)
   const kafkaHosts = kafkaSettings.filter(it => it.knownName === 'host')
-  // For example `spring.kafka.sasl.mechanism`, but not `audit.kafka.sasl.mechanism`, whose owner is `audit`.
-  const kafkaSettingsWithoutOwner = kafkaSettings.filter(it => locate(it).owner.length === 0)
+  // For example `spring.kafka.sasl.mechanism`, but not `audit.kafka.sasl.mechanism`, which names the service `audit`.
+  const kafkaSettingsWithoutService = kafkaSettings.filter(it => locate(it).servicePath.length === 0)
   // Names without a prefix, such as `host` and `password`, are Kafka's only if nothing in the text suggests several services.
   const isOneService = allSettings.every(it => it.section === allSettings[0]?.section && !mentionsKafka(it))
   const unprefixedSettings = isOneService ? clientSettings.filter(({ prefix }) => prefix.every(word => word === 'default')) : []
 
-  const candidatesByPreference = [addresses, kafkaHosts, kafkaSettingsWithoutOwner, kafkaSettings, unprefixedSettings]
+  const candidatesByPreference = [addresses, kafkaHosts, kafkaSettingsWithoutService, kafkaSettings, unprefixedSettings]
   return toAnchors(candidatesByPreference.find(candidates => candidates.length > 0) ?? [])
 }
 

@@ -1,16 +1,13 @@
-// Decides whether a pasted setting belongs to a Kafka address, or to another service of the same application. Terms:
-// - The prefix is the part of a name before its known ending: `spring.mail` in `spring.mail.password`.
-// - The owner is the prefix without words that name no service, such as `spring`, and without `kafka`. Here it is `mail`.
-// - A name is Kafka-specific, like `sasl.mechanism` and `kafka.password`, or else generic, like `password`.
-// Example: the address `events.bootstrap.servers` has the owner `events`. `events.password` and `sasl.mechanism` belong to it.
-// `mail.password` and a plain `password` do not. `events.db.password` does not either, but is nested in it.
+// Decides whether a pasted setting belongs to a Kafka address, or to another service of the same application, by the prefix of its name.
+// Example: `events.password` and `sasl.mechanism` belong to the address `events.bootstrap.servers`. `mail.password` and a plain `password`
+// do not. `events.db.password` does not either, but is nested in it.
 import { isInProfile, type Setting } from './connection-draft.ts'
 import { isJavaProperty, type KnownSetting, lookUpSetting } from './setting-names.ts'
 
 export interface SettingLocation {
   readonly setting: Setting
-  /** The words of the prefix that say whose setting this is, such as `smtp` or `prod`. */
-  readonly owner: readonly string[]
+  /** The words of the prefix that name a service: `mail` in `spring.mail.password`. Empty for `spring.kafka.password`. */
+  readonly servicePath: readonly string[]
   /** True if the name has Kafka's prefix, or only Kafka's clients use it. Any other name, such as `password`, is generic. */
   readonly isKafkaSpecific: boolean
   /** True for `KAFKA_USER`, but not for `sasl.username`. */
@@ -37,7 +34,7 @@ const unmistakableName = /^(?:security\.protocol|sasl\.jaas\.config)$/
 export const startsWith = (path: readonly string[], start: readonly string[]): boolean =>
   start.every((part, index) => path[index] === part)
 
-/** Locates a setting by its prefix alone, so it also works for a setting whose name is unknown. */
+/** Locates a setting by its prefix alone, such as `spring.mail` in `spring.mail.password`. This also works for an unknown name. */
 export function locateByPrefix(setting: Setting, prefix: readonly string[]): SettingLocation {
   const dottedPrefix = prefix.join('.')
   const words = removeGroupingWords(dottedPrefix)
@@ -45,7 +42,7 @@ export function locateByPrefix(setting: Setting, prefix: readonly string[]): Set
   const prefixEndsWithSasl = /\bsasl$/.test(dottedPrefix)
   return {
     setting,
-    owner: words.filter(word => !kafkaWord.test(word)),
+    servicePath: words.filter(word => !kafkaWord.test(word)),
     isKafkaSpecific: hasKafkaPrefix || prefixEndsWithSasl,
     hasKafkaPrefix,
   }
@@ -70,8 +67,8 @@ function removeGroupingWords(dottedPrefix: string): string[] {
 
 /** True if a setting is recognisably Kafka's even without an address next to it. */
 export function isKafkaSetting(knownSetting: KnownSetting): boolean {
-  const { owner, isKafkaSpecific, hasKafkaPrefix } = locate(knownSetting)
-  return hasKafkaPrefix || (isKafkaSpecific && owner.length === 0) || unmistakableName.test(knownSetting.knownName)
+  const { servicePath, isKafkaSpecific, hasKafkaPrefix } = locate(knownSetting)
+  return hasKafkaPrefix || (isKafkaSpecific && servicePath.length === 0) || unmistakableName.test(knownSetting.knownName)
 }
 
 /**
@@ -84,26 +81,26 @@ export function isHiddenFrom(setting: Setting, other: Setting): boolean {
 }
 
 /**
- * True if the setting applies to the address. A Kafka-specific name may have the address's owner or a shorter one, so a plain
+ * True if the setting applies to the address. A Kafka-specific name may omit the address's service or its end, so a plain
  * `sasl.mechanism` applies to `events.bootstrap.servers`. A generic name must be right next to the address.
  */
 export function belongsTo(location: SettingLocation, address: SettingLocation): boolean {
   if (isHiddenFrom(location.setting, address.setting)) return false
-  const hasSameOrShorterOwner = startsWith(address.owner, location.owner)
-  if (!hasSameOrShorterOwner) return false
+  const hasSameOrBroaderService = startsWith(address.servicePath, location.servicePath)
+  if (!hasSameOrBroaderService) return false
   return location.isKafkaSpecific || isNextTo(location, address)
 }
 
-/** True if a generic setting, whose owner is already known to be a start of the address's owner, is right next to the address. */
-function isNextTo({ setting, owner }: SettingLocation, address: SettingLocation): boolean {
+/** True if a generic setting, whose service path is known to be a start of the address's, is right next to the address. */
+function isNextTo({ setting, servicePath }: SettingLocation, address: SettingLocation): boolean {
   // Beside `KAFKA_BROKERS`, Kafka's password would be `KAFKA_PASSWORD`, so a plain `PASSWORD` is that of another service.
   if (address.hasKafkaPrefix) return false
-  const hasSameOwner = owner.length === address.owner.length
+  const hasSameService = servicePath.length === address.servicePath.length
   const isInSameSection = setting.section === address.setting.section
-  if (!hasSameOwner || !isInSameSection) return false
-  const sharesNamedOwner = owner.length > 0
-  if (sharesNamedOwner) return true
-  // Neither has an owner, so their full prefixes decide: `CLIENT_PASSWORD` belongs to `CLIENT_BROKERS`, but not to `BROKERS`.
+  if (!hasSameService || !isInSameSection) return false
+  const sharesNamedService = servicePath.length > 0
+  if (sharesNamedService) return true
+  // Neither names a service, so their full prefixes decide: `CLIENT_PASSWORD` belongs to `CLIENT_BROKERS`, but not to `BROKERS`.
   const addressPrefix = findPrefix(address.setting)
   return startsWith(addressPrefix, findPrefix(setting))
 }
@@ -111,18 +108,18 @@ function isNextTo({ setting, owner }: SettingLocation, address: SettingLocation)
 const findPrefix = (setting: Setting): readonly string[] => lookUpSetting(setting)?.prefix ?? []
 
 /**
- * True if the setting's owner starts with the address's owner, as with `events.db.password` and `events.bootstrap.servers`. Such a
+ * True if the setting's service path starts with the address's, as with `events.db.password` and `events.bootstrap.servers`. Such a
  * setting may be Kafka's or another service's, so it is reported but not applied.
  */
 export function isNestedIn(location: SettingLocation, address: SettingLocation): boolean {
   if (isHiddenFrom(location.setting, address.setting)) return false
   if (location.hasKafkaPrefix) {
-    // The last word of the address's owner is ignored, because it may be part of the name, like `seed` in `kafka.seed_brokers`.
-    const ownerWithoutLastWord = address.owner.slice(0, -1)
-    return startsWith(location.owner, ownerWithoutLastWord)
+    // The last word of the address's service path is ignored, because it may be part of the name, like `seed` in `kafka.seed_brokers`.
+    const pathWithoutLastWord = address.servicePath.slice(0, -1)
+    return startsWith(location.servicePath, pathWithoutLastWord)
   }
   // A setting without `kafka` in its prefix can only be nested in an address like `events.brokers`, which has none either.
-  const addressHasOnlyOwner = !address.hasKafkaPrefix && address.owner.length > 0
+  const addressNamesOnlyService = !address.hasKafkaPrefix && address.servicePath.length > 0
   const isInSameSection = location.setting.section === address.setting.section
-  return addressHasOnlyOwner && isInSameSection && startsWith(location.owner, address.owner)
+  return addressNamesOnlyService && isInSameSection && startsWith(location.servicePath, address.servicePath)
 }

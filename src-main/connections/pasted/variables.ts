@@ -68,26 +68,29 @@ class ReferenceResolver {
     this.#substitutions += 1
     if (this.#substitutions > substitutionsMax) return undefined
     // In Java properties or between single quotes, `$NAME` without braces is plain text.
-    const isPlainText = bare !== undefined && chain.at(-1)?.isVerbatim === true
-    if (isPlainText) return undefined
+    if (bare !== undefined && chain.at(-1)?.isVerbatim === true) return undefined
     const hasPlainColon = operator === ''
     if (hasPlainColon && isSecretProvider(name, fallback ?? '', this.#setting)) return undefined
+    // In `${NAME:?text}`, the text is an error message.
+    const defaultValue = operator === '?' ? undefined : fallback
+    return this.#lookUp(name, defaultValue, chain)
+  }
 
+  #lookUp(name: string, defaultValue: string | undefined, chain: readonly Setting[]): string | undefined {
     const candidates = this.#definitions.get(toRelaxedName(name)) ?? []
     if (candidates.length > substitutionsMax) return undefined
     // Unlike a dotted name, a variable's name must match exactly. A setting in the chain would be a circular reference.
     const matchingSettings = candidates.filter(it => !chain.includes(it) && (name.includes('.') || it.name === name))
     const [definition, ...otherDefinitions] = selectVisible(matchingSettings, this.#setting)
-    if (definition !== undefined) {
-      const isAmbiguous = otherDefinitions.some(it => it.value !== definition.value)
-      return definition.isExpression || isAmbiguous ? undefined : this.expand(definition.value, [...chain, definition])
-    }
-    const isErrorMessage = operator === '?'
-    if (fallback === undefined || isErrorMessage) return undefined
-    // Micronaut quotes defaults with backticks.
-    return this.expand(fallback.replace(/^`(?<content>.*)`$/, '$<content>'), chain)
+    if (definition === undefined)
+      return defaultValue === undefined ? undefined : this.expand(removeBackticks(defaultValue), chain)
+    const isAmbiguous = otherDefinitions.some(it => it.value !== definition.value)
+    return definition.isExpression || isAmbiguous ? undefined : this.expand(definition.value, [...chain, definition])
   }
 }
+
+/** Micronaut quotes defaults with backticks. */
+const removeBackticks = (text: string): string => text.replace(/^`(?<content>.*)`$/, '$<content>')
 
 const commonProvider = /^(?:file|dir|directory|env|vault|sm|secrets?)$/
 

@@ -106,18 +106,21 @@ export async function readByEitherId(
   usualKind: ApicurioIdKind,
   subject: string,
 ): Promise<RegisteredSchema> {
-  const kinds = [usualKind, usualKind === 'content-id' ? 'global-id' : 'content-id'] as const
-  const results = await Promise.allSettled(kinds.map(async idKind => ({ ...(await read(idKind)), idKind })))
-  const [usualResult] = results
-  const usualKindError: unknown = usualResult?.status === 'rejected' ? usualResult.reason : undefined
-  const foundSchemas = results.flatMap(it => (it.status === 'fulfilled' ? [it.value] : []))
-  const subjectSchemas = foundSchemas.filter(it => it.registeredAs?.subject === subject)
-  const [bestSchema, rival] = subjectSchemas.length > 0 ? subjectSchemas : foundSchemas
+  const readAs = async (idKind: ApicurioIdKind): Promise<RegisteredSchema> => ({ ...(await read(idKind)), idKind })
+  const otherKind = usualKind === 'content-id' ? 'global-id' : 'content-id'
+  const [usualResult, otherResult] = await Promise.allSettled([readAs(usualKind), readAs(otherKind)])
+  const usualSchema = usualResult.status === 'fulfilled' ? usualResult.value : undefined
+  const otherSchema = otherResult.status === 'fulfilled' ? otherResult.value : undefined
+  const [subjectSchema, secondSubjectSchema] = [usualSchema, otherSchema].filter(it => it?.registeredAs?.subject === subject)
+  if (subjectSchema !== undefined) return withRival(subjectSchema, secondSubjectSchema)
+  if (usualResult.status === 'fulfilled') return withRival(usualResult.value, otherSchema)
   // If the usual kind may exist but could not be read, a schema of another subject may be the wrong one.
-  const hasLookupFailed = usualKindError !== undefined && !isMissing(usualKindError)
-  if (bestSchema === undefined || (hasLookupFailed && subjectSchemas.length === 0)) throw usualKindError
-  return rival === undefined || rival.schema === bestSchema.schema ? bestSchema : { ...bestSchema, rival }
+  if (otherSchema !== undefined && isMissing(usualResult.reason)) return otherSchema
+  throw usualResult.reason
 }
+
+const withRival = (chosen: RegisteredSchema, rival: RegisteredSchema | undefined): RegisteredSchema =>
+  rival === undefined || rival.schema === chosen.schema ? chosen : { ...chosen, rival }
 
 const isMissing = (error: unknown): boolean => error instanceof HttpError && error.kind === 'missing'
 

@@ -10,7 +10,7 @@ const failuresMax = 10_000
 /** The time after which an unknown id is requested again, because its schema may have been registered since. */
 const missingForMs = 10_000
 /** The time after which a schema that failed to load for any other reason is requested again. */
-const refusedForMs = 30_000
+const failedForMs = 30_000
 /** The time after which the latest version of a subject is requested again. */
 const latestForMs = 10_000
 /** The initial backoff when a registry does not respond. It doubles, up to the maximum, until the registry responds. */
@@ -44,22 +44,23 @@ export function schemaStore(read: (key: SchemaKey) => Promise<RegisteredSchema>,
     if (outage === undefined) return outageMinMs
     return isInOutage() ? outage.backoffMs : Math.min(outageMaxMs, outage.backoffMs * 2)
   }
-  const recordFailure = (key: SchemaKey, error: unknown) => {
-    const kind = error instanceof HttpError ? error.kind : undefined
-    // An error that is not an HttpError means that the registry has returned the schema, but it could not be parsed.
-    const problem = { problem: (error as Error).message, isRegistered: kind === undefined }
-    if (kind === 'outage') {
-      const backoffMs = nextBackoffMs()
-      outage = { problem, untilMs: nowMs() + backoffMs, backoffMs }
-      return
-    }
+  const recordOutage = (problem: SchemaProblem) => {
+    const backoffMs = nextBackoffMs()
+    outage = { problem, untilMs: nowMs() + backoffMs, backoffMs }
+  }
+  const cacheFailure = (key: SchemaKey, result: CacheEntry['result'], lifetimeMs: number) => {
     schemas.delete(key)
-    if (kind !== undefined) budgets.spend(stripSchemaId(key))
-    const entry: CacheEntry =
-      kind === 'missing'
-        ? { result: 'missing', untilMs: nowMs() + missingForMs }
-        : { result: problem, untilMs: nowMs() + refusedForMs }
-    setNewest(failures, key, entry, failuresMax)
+    setNewest(failures, key, { result, untilMs: nowMs() + lifetimeMs }, failuresMax)
+  }
+  const recordFailure = (key: SchemaKey, error: unknown): void => {
+    const { message } = error as Error
+    // An error that is not an HttpError means that the registry has returned the schema, but it could not be parsed.
+    if (!(error instanceof HttpError)) return cacheFailure(key, { problem: message, isRegistered: true }, failedForMs)
+    const problem = { problem: message, isRegistered: false }
+    if (error.kind === 'outage') return recordOutage(problem)
+    budgets.spend(stripSchemaId(key))
+    if (error.kind === 'missing') cacheFailure(key, 'missing', missingForMs)
+    else cacheFailure(key, problem, failedForMs)
   }
   const loadOne = async (key: SchemaKey): Promise<void> => {
     try {

@@ -1,12 +1,10 @@
 // A baseline is what one or two runs without faults show about an application: what it consumes and produces, and its correct result.
-//
-// The runs get a fixed input from a *feed*. The result has *parts*: the records of each output topic, or the lines that the user's --result
-// command prints. The *main part* is the one that faults are aimed at. An output is *linked* to its input if it repeats the input's id.
+// Each output topic, or the output of the user's --result command, is one part of that result.
 // Example: a filter turns 400 orders into the same 120 alerts in both runs. A run with faults is then expected to produce those 120 alerts.
 import { plural } from '../../../shared/text/numbers.ts'
 import type { Scenario, SteadyFeed } from '../scenario.ts'
 import { isOnlyProducing } from './judge-baseline.ts'
-import { type ClientEvent, type RunEvidence, listLoggedRecords } from '../verdicts/run-evidence.ts'
+import { type RunEvidence, listLoggedRecords, isFromApplication, isTransactional } from '../verdicts/run-evidence.ts'
 import { linkRecords } from '../verdicts/link-records.ts'
 import type { Evidence } from '../verdicts/verdict.ts'
 import { type ExpectedPart, expectPart } from './expected-result.ts'
@@ -29,8 +27,8 @@ export interface ScenarioBaseline {
   readonly group: 'consumer' | 'share' | undefined
   readonly commits: boolean
   readonly usesTransactions: boolean
-  /** Whether every record of `output` can be linked to an input record. */
-  readonly isLinked: boolean
+  /** Whether every record of `output` repeats the unique id of an input record. */
+  readonly areOutputsTraceable: boolean
   /** How long the result kept changing after the input had ended. */
   readonly settleMs: number
   /** A copier has one output for each input, so it needs no fixed input. An endless producer has no final result. */
@@ -47,6 +45,7 @@ export interface BaselineRun {
   readonly lines: { readonly before: readonly string[]; readonly after: readonly string[] } | undefined
 }
 
+/** Returns the scenario's sources of regular input, without poison records and aborted transactions. */
 export const findSteadyFeeds = ({ feeds }: Scenario): SteadyFeed[] =>
   feeds.filter((it): it is SteadyFeed => 'rate' in it && !it.isAborted)
 
@@ -85,11 +84,19 @@ interface Observation {
   readonly traits: Omit<ScenarioBaseline, 'result'>
   /** Whether each input record has exactly one output record. */
   readonly isOneToOne: boolean
+  /** Whether the application is certainly one-to-one, and has no other output. */
   readonly isCopier: boolean
+  /** Whether the application consumes nothing, and was still producing at the end. */
   readonly isEndless: boolean
 }
 
 /** Returns the baseline, or why there is none. Returns undefined if it takes a second run to tell. */
+export function findBaseline(scenario: Scenario, firstRun: BaselineRun, secondRun: BaselineRun): ScenarioBaseline | string
+export function findBaseline(
+  scenario: Scenario,
+  firstRun: BaselineRun,
+  secondRun?: BaselineRun,
+): ScenarioBaseline | string | undefined
 export function findBaseline(
   scenario: Scenario,
   firstRun: BaselineRun,
@@ -101,30 +108,35 @@ export function findBaseline(
   const staleLinesProblem = traits.input === undefined ? undefined : describeStaleLines(firstRun, secondRun ?? firstRun)
   if (staleLinesProblem !== undefined) return staleLinesProblem
   if (isCopier) return { ...traits, result: 'copier' }
-  if (isEndless) {
-    if (hasResultCommand) return 'The application keeps producing, so --result has nothing final to compare.'
-    const note = 'The application keeps producing, so only the records that reached a broker are checked.'
-    return { ...traits, result: 'endless', notes: [note] }
-  }
+  if (isEndless) return findEndlessBaseline(traits, hasResultCommand)
 
   const mainPart = hasResultCommand ? commandPart : (traits.output ?? '')
-  if (listEntries(firstRun.evidence.result, mainPart).length === 0)
-    return hasResultCommand
-      ? '--result printed nothing after a run without faults. If the application expects other input, supply it with --records.'
-      : 'The application produced no output in a run without faults. If it writes to a database, print its rows with --result. If it expects other input, use --records.'
-
+  if (isPartEmpty(firstRun, mainPart)) return describeEmptyResult(hasResultCommand)
   if (secondRun === undefined) return undefined
   if (observeRun(scenario, secondRun).isEndless)
     return 'The application finished producing in one run without faults, but not in the other.'
   // An empty second result means that the application has recognized the input of the first run.
-  if (isOneToOne && listEntries(secondRun.evidence.result, mainPart).length === 0) {
+  if (isOneToOne && isPartEmpty(secondRun, mainPart)) {
     const note = `Only ${mainPart} was compared, because the application skips input that it has seen. Clear its state with --reset.`
     return { ...traits, result: 'copier', notes: [note] }
   }
   return combineRuns(firstRun, secondRun, traits, mainPart)
 }
 
-/** Expects what both runs agree on. A part on which they disagree is left out, unless it is the main part. */
+const isPartEmpty = ({ evidence }: BaselineRun, partName: string): boolean => listEntries(evidence.result, partName).length === 0
+
+function findEndlessBaseline(traits: Observation['traits'], hasResultCommand: boolean): ScenarioBaseline | string {
+  if (hasResultCommand) return 'The application keeps producing, so --result has nothing final to compare.'
+  const note = 'The application keeps producing, so only the records that reached a broker are checked.'
+  return { ...traits, result: 'endless', notes: [note] }
+}
+
+const describeEmptyResult = (hasResultCommand: boolean): string =>
+  hasResultCommand
+    ? '--result printed nothing after a run without faults. If the application expects other input, supply it with --records.'
+    : 'The application produced no output in a run without faults. If it writes to a database, print its rows with --result. If it expects other input, use --records.'
+
+/** Expects what both runs agree on. A part on which they disagree is left out, unless it is `mainPart`, which the faults are aimed at. */
 function combineRuns(
   firstRun: BaselineRun,
   secondRun: BaselineRun,
@@ -149,7 +161,7 @@ function combineRuns(
   }
   return {
     ...traits,
-    isLinked: traits.isLinked && parts.some(it => it.name === mainPart && !it.isAggregate),
+    areOutputsTraceable: traits.areOutputsTraceable && parts.some(it => it.name === mainPart && !it.isAggregate),
     // The result command may have failed in one of the runs, before the application had created its tables.
     linesBefore: Math.max(traits.linesBefore, secondRun.lines?.before.length ?? 0),
     result: parts,
@@ -182,22 +194,17 @@ function describeStaleLines(firstRun: BaselineRun, latestRun: BaselineRun): stri
 const stillProducingMs = 5_000
 
 function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun): Observation {
-  const { history, logs, result, endMs, nowMs, isApplicationGone } = evidence
+  const { history, result, endMs, nowMs, isApplicationGone } = evidence
   const [feed] = findSteadyFeeds(scenario)
   const input = isOnlyProducing(history) ? undefined : feed?.topic
   const output = findOutputTopic(evidence, scenario)
-  const sources = { from: input ?? '', to: output ?? '', link: scenario.link, inputLogs: logs, outputLogs: logs, history }
-  const { inputs, outputCount, areIdsUnique, field: linkField } = linkRecords({ ...sources, isPoison: () => false })
-  const linkedCount = inputs.reduce((sum, it) => sum + it.outputs.length, 0)
-  const isLinked = areIdsUnique && outputCount > 0 && linkedCount === outputCount
-  const hasResultCommand = lines !== undefined
-  const isOneToOne = isLinked && inputs.every(it => it.outputs.length === 1) && !hasResultCommand
-  // With repeated keys, one output for each input may also be a running total.
-  const isLinkReliable = scenario.link !== undefined || linkField === 'key'
+  const { areOutputsTraceable, hasOneOutputPerInput, isIdReliable } = traceOutputs(input, output, scenario, evidence)
+  // With a --result command, the output topic is not the result.
+  const isOneToOne = hasOneOutputPerInput && lines === undefined
   const lastChangeAtMs = result?.changedMs ?? endMs
   return {
     isOneToOne,
-    isCopier: isOneToOne && isLinkReliable && result?.parts.size === 1,
+    isCopier: isOneToOne && isIdReliable && result?.parts.size === 1,
     isEndless: input === undefined && !isApplicationGone && nowMs - lastChangeAtMs < stillProducingMs,
     traits: {
       input,
@@ -205,8 +212,8 @@ function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun): Obser
       keys: feed?.keys,
       group: findGroupType(history),
       commits: history.commits.length > 0,
-      usesTransactions: history.produced.some(isTransactionalWrite),
-      isLinked,
+      usesTransactions: history.produced.some(it => isFromApplication(it) && isTransactional(it)),
+      areOutputsTraceable,
       settleMs: lastChangeAtMs - endMs,
       linesBefore: lines?.before.length ?? 0,
       notes: [],
@@ -214,8 +221,19 @@ function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun): Obser
   }
 }
 
-/** The journal stores numbers only: `isApplication` is 0 or 1, and `producer` is negative outside a transaction. */
-const isTransactionalWrite = ({ isApplication, producer }: ClientEvent): boolean => isApplication === 1 && producer >= 0
+/** Tries to match each record of the output topic with an input record, by an id that both have. */
+function traceOutputs(input: string | undefined, output: string | undefined, { link }: Scenario, { logs, history }: Evidence) {
+  const sources = { from: input ?? '', to: output ?? '', link, inputLogs: logs, outputLogs: logs, history }
+  const { inputs, outputCount, areIdsUnique, field: idField } = linkRecords({ ...sources, isPoison: () => false })
+  const tracedCount = inputs.reduce((sum, it) => sum + it.outputs.length, 0)
+  const areOutputsTraceable = areIdsUnique && outputCount > 0 && tracedCount === outputCount
+  return {
+    areOutputsTraceable,
+    hasOneOutputPerInput: areOutputsTraceable && inputs.every(it => it.outputs.length === 1),
+    // If keys repeat and the id field was only guessed, one output for each input may also be a running total.
+    isIdReliable: link !== undefined || idField === 'key',
+  }
+}
 
 function findGroupType({ fetched, assignments }: RunEvidence): ScenarioBaseline['group'] {
   // Only the fetch requests of a share group name the group. For all others, `group` is 0.

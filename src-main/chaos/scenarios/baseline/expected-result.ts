@@ -1,9 +1,7 @@
-// Learns from the results of two fault-free runs what to expect of a run with faults.
-//
-// A *part* is one output topic, or the output of the user's --result command, and its *entries* are the records or lines. A part is an
-// *aggregate* if later entries replace earlier ones of their key. A *link* is an output field that repeats the unique id of an input record.
-// Example: both runs give 400 records {orderId, amount, processedAt} that differ only in `processedAt`. That field is ignored, `orderId` is
-// the link, and a run with faults must produce the same 400 pairs of `orderId` and `amount`.
+// Learns from the results of two fault-free runs what to expect of a run with faults. Each output topic, or the output of the user's
+// --result command, is one part of the result, and its records or lines are the entries.
+// Example: both runs give 400 records {orderId, amount, processedAt} that differ only in `processedAt`. That field is ignored, and a run
+// with faults must produce the same 400 pairs of `orderId` and `amount`.
 import { formatList } from '../../../shared/text/lists.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { ScenarioFields } from '../record-fields.ts'
@@ -17,11 +15,11 @@ export interface ExpectedPart {
   readonly entries: Entries
   /** The fields that both fault-free runs agree on. Only these are compared. */
   readonly fields: readonly string[]
-  readonly ignored: readonly string[]
+  readonly ignoredFields: readonly string[]
   /** Whether a later entry replaces the earlier ones of its key, as with a running total. */
   readonly isAggregate: boolean
   /** All entries of an aggregate, if both runs agree on them. They may then be events, none of which replaces another. */
-  readonly events?: Entries | undefined
+  readonly entriesIfEvents?: Entries | undefined
   /** Whether a number was seen to decrease within a key. Then a duplicate cannot be told from a loss. */
   readonly canDecrease: boolean
   /** A field that identifies an input record, and the field of an entry that repeats it. */
@@ -36,23 +34,23 @@ export function expectPart(
   inputs: readonly ScenarioFields[],
 ): ExpectedPart | string {
   const link = findLink(firstEntries, secondEntries, inputs)
-  const isLinked = link !== undefined || hasOneInputPerKey(firstEntries, inputs)
+  const hasOneInputPerEntry = link !== undefined || hasOneInputPerKey(firstEntries, inputs)
   const isCommandOutput = name === commandPart
-  const aggregate = isCommandOutput ? undefined : expectAggregate(firstEntries, secondEntries, isLinked)
+  const aggregate = isCommandOutput ? undefined : expectAggregate(firstEntries, secondEntries, hasOneInputPerEntry)
   if (aggregate !== undefined) return { name, link: undefined, ...aggregate }
 
-  const { fields, ignored: ignoredFields } = splitFields(firstEntries, secondEntries)
-  const disagreement = describeDisagreement(firstEntries, secondEntries, { fields, ignored: ignoredFields })
+  const { fields, ignoredFields } = splitFields(firstEntries, secondEntries)
+  const disagreement = describeDisagreement(firstEntries, secondEntries, { fields, ignoredFields })
   if (disagreement !== undefined) return `Two runs without faults differ in ${name}: ${disagreement}`
-  return { name, entries: firstEntries, fields, ignored: ignoredFields, isAggregate: false, canDecrease: false, link }
+  return { name, entries: firstEntries, fields, ignoredFields, isAggregate: false, canDecrease: false, link }
 }
 
-type FieldSplit = Pick<ExpectedPart, 'fields' | 'ignored'>
+type FieldSplit = Pick<ExpectedPart, 'fields' | 'ignoredFields'>
 
 function describeDisagreement(
   firstEntries: Entries,
   secondEntries: Entries,
-  { fields, ignored: ignoredFields }: FieldSplit,
+  { fields, ignoredFields }: FieldSplit,
 ): string | undefined {
   if (firstEntries.length !== secondEntries.length)
     return `${formatCount(firstEntries.length)} and ${formatCount(secondEntries.length)} entries. If the application keeps state, clear it with --reset.`
@@ -77,7 +75,7 @@ function haveSameContent(firstEntries: Entries, secondEntries: Entries, fields: 
 function splitFields(firstEntries: Entries, secondEntries: Entries): FieldSplit {
   const allFields = [...new Set([...firstEntries, ...secondEntries].flatMap(it => [...it.fields.keys()]))]
   const fields = allFields.filter(it => haveSameContent(firstEntries, secondEntries, [it]) && !isCurrentTime(firstEntries, it))
-  return { fields, ignored: allFields.filter(it => !fields.includes(it)) }
+  return { fields, ignoredFields: allFields.filter(it => !fields.includes(it)) }
 }
 
 const dateOrTime = /^(?:\d{4}-\d\d-\d\d|\d\d:\d\d)/
@@ -119,11 +117,11 @@ function hasOneInputPerKey(entries: Entries, inputs: readonly ScenarioFields[]):
 function expectAggregate(
   firstEntries: Entries,
   secondEntries: Entries,
-  isLinked: boolean,
+  hasOneInputPerEntry: boolean,
 ): Omit<ExpectedPart, 'name' | 'link'> | undefined {
   const finalOfFirst = keepLastPerKey(firstEntries)
   const finalOfSecond = keepLastPerKey(secondEntries)
-  const { fields, ignored: ignoredFields } = splitFields(finalOfFirst, finalOfSecond)
+  const { fields, ignoredFields } = splitFields(finalOfFirst, finalOfSecond)
   const hasUnstableKeys = ignoredFields.some(field => field.startsWith('key'))
   if (hasUnstableKeys || !haveSameContent(finalOfFirst, finalOfSecond, fields)) return undefined
 
@@ -132,17 +130,17 @@ function expectAggregate(
     .map(field => [...findUpdates(firstEntries, [field]), ...findUpdates(secondEntries, [field])])
     .filter(updates => updates.length > 0)
   const hasGrowingField = updatesByField.some(updates => updates.every(it => it === 'higher'))
-  // In entries that are linked to their inputs, the growing number may just be the id.
-  const hasRunningTotal = hasGrowingField && !isLinked
+  // If each entry comes from a single input record, the growing number may just be that record's id.
+  const hasRunningTotal = hasGrowingField && !hasOneInputPerEntry
   // An aggregate may emit more or fewer updates, depending on how its input is batched.
   const dependsOnBatching = updatesByField.length > 0 && firstEntries.length !== secondEntries.length
   if (!hasRunningTotal && !dependsOnBatching) return undefined
   return {
     entries: finalOfFirst,
     fields,
-    ignored: ignoredFields,
+    ignoredFields,
     isAggregate: true,
-    events: haveSameContent(firstEntries, secondEntries, fields) ? firstEntries : undefined,
+    entriesIfEvents: haveSameContent(firstEntries, secondEntries, fields) ? firstEntries : undefined,
     canDecrease: !hasGrowingField && updatesByField.flat().includes('lower'),
   }
 }

@@ -6,15 +6,21 @@ import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { formatFullList } from '../scenario.ts'
 import { explainAttempts, explainInputs } from '../verdicts/explain.ts'
 import { likelyBugs } from '../verdicts/likely-bugs.ts'
-import { describePosition, type Evidence, failed, isOrAre, keepCommitted, type ScenarioVerdict } from '../verdicts/verdict.ts'
-import { listLoggedRecords } from '../verdicts/run-evidence.ts'
+import {
+  describePosition,
+  type Evidence,
+  failed,
+  isOrAre,
+  keepCommitted,
+  type ScenarioVerdict,
+  provisional,
+} from '../verdicts/verdict.ts'
+import { listLoggedRecords, hasSucceeded } from '../verdicts/run-evidence.ts'
 import { findChangedFields } from './compare-results.ts'
 import type { Entries } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
 import { findFullyCommittedMs } from './input-progress.ts'
 import { commandPart, listEntries } from './run-result.ts'
-
-const noErrorCode = 0
 
 /** Returns a text such as "3 lines", "3 keys" or "3 records". */
 export function formatEntryCount(count: number, { name, isAggregate }: ExpectedPart): string {
@@ -32,40 +38,56 @@ interface WrongEntries {
   readonly entries: Entries
 }
 
-/** `input` is the topic that the application consumes, if any. */
-export function failForEntries(wrongEntries: WrongEntries, input: string | undefined, evidence: Evidence): ScenarioVerdict {
+/** `inputTopic` is undefined for an application that only produces. */
+export function failForEntries(wrongEntries: WrongEntries, inputTopic: string | undefined, evidence: Evidence): ScenarioVerdict {
   const { problem, part, entries } = wrongEntries
   const changedFields = findChangedFields(part, entries, listEntries(evidence.result, part.name))
   const sentence = `${describeAffected(entries, part)} ${describeProblem(wrongEntries, changedFields)}`
-  // Nothing is delivered again once it has been committed, or once a producer has exited.
-  const isFinal = input === undefined ? evidence.isApplicationGone : findFullyCommittedMs(input, evidence) <= evidence.nowMs
   const verdict = {
-    ...failed(`${sentence}.`),
-    // `awaited` keeps the verdict open for now: the result may still be on its way, and an aggregate may be between two updates.
-    awaited: entries.length,
+    // The result may still be on its way, and an aggregate may be between two updates.
+    ...provisional(failed(`${sentence}.`), entries.length),
     // A correct application that is merely slow could have this failure too.
-    mayBeTimeout: problem === 'missing' && !isFinal,
+    mayBeTimeout: problem === 'missing' && !hasFinishedWork(inputTopic, evidence),
   }
-  if (input === undefined) return { ...verdict, ...explainProducer(wrongEntries, evidence) }
+  if (inputTopic === undefined) return { ...verdict, ...explainProducer(wrongEntries, evidence) }
 
+  // Numbers that are too high mean that input was counted twice, unless aborted records may have been counted instead.
   const isTooHigh = problem === 'duplicated' && changedFields.length > 0
-  const hasAbortedInput = listLoggedRecords(evidence.logs, 'aborted', input).length > 0
+  const hasAbortedInput = listLoggedRecords(evidence.logs, 'aborted', inputTopic).length > 0
   if (isTooHigh && !hasAbortedInput) return { ...verdict, explanation: { records: [], ...likelyBugs.countedTwice } }
 
-  const linkedInputs = findLinkedInputs(wrongEntries, input, evidence)
+  const trace = traceToInputs(wrongEntries, inputTopic, evidence)
+  if (trace === undefined) return verdict
+  return {
+    ...verdict,
+    evidence: `${sentence}, first for ${trace.firstPosition}.`,
+    explanation: trace.explanation,
+    mayBeTimeout: verdict.mayBeTimeout && !trace.hasCommittedInput,
+  }
+}
+
+/** Nothing is delivered again once the input has been committed, or once a producer has exited. */
+const hasFinishedWork = (inputTopic: string | undefined, evidence: Evidence): boolean =>
+  inputTopic === undefined ? evidence.isApplicationGone : findFullyCommittedMs(inputTopic, evidence) <= evidence.nowMs
+
+/** Explains what happened to the input records of the entries. Undefined if those records are unknown. */
+function traceToInputs(wrongEntries: WrongEntries, inputTopic: string, evidence: Evidence) {
+  const { problem, part } = wrongEntries
+  const linkedInputs = findLinkedInputs(wrongEntries, inputTopic, evidence)
+  // Committed inputs are the better examples, because the application cannot merely be slow with them.
   const committedInputs = keepCommitted(linkedInputs, evidence.history)
-  const inputsToExplain = committedInputs.length > 0 ? committedInputs : linkedInputs
+  const hasCommittedInput = committedInputs.length > 0
+  const inputsToExplain = hasCommittedInput ? committedInputs : linkedInputs
   const [firstInput] = inputsToExplain
-  if (firstInput === undefined) return verdict
+  if (firstInput === undefined) return undefined
   const outputTopic = part.name === commandPart ? '' : part.name
   const explanation = explainInputs(problem, inputsToExplain, evidence, outputTopic)
   // If an output with the input's id exists, the entry is not missing but has other values.
-  const hasChangedOutput = problem === 'missing' && firstInput.isIdSeen
+  const hasChangedOutput = problem === 'missing' && firstInput.hasOutputWithSameId
   return {
-    ...verdict,
-    evidence: `${sentence}, first for ${describePosition(firstInput.log, firstInput.record.offset)}.`,
+    firstPosition: describePosition(firstInput.log, firstInput.record.offset),
     explanation: hasChangedOutput ? { ...explanation, ...likelyBugs.changedOutput } : explanation,
-    mayBeTimeout: verdict.mayBeTimeout && committedInputs.length === 0,
+    hasCommittedInput,
   }
 }
 
@@ -84,7 +106,7 @@ function findLinkedInputs({ part: { name, link }, entries }: WrongEntries, input
     const id = inputRecord.record.fields?.get(link.input)
     if (!ids.has(id)) return []
     const outputs = outputsById.get(id) ?? []
-    return [{ ...inputRecord, outputs: outputs.flatMap(it => it.located ?? []), isIdSeen: outputs.length > 0 }]
+    return [{ ...inputRecord, outputs: outputs.flatMap(it => it.located ?? []), hasOutputWithSameId: outputs.length > 0 }]
   })
 }
 
@@ -92,13 +114,13 @@ function findLinkedInputs({ part: { name, link }, entries }: WrongEntries, input
 function explainProducer({ problem, entries }: WrongEntries, evidence: Evidence): Pick<ScenarioVerdict, 'explanation'> {
   // Records and produce attempts are matched by the checksum of their content.
   const lastAttempts = new Map(evidence.history.produced.map(it => [it.checksum, it]))
-  const attempts = entries.flatMap(it => lastAttempts.get(it.located?.record.checksum ?? -1) ?? [])
+  const attempts = entries.flatMap(({ located }) => (located && lastAttempts.get(located.record.checksum)) ?? [])
   const [firstAttempt] = attempts
   if (firstAttempt === undefined) {
     const wasRestarted = evidence.disruptions.some(it => it.planned?.application !== undefined)
     return problem === 'missing' && wasRestarted ? { explanation: { records: [], ...likelyBugs.exitWithoutFlush } } : {}
   }
   if (problem === 'duplicated') return { explanation: explainAttempts(problem, attempts, evidence) }
-  const wasAcknowledged = firstAttempt.code === noErrorCode
+  const wasAcknowledged = hasSucceeded(firstAttempt)
   return { explanation: explainAttempts(wasAcknowledged ? 'lost' : 'dropped', attempts, evidence) }
 }

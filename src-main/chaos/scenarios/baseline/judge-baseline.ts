@@ -1,7 +1,7 @@
 // Decides when a fault-free run is over. No application says that it has finished, so this goes by its commits and its idle time.
 // For example, a consumer has finished once it has committed all its input, has produced a result, and has then been idle for 2 s.
 import type { ExpectationOf } from '../scenario.ts'
-import type { RunEvidence } from '../verdicts/run-evidence.ts'
+import { type RunEvidence, isFromApplication } from '../verdicts/run-evidence.ts'
 import { type Evidence, inconclusive, passed, type ScenarioVerdict, waiting } from '../verdicts/verdict.ts'
 import { findFullyCommittedMs, findFullyFetchedMs } from './input-progress.ts'
 
@@ -18,7 +18,7 @@ const producerLimitMs = 30_000
 const baselineLimitMs = 600_000
 
 export const isOnlyProducing = ({ fetched, assignments, produced }: RunEvidence): boolean =>
-  fetched.length === 0 && assignments.length === 0 && produced.some(it => it.isApplication === 1)
+  fetched.length === 0 && assignments.length === 0 && produced.some(isFromApplication)
 
 /** A fault-free run passes once the application has finished its input. */
 export function judgeBaseline({ input: inputTopic }: ExpectationOf<'baseline'>, evidence: Evidence): ScenarioVerdict {

@@ -1,6 +1,5 @@
-// Runs failure scenarios against the user's application after finding its *baseline*: what one or two runs without faults show about its
+// Runs failure scenarios against the user's application after finding its baseline: what one or two runs without faults show about its
 // topics and its correct result. Each scenario is then adapted to the baseline, or skipped if it does not apply.
-// The *early report* comes from a special case, in which a single scenario has to run before the baseline (see `runBeforeBaseline`).
 import { isDeepStrictEqual } from 'node:util'
 import { type Report, type SuiteReport, summarizeSuite } from '../report.ts'
 import { type Attempt, type NamedScenario, getScenarioName, runSuite } from '../run-suite.ts'
@@ -33,28 +32,43 @@ export async function runWithBaseline(
   scenarios: readonly RenamableScenario[],
   options: Options,
 ): Promise<SuiteReport> {
-  const { signal } = options
-  const earlyReport = scenarios.length === 1 ? await runBeforeBaseline(firstScenario, options) : undefined
-  const hasNotBegun = earlyReport?.startedAtMs === null
-  if (earlyReport !== undefined && (hasNotBegun || signal.aborted)) return summarizeSuite([earlyReport], [])
+  const reportBeforeBaseline = scenarios.length === 1 ? await runFirstIfRecordsAreScarce(firstScenario, options) : undefined
+  if (reportBeforeBaseline !== undefined) return await confirmOrRerun(reportBeforeBaseline, firstScenario, scenarios, options)
+  const baselineOrReport = await runBaseline(firstScenario, options)
+  if (isReport(baselineOrReport)) return summarizeSuite([baselineOrReport], scenarios.slice(1).map(getScenarioName))
+  return await runApplicable(firstScenario, adaptScenarios(scenarios, baselineOrReport), options)
+}
 
-  const baseline = await runBaseline(firstScenario, options)
-  if (isReport(baseline)) {
-    // There is no baseline, and this report says why.
-    if (earlyReport === undefined || signal.aborted) return summarizeSuite([baseline], scenarios.slice(1).map(getScenarioName))
-    const note = `There was no baseline, so every input needed an output. The runs without faults got the same records again. ${baseline.headline.second}`
-    return summarizeSuite([{ ...earlyReport, notes: [...earlyReport.notes, note] }], [])
+/** Keeps the report of a scenario that ran before its baseline, unless the baseline then calls for other expectations. */
+async function confirmOrRerun(
+  report: Report,
+  namedScenario: NamedScenario,
+  scenarios: readonly RenamableScenario[],
+  options: Options,
+): Promise<SuiteReport> {
+  const hasNeverStarted = report.startedAtMs === null
+  if (hasNeverStarted || options.signal.aborted) return summarizeSuite([report], [])
+
+  const baselineOrReport = await runBaseline(namedScenario, options)
+  if (isReport(baselineOrReport)) {
+    if (options.signal.aborted) return summarizeSuite([baselineOrReport], [])
+    const note = `There was no baseline, so every input needed an output. The runs without faults got the same records again. ${baselineOrReport.headline.second}`
+    return summarizeSuite([{ ...report, notes: [...report.notes, note] }], [])
   }
 
-  const { applicable: applicableScenarios, skipped } = adaptScenarios(scenarios, baseline)
-  if (applicableScenarios.length === 0)
+  const adapted = adaptScenarios(scenarios, baselineOrReport)
+  const hasSameExpectations = isDeepStrictEqual(adapted.applicable[0]?.scenario.expectations, namedScenario.scenario.expectations)
+  return hasSameExpectations ? summarizeSuite([report], []) : await runApplicable(namedScenario, adapted, options)
+}
+
+async function runApplicable(
+  firstScenario: NamedScenario,
+  { applicable, skipped }: ReturnType<typeof adaptScenarios>,
+  options: Options,
+): Promise<SuiteReport> {
+  if (applicable.length === 0)
     return summarizeSuite([reportSkipped(firstScenario, skipped[0]?.reason ?? '', options.version)], [])
-  const hasSameExpectations = isDeepStrictEqual(
-    applicableScenarios[0]?.scenario.expectations,
-    firstScenario.scenario.expectations,
-  )
-  if (earlyReport !== undefined && hasSameExpectations) return summarizeSuite([earlyReport], [])
-  const suite = await runSuite(applicableScenarios, options.run, options)
+  const suite = await runSuite(applicable, options.run, options)
   return { ...suite, skipped: [...skipped, ...suite.skipped] }
 }
 
@@ -80,10 +94,9 @@ function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: Scena
 
 /**
  * An application that remembers its input would skip the records that its baseline has used. If --records has too few for both, the scenario
- * therefore runs first, and expects one output for each input. That report is used unless the baseline then calls for other expectations.
- * Returns undefined, without running anything, if there are enough records.
+ * therefore runs first, and expects one output for each input. Returns undefined, without running anything, if there are enough records.
  */
-async function runBeforeBaseline(namedScenario: NamedScenario, options: Options): Promise<Report | undefined> {
+async function runFirstIfRecordsAreScarce(namedScenario: NamedScenario, options: Options): Promise<Report | undefined> {
   const recordsNeeded = 2 * inputSize
   if (options.recordsMax === undefined || options.recordsMax >= recordsNeeded) return undefined
   options.write(
@@ -92,32 +105,41 @@ async function runBeforeBaseline(namedScenario: NamedScenario, options: Options)
   return (await runSuite([namedScenario], options.run, options)).scenarios[0]
 }
 
-/** Runs the application without faults, once or twice. Returns a report if that gives no baseline. */
+/** Runs the application without faults, once or twice. If that gives no baseline, returns a report that says why. */
 async function runBaseline({ name, scenario }: NamedScenario, options: Options): Promise<ScenarioBaseline | Report> {
-  const feeds = findSteadyFeeds(scenario)
-  if (feeds.length > 1) throw new Error('a scenario with a baseline or --result can have only one feed with a rate')
-  // A scenario that only tests the order of repeated keys compares no result, so its baseline uses unique keys, as when all scenarios run.
-  const comparesResult = options.hasResultCommand || scenario.expectations.some(it => it.kind === 'keys')
-  const baselineTemplate = comparesResult ? scenario : { ...scenario, feeds: feeds.map(it => ({ ...it, keys: undefined })) }
+  const template = createBaselineTemplate(scenario, options.hasResultCommand)
   const topics = options.output === undefined ? undefined : [options.output]
   // Only built-in scenarios have a name. A user's own file keeps its partition counts.
   const variesPartitions = name !== null
-  let firstRun: BaselineRun | undefined
-  for (;;) {
-    const round = firstRun === undefined ? 1 : 2
-    // A field that names the instance must differ between the two runs, so that it is ignored.
-    const plan = { name, scenario: planBaseline(baselineTemplate, round, topics, variesPartitions), instance: round }
-    const { report, observed: observedRun } = await runWithRetry(plan, options)
-    if (report.outcome !== 'met' || observedRun === undefined) return report
-    const baselineOrReason =
-      firstRun === undefined ? findBaseline(baselineTemplate, observedRun) : findBaseline(baselineTemplate, firstRun, observedRun)
-    if (typeof baselineOrReason === 'string')
-      return makeInconclusive(report, 'The application has no usable baseline.', baselineOrReason)
-    if (baselineOrReason !== undefined) return baselineOrReason
-    // One run was not enough to tell, so a second one follows.
-    firstRun = observedRun
-  }
+  // A field that names the instance must differ between the two runs, so that it is ignored.
+  const runRound = (round: 1 | 2) =>
+    runWithRetry({ name, scenario: planBaseline(template, round, topics, variesPartitions), instance: round }, options)
+
+  const first = await runRound(1)
+  if (!hasPassed(first)) return first.report
+  const outcomeOfOneRun = findBaseline(template, first.observed)
+  if (outcomeOfOneRun !== undefined) return reportIfUnusable(outcomeOfOneRun, first.report)
+
+  const second = await runRound(2)
+  if (!hasPassed(second)) return second.report
+  return reportIfUnusable(findBaseline(template, first.observed, second.observed), second.report)
 }
+
+/** A scenario that only tests the order of repeated keys compares no result, so its baseline uses unique keys, as in a full suite. */
+function createBaselineTemplate(scenario: Scenario, hasResultCommand: boolean): Scenario {
+  const feeds = findSteadyFeeds(scenario)
+  if (feeds.length > 1) throw new Error('a scenario with a baseline or --result can have only one feed with a rate')
+  const comparesResult = hasResultCommand || scenario.expectations.some(it => it.kind === 'keys')
+  return comparesResult ? scenario : { ...scenario, feeds: feeds.map(it => ({ ...it, keys: undefined })) }
+}
+
+const hasPassed = (attempt: Attempt): attempt is Attempt & { readonly observed: BaselineRun } =>
+  attempt.report.outcome === 'met' && attempt.observed !== undefined
+
+const reportIfUnusable = (baselineOrReason: ScenarioBaseline | string, report: Report): ScenarioBaseline | Report =>
+  typeof baselineOrReason === 'string'
+    ? makeInconclusive(report, 'The application has no usable baseline.', baselineOrReason)
+    : baselineOrReason
 
 /** Runs a scenario as a suite of one, so that it gets another cluster if its first one starts badly. Returns the last attempt. */
 async function runWithRetry(plan: NamedScenario, options: Options): Promise<Attempt> {

@@ -2,7 +2,16 @@ import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, producerIdOf, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { adviceFor } from '../../../monitoring/diagnosis/error-table.ts'
-import { type ClientEvent, findAssignment, partitionKey, type TopicLog, type LoggedRecord } from './run-evidence.ts'
+import {
+  type ClientEvent,
+  findAssignment,
+  partitionKey,
+  type TopicLog,
+  type LoggedRecord,
+  isFromApplication,
+  isTransactional,
+  hasSucceeded,
+} from './run-evidence.ts'
 import { type LikelyBug, likelyBugs as bugs, listCandidates } from './likely-bugs.ts'
 import type { LinkedInput } from './link-records.ts'
 import { type Evidence, lastFaultEndMs } from './verdict.ts'
@@ -31,9 +40,9 @@ export const findStored = (event: ClientEvent, logs: readonly TopicLog[]): Logge
 export function findRunRejection(evidence: Evidence): LikelyBug | undefined {
   const { produced, commitRequests } = evidence.history
   const calmMs = lastFaultEndMs(evidence)
-  const requests = [...produced, ...commitRequests].filter(it => it.isApplication === 1 && it.code !== unanswered)
+  const requests = [...produced, ...commitRequests].filter(it => isFromApplication(it) && it.code !== unanswered)
   const latest = new Map(requests.map(it => [`${it.kind} ${partitionKey(it)}`, it]))
-  const last = [...latest.values()].find(it => it.code !== 0 && it.atMs > calmMs)
+  const last = [...latest.values()].find(it => !hasSucceeded(it) && it.atMs > calmMs)
   if (last === undefined) return undefined
   const error = errorName(last.code)
   const { cause, fix } = adviceFor(error)
@@ -44,9 +53,9 @@ export function findRunRejection(evidence: Evidence): LikelyBug | undefined {
 /** Finds a transaction that the application never ended. A stable transactional id keeps its producer id across a restart. */
 function findAbandonedTransaction({ history, logs, disruptions, endMs }: Evidence): LikelyBug | undefined {
   const restartMs = disruptions.findLast(it => (it.planned?.application ?? 'start') !== 'start')?.untilMs ?? 0
-  const sent = history.produced.filter(it => it.isApplication === 1 && it.producer >= 0)
+  const sent = history.produced.filter(it => isFromApplication(it) && isTransactional(it))
   const findState = (event: ClientEvent) => findStored(event, logs)?.state
-  const unended = sent.filter(it => it.code === 0 && it.end === undefined)
+  const unended = sent.filter(it => hasSucceeded(it) && it.end === undefined)
   if (unended.some(it => it.atMs >= restartMs && (it.atMs < endMs || findState(it) === 'aborted'))) return bugs.transactionTimeout
   const laterIds = new Set(sent.filter(it => it.atMs >= restartMs).map(it => producerIdOf(it.producer)))
   const orphan = unended.findLast(it => it.atMs < restartMs && !laterIds.has(producerIdOf(it.producer)))
@@ -92,7 +101,7 @@ function diagnoseUnprocessed(trace: Trace, commit: ClientEvent, missing: readonl
   const during = commit.atMs >= fault.fromMs ? fault.planned?.application : undefined
   if (during === 'stop') return bugs.commitOnShutdown
   if (during === 'replace' || during === 'start') return bugs.commitOnRevoke
-  return history.produced.some(it => it.isApplication === 1) ? listCandidates(bugs.earlyCommit, bugs.noFlush) : bugs.earlyCommit
+  return history.produced.some(isFromApplication) ? listCandidates(bugs.earlyCommit, bugs.noFlush) : bugs.earlyCommit
 }
 
 function diagnoseMissing(trace: Trace, missing: readonly LinkedInput[], evidence: Evidence): LikelyBug {
@@ -102,10 +111,10 @@ function diagnoseMissing(trace: Trace, missing: readonly LinkedInput[], evidence
   if (last === undefined) return diagnoseUnprocessed(trace, commit, missing, evidence)
   const stored = findStored(last, evidence.logs)
   if (stored?.state === 'visible' && stored.checksum === last.checksum) return bugs.changedOutput
-  if (last.producer >= 0 && commit.producer < 0) return bugs.offsetsOutsideTransaction
-  if (last.producer >= 0) return last.end?.order === commit.order ? diagnoseStall(evidence) : bugs.noRewind
-  if (last.acks >= 0 && (last.code === 0 || last.acks === 0)) return bugs.weakAcks
-  if (last.code === 0) return bugs.uncleanElection
+  if (isTransactional(last) && !isTransactional(commit)) return bugs.offsetsOutsideTransaction
+  if (isTransactional(last)) return last.end?.order === commit.order ? diagnoseStall(evidence) : bugs.noRewind
+  if (last.acks >= 0 && (hasSucceeded(last) || last.acks === 0)) return bugs.weakAcks
+  if (hasSucceeded(last)) return bugs.uncleanElection
   return commit.order < last.order || last.code === unanswered ? bugs.noFlush : bugs.ignoredError
 }
 
@@ -116,10 +125,10 @@ function diagnoseDuplicate({ input, deliveries, attempts, commit, failedCommits 
   const last = attempts.at(-1)
   if (first === undefined || last === undefined) return bugs.redelivery
   const isRetry =
-    first.code !== 0 && first.producer < 0 && !deliveries.some(it => it.order > first.order && it.order < last.order)
+    !hasSucceeded(first) && !isTransactional(first) && !deliveries.some(it => it.order > first.order && it.order < last.order)
   if (isRetry || deliveries.length < 2) return bugs.noIdempotence
   const fault = disruptions.findLast(it => it.fromMs <= last.atMs && it.planned?.application !== undefined)?.planned?.application
-  if (first.producer < 0)
+  if (!isTransactional(first))
     return (fault === 'start' || fault === 'stop') && failedCommits.length === 0 ? bugs.noCommitOnRevoke : bugs.redelivery
   if ((commit?.producer ?? -1) < 0) return bugs.offsetsOutsideTransaction
   return fault === 'freeze' ? bugs.unfencedZombie : listCandidates(bugs.unfencedZombie, bugs.redelivery)
@@ -136,8 +145,8 @@ export function diagnoseInput(
   if (problem === 'aborted') return bugs.readUncommitted
   if (problem === 'duplicated') return diagnoseDuplicate(trace, evidence)
   if (problem === 'reordered')
-    return attempts.some(it => it.code !== 0) ? listCandidates(bugs.reorderedRetry, bugs.parallelKeys) : bugs.parallelKeys
+    return attempts.some(it => !hasSucceeded(it)) ? listCandidates(bugs.reorderedRetry, bugs.parallelKeys) : bugs.parallelKeys
   if (problem === 'missing' || trace.input.outputs.length === 0) return diagnoseMissing(trace, inputs, evidence)
-  if (attempts.some(it => it.producer >= 0)) return bugs.offsetsOutsideTransaction
+  if (attempts.some(isTransactional)) return bugs.offsetsOutsideTransaction
   return attempts.some(it => it.order < (commit?.order ?? 0)) ? bugs.noFlush : listCandidates(bugs.earlyCommit, bugs.noFlush)
 }

@@ -3,7 +3,14 @@ import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { Explanation } from '../../../contract/views/scenarios.ts'
 import { diagnoseInput, diagnoseStall, findRunRejection, findStored, type InputProblem, type Trace } from './diagnose.ts'
-import { type ClientEvent, findAssignment, isCommitted, listLoggedRecords } from './run-evidence.ts'
+import {
+  type ClientEvent,
+  findAssignment,
+  isCommitted,
+  listLoggedRecords,
+  isTransactional,
+  hasSucceeded,
+} from './run-evidence.ts'
 import { likelyBugs } from './likely-bugs.ts'
 import type { LinkedInput } from './link-records.ts'
 import { describePosition, type Evidence } from './verdict.ts'
@@ -35,7 +42,7 @@ function traceInput(input: LinkedInput, { history, logs }: Evidence, to: string)
       it =>
         isOwn(it) &&
         it.offset > offset &&
-        (it.code !== 0 || !isCommitted(it)) &&
+        (!hasSucceeded(it) || !isCommitted(it)) &&
         it.order < (commit?.order ?? Number.POSITIVE_INFINITY),
     ),
     attempts: history.produced.filter(
@@ -93,7 +100,7 @@ function narrateTrace({ input, produced, deliveries, commit, failedCommits, atte
     ...toSteps(deliveries, it => describeDelivery(it, evidence)),
     ...toSteps(attempts, it => describeAttempt(it, evidence)),
     ...toSteps(failedCommits, describeCommit),
-    ...toSteps([commit], it => `Offset ${it.offset} committed${it.producer < 0 ? '' : ' in a transaction'}`),
+    ...toSteps([commit], it => `Offset ${it.offset} committed${isTransactional(it) ? ' in a transaction' : ''}`),
   ]
   const hasOutput = input.outputs.length > 0
   const lastMs = Math.max(...steps.map(it => it.atMs))
@@ -101,7 +108,7 @@ function narrateTrace({ input, produced, deliveries, commit, failedCommits, atte
   const nextFaultMs = evidence.disruptions.find(it => it.fromMs >= lastMs)?.fromMs ?? lastMs
   const ending = [
     ...(deliveries.length === 0 ? ['Never delivered'] : []),
-    ...(hasOutput ? [] : [attempts.some(it => it.code === 0) ? 'No committed output is in the log' : 'Output never written']),
+    ...(hasOutput ? [] : [attempts.some(hasSucceeded) ? 'No committed output is in the log' : 'Output never written']),
     // The logs are read after the journal, so they may have newer outputs.
     ...(attempts.length === 0 ? input.outputs.slice(0, 1) : []).map(
       it => `Output written later, to ${describePosition(it.log, it.record.offset)}`,
@@ -147,7 +154,7 @@ export function explainAttempts(
   const bugs = {
     lost: first?.acks === -1 ? 'uncleanElection' : 'weakAcks',
     dropped: first?.acks === 0 ? 'weakAcks' : 'ignoredError',
-    duplicated: first !== undefined && attemptsOf(first).some(it => it.code !== 0) ? 'noIdempotence' : 'redelivery',
+    duplicated: first !== undefined && attemptsOf(first).some(it => !hasSucceeded(it)) ? 'noIdempotence' : 'redelivery',
   } as const
   const rejection = problem === 'dropped' ? findRunRejection(evidence) : undefined
   return { records, ...(rejection ?? likelyBugs[bugs[problem]]) }

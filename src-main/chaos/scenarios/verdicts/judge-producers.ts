@@ -3,7 +3,14 @@ import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { explainAttempts } from './explain.ts'
-import { type ClientEvent, partitionKey, type LocatedRecord, listLoggedRecords } from './run-evidence.ts'
+import {
+  type ClientEvent,
+  partitionKey,
+  type LocatedRecord,
+  listLoggedRecords,
+  isFromApplication,
+  hasSucceeded,
+} from './run-evidence.ts'
 import {
   checkGaps,
   describePosition,
@@ -19,7 +26,7 @@ import {
 // The expectations that compare what applications sent with what the logs contain.
 
 const contentOfEvent = ({ topic, checksum }: ClientEvent): string => `${topic} ${checksum}`
-const sentIn = ({ history }: Evidence): ClientEvent[] => history.produced.filter(it => it.isApplication === 1)
+const sentIn = ({ history }: Evidence): ClientEvent[] => history.produced.filter(isFromApplication)
 
 function groupByContent(records: readonly LocatedRecord[], { logs }: Evidence): Map<string, LocatedRecord[]> {
   const hashes = new Map(logs.map(log => [log, nameHash(log.topic)]))
@@ -32,14 +39,14 @@ export function judgeLost(evidence: Evidence): ScenarioVerdict {
     evidence.logs.map(log => [partitionKey(log), { log, at: new Map(log.records.map(it => [it.offset, it])) }]),
   )
   const acknowledged = sent
-    .filter(it => it.code === 0 && it.offset >= 0 && it.answeredMs <= evidence.endMs)
+    .filter(it => hasSucceeded(it) && it.offset >= 0 && it.answeredMs <= evidence.endMs)
     .map(event => {
       const { log, at } = logs.get(partitionKey(event)) ?? {}
       return { event, log, record: at?.get(event.offset) }
     })
   // An application that repeats its work can put an equal record at the offset of a lost one. Only a retry keeps the timestamp.
   const positionOf = (event: ClientEvent) => `${partitionKey(event)} ${event.offset}`
-  const latest = new Map(sent.filter(it => it.code === 0).map(it => [positionOf(it), it]))
+  const latest = new Map(sent.filter(hasSucceeded).map(it => [positionOf(it), it]))
   const isReplaced = (event: ClientEvent) => latest.get(positionOf(event))?.timestamp !== event.timestamp
   const lost = acknowledged.filter(({ log, record, event }) =>
     record ? record.checksum !== event.checksum || isReplaced(event) : log && event.offset >= log.end,
@@ -56,7 +63,7 @@ export function judgeLost(evidence: Evidence): ScenarioVerdict {
         evidence,
       ),
       // Followers may still be replicating the records past the high watermark.
-      ...(lost.every(it => it.record === undefined) && { awaited: lost.length }),
+      ...(lost.every(it => it.record === undefined) && { pendingCount: lost.length }),
     }
   }
   const gone = acknowledged.find(it => it.record === undefined)
@@ -83,8 +90,8 @@ function findUnconfirmed(sent: readonly ClientEvent[], evidence: Evidence) {
   )
   const found = { all: 0, pending: [] as ClientEvent[], dropped: [] as ClientEvent[], ambiguous: [] as ClientEvent[] }
   for (const [content, attempts] of groupedBy(sent, contentOfEvent)) {
-    const acknowledged = attempts.filter(it => it.code === 0)
-    const failures = attempts.filter(it => it.code !== 0 && it.atMs <= endMs)
+    const acknowledged = attempts.filter(hasSucceeded)
+    const failures = attempts.filter(it => !hasSucceeded(it) && it.atMs <= endMs)
     const last = failures.at(-1)
     if (last === undefined) continue
     found.all += 1
@@ -118,7 +125,7 @@ export function judgeDropped(evidence: Evidence): ScenarioVerdict {
     return {
       ...timedOut(`${plural(dropped.length, 'record')} never got into the log, ${describeFailure(dropped)}.`),
       explanation: explainAttempts('dropped', dropped, evidence),
-      awaited: dropped.length,
+      pendingCount: dropped.length,
     }
   if (ambiguous.length > 0)
     return inconclusive(
@@ -148,9 +155,9 @@ export function judgeDuplicated(evidence: Evidence): ScenarioVerdict {
     }
   }
   if (own.length === 0 && sent.length > 0)
-    return { ...inconclusive('No record of an application is in the log, or committed.'), awaited: 1 }
+    return { ...inconclusive('No record of an application is in the log, or committed.'), pendingCount: 1 }
   const verdict = checkGaps(evidence.logs) ?? passed(`Each of ${plural(own.length, 'record')} is in the log once.`)
   // A duplicate would only arrive with the retry.
-  const awaited = findUnconfirmed(sent, evidence).pending.filter(it => it.acks !== 0).length
-  return awaited === 0 ? verdict : { ...verdict, awaited }
+  const pendingCount = findUnconfirmed(sent, evidence).pending.filter(it => it.acks !== 0).length
+  return pendingCount === 0 ? verdict : { ...verdict, pendingCount }
 }

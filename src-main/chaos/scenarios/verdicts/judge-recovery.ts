@@ -8,7 +8,7 @@ import { durationText } from '../../../shared/text/amounts.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { ExpectationOf } from '../scenario.ts'
 import { explainLag } from './explain.ts'
-import { type ClientEvent, partitionKey } from './run-evidence.ts'
+import { type ClientEvent, partitionKey, isTransactional, hasSucceeded } from './run-evidence.ts'
 import {
   type Evidence,
   firstFaultMs,
@@ -18,13 +18,13 @@ import {
   timedOut,
   type ScenarioVerdict,
   waiting,
+  type ScenarioLag,
 } from './verdict.ts'
 
 /** Until a group's commit interval is known, allow for twice that of Kafka Streams. */
 export const slowCommitMs = 60_000
 /** How long to wait for a last lag measurement. */
 const measureTimeoutMs = 10_000
-const noErrorCode = 0
 
 /** The median time between two commits of a partition. */
 function findCommitInterval(commits: readonly ClientEvent[]): number {
@@ -42,8 +42,7 @@ const transactionTimeoutMs = 70_000
  * creates its producer only once it has records, so it cannot abort the transaction that withholds them.
  */
 function findTransactionWait(commitRequests: readonly ClientEvent[], faultsEndMs: number): number {
-  // `producer` is negative outside a transaction, and `end` is undefined for a transaction that was not seen to end.
-  const transactionalRequests = commitRequests.filter(it => it.producer >= 0)
+  const transactionalRequests = commitRequests.filter(isTransactional)
   const openProducerIds = transactionalRequests
     .filter(it => it.end === undefined && it.atMs < faultsEndMs)
     .map(it => producerIdOf(it.producer))
@@ -53,47 +52,78 @@ function findTransactionWait(commitRequests: readonly ClientEvent[], faultsEndMs
   return firstResumedRequest === undefined ? 0 : Math.min(firstResumedRequest.atMs - faultsEndMs, transactionTimeoutMs)
 }
 
-/**
- * The lag has to stay below its limit until the end, because a stuck group has no lag yet right after a poison record. Lag is measured by
- * committed offsets, so the deadline is extended by one commit interval.
- */
-export function judgeGroupRecovery({ group, under, withinMs }: ExpectationOf<'group'>, evidence: Evidence): ScenarioVerdict {
-  const { endMs, nowMs, isApplicationGone } = evidence
+const keepOfGroup = (events: readonly ClientEvent[], group: string): ClientEvent[] =>
+  events.filter(it => it.group === nameHash(group))
+
+/** Lag is measured by committed offsets, so a group that may still commit gets one more commit interval. */
+function findRecoveryDeadline({ group, withinMs }: ExpectationOf<'group'>, evidence: Evidence): number {
+  const { history, isApplicationGone } = evidence
   const faultsEndMs = lastFaultEndMs(evidence)
-  const lagSamples = evidence.lags.get(group) ?? []
-  const commits = evidence.history.commits.filter(it => it.group === nameHash(group))
-  const hasMembers = evidence.history.assignments.some(it => it.group === nameHash(group))
+  const commits = keepOfGroup(history.commits, group)
+  const hasMembers = keepOfGroup(history.assignments, group).length > 0
   const mayCommit = !isApplicationGone && (hasMembers || commits.length > 0)
-  const commitRequests = evidence.history.commitRequests.filter(it => it.group === nameHash(group))
   const commitIntervalMs = mayCommit ? findCommitInterval(commits) : 0
-  const deadlineMs = faultsEndMs + withinMs + commitIntervalMs + findTransactionWait(commitRequests, faultsEndMs)
-  const waitingOrInconclusive = nowMs < deadlineMs ? waiting : inconclusive
+  return faultsEndMs + withinMs + commitIntervalMs + findTransactionWait(keepOfGroup(history.commitRequests, group), faultsEndMs)
+}
+
+/** The lag has to stay below its limit until the end, because a stuck group has no lag yet right after a poison record. */
+export function judgeGroupRecovery(expectation: ExpectationOf<'group'>, evidence: Evidence): ScenarioVerdict {
+  const { group, under: lagLimit } = expectation
+  const { endMs, nowMs } = evidence
+  const faultsEndMs = lastFaultEndMs(evidence)
+  const deadlineMs = findRecoveryDeadline(expectation, evidence)
+  const waitUntil = (limitMs: number, sentence: string, finalSentence = sentence): ScenarioVerdict =>
+    nowMs < limitMs ? waiting(sentence) : inconclusive(finalSentence)
+
+  const commits = keepOfGroup(evidence.history.commits, group)
+  const lagSamples = evidence.lags.get(group) ?? []
   const lastSample = lagSamples.at(-1)
   if (lastSample === undefined || commits.length === 0)
-    return waitingOrInconclusive(`${group} has committed no offset in this run.`)
-  const lastHighSample = lagSamples.findLast(it => it.lag >= under)
+    return waitUntil(deadlineMs, `${group} has committed no offset in this run.`)
+
+  const lastHighSample = lagSamples.findLast(it => it.lag >= lagLimit)
+  if (lastHighSample !== undefined && lastHighSample.atMs >= deadlineMs) return failForLag(group, lastHighSample, evidence)
+
   const firstRecoveredSample = lagSamples.find(it => it.atMs >= faultsEndMs && it.atMs > (lastHighSample?.atMs ?? 0))
-  if (lastHighSample !== undefined && lastHighSample.atMs >= deadlineMs)
-    return {
-      ...timedOut(
-        `${group} still had a lag of ${plural(lastHighSample.lag, 'record')} after ${durationText(lastHighSample.atMs - faultsEndMs)}.`,
-      ),
-      explanation: explainLag(evidence),
-    }
   if (firstRecoveredSample === undefined || lastSample.atMs < endMs)
-    return nowMs < Math.max(deadlineMs, endMs) + measureTimeoutMs
-      ? waiting(`${group} has a lag of ${plural(lastSample.lag, 'record')}.`)
-      : inconclusive(`The lag of ${group} could not be measured at the end.`)
+    return waitUntil(
+      Math.max(deadlineMs, endMs) + measureTimeoutMs,
+      `${group} has a lag of ${plural(lastSample.lag, 'record')}.`,
+      `The lag of ${group} could not be measured at the end.`,
+    )
+
+  // A low lag proves nothing unless the group is still making progress.
   if (!commits.some(it => it.atMs >= faultsEndMs))
-    return waitingOrInconclusive(`${group} has committed no offset since the last fault.`)
+    return waitUntil(deadlineMs, `${group} has committed no offset since the last fault.`)
+  return judgeRecoveryTime(expectation, { lagSamples, lastHighSample, firstRecoveredSample, faultsEndMs, deadlineMs })
+}
+
+function failForLag(group: string, { lag, atMs }: ScenarioLag, evidence: Evidence): ScenarioVerdict {
+  const sentence = `${group} still had a lag of ${plural(lag, 'record')} after ${durationText(atMs - lastFaultEndMs(evidence))}.`
+  return { ...timedOut(sentence), explanation: explainLag(evidence) }
+}
+
+interface Recovery {
+  readonly lagSamples: readonly ScenarioLag[]
+  /** The last sample at or above the limit. */
+  readonly lastHighSample: ScenarioLag | undefined
+  /** The first sample after the faults from which the lag stayed below the limit. */
+  readonly firstRecoveredSample: ScenarioLag
+  readonly faultsEndMs: number
+  readonly deadlineMs: number
+}
+
+/** A group that has recovered passes, unless the deadline fell into the gap between its last high sample and its first low one. */
+function judgeRecoveryTime({ group, under: lagLimit }: ExpectationOf<'group'>, recovery: Recovery): ScenarioVerdict {
+  const { lagSamples, lastHighSample, firstRecoveredSample, faultsEndMs, deadlineMs } = recovery
   const peakLag = formatCount(lagSamples.reduce((highestLag, it) => Math.max(highestLag, it.lag), 0))
   if (lastHighSample === undefined) return passed(`The lag was never measured above ${peakLag}.`)
   if (firstRecoveredSample.atMs > deadlineMs) return inconclusive(`The lag of ${group} could not be measured at the deadline.`)
-  if (lastHighSample.atMs < faultsEndMs)
-    return passed(`The lag peaked at ${peakLag}, and was below ${formatCount(under)} once the faults were over.`)
-  return passed(
-    `The lag peaked at ${peakLag}, and was below ${formatCount(under)} after ${durationText(firstRecoveredSample.atMs - faultsEndMs)}.`,
-  )
+  const when =
+    lastHighSample.atMs < faultsEndMs
+      ? 'once the faults were over'
+      : `after ${durationText(firstRecoveredSample.atMs - faultsEndMs)}`
+  return passed(`The lag peaked at ${peakLag}, and was below ${formatCount(lagLimit)} ${when}.`)
 }
 
 /** Based on acknowledgements, since a partition can have a leader and enough replicas in the metadata and still accept nothing. */
@@ -118,7 +148,7 @@ export function judgeWritable(
   if (unfinishedPauses.length > 0)
     return {
       ...inconclusive(`${unfinishedPauses[0]?.name} acknowledged no record after the last fault.`),
-      awaited: unfinishedPauses.length,
+      pendingCount: unfinishedPauses.length,
     }
   return passed(`The longest pause was ${durationText(longestPause.durationMs)}, in ${longestPause.name}.`)
 }
@@ -132,12 +162,12 @@ function findLongestPause(attempts: readonly ClientEvent[], evidence: Evidence):
   let lastAcknowledgedMs = firstFaultMs(evidence)
   // `answeredMs` is 0 for a request without a response.
   const outcomes = attempts
-    .map(it => ({ code: it.code, atMs: it.answeredMs || it.atMs }))
+    .map(it => ({ isAcknowledged: hasSucceeded(it), atMs: it.answeredMs || it.atMs }))
     .filter(it => it.atMs >= lastAcknowledgedMs)
   let durationMs = 0
-  for (const { atMs, code } of outcomes.toSorted((a, b) => a.atMs - b.atMs)) {
+  for (const { atMs, isAcknowledged } of outcomes.toSorted((a, b) => a.atMs - b.atMs)) {
     durationMs = Math.max(durationMs, atMs - lastAcknowledgedMs)
-    if (code !== noErrorCode) continue
+    if (!isAcknowledged) continue
     lastAcknowledgedMs = atMs
     if (atMs >= faultsEndMs) return { durationMs, isOver: true }
   }

@@ -1,5 +1,5 @@
 // Gives each expectation of a scenario its *verdict*, by passing the *evidence* of the run (its logs and the clients' requests) to the judge
-// for that kind of expectation. A verdict with `awaited` is provisional: that many records may still arrive and change it.
+// for that kind of expectation.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { judgeBaseline } from '../baseline/judge-baseline.ts'
 import { judgeResult } from '../baseline/judge-result.ts'
@@ -36,7 +36,7 @@ interface Wait {
 
 /** A verdict that more records could change is final only once they have stopped arriving. Slowness alone is no failure. */
 export function applyTimeout(verdict: ScenarioVerdict, { waitedMs, idleMs, timeoutMs }: Wait): ScenarioVerdict {
-  if (verdict.awaited === undefined || idleMs >= timeoutMs) return verdict
+  if (verdict.pendingCount === undefined || idleMs >= timeoutMs) return verdict
   if (waitedMs < timeoutRoundsMax * timeoutMs) return waiting(verdict.evidence)
   return inconclusive(
     'The application was still catching up when the time ran out. Lower the feed\'s "rate", or raise "patience".',
@@ -60,7 +60,7 @@ function linkAndJudgeFlow(
   evidence: Evidence,
   { logs, link, format, poison }: Inputs,
 ): ScenarioVerdict {
-  const { from, to, isPartial } = expectation
+  const { from, to, mayDropInputs } = expectation
   const gapVerdict = checkGaps(logs, from) ?? checkGaps(evidence.logs, to)
   if (gapVerdict !== undefined) return gapVerdict
   const isPoison = ({ log, record }: LocatedRecord) =>
@@ -74,7 +74,7 @@ function linkAndJudgeFlow(
     history: evidence.history,
     isPoison,
   })
-  // With `isPartial`, the application may drop inputs, as a filter does, so only those with an output are judged.
-  const inputs = linkedRecords.inputs.filter(input => input.isIdSeen || isPartial !== true)
+  // A filter drops inputs on purpose, so only those with an output are judged.
+  const inputs = linkedRecords.inputs.filter(input => input.hasOutputWithSameId || mayDropInputs !== true)
   return judgeFlow(expectation, { ...linkedRecords, inputs }, evidence, format)
 }

@@ -1,6 +1,6 @@
-// Pairs an application's input records with its output records, so that a scenario can tell which were lost or duplicated. The *link* names
-// the input field that serves as the id, and the output field that repeats it. It is the one that the user gave, or else the key. If keys
-// repeat, a link is detected: for the input {"id": 17} and the output {"orderId": 17}, it is `value.id` → `value.orderId`.
+// Pairs an application's input records with its output records, so that a scenario can tell which were lost or duplicated. A link names the
+// input field that serves as the id, and the output field that repeats it.
+// Example: for the input {"id": 17} and the output {"orderId": 17}, the link is `value.id` → `value.orderId`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatPath, type PathStep } from '../../../shared/fields/field-path.ts'
 import type { ScenarioLink } from '../link-field.ts'
@@ -16,8 +16,8 @@ import {
 export interface LinkedInput extends LocatedRecord {
   /** The committed output records that carry its id. Inputs with the same id get one each, and the last of them gets the rest. */
   readonly outputs: readonly LocatedRecord[]
-  /** Whether any output carries its id. */
-  readonly isIdSeen: boolean
+  /** May be true even if `outputs` is empty, because another input with the same id got the output. */
+  readonly hasOutputWithSameId: boolean
 }
 
 export interface LinkedRecords {
@@ -35,11 +35,43 @@ const keyLink: ScenarioLink = { input: ['key'], output: ['key'] }
 /** A produce attempt succeeds with error code 0, or with acks=0, for which there is no response. */
 const wasSuccessful = ({ code, acks }: ClientEvent): boolean => code === 0 || acks === 0
 
-/** Returns a function that reads the id of a record, which is undefined if it has none. */
-function createIdReader(path: readonly PathStep[]): (located: LocatedRecord) => string | number | undefined {
-  const field = formatPath(path)
-  // Without decoded fields, keys are compared by their checksum.
-  return ({ record }) => (record.fields === undefined ? (record.key ?? undefined) : record.fields.get(field))
+/** Returns undefined for a record without an id. */
+type ReadId = (located: LocatedRecord) => string | number | undefined
+
+interface IdReaders {
+  readonly inputField: string
+  readonly readInputId: ReadId
+  readonly readOutputId: ReadId
+}
+
+function createIdReaders({ input, output }: ScenarioLink): IdReaders {
+  const createReader = (path: readonly PathStep[]): ReadId => {
+    const field = formatPath(path)
+    // Without decoded fields, keys are compared by their checksum.
+    return ({ record }) => (record.fields === undefined ? (record.key ?? undefined) : record.fields.get(field))
+  }
+  return { inputField: formatPath(input), readInputId: createReader(input), readOutputId: createReader(output) }
+}
+
+function hasUniqueKeys(records: readonly LocatedRecord[]): boolean {
+  const distinctKeys = new Set(records.map(it => it.record.key).filter(key => key !== null))
+  return distinctKeys.size === records.length
+}
+
+/** Uses the user's link, or else the key. Only if keys repeat, a better link is searched for. */
+function chooseIdReaders(
+  userLink: ScenarioLink | undefined,
+  inputs: readonly LocatedRecord[],
+  outputs: readonly LocatedRecord[],
+): IdReaders {
+  if (userLink !== undefined) return createIdReaders(userLink)
+  const detectedLink = hasUniqueKeys(inputs) ? undefined : detectLink(inputs, outputs)
+  if (detectedLink === undefined) return createIdReaders(keyLink)
+  return {
+    inputField: detectedLink.input,
+    readInputId: ({ record }) => record.fields?.get(detectedLink.input),
+    readOutputId: ({ record }) => record.fields?.get(detectedLink.output),
+  }
 }
 
 /**
@@ -101,36 +133,24 @@ interface Sources {
 export function linkRecords({ from, to, link, inputLogs, outputLogs, history, isPoison }: Sources): LinkedRecords {
   const originalInputs = withoutCopies(listLoggedRecords(inputLogs, 'visible', from), history).filter(it => !isPoison(it))
   const outputs = listLoggedRecords(outputLogs, 'visible', to)
-  const distinctKeys = new Set(originalInputs.map(it => it.record.key).filter(key => key !== null))
-  const areKeysUnique = distinctKeys.size === originalInputs.length
-  const detectedLink = link === undefined && !areKeysUnique ? detectLink(originalInputs, outputs) : undefined
-  const { input: inputPath, output: outputPath } = link ?? keyLink
-  const readInputId = detectedLink
-    ? ({ record }: LocatedRecord) => record.fields?.get(detectedLink.input)
-    : createIdReader(inputPath)
-  const readOutputId = detectedLink
-    ? ({ record }: LocatedRecord) => record.fields?.get(detectedLink.output)
-    : createIdReader(outputPath)
+  const { inputField, readInputId, readOutputId } = chooseIdReaders(link, originalInputs, outputs)
   const outputsById = groupedBy(outputs, readOutputId)
   const inputsById = groupedBy(originalInputs, readInputId)
   inputsById.delete(undefined)
-  const inputs = [...inputsById].flatMap(([id, inputsWithId]) => {
-    const outputsWithId = outputsById.get(id) ?? []
-    return inputsWithId.map((located, index) => {
-      const isLast = index === inputsWithId.length - 1
-      return {
-        ...located,
-        outputs: outputsWithId.slice(index, isLast ? undefined : index + 1),
-        isIdSeen: outputsWithId.length > 0,
-      }
-    })
-  })
+  const inputs = [...inputsById].flatMap(([id, inputsWithId]) => distributeOutputs(inputsWithId, outputsById.get(id) ?? []))
   const aborted = listLoggedRecords(inputLogs, 'aborted', from).flatMap(located => {
     const id = readInputId(located)
+    // If a committed input has the same id, the outputs are that input's.
     if (id === undefined || inputsById.has(id)) return []
-    const outputsWithId = outputsById.get(id) ?? []
-    return [{ ...located, outputs: outputsWithId, isIdSeen: outputsWithId.length > 0 }]
+    return distributeOutputs([located], outputsById.get(id) ?? [])
   })
-  const field = detectedLink?.input ?? formatPath(inputPath)
-  return { inputs, aborted, outputCount: outputs.length, field, areIdsUnique: inputsById.size === inputs.length }
+  return { inputs, aborted, outputCount: outputs.length, field: inputField, areIdsUnique: inputsById.size === inputs.length }
+}
+
+/** Gives one output to each of the inputs that share an id. The last input also gets the surplus, which shows as its duplicates. */
+function distributeOutputs(inputs: readonly LocatedRecord[], outputs: readonly LocatedRecord[]): LinkedInput[] {
+  return inputs.map((input, index) => {
+    const isLast = index === inputs.length - 1
+    return { ...input, outputs: outputs.slice(index, isLast ? undefined : index + 1), hasOutputWithSameId: outputs.length > 0 }
+  })
 }

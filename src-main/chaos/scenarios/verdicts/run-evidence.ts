@@ -1,6 +1,5 @@
-// What a run leaves to be judged: the records in the logs, and the requests of the clients in the journal.
-// The brokers write the *journal* during a scenario. Its entries contain only numbers: `topic` and `group` are hashes of the names, `code` is
-// the Kafka error code (0 for success), and `producer` identifies a transactional producer, or is negative outside a transaction.
+// What a run leaves to be judged: the records in the logs, and the clients' requests, which the brokers have written to a journal.
+// The journal contains only numbers, so `topic` and `group` are hashes of the names.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { entryKinds, type JournalEntry, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ScenarioFields } from '../record-fields.ts'
@@ -62,8 +61,18 @@ export interface RunEvidence {
 export const partitionKey = ({ topic, partition }: { readonly topic: number | string; readonly partition: number }): string =>
   `${typeof topic === 'string' ? nameHash(topic) : topic} ${partition}`
 
+/** False for a request of Brokerbench itself, such as one that produces the scenario's input. */
+export const isFromApplication = ({ isApplication }: JournalEntry): boolean => isApplication === 1
+
+/** `producer` encodes the producer id and epoch within a transaction, and is -1 otherwise. */
+export const isTransactional = ({ producer }: JournalEntry): boolean => producer >= 0
+
+/** False for a request that got an error code, or no response. */
+export const hasSucceeded = ({ code }: JournalEntry): boolean => code === 0
+
 /** False for an event in a transaction that is aborted or still open. */
-export const isCommitted = ({ producer, end }: ClientEvent): boolean => producer < 0 || end?.kind === entryKinds.commitTransaction
+export const isCommitted = (event: ClientEvent): boolean =>
+  !isTransactional(event) || event.end?.kind === entryKinds.commitTransaction
 
 /** A fetch names no member, so an event is attributed to the partition's latest assignment, unless several groups have had one. */
 export function findAssignment(event: ClientEvent, { assignments }: RunEvidence): ClientEvent | undefined {
@@ -92,7 +101,7 @@ function linkTransactions(entries: readonly JournalEntry[]): ClientEvent[] {
   const nextCommitAttempts = new Map<number, ClientEvent>()
   const nextTransactionEnds = new Map<number, ClientEvent>()
   const newestFirst = entries.toReversed().map((entry, index) => {
-    const { kind, producer, code } = entry
+    const { kind, producer } = entry
     const event = {
       ...entry,
       order: entries.length - index,
@@ -100,7 +109,7 @@ function linkTransactions(entries: readonly JournalEntry[]): ClientEvent[] {
       end: nextTransactionEnds.get(producer),
     }
     if (kind === entryKinds.commitTransaction) nextCommitAttempts.set(producer, event)
-    if (code === 0 && (kind === entryKinds.commitTransaction || kind === entryKinds.abortTransaction))
+    if (hasSucceeded(entry) && (kind === entryKinds.commitTransaction || kind === entryKinds.abortTransaction))
       nextTransactionEnds.set(producer, event)
     return event
   })
@@ -111,7 +120,7 @@ function linkTransactions(entries: readonly JournalEntry[]): ClientEvent[] {
 function findEffectiveCommits(requests: readonly ClientEvent[], startOffsets: ReadonlyMap<string, number>): ClientEvent[] {
   const highestCommits = new Map<string, number>()
   return requests
-    .filter(it => it.code === 0 && isCommitted(it))
+    .filter(it => hasSucceeded(it) && isCommitted(it))
     .map(it => ({ ...it, order: (it.end ?? it).order, atMs: (it.end ?? it).atMs }))
     .toSorted((a, b) => a.order - b.order)
     .flatMap(commit => {

@@ -38,7 +38,7 @@ export interface Evidence {
   /** Read after the history. */
   readonly logs: readonly TopicLog[]
   /** The end offsets when the timeline ended. Applications may keep producing, and later records need not have arrived anywhere. */
-  readonly ends: Offsets
+  readonly endOffsets: Offsets
   readonly disruptions: readonly Disruption[]
   readonly startMs: number
   readonly endMs: number
@@ -66,8 +66,8 @@ export function limitToTopics(topics: readonly string[] | undefined, evidence: E
 }
 
 export interface ScenarioVerdict extends Omit<ExpectationView, 'title'> {
-  /** Set while waiting may change the verdict: how many records are still to come. */
-  readonly awaited?: number
+  /** How many records may still arrive and change the verdict. Undefined if the verdict is final. */
+  readonly pendingCount?: number
   /** Set for a failure that a correct application can also have, if it gets too little CPU time. */
   readonly mayBeTimeout?: boolean
 }
@@ -77,6 +77,12 @@ export const failed = (sentence: string): ScenarioVerdict => ({ state: 'missed',
 export const timedOut = (sentence: string): ScenarioVerdict => ({ ...failed(sentence), mayBeTimeout: true })
 export const inconclusive = (sentence: string): ScenarioVerdict => ({ state: 'unknown', evidence: sentence })
 export const waiting = (sentence: string): ScenarioVerdict => ({ state: 'waiting', evidence: sentence })
+
+/** `missed` is the released name of a failure. */
+export const hasFailed = ({ state }: ScenarioVerdict): boolean => state === 'missed'
+
+/** Marks a verdict that is not final, because at least `pendingCount` records may still arrive. */
+export const provisional = (verdict: ScenarioVerdict, pendingCount = 1): ScenarioVerdict => ({ ...verdict, pendingCount })
 
 /** Keeps the inputs whose offsets were committed. Such a record is not delivered again. If its output is missing, the loss is proven. */
 export function keepCommitted<Input extends LocatedRecord>(inputs: readonly Input[], { commits }: RunEvidence): Input[] {

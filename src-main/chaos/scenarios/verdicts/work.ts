@@ -1,7 +1,7 @@
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { WorkView } from '../../../contract/views/scenarios.ts'
 import { type Expectation, formatFullList } from '../scenario.ts'
-import { type ClientEvent, type RunEvidence, isCommitted } from './run-evidence.ts'
+import { type ClientEvent, type RunEvidence, isCommitted, isFromApplication, hasSucceeded } from './run-evidence.ts'
 import { type Disruption, type Evidence, inconclusive, type ScenarioVerdict } from './verdict.ts'
 
 /** What an application must be seen doing for an expectation to say anything about it. */
@@ -45,7 +45,7 @@ export function findWork(expectation: Expectation, { produced, fetched, commits,
   const topics = 'to' in expectation ? [expectation.to] : expectation.topics
   const hashes = topics && new Set(topics.map(nameHash))
   const outputs = produced.filter(
-    it => it.isApplication === 1 && (it.code === 0 || it.acks === 0) && isCommitted(it) && hashes?.has(it.topic) !== false,
+    it => isFromApplication(it) && (hasSucceeded(it) || it.acks === 0) && isCommitted(it) && hashes?.has(it.topic) !== false,
   )
   return toWork(
     `produced #${topics === undefined ? '' : ` to ${formatFullList(topics)}`}`,
@@ -63,13 +63,14 @@ export function requireWork(verdict: ScenarioVerdict, expectation: Expectation, 
   const counted = { work, records: done.count(0) }
   if (verdict.state !== 'met') return { ...verdict, ...counted }
   const none = `The application ${done.phrase.replace('#', 'no records')}`
-  if (counted.records === 0) return { ...inconclusive(`${none}.`), ...counted, awaited: 1 }
+  if (counted.records === 0) return { ...inconclusive(`${none}.`), ...counted, pendingCount: 1 }
   const miss = disruptions.map(it => it.miss ?? findMiss(it, evidence)).find(it => it !== undefined)
   if (miss !== undefined) return { ...inconclusive(miss), ...counted }
   const idleBefore = work.find((it, index) => it.before === 0 && disruptions[index]?.planned?.trigger?.isFirst !== true)
   if (idleBefore !== undefined) return { ...inconclusive(`${none} before this fault: ${idleBefore.fault}`), ...counted }
   const idleAfter = work.find(it => it.after === 0)
-  if (idleAfter !== undefined) return { ...inconclusive(`${none} after this fault: ${idleAfter.fault}`), ...counted, awaited: 1 }
+  if (idleAfter !== undefined)
+    return { ...inconclusive(`${none} after this fault: ${idleAfter.fault}`), ...counted, pendingCount: 1 }
   return { ...verdict, ...counted }
 }
 
@@ -78,7 +79,7 @@ function findMiss(disruption: Disruption, { history, logs }: Evidence): string |
   const { planned, sentence, fromMs, activeMs = fromMs, untilMs } = disruption
   const { broker, follower, cut, topic } = planned?.fault ?? {}
   if (broker === undefined) return undefined
-  const produced = history.produced.filter(it => it.isApplication === 1)
+  const produced = history.produced.filter(isFromApplication)
   // A request that was held for the fault arrived before it.
   const isDuringFault = ({ atMs, answeredMs }: ClientEvent) => Math.max(atMs, answeredMs) >= activeMs && atMs <= untilMs
   const replicated = logs.filter(it => it.replicas.includes(broker) && it.topic === (topic ?? it.topic))

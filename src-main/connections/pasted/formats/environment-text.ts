@@ -21,18 +21,17 @@ export function isEnvironment(text: string): boolean {
 export function readEnvironment(text: string): Setting[] {
   const findLine = createLineFinder(text)
   const settings: Setting[] = []
-  // Variables on consecutive lines share one `paragraph` object. Only its identity matters.
-  let paragraph = {}
+  let paragraphId = Symbol()
   let previousEnd = 0
   for (const match of text.matchAll(variable)) {
     const { name = '', doubleQuoted, singleQuoted, unquoted = '' } = match.groups ?? {}
     const followsGap = match.index > previousEnd
-    if (followsGap) paragraph = {}
+    if (followsGap) paragraphId = Symbol()
     previousEnd = match.index + match[0].length
     settings.push({
       name,
       value: doubleQuoted === undefined ? (singleQuoted ?? unquoted) : resolveEscapes(doubleQuoted),
-      paragraph,
+      paragraphId,
       line: findLine(match.index),
       isVerbatim: singleQuoted !== undefined,
     })

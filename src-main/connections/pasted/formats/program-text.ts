@@ -1,9 +1,6 @@
 // Finds settings in JSON and in source code of any language, by following names, values and brackets.
 // Example: `const config = { brokers: ['a:9092', 'b:9092'], sasl: { username: 'alice' } }` results in `brokers=a:9092,b:9092` and
 // `sasl.username=alice`, both in the section `config 1`.
-// - A group is the content of a pair of brackets. The names of the enclosing groups are the prefix of a setting's name.
-// - A block is a group whose name has no `=` or `:` after it, as in HOCON's `kafka { … }`.
-// - A section is a unique label for a part of the text that may describe a cluster of its own, such as one variable.
 import { createLineFinder, type Setting } from '../connection-draft.ts'
 import {
   closingBrackets,
@@ -23,14 +20,14 @@ import {
 export const readProgramSettings = (text: string): Setting[] => new ProgramScanner(text).scan()
 
 /** The top level, or an object, list or call whose closing bracket is still to come. */
-interface Group {
-  /** The full name that the group is the value of. The unnamed values in `items` become a setting with this name. */
+interface Scope {
+  /** The full name whose value this is. The unnamed values in `items` become a setting with this name. */
   readonly name: string
   /** The prefix for the names inside. It is empty for a top-level variable, whose name is not part of any setting's name. */
   readonly prefix: string
   /** The values without a name, as in `brokers: ['a:9092', 'b:9092']`. */
   readonly items: string[]
-  /** The variable or the element of a list that the group belongs to. */
+  /** A unique label for the enclosing variable or list element, each of which may describe a cluster of its own. */
   readonly section: string
   readonly isList: boolean
   readonly line: number
@@ -50,12 +47,12 @@ class ProgramScanner {
   readonly #text: string
   readonly #findLine: (offset: number) => number
   readonly #settings: Setting[] = []
-  /** The groups around the current one, outermost first. */
-  readonly #outerGroups: Group[] = []
+  /** The scopes around the current one, outermost first. */
+  readonly #outerScopes: Scope[] = []
   /** The section and name of each nested block so far, to detect a repeated block. */
   readonly #seenBlocks = new Set<string>()
-  /** The innermost open group. Initially, this is the top level. */
-  #group: Group = { name: '', prefix: '', items: [], section: '', isList: true, line: 1 }
+  /** The innermost open scope. Initially, this is the top level. */
+  #scope: Scope = { name: '', prefix: '', items: [], section: '', isList: true, line: 1 }
   /** The offset of the next token. */
   #offset = 0
   /** The line of the latest name. */
@@ -63,7 +60,7 @@ class ProgramScanner {
   #sectionCount = 0
   /** The name whose value comes next. */
   #pendingName: string | undefined
-  /** True if the next bracket opens a block. Unlike a variable's name, a block's name is a prefix. */
+  /** True if the next bracket opens a block, as in HOCON's `kafka {`. Unlike a variable's name, a block's name is a prefix. */
   #opensBlock = false
   /** True if the next bracket opens the arguments of a constructor, whose unnamed strings are ignored. */
   #opensCall = false
@@ -86,27 +83,28 @@ class ProgramScanner {
   }
 
   get #isAtTopLevel(): boolean {
-    return this.#outerGroups.length === 0
+    return this.#outerScopes.length === 0
   }
 
-  /** The first rule that matches decides. Other tokens, such as commas and top-level keywords, are skipped. */
+  /** Tokens that match no rule, such as commas and top-level keywords, are skipped. */
   #handleToken(token: Token, next: Token | undefined): void {
-    const isWord = token.kind === 'word'
-    const hasPendingName = this.#pendingName !== undefined
-    const isBeforeBrace = isPunctuation(next, '{')
-    const isAssignedName = token.kind !== 'punctuation' && next !== undefined && isAssignment(next)
-    const isBlockName = isWord && !hasPendingName && isBeforeBrace && blockName.test(token.value)
-    const isClassKeyword = isWord && this.#isAtTopLevel && token.value === 'class'
-    const isSubstitution = token.value === '$' && isBeforeBrace
-    const isCodeValue = isWord && (hasPendingName || !this.#isAtTopLevel)
-    if (isAssignedName) this.#startAssignment(token, next)
-    else if (isBlockName) this.#startBlock(token)
-    else if (isClassKeyword) this.#startClass(next)
-    else if (isSubstitution) this.#readSubstitution(token)
+    if (token.kind === 'punctuation') this.#handlePunctuation(token)
+    else if (next !== undefined && isAssignment(next)) this.#startAssignment(token, next)
+    else if (token.value === '$' && isPunctuation(next, '{')) this.#readSubstitution(token)
     else if (token.kind === 'string') this.#readString(token)
-    else if (isCodeValue) this.#readCode(token, next)
-    else if (isPunctuation(token, openingBrackets)) this.#openGroup(token.value)
-    else if (isPunctuation(token, closingBrackets)) this.#closeGroup()
+    else this.#handleWord(token, next)
+  }
+
+  #handlePunctuation(token: Token): void {
+    if (isPunctuation(token, openingBrackets)) this.#openScope(token.value)
+    else if (isPunctuation(token, closingBrackets)) this.#closeScope()
+  }
+
+  #handleWord(word: Token, next: Token | undefined): void {
+    const expectsValue = this.#pendingName !== undefined
+    if (!expectsValue && isPunctuation(next, '{') && blockName.test(word.value)) this.#startBlock(word)
+    else if (this.#isAtTopLevel && word.value === 'class') this.#startClass(next)
+    else if (expectsValue || !this.#isAtTopLevel) this.#readCode(word, next)
   }
 
   #startAssignment(name: Token, operator: Token): void {
@@ -122,7 +120,7 @@ class ProgramScanner {
 
   /** Python's classes have no brackets, so a class's section lasts until the next class. */
   #startClass(name: Token | undefined): void {
-    this.#group = { ...this.#group, section: this.#createSection(`${name?.value}`) }
+    this.#scope = { ...this.#scope, section: this.#createSection(`${name?.value}`) }
   }
 
   /** Reads HOCON's `${NAME}`. The optional `${?NAME}` has no effect while the variable is unset. */
@@ -145,7 +143,7 @@ class ProgramScanner {
 
   /**
    * Reads a value that starts with a word, such as `true` or `os.getenv('USER')`. The name of a constructor, as in `new Kafka(`
-   * or `kafka.ConfigMap{`, is skipped, so that its bracket opens a group.
+   * or `kafka.ConfigMap{`, is skipped, so that its bracket opens a scope.
    */
   #readCode(word: Token, next: Token | undefined): void {
     const isCall = isPunctuation(next, '(')
@@ -155,34 +153,34 @@ class ProgramScanner {
     this.#offset = findExpressionEnd(this.#text, word.end)
     const code = this.#text.slice(word.end - word.value.length, this.#offset).trim()
     const path = readFileCall.exec(code)?.groups?.['path']
-    if (path !== undefined) this.#addSetting({ name: `${this.#pendingName ?? this.#group.name}.location`, value: path })
+    if (path !== undefined) this.#addSetting({ name: `${this.#pendingName ?? this.#scope.name}.location`, value: path })
     else if (!nullLiteral.test(code)) this.#addValue(code, { isExpression: !numberOrBoolean.test(code) })
     this.#pendingName = undefined
   }
 
-  #openGroup(bracket: string): void {
-    if (this.#outerGroups.length + 1 >= depthMax) return
-    const outerGroup = this.#group
-    // A group without a name drops its unnamed values when it is closed.
+  #openScope(bracket: string): void {
+    if (this.#outerScopes.length + 1 >= depthMax) return
+    const outerScope = this.#scope
+    // A scope without a name drops its unnamed values when it is closed.
     const isArgumentList = this.#opensCall && bracket === '('
-    const name = isArgumentList ? '' : (this.#pendingName ?? outerGroup.name)
+    const name = isArgumentList ? '' : (this.#pendingName ?? outerScope.name)
     const isVariable = this.#isAtTopLevel && !this.#opensBlock
-    const prefix = isVariable ? '' : (this.#pendingName ?? outerGroup.prefix)
+    const prefix = isVariable ? '' : (this.#pendingName ?? outerScope.prefix)
     const section = this.#assignSection(name)
-    this.#outerGroups.push(outerGroup)
-    this.#group = { name, prefix, items: [], section, isList: bracket === '[', line: this.#line }
+    this.#outerScopes.push(outerScope)
+    this.#scope = { name, prefix, items: [], section, isList: bracket === '[', line: this.#line }
     this.#opensCall = false
     this.#opensBlock = false
     this.#pendingName = undefined
   }
 
   /** Each variable, each element of a list and each repetition of a block may describe another cluster, and gets a new section. */
-  #assignSection(groupName: string): string {
-    const { section, isList } = this.#group
+  #assignSection(scopeName: string): string {
+    const { section, isList } = this.#scope
     if (this.#isAtTopLevel) return this.#createSection(this.#pendingName ?? '')
     if (isList) return this.#createSection(section)
     if (!this.#opensBlock) return section
-    const block = `${section} ${groupName}`
+    const block = `${section} ${scopeName}`
     if (this.#seenBlocks.has(block)) return this.#createSection(section)
     this.#seenBlocks.add(block)
     return section
@@ -193,25 +191,25 @@ class ProgramScanner {
     return `${label} ${this.#sectionCount}`
   }
 
-  #closeGroup(): void {
-    const outerGroup = this.#outerGroups.pop()
-    if (outerGroup === undefined) return
-    const { name, items, line } = this.#group
-    this.#group = outerGroup
+  #closeScope(): void {
+    const outerScope = this.#outerScopes.pop()
+    if (outerScope === undefined) return
+    const { name, items, line } = this.#scope
+    this.#scope = outerScope
     if (items.length > 0 && name !== '') this.#addSetting({ name, value: items.join(','), line })
   }
 
   #addPrefix(name: string): string {
-    return [this.#group.prefix, name].filter(part => part !== '').join('.')
+    return [this.#scope.prefix, name].filter(part => part !== '').join('.')
   }
 
-  /** Adds the value of the pending name, or else an item of the current group. */
+  /** Adds the value of the pending name, or else an item of the current scope. */
   #addValue(value: string, { isExpression }: { readonly isExpression: boolean }): void {
     if (this.#pendingName !== undefined) this.#addSetting({ name: this.#pendingName, value, isExpression })
-    else if (!isExpression) this.#group.items.push(value)
+    else if (!isExpression) this.#scope.items.push(value)
   }
 
   #addSetting(setting: Setting): void {
-    this.#settings.push({ line: this.#line, section: this.#group.section, ...setting })
+    this.#settings.push({ line: this.#line, section: this.#scope.section, ...setting })
   }
 }

@@ -37,10 +37,10 @@ class PropertiesReader {
   /** True if the text has a closing tag such as `</match>`, as Fluentd's configuration does. */
   readonly #hasBlocks: boolean
   /** Each of Fluentd's blocks is a section. These are the open ones, outermost first. */
-  readonly #openBlocks: { readonly section: string }[] = []
+  readonly #openBlockSections: string[] = []
   #line = 1
-  /** Settings with no empty line or comment between them share this object. Only its identity matters. */
-  #paragraph = {}
+  /** Changes at each empty line or comment. */
+  #paragraphId = Symbol()
 
   constructor(text: string, usesQuotes: boolean) {
     this.#text = text
@@ -66,7 +66,7 @@ class PropertiesReader {
 
   #readLines(sectionText: string): Setting[] {
     const settings: Setting[] = []
-    this.#paragraph = {}
+    this.#paragraphId = Symbol()
     for (const content of sectionText.split(unescapedLineBreak)) {
       settings.push(...this.#readLine(content))
       this.#line += content.split('\n').length
@@ -79,21 +79,22 @@ class PropertiesReader {
   #readLine(content: string): Setting[] {
     const { slash: closingSlash, tag } = blockTag.exec(content)?.groups ?? {}
     if (this.#hasBlocks && tag !== undefined) {
-      if (closingSlash === '/') this.#openBlocks.pop()
-      else this.#openBlocks.push({ section: `[${tag} ${this.#line}]` })
+      if (closingSlash === '/') this.#openBlockSections.pop()
+      else this.#openBlockSections.push(`[${tag} ${this.#line}]`)
       return []
     }
     const quotedSetting = this.#usesQuotes ? parseQuotedLine(content) : undefined
     const settings = quotedSetting === undefined ? parsePropertyLine(content) : [quotedSetting]
-    if (settings.length === 0) this.#paragraph = {}
+    if (settings.length === 0) this.#paragraphId = Symbol()
+    const section = this.#openBlockSections.at(-1)
     return settings.map(setting => ({
       ...setting,
       line: this.#line,
-      paragraph: this.#paragraph,
+      paragraphId: this.#paragraphId,
       isVerbatim: quotedSetting === undefined,
       // A bare setting has no `=` after its name, as in `name value` or `name: value`.
       isBare: !nameWithEqualsSign.test(content),
-      ...this.#openBlocks.at(-1),
+      ...(section === undefined ? {} : { section }),
     }))
   }
 }

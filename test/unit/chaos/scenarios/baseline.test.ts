@@ -26,7 +26,7 @@ function runSink(after: string, before = ''): BaselineRun {
     new Map(),
   )
   const result = { parts: new Map([[commandPart, split(after).map(parseLine)]]), changedMs: 0 }
-  const empty = { logs: [], ends: new Map(), disruptions: [], lags: new Map(), names: new Map() }
+  const empty = { logs: [], endOffsets: new Map(), disruptions: [], lags: new Map(), names: new Map() }
   const evidence = { ...empty, history, result, startMs: 0, endMs: 0, nowMs: 60_000, isApplicationGone: false }
   return { evidence, lines: { before: split(before), after: split(after) } }
 }
@@ -61,13 +61,13 @@ it('does not say that a sink produces', () => {
   expect((adaptScenario(crash, sink) as Scenario).about).toMatch(/in the group billing\.$/)
 })
 
-const filter: ScenarioBaseline = { ...sink, output: 'payments', group: 'consumer', isLinked: true }
+const filter: ScenarioBaseline = { ...sink, output: 'payments', group: 'consumer', areOutputsTraceable: true }
 const kinds = {
   sink,
   filter,
   copier: { ...filter, result: 'copier' },
   'share group': { ...filter, result: 'copier', group: 'share' },
-  producer: { ...filter, input: undefined, group: undefined, commits: false, isLinked: false },
+  producer: { ...filter, input: undefined, group: undefined, commits: false, areOutputsTraceable: false },
   'endless producer': { ...filter, input: undefined, group: undefined, commits: false, result: 'endless' },
 } satisfies Record<string, ScenarioBaseline>
 

@@ -88,7 +88,7 @@ function run(
   const evidence: Evidence = {
     history: readRunEvidence(entries, new Map()),
     logs,
-    ends: new Map([['in-0', 2]]),
+    endOffsets: new Map([['in-0', 2]]),
     disruptions: [fault],
     startMs: 0,
     endMs: 30_000,
@@ -104,7 +104,7 @@ function run(
 const told = ({ state, evidence }: ScenarioVerdict): string => `${state}: ${evidence}`
 const never = (kind: 'lost' | 'dropped' | 'duplicated'): Expectation => ({ kind, topics: ['out'] })
 const flow = { from: 'in', to: 'out' }
-const keys = (isOnce: boolean): Expectation => ({ kind: 'keys', ...flow, isOnce })
+const keys = (isExactlyOnce: boolean): Expectation => ({ kind: 'keys', ...flow, isExactlyOnce })
 
 describe.each([
   never('lost'),
@@ -184,8 +184,8 @@ it.each([
 
 it('waits for a record without a response, since its retry may be a duplicate', () => {
   const first = sent('b', -1, 15, { code: unanswered })
-  expect(run(never('duplicated'), 'ab', [a, first]).awaited).toBe(1)
-  expect(run(never('duplicated'), 'ab', [a, first, b]).awaited).toBeUndefined()
+  expect(run(never('duplicated'), 'ab', [a, first]).pendingCount).toBe(1)
+  expect(run(never('duplicated'), 'ab', [a, first, b]).pendingCount).toBeUndefined()
 })
 
 it.each([
@@ -199,8 +199,8 @@ it.each([
   ['ab', 'aB', false, 'missed: 1 of 2 records did not reach out, first in-0 at offset 1'],
   ['ab', '.ab', true, 'unknown'],
   ['', '', true, 'unknown'],
-])('keys of %j in %j, once: %j', (input, out, isOnce, wanted) => {
-  expect(told(run(keys(isOnce), out, [a, b], { input }))).toContain(wanted)
+])('keys of %j in %j, once: %j', (input, out, isExactlyOnce, wanted) => {
+  expect(told(run(keys(isExactlyOnce), out, [a, b], { input }))).toContain(wanted)
 })
 
 it.each([

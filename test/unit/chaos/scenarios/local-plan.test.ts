@@ -1,13 +1,11 @@
 import { expect, it } from 'vitest'
+import { describeSteps, listDoubts, type ScenarioClusterState } from '../../../../src-main/chaos/scenarios/describe-plan.ts'
 import {
-  listDoubts,
-  describeSteps,
-  type ScenarioClusterState,
-  findShopNameClash,
-  type Shop,
-  findShopObstacle,
   createShopScenario,
-} from '../../../../src-main/chaos/scenarios/local-scenarios.ts'
+  findShopNameClash,
+  findShopObstacle,
+  type Shop,
+} from '../../../../src-main/chaos/scenarios/shop-scenario.ts'
 import { readScenario } from '../../../../src-main/chaos/scenarios/read-scenario.ts'
 import { type Scenario, describeExpectation } from '../../../../src-main/chaos/scenarios/scenario.ts'
 import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'

@@ -30,7 +30,7 @@ it('plans faults in order, and one without an end until that of the timeline', (
       { atMs: 1_000, untilMs: 5_000 },
       { atMs: 2_000, untilMs: 8_000, fault: { error: 'NOT_ENOUGH_REPLICAS' } },
     ],
-    expectations: [{ kind: 'lost' }, { kind: 'keys', isOnce: true }],
+    expectations: [{ kind: 'lost' }, { kind: 'keys', isExactlyOnce: true }],
   })
   expect(readScenario(`\uFEFF${good.replaceAll('\n', '\r\n')}`)).toEqual(readScenario(good))
 })
@@ -95,9 +95,9 @@ it('reads faults on the application, and lets the guarantee decide how often a r
   const text = `format: 2\n${good.replace('broker: 2, kill: true', 'application: freeze, when: after-fetch, topic: orders')}`
   expect(readScenario(text).scenario).toMatchObject({
     faults: [{ application: 'freeze', trigger: { event: 'after-fetch', topic: 'orders' } }, {}],
-    expectations: [{}, { isOnce: false }],
+    expectations: [{}, { isExactlyOnce: false }],
   })
-  expect(readScenario(text, '', 'exactly-once').scenario?.expectations[1]).toMatchObject({ isOnce: true })
+  expect(readScenario(text, '', 'exactly-once').scenario?.expectations[1]).toMatchObject({ isExactlyOnce: true })
 })
 
 it.each([

@@ -46,7 +46,7 @@ function run(payments: string, { input = 'a=x a=y a=z', audit = '', fetched = 3,
     history: readRunEvidence(entries, new Map()),
     logs: [log('orders', input), ...outputs],
     result: { parts: collectOutputs(outputs, undefined), changedMs: 0 },
-    ends: new Map(),
+    endOffsets: new Map(),
     disruptions: [],
     lags: new Map(),
     names: new Map(),
@@ -58,9 +58,9 @@ function run(payments: string, { input = 'a=x a=y a=z', audit = '', fetched = 3,
   return { evidence, lines: undefined }
 }
 
-function judge(first: BaselineRun, second: BaselineRun, { evidence }: BaselineRun, isOnce = false): ScenarioVerdict {
+function judge(first: BaselineRun, second: BaselineRun, { evidence }: BaselineRun, isExactlyOnce = false): ScenarioVerdict {
   const { expectations } = adaptScenario(crash, findBaseline(crash, first, second) as ScenarioBaseline) as Scenario
-  return judgeResult({ ...(expectations.at(-1) as ExpectationOf<'result'>), isOnce }, evidence)
+  return judgeResult({ ...(expectations.at(-1) as ExpectationOf<'result'>), isExactlyOnce }, evidence)
 }
 
 it.each<[string, string, Options, number, string]>([
@@ -99,7 +99,8 @@ it.each<[string, string, string, string, Options, string, string]>([
   ['a splitter with duplicates', split, split, `a=1 a=2 ${split}`, unique, 'met', 'missed'],
   ['a splitter with a late retry', split, split, 'a=2 a=1 b=1 b=2 c=1 c=2', unique, 'met', 'met'],
 ])('%s', (_, first, second, result, options, ...states) => {
-  const judgeUnder = (isOnce: boolean) => judge(run(first, options), run(second, options), run(result, options), isOnce).state
+  const judgeUnder = (isExactlyOnce: boolean) =>
+    judge(run(first, options), run(second, options), run(result, options), isExactlyOnce).state
   expect([judgeUnder(false), judgeUnder(true)]).toEqual(states)
 })
 

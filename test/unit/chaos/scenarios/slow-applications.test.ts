@@ -50,7 +50,7 @@ it.each([
   ['are lost once none has arrived for the timeout', { waitedMs: 2_000, idleMs: 1_000 }, 'missed'],
   ['are not called lost if they are still arriving at the end', { waitedMs: 10_000, idleMs: 900 }, 'unknown'],
 ])('missing records %s', (_, wait, state) => {
-  expect(applyTimeout({ ...failed('3 records are missing.'), awaited: 3 }, { ...wait, timeoutMs: 1_000 }).state).toBe(state)
+  expect(applyTimeout({ ...failed('3 records are missing.'), pendingCount: 3 }, { ...wait, timeoutMs: 1_000 }).state).toBe(state)
 })
 
 it('a failure that no later record can change needs no wait', () => {
@@ -64,6 +64,6 @@ const failovers = [...shippedScenarios]
 it.each(failovers)('$name waits for a client that needs its request timeout to give up on a broker', ({ timeoutMs }) => {
   // The default `request.timeout.ms`, and time to find the new leader or coordinator.
   const stalledMs = 30_000 + 5_000
-  const missing = { ...failed('152 of 195 records did not reach payments.'), awaited: 152 }
+  const missing = { ...failed('152 of 195 records did not reach payments.'), pendingCount: 152 }
   expect(applyTimeout(missing, { waitedMs: stalledMs, idleMs: stalledMs, timeoutMs }).state).toBe('waiting')
 })

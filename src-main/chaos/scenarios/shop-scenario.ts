@@ -1,0 +1,66 @@
+// The scenario for the sample shop, which is the built-in sample application, and the reasons why the shop may prevent a run.
+import type { SampleShopView } from '../../contract/views/cluster.ts'
+import { formatFullList, listExpectedGroups, type Scenario } from './scenario.ts'
+
+export type Shop = Pick<SampleShopView, 'state' | 'ordersPerSecond' | 'topics' | 'groups' | 'isReading'>
+
+/** Only offered in the UI, since the CLI has no sample shop. */
+export const shopScenarioName = 'broker-disappears'
+
+/** With fewer orders, partitions pause without a fault. With more, a run has too many records to compare. */
+const ordersPerSecondMin = 10
+const ordersPerSecondMax = 500
+
+/** Why the shop cannot be evaluated in its current state. */
+export function findShopObstacle({ state, isReading, ordersPerSecond }: Shop): string | undefined {
+  if (state !== 'running') return 'This scenario is about the sample shop. Start it on the Overview.'
+  if (!isReading) return 'The consumers of the sample shop have left their groups. Resume them first.'
+  if (ordersPerSecond >= ordersPerSecondMin && ordersPerSecond <= ordersPerSecondMax) return undefined
+  return `This scenario needs ${ordersPerSecondMin} to ${ordersPerSecondMax} orders a second. Change the rate of the sample shop on the Overview.`
+}
+
+/**
+ * Builds the shop's scenario, with the shop's names in this cluster and limits that suit its rate.
+ * It assumes Kafka's default broker properties.
+ */
+export function createShopScenario({ topics, groups, ordersPerSecond }: Shop): string {
+  // The shop prefixes a name that is already taken.
+  const findShopName = (names: readonly string[], name: string) => names.find(it => it.replace(/^(shop-)+/, '') === name) ?? name
+  const judgedTopics = ['orders', 'payments', 'shipments'].map(name => findShopName(topics, name))
+  // A group has caught up when its lag is below ten seconds' worth of orders.
+  const lagLimit = Math.ceil(10 * ordersPerSecond)
+  const catchUpLines = ['billing', 'shipping-mail', 'dashboards']
+    .map(name => findShopName(groups, name))
+    .map(group => `  - { group: ${group}, under: ${lagLimit}, within: 20s }`)
+  return `title: A broker disappears
+about: >
+  Broker 2 is killed while the sample shop runs, and starts again after 20 s. Parts of the shop are not evaluated:
+  its click tracker is buggy on purpose, its profiles are compacted, and fulfilment falls behind by itself.
+brokers: 3
+topics:
+${judgedTopics.map(topic => `  ${topic}:`).join('\n')}
+faults:
+  - { at: 5s, broker: 2, kill: true, for: 20s }
+length: 40s
+expect:
+  - { never: lost, topic: [${judgedTopics.join(', ')}] }
+  - { writable: [${judgedTopics.join(', ')}], within: 20s }
+${catchUpLines.join('\n')}
+`
+}
+
+/** The shop uses the same names as the shipped scenarios, but is a different application. */
+export function findShopNameClash({ topics, expectations }: Scenario, shop: Shop): string | undefined {
+  const clashingNames = [
+    ...topics.map(it => it.name).filter(name => shop.topics.includes(name)),
+    ...listExpectedGroups({ expectations }).filter(group => shop.groups.includes(group)),
+  ]
+  if (clashingNames.length === 0) return undefined
+  return `This scenario is about an application of your own, but the sample shop has ${formatFullList(clashingNames)}. Stop and delete the shop first, or choose "A broker disappears".`
+}
+
+/** A user's own file, which has no name, may target the shop. So only shipped scenarios are checked for name clashes. */
+export function findShopConflict(name: string | null, scenario: Scenario, shop: Shop): string | undefined {
+  if (name === null) return undefined
+  return name === shopScenarioName ? findShopObstacle(shop) : findShopNameClash(scenario, shop)
+}

@@ -1,0 +1,78 @@
+// Derives an Avro schema from the shape of sample values: the counts of the types that occur at each position.
+import { isMap, mergeFieldShapes, type Shape } from './shape.ts'
+
+/** The names that Avro allows. */
+const avroName = /^[A-Za-z_]\w*$/
+
+type Avro = string | Readonly<Record<string, unknown>> | readonly Avro[]
+
+/** Creates an Avro schema that all values match. Numbers are always `long` or `double`, because later values may be larger. */
+export const toAvroSchema = (shape: Shape, name: string): Avro => toAvroType(shape, name, new Set())
+
+/** Returns a union if the values had several types. Null comes first, so that it can be the default. */
+function toAvroType(shape: Shape, name: string, usedNames: Set<string>): Avro {
+  const types: Avro[] = []
+  if (shape.nullCount > 0) types.push('null')
+  if (shape.booleanCount > 0) types.push('boolean')
+  // In a union of both, the type of a whole number would be ambiguous.
+  if (shape.doubleCount > 0) types.push('double')
+  else if (shape.integerCount > 0) types.push('long')
+  if (shape.stringCount > 0) types.push(toAvroStringType(shape))
+  if (shape.arrayCount > 0) types.push({ type: 'array', items: toAvroItemType(shape, name, usedNames) })
+  if (shape.objectCount > 0) types.push(toAvroObjectType(shape, name, usedNames))
+  const [first = 'null'] = types
+  return types.length > 1 ? types : first
+}
+
+function toAvroStringType({ stringFormat, integerCount, doubleCount }: Shape): Avro {
+  // In a union with numbers, the type of a timestamp would be ambiguous, because it is stored as a number, too.
+  const hasNoNumbers = integerCount + doubleCount === 0
+  if (stringFormat === 'uuid') return { type: 'string', logicalType: 'uuid' }
+  if (stringFormat === 'date' && hasNoNumbers) return { type: 'int', logicalType: 'date' }
+  if (stringFormat === 'timestamp-millis' && hasNoNumbers) return { type: 'long', logicalType: 'timestamp-millis' }
+  return stringFormat === 'timestamp-micros' && hasNoNumbers ? { type: 'long', logicalType: 'timestamp-micros' } : 'string'
+}
+
+/** If all arrays were empty, their item type is unknown, and strings are assumed. */
+const toAvroItemType = ({ items }: Shape, name: string, usedNames: Set<string>): Avro =>
+  items === undefined ? 'string' : toAvroType(items, toSingular(name), usedNames)
+
+function toAvroObjectType(shape: Shape, name: string, usedNames: Set<string>): Avro {
+  if (isMap(shape) || [...shape.fields.keys()].some(field => !avroName.test(field)))
+    return { type: 'map', values: toAvroType(mergeFieldShapes(shape), toSingular(name), usedNames) }
+  const uniqueName = reserveUniqueName(name, usedNames)
+  const fields = [...shape.fields].map(([field, fieldShape]) => toAvroField(field, fieldShape, shape.objectCount, usedNames))
+  return { type: 'record', name: uniqueName, fields }
+}
+
+/** Makes a field optional if it was missing or null in any of the `parentCount` objects. */
+function toAvroField(name: string, shape: Shape, parentCount: number, usedNames: Set<string>): object {
+  const type = toAvroType(shape, toRecordName(name), usedNames)
+  const isOptional = shape.nullCount > 0 || shape.count < parentCount
+  if (!isOptional) return { name, type }
+  const branches: readonly Avro[] = Array.isArray(type) ? type : [type]
+  const nonNullTypes = branches.filter(it => it !== 'null')
+  return { name, type: nonNullTypes.length === 0 ? 'null' : ['null', ...nonNullTypes], default: null }
+}
+
+/** Returns a name that no other record has, because Avro identifies types by name. */
+function reserveUniqueName(name: string, usedNames: Set<string>): string {
+  let uniqueName = name
+  for (let number = 2; usedNames.has(uniqueName); number += 1) uniqueName = `${name}${number}`
+  usedNames.add(uniqueName)
+  return uniqueName
+}
+
+/** Converts `shipping_address` to `ShippingAddress`. */
+export function toRecordName(name: string): string {
+  const words = name.split(/[^A-Za-z0-9]+/).filter(word => word !== '')
+  const joined = words.map(word => word[0]?.toUpperCase() + word.slice(1)).join('')
+  if (joined === '') return 'Value'
+  return /^\d/.test(joined) ? `_${joined}` : joined
+}
+
+/** Converts `Lines` to `Line`, but keeps `Address`. */
+export function toSingular(name: string): string {
+  if (/ies$/.test(name)) return name.replace(/ies$/, 'y')
+  return /(ss|us|is)$/.test(name) ? name : name.replace(/(?<=..)s$/, '')
+}

@@ -1,0 +1,60 @@
+// Derives a JSON schema from the shape of sample values: the counts of the types that occur at each position.
+import { isMap, mergeFieldShapes, type Shape } from './shape.ts'
+
+/** A JSON schema, or one of its subschemas. */
+type JsonSchema = Readonly<Record<string, unknown>>
+
+/** Creates a JSON schema that all values match. Properties that every object had are required. Others are allowed. */
+export const toJsonSchema = (shape: Shape, title: string): JsonSchema => ({
+  $schema: 'http://json-schema.org/draft-07/schema#',
+  title,
+  ...toSubschema(shape),
+})
+
+function toSubschema(shape: Shape): JsonSchema {
+  const alternatives = [
+    ...listScalarSchemas(shape),
+    ...(shape.arrayCount > 0 ? [toArraySchema(shape)] : []),
+    ...(shape.objectCount > 0 ? [toObjectSchema(shape)] : []),
+  ]
+  return alternatives.length > 1 ? toUnion(alternatives) : (alternatives[0] ?? {})
+}
+
+/** Alternatives can share one `type` list, unless several of them have further keywords, such as `format` or `items`. */
+function toUnion(alternatives: readonly JsonSchema[]): JsonSchema {
+  const withKeywords = alternatives.filter(it => Object.keys(it).length > 1)
+  if (withKeywords.length > 1) return { anyOf: alternatives }
+  return { ...withKeywords[0], type: alternatives.map(it => it['type']) }
+}
+
+function listScalarSchemas(shape: Shape): JsonSchema[] {
+  const formats: Readonly<Record<string, string>> = {
+    date: 'date',
+    'timestamp-millis': 'date-time',
+    'timestamp-micros': 'date-time',
+    uuid: 'uuid',
+  }
+  const format = formats[shape.stringFormat ?? '']
+  return [
+    ...(shape.nullCount > 0 ? [{ type: 'null' }] : []),
+    ...(shape.booleanCount > 0 ? [{ type: 'boolean' }] : []),
+    ...(shape.doubleCount + shape.integerCount > 0 ? [{ type: shape.doubleCount > 0 ? 'number' : 'integer' }] : []),
+    ...(shape.stringCount > 0 ? [{ type: 'string', ...(format === undefined ? {} : { format }) }] : []),
+  ]
+}
+
+const toArraySchema = ({ items }: Shape): JsonSchema => ({
+  type: 'array',
+  ...(items === undefined ? {} : { items: toSubschema(items) }),
+})
+
+function toObjectSchema(shape: Shape): JsonSchema {
+  if (isMap(shape)) return { type: 'object', additionalProperties: toSubschema(mergeFieldShapes(shape)) }
+  const fields = [...shape.fields]
+  const required = fields.filter(([, field]) => field.count === shape.objectCount).map(([name]) => name)
+  return {
+    type: 'object',
+    ...(fields.length === 0 ? {} : { properties: Object.fromEntries(fields.map(([name, field]) => [name, toSubschema(field)])) }),
+    ...(required.length === 0 ? {} : { required }),
+  }
+}

@@ -1,0 +1,147 @@
+// Merges JSON values into a tree that counts which types occur at each position.
+import { type ExactJson, LongNumber } from '../../../formats/json/exact-json.ts'
+
+/** The common structure of the values so far. Each type is counted separately, because a field may have several. */
+export interface Shape {
+  /** The number of values of any type. */
+  count: number
+  nullCount: number
+  booleanCount: number
+  /** Whole numbers that fit into 64 bits. */
+  integerCount: number
+  /** Numbers with a decimal point or an exponent, or too large for 64 bits. */
+  doubleCount: number
+  stringCount: number
+  /** The format that all strings share; `plain` as soon as one differs. */
+  stringFormat: StringFormat | undefined
+  objectCount: number
+  readonly fields: Map<string, Shape>
+  arrayCount: number
+  items: Shape | undefined
+}
+
+/** Deeper parts are ignored. */
+const depthMax = 40
+/** The maximum number of names per object. Further names are ignored, but an object with so many counts as a map anyway. */
+const fieldsMax = 1_000
+
+export const createShape = (): Shape => ({
+  count: 0,
+  nullCount: 0,
+  booleanCount: 0,
+  integerCount: 0,
+  doubleCount: 0,
+  stringCount: 0,
+  stringFormat: undefined,
+  objectCount: 0,
+  fields: new Map<string, Shape>(),
+  arrayCount: 0,
+  items: undefined,
+})
+
+/** Adds a value to the shape. */
+export function addValue(shape: Shape, json: ExactJson, depth = 0): void {
+  shape.count += 1
+  if (json === null) shape.nullCount += 1
+  else if (typeof json === 'boolean') shape.booleanCount += 1
+  else if (typeof json === 'string') addString(shape, json)
+  else if (typeof json === 'number' || json instanceof LongNumber) addNumber(shape, json)
+  else if (json instanceof Map) addObject(shape, json as ReadonlyMap<string, ExactJson>, depth)
+  else addArray(shape, json as readonly ExactJson[], depth)
+}
+
+function addString(shape: Shape, text: string): void {
+  const stringFormat = detectStringFormat(text)
+  shape.stringFormat = shape.stringCount === 0 || shape.stringFormat === stringFormat ? stringFormat : 'plain'
+  shape.stringCount += 1
+}
+
+const longMax = 2n ** 63n
+
+function addNumber(shape: Shape, json: number | LongNumber): void {
+  const text = json instanceof LongNumber ? json.text : String(json)
+  const isLong = /^-?\d{1,19}$/.test(text) && BigInt(text) < longMax && BigInt(text) >= -longMax
+  if (isLong) shape.integerCount += 1
+  else shape.doubleCount += 1
+}
+
+function addObject(shape: Shape, json: ReadonlyMap<string, ExactJson>, depth: number): void {
+  shape.objectCount += 1
+  if (depth >= depthMax) return
+  for (const [name, value] of json) {
+    const known = shape.fields.get(name)
+    if (known === undefined && shape.fields.size >= fieldsMax) continue
+    const field = known ?? createShape()
+    shape.fields.set(name, field)
+    addValue(field, value, depth + 1)
+  }
+}
+
+function addArray(shape: Shape, json: readonly ExactJson[], depth: number): void {
+  shape.arrayCount += 1
+  if (depth >= depthMax) return
+  for (const item of json) {
+    shape.items ??= createShape()
+    addValue(shape.items, item, depth + 1)
+  }
+}
+
+/** An object is a map if it has at least this many different names, and on average each is in less than this share of the objects. */
+const mapNamesMin = 20
+const mapPresenceMax = 0.2
+
+/** True if the names are data, such as ids or days, and not field names. The object is then a map with values of one type. */
+export function isMap({ objectCount, fields }: Shape): boolean {
+  if (fields.size === 0) return false
+  const names = [...fields.keys()]
+  if (names.every(name => /^\d+$/.test(name) || detectStringFormat(name) !== 'plain')) return true
+  const occurrences = [...fields.values()].reduce((sum, field) => sum + field.count, 0)
+  return fields.size >= mapNamesMin && occurrences / (fields.size * objectCount) < mapPresenceMax
+}
+
+/** Merges the shapes of all fields into one. */
+export function mergeFieldShapes({ fields }: Shape): Shape {
+  const merged = createShape()
+  for (const field of fields.values()) merge(merged, field)
+  return merged
+}
+
+function merge(into: Shape, other: Shape): void {
+  if (other.stringCount > 0)
+    into.stringFormat = into.stringCount === 0 || into.stringFormat === other.stringFormat ? other.stringFormat : 'plain'
+  for (const count of [
+    'count',
+    'nullCount',
+    'booleanCount',
+    'integerCount',
+    'doubleCount',
+    'stringCount',
+    'objectCount',
+    'arrayCount',
+  ] as const)
+    into[count] += other[count]
+  for (const [name, field] of other.fields) {
+    const known = into.fields.get(name) ?? createShape()
+    into.fields.set(name, known)
+    merge(known, field)
+  }
+  if (other.items !== undefined) {
+    into.items ??= createShape()
+    merge(into.items, other.items)
+  }
+}
+
+/** The kinds of text that schemas have a name for. */
+type StringFormat = 'date' | 'timestamp-millis' | 'timestamp-micros' | 'uuid' | 'plain'
+
+const formatPatterns: readonly (readonly [StringFormat, RegExp])[] = [
+  ['date', /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/],
+  ['timestamp-millis', /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,3})?(Z|[+-]\d\d:\d\d)$/],
+  ['timestamp-micros', /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{4,6}(Z|[+-]\d\d:\d\d)$/],
+  ['uuid', /^[\da-f]{8}-[\da-f]{4}-[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/i],
+]
+/** Longer texts have none of these formats. */
+const charsMax = 40
+
+const detectStringFormat = (text: string): StringFormat =>
+  text.length > charsMax ? 'plain' : (formatPatterns.find(([, pattern]) => pattern.test(text))?.[0] ?? 'plain')
