@@ -1,32 +1,31 @@
 // Finds and replaces copies: masked values that a record repeats in a field that is kept. For example, if `name` is masked from
 // "Ada" to "Kim", the kept field `error`, "no account for Ada", becomes "no account for Kim". The replacement is called a pseudonym.
-// The input is one outcome for each value of the record, which says whether it was masked or kept. A `node` is the value's
-// field, and a 'choice' is a boolean or an enum. Most records have no copies, so a cheap test comes first: a masked value can
-// only occur in the kept text if all its trigrams (sequences of three bytes) do.
+// Most records have no copies, so a cheap test comes first: a masked value can only occur in the kept text if all its trigrams
+// (sequences of three bytes) do.
 import { escape as escapeQuery } from 'node:querystring'
 import { percentSign, plusSign } from './ascii.ts'
 import { decodeReadableText } from './formats/mask-json.ts'
 import type { LeafType } from './pseudonyms/domain.ts'
 import type { AsciiType, FieldNode } from './survey/field-node.ts'
-import { findSignInName } from './survey/private-fields.ts'
-import { findSignInValue } from './survey/private-values.ts'
+import { findPrivacySignInName } from './survey/private-fields.ts'
+import { findPrivacySignInValue } from './survey/private-values.ts'
 import { Trigrams } from './survey/trigrams.ts'
 
-/** What happened to one value of the current record. `after` is undefined if it was kept. */
+/** What happened to one value of the current record. */
 export interface DecodedOutcome {
+  readonly isDecoded: true
+  /** The value's field. */
   readonly node: FieldNode
   readonly before: string
+  /** Undefined if the value was kept. */
   readonly after: string | undefined
-  readonly type: LeafType | 'choice' | 'opaque' | 'schema id'
+  readonly type: LeafType | 'enum or boolean' | 'opaque' | 'schema id'
 }
 
-/**
- * An ASCII value that was never decoded, and is therefore given as a range of bytes. `before: undefined` identifies this type.
- * It was replaced if its field is masked, and kept otherwise.
- */
+/** An ASCII value that was never decoded, given as a range of bytes. It was replaced if its field is masked, and kept otherwise. */
 interface AsciiOutcome {
+  readonly isDecoded: false
   readonly node: FieldNode
-  readonly before: undefined
   readonly type: AsciiType
   readonly bytes: Buffer
   readonly from: number
@@ -34,8 +33,6 @@ interface AsciiOutcome {
 }
 
 export type MaskingOutcome = DecodedOutcome | AsciiOutcome
-
-const isAsciiOutcome = (outcome: MaskingOutcome): outcome is AsciiOutcome => outcome.before === undefined
 
 /** A value that was masked in the current record. */
 export interface MaskedValue {
@@ -80,11 +77,14 @@ function listSpellings(text: string): string[] {
   return [...new Set([text, inUrl, inForm, inJson])]
 }
 
-const wasMasked = (outcome: MaskingOutcome): boolean =>
-  isAsciiOutcome(outcome) ? outcome.node.isMasked : outcome.after !== undefined
+const wasMasked = (outcome: MaskingOutcome): boolean => (outcome.isDecoded ? outcome.after !== undefined : outcome.node.isMasked)
+
+/** Enums and booleans come from a fixed set, so they neither quote a value nor are searched for. */
+const isMaskedData = (outcome: MaskingOutcome): boolean => wasMasked(outcome) && outcome.type !== 'enum or boolean'
+const isKeptData = (outcome: MaskingOutcome): boolean => !wasMasked(outcome) && outcome.type !== 'enum or boolean'
 
 const readOriginal = (outcome: MaskingOutcome): string =>
-  outcome.before ?? outcome.bytes.toString('latin1', outcome.from, outcome.to)
+  outcome.isDecoded ? outcome.before : outcome.bytes.toString('latin1', outcome.from, outcome.to)
 
 /** Returns the text of a kept value in which to search for copies. Bytes and Base64 are decoded. */
 function readKeptText(outcome: MaskingOutcome): string {
@@ -103,8 +103,7 @@ export function findCopies(
 ): readonly MaskedValue[] {
   const candidates = findCandidates(outcomes)
   if (candidates.length === 0) return []
-  const keptOutcomes = outcomes.filter(outcome => !wasMasked(outcome) && outcome.type !== 'choice')
-  const keptText = keptOutcomes.map(readKeptText).join('\n').toLowerCase()
+  const keptText = outcomes.filter(isKeptData).map(readKeptText).join('\n').toLowerCase()
   const mayHaveEscapes = hasEscapes(keptText)
   const copies: MaskedValue[] = []
   for (const candidate of candidates) {
@@ -113,7 +112,7 @@ export function findCopies(
     const spellings = mayHaveEscapes ? listSpellings(original) : [original]
     if (!spellings.some(spelling => keptText.includes(spelling.toLowerCase()))) continue
     const { node } = candidate
-    const pseudonym = isAsciiOutcome(candidate) ? getPseudonym(node, original, candidate.type) : (candidate.after as string)
+    const pseudonym = candidate.isDecoded ? (candidate.after as string) : getPseudonym(node, original, candidate.type)
     copies.push({ node, original, pseudonym })
   }
   return copies
@@ -125,32 +124,35 @@ const keptTrigrams = new Trigrams()
 /** Rules out most masked values without decoding them: a copy would have the same sequences of three bytes. */
 function findCandidates(outcomes: readonly MaskingOutcome[]): MaskingOutcome[] {
   const candidates: MaskingOutcome[] = []
-  let hasKeptValue = false
-  let mayHaveEscapes = false
-  keptTrigrams.clear()
+  if (!outcomes.some(isKeptData)) return candidates
+  const mayHaveEscapes = collectKeptTrigrams(outcomes) === 'has escapes'
   for (const outcome of outcomes) {
-    if (wasMasked(outcome) || outcome.type === 'choice') continue
-    hasKeptValue = true
-    if (isAsciiOutcome(outcome)) {
-      keptTrigrams.add(outcome.bytes, outcome.from, outcome.to)
-    } else {
-      const text = readKeptText(outcome)
-      mayHaveEscapes ||= hasEscapes(text)
-      keptTrigrams.add(Buffer.from(text.toLowerCase()))
-    }
-  }
-  if (!hasKeptValue) return candidates
-  for (const outcome of outcomes) {
-    if (!wasMasked(outcome) || outcome.type === 'choice') continue
-    // An escaped copy has other trigrams than its original.
-    if (mayHaveEscapes || hasOnlyKeptTrigrams(outcome)) candidates.push(outcome)
+    // An escaped copy has other trigrams than its original, so nothing can be ruled out then.
+    if (isMaskedData(outcome) && (mayHaveEscapes || hasOnlyKeptTrigrams(outcome))) candidates.push(outcome)
   }
   return candidates
 }
 
+/** Fills `keptTrigrams`, and tells whether any kept value has escapes. A value that may have them is always decoded. */
+function collectKeptTrigrams(outcomes: readonly MaskingOutcome[]): 'has escapes' | 'no escapes' {
+  let hasFoundEscapes = false
+  keptTrigrams.clear()
+  for (const outcome of outcomes) {
+    if (!isKeptData(outcome)) continue
+    if (outcome.isDecoded) {
+      const text = readKeptText(outcome)
+      hasFoundEscapes ||= hasEscapes(text)
+      keptTrigrams.add(Buffer.from(text.toLowerCase()))
+    } else {
+      keptTrigrams.add(outcome.bytes, outcome.from, outcome.to)
+    }
+  }
+  return hasFoundEscapes ? 'has escapes' : 'no escapes'
+}
+
 function hasOnlyKeptTrigrams(outcome: MaskingOutcome): boolean {
-  if (isAsciiOutcome(outcome)) return keptTrigrams.hasAll(outcome.bytes, outcome.from, outcome.to)
-  return keptTrigrams.hasAll(Buffer.from(outcome.before.toLowerCase()))
+  if (outcome.isDecoded) return keptTrigrams.hasAll(Buffer.from(outcome.before.toLowerCase()))
+  return keptTrigrams.hasAll(outcome.bytes, outcome.from, outcome.to)
 }
 
 /** A shorter value only counts as a whole word, so that "Ada" is not found in "Canada". */
@@ -221,6 +223,6 @@ export function isPrivateCopy({ node, original }: MaskedValue, keptText: string)
   if (original === keptText) return false
   const isInSentence = keptText.includes(' ')
   if (isInSentence) return true
-  const doesValueLookPrivate = findSignInValue(original) !== undefined
-  return doesValueLookPrivate || findSignInName(node.path) !== undefined
+  const doesValueLookPrivate = findPrivacySignInValue(original) !== undefined
+  return doesValueLookPrivate || findPrivacySignInName(node.path) !== undefined
 }

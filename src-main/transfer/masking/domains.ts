@@ -1,22 +1,24 @@
 // A domain is a set of fields in which equal values get equal pseudonyms (masked values). By default every field has its own,
 // so that guessing the originals of one field, such as a counter, reveals nothing about another. Fields that hold the same
 // identifiers are joined, and then share one domain.
-// Example: `value.customerId` of the topic orders has the values of the key of the topic customers. Its own domain would be
-// `orders:value.customerid`, but both fields get `customers:key`. A rule may also declare a domain by name, which gives `domain NAME`.
-// A survey is the first pass over a topic, which collects statistics for each field (`node`). The kind of a domain is the type
-// of its pseudonyms, such as 'id', 'phone' or 'date'.
-import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+// Which fields do is decided from the surveys: the first pass over each topic, which collects statistics for its fields.
 import type { Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
+import {
+  findDomainName,
+  groupByDomain,
+  isDeclaredDomain,
+  isKeyDomain,
+  mergeJoinedFields,
+  nameOwnDomain,
+  type Joins,
+} from './domain-names.ts'
 import { findJoinedFields, findRepeatedFields, isIdField, isInKey, maskRepetitions, type FieldPair } from './field-joins.ts'
 import type { Domain } from './pseudonyms/domain.ts'
 import type { FieldNode } from './survey/field-node.ts'
 import { normalizeName } from './survey/field-rules.ts'
-import { choosePseudonymKind, findSignInName, findValidRange, hasBirthName, hasTimeName } from './survey/private-fields.ts'
+import { choosePseudonymKind, findPrivacySignInName, findValidRange, hasBirthName, hasTimeName } from './survey/private-fields.ts'
 import type { TopicSurvey } from './survey/survey.ts'
-
-/** Maps the name of a field's own domain to that of its shared domain. A field that may be a primary key is mapped to itself. */
-type Joins = ReadonlyMap<string, string>
 
 /** Assigns each masked field its domain. */
 export class Domains {
@@ -62,20 +64,25 @@ export class Domains {
 
   #createDomain(name: string, nodes: readonly FieldNode[]): Domain {
     const { kind, isKey, range } = describeDomain(name, nodes)
-    const isJoinedOrUnique = this.joins.has(name)
-    const isId = isJoinedOrUnique || nodes.some(node => isNamedExactlyByRule(node) || isIdField(node))
-    const hasIdKind = kind === 'id' || kind === 'number' || kind === 'phone'
     return {
       name,
       kind,
-      isDistinct: isKey || (isId && hasIdKind),
+      mustBeUnique: isKey || this.#holdsIds(name, nodes, kind),
       rarelyRepeats: !isKey && hasMostlyUniqueValues(nodes),
-      isBounded: nodes.some(node => node.stats.isBounded),
+      hasSchemaLimits: nodes.some(node => node.stats.hasSchemaLimits),
       isHex: this.hexDomains.has(name),
       range,
       // Times inside the records are only shifted together with the timestamps. Otherwise, comparing them would reveal the shift.
       eventTimes: this.#shiftsTimes ? chooseEventTimeDetection(nodes) : undefined,
     }
+  }
+
+  /** Whether the values identify something, so that two of them must never get the same pseudonym. */
+  #holdsIds(name: string, nodes: readonly FieldNode[], kind: PseudonymKind): boolean {
+    const canIdentify = kind === 'id' || kind === 'number' || kind === 'phone'
+    if (!canIdentify) return false
+    // `joins` has the domains that several fields share, and those of fields that may be primary keys.
+    return this.joins.has(name) || nodes.some(node => isNamedExactlyByRule(node) || isIdField(node))
   }
 }
 
@@ -84,7 +91,7 @@ const isNamedExactlyByRule = ({ rule, path }: FieldNode): boolean =>
   rule !== undefined && normalizeName(rule.field) === normalizeName(path)
 
 /** Whether more of the field's values suggest hexadecimal text than contradict it. */
-const looksHexadecimal = ({ stats }: FieldNode): boolean => stats.hexHints > stats.hexVetoes
+const looksHexadecimal = ({ stats }: FieldNode): boolean => stats.hexLikeValues > stats.nonHexValues
 
 const mostlyUnique = { valuesMin: 1_000, distinctShareMin: 0.9 }
 
@@ -95,49 +102,30 @@ function hasMostlyUniqueValues(nodes: readonly FieldNode[]): boolean {
   )
 }
 
-/**
- * Decides which values of these fields count as event times, which are shifted instead of replaced: all times ('by name', as in
- * `createdAt`), times near the record's timestamp ('by value'), only those that a schema declares ('by schema'), or none, as for a date of birth.
- */
+/** Decides how to recognize event times, which are shifted instead of replaced. Undefined if the fields have none. */
 function chooseEventTimeDetection(nodes: readonly FieldNode[]): Domain['eventTimes'] {
+  // A shift can be guessed, so it would not hide a date of birth.
   if (nodes.some(node => node.rule?.kind === 'date' || hasBirthName(node.path))) return undefined
+  // Every time in a field such as `createdAt` is an event time.
   if (nodes.some(node => hasTimeName(node.path))) return 'by name'
-  const isIdOrPrivate = nodes.some(node => isIdField(node) || hasPrivateName(node))
-  return isIdOrPrivate ? 'by schema' : 'by value'
+  // An id or a private value may look like a recent time by chance, so only a schema's logical type counts there.
+  if (nodes.some(node => isIdField(node) || hasPrivateName(node))) return 'by schema'
+  // Anywhere else, a time near the record's timestamp is an event time.
+  return 'by value'
 }
 
 /** Whether the field's name is a sign of private data, as `email` is. */
-const hasPrivateName = ({ path }: FieldNode): boolean => findSignInName(path) !== undefined
-
-/** Names the domain of a field that is not joined. The secret key of a domain derives from its name, so names must never change. */
-function nameOwnDomain(node: FieldNode): string {
-  if (node.rule?.domain !== undefined) return `domain ${node.rule.domain}`
-  const topic = node.rule?.isShared === true ? '*' : node.tree.topic
-  // A Debezium change event has the same row in `before` and `after`, so both share their domains.
-  const path = normalizeName(node.path).replace(/^value\.before\./, 'value.after.')
-  // The keys of a map have the path of the map itself, so they need a suffix.
-  return node.isEntryKey ? `${topic}:${path} keys` : `${topic}:${path}`
-}
-
-const isDeclaredDomain = (name: string): boolean => name.startsWith('domain ')
-const isKeyDomain = (name: string): boolean => /^[^:]+:key/.test(name)
-
-function findDomainName(node: FieldNode, joins: Joins): string {
-  const ownName = nameOwnDomain(node)
-  return joins.get(ownName) ?? ownName
-}
-
-const groupByDomain = (fields: readonly FieldNode[], joins: Joins): Map<string, FieldNode[]> =>
-  groupedBy(fields, node => findDomainName(node, joins))
+const hasPrivateName = ({ path }: FieldNode): boolean => findPrivacySignInName(path) !== undefined
 
 /** `range` limits the pseudonyms of a field such as a month to its valid values. */
 function describeDomain(name: string, nodes: readonly FieldNode[]): Pick<Domain, 'kind' | 'range'> & { isKey: boolean } {
   // A declared domain may be a key in another run.
-  const isKey = isDeclaredDomain(name) || isKeyDomain(name) || nodes.some(node => isInKey(node) || node.isEntryKey)
+  const isKey = isDeclaredDomain(name) || isKeyDomain(name) || nodes.some(node => isInKey(node) || node.isMapKey)
   const range = isKey ? undefined : findValidRange(nodes[0]?.path ?? '')
   return { kind: chooseDomainKind(nodes, isKey), isKey, range }
 }
 
+/** The kind is the type of the pseudonyms, such as 'phone' or 'date'. Fields that disagree get the neutral kind 'id'. */
 function chooseDomainKind(nodes: readonly FieldNode[], isKey: boolean): PseudonymKind {
   const [kind, ...otherKinds] = new Set(nodes.map(node => node.rule?.kind ?? choosePseudonymKind(node.path)))
   if (kind === undefined || otherKinds.length > 0) return 'id'
@@ -178,43 +166,4 @@ function nameSharedDomain(sharedKind: PseudonymKind, rules: readonly MaskRule[])
   const candidates = [...rules.filter(isKeyRule), ...rulesWithoutRange]
   const namingRule = candidates.find(rule => toSharedKind(getRuleKind(rule), rules) === sharedKind)
   return namingRule === undefined ? `kind ${sharedKind}` : `${namingRule.topic ?? '*'}:${normalizeName(namingRule.field)}`
-}
-
-const primaryKeyValuesMin = 20
-/** For many values, the number of distinct ones is only an estimate, which may be a little too low. */
-const estimatedDistinctShareMin = 0.95
-
-/** A field whose values are all different may be a primary key, whatever it is called. */
-function mayBePrimaryKey({ stats: { values, distinct } }: FieldNode): boolean {
-  const distinctShareMin = distinct.isExact ? 1 : estimatedDistinctShareMin
-  return values >= primaryKeyValuesMin && distinct.count >= values * distinctShareMin
-}
-
-/**
- * Returns a sort key; a shared domain gets the name with the lowest one. Declared domains come first and keys second, so that
- * other runs are likely to choose the same name.
- */
-function toNamingOrder(name: string): string {
-  if (isDeclaredDomain(name)) return `0${name}`
-  return isKeyDomain(name) ? `1${name}` : `2${name}`
-}
-
-/** Merges the domains of each pair, with a union-find structure. */
-function mergeJoinedFields(fields: readonly FieldNode[], pairs: readonly FieldPair[]): Joins {
-  const parents = new Map<string, string>()
-  const findRoot = (name: string): string => {
-    const parent = parents.get(name) ?? name
-    return parent === name ? name : findRoot(parent)
-  }
-  for (const name of fields.filter(mayBePrimaryKey).map(nameOwnDomain)) parents.set(name, name)
-  for (const [leftField, rightField] of pairs) {
-    const left = findRoot(nameOwnDomain(leftField))
-    const right = findRoot(nameOwnDomain(rightField))
-    const [root, absorbedRoot] = toNamingOrder(left) < toNamingOrder(right) ? [left, right] : [right, left]
-    // Two declared domains stay apart.
-    if (root === absorbedRoot || isDeclaredDomain(absorbedRoot)) continue
-    parents.set(root, root)
-    parents.set(absorbedRoot, root)
-  }
-  return new Map([...parents.keys()].map(name => [name, findRoot(name)]))
 }

@@ -14,7 +14,7 @@ export type FieldPair = readonly [FieldNode, FieldNode]
 export const isInKey = ({ path }: FieldNode): boolean => /^key(?:$|[.[])/.test(path)
 
 /** Whether the field is in the record's key, is the key of a map, or has a name such as `customerId`. */
-export const isIdField = (node: FieldNode): boolean => isInKey(node) || node.isEntryKey || hasIdName(node.path)
+export const isIdField = (node: FieldNode): boolean => isInKey(node) || node.isMapKey || hasIdName(node.path)
 
 const isMostlyCommonplace = ({ commonplace, values }: SurveyedFieldStats): boolean => commonplace > values / 2
 
@@ -99,27 +99,38 @@ const joinedShareMin = 0.5
 const doubtfulOverlapMin = { share: 0.9, count: 5 }
 
 function findRelation(left: ComparedField, right: ComparedField): 'joined' | 'doubtful' | 'unrelated' {
-  const leftStats = left.node.stats
-  const rightStats = right.node.stats
   const isEitherId = left.isId || right.isId
-  const hasSameName = left.name === right.name && !genericName.test(left.name)
-  const mayOverlapByChance = isMostlyCommonplace(leftStats) && isMostlyCommonplace(rightStats)
-  if (mayOverlapByChance && !isEitherId && !hasSameName) return 'unrelated'
+  const mayOverlapByChance = isMostlyCommonplace(left.node.stats) && isMostlyCommonplace(right.node.stats)
+  if (mayOverlapByChance && !isEitherId && !haveSameName(left, right)) return 'unrelated'
 
-  const overlap = measureOverlap(leftStats, rightStats, isEitherId ? probesMax.withId : probesMax.withoutId)
+  const overlap = measureOverlap(left.node.stats, right.node.stats, isEitherId ? probesMax.withId : probesMax.withoutId)
   if (overlap.count === 0) return 'unrelated'
 
-  const areBothIds = left.isId && right.isId
-  const areInDifferentTopics = left.node.tree !== right.node.tree
-  const mayBeForeignKey = areInDifferentTopics && (left.isKey || right.isKey)
-  if (mayOverlapByChance) {
-    // Commonplace values need further evidence: from the names, from the roles of the fields, or from statistics.
-    if (hasSameName || (mayBeForeignKey && areBothIds)) return 'joined'
-    if (isEitherId && isBeyondChance(leftStats, rightStats, overlap)) return 'joined'
-  } else if (isEitherId || overlap.share >= joinedShareMin) return 'joined'
+  const isJoined = mayOverlapByChance ? hasFurtherEvidence(left, right, overlap) : isEitherId || overlap.share >= joinedShareMin
+  if (isJoined) return 'joined'
+  return isWorthReporting(left, right, overlap) ? 'doubtful' : 'unrelated'
+}
 
-  const isNearlyContained = overlap.share >= doubtfulOverlapMin.share && overlap.count >= doubtfulOverlapMin.count
-  return isNearlyContained && (mayBeForeignKey || areBothIds) ? 'doubtful' : 'unrelated'
+const haveSameName = (left: ComparedField, right: ComparedField): boolean =>
+  left.name === right.name && !genericName.test(left.name)
+
+/** Whether one field is in the record key of a topic, and the other is in another topic. */
+function mayBeForeignKey(left: ComparedField, right: ComparedField): boolean {
+  const areInDifferentTopics = left.node.tree !== right.node.tree
+  return areInDifferentTopics && (left.isKey || right.isKey)
+}
+
+/** Equal commonplace values prove a join only together with the names of the fields, their roles, or statistics. */
+function hasFurtherEvidence(left: ComparedField, right: ComparedField, overlap: Overlap): boolean {
+  if (haveSameName(left, right)) return true
+  if (left.isId && right.isId && mayBeForeignKey(left, right)) return true
+  return (left.isId || right.isId) && isBeyondChance(left.node.stats, right.node.stats, overlap)
+}
+
+/** Whether the user should hear of two fields that were not joined: one nearly contains the other, and their roles suggest a join. */
+function isWorthReporting(left: ComparedField, right: ComparedField, { share, count }: Overlap): boolean {
+  const isNearlyContained = share >= doubtfulOverlapMin.share && count >= doubtfulOverlapMin.count
+  return isNearlyContained && (mayBeForeignKey(left, right) || (left.isId && right.isId))
 }
 
 interface Overlap {

@@ -1,6 +1,5 @@
 // Keeps masked keys in their partitions. For example, if the key "C-17" hashes to partition 2 of 6, candidates for its
-// pseudonym are generated until one hashes to partition 2 too. A partition target is that condition, and its odds (here 6) are
-// the average number of candidates that have to be tried.
+// pseudonym are generated until one hashes to partition 2 too, which takes 6 tries on average.
 // A domain is a set of fields in which equal values get equal pseudonyms, such as a key and the `customerId` of another topic.
 // A pseudonym must not depend on the field in which its value is found, or joins would break. So every value in the domain of a
 // key is treated as if it were a key of each topic with that domain.
@@ -79,8 +78,8 @@ export function createPartitionTargets(topics: readonly KeyedTopic[]): Partition
   return targets
 }
 
-/** Topics that would raise the odds beyond this limit are ignored, so their keys may change partition. */
-const oddsMax = 10_000
+/** Topics that would raise the expected number of tries beyond this limit are ignored, so their keys may change partition. */
+const expectedTriesMax = 10_000
 
 function listPartitioners(topics: readonly KeyedTopic[]): readonly Partitioner[] {
   let acceptedPartitioners = new Map<string, Partitioner>()
@@ -90,14 +89,15 @@ function listPartitioners(topics: readonly KeyedTopic[]): readonly Partitioner[]
       const id = `${hash} ${form.type} ${identifyForm(form)}`
       const modulus = findLeastCommonMultiple(acceptedPartitioners.get(id)?.modulus ?? 1, partitionCount)
       const extendedPartitioners = new Map(acceptedPartitioners).set(id, { form: withTemplates(form), hash, modulus })
-      if (computeOdds([...extendedPartitioners.values()]) <= oddsMax) acceptedPartitioners = extendedPartitioners
+      if (computeExpectedTries([...extendedPartitioners.values()]) <= expectedTriesMax)
+        acceptedPartitioners = extendedPartitioners
     }
   }
   return [...acceptedPartitioners.values()]
 }
 
-const computeOdds = (partitioners: readonly Partitioner[]): number =>
-  partitioners.reduce((odds, { modulus }) => odds * modulus, 1)
+const computeExpectedTries = (partitioners: readonly Partitioner[]): number =>
+  partitioners.reduce((expectedTries, { modulus }) => expectedTries * modulus, 1)
 const findGreatestCommonDivisor = (left: number, right: number): number =>
   right === 0 ? left : findGreatestCommonDivisor(right, left % right)
 const findLeastCommonMultiple = (left: number, right: number): number => (left / findGreatestCommonDivisor(left, right)) * right
@@ -116,8 +116,9 @@ const computePartition = ({ form, hash, modulus }: Partitioner, text: string): n
 function createTarget(text: string, partitioners: readonly Partitioner[]): PartitionTarget {
   const partitions = partitioners.map(partitioner => computePartition(partitioner, text))
   return {
-    odds: computeOdds(partitioners),
-    fits: candidate => partitioners.every((partitioner, index) => computePartition(partitioner, candidate) === partitions[index]),
+    expectedTries: computeExpectedTries(partitioners),
+    accepts: candidate =>
+      partitioners.every((partitioner, index) => computePartition(partitioner, candidate) === partitions[index]),
   }
 }
 

@@ -1,8 +1,7 @@
 // Combines the surveys of several topics into the maskers for them, and reports what was masked. A survey is a first pass over
 // a topic's records, which builds a tree of its fields with statistics for each (`node.stats`). A domain is a set of fields in
 // which equal values get equal pseudonyms (masked values), also across topics. For example, a customer id gets the same
-// pseudonym as the key of `customers` and as a field of `orders`. Pseudonyms of keys are "fitted": chosen so that they hash to
-// the original key's partition.
+// pseudonym as the key of `customers` and as a field of `orders`.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import { formatList } from '../../shared/text/lists.ts'
@@ -22,10 +21,10 @@ export interface MaskerOptions {
   /** The topics to mask, whose records have all been surveyed. */
   readonly surveys: readonly TopicSurvey[]
   /**
-   * Topics that rules name, but that are not masked in this run. Pseudonyms are fitted to their keys too, so that they are the
-   * same in a run that does mask those topics.
+   * Topics that rules name, but that are not masked in this run. Their keys restrict the choice of pseudonyms too, so that the
+   * pseudonyms are the same in a run that does mask those topics.
    */
-  readonly keyedElsewhere?: readonly TopicSurvey[]
+  readonly otherTopicSurveys?: readonly TopicSurvey[]
   /** What an interrupted run had decided. */
   readonly earlier?: MaskingState | undefined
 }
@@ -49,8 +48,8 @@ export class Masker {
   readonly #domains: Domains
   readonly #treatment: MaskingTreatment
 
-  constructor({ masking, secret, surveys, keyedElsewhere = [], earlier }: MaskerOptions) {
-    const allSurveys = [...surveys, ...keyedElsewhere].sort((left, right) => (left.name < right.name ? -1 : 1))
+  constructor({ masking, secret, surveys, otherTopicSurveys = [], earlier }: MaskerOptions) {
+    const allSurveys = [...surveys, ...otherTopicSurveys].sort((left, right) => (left.name < right.name ? -1 : 1))
     for (const survey of allSurveys) survey.finish(earlier)
     const treatment: MaskingTreatment = {
       unmaskable: masking.unmaskable ?? 'placeholder',
@@ -58,8 +57,10 @@ export class Masker {
     }
     const domains = new Domains(allSurveys, { ...masking, times: treatment.times }, earlier)
     const keysBySurvey = new Map(allSurveys.map(survey => [survey, describeKeys(survey, domains)]))
-    const fittedKeys = [...keysBySurvey].filter(([survey]) => mayFitKeys(masking, survey.name)).map(([, keys]) => keys)
-    const pseudonyms = new Pseudonyms(secret, createPartitionTargets(fittedKeys))
+    const keysKeepingPartitions = [...keysBySurvey]
+      .filter(([survey]) => mayKeepPartitions(masking, survey.name))
+      .map(([, keys]) => keys)
+    const pseudonyms = new Pseudonyms(secret, createPartitionTargets(keysKeepingPartitions))
     const createTopicMasker = (survey: TopicSurvey) =>
       new TopicMasker(survey, { domains, pseudonyms, treatment, hashes: keysBySurvey.get(survey)?.hashes ?? [] })
     this.topics = new Map(surveys.map(survey => [survey.name, createTopicMasker(survey)]))
@@ -87,10 +88,11 @@ export class Masker {
     const nodes = this.surveys.flatMap(survey => survey.tree.listNodes())
     // Whether a name in plain JSON stays is decided from the surveyed records, so a resumed run must repeat those decisions.
     const unreviewedPaths = nodes.filter(node => !node.isReviewed).map(node => node.path)
-    const keptMapKeyPaths = nodes.flatMap(node => Array.from(node.sharedMapKeys, name => `${node.path}.${name}`))
+    const keptMapKeyPaths = nodes.flatMap(node => Array.from(node.keptMapKeys, name => `${node.path}.${name}`))
     const { joins, hexDomains } = this.#domains
     return {
       joins: [...joins],
+      // `fields` makes this list unnecessary. Only the states of older releases fill it.
       maps: [],
       fields: [...unreviewedPaths, ...keptMapKeyPaths],
       hexDomains: [...hexDomains],
@@ -193,7 +195,7 @@ function masksNothing({ unread }: TopicSurvey, { records, kept, masked, partlyMa
  * Whether pseudonyms may be chosen so that a topic's keys stay in their partitions. That also changes the pseudonyms of a field that the
  * key repeats. With a rules file of version 1, this would break the joins with runs that don't know the topic.
  */
-function mayFitKeys({ version, anonymize, proposed, rules }: Masking, topic: string): boolean {
+function mayKeepPartitions({ version, anonymize, proposed, rules }: Masking, topic: string): boolean {
   if (version !== 1 || anonymize === true || proposed === true) return true
   return rules.some(rule => rule.topic === topic || (rule.topic === null && rule.field.startsWith('key')))
 }

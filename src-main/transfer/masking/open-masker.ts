@@ -7,13 +7,10 @@ import { badInput, toFailure } from '../../base/failures.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
-import type { LogRecord } from '../../formats/log-record.ts'
-import { TopicReader } from '../../records/reading/topic-reader.ts'
-import { sampleNewestByPartition } from '../../records/reading/newest-records.ts'
-import { lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
 import { formatRuleName, Masker } from './masker.ts'
+import { sampleTopic, sampleWholeTopic } from './sample-topic.ts'
 import { DistinctValueBudget } from './survey/distinct-sample.ts'
-import { appliesTo, copyRecord, TopicSurvey } from './survey/survey.ts'
+import { appliesTo, TopicSurvey } from './survey/survey.ts'
 import type { SurveyedRecord } from './topic-parts.ts'
 
 export interface MaskSource {
@@ -22,79 +19,8 @@ export interface MaskSource {
   readonly signal: AbortSignal
 }
 
-export interface ChosenTopic {
-  readonly name: string
-  /** The records that will be masked, each up to and without `to`. They may have other fields than the newest ones. */
-  readonly ranges?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]
-}
-
 /** Passes records of a topic to `onRecords`, one chunk at a time. */
 export type TopicScan = (topic: string, onRecords: (records: readonly SurveyedRecord[]) => Promise<void>) => Promise<void>
-
-const newestRecordsMax = 200
-const sampledRangesMax = 4
-const rangeSampleLimits = { bytesMax: 262_144, recordsMax: 50 }
-
-type ChosenRange = NonNullable<ChosenTopic['ranges']>[number]
-
-/** Returns the beginning and the middle of the largest ranges. */
-function chooseSamplePositions(ranges: readonly ChosenRange[]): { partition: number; offset: number }[] {
-  const countOffsets = ({ from, to }: ChosenRange) => to - from
-  const largestFirst = ranges.filter(range => countOffsets(range) > 0).sort((a, b) => countOffsets(b) - countOffsets(a))
-  return largestFirst.slice(0, sampledRangesMax).flatMap(({ partition, from, to }) => {
-    const offsets = to - from > rangeSampleLimits.recordsMax ? [from, Math.floor((from + to) / 2)] : [from]
-    return offsets.map(offset => ({ partition, offset }))
-  })
-}
-
-/** Reads the newest records of a topic, newest first, and then some from its `ranges`. */
-export async function sampleTopic({ client, signal }: MaskSource, { name, ranges = [] }: ChosenTopic): Promise<SurveyedRecord[]> {
-  const { taken: newestRecords, missing: unreadablePartitions } = await sampleNewestByPartition(client, name, {
-    count: newestRecordsMax,
-    signal,
-  })
-  const sample = newestRecords.map(({ partition, record }) => copyRecord({ ...record, partition }))
-  const reader = new TopicReader(client, { topic: name, isolation: 'read-uncommitted' })
-  for (const { partition, offset } of chooseSamplePositions(ranges)) {
-    const { records } = await reader.sample(partition, offset, { ...rangeSampleLimits, signal })
-    const sampledOffsets = new Set(sample.filter(it => it.partition === partition).map(it => it.offset))
-    const isNew = (it: LogRecord) => !sampledOffsets.has(it.offset)
-    sample.push(...records.filter(isNew).map(it => copyRecord({ ...it, partition })))
-  }
-  if (sample.length === 0 && unreadablePartitions.length > 0)
-    throw new FailureError({ code: 'UNREACHABLE', message: `cannot read ${unreadablePartitions[0]}` })
-  return sample
-}
-
-const samplePositionsMax = 16
-const positionSampleLimits = { bytesMax: 524_288, recordsMax: 200 }
-
-/** Reads records at evenly spaced positions of the whole topic. */
-async function sampleWholeTopic(
-  { client, signal }: MaskSource,
-  topic: string,
-  partitionCount: number,
-): Promise<SurveyedRecord[]> {
-  const partitions = Array.from({ length: partitionCount }, (_, partition) => partition)
-  const lookUp = (at: 'earliest' | 'latest') =>
-    lookUpTopicOffsets({ client, signal }, { topic, isolation: 'read-uncommitted' }, partitions, at)
-  const [starts, ends] = await Promise.all([lookUp('earliest'), lookUp('latest')])
-  const ranges = partitions
-    .map(partition => ({ partition, from: starts[partition] ?? 0, size: (ends[partition] ?? 0) - (starts[partition] ?? 0) }))
-    .filter(it => it.size > 0)
-    .slice(0, samplePositionsMax)
-  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
-  const sample: SurveyedRecord[] = []
-  for (const { partition, from, size } of ranges) {
-    const positionsPerPartition = Math.floor(samplePositionsMax / ranges.length)
-    const step = Math.ceil(size / positionsPerPartition)
-    for (let offset = from; offset < from + size; offset += step) {
-      const { records } = await reader.sample(partition, offset, { ...positionSampleLimits, signal })
-      for (const record of records) if (record.offset < offset + step) sample.push(copyRecord({ ...record, partition }))
-    }
-  }
-  return sample
-}
 
 /** A scan that reads only the newest records of a topic. */
 export const scanNewest =
@@ -141,7 +67,7 @@ export async function createMasker(
   const otherTopicSurveys = await surveyOtherTopics(source, masking, topics, budget)
   const surveys: TopicSurvey[] = []
   for (const name of topics) surveys.push(await surveyTopic(source, name, { masking, scan, budget }))
-  return new Masker({ ...request, surveys, keyedElsewhere: otherTopicSurveys })
+  return new Masker({ ...request, surveys, otherTopicSurveys })
 }
 
 /** Checks that the other topics that rules name exist, and surveys those whose keys may be masked. */
@@ -184,17 +110,22 @@ export async function openMasker(
   const source = { ...originalSource, schemas: registry.schemas }
   const masker = await createMasker(source, request, topics, scan)
   const unreadRecords = masker.surveys.flatMap(survey => survey.unread.all())
-  const lacksSchemas = unreadRecords.some(({ reason }) => reason.includes('registry'))
-  if (registry.problem() !== undefined && lacksSchemas)
-    throw new FailureError({
-      code: 'UNREACHABLE',
-      message: `cannot fetch the schemas that masking needs: ${registry.problem()}`,
-      hint: 'Nothing was written. Try again when the schema registry responds.',
-    })
+  checkSchemasWereFetched(registry.problem(), unreadRecords)
   checkProposalMasksSomething(masking, masker.surveys)
   const misspelledRules = await findMisspelledRules(source, masker, masking, topics)
   if (misspelledRules.length > 0) throw createTypoFailure(misspelledRules, unreadRecords[0])
   return masker
+}
+
+/** A failure of the registry only matters if some records could not be decoded for lack of a schema. */
+function checkSchemasWereFetched(registryProblem: string | undefined, unreadRecords: readonly { reason: string }[]): void {
+  const lacksSchemas = unreadRecords.some(({ reason }) => reason.includes('registry'))
+  if (registryProblem !== undefined && lacksSchemas)
+    throw new FailureError({
+      code: 'UNREACHABLE',
+      message: `cannot fetch the schemas that masking needs: ${registryProblem}`,
+      hint: 'Nothing was written. Try again when the schema registry responds.',
+    })
 }
 
 function checkAnyRuleApplies({ anonymize, proposed, rules }: Masking, topics: readonly string[]): void {

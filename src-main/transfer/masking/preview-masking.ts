@@ -4,18 +4,11 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { MaskPreview, MaskProposal, SampledField } from '../../contract/views/masking.ts'
 import { areUsuallyEqual } from './field-joins.ts'
-import {
-  createMasker,
-  sampleTopic,
-  scanNewest,
-  surveyTopic,
-  type ChosenTopic,
-  type MaskSource,
-  type TopicScan,
-} from './open-masker.ts'
+import { createMasker, scanNewest, surveyTopic, type MaskSource, type TopicScan } from './open-masker.ts'
+import { sampleTopic, type ChosenTopic } from './sample-topic.ts'
 import type { FieldNode } from './survey/field-node.ts'
-import { listNames } from './survey/json-names.ts'
-import { choosePseudonymKind, findSignInName } from './survey/private-fields.ts'
+import { listNames } from './survey/list-names.ts'
+import { choosePseudonymKind, findPrivacySignInName } from './survey/private-fields.ts'
 import { appliesTo, type TopicSurvey } from './survey/survey.ts'
 import type { TopicMasker } from './topic-masker.ts'
 import { Unmaskable } from './unmaskable.ts'
@@ -26,8 +19,7 @@ const fieldsMax = 2_000
 /** Finishes a survey that ran with the option `proposed`, and lists its fields, including those that only occur in schemas. */
 export function proposeFields(survey: TopicSurvey): MaskProposal {
   survey.finish()
-  // `choices` counts booleans and enum symbols, and `values` counts the other values.
-  const nodes = survey.tree.listNodes().filter(({ stats }) => stats.isDeclared || stats.values + stats.choices > 0)
+  const nodes = survey.tree.listNodes().filter(({ stats }) => stats.isDeclared || stats.values + stats.enumsAndBooleans > 0)
   const reasons = explainPrivateFields(survey, nodes)
   const fields = new Map<string, SampledField>()
   for (const node of nodes.slice(0, fieldsMax)) {
@@ -39,7 +31,7 @@ export function proposeFields(survey: TopicSurvey): MaskProposal {
     records: survey.records,
     fields: [...fields.values()].sort((left, right) => findPartIndex(left) - findPartIndex(right)),
     names: listNames(survey.tree.listNodes()),
-    safeValues: survey.safe?.listValues(survey.tree.root) ?? [],
+    safeValues: survey.safeFields?.listValues(survey.tree.root) ?? [],
     unread: survey.unread.all(),
   }
 }
@@ -49,14 +41,14 @@ const findPartIndex = ({ field }: SampledField): number => ['key', 'value', 'hea
 
 function describeField(survey: TopicSurvey, node: FieldNode, privateBecause: string | null): SampledField {
   const { path, stats } = node
-  const privacySign = findSignInName(path) ?? stats.findValueSign()
+  const privacySign = findPrivacySignInName(path) ?? stats.findPrivacySign()
   return {
     field: path,
     examples: stats.examples,
     records: stats.records,
     as: privacySign?.kind ?? choosePseudonymKind(path),
     privateBecause,
-    safeBecause: privateBecause === null ? (survey.safe?.explain(node) ?? null) : null,
+    safeBecause: privateBecause === null ? (survey.safeFields?.explain(node) ?? null) : null,
   }
 }
 
@@ -75,11 +67,11 @@ function explainPrivateFields({ equalCounts }: TopicSurvey, nodes: readonly Fiel
 
 /** Judges a field by its name, and then by its values. The name of a boolean, such as `hasEmail`, doesn't make it private. */
 function explainPrivate({ path, stats }: FieldNode): string | null {
-  const privacySignInName = findSignInName(path)
-  const hasOnlyBooleansOrEnums = stats.values === 0 && stats.choices > 0
+  const privacySignInName = findPrivacySignInName(path)
+  const hasOnlyBooleansOrEnums = stats.values === 0 && stats.enumsAndBooleans > 0
   const isBoolean = hasOnlyBooleansOrEnums && stats.examples.every(example => example === 'true' || example === 'false')
   if (privacySignInName !== undefined && !isBoolean) return `its name suggests ${privacySignInName.what}`
-  const privacySignInValues = stats.findValueSign()
+  const privacySignInValues = stats.findPrivacySign()
   return privacySignInValues === undefined ? null : `it holds ${privacySignInValues.what}`
 }
 
@@ -103,7 +95,7 @@ export async function previewMasking(
   const topics = masking === null ? [topic] : [...new Set([topic, ...request.otherTopics])]
   const masker = await createMasker(source, maskRequest, topics, scan)
   const topicMasker = masker.topics.get(topic) as TopicMasker
-  topicMasker.describesFields = true
+  topicMasker.isPreview = true
   const records: MaskPreview['records'][number][] = []
   // All records are masked, so that the report covers the whole sample.
   for (const record of sample) {

@@ -1,10 +1,7 @@
-// Masks the records of one topic, after the survey (the first pass) has decided which fields are masked. Terms:
-// - An outcome says what happened to one value of the current record: it was replaced or kept.
-// - A copy is a masked value that the same record repeats in a kept field. If `name` is masked in `{"name": "Ada", "error": "No
-// account for Ada"}`, the record is walked a second time to replace `Ada` in `error` too.
-// - A placeholder is filler that replaces a whole key, value or header that cannot be decoded.
-// - A choice is a boolean or an enum. A safe value is one that `--keep-safe` keeps, such as `status: "PAID"`.
-// - A field that has a `rule` but is not masked is one that the user has explicitly asked to keep.
+// Masks the records of one topic, after the survey (the first pass) has decided which fields are masked.
+// A record may be walked more than once:
+// - If `name` is masked in `{"name": "Ada", "error": "No account for Ada"}`, a second walk replaces the copy of `Ada` in `error`.
+// - If a key, value or header cannot be decoded, the record is masked again, with a placeholder (filler bytes) for that part.
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { PreviewedField, SafeValues } from '../../contract/views/masking.ts'
 import { withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
@@ -27,8 +24,8 @@ import { notCached } from './pseudonyms/pseudonym-cache.ts'
 import type { Pseudonyms } from './pseudonyms/pseudonyms.ts'
 import type { AsciiType, Constraint, FieldNode, FieldTally, FieldVisitor } from './survey/field-node.ts'
 import { SurveyedFieldStats } from './survey/field-stats.ts'
-import { findSignInName } from './survey/private-fields.ts'
-import { findSignInValue, mayHoldPrivate } from './survey/private-values.ts'
+import { findPrivacySignInName } from './survey/private-fields.ts'
+import { findPrivacySignInValue, mayHoldPrivate } from './survey/private-values.ts'
 import type { TopicSurvey } from './survey/survey.ts'
 import type { RecordParts } from './topic-parts.ts'
 import { createTopicReport, TopicTally, type MaskingTreatment } from './topic-report.ts'
@@ -57,14 +54,15 @@ export class TopicMasker implements FieldVisitor {
   readonly #treatment: MaskingTreatment
   /** Zero unless times are shifted. */
   readonly #shiftDays: number
-  readonly #safeFields: TopicSurvey['safe']
+  /** Set if everything is masked except for the values that look safe, such as `status: "PAID"`. */
+  readonly #safeFields: TopicSurvey['safeFields']
   /** A domain is a group of fields in which equal values get equal pseudonyms. */
   readonly #domains: Domains
   readonly #pseudonyms: Pseudonyms
   /** The hash functions with which producers may have chosen the partitions of the keys. */
   readonly #hashes: readonly KeyHash[]
   /** Set for a preview, which shows the values that stay too. */
-  describesFields = false
+  isPreview = false
   /** What has happened to each value of the current record. */
   #outcomes: MaskingOutcome[] = []
   /** Set while a record is walked a second time, because its kept fields contain these masked values. */
@@ -72,8 +70,10 @@ export class TopicMasker implements FieldVisitor {
   #removedFields = 0
   #hasPlainText = false
   #timestampMs = noTimestamp
-  /** Why parts of the current record became placeholders. It is undefined unless a first attempt to mask the record has failed. */
-  #placeholderReasons: Unmaskable[] | undefined
+  /** Set for the second attempt at a record that has a part which cannot be decoded. */
+  #usesPlaceholders = false
+  /** Why parts became placeholders in that attempt. */
+  #placeholderReasons: Unmaskable[] = []
   #tally = new TopicTally()
 
   constructor(survey: TopicSurvey, { domains, pseudonyms, hashes, treatment }: TopicMaskerOptions) {
@@ -83,7 +83,7 @@ export class TopicMasker implements FieldVisitor {
     this.#hashes = hashes
     this.#treatment = treatment
     this.#shiftDays = treatment.times === 'shift' ? pseudonyms.shiftDays : 0
-    this.#safeFields = survey.tree.masks === 'everything' ? survey.safe : undefined
+    this.#safeFields = survey.tree.masks === 'everything' ? survey.safeFields : undefined
   }
 
   /** Moves the timestamp of a record along with the event times in it. */
@@ -92,28 +92,28 @@ export class TopicMasker implements FieldVisitor {
   /** Returns the masked record, or the reason why it is skipped. Await `survey.parts.decoding.prepare` first. */
   mask(record: RecordParts, partition: number): RecordParts | Unmaskable {
     this.#timestampMs = record.timestampMs ?? noTimestamp
-    this.#placeholderReasons = undefined
+    this.#usesPlaceholders = false
     let masked = this.#maskWithCopies(record)
     if (masked instanceof Unmaskable) {
       if (this.#treatment.unmaskable === 'skip') {
         this.#countSkipped(record, masked)
         return masked
       }
-      // Try again. With `#placeholderReasons` set, the parts that fail become placeholders, so this attempt cannot fail.
-      this.#placeholderReasons = []
+      // Try again. The parts that fail now become placeholders, so this attempt cannot fail.
+      this.#usesPlaceholders = true
       masked = this.#maskWithCopies(record) as RecordParts
     }
     this.#countRecord()
     // The outcomes are views of a fetch response, which they would keep in memory for each topic.
-    if (!this.describesFields) this.#outcomes = []
+    if (!this.isPreview) this.#outcomes = []
     if (this.#changesPartition(record.key, masked.key, partition)) this.#tally.repartitionedKeys += 1
     return masked
   }
 
-  /** The fields of the record that was masked last. Needs `describesFields`. */
+  /** The fields of the record that was masked last. Needs `isPreview`. */
   lastFields(): PreviewedField[] {
     return this.#outcomes
-      .filter(outcome => outcome.before !== undefined)
+      .filter(outcome => outcome.isDecoded)
       .filter(({ type }) => type !== 'opaque' && type !== 'schema id')
       .map(({ node, before, after }) => ({
         field: node.path,
@@ -142,14 +142,14 @@ export class TopicMasker implements FieldVisitor {
     const after = this.#mustMask(node, before, type)
       ? this.#findValidPseudonym(node, before, type, constraint)
       : this.#replaceCopies(node, before, type)
-    this.#outcomes.push({ node, before, after, type })
+    this.#outcomes.push({ isDecoded: true, node, before, after, type })
     return after
   }
 
-  /** Returns true if the choice must be reset to `firstChoice`: false, or the enum's first symbol. */
-  visitChoice(node: FieldNode, before: string, firstChoice: string): boolean {
-    const isMasked = node.isMasked && (node.rule !== undefined || this.#safeFields?.keepsChoice(node) !== true)
-    this.#outcomes.push({ node, before, after: isMasked ? firstChoice : undefined, type: 'choice' })
+  /** Returns true if the value must be reset to `first`: false, or the enum's first symbol. */
+  visitEnumOrBoolean(node: FieldNode, before: string, first: string): boolean {
+    const isMasked = isMaskedByDefault(node) ? this.#safeFields?.keepsEnumOrBoolean(node) !== true : node.isMasked
+    this.#outcomes.push({ isDecoded: true, node, before, after: isMasked ? first : undefined, type: 'enum or boolean' })
     return isMasked
   }
 
@@ -160,7 +160,7 @@ export class TopicMasker implements FieldVisitor {
   visitAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
     // A field has no tally until a record with that field has been counted.
     const { tally } = node
-    if (tally === undefined || this.describesFields || this.#placeholderReasons !== undefined) return false
+    if (tally === undefined || this.isPreview || this.#usesPlaceholders) return false
     if (node.isMasked) {
       const caches = tally.pseudonyms?.caches
       const cache = type === 'text' ? caches?.text : caches?.number
@@ -172,16 +172,20 @@ export class TopicMasker implements FieldVisitor {
       if (this.#copiedValues.length > 0 || mayHoldPrivate(bytes, from, to)) return false
       if (type === 'text' && mayBeEncoded(bytes, from, to)) return false
     }
-    this.#outcomes.push({ node, before: undefined, type, bytes, from, to })
+    this.#outcomes.push({ isDecoded: false, node, type, bytes, from, to })
     return true
   }
 
   /** Handles bytes that would be written unchanged. Throws Unmaskable if they may reveal something that was masked. */
-  visitOpaque(node: FieldNode, bytes: Uint8Array, isSchemaId = false): void {
-    if (this.#placeholderReasons && !isSchemaId) throw new Unmaskable('is binary, and may repeat a part that cannot be decoded')
-    const before = isSchemaId ? '' : Buffer.from(bytes).toString()
+  visitOpaque(node: FieldNode, bytes: Uint8Array): void {
+    if (this.#usesPlaceholders) throw new Unmaskable('is binary, and may repeat a part that cannot be decoded')
+    const before = Buffer.from(bytes).toString()
     checkBinaryHasNoCopy(before, this.#copiedValues)
-    this.#outcomes.push({ node, before, after: undefined, type: isSchemaId ? 'schema id' : 'opaque' })
+    this.#outcomes.push({ isDecoded: true, node, before, after: undefined, type: 'opaque' })
+  }
+
+  noteSchemaHeader(node: FieldNode): void {
+    this.#outcomes.push({ isDecoded: true, node, before: '', after: undefined, type: 'schema id' })
   }
 
   noteRemovedField(): void {
@@ -193,23 +197,15 @@ export class TopicMasker implements FieldVisitor {
   }
 
   #mustMask(node: FieldNode, text: string, type: LeafType): boolean {
-    if (node.isMasked) {
-      const looksSafe = node.rule === undefined && this.#safeFields?.keeps(node, text) === true
-      return !looksSafe || this.#containsPrivateCopy(text)
-    }
-    if (this.#placeholderReasons === undefined) return false
-    // Part of this record could not be decoded, so its values cannot be searched for in the kept fields. But those often quote it,
-    // as the exception in a dead-letter header does. So only harmless-looking values that a rule keeps are left unmasked.
-    const isKeptByRule = node.rule !== undefined
-    if (!isKeptByRule || type === 'hex' || quotationPattern.test(text)) return true
-    const looksPrivate = findSignInValue(text) !== undefined
-    return looksPrivate
+    if (!node.isMasked) return this.#usesPlaceholders && mayRevealUndecodedPart(node, text, type)
+    const looksSafe = isMaskedByDefault(node) && this.#safeFields?.keeps(node, text) === true
+    return !looksSafe || this.#containsPrivateCopy(text)
   }
 
   /** Whether a text contains a masked value from a field with a private name, such as `email`. */
   #containsPrivateCopy(text: string): boolean {
     return this.#copiedValues.some(({ node, original }) => {
-      const hasPrivateName = findSignInName(node.path) !== undefined
+      const hasPrivateName = findPrivacySignInName(node.path) !== undefined
       return hasPrivateName && text.toLowerCase().includes(original.toLowerCase())
     })
   }
@@ -228,7 +224,7 @@ export class TopicMasker implements FieldVisitor {
     this.#removedFields = 0
     this.#hasPlainText = false
     const { tree, parts } = this.survey
-    if (this.#placeholderReasons) return tree.visit(this, root => this.#walkWithPlaceholders(record, root))
+    if (this.#usesPlaceholders) return tree.visit(this, root => this.#walkWithPlaceholders(record, root))
     return orUnmaskable(() => tree.visit(this, root => parts.walk(record, root, this.#shiftDays)))
   }
 
@@ -258,7 +254,7 @@ export class TopicMasker implements FieldVisitor {
     if (!(masked instanceof Unmaskable)) return masked
     // The values that were visited before the failure are not written.
     this.#outcomes.length = outcomesBefore
-    this.#placeholderReasons?.push(masked)
+    this.#placeholderReasons.push(masked)
     return createReplacement()
   }
 
@@ -294,20 +290,30 @@ export class TopicMasker implements FieldVisitor {
   /** Replaces the record's masked values inside of a kept one. Returns undefined if there are none. */
   #replaceCopies(node: FieldNode, text: string, type: LeafType): string | undefined {
     if (this.#copiedValues.length === 0 || node.isMasked) return undefined
-    const isKeptByRule = node.rule !== undefined
-    // In a field that a rule keeps, only copies that look private are replaced.
-    const copiesToReplace = isKeptByRule ? this.#copiedValues.filter(copy => isPrivateCopy(copy, text)) : this.#copiedValues
-    if (type === 'hex') checkBinaryHasNoCopy(Buffer.from(text, 'hex').toString(), copiesToReplace)
+    return isKeptByRule(node) ? this.#replacePrivateCopies(node, text, type) : this.#replaceAllCopies(text, type)
+  }
 
-    const mayBeEqualByChance = type !== 'text' && text.length < copiedDigitsMin
-    const exactCopy = mayBeEqualByChance ? undefined : this.#copiedValues.find(copy => copy.original === text)
-    if (isKeptByRule && exactCopy !== undefined) node.stats.warning ??= `it repeats ${exactCopy.node.path}`
-
-    if (type === 'text') return replaceCopies(text, copiesToReplace)
+  #replaceAllCopies(text: string, type: LeafType): string | undefined {
+    if (type === 'text') return replaceCopies(text, this.#copiedValues)
+    if (type === 'hex') checkBinaryHasNoCopy(Buffer.from(text, 'hex').toString(), this.#copiedValues)
+    if (type !== 'number') return undefined
     // A number is replaced only as a whole, and only by another number.
-    if (type !== 'number' || isKeptByRule || exactCopy === undefined) return undefined
-    const isNumeric = /^-?[\d.]+$/.test(exactCopy.pseudonym)
-    return isNumeric ? exactCopy.pseudonym : undefined
+    const pseudonym = this.#findExactCopy(text, type)?.pseudonym
+    return pseudonym !== undefined && /^-?[\d.]+$/.test(pseudonym) ? pseudonym : undefined
+  }
+
+  /** The user has asked to keep this field. So only copies that look private are replaced, and an exact copy gets a warning. */
+  #replacePrivateCopies(node: FieldNode, text: string, type: LeafType): string | undefined {
+    const privateCopies = this.#copiedValues.filter(copy => isPrivateCopy(copy, text))
+    if (type === 'hex') checkBinaryHasNoCopy(Buffer.from(text, 'hex').toString(), privateCopies)
+    const exactCopy = this.#findExactCopy(text, type)
+    if (exactCopy !== undefined) node.stats.warning ??= `it repeats ${exactCopy.node.path}`
+    return type === 'text' ? replaceCopies(text, privateCopies) : undefined
+  }
+
+  #findExactCopy(text: string, type: LeafType): MaskedValue | undefined {
+    const mayBeEqualByChance = type !== 'text' && text.length < copiedDigitsMin
+    return mayBeEqualByChance ? undefined : this.#copiedValues.find(copy => copy.original === text)
   }
 
   #countSkipped(record: RecordParts, reason: Unmaskable): void {
@@ -321,12 +327,12 @@ export class TopicMasker implements FieldVisitor {
     tally.records += 1
     tally.removedFields += this.#removedFields
     if (this.#hasPlainText) tally.plainTexts += 1
-    if (this.#placeholderReasons) for (const failure of this.#placeholderReasons) tally.placeholders.add(failure)
+    if (this.#usesPlaceholders) for (const failure of this.#placeholderReasons) tally.placeholders.add(failure)
     for (const outcome of this.#outcomes) {
       const { node } = outcome
       const fieldTally = node.tally ?? this.#addFieldTally(node)
-      if (outcome.before === undefined) countAscii(node, fieldTally)
-      else countDecoded(outcome, fieldTally)
+      if (outcome.isDecoded) countDecoded(outcome, fieldTally)
+      else countAscii(node, fieldTally)
     }
   }
 
@@ -353,13 +359,25 @@ export class TopicMasker implements FieldVisitor {
   }
 }
 
+const isMaskedByDefault = ({ isMasked, rule }: FieldNode): boolean => isMasked && rule === undefined
+const isKeptByRule = ({ isMasked, rule }: FieldNode): boolean => !isMasked && rule !== undefined
+
+/**
+ * The values of a part that cannot be decoded cannot be searched for in the kept fields. But those often quote the part, as the
+ * exception in a dead-letter header does. So only harmless-looking values that a rule keeps are left unmasked.
+ */
+function mayRevealUndecodedPart(node: FieldNode, text: string, type: LeafType): boolean {
+  if (!isKeptByRule(node) || type === 'hex') return true
+  return quotationPattern.test(text) || findPrivacySignInValue(text) !== undefined
+}
+
 /** Counts a value that took the fast path. A kept one has been checked there, and doesn't look private. */
 function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
   if (isMasked) {
     tally.masked += 1
   } else {
     tally.kept += 1
-    tally.stats.judged += 1
+    tally.stats.privacyChecks += 1
   }
 }
 
@@ -373,8 +391,8 @@ function countDecoded({ node, before, after, type }: DecodedOutcome, tally: Fiel
   if (revealsNothing && type !== 'schema id') return
   tally.kept += 1
   if (type === 'opaque') tally.stats.warning = 'it cannot be decoded, so it was not checked'
-  else if (type === 'choice' || type === 'schema id') tally.stats.choices += 1
-  else tally.stats.judge(after?.replace(emailPseudonymPattern, '') ?? before)
+  else if (type === 'enum or boolean' || type === 'schema id') tally.stats.enumsAndBooleans += 1
+  else tally.stats.checkPrivacy(after?.replace(emailPseudonymPattern, '') ?? before)
 }
 
 /** A text without letters and digits has no pseudonym, and reveals nothing. */
@@ -383,7 +401,7 @@ const isPunctuation = (text: string): boolean => !/[\p{L}\d]/u.test(text)
 /** A text that is long, or has whitespace, quotes or assignments, may quote a record. */
 const quotationPattern = /[\s"=]|^.{100}/
 
-const keyPlaceholderDomain: Domain = { name: 'placeholders of keys', kind: 'id', isDistinct: true }
+const keyPlaceholderDomain: Domain = { name: 'placeholders of keys', kind: 'id', mustBeUnique: true }
 
 function checkBinaryHasNoCopy(decoded: string, copies: readonly MaskedValue[]): void {
   if (replaceCopies(decoded, copies) !== undefined) throw new Unmaskable('has a copy of a masked value in binary data')

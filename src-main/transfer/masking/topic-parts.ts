@@ -3,7 +3,6 @@
 // Both passes of masking use the same code: the survey's visitor replaces nothing, so the `mask…` functions then only read.
 // A part that cannot be decoded throws `Unmaskable`. It can then be replaced by a placeholder, which is filler of the same length.
 import { findEnvelopePart } from '../../contract/envelope.ts'
-import { detectDecoder } from '../../formats/decoders/decode.ts'
 import { DecodeError, type Decoder, type ValueLayout } from '../../formats/decoders/decoder.ts'
 import { newDecoding, type Decoding, type DecodingChoice, type SchemaSources } from '../../formats/decoders/decoding.ts'
 import { findSchemaDecoders } from '../../formats/decoders/schemas/find-decoders.ts'
@@ -11,13 +10,13 @@ import { hasEnvelopeHeader, readHeaderFraming, measurePrefix } from '../../forma
 import { isSpringSchemaHeader } from '../../formats/decoders/schemas/spring-header.ts'
 import { isOuterJoinStore } from '../../formats/decoders/streams/guess-layout.ts'
 import { splitRecentKey, withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
-import { guessFixedSize } from '../../formats/decoders/topic-format/guess-fixed-size.ts'
 import { toBuffer } from '../../formats/decoders/value-text.ts'
 import type { LogHeader, LogRecord } from '../../formats/log-record.ts'
 import { declareAvro, maskAvro } from './formats/mask-avro.ts'
-import { beginsLikeJson, decodeReadableText, maskBytes, maskJson } from './formats/mask-json.ts'
+import { beginsLikeJson, maskBytes, maskJson } from './formats/mask-json.ts'
 import { declareProtobuf, maskProtobuf } from './formats/mask-protobuf.ts'
 import { maskBinary, maskHeader, maskShortOrFloat, maskWithoutSchema, missingSchemaReason } from './formats/mask-schemaless.ts'
+import { detectIntegerKeySize, detectShortsOrFloats } from './number-formats.ts'
 import { createPlaceholder } from './placeholders.ts'
 import { shiftTimestamp } from './pseudonyms/dates.ts'
 import type { FieldNode } from './survey/field-node.ts'
@@ -33,12 +32,7 @@ export interface SurveyedRecord extends RecordParts {
 
 /** If values begin with more different unknown schema ids than this, those bytes are data and not ids. */
 const unknownSchemaIdsMax = 8
-/** Formats are guessed from this many keys or values. */
-const guessedFromMax = 200
 const longBytes = 8
-/** The sizes in bytes that Kafka's serializers write: for int and long, and for short, float and double. */
-const integerSizes = [4, 8] as const
-const shortOrFloatSizes = [2, 4, 8] as const
 /** The key, value or header itself is not nested in anything. */
 const topLevelDepth = 0
 
@@ -50,8 +44,9 @@ export class TopicParts {
   readonly #declaredSchemas = new WeakMap<object, FieldNode>()
   /** Keys of this size are integers, even if they look like text by chance. */
   #integerKeyBytes: number | undefined
-  /** Recognizes the values that are floats or shorts. Null if the topic has none, and undefined until that is known. */
-  #shortOrFloatDecoder: Decoder | null | undefined
+  /** Recognizes the values that are floats or shorts. Undefined if the topic has none. */
+  #shortOrFloatDecoder: Decoder | undefined
+  #hasLearnedValues = false
   /** The prefixes of values that look like schema ids, but for which no schema was found. */
   readonly #unknownSchemaIds = new Set<string>()
   readonly #isOuterJoinStore: boolean
@@ -66,29 +61,18 @@ export class TopicParts {
   /** Detects whether the keys are integers as Kafka's serializers write them. This includes all keys that the app shows as integers. */
   learnKeys(records: readonly RecordParts[]): void {
     const keys = records.flatMap(({ key }) => (key === null ? [] : [toBuffer(withoutWindow(key))]))
-    this.#integerKeyBytes ??= integerSizes.find(size => this.#areMostlyIntegers(keys, size))
-  }
-
-  #areMostlyIntegers(keys: readonly Buffer[], size: 4 | 8): boolean {
     const hasNoSchema = (key: Buffer) =>
       findSchemaDecoders(this.#decodingChoice, 'key', key, undefined).every(it => it.layout === undefined)
-    const candidates = keys.filter(key => key.length === size && hasNoSchema(key))
-    if (candidates.length <= keys.length / 2) return false
-    const binaryKeys = candidates.filter(key => decodeReadableText(key) === undefined)
-    if (binaryKeys.length > keys.length / 2) return true
-    return guessFormat(size, candidates, 'key')?.name.startsWith('int') === true
+    this.#integerKeyBytes ??= detectIntegerKeySize(keys, hasNoSchema)
   }
 
-  /** Detects whether the values are shorts or floats, in the same way as the app does when it shows records. */
+  /** Detects whether the values are shorts or floats. The first records that have values decide. */
   learnValues(records: readonly RecordParts[]): void {
-    if (this.#shortOrFloatDecoder !== undefined) return
-    const values = records.flatMap(({ value }) => (value === null ? [] : [toBuffer(value)])).slice(0, guessedFromMax)
+    if (this.#hasLearnedValues) return
+    const values = records.flatMap(({ value }) => (value === null ? [] : [toBuffer(value)]))
     if (values.length === 0) return
-    const isUsualSize = (size: number) => values.filter(value => value.length === size).length > values.length / 2
-    const usualSize = shortOrFloatSizes.find(isUsualSize)
-    const decoder = usualSize && guessFormat(usualSize, values, 'value')
-    const isShortOrFloat = decoder !== undefined && (decoder.name === 'int16' || decoder.name.startsWith('float'))
-    this.#shortOrFloatDecoder = isShortOrFloat ? decoder : null
+    this.#shortOrFloatDecoder = detectShortsOrFloats(values)
+    this.#hasLearnedValues = true
   }
 
   /** Walks all parts of a record. Throws Unmaskable, whose message completes "left out because …". */
@@ -110,14 +94,18 @@ export class TopicParts {
     const node = root.member('key')
     const outerJoin = this.#isOuterJoinStore ? splitRecentKey(key, 'outer-join') : undefined
     const innerKey = outerJoin?.inner ?? withoutWindow(key)
+    const looksWindowed = innerKey !== key
     // The end of a key with a schema may look like a window by chance, so the whole key is tried first.
-    const isWindowed = innerKey !== key && !this.#fitsSchema(key, record)
-    const masked = walkPart('the key', isWindowed ? innerKey : key, node, bytes =>
-      bytes.length === this.#integerKeyBytes ? maskBinary(bytes, node) : this.#maskPart('key', bytes, record, node),
-    )
-    if (!isWindowed) return masked
+    if (!looksWindowed || this.#fitsSchema(key, record)) return this.#walkPlainKey(key, record, node)
+    const masked = this.#walkPlainKey(innerKey, record, node)
     if (outerJoin !== undefined) return Buffer.concat([shiftWindow(key.subarray(0, -innerKey.length), shiftDays), masked])
     return Buffer.concat([masked, shiftWindow(key.subarray(innerKey.length), shiftDays)])
+  }
+
+  #walkPlainKey(key: Uint8Array, record: RecordParts, node: FieldNode): Uint8Array {
+    return walkPart('the key', key, node, bytes =>
+      bytes.length === this.#integerKeyBytes ? maskBinary(bytes, node) : this.#maskPart('key', bytes, record, node),
+    )
   }
 
   walkValue(record: RecordParts, root: FieldNode): Uint8Array | null {
@@ -135,7 +123,7 @@ export class TopicParts {
       const namesSchema = findEnvelopePart(name) !== undefined || isSpringSchemaHeader(header)
       if (!namesSchema) return { name, value: walkPart('a header', value, node, bytes => maskHeader(bytes, node)) }
       // Nobody could read the record without the headers that name its schema.
-      node.tree.visitor.visitOpaque(node, value, namesSchema)
+      node.tree.visitor.noteSchemaHeader?.(node)
       return header
     })
   }
@@ -161,6 +149,7 @@ export class TopicParts {
     return measurePrefix(bytes, this.#decodingChoice.schemas?.hasGlobalIds === true)
   }
 
+  /** Whether a schema decodes the whole key. A decoder's `layout` gives the schema and the start of the data, if it has a schema. */
   #fitsSchema(key: Uint8Array, record: RecordParts): boolean {
     try {
       const decoder = findSchemaDecoders(this.#decodingChoice, 'key', key, record).find(it => it.layout?.(key) !== undefined)
@@ -212,19 +201,6 @@ export class TopicParts {
   }
 }
 
-/** Guesses the format of the keys or values that have this size. */
-function guessFormat(size: 2 | 4 | 8, payloads: readonly Buffer[], part: 'key' | 'value'): Decoder | undefined {
-  const payloadsOfSize = payloads.filter(bytes => bytes.length === size).slice(0, guessedFromMax)
-  const distinctPayloads = new Map(payloadsOfSize.map(bytes => [bytes.toString('hex'), bytes]))
-  const sample = Array.from(distinctPayloads.values(), bytes => ({
-    bytes,
-    format: detectDecoder(bytes),
-    isEncodedText: false,
-    count: 1,
-  }))
-  return guessFixedSize(size, sample, [], part).decoder
-}
-
 /** Returns a copy of a window in which each 64-bit timestamp is shifted. */
 function shiftWindow(window: Uint8Array, shiftDays: number): Buffer {
   const shifted = Buffer.from(window)
@@ -246,7 +222,7 @@ function walkPart(label: string, part: Uint8Array, node: FieldNode, mask: (bytes
     if (!(error instanceof Unmaskable || error instanceof DecodeError)) throw error
     // The message of a DecodeError may quote the record.
     const reason = error instanceof Unmaskable ? error.message : 'does not match its schema'
-    if (node.mayHoldMasked) throw new Unmaskable(`${label} ${reason}`)
+    if (node.mayNeedMasking) throw new Unmaskable(`${label} ${reason}`)
     const rejection = orUnmaskable(() => node.tree.visitor.visitOpaque(node, part))
     if (rejection instanceof Unmaskable) throw new Unmaskable(`${label} ${rejection.message}`)
     return part

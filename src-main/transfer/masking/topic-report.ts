@@ -7,7 +7,7 @@ import type { SafeValues } from '../../contract/views/masking.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { FieldNode, FieldTally, FieldTree } from './survey/field-node.ts'
-import { findSignInName, hasBirthName, hasTimeName } from './survey/private-fields.ts'
+import { findPrivacySignInName, hasBirthName, hasTimeName } from './survey/private-fields.ts'
 import { ReasonCounts } from './unmaskable.ts'
 
 /** A warning lists at most this many fields. */
@@ -76,8 +76,8 @@ function listPaths({ fields }: TopicTally, matches: (field: FieldTally) => boole
 function findKeptNames(objects: readonly FieldNode[]): { unreviewedNames: Set<string>; sharedNames: Set<string> } {
   const members = objects.flatMap(node => [...node.members.values()])
   const unreviewedMembers = members.filter(member => !member.isReviewed && member.stats.occurrences > 0)
-  const sharedMembers = unreviewedMembers.filter(member => member.staysAsShared)
-  const mapKeys = objects.flatMap(node => [...node.sharedMapKeys])
+  const sharedMembers = unreviewedMembers.filter(member => member.isKeptForFrequency)
+  const mapKeys = objects.flatMap(node => [...node.keptMapKeys])
   return {
     unreviewedNames: new Set([...unreviewedMembers.map(member => member.name), ...mapKeys]),
     sharedNames: new Set([...sharedMembers.map(member => member.name), ...mapKeys]),
@@ -85,7 +85,7 @@ function findKeptNames(objects: readonly FieldNode[]): { unreviewedNames: Set<st
 }
 
 function hasReplacedNames({ replacedNames, inner }: FieldNode): boolean {
-  const maskedMapKeys = inner.entryKey?.tally?.masked ?? 0
+  const maskedMapKeys = inner.mapKey?.tally?.masked ?? 0
   return replacedNames.size > 0 && maskedMapKeys > 0
 }
 
@@ -101,11 +101,11 @@ function listPrivateKeptFields({ fields }: TopicTally): { field: string; reason:
 /** Completes "looks private because …". Undefined if the kept values don't look private. */
 function explainRisk(node: FieldNode, { kept: keptCount, stats: keptStats }: FieldTally): string | undefined {
   if (keptStats.warning !== undefined) return keptStats.warning
-  const valueSign = keptStats.findValueSign()
+  const valueSign = keptStats.findPrivacySign()
   if (valueSign !== undefined) return `it holds ${valueSign.what}`
   if (node.stats.warning !== undefined) return node.stats.warning
-  const keptOnlyBooleansOrEnums = keptStats.choices === keptCount
-  const nameSign = keptOnlyBooleansOrEnums ? undefined : findSignInName(node.path)
+  const keptOnlyBooleansOrEnums = keptStats.enumsAndBooleans === keptCount
+  const nameSign = keptOnlyBooleansOrEnums ? undefined : findPrivacySignInName(node.path)
   return nameSign && `its name suggests ${nameSign.what}`
 }
 

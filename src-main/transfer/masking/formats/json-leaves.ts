@@ -2,18 +2,14 @@
 // booleans, each with its byte range and its `node` in the topic's tree of fields. For `{"id":7,"tags":["a"]}`, those are `7`
 // at `value.id` and `"a"` at `value.tags[]`.
 // A name in an object is either a member, which is a field of its own, or a map key, which is data. A map key is a leaf too,
-// and all values of a map share one node: in `{"visits":{"ada@example.com":3}}`, the `3` is at `value.visits.*`. `type` is the
-// value's type in a schema, if there is one. A string is plain if it is ASCII without escapes. Functions named `after…` return
-// the position after something.
+// and all values of a map share one node: in `{"visits":{"ada@example.com":3}}`, the `3` is at `value.visits.*`.
 import { isUtf8 } from 'node:buffer'
 import {
   afterBlanks,
   afterScalar,
-  afterValue,
   backslash,
   closeBrace,
   closeBracket,
-  colon,
   comma,
   openBrace,
   openBracket,
@@ -21,22 +17,23 @@ import {
 } from '../../../formats/json/json-bytes.ts'
 import { firstNonAscii, letterN, space } from '../ascii.ts'
 import type { FieldNode } from '../survey/field-node.ts'
-import { parseConnectSchema, type JsonType } from '../survey/json-schemas.ts'
+import type { JsonType } from '../survey/json-schemas.ts'
 import { checkDepth, Unmaskable } from '../unmaskable.ts'
+import { findEnvelope } from './connect-envelope.ts'
+import { failed, findValue, hasBytesAt } from './json-positions.ts'
 
-const failed = -1
 /** Limits the time for one record: masking a name takes 0.1 ms, and masking cannot be stopped within a record. */
 const maskedNamesMax = 100_000
 const recordSeparator = 0x1e
 const byteOrderMark = Uint8Array.of(0xef, 0xbb, 0xbf)
-const isPlainAscii = Uint8Array.from({ length: 256 }, (_, byte) =>
+const isPlainAsciiByte = Uint8Array.from({ length: 256 }, (_, byte) =>
   Number(byte >= space && byte < firstNonAscii && byte !== quote && byte !== backslash),
 )
 
 /** Returns the position of the first quote, backslash, control character or byte beyond ASCII. */
 export function afterPlainAscii(bytes: Buffer, from: number): number {
   let at = from
-  while (at < bytes.length && isPlainAscii[bytes[at] as number] === 1) at += 1
+  while (at < bytes.length && isPlainAsciiByte[bytes[at] as number] === 1) at += 1
   return at
 }
 
@@ -53,14 +50,15 @@ const opensContainer = (byte: number | undefined): boolean => byte === openBrace
 export class JsonLeaves {
   count = 0
   readonly nodes: FieldNode[] = []
+  /** The type of each leaf in the schema, if there is one. */
   readonly types: (JsonType | undefined)[] = []
   readonly starts: number[] = []
   readonly ends: number[] = []
   /** False for a string with escapes or other characters than ASCII. */
   readonly isPlain: boolean[] = []
   #needsUtf8Check = false
-  /** Whether the string that was read last is plain. */
-  #wasPlain = true
+  /** Whether the string that was read last is ASCII without escapes. */
+  #lastStringWasPlain = true
 
   /** Accepts several objects or arrays in a row, as in JSON Lines. Returns false if the JSON is invalid. Throws Unmaskable. */
   scan(bytes: Buffer, start: number, node: FieldNode, depth: number, type: JsonType | undefined): boolean {
@@ -93,7 +91,7 @@ export class JsonLeaves {
     const firstByte = bytes[from]
     if (firstByte === openBrace) return this.#scanObject(bytes, from, node, depth, type)
     if (firstByte === openBracket) return this.#scanArray(bytes, from, node.element(), depth, type)
-    this.#wasPlain = true
+    this.#lastStringWasPlain = true
     const end = firstByte === quote ? this.#scanString(bytes, from) : afterScalar(bytes, from)
     const isNull = firstByte === letterN
     if (!isNull) this.#add(node, type, from, end)
@@ -102,8 +100,8 @@ export class JsonLeaves {
 
   #scanString(bytes: Buffer, from: number): number {
     const at = afterPlainAscii(bytes, from + 1)
-    this.#wasPlain = bytes[at] === quote
-    if (this.#wasPlain) return at + 1
+    this.#lastStringWasPlain = bytes[at] === quote
+    if (this.#lastStringWasPlain) return at + 1
     this.#needsUtf8Check = true
     return afterScalar(bytes, from)
   }
@@ -126,32 +124,25 @@ export class JsonLeaves {
     node.stats.objects += 1
     let previousMember: FieldNode | undefined
     for (let nameCount = 1; ; nameCount += 1) {
-      // Most objects have the same names in the same order as the previous one. So each node remembers which member came next,
-      // and comparing that member's bytes usually replaces decoding the name and looking it up.
-      const expectedMember = previousMember === undefined ? node.firstMember : previousMember.nextMember
-      const isExpectedName = expectedMember !== undefined && hasBytesAt(bytes, at, expectedMember.quotedName)
-      const nameEnd = isExpectedName ? at + expectedMember.quotedName.length : this.#scanName(bytes, at)
+      const predicted = matchPredictedMember(bytes, at, node, previousMember)
+      const nameEnd = predicted === undefined ? this.#scanName(bytes, at) : at + predicted.quotedName.length
       const valueAt = findValue(bytes, nameEnd)
       if (valueAt === failed) return failed
-      const name = isExpectedName ? expectedMember.name : decodeString(bytes, at, nameEnd, this.#wasPlain)
+      // A predicted name was not scanned, so nothing is known about its characters.
+      const isPlainName = predicted === undefined && this.#lastStringWasPlain
+      const name = predicted?.name ?? decodeString(bytes, at, nameEnd, isPlainName)
       const declaredType = type?.field(name)
-      const member = isExpectedName && type === undefined ? expectedMember : findMember(node, name, declaredType, type)
+      const member = predicted !== undefined && type === undefined ? predicted : findMember(node, name, declaredType, type)
       if (member === undefined) {
-        // `#wasPlain` only describes this name if it was scanned.
-        const isKnownToBePlain = this.#wasPlain && !isExpectedName
-        this.#addMapKey(node, name, at, nameEnd, isKnownToBePlain)
+        this.#addMapKey(node, name, at, nameEnd, isPlainName)
       } else {
-        if (previousMember === undefined) node.firstMember = member
-        else previousMember.nextMember = member
+        rememberOrder(node, previousMember, member)
         previousMember = member
       }
 
-      const field = member ?? node.entry(name)
+      const field = member ?? node.mapValue(name)
       noteUnreviewedName(node, field, name)
-      if (nameCount > maskedNamesMax && node.isMasked) throw new Unmaskable('has more than 100,000 names in one object')
-      // The statistics of the object and of the field later decide whether the object is a map.
-      field.countOccurrence(bytes[valueAt] as number)
-      if (nameCount > node.stats.membersMax) node.stats.membersMax = nameCount
+      countName(node, field, nameCount, bytes[valueAt] as number)
 
       const end = this.#scanValue(bytes, valueAt, field, depth + 1, declaredType ?? type?.entries)
       if (end === failed) return failed
@@ -167,10 +158,10 @@ export class JsonLeaves {
 
   /** A key that most of these maps have, such as a status code, is not masked, and so is no leaf. */
   #addMapKey(map: FieldNode, name: string, from: number, to: number, isPlain: boolean): void {
-    if (!map.sharedMapKeys.has(name)) this.#add(map.entryKey(), undefined, from, to, isPlain)
+    if (!map.keptMapKeys.has(name)) this.#add(map.mapKey(), undefined, from, to, isPlain)
   }
 
-  #add(node: FieldNode, type: JsonType | undefined, from: number, to: number, isPlain = this.#wasPlain): void {
+  #add(node: FieldNode, type: JsonType | undefined, from: number, to: number, isPlain = this.#lastStringWasPlain): void {
     const index = this.count
     this.count += 1
     this.nodes[index] = node
@@ -181,9 +172,35 @@ export class JsonLeaves {
   }
 }
 
+/**
+ * Most objects have the same names in the same order as the previous one. Returns the member that came next last time, if its name
+ * is at this position. Comparing its bytes is faster than decoding the name and looking it up.
+ */
+function matchPredictedMember(
+  bytes: Buffer,
+  at: number,
+  object: FieldNode,
+  previousMember: FieldNode | undefined,
+): FieldNode | undefined {
+  const member = previousMember === undefined ? object.firstMember : previousMember.nextMember
+  return member !== undefined && hasBytesAt(bytes, at, member.quotedName) ? member : undefined
+}
+
+function rememberOrder(object: FieldNode, previousMember: FieldNode | undefined, member: FieldNode): void {
+  if (previousMember === undefined) object.firstMember = member
+  else previousMember.nextMember = member
+}
+
+/** Updates the statistics that later decide whether the object is a map. `nameCount` is the number of its names so far. */
+function countName(object: FieldNode, field: FieldNode, nameCount: number, firstByteOfValue: number): void {
+  if (nameCount > maskedNamesMax && object.isMasked) throw new Unmaskable('has more than 100,000 names in one object')
+  field.countOccurrence(firstByteOfValue)
+  if (nameCount > object.stats.membersMax) object.stats.membersMax = nameCount
+}
+
 /** A name that no schema, rule or user has confirmed may be data, so it is later compared with the masked values of the record. */
 function noteUnreviewedName(object: FieldNode, field: FieldNode, name: string): void {
-  if (!field.isReviewed) object.tree.recordNames?.add(name)
+  if (!field.isReviewed) object.tree.unreviewedNamesInRecord?.add(name)
 }
 
 /** Returns the node of a member, or undefined if the name is a map key. */
@@ -194,76 +211,9 @@ function findMember(
   type: JsonType | undefined,
 ): FieldNode | undefined {
   if (declaredType !== undefined) return node.member(name)
-  return type?.entries === undefined ? node.jsonMember(name) : undefined
-}
-
-function hasBytesAt(bytes: Buffer, at: number, expectedBytes: Uint8Array): boolean {
-  if (at + expectedBytes.length > bytes.length) return false
-  for (let index = 0; index < expectedBytes.length; index += 1) if (bytes[at + index] !== expectedBytes[index]) return false
-  return true
-}
-
-/** Skips the colon after a name, and returns the start of the value. */
-function findValue(bytes: Buffer, nameEnd: number): number {
-  if (nameEnd === failed) return failed
-  const colonAt = afterBlanks(bytes, nameEnd)
-  return bytes[colonAt] === colon ? afterBlanks(bytes, colonAt + 1) : failed
+  const isMapInSchema = type?.entries !== undefined
+  return isMapInSchema ? undefined : node.memberUnlessMapKey(name)
 }
 
 export const decodeString = (bytes: Buffer, from: number, to: number, isPlain: boolean): string =>
   isPlain ? bytes.toString('latin1', from + 1, to - 1) : (JSON.parse(bytes.toString('utf8', from, to)) as string)
-
-const schemaName = Buffer.from('"schema"')
-const payloadName = Buffer.from('"payload"')
-const connectSchemas = new Map<string, JsonType | undefined>()
-const connectSchemasMax = 100
-
-interface ConnectEnvelope {
-  /** Undefined if the schema is null. */
-  readonly payloadType: JsonType | undefined
-  readonly payloadAt: number
-  readonly end: number
-}
-
-/** Detects Kafka Connect's `{"schema":…,"payload":…}`. Its schema describes the fields, and has to stay as it is. */
-function findEnvelope(bytes: Buffer, from: number): ConnectEnvelope | undefined {
-  if (bytes[from] !== openBrace) return undefined
-  const firstAt = afterBlanks(bytes, from + 1)
-  const isSchemaFirst = hasBytesAt(bytes, firstAt, schemaName)
-  const first = locateMember(bytes, firstAt, isSchemaFirst ? schemaName : payloadName, comma)
-  if (first === undefined) return undefined
-  const second = locateMember(bytes, first.next, isSchemaFirst ? payloadName : schemaName, closeBrace)
-  if (second === undefined) return undefined
-  const schema = isSchemaFirst ? first : second
-  const payload = isSchemaFirst ? second : first
-  const schemaJson = bytes.toString('utf8', schema.start, schema.end)
-  const payloadType = getConnectType(schemaJson)
-  if (payloadType === undefined && schemaJson !== 'null') return undefined
-  return { payloadType, payloadAt: payload.start, end: second.next }
-}
-
-function getConnectType(schemaJson: string): JsonType | undefined {
-  if (!connectSchemas.has(schemaJson)) {
-    if (connectSchemas.size === connectSchemasMax) connectSchemas.clear()
-    connectSchemas.set(schemaJson, parseConnectSchema(JSON.parse(schemaJson)))
-  }
-  return connectSchemas.get(schemaJson)
-}
-
-/** The range of a member's value, and the position after the separator that follows it. */
-interface MemberLocation {
-  readonly start: number
-  readonly end: number
-  readonly next: number
-}
-
-/** Returns undefined unless the member at this position has the name and is followed by the separator. */
-function locateMember(bytes: Buffer, at: number, name: Buffer, separator: number): MemberLocation | undefined {
-  if (!hasBytesAt(bytes, at, name)) return undefined
-  const start = findValue(bytes, at + name.length)
-  if (start === failed) return undefined
-  const end = afterValue(bytes, start)
-  if (end === failed) return undefined
-  const separatorAt = afterBlanks(bytes, end)
-  return bytes[separatorAt] === separator ? { start, end, next: afterBlanks(bytes, separatorAt + 1) } : undefined
-}

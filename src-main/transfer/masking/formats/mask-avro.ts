@@ -1,15 +1,15 @@
 // Masks Avro data in its binary form: only the bytes of masked values are replaced, and everything else is copied.
 // Each value is reported to its `node` in the topic's tree of fields, such as `value.customer.name`. `node.visitValue` returns
-// the pseudonym, or undefined to keep the value. `node.visitChoice` does the same for a boolean or an enum, which is masked by
-// resetting it to `false` or to its first symbol. For example, the string "Ada" (06 41 64 61) may become "Lena" (08 4c 65 6e 61).
+// the pseudonym, or undefined to keep the value. A boolean or an enum is masked by resetting it to `false` or to its first symbol.
+// For example, the string "Ada" (06 41 64 61) may become "Lena" (08 4c 65 6e 61).
 import { dashedUuid } from '../../../base/hex.ts'
 import { AvroCursor, type AvroReader, type AvroStep, type AvroVisitor } from '../../../formats/decoders/avro/avro-cursor.ts'
 import { encodeDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
 import type { AvroField, AvroFixed, AvroType } from '../../../formats/decoders/avro/avro-type.ts'
 import { visitAvro } from '../../../formats/decoders/avro/avro.ts'
 import { connectTimeUnits, type TimeUnit } from '../pseudonyms/dates.ts'
+import { smallInteger } from '../survey/connect-schemas.ts'
 import { declaredNodesMax, type FieldNode } from '../survey/field-node.ts'
-import { smallInteger } from '../survey/json-schemas.ts'
 import { checkDepth, Unmaskable } from '../unmaskable.ts'
 import { encodeVarint, encodeZigzag, maskFloat } from './binary-numbers.ts'
 import { maskBytes, maskText } from './mask-json.ts'
@@ -38,7 +38,7 @@ export function declareAvro(type: AvroType, node: FieldNode, enclosingTypes: Rea
     case 'array':
       return declareAvro(type.items, node.element(), enclosingTypes)
     case 'map':
-      return declareAvro(type.values, node.entry('*'), enclosingTypes)
+      return declareAvro(type.values, node.mapValue('*'), enclosingTypes)
     case 'null':
       return
     default:
@@ -53,7 +53,7 @@ function findFieldNode({ name, aliases }: AvroField, record: FieldNode): FieldNo
 }
 
 /** Encodes `false`, and the first symbol of an enum. */
-const firstChoice = Uint8Array.of(0)
+const falseOrFirstSymbol = Uint8Array.of(0)
 
 class AvroMasker implements AvroVisitor {
   readonly cursor: AvroCursor
@@ -107,9 +107,9 @@ class AvroMasker implements AvroVisitor {
     if (isArrayIndex) return parent.element()
     const isMapKey = typeof step === 'string'
     if (!isMapKey) return findFieldNode(step, parent)
-    const maskedKey = parent.entryKey().visitValue(step, 'text')
+    const maskedKey = parent.mapKey().visitValue(step, 'text')
     if (maskedKey !== undefined) this.splices.put(keyFrom, this.cursor.at, ...withLengthPrefix(maskedKey))
-    return parent.entry(step)
+    return parent.mapValue(step)
   }
 
   /**
@@ -122,11 +122,11 @@ class AvroMasker implements AvroVisitor {
     switch (type.kind) {
       case 'boolean': {
         const isTrue = bytes[cursor.skip(1)] !== 0
-        return node.visitChoice(String(isTrue), 'false') ? [firstChoice] : undefined
+        return node.visitEnumOrBoolean(String(isTrue), 'false') ? [falseOrFirstSymbol] : undefined
       }
       case 'enum': {
         const symbol = type.symbols[cursor.index(type.symbols.length, 'symbol')] as string
-        return node.visitChoice(symbol, type.symbols[0] as string) ? [firstChoice] : undefined
+        return node.visitEnumOrBoolean(symbol, type.symbols[0] as string) ? [falseOrFirstSymbol] : undefined
       }
       case 'int':
       case 'long': {

@@ -62,8 +62,8 @@ const jsonObjectStart = /^[\s\p{Cc}]*(?:\[\s*)?\{\s*"/u
 export function maskSeparated(bytes: Buffer, node: FieldNode): Uint8Array | undefined {
   if (detectDecoder(bytes) !== 'text' || !isUtf8(bytes)) return undefined
   const text = bytes.toString()
-  if (node.mayHoldMasked && jsonObjectStart.test(text)) throw new Unmaskable('is not valid JSON')
-  if (node.expectsFields) throw new Unmaskable('is text without fields')
+  if (node.mayNeedMasking && jsonObjectStart.test(text)) throw new Unmaskable('is not valid JSON')
+  if (node.masksOnlyInnerFields) throw new Unmaskable('is text without fields')
   if (node.isMasked && node.path === 'value') node.tree.visitor.notePlainText?.()
   // A kept text stays in one piece, because the copy of a masked value may span a separator.
   const masked = node.isMasked ? maskPieces(text, node) : (node.visitValue(text, 'text') ?? text)

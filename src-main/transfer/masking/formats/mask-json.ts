@@ -34,41 +34,45 @@ export function tryMaskJson(bytes: Buffer, start: number, node: FieldNode, depth
   return masked
 }
 
-function maskLeaves(bytes: Buffer, { count, nodes, types, starts, ends, isPlain }: JsonLeaves, depth: number): Buffer {
+function maskLeaves(bytes: Buffer, leaves: JsonLeaves, depth: number): Buffer {
   const splices = new Splices(bytes)
-  for (let index = 0; index < count; index += 1) {
-    const node = nodes[index] as FieldNode
-    const type = types[index]
-    const from = starts[index] as number
-    const to = ends[index] as number
-    const isPlainAscii = isPlain[index] === true
-    const firstByte = bytes[from] as number
-    const isString = firstByte === quote
-    const isBoolean = firstByte === letterT || firstByte === letterF
-
-    const mayTakeFastPath = isPlainAscii && !isBoolean && (type === undefined || canIgnoreSchema(type, node))
-    if (mayTakeFastPath) {
-      const quoteBytes = isString ? 1 : 0
-      const tookFastPath = maskAscii(node, bytes, from + quoteBytes, to - quoteBytes, isString ? 'text' : 'number', splices)
-      if (tookFastPath) continue
-    }
-
-    const text = isString ? decodeString(bytes, from, to, isPlainAscii) : decodeLiteral(bytes, from, to)
-    const enumSymbols = type?.symbols
-    const isEnumSymbol = enumSymbols !== undefined && enumSymbols.includes(isString ? JSON.stringify(text) : text)
-    if (isEnumSymbol) {
-      const masked = maskSymbol(text, node, enumSymbols)
-      if (masked !== undefined) splices.put(from, to, masked)
-    } else if (isString) {
-      // The key of a map is not searched for nested JSON.
-      const masked = node.isEntryKey ? node.visitValue(text, 'text') : maskString(text, node, depth, type)
-      if (masked !== undefined) splices.putJsonString(from, to, masked)
-    } else {
-      const masked = maskLiteral(text, node, type)
-      if (masked !== undefined) splices.put(from, to, masked)
-    }
+  for (let index = 0; index < leaves.count; index += 1) {
+    const tookFastPath = maskLeafWithoutDecoding(bytes, leaves, index, splices)
+    if (!tookFastPath) decodeAndMaskLeaf(bytes, leaves, index, splices, depth)
   }
   return splices.result() ?? bytes
+}
+
+/** Tries the fast path. Returns false if the leaf has to be decoded. */
+function maskLeafWithoutDecoding(bytes: Buffer, leaves: JsonLeaves, index: number, splices: Splices): boolean {
+  const node = leaves.nodes[index] as FieldNode
+  const type = leaves.types[index]
+  const from = leaves.starts[index] as number
+  const to = leaves.ends[index] as number
+  const firstByte = bytes[from]
+  const isBoolean = firstByte === letterT || firstByte === letterF
+  if (isBoolean || leaves.isPlain[index] !== true) return false
+  if (type !== undefined && !canIgnoreSchema(type, node)) return false
+  if (firstByte === quote) return maskAscii(node, bytes, from + 1, to - 1, 'text', splices)
+  return maskAscii(node, bytes, from, to, 'number', splices)
+}
+
+function decodeAndMaskLeaf(bytes: Buffer, leaves: JsonLeaves, index: number, splices: Splices, depth: number): void {
+  const node = leaves.nodes[index] as FieldNode
+  const type = leaves.types[index]
+  const from = leaves.starts[index] as number
+  const to = leaves.ends[index] as number
+  const isString = bytes[from] === quote
+  const text = isString ? decodeString(bytes, from, to, leaves.isPlain[index] === true) : decodeLiteral(bytes, from, to)
+  const enumSymbols = type?.symbols
+  const isEnumSymbol = enumSymbols !== undefined && enumSymbols.includes(isString ? JSON.stringify(text) : text)
+  if (isString && !isEnumSymbol) {
+    const maskedText = maskString(text, node, depth, type)
+    if (maskedText !== undefined) splices.putJsonString(from, to, maskedText)
+  } else {
+    const maskedJson = isEnumSymbol ? maskSymbol(text, node, enumSymbols) : maskLiteral(text, node, type)
+    if (maskedJson !== undefined) splices.put(from, to, maskedJson)
+  }
 }
 
 function decodeLiteral(bytes: Buffer, from: number, to: number): string {
@@ -149,6 +153,8 @@ const asString = true
 const asLiteral = false
 
 function maskString(text: string, node: FieldNode, depth: number, type: JsonType | undefined): string | undefined {
+  // The key of a map is not searched for nested JSON.
+  if (node.isMapKey) return node.visitValue(text, 'text')
   if (type?.bytes === undefined) return maskText(text, node, depth, type?.findConstraint?.(text, asString))
   const bytes = Buffer.from(text, 'base64')
   return maskConnectBytes(bytes, node, depth, type.bytes.scale)?.toString('base64')
@@ -167,12 +173,12 @@ function maskConnectBytes(bytes: Buffer, node: FieldNode, depth: number, scale: 
 
 /** Masks a number or a boolean. A masked boolean always becomes `false`. */
 function maskLiteral(literal: string, node: FieldNode, type: JsonType | undefined): string | undefined {
-  if (literal === 'true' || literal === 'false') return node.visitChoice(literal, 'false') ? 'false' : undefined
+  if (literal === 'true' || literal === 'false') return node.visitEnumOrBoolean(literal, 'false') ? 'false' : undefined
   return node.visitValue(literal, type?.unit ?? 'number', type?.findConstraint?.(literal, asLiteral))
 }
 
 /** A masked enum gets its first symbol. The symbols and the result are JSON. */
 function maskSymbol(text: string, node: FieldNode, symbols: readonly string[]): string | undefined {
   const firstSymbol = symbols[0] as string
-  return node.visitChoice(text, String(JSON.parse(firstSymbol))) ? firstSymbol : undefined
+  return node.visitEnumOrBoolean(text, String(JSON.parse(firstSymbol))) ? firstSymbol : undefined
 }

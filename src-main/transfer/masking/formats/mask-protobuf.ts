@@ -1,7 +1,7 @@
 // Masks Protobuf messages in their binary form: only the bytes of masked values are replaced, and the enclosing lengths are corrected.
 // Each value is reported to its `node` in the topic's tree of fields, such as `value.customer.name`. `node.visitValue` returns
-// the pseudonym, or undefined to keep the value. `node.visitChoice` does the same for a boolean or an enum, which is masked by
-// resetting it. For example, "Ada" in field 1 (0a 03 41 64 61) may become "Lena" (0a 04 4c 65 6e 61).
+// the pseudonym, or undefined to keep the value. A boolean or an enum is masked by resetting it to its default.
+// For example, "Ada" in field 1 (0a 03 41 64 61) may become "Lena" (0a 04 4c 65 6e 61).
 // All `mask…` functions below the exported one return undefined if nothing has changed.
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
 import { scalarWireType, type ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
@@ -44,7 +44,7 @@ export function declareProtobuf(type: MessageType, node: FieldNode, enclosingTyp
 }
 
 function findValueNode(field: FieldType, fieldNode: FieldNode): FieldNode {
-  if (field.keyType !== undefined) return fieldNode.entry('*')
+  if (field.keyType !== undefined) return fieldNode.mapValue('*')
   return field.isRepeated ? fieldNode.element() : fieldNode
 }
 
@@ -96,7 +96,7 @@ const readIntegerText = (type: ScalarType, reader: ProtobufBytes): string => rea
 function maskUnknownField(node: FieldNode, reader: ProtobufBytes, tag: ProtobufTag): Replacement {
   const bytes = readValueBytes(reader, tag)
   const { visitor } = node.tree
-  if (node.mayHoldMasked) {
+  if (node.mayNeedMasking) {
     visitor.noteRemovedField?.()
     return removed
   }
@@ -160,14 +160,14 @@ function maskValue(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, no
 
 function maskBoolean(reader: ProtobufBytes, node: FieldNode): Uint8Array | undefined {
   const isTrue = reader.unsigned() !== 0
-  return node.visitChoice(String(isTrue), 'false') ? encodeVarint(0) : undefined
+  return node.visitEnumOrBoolean(String(isTrue), 'false') ? encodeVarint(0) : undefined
 }
 
 /** A masked enum gets its first value. */
 function maskEnum({ names }: EnumType, reader: ProtobufBytes, node: FieldNode): Uint8Array | undefined {
   const number = Number(BigInt.asIntN(32, BigInt(reader.unsigned())))
   const firstNumber = names.keys().next().value ?? 0
-  const isMasked = node.visitChoice(names.get(number) ?? String(number), names.get(firstNumber) ?? '0')
+  const isMasked = node.visitEnumOrBoolean(names.get(number) ?? String(number), names.get(firstNumber) ?? '0')
   return isMasked ? encodeVarint(BigInt(firstNumber)) : undefined
 }
 
@@ -197,13 +197,13 @@ function peekField(bytes: Buffer, number: number, type: ScalarType): string {
 /** An entry of a map is a message with a key and a value, both of which may be masked. */
 function maskMapEntry(field: FieldType, bytes: Buffer, map: FieldNode, depth: number): Buffer | undefined {
   const keyType = field.keyType as ScalarType
-  const valueNode = map.entry(peekField(bytes, entryField.key, keyType))
+  const valueNode = map.mapValue(peekField(bytes, entryField.key, keyType))
   return rewriteFields(bytes, (tag, reader) => {
     if (tag.number > entryField.value) return maskUnknownField(map, reader, tag)
     if (tag.number === entryField.value) return maskValue(field, tag, reader, valueNode, depth)
     if (keyType === 'bool') return undefined
-    if (keyType === 'string') return map.entryKey().visitValue(readString(reader), 'text')
-    return maskInteger(keyType, reader, map.entryKey(), 'number')
+    if (keyType === 'string') return map.mapKey().visitValue(readString(reader), 'text')
+    return maskInteger(keyType, reader, map.mapKey(), 'number')
   })
 }
 

@@ -1,9 +1,6 @@
 // Masks keys, values and headers that have no schema. Their format is recognized from their bytes: JSON, other text (XML, HL7,
 // CSV or plain), text in another encoding, or a binary integer or UUID. Anything else throws Unmaskable.
-// `node` is the position in the topic's tree of fields, such as `key` or `value`, and knows what is to be masked there:
-// - `isMasked`: the whole content, as with a rule for `value`.
-// - `expectsFields`: only fields inside it, as with a rule for `value.email`. Content without fields is then unmaskable.
-// - `mayHoldMasked`: either of these, or any field inside it whose name looks private.
+// `node` is the position in the topic's tree of fields, such as `key` or `value`, and knows what is to be masked there.
 import { dashedUuid } from '../../../base/hex.ts'
 import { hasGlueHeader } from '../../../contract/decoders.ts'
 import { uuidDecoder } from '../../../formats/decoders/binary.ts'
@@ -40,7 +37,7 @@ const hasScalarSize = ({ length }: Buffer): boolean => length === int32Bytes || 
 export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
   if (beginsLikeJson(bytes)) {
     // For invalid JSON, `maskJson` throws, while `tryMaskJson` returns undefined, so that the other formats are tried.
-    const json = node.expectsFields ? maskJson(bytes, 0, node) : tryMaskJson(bytes, 0, node)
+    const json = node.masksOnlyInnerFields ? maskJson(bytes, 0, node) : tryMaskJson(bytes, 0, node)
     if (json !== undefined) return json
   }
   // A short cut for keys and headers. A record's value may be CSV or HL7, which has to be masked field by field.
@@ -75,13 +72,13 @@ const singleTermPattern = /^[\p{L}\p{M}\d_.@:+-]*$/u
 function maskUtf8Text(bytes: Buffer, text: string, node: FieldNode): Uint8Array {
   // A rule that gives the value a kind of pseudonym, such as 'email', declares it to be a single value without fields.
   const hasDeclaredKind = Boolean(node.rule?.kind)
-  if (isRecordValue(node) && node.mayHoldMasked && !hasDeclaredKind) {
+  if (isRecordValue(node) && node.mayNeedMasking && !hasDeclaredKind) {
     const maskedByField = maskTextByField(text, node)
     if (maskedByField !== undefined) return maskedByField === text ? bytes : Buffer.from(maskedByField)
   }
-  if (node.expectsFields) throw new Unmaskable('is text without fields')
+  if (node.masksOnlyInnerFields) throw new Unmaskable('is text without fields')
   // If private fields are recognized by their names, broken JSON or XML cannot be masked, because its names cannot be read.
-  const dependsOnNames = node.mayHoldMasked && !node.isMasked
+  const dependsOnNames = node.mayNeedMasking && !node.isMasked
   if (dependsOnNames && /^\s*[{<]/.test(text)) throw new Unmaskable('is not valid JSON')
   const masked = maskText(text, node, rootDepth)
   if (masked === undefined) return bytes
@@ -116,7 +113,7 @@ export function maskShortOrFloat(bytes: Buffer, node: FieldNode): Uint8Array {
   const number = bytes.length === Float32Array.BYTES_PER_ELEMENT ? bytes.readFloatBE() : bytes.readDoubleBE()
   // The first two bytes identify a NaN. Its other bits may hold anything, so they are cleared.
   const nanMarkerBytes = 2
-  if (Number.isNaN(number) && node.mayHoldMasked) return copy.fill(0, nanMarkerBytes)
+  if (Number.isNaN(number) && node.mayNeedMasking) return copy.fill(0, nanMarkerBytes)
   // `maskFloat` takes and returns little-endian bytes.
   const littleEndian = copy.reverse()
   return maskFloat(littleEndian, node)?.reverse() ?? bytes
@@ -134,7 +131,7 @@ export function maskHeader(bytes: Buffer, node: FieldNode): Uint8Array {
 /** Masks a big-endian integer or a UUID. Throws Unmaskable for other binary data. */
 export function maskBinary(bytes: Buffer, node: FieldNode): Uint8Array {
   const mayBeAvro = isRecordValue(node) && looksLikeShortAvro(bytes)
-  if (!hasScalarSize(bytes) || node.expectsFields || mayBeAvro) throw new Unmaskable(explainUnknownBinary(bytes))
+  if (!hasScalarSize(bytes) || node.masksOnlyInnerFields || mayBeAvro) throw new Unmaskable(explainUnknownBinary(bytes))
   if (bytes.length === uuidBytes) {
     const uuid = dashedUuid(bytes)
     const maskedUuid = node.visitValue(uuid, 'hex') ?? uuid

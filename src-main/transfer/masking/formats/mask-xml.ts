@@ -140,7 +140,7 @@ function enterField(parent: XmlField, writtenName: string, kind: FieldKind): Xml
   const { node, isNameData } = findChildNode(parent.node, localName)
   countField(parent, node, kind)
   // A name that no rule or user has confirmed is later compared with the masked values of the record.
-  if (!node.isReviewed) node.tree.recordNames?.add(localName)
+  if (!node.isReviewed) node.tree.unreviewedNamesInRecord?.add(localName)
 
   const outputName = isNameData ? maskName(localName, parent.node) : localName
   const outputPrefix = colonAt < 0 ? '' : `${maskPrefix(writtenName.slice(0, colonAt), parent.node)}:`
@@ -149,9 +149,9 @@ function enterField(parent: XmlField, writtenName: string, kind: FieldKind): Xml
 
 /** A field name has a node of its own. Children whose names are data share one node, like the values of a map. */
 function findChildNode(parent: FieldNode, localName: string): { readonly node: FieldNode; readonly isNameData: boolean } {
-  // `member` accepts any name as a field name, while `jsonMember` returns undefined for one that counts as data.
-  const ownNode = localName === 'xmlns' ? parent.member(localName) : parent.jsonMember(localName)
-  return { node: ownNode ?? parent.entry(localName), isNameData: ownNode === undefined }
+  // `xmlns` is XML's own syntax, so it is never data.
+  const ownNode = localName === 'xmlns' ? parent.member(localName) : parent.memberUnlessMapKey(localName)
+  return { node: ownNode ?? parent.mapValue(localName), isNameData: ownNode === undefined }
 }
 
 /** The statistics identify a JSON type by its first byte. An element counts as an object, and an attribute as a string. */
@@ -168,7 +168,7 @@ function countField(parent: XmlField, child: FieldNode, kind: FieldKind): void {
 
 /** Masks a name like the key of a map. A pseudonym that starts with a digit gets an underscore, because an XML name must not. */
 function maskName(localName: string, parent: FieldNode): string {
-  const pseudonym = parent.entryKey().visitValue(localName, 'text')
+  const pseudonym = parent.mapKey().visitValue(localName, 'text')
   return pseudonym === undefined ? localName : pseudonym.replace(/^\d/, '_$&')
 }
 
@@ -178,7 +178,7 @@ const usualPrefix = /^(?:[a-z]{1,2}\d{0,2}|xml|xmlns|xs[id]|tns|env|soap(?:-?env
 /** Any other prefix may be data. It must get the same pseudonym throughout the document, so all prefixes are masked as one field. */
 function maskPrefix(prefix: string, { tree }: FieldNode): string {
   if (usualPrefix.test(prefix)) return prefix
-  const allPrefixes = tree.root.member('value').member('xmlns').entryKey()
+  const allPrefixes = tree.root.member('value').member('xmlns').mapKey()
   return allPrefixes.visitValue(prefix, 'text') ?? prefix
 }
 

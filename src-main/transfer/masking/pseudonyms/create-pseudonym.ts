@@ -1,15 +1,22 @@
 // Chooses a pseudonym that is valid wherever its original was: `ORD-00017` may become `KXA-00042`, and a date stays a date.
 // `createPseudonym` tries the `replace…` functions in turn. Each handles one kind of value, and returns undefined for the others.
-// - A domain is a group of fields in which equal values get equal pseudonyms, so that they can still be joined.
-// - A shape is the set of texts that look like the original, such as all three-digit numbers. Candidates are taken from it in an
-// order that depends on the masking secret.
-// - A candidate fits if it hashes to the same partitions as the original. This matters only for values that may be record keys.
+// Most of them describe a shape, which is the set of texts that look like the original, such as all three-digit numbers. They take
+// candidates from it in an order that depends on the masking secret, until one is acceptable.
 // Joins with earlier runs depend on the exact results, so no change in this file may alter one.
 import { digitZero } from '../ascii.ts'
 import { restoreClasses } from './character-classes.ts'
-import { moveDateText } from './date-text.ts'
-import { guessUnit, moveTime, shiftTime } from './dates.ts'
-import { anyPartition, emailDomain, hexIdDomain, isTimeUnit, type Domain, type LeafType, type PartitionTarget } from './domain.ts'
+import { replaceDateText } from './date-text.ts'
+import { guessUnit, scrambleTime, shiftTime } from './dates.ts'
+import {
+  anyPartition,
+  emailDomain,
+  hexIdDomain,
+  isTimeUnit,
+  type CandidateFilter,
+  type Domain,
+  type LeafType,
+  type PartitionTarget,
+} from './domain.ts'
 import { isHexText, splitAtHexIds } from './hex-ids.ts'
 import { inventWords } from './invented-words.ts'
 import type { DomainKey } from './keyed.ts'
@@ -32,17 +39,18 @@ import {
 interface Original {
   readonly text: string
   readonly type: LeafType
+  /** The group of fields in which equal values get equal pseudonyms, so that they can still be joined. */
   readonly domain: Domain
   /** The domain's cryptographic key, which is derived from the masking secret. */
-  readonly key: DomainKey
+  readonly secretKey: DomainKey
+  /** If the value may be a record key, this accepts only the candidates that hash to the same partitions. */
   readonly target: PartitionTarget
   /** If the value turns out to be a time, it is shifted by this many days. With 0, it gets an unrelated time instead. */
   readonly shiftDays: number
   readonly replaceHexId: (id: string) => string
 }
 
-/** Whether only some candidates fit. `odds` is the number of candidates among which one is expected to fit. */
-const mustKeepPartition = ({ odds }: PartitionTarget): boolean => odds > 1
+const mustKeepPartition = ({ expectedTries }: PartitionTarget): boolean => expectedTries > 1
 
 /** Also true for `0.00`, the nil UUID and MySQL's `0000-00-00`. */
 export const isZero = (text: string): boolean => text.charCodeAt(0) <= digitZero && /^-?0[0.:-]*$/.test(text)
@@ -50,7 +58,7 @@ export const isZero = (text: string): boolean => text.charCodeAt(0) <= digitZero
 const asciiPunctuationPattern = /^[\t-/:-@[-`{-~]*$/
 
 export function createPseudonym(original: Original): string {
-  const { text, type, domain, key } = original
+  const { text, type, domain, secretKey } = original
   // A zero is kept, except for day 0 (1970-01-01), which may be a birthday.
   if (isZero(text) && type !== 'days') return text
   if (asciiPunctuationPattern.test(text)) return text
@@ -62,7 +70,7 @@ export function createPseudonym(original: Original): string {
     replaceNumber(original) ??
     replaceKnownFormat(original) ??
     replaceShortHex(original) ??
-    (domain.isDistinct ? undefined : inventWords(text, domain.kind, key)) ??
+    (domain.mustBeUnique ? undefined : inventWords(text, domain.kind, secretKey)) ??
     replaceId(original)
   )
 }
@@ -73,7 +81,7 @@ const emailAlphabets = Array.from({ length: emailLocalPartChars }, () => lowerca
 function replaceEmailAddress(original: Original): string {
   const nextLocalPart = drawTexts(original, emailAlphabets)
   // RFC 2606 reserves this domain, so no mail reaches anybody.
-  return findFitting(() => `${nextLocalPart()}@example.invalid`, original)
+  return findAcceptable(() => `${nextLocalPart()}@example.invalid`, original)
 }
 
 const replaceHexDigits = (original: Original): string =>
@@ -98,7 +106,7 @@ function replaceAroundIds(original: Original): string | undefined {
   const pieces = splitAtHexIds(afterScheme)
   if (pieces === undefined) return undefined
 
-  // The words need not fit a partition on their own, because `extendToFit` fits the whole text.
+  // The partition depends on the whole text, so it is ignored for the words, and restored at the end.
   const wordContext = { ...original, domain: { ...domain, range: undefined }, target: anyPartition }
   let result = scheme
   let firstWordsEnd: number | undefined
@@ -115,37 +123,42 @@ function replaceAroundIds(original: Original): string | undefined {
     result += after
   }
   if (firstWordsEnd === undefined) return result
-  return extendToFit(original, result.slice(0, firstWordsEnd), result.slice(firstWordsEnd))
+  return extendToKeepPartition(original, result.slice(0, firstWordsEnd), result.slice(firstWordsEnd))
 }
 
-/** Fits a key to its partition by inserting characters between two parts. Changing some instead could merge different keys. */
-function extendToFit(original: Original, front: string, back: string): string {
-  const { odds } = original.target
+/** Makes a key hash to its partition by inserting characters between two parts. Changing some instead could merge different keys. */
+function extendToKeepPartition(original: Original, front: string, back: string): string {
+  const { expectedTries } = original.target
   if (!mustKeepPartition(original.target)) return front + back
   // The insertion is of the same kind as the character before it, and long enough to provide a new candidate for every try.
   const alphabet = listPlainAlphabets(front.slice(-1)).find(characters => characters.length > 1) ?? lowercase
-  const length = Math.ceil(Math.log(odds * triesFactor) / Math.log(alphabet.length))
+  const length = Math.ceil(Math.log(expectedTries * triesFactor) / Math.log(alphabet.length))
   const nextInsertion = drawTexts(original, Array<string>(length).fill(alphabet))
-  return findFitting(() => front + nextInsertion() + back, original)
+  return findAcceptable(() => front + nextInsertion() + back, original)
 }
 
 const epochMillisDigits = 13
 
-/** An event time is shifted, which keeps the order of events. Any other time is moved to an unrelated time nearby. */
+/** An event time is shifted, which keeps the order of events. Any other time is scrambled: it becomes an unrelated time nearby. */
 function replaceTime(original: Original): string | undefined {
-  const { text, type, domain, key, target, shiftDays } = original
+  const { text, type, secretKey } = original
   const shifted = shiftNumericTime(original)
   if (shifted !== undefined) return shifted
-  if (isTimeUnit(type)) return moveTime(text, type, key)
+  if (isTimeUnit(type)) return scrambleTime(text, type, secretKey)
+  return replaceFormattedTime(original) ?? scrambleTimeOfUnknownUnit(original)
+}
 
+/** Handles a time such as `2026-03-09`. A number such as 20260309 only counts in a field that is known to hold dates. */
+function replaceFormattedTime({ text, type, domain, secretKey, shiftDays }: Original): string | undefined {
   const isDateField = domain.kind === 'date'
-  const movedText = type === 'text' || isDateField ? moveDateText(text, key, isDateField, shiftDays) : undefined
-  if (movedText !== undefined) return movedText
+  return type === 'text' || isDateField ? replaceDateText(text, secretKey, isDateField, shiftDays) : undefined
+}
 
+function scrambleTimeOfUnknownUnit({ text, domain, secretKey, target }: Original): string | undefined {
   // Whatever its field is called, such a number is most likely a time of this century in milliseconds.
   const looksLikeMillis = !mustKeepPartition(target) && text.length === epochMillisDigits && text.startsWith('1')
-  const unit = isDateField || looksLikeMillis ? guessUnit(text) : undefined
-  return unit && moveTime(text, unit, key)
+  const unit = domain.kind === 'date' || looksLikeMillis ? guessUnit(text) : undefined
+  return unit && scrambleTime(text, unit, secretKey)
 }
 
 function shiftNumericTime({ text, type, domain, shiftDays }: Original): string | undefined {
@@ -164,7 +177,7 @@ function replaceNumber(original: Original): string | undefined {
   if (shape === undefined) return undefined
   const isDecimal = !integerPattern.test(text)
   // Decimals are amounts, which need not stay distinct unless they are keys.
-  if (isDecimal) return pickFromShape(original, shape, { isDistinct: mustKeepPartition(target) })
+  if (isDecimal) return pickFromShape(original, shape, { mustBeUnique: mustKeepPartition(target) })
   if (domain.range !== undefined) return replaceInRange(original, domain.range)
   const widenedShape = isTooNarrow(shape, original) ? createNumberShape(widen(text)) : undefined
   return pickFromShape(original, widenedShape ?? shape)
@@ -172,11 +185,12 @@ function replaceNumber(original: Original): string | undefined {
 
 /** The pseudonym is in the range, and has the sign of the original. */
 function replaceInRange(original: Original, [low, high]: readonly [number, number]): string {
-  const value = Number(original.text)
+  const { text, secretKey, domain } = original
+  const value = Number(text)
   const clamped = Math.min(high, Math.max(low, value))
-  // The sign takes the place of the partition as the condition that a candidate has to meet.
-  const sameSignTarget: PartitionTarget = { odds: 1, fits: candidate => Number(candidate) * value > 0 }
-  return pickFromShape({ ...original, target: sameSignTarget }, createRangeShape(BigInt(clamped), BigInt(low), BigInt(high)))
+  const shape = createRangeShape(BigInt(clamped), BigInt(low), BigInt(high))
+  const sameSign: CandidateFilter = { expectedTries: 1, accepts: candidate => Number(candidate) * value > 0 }
+  return findAcceptable(createCandidates(shape, text, secretKey, domain.mustBeUnique), original, sameSign)
 }
 
 /** If fewer values of a shape hash to each partition, the partition of a masked key would nearly reveal the original. */
@@ -184,7 +198,7 @@ const valuesPerPartitionMin = 100
 
 /** Whether the shape of a key has too few values per partition, and no schema forbids a longer pseudonym. */
 const isTooNarrow = ({ size }: Shape, { target, domain }: Original): boolean =>
-  mustKeepPartition(target) && size < target.odds * valuesPerPartitionMin && domain.isBounded !== true
+  mustKeepPartition(target) && size < target.expectedTries * valuesPerPartitionMin && domain.hasSchemaLimits !== true
 
 /** Nine digits fit into 32 bits. */
 const widenedDigits = 9
@@ -206,7 +220,7 @@ const schemePattern = /^(?:(?:https?|wss?|ftp|s3|file):\/\/|urn:uuid:|urn:)(?=.)
 /** Handles the formats that random letters and digits would make invalid, such as `10.0.0.1`, `PT15M` and URLs. */
 function replaceKnownFormat(original: Original): string | undefined {
   const { text, domain } = original
-  if (text === 'true' || text === 'false') return domain.isDistinct ? undefined : 'false'
+  if (text === 'true' || text === 'false') return domain.mustBeUnique ? undefined : 'false'
   if (ipv4Pattern.test(text)) return replaceIpv4Address(original)
   if (ipv6OrMacPattern.test(text)) return replaceHexDigits(original)
   if (isoDurationPattern.test(text) || coordinatesPattern.test(text)) return replaceEachNumber(original)
@@ -229,7 +243,7 @@ function replaceUrl(original: Original): string | undefined {
   const { scheme, rest } = splitScheme(original.text)
   if (scheme === '') return undefined
   const nextRest = drawTexts(original, listPlainAlphabets(rest))
-  return findFitting(() => scheme + nextRest(), original)
+  return findAcceptable(() => scheme + nextRest(), original)
 }
 
 /** The scheme is empty unless the text is a URL. A URL loses its percent signs, because other characters after them would be invalid. */
@@ -248,7 +262,7 @@ function replaceShortHex(original: Original): string | undefined {
 function replaceId(original: Original): string {
   const { text, target } = original
   if (/[\u0080-\uffff]/.test(text)) return replaceNonAsciiId(original)
-  // Keys can't keep a common prefix: fitting only the number to a partition would merge some of them.
+  // Keys can't keep a common prefix: reaching the partition by changing only the number would merge some of them.
   const withCommonPrefix = mustKeepPartition(target) ? undefined : replacePrefixedId(original)
   if (withCommonPrefix !== undefined) return withCommonPrefix
   const shape = createTextShape(text, listPlainAlphabets(text))
@@ -261,9 +275,9 @@ const nonAsciiIdCharsMin = 12
 
 function replaceNonAsciiId(original: Original): string {
   const { text, domain } = original
-  const padded = domain.isDistinct ? text.padEnd(nonAsciiIdCharsMin, 'a') : text
+  const padded = domain.mustBeUnique ? text.padEnd(nonAsciiIdCharsMin, 'a') : text
   const nextAscii = drawTexts(original, listPlainAlphabets(padded))
-  return findFitting(() => restoreClasses(text, nextAscii()), original)
+  return findAcceptable(() => restoreClasses(text, nextAscii()), original)
 }
 
 const prefixedIdPattern = /^(?<prefix>[A-Za-z]+[-_:#/ ]?)(?<zeros>0*)(?<number>[1-9]\d{0,39})$/
@@ -279,8 +293,8 @@ function replacePrefixedId(original: Original): string | undefined {
 }
 
 /** Returns a source of pseudorandom candidates. `alphabets` has the possible characters for each position. */
-const drawTexts = ({ text, key }: Original, alphabets: readonly string[]): Candidates =>
-  createTextShape(text, alphabets).draw(bytes => key.random(text, bytes))
+const drawTexts = ({ text, secretKey }: Original, alphabets: readonly string[]): Candidates =>
+  createTextShape(text, alphabets).draw(bytes => secretKey.random(text, bytes))
 
 function pickWidenedIfNeeded(original: Original, shape: Shape, listAlphabets: (text: string) => string[]): string {
   if (!isTooNarrow(shape, original)) return pickFromShape(original, shape)
@@ -292,23 +306,31 @@ function pickWidenedIfNeeded(original: Original, shape: Shape, listAlphabets: (t
  * Each candidate from FF1, the format-preserving cipher, takes 0.1 ms. If a key is expected to need more candidates than this,
  * its partition is ignored, so its pseudonym may hash to another one.
  */
-const ff1OddsMax = 1_000
+const ff1TriesMax = 1_000
 
-function pickFromShape(original: Original, shape: Shape, { isDistinct }: Pick<Domain, 'isDistinct'> = original.domain): string {
-  const { text, key, target } = original
-  const isTooSlow = target.odds > ff1OddsMax && usesFf1(shape, isDistinct)
-  return findFitting(createCandidates(shape, text, key, isDistinct), original, isTooSlow ? anyPartition : target)
+function pickFromShape(
+  original: Original,
+  shape: Shape,
+  { mustBeUnique }: Pick<Domain, 'mustBeUnique'> = original.domain,
+): string {
+  const { text, secretKey, target } = original
+  const isTooSlow = target.expectedTries > ff1TriesMax && usesFf1(shape, mustBeUnique)
+  return findAcceptable(createCandidates(shape, text, secretKey, mustBeUnique), original, isTooSlow ? anyPartition : target)
 }
 
-/** If none fits among this many times the expected number of candidates, none ever will. */
+/** After this many times the expected number of tries, it is safe to assume that no candidate is acceptable. */
 const triesFactor = 40
 
-/** Returns the first candidate that differs from the original and hashes to its partitions, or else the very first. */
-function findFitting(nextCandidate: Candidates, original: Original, { odds, fits }: PartitionTarget = original.target): string {
+/** Returns the first candidate that passes the filter and is neither the original nor zero, or else the very first. */
+function findAcceptable(
+  nextCandidate: Candidates,
+  original: Original,
+  { expectedTries, accepts }: CandidateFilter = original.target,
+): string {
   const first = nextCandidate()
   let candidate = first
-  for (let tries = 0; tries < odds * triesFactor; tries += 1) {
-    if (candidate !== original.text && !isZero(candidate) && fits(candidate)) return candidate
+  for (let tries = 0; tries < expectedTries * triesFactor; tries += 1) {
+    if (candidate !== original.text && !isZero(candidate) && accepts(candidate)) return candidate
     candidate = nextCandidate()
   }
   return first

@@ -1,14 +1,15 @@
 // Creates pseudonyms for dates and times that are text, in the format of the original. There are two ways to replace a time:
 // - An event time is shifted by `shiftDays`, like all other event times, so that their order is kept. With -35 days,
 // `2026-03-09T10:15Z` becomes `2026-02-02T10:15Z`.
-// - Any other time, such as a birthday, is moved to an unrelated time nearby. `9 Mar 1984` may become `27 Aug 1985`.
+// - Any other time, such as a birthday, is scrambled: it becomes an unrelated time nearby. `9 Mar 1984` may become `27 Aug 1985`.
 import { dayMs } from '../../../shared/time/time-units.ts'
-import { isEventDay, isNearTimestamp, isSupportedDay, moveDay, moveUnlessZero, secondsPerDay } from './dates.ts'
+import { isEventDay, isNearTimestamp, isSupportedDay, scrambleDay, scrambleUnlessZero, secondsPerDay } from './dates.ts'
 import type { LeafType } from './domain.ts'
 import type { DomainKey } from './keyed.ts'
 
 const monthAbbreviationChars = 3
 const months = 'January February March April May June July August September October November December'.split(' ')
+const monthsPerYear = months.length
 const abbreviateMonth = (month: string): string => month.slice(0, monthAbbreviationChars)
 const weekdays = 'Sun Mon Tue Wed Thu Fri Sat'.split(' ')
 
@@ -48,7 +49,7 @@ const secondsPerHour = 3_600
 type DateParts = Partial<Record<string, string>>
 
 /** Replaces a date or time in its own format. An event time is shifted unless `shiftDays` is 0. Undefined for any other text. */
-export function moveDateText(text: string, key: DomainKey, isDateField: boolean, shiftDays: number): string | undefined {
+export function replaceDateText(text: string, secretKey: DomainKey, isDateField: boolean, shiftDays: number): string | undefined {
   if (text.length < dateCharsMin || text.length > dateCharsMax) return undefined
   const shiftedText = shiftDays === 0 ? undefined : shiftIsoTime(text, shiftDays)
   if (shiftedText !== undefined) return shiftedText
@@ -57,8 +58,8 @@ export function moveDateText(text: string, key: DomainKey, isDateField: boolean,
   for (const format of startsLikeDate ? formats : compactFormats) {
     const match = format.exec(text)
     if (match === null) continue
-    const movedParts = moveParts(text, match.groups ?? {}, key, shiftDays)
-    if (movedParts !== undefined) return replaceParts(match, movedParts)
+    const newParts = chooseNewParts(text, match.groups ?? {}, secretKey, shiftDays)
+    if (newParts !== undefined) return replaceParts(match, newParts)
   }
   return undefined
 }
@@ -127,27 +128,33 @@ function parseDate({ year, month, monthName, day = '1' }: DateParts): Date | und
   return date.getUTCMonth() === monthIndex && isSupportedDay(date.getTime() / dayMs) ? date : undefined
 }
 
-/** Returns the parts of the shifted or moved date. Undefined if the parts are not a valid date. */
-function moveParts(text: string, parts: DateParts, key: DomainKey, shiftDays: number): DateParts | undefined {
-  const { year, monthName, day = '1' } = parts
-  if (year === undefined) return moveClockParts(parts, key)
+/** Returns the parts of the shifted or scrambled date. Undefined if the parts are not a valid date. */
+function chooseNewParts(text: string, parts: DateParts, secretKey: DomainKey, shiftDays: number): DateParts | undefined {
+  const isOnlyTimeOfDay = parts['year'] === undefined
+  if (isOnlyTimeOfDay) return scrambleClockParts(parts, secretKey)
   const date = parseDate(parts)
   if (date === undefined) return undefined
   const epochDay = date.getTime() / dayMs
   const isShifted = shiftDays !== 0 && isEventDay(epochDay)
-  const movedDay = isShifted ? epochDay + shiftDays : moveDay(epochDay, key)
-  date.setTime(movedDay * dayMs)
+  const newDay = isShifted ? epochDay + shiftDays : scrambleDay(epochDay, secretKey)
+  date.setTime(newDay * dayMs)
+  if (mustBeValidInBothOrders(text, parts, isShifted)) date.setUTCDate(((date.getUTCDate() - 1) % monthsPerYear) + 1)
+  const clockParts = isShifted ? parts : scrambleClockParts(parts, secretKey)
+  return { ...clockParts, ...toCalendarParts(date, parts) }
+}
 
-  // In 03/09/1984, either number may be the month, so the new day is kept at 12 or below to be valid in both readings. A shifted
-  // date with dots is exempt: with dots, the day always comes first.
-  const dayMayBeMonth = !text.startsWith(year) && monthName === undefined && Number(day) <= 12
-  const isShiftedWithDots = isShifted && /^\d+\./.test(text)
-  if (dayMayBeMonth && !isShiftedWithDots) date.setUTCDate(((date.getUTCDate() - 1) % 12) + 1)
+/** In 03/09/1984, either number may be the month, so the new day has to be valid as a month too. */
+function mustBeValidInBothOrders(text: string, { year = '', monthName, day = '1' }: DateParts, isShifted: boolean): boolean {
+  // A shift should be exact wherever possible, and with dots, the day always comes first.
+  if (isShifted && /^\d+\./.test(text)) return false
+  return !text.startsWith(year) && monthName === undefined && Number(day) <= monthsPerYear
+}
 
-  const isAbbreviated = monthName?.length === monthAbbreviationChars
+/** The name of the month is abbreviated if that of the original is. */
+function toCalendarParts(date: Date, { monthName: originalMonthName }: DateParts): DateParts {
+  const isAbbreviated = originalMonthName?.length === monthAbbreviationChars
   const fullMonthName = months[date.getUTCMonth()]
   return {
-    ...(isShifted ? parts : moveClockParts(parts, key)),
     year: String(date.getUTCFullYear()),
     month: String(date.getUTCMonth() + 1),
     monthName: isAbbreviated ? fullMonthName?.slice(0, monthAbbreviationChars) : fullMonthName,
@@ -156,17 +163,17 @@ function moveParts(text: string, parts: DateParts, key: DomainKey, shiftDays: nu
   }
 }
 
-/** Moves the time of day. Each group of three decimals is moved separately, so that trailing zeros are kept. */
-function moveClockParts({ hour, minute, second = '0', fraction = '' }: DateParts, key: DomainKey): DateParts {
+/** Scrambles the time of day. Each group of three decimals is scrambled separately, so that trailing zeros are kept. */
+function scrambleClockParts({ hour, minute, second = '0', fraction = '' }: DateParts, secretKey: DomainKey): DateParts {
   if (hour === undefined) return {}
   const secondOfDay = Number(hour) * secondsPerHour + Number(minute) * 60 + Number(second)
-  const movedSecond = moveUnlessZero(secondOfDay, secondsPerDay, key)
-  const moveDecimals = (digits: string) =>
-    String(moveUnlessZero(Number(digits), 10 ** digits.length, key)).padStart(digits.length, '0')
+  const newSecond = scrambleUnlessZero(secondOfDay, secondsPerDay, secretKey)
+  const scrambleDecimals = (digits: string) =>
+    String(scrambleUnlessZero(Number(digits), 10 ** digits.length, secretKey)).padStart(digits.length, '0')
   return {
-    hour: String(Math.floor(movedSecond / secondsPerHour)),
-    minute: String(Math.floor(movedSecond / 60) % 60),
-    second: String(movedSecond % 60),
-    fraction: fraction.replace(/\d{1,3}/g, moveDecimals),
+    hour: String(Math.floor(newSecond / secondsPerHour)),
+    minute: String(Math.floor(newSecond / 60) % 60),
+    second: String(newSecond % 60),
+    fraction: fraction.replace(/\d{1,3}/g, scrambleDecimals),
   }
 }

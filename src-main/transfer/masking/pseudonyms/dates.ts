@@ -1,8 +1,8 @@
 // Creates pseudonyms for times that are numbers. There are two ways to replace a time:
 // - An event time is shifted, by the same number of weeks as all others, so that the order of events is kept.
-// - Any other time, such as a birthday, is moved to an unrelated time nearby. Days since 1970 are divided into blocks of 1,024,
-// and a day is moved within its block: day 5,181 (1984-03-09) becomes another day from 5,120 to 6,143.
-// `key` is a cryptographic key derived from the masking secret. `key.permutation(size, tweak)` shuffles the numbers below `size`.
+// - Any other time, such as a birthday, is scrambled: it becomes an unrelated time nearby. Days since 1970 are divided into
+// blocks of 1,024, and a day stays in its block: day 5,181 (1984-03-09) becomes another day from 5,120 to 6,143.
+// `secretKey.permutation(size, tweak)` shuffles the numbers below `size`.
 import { dayMs } from '../../../shared/time/time-units.ts'
 import type { DomainKey } from './keyed.ts'
 
@@ -34,7 +34,7 @@ export const connectTimeUnits: ReadonlyMap<unknown, TimeUnit> = new Map([
 ])
 
 export const secondsPerDay = 86_400
-/** A day is moved within its block of this many days. */
+/** A day is scrambled within its block of this many days. */
 const blockDays = 1_024
 
 /** A tweak only affects permutations of a million values or more, and those here are smaller. */
@@ -47,49 +47,49 @@ const lastSupportedDay = 2_932_896
 export const isSupportedDay = (day: number): boolean => day >= firstSupportedDay && day <= lastSupportedDay
 
 /** Returns another day of the same block, so that an adult stays an adult, and different days stay different. */
-export function moveDay(day: number, key: DomainKey): number {
+export function scrambleDay(day: number, secretKey: DomainKey): number {
   const blockStart = Math.floor(day / blockDays) * blockDays
-  const permute = key.permutation(blockDays, noTweak)
+  const permute = secretKey.permutation(blockDays, noTweak)
   let index = permute(day - blockStart)
   while (!isSupportedDay(blockStart + index)) index = permute(index)
   return blockStart + index
 }
 
 /** Returns another number below `size`. Zero stays, because a date is often stored as midnight, and a time in whole seconds. */
-export function moveUnlessZero(value: number, size: number, key: DomainKey): number {
+export function scrambleUnlessZero(value: number, size: number, secretKey: DomainKey): number {
   if (value === 0) return 0
-  const permute = key.permutation(size - 1, noTweak)
+  const permute = secretKey.permutation(size - 1, noTweak)
   return 1 + permute(value - 1)
 }
 
-/** Moves the day, the second of the day and each group of three decimals. Undefined for a number that is not a time. */
-export function moveTime(text: string, unit: TimeUnit, key: DomainKey): string | undefined {
+/** Scrambles the day, the second of the day and each group of three decimals. Undefined for a number that is not a time. */
+export function scrambleTime(text: string, unit: TimeUnit, secretKey: DomainKey): string | undefined {
   if (!/^-?\d{1,19}$/.test(text)) return undefined
   const unitsPerDay = unitsPerDayByUnit[unit]
   const time = BigInt(text)
   const day = Number(divideRoundingDown(time, unitsPerDay))
   if (!isSupportedDay(day)) return undefined
   const isTimeOfDay = unit.startsWith('time-')
-  const movedMidnight = isTimeOfDay ? 0n : BigInt(moveDay(day, key)) * unitsPerDay
-  const moved = movedMidnight + moveTimeOfDay(time - BigInt(day) * unitsPerDay, unitsPerDay, key)
-  const fitsLong = BigInt.asIntN(64, moved) === moved
-  return fitsLong ? String(moved) : undefined
+  const newMidnight = isTimeOfDay ? 0n : BigInt(scrambleDay(day, secretKey)) * unitsPerDay
+  const scrambled = newMidnight + scrambleTimeOfDay(time - BigInt(day) * unitsPerDay, unitsPerDay, secretKey)
+  const fitsLong = BigInt.asIntN(64, scrambled) === scrambled
+  return fitsLong ? String(scrambled) : undefined
 }
 
 /** The `/` of bigints rounds towards zero, which would put a time before 1970 into the following day. */
 const divideRoundingDown = (dividend: bigint, divisor: bigint): bigint => dividend / divisor - (dividend % divisor < 0n ? 1n : 0n)
 
-function moveTimeOfDay(sinceMidnight: bigint, unitsPerDay: bigint, key: DomainKey): bigint {
-  let movedUnits = 0n
+function scrambleTimeOfDay(sinceMidnight: bigint, unitsPerDay: bigint, secretKey: DomainKey): bigint {
+  let newUnits = 0n
   let remainingUnits = sinceMidnight
   let unitsPerStep = unitsPerDay
   // First the seconds, then the milliseconds, and so on down to the unit.
   for (let steps = secondsPerDay; unitsPerStep > 1n; steps = 1_000) {
     unitsPerStep /= BigInt(steps)
-    movedUnits += BigInt(moveUnlessZero(Number(remainingUnits / unitsPerStep), steps, key)) * unitsPerStep
+    newUnits += BigInt(scrambleUnlessZero(Number(remainingUnits / unitsPerStep), steps, secretKey)) * unitsPerStep
     remainingUnits %= unitsPerStep
   }
-  return movedUnits
+  return newUnits
 }
 
 /** 2009-04-02. It is the start of a block, so that no earlier day is moved past it. */
@@ -107,8 +107,8 @@ export const shiftMsMax = shiftWeeksMax * 7 * dayMs
  * Derives the shift from the secret. It is a whole number of weeks, so that weekdays, midnight and the alignment of windows are
  * kept. It is negative, because brokers reject timestamps in the future.
  */
-export function deriveShiftDays(key: DomainKey): number {
-  const random = key.random('weeks', Uint32Array.BYTES_PER_ELEMENT).readUInt32BE()
+export function deriveShiftDays(secretKey: DomainKey): number {
+  const random = secretKey.random('weeks', Uint32Array.BYTES_PER_ELEMENT).readUInt32BE()
   const weeks = shiftWeeksMin + (random % (shiftWeeksMax - shiftWeeksMin + 1))
   return -7 * weeks
 }

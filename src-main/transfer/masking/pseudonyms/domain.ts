@@ -16,11 +16,11 @@ export interface Domain {
   readonly name: string
   readonly kind: PseudonymKind
   /** Whether different values must get different pseudonyms, as ids do. */
-  readonly isDistinct: boolean
+  readonly mustBeUnique: boolean
   /** Set if its values hardly ever repeat, so that a cache would only cost time. */
   readonly rarelyRepeats?: boolean
   /** Whether a schema limits one of its fields, so that pseudonyms must not grow. */
-  readonly isBounded?: boolean
+  readonly hasSchemaLimits?: boolean
   /** Whether its values are hexadecimal, however short they are. */
   readonly isHex?: boolean
   /** For integers with a known range, such as months. */
@@ -34,8 +34,8 @@ export interface Domain {
   readonly eventTimes?: 'by name' | 'by value' | 'by schema' | undefined
 }
 
-export const emailDomain: Domain = { name: 'email addresses', kind: 'email', isDistinct: true }
-export const hexIdDomain: Domain = { name: 'hexadecimal ids', kind: 'id', isDistinct: true }
+export const emailDomain: Domain = { name: 'email addresses', kind: 'email', mustBeUnique: true }
+export const hexIdDomain: Domain = { name: 'hexadecimal ids', kind: 'id', mustBeUnique: true }
 
 const emailCharsMax = 320
 /** Shorter bytes, and numbers such as 12e30, only look like hexadecimal ids. */
@@ -54,14 +54,17 @@ export function findValueDomain(text: string, type: LeafType, fieldDomain: Domai
   return mayBeId && isHexId(text) ? hexIdDomain : fieldDomain
 }
 
-/** A value may be a key, so its pseudonym must hash to the same partitions. */
-export interface PartitionTarget {
-  /** On average, one of this many candidate pseudonyms fits: 6 for a key of a topic with 6 partitions, and 1 if any fits. */
-  readonly odds: number
-  fits(candidate: string): boolean
+/** A condition that a candidate has to meet in order to become the pseudonym. */
+export interface CandidateFilter {
+  /** On average, one of this many candidates is accepted: 6 for a key of a topic with 6 partitions, and 1 if any is. */
+  readonly expectedTries: number
+  accepts(candidate: string): boolean
 }
 
-export const anyPartition: PartitionTarget = { odds: 1, fits: () => true }
+/** Accepts the candidates that hash to the same partitions as their original, which may be a record key. */
+export type PartitionTarget = CandidateFilter
+
+export const anyPartition: PartitionTarget = { expectedTries: 1, accepts: () => true }
 
 export type FindPartitionTarget = (text: string, type: LeafType) => PartitionTarget
 

@@ -27,7 +27,7 @@ type Caches = Partial<Record<LeafType, PseudonymCache>>
 
 export interface DomainPseudonyms {
   /** The domain's cryptographic key, which is derived from the masking secret. */
-  readonly key: DomainKey
+  readonly secretKey: DomainKey
   /** Finds the partitions that a pseudonym must hash to. It is set only if record keys belong to the domain. */
   readonly findTarget: FindPartitionTarget | undefined
   /** For the values whose pseudonym is the same in every record. */
@@ -54,42 +54,50 @@ export class Pseudonyms {
   /** `timestampMs` is that of the value's record. A time near it is taken to be an event time. */
   get(text: string, declaredType: LeafType, fieldDomain: Domain, timestampMs = noTimestamp): string {
     const dependsOnTimestamp = fieldDomain.eventTimes === 'by value' && declaredType !== 'hex' && mayBeTime(text, declaredType)
-    const detectedUnit = dependsOnTimestamp ? findUnitNear(text, timestampMs) : undefined
-    const type = detectedUnit ?? declaredType
-    const isRecentDate = dependsOnTimestamp && isDateNear(text, declaredType, timestampMs)
+    if (!dependsOnTimestamp) return this.#getCached('caches', text, declaredType, fieldDomain)
+    const type = findUnitNear(text, timestampMs) ?? declaredType
+    const isRecentDate = isDateNear(text, declaredType, timestampMs)
+    // A recent date is not cached, because the same text gets another pseudonym in a record of another month.
+    return isRecentDate
+      ? this.#create(text, type, fieldDomain, isRecentDate)
+      : this.#getCached('timeCaches', text, type, fieldDomain)
+  }
 
+  #getCached(cacheName: 'caches' | 'timeCaches', text: string, type: LeafType, fieldDomain: Domain): string {
+    if (fieldDomain.rarelyRepeats === true) return this.#create(text, type, fieldDomain)
     const fieldPseudonyms = this.forDomain(fieldDomain)
-    const isCacheable = !isRecentDate && fieldDomain.rarelyRepeats !== true
-    const caches = dependsOnTimestamp ? fieldPseudonyms.timeCaches : fieldPseudonyms.caches
-    const cache = isCacheable ? getCache(caches, type) : undefined
-    const cachedPseudonym = cache?.get(text)
+    const cache = getCache(fieldPseudonyms[cacheName], type)
+    const cachedPseudonym = cache.get(text)
     if (cachedPseudonym !== undefined) return cachedPseudonym
 
-    const domain = findValueDomain(text, type, fieldDomain)
-    const { key, findTarget } = domain === fieldDomain ? fieldPseudonyms : this.forDomain(domain)
-    const shiftDays = isEventTime(type, domain, isRecentDate) ? this.shiftDays : 0
-    const target = findTarget?.(text, type) ?? anyPartition
-    const pseudonym = createPseudonym({ text, type, domain, key, target, shiftDays, replaceHexId: this.#replaceHexId })
-
+    const pseudonym = this.#create(text, type, fieldDomain)
     // Callers count every cache hit as a masked value. So a text that is its own pseudonym is not cached, unless it is a zero.
-    const countsAsMasked = pseudonym !== text || isZero(text)
-    if (cache !== undefined && countsAsMasked) {
+    if (pseudonym !== text || isZero(text)) {
       const addedBytes = cache.set(text, pseudonym)
       this.#limitCaches(fieldPseudonyms, addedBytes)
     }
     return pseudonym
   }
 
+  #create(text: string, type: LeafType, fieldDomain: Domain, isRecentDate = false): string {
+    // Email addresses and UUIDs have domains of their own, whatever their field is.
+    const domain = findValueDomain(text, type, fieldDomain)
+    const { secretKey, findTarget } = this.forDomain(domain)
+    const shiftDays = isEventTime(type, domain, isRecentDate) ? this.shiftDays : 0
+    const target = findTarget?.(text, type) ?? anyPartition
+    return createPseudonym({ text, type, domain, secretKey, target, shiftDays, replaceHexId: this.#replaceHexId })
+  }
+
   /** Pseudorandom bytes that depend on the value and its domain. */
   random(text: string, domain: Domain, bytes: number): Buffer {
-    return this.forDomain(domain).key.random(text, bytes)
+    return this.forDomain(domain).secretKey.random(text, bytes)
   }
 
   forDomain(domain: Domain): DomainPseudonyms {
     const existingEntry = this.#domains.get(domain)
     if (existingEntry !== undefined) return existingEntry
     const newEntry = {
-      key: this.#keyring.domain(domain.name),
+      secretKey: this.#keyring.domain(domain.name),
       findTarget: this.#targets.get(domain.name),
       caches: {},
       timeCaches: {},

@@ -26,19 +26,19 @@ export type Candidates = () => string
 const smallSizeMax = 20_000
 
 /** Whether candidates are permuted with FF1, a format-preserving cipher. That takes about twenty times as long as drawing. */
-export const usesFf1 = ({ size }: Shape, isDistinct: boolean): boolean =>
-  isDistinct && size >= ff1SizeMin && size <= Number.MAX_SAFE_INTEGER
+export const usesFf1 = ({ size }: Shape, mustBeUnique: boolean): boolean =>
+  mustBeUnique && size >= ff1SizeMin && size <= Number.MAX_SAFE_INTEGER
 
 /**
- * Permutes or draws the candidates. `isDistinct` means that different originals need different pseudonyms. Candidates are then
+ * Permutes or draws the candidates. `mustBeUnique` means that different originals need different pseudonyms. Candidates are then
  * drawn only from shapes that are so large that collisions are improbable.
  */
-export function createCandidates(shape: Shape, text: string, key: DomainKey, isDistinct: boolean): Candidates {
-  const permutedSizeMax = isDistinct ? Number.MAX_SAFE_INTEGER : smallSizeMax
-  if (shape.size > permutedSizeMax) return shape.draw(bytes => key.random(text, bytes))
+export function createCandidates(shape: Shape, text: string, secretKey: DomainKey, mustBeUnique: boolean): Candidates {
+  const permutedSizeMax = mustBeUnique ? Number.MAX_SAFE_INTEGER : smallSizeMax
+  if (shape.size > permutedSizeMax) return shape.draw(bytes => secretKey.random(text, bytes))
   // Only FF1 takes a tweak. Smaller shapes are permuted with a shuffled table.
   const tweak = shape.size < ff1SizeMin ? '' : shape.name()
-  const permute = key.permutation(shape.size, tweak)
+  const permute = secretKey.permutation(shape.size, tweak)
   let index = shape.index()
   return () => {
     index = permute(index)

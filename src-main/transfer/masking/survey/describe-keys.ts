@@ -62,7 +62,7 @@ function rewriteKey(
 ): Uint8Array | null | Unmaskable {
   const visitor: FieldVisitor = {
     visitValue: (node, text, type) => (node.isMasked ? replace(node, text, type) : undefined),
-    visitChoice: () => false,
+    visitEnumOrBoolean: () => false,
     visitOpaque: () => undefined,
   }
   return orUnmaskable(() => tree.visit(visitor, root => parts.walkKey(record, root)))

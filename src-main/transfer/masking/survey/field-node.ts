@@ -1,10 +1,8 @@
 // The tree of a topic's fields. Masking walks the records twice: the survey builds the tree, and the second pass masks the values.
-// A node has these kinds of children, shown for `{"items": [7], "visits": {"ada": 3}}`:
-// - A member is a named field of an object: `value.items`. An element stands for all items of an array: `value.items[]`.
-// - An entry stands for all values of a map (`value.visits.*`), and an entry key for all its keys (`ada`), which are masked as data.
-// Plain JSON, which has no schema, doesn't say whether a property name is a field name or a map key. A name is reviewed if it
-// comes from a schema, is written in a rule, or was confirmed by the user. For the unreviewed names, `decideNames` guesses after the survey.
-// A rule is pending at a node if the start of its path has matched so far: `value.user.email` is pending at `value.user`.
+// For `{"items": [7], "visits": {"ada": 3}}`, the node `value` has the members `value.items` and `value.visits`. One node stands for
+// all elements of the array (`value.items[]`), one for all values of the map (`value.visits.*`), and one for all its keys.
+// Plain JSON, which has no schema, doesn't say whether a property name is a field name or a map key, which is masked as data.
+// Unless a schema, a rule or the user has reviewed a name, `decideNames` guesses that after the survey.
 import { detachString } from '../detach-string.ts'
 import type { Splices } from '../formats/splices.ts'
 import type { Domain, LeafType } from '../pseudonyms/domain.ts'
@@ -13,7 +11,7 @@ import { Unmaskable } from '../unmaskable.ts'
 import { advanceRule, normalizeName, startMatching, type FieldRule, type PendingRule } from './field-rules.ts'
 import { SurveyedFieldStats } from './field-stats.ts'
 import { isClearlyData } from './name-forms.ts'
-import { findSignInName } from './private-fields.ts'
+import { findPrivacySignInName } from './private-fields.ts'
 
 /** What a JSON Schema demands of a value. */
 export interface Constraint {
@@ -29,17 +27,19 @@ export interface FieldVisitor {
   /** Returns the replacement, or undefined to keep the value. May throw Unmaskable. */
   visitValue(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): string | undefined
   /**
-   * Visits a choice, which is a boolean or an enum. Returns true to replace it by `first`, the first of its possible values. With
-   * so few values, the original of any other pseudonym could be guessed.
+   * Returns true to replace the value by `first`, the first of its possible values. With so few values, the original of any other
+   * pseudonym could be guessed.
    */
-  visitChoice(node: FieldNode, text: string, first: string): boolean
+  visitEnumOrBoolean(node: FieldNode, text: string, first: string): boolean
   /**
    * The fast path for a value in ASCII without quotes, backslashes and controls. Returns true if it has done all that `visitValue` would do,
    * without decoding the value, and has put any replacement into `splices`.
    */
   visitAscii?(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean
-  /** Called for bytes that stay unchanged because they cannot be decoded, or because they name a schema. */
-  visitOpaque(node: FieldNode, bytes: Uint8Array, isSchemaId?: boolean): void
+  /** Called for bytes that stay unchanged because they cannot be decoded. */
+  visitOpaque(node: FieldNode, bytes: Uint8Array): void
+  /** Called for a header that stays unchanged because it names the record's schema. */
+  noteSchemaHeader?(node: FieldNode): void
   /** Called for a Protobuf field that is removed because its schema doesn't describe it. */
   noteRemovedField?(): void
   /** Called for a value that is masked as text, although it may have a structure. */
@@ -66,7 +66,7 @@ export class NameCount {
   #lastRecord = -1
 
   /** Counts the record with this number, unless it was counted last. */
-  see(record: number): void {
+  countRecord(record: number): void {
     if (record !== this.#lastRecord) this.records += 1
     this.#lastRecord = record
   }
@@ -85,10 +85,10 @@ export class FieldTree {
   isSurveying = true
   /** True while the survey reads extra records of the topic, which only help to classify names and values, and are not written. */
   isSampling = false
-  /** While it is set, the walkers add the unreviewed names of the current record. */
-  recordNames: Set<string> | undefined
-  /** The names that equal a masked value of their record, and would give it away. */
-  readonly repeatedNames = new Set<string>()
+  /** The walkers add to this set. It is undefined for the records whose names are not compared with their values. */
+  unreviewedNamesInRecord: Set<string> | undefined
+  /** Such a name would give away a masked value of its own record. */
+  readonly namesEqualToMaskedValues = new Set<string>()
   /** The names that are replaced although many records have them, as with the fields of one of several event types. */
   readonly recurringNames = new Set<string>()
   /** The number of records that were surveyed, including the current one. */
@@ -161,28 +161,28 @@ export class FieldNode {
   /** True for an unreviewed name that is kept, although nothing shows that it is a field name. */
   isDoubtful = false
   /** True for an unreviewed name that looks like data, and is kept only because most records have it. */
-  staysAsShared = false
+  isKeptForFrequency = false
   /** True if the field occurred only in the extra records; see `FieldTree.isSampling`. */
   isOnlyInSample: boolean
-  /** Set for a JSON object with more names than are tracked. */
-  isFull = false
+  hasUntrackedNames = false
   /** Some of the names in this JSON object that count as map keys, with the reason. */
   readonly replacedNames = new Map<string, 'data' | 'unconfirmed'>()
   /** How many of these JSON objects had each of the first map keys. Numbers and the like get no member, because most are ids. */
   readonly mapKeyCounts = new Map<string, number>()
-  /** The map keys that stay because most objects have them, as with status codes. Their values are still entries of a map. */
-  readonly sharedMapKeys = new Set<string>()
+  /** The map keys that stay because most objects have them, as with status codes. Their values still share one node. */
+  readonly keptMapKeys = new Set<string>()
   /** Lets the JSON walker predict the next name: the member that came first in this object last time, and the one after this member. */
   firstMember: FieldNode | undefined
   nextMember: FieldNode | undefined
   /** What the second pass has written. */
   tally: FieldTally | undefined
   /** True for the node of a map's keys, which has the same path as the map itself. */
-  isEntryKey = false
+  isMapKey = false
   /** The group of fields with which this one shares its pseudonyms. It is assigned when the first value is masked. */
   domain: Domain | undefined
   /** The children that have no name of their own: array elements, map keys and values, and the payload of Connect's envelope. */
-  readonly inner: Partial<Record<'element' | 'entryKey' | 'entry' | 'payload', FieldNode>> = {}
+  readonly inner: Partial<Record<'element' | 'mapKey' | 'mapValue' | 'payload', FieldNode>> = {}
+  /** The rules whose paths have matched so far, and continue inside this field: `value.user.email` is pending at `value.user`. */
   readonly #pendingRules: readonly PendingRule[]
 
   constructor(tree: FieldTree, path: string, pendingRules: readonly PendingRule[], rule: FieldRule | undefined) {
@@ -197,12 +197,12 @@ export class FieldNode {
   }
 
   /** Whether bytes that cannot be decoded here may hold something that has to be masked. */
-  get mayHoldMasked(): boolean {
+  get mayNeedMasking(): boolean {
     return this.isMasked || this.hasMaskRuleInside || (this.tree.masks === 'private fields' && this.rule === undefined)
   }
 
   /** Whether a rule masks only fields inside of this one, so that a value without fields cannot be masked. */
-  get expectsFields(): boolean {
+  get masksOnlyInnerFields(): boolean {
     return this.hasMaskRuleInside && !this.isMasked
   }
 
@@ -213,14 +213,14 @@ export class FieldNode {
       existingMember.isReviewed = true
       return existingMember
     }
-    return this.#hasRoom(name, membersMax) ? this.#addMember(name, { isReviewed: true }) : this.#getEntryNode()
+    return this.#hasRoom(name, membersMax) ? this.#addMember(name, { isReviewed: true }) : this.#getMapValueNode()
   }
 
   /**
    * Returns the member for a name in plain JSON, or undefined if the name is a map key. An unreviewed name gets a new member only
    * during the survey, or if a rule matches it.
    */
-  jsonMember(name: string): FieldNode | undefined {
+  memberUnlessMapKey(name: string): FieldNode | undefined {
     const existingMember = this.members.get(name)
     if (existingMember !== undefined) return existingMember
     const isReviewed = this.#isNameReviewed(name)
@@ -233,25 +233,25 @@ export class FieldNode {
   }
 
   #surveyMapKey(name: string): void {
-    this.isFull ||= this.members.size >= jsonMembersMax
+    this.hasUntrackedNames ||= this.members.size >= jsonMembersMax
     if (name.length <= nameCharsMax) this.countMapKey(name, 1)
-    if (this.mapKeyCounts.has(name)) this.tree.findNameCount(name)?.see(this.tree.surveyedRecords)
+    if (this.mapKeyCounts.has(name)) this.tree.findNameCount(name)?.countRecord(this.tree.surveyedRecords)
     this.noteReplaced(name, 'data')
   }
 
   /** Counts an occurrence of this member. `firstByte` is that of its value in JSON. */
   countOccurrence(firstByte: number): void {
     this.stats.addMember(firstByte)
-    this.nameCount?.see(this.tree.surveyedRecords)
+    this.nameCount?.countRecord(this.tree.surveyedRecords)
   }
 
   /**
-   * Used when an object turns out to be a map, so that its members are merged into one entry. `source` is a field of such a
+   * Used when an object turns out to be a map, so that its members are merged into one node. `source` is a field of such a
    * member. Returns the child of this node that it is merged into.
    */
   adopt(name: string, source: FieldNode): FieldNode {
     const isNew = !this.members.has(name)
-    if (isNew && this.members.size >= membersMax && !this.isNamedByRule(name)) return this.#getEntryNode()
+    if (isNew && this.members.size >= membersMax && !this.isNamedByRule(name)) return this.#getMapValueNode()
     const member = this.members.get(name) ?? this.#addMember(name, { isReviewed: source.isReviewed })
     member.isOnlyInSample = source.isOnlyInSample && (isNew || member.isOnlyInSample)
     return member
@@ -268,18 +268,18 @@ export class FieldNode {
   }
 
   /** Returns the node for the value of a map's entry. All entries share one node, unless a rule names their key. */
-  entry(key: string): FieldNode {
-    if (!this.isNamedByRule(key)) return this.#getEntryNode()
+  mapValue(key: string): FieldNode {
+    if (!this.isNamedByRule(key)) return this.#getMapValueNode()
     return this.members.get(key) ?? this.#addMember(key, { isReviewed: this.#isNameReviewed(key) })
   }
 
   /** Returns the node for the keys of this map. */
-  entryKey(): FieldNode {
-    if (this.inner.entryKey === undefined) {
-      this.inner.entryKey = new FieldNode(this.tree, this.path, [], this.rule)
-      this.inner.entryKey.isEntryKey = true
+  mapKey(): FieldNode {
+    if (this.inner.mapKey === undefined) {
+      this.inner.mapKey = new FieldNode(this.tree, this.path, [], this.rule)
+      this.inner.mapKey.isMapKey = true
     }
-    return this.inner.entryKey
+    return this.inner.mapKey
   }
 
   element(): FieldNode {
@@ -301,21 +301,27 @@ export class FieldNode {
   }
 
   /** Reports a boolean or an enum to the current visitor. Returns true to replace it by `first`. */
-  visitChoice(text: string, first: string): boolean {
+  visitEnumOrBoolean(text: string, first: string): boolean {
     this.#assertScalarAllowed()
-    return this.tree.visitor.visitChoice(this, text, first)
+    return this.tree.visitor.visitEnumOrBoolean(this, text, first)
   }
 
   /** Whether the next step of a pending rule matches this name, other than by the wildcard `*`. */
   isNamedByRule(name: string): boolean {
     if (this.#pendingRules.length === 0) return false
     const normalized = normalizeName(name)
-    return this.#pendingRules.some(pending => !pending.rest.startsWith('*') && advanceRule(pending, normalized) !== undefined)
+    return this.#pendingRules.some(
+      pending => !pending.remainingPath.startsWith('*') && advanceRule(pending, normalized) !== undefined,
+    )
   }
 
   /** Whether a rule such as `value.visits.*` masks all members, which declares this to be a map. */
   isDeclaredMap(): boolean {
-    return this.isMasked && this.#pendingRules.some(({ rule, rest }) => rest === '*' && !rule.isKept)
+    return this.isMasked && this.#pendingRules.some(({ rule, remainingPath }) => remainingPath === '*' && !rule.isKept)
+  }
+
+  listUnreviewedMembers(): FieldNode[] {
+    return [...this.members.values()].filter(member => !member.isReviewed)
   }
 
   listChildren(): FieldNode[] {
@@ -329,7 +335,7 @@ export class FieldNode {
   }
 
   #assertScalarAllowed(): void {
-    if (this.expectsFields) throw new Unmaskable('has a single value where a rule expects fields')
+    if (this.masksOnlyInnerFields) throw new Unmaskable('has a single value where a rule expects fields')
   }
 
   /**
@@ -338,7 +344,7 @@ export class FieldNode {
    */
   #isNameReviewed(name: string): boolean {
     if (this.tree.confirmedNames?.has(name) === true && !this.isDeclaredMap()) return true
-    return this.#pendingRules.some(({ rest }) => `${rest}.`.startsWith(`${normalizeName(name)}.`))
+    return this.#pendingRules.some(({ remainingPath }) => `${remainingPath}.`.startsWith(`${normalizeName(name)}.`))
   }
 
   #hasRoom(name: string, limit: number): boolean {
@@ -357,16 +363,16 @@ export class FieldNode {
     return node
   }
 
-  #getEntryNode(): FieldNode {
-    this.inner.entry ??= this.#createChild('*', `${this.path}.*`)
-    return this.inner.entry
+  #getMapValueNode(): FieldNode {
+    this.inner.mapValue ??= this.#createChild('*', `${this.path}.*`)
+    return this.inner.mapValue
   }
 
   /** `inheritedRules` are passed on to the child without having to match its name. */
   #createChild(name: string, path: string, inheritedRules: readonly PendingRule[] = []): FieldNode {
     const advancedRules = this.#pendingRules.flatMap(pending => advanceRule(pending, normalizeName(name)) ?? [])
-    const matchedRules = advancedRules.filter(({ rest }) => rest === '').map(({ rule }) => rule)
-    const stillPending = advancedRules.filter(({ rest }) => rest !== '')
+    const matchedRules = advancedRules.filter(({ remainingPath }) => remainingPath === '').map(({ rule }) => rule)
+    const stillPending = advancedRules.filter(({ remainingPath }) => remainingPath !== '')
     for (const rule of matchedRules) rule.onMatch()
     // A field that is both masked and kept is masked.
     const ownRule = matchedRules.findLast(rule => !rule.isKept) ?? matchedRules.at(-1)
@@ -375,4 +381,4 @@ export class FieldNode {
 }
 
 const isMaskedByDefault = (masks: DefaultMasking, path: string): boolean =>
-  masks === 'everything' || (masks === 'private fields' && findSignInName(path) !== undefined)
+  masks === 'everything' || (masks === 'private fields' && findPrivacySignInName(path) !== undefined)

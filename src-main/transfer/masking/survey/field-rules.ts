@@ -10,8 +10,8 @@ export interface FieldRule {
   readonly isKept: boolean
   readonly kind?: PseudonymKind | null
   readonly domain?: string | undefined
-  /** Whether the rule applies to all topics. Its field then has the same domain in each. */
-  readonly isShared?: boolean
+  /** The rule's field then has the same domain in each topic. */
+  readonly appliesToAllTopics?: boolean
   /** Called when a record or its schema has the field. */
   readonly onMatch: () => void
 }
@@ -20,7 +20,7 @@ export interface FieldRule {
 export interface PendingRule {
   readonly rule: FieldRule
   /** Empty once the whole path has matched. */
-  readonly rest: string
+  readonly remainingPath: string
 }
 
 /** `firstName` also matches `first_name`, and `items.note` matches `items[].note`. */
@@ -30,7 +30,8 @@ export const normalizeName = (name: string): string =>
     .toLowerCase()
     .replace(/_|\[\]/g, '')
 
-export const startMatching = (rule: FieldRule): PendingRule[] => listDottedPaths(rule.field).map(rest => ({ rule, rest }))
+export const startMatching = (rule: FieldRule): PendingRule[] =>
+  listDottedPaths(rule.field).map(remainingPath => ({ rule, remainingPath }))
 
 /**
  * Returns the dotted paths that a rule matches. Array steps are dropped, so an index masks every element. The text of the rule also
@@ -45,11 +46,11 @@ function listDottedPaths(field: string): readonly string[] {
 }
 
 /** Matches the next part of a rule against a name, which takes several steps if it has dots. Undefined if they don't match. */
-export function advanceRule({ rule, rest }: PendingRule, name: string): PendingRule | undefined {
-  if (rest === '*' || rest === name) return { rule, rest: '' }
+export function advanceRule({ rule, remainingPath }: PendingRule, name: string): PendingRule | undefined {
+  if (remainingPath === '*' || remainingPath === name) return { rule, remainingPath: '' }
   // A rule that masks `user` also masks the flattened name `user.email`.
-  if (!rule.isKept && name.startsWith(`${rest}.`)) return { rule, rest: '' }
-  if (rest.startsWith(`${name}.`)) return { rule, rest: rest.slice(name.length + 1) }
-  if (rest.startsWith('*.')) return { rule, rest: rest.slice('*.'.length) }
+  if (!rule.isKept && name.startsWith(`${remainingPath}.`)) return { rule, remainingPath: '' }
+  if (remainingPath.startsWith(`${name}.`)) return { rule, remainingPath: remainingPath.slice(name.length + 1) }
+  if (remainingPath.startsWith('*.')) return { rule, remainingPath: remainingPath.slice('*.'.length) }
   return undefined
 }

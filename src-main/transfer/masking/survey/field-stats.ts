@@ -1,6 +1,5 @@
 // Statistics about the values of one field. Masking uses them to decide whether the field looks private, whether it holds the
 // same ids as another field, and whether a JSON object is a map.
-// Judging a value means checking it for a privacy sign, such as the form of an email address. A choice is a boolean or an enum.
 import { quote } from '../../../formats/json/json-bytes.ts'
 import { digitNine, digitZero, dot, hyphen, isDigitCode, letterF, letterN, letterT } from '../ascii.ts'
 import { detachString } from '../detach-string.ts'
@@ -9,7 +8,7 @@ import { isTimeUnit, type LeafType } from '../pseudonyms/domain.ts'
 import { suggestsHex } from '../pseudonyms/hex-ids.ts'
 import { DistinctSample, hashValue } from './distinct-sample.ts'
 import type { PrivacySign } from './private-fields.ts'
-import { findSignInValue } from './private-values.ts'
+import { findPrivacySignInValue } from './private-values.ts'
 
 /** Scratch space for the UTF-8 of one value. */
 const scratch = Buffer.allocUnsafeSlow(16_384)
@@ -41,11 +40,11 @@ const summedCounts = [
   'occurrences',
   'records',
   'values',
-  'choices',
+  'enumsAndBooleans',
   'commonplace',
-  'judged',
-  'hexHints',
-  'hexVetoes',
+  'privacyChecks',
+  'hexLikeValues',
+  'nonHexValues',
 ] as const
 
 /** What the passes over a topic have seen in one field. */
@@ -63,16 +62,15 @@ export class SurveyedFieldStats {
   lastRecord = -1
   /** The number of values, not counting booleans and enums. */
   values = 0
-  /** The number of booleans and enums. */
-  choices = 0
+  enumsAndBooleans = 0
   /** The number of values that unrelated fields may well have in common: small numbers, decimals, times and one or two letters. */
   commonplace = 0
   /** Whether a schema limits the values, so that their pseudonyms must not be longer. */
-  isBounded = false
+  hasSchemaLimits = false
   /** How many texts in the first records suggest a hexadecimal field, as `3fa9` does. */
-  hexHints = 0
+  hexLikeValues = 0
   /** How many other texts in the first records have letters, as `AB123` does. */
-  hexVetoes = 0
+  nonHexValues = 0
   /** Whether a schema declares a value here. */
   isDeclared = false
   readonly distinct = new DistinctSample()
@@ -85,11 +83,11 @@ export class SurveyedFieldStats {
   /** How often that number increased by at most `smallStepMax` from one value to the next. */
   smallSteps = 0
   #lastNumber = Number.NaN
-  /** Of the `judged` values, how many showed each sign of being private. */
-  readonly signs = new Map<PrivacySign, number>()
-  judged = 0
-  /** The last judged value and its result, because consecutive values are often equal. */
-  #lastJudged = ''
+  /** How many of the checked values showed each sign of being private, such as the form of an email address. */
+  readonly privacySigns = new Map<PrivacySign, number>()
+  privacyChecks = 0
+  /** The last checked value and its result, because consecutive values are often equal. */
+  #lastChecked = ''
   #lastSign: PrivacySign | undefined
 
   /** Why the values would give a masked field away if they were kept. */
@@ -137,22 +135,22 @@ export class SurveyedFieldStats {
   }
 
   countHex(text: string): void {
-    if (suggestsHex(text)) this.hexHints += 1
-    else if (/[a-z]/i.test(text)) this.hexVetoes += 1
+    if (suggestsHex(text)) this.hexLikeValues += 1
+    else if (/[a-z]/i.test(text)) this.nonHexValues += 1
   }
 
   /** Checks whether a value looks private. */
-  judge(text: string): void {
-    this.judged += 1
-    const sign = text === this.#lastJudged ? this.#lastSign : findSignInValue(text)
-    this.#lastJudged = text
+  checkPrivacy(text: string): void {
+    this.privacyChecks += 1
+    const sign = text === this.#lastChecked ? this.#lastSign : findPrivacySignInValue(text)
+    this.#lastChecked = text
     this.#lastSign = sign
-    if (sign !== undefined) this.signs.set(sign, (this.signs.get(sign) ?? 0) + 1)
+    if (sign !== undefined) this.privacySigns.set(sign, (this.privacySigns.get(sign) ?? 0) + 1)
   }
 
-  /** Returns the first privacy sign that a large enough share of the judged values showed. */
-  findValueSign(): PrivacySign | undefined {
-    for (const [sign, count] of this.signs) if (count > this.judged * (sign.share ?? 0)) return sign
+  /** Returns the first privacy sign that a large enough share of the checked values showed. */
+  findPrivacySign(): PrivacySign | undefined {
+    for (const [sign, count] of this.privacySigns) if (count > this.privacyChecks * (sign.share ?? 0)) return sign
     return undefined
   }
 
@@ -162,9 +160,9 @@ export class SurveyedFieldStats {
     this.membersMax = Math.max(this.membersMax, other.membersMax)
     this.lowest = Math.min(this.lowest, other.lowest)
     this.highest = Math.max(this.highest, other.highest)
-    this.isBounded ||= other.isBounded
+    this.hasSchemaLimits ||= other.hasSchemaLimits
     if (other.jsonType !== noJsonType) this.#addJsonType(other.jsonType)
-    for (const [sign, count] of other.signs) this.signs.set(sign, (this.signs.get(sign) ?? 0) + count)
+    for (const [sign, count] of other.privacySigns) this.privacySigns.set(sign, (this.privacySigns.get(sign) ?? 0) + count)
     for (const example of other.examples) this.addExample(example)
     for (const value of other.safeValues) this.addSafeValue(value)
     if (other.distinct.limit < this.distinct.limit) this.distinct.shrink(other.distinct.limit)

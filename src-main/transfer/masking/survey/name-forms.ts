@@ -1,8 +1,8 @@
 // Tells by its form whether a property name in plain JSON is a field name, or data such as the key of a map.
 // `customerId` and `http.method` look like field names. `ada@example.com`, `4711`, `@ada` and `report.pdf` look like data.
 import { splitAtHexIds } from '../pseudonyms/hex-ids.ts'
-import { endingIn, findSignInName, personWords, toFieldWords } from './private-fields.ts'
-import { findSignInValue, freeTextSign } from './private-values.ts'
+import { endingIn, findPrivacySignInName, personWords, toFieldWords } from './private-fields.ts'
+import { findPrivacySignInValue, freeTextSign } from './private-values.ts'
 
 const emailAddressName = /.@/u
 const nameWithoutLetters = /^\P{L}*$/u
@@ -18,7 +18,7 @@ export function isClearlyData(name: string): boolean {
 
 /** Whether a name is data however many records have it: an email address, a UUID, a hash, or a number that looks private. */
 export function isPrivateName(name: string): boolean {
-  const sign = findSignInValue(name)
+  const sign = findPrivacySignInValue(name)
   return splitAtHexIds(name) !== undefined || (sign !== undefined && sign !== freeTextSign)
 }
 
@@ -59,7 +59,7 @@ const commonLastWords = new Set(
 
 /** Whether a name ends like many field names do (`orderId`), is a MongoDB wrapper (`$oid`), or names something private (`email`). */
 export const isCommonName = (name: string): boolean =>
-  commonLastWords.has(findLastWord(name)) || /^\$[a-z]\w+$/.test(name) || findSignInName(`value.${name}`) !== undefined
+  commonLastWords.has(findLastWord(name)) || /^\$[a-z]\w+$/.test(name) || findPrivacySignInName(`value.${name}`) !== undefined
 
 const commonFirstWords =
   `${personWords}|first|last|middle|full|home|billing|shipping|account|order|items?|product|unit|total|event|error|request|

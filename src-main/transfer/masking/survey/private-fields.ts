@@ -67,7 +67,7 @@ export const toWords = (field: string): string =>
  * Returns why the path of a field suggests that it is private, if it does. The field's own name is checked first, and then the
  * names of its parents: `value.address.city` is private because of `address`.
  */
-export function findSignInName(field: string): PrivacySign | undefined {
+export function findPrivacySignInName(field: string): PrivacySign | undefined {
   // MongoDB's wrappers, such as `$numberLong`, only name a type.
   const steps = field.split('.').filter(step => !step.startsWith('$'))
   for (let length = steps.length; length > 0; length -= 1) {
@@ -106,7 +106,7 @@ export const hasIdName = (field: string): boolean => idNamePattern.test(toFieldW
 
 /** Chooses the kind of pseudonym by the name of a field. */
 export function choosePseudonymKind(field: string): PseudonymKind {
-  const sign = findSignInName(field)
+  const sign = findPrivacySignInName(field)
   if (sign !== undefined) return sign.kind
   return field.endsWith('$date') || dateNamePattern.test(toFieldWords(field)) ? 'date' : 'id'
 }

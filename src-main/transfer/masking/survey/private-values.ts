@@ -61,7 +61,7 @@ const mayBePrivate = /[@ =%]|\d(?:\d{7}|-\d\d-|\.\d+\.)|^[+e(]/
 const privateCharsMin = 6
 const judgedCharsMax = 2_000
 
-export function findSignInValue(value: string): PrivacySign | undefined {
+export function findPrivacySignInValue(value: string): PrivacySign | undefined {
   if (value.length < privateCharsMin || !mayBePrivate.test(value)) return undefined
   const text = value.slice(0, judgedCharsMax)
   return valueRules.find(({ pattern, confirm }) => pattern.test(text) && confirm?.(text) !== false)?.sign

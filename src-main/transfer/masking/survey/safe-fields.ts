@@ -1,25 +1,25 @@
 // Recognizes the values that are safe to keep when everything else is masked. There are four kinds:
 // - Enums in text: `status: "PAID"` is kept if the field has few different values, and at least five records have this one.
-// - Choices, which are booleans and the enums of a schema, if their name is harmless: `active` is, but `smoker` is not.
+// - Booleans and the enums of a schema, if their name is harmless: `active` is, but `smoker` is not.
 // - Standard codes, such as `currency: "EUR"`.
 // - Envelope metadata, which frameworks add to a record, such as Debezium's `op` or Spring's `__TypeId__` header.
 import type { SafeValues } from '../../../contract/views/masking.ts'
 import { detachString } from '../detach-string.ts'
 import type { FieldNode } from './field-node.ts'
 import { safeValuesMax } from './field-stats.ts'
-import { findSignInName, hasTimeName, isEnvelopeField, toWords } from './private-fields.ts'
-import { findSignInValue } from './private-values.ts'
+import { findPrivacySignInName, hasTimeName, isEnvelopeField, toWords } from './private-fields.ts'
+import { findPrivacySignInValue } from './private-values.ts'
 
 /** Statistics cannot tell an enum from a person's name that repeats, so the name of the field has to suggest one. */
 const enumName =
   /\b(?:(?:status|state|type|kind|op|operation|action|level|severity|priority|currency|method|mode|phase|version|xmlns)(?: code)?|event(?: name)?)$/
 /** The harmless names of booleans and schema enums. It is an allowlist, because no list of the personal ones would be complete. */
-const choiceNames =
+const harmlessNames =
   `active|enabled|deleted|archived|valid|verified|test|live ?mode|debug|dry run|retry|retryable|success|successful|ok|
 failed|error|done|completed?|finished|final|last|more|new|default|primary|required|optional|public|private|visible|hidden|draft|locked|
 read only|expired|cancell?ed|paid|refunded|captured|approved|shipped|available|in stock|gift|express|urgent|duplicate|snapshot|plan|tier|
 channel|unit|result|outcome|stage|format`.replaceAll('\n', '')
-const choiceName = new RegExp(`^(?:(?:is|has|was) )?(?:${choiceNames})$| enabled$`)
+const harmlessName = new RegExp(`^(?:(?:is|has|was) )?(?:${harmlessNames})$| enabled$`)
 /** Even a boolean or an enum is private in such a field. */
 const sensitiveName =
   /\b(?:auth|token|secret|session|password|gender|sex|religio|ethnic|race\b|nationality|citizen|marital|politic|criminal|medical|health|diagnos|disabilit|disease|pregnan|hiv\b|blood|transgender|orientation|cancer|diabet|smok|allerg|condition)/
@@ -34,10 +34,10 @@ const standardCodes: readonly (readonly [name: RegExp, codes: RegExp])[] = [
 ]
 
 /** To count as an enum's symbol, a value must be in at least this many records. */
-const repeatsMin = 5
+export const repeatsMin = 5
 /** A field with more different values than this is not an enum. */
-const enumSymbolsMax = 30
-const valueCharsMax = 120
+export const enumSymbolsMax = 30
+export const valueCharsMax = 120
 
 const classNamePattern = /^(?:[a-z]\w*\.){2,}[A-Z][\w$]*$/
 const mediaTypePattern = /^(?:application|text|avro)\/[a-z\d.+-]+(?:; ?charset=[\w-]+)?$/i
@@ -46,15 +46,13 @@ const wordPattern = /^(?:(?:[a-z]{1,20}|[A-Z]{1,20}(?![a-z])|[A-Z]{1,5}[a-z]{2,2
 
 /** Such as `2`, `1.0.3` or `2.5.0.Final`. */
 const versionPattern = /^\d{1,3}(?:\.\d{1,2}){0,2}(?:\.[A-Z][a-z]+\d?)?$/
-/** Such as `PAID`, `NOT FOUND` or `in_progress`. */
-const enumColumnValue = /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/
 
 /** Whether a text has the form of an enum's symbol: a version, or words joined by punctuation. */
 function isSymbol(text: string): boolean {
   if (versionPattern.test(text)) return true
   const consistsOfWords = /^[A-Za-z]/.test(text) && text.split(/[-_.:/+$]/).every(word => wordPattern.test(word))
   if (!consistsOfWords) return false
-  const looksPrivate = findSignInValue(text) !== undefined
+  const looksPrivate = findPrivacySignInValue(text) !== undefined
   return !looksPrivate
 }
 
@@ -64,38 +62,13 @@ const mayBeAddressState = (path: string, text: string): boolean =>
 
 const isTypeName = (text: string): boolean => mediaTypePattern.test(text) || (classNamePattern.test(text) && isSymbol(text))
 
-/**
- * Finds the columns of delimited text, such as CSV, that look like enums. They may just as well hold surnames, so they are only
- * suggested to the user.
- */
-export class EnumColumns {
-  readonly #counts = new Map<FieldNode, Map<string, number>>()
-
-  count(node: FieldNode, text: string): void {
-    if (!node.name.startsWith('column') || node.rule !== undefined || text.length > valueCharsMax) return
-    const counts = this.#counts.get(node) ?? new Map<string, number>()
-    if (counts.size > enumSymbolsMax) return
-    counts.set(detachString(text), (counts.get(text) ?? 0) + 1)
-    this.#counts.set(node, counts)
-  }
-
-  /** Whether a column looks like an enum. One rare value rules it out: that may be a name which a stray delimiter has moved there. */
-  has(node: FieldNode): boolean {
-    if (!/^value\.column\d+$/.test(node.path)) return false
-    const counts = [...(this.#counts.get(node) ?? [])]
-    const countedValues = counts.reduce((sum, [, count]) => sum + count, 0)
-    const hasCountedAll = countedValues === node.stats.values
-    return hasCountedAll && counts.every(([text, count]) => count >= repeatsMin && enumColumnValue.test(text))
-  }
-}
-
 /** What the path of a field says about keeping its values, and which values it has had. */
 interface FieldProfile {
   /** The standard codes for a field of this name. */
   readonly codes: RegExp | undefined
   readonly isEnvelope: boolean
   readonly mayBeEnum: boolean
-  readonly isSafeChoice: boolean
+  readonly isSafeEnumOrBoolean: boolean
   /** For each value, the number of records that have it and the last of them. */
   readonly counts: Map<string, { records: number; lastRecord: number }>
 }
@@ -111,8 +84,8 @@ export class SafeFields {
     if (!node.stats.safeValues.has(text) && this.keeps(node, text)) node.stats.addSafeValue(text)
   }
 
-  countChoice(node: FieldNode, text: string): void {
-    if (this.keepsChoice(node)) node.stats.addSafeValue(text)
+  countEnumOrBoolean(node: FieldNode, text: string): void {
+    if (this.keepsEnumOrBoolean(node)) node.stats.addSafeValue(text)
   }
 
   /** Lists the surveyed values that stay because of a guess, and not because of a rule. */
@@ -121,8 +94,8 @@ export class SafeFields {
     for (const node of root.descendants()) {
       if (node.rule !== undefined) continue
       // A field may have turned out to have too many values.
-      const staysAsChoice = this.keepsChoice(node) && node.stats.choices > 0
-      const values = [...node.stats.safeValues].filter(text => staysAsChoice || this.keeps(node, text))
+      const isSafeEnumOrBoolean = this.keepsEnumOrBoolean(node) && node.stats.enumsAndBooleans > 0
+      const values = [...node.stats.safeValues].filter(text => isSafeEnumOrBoolean || this.keeps(node, text))
       if (values.length > 0) byField.set(node.path, new Set([...(byField.get(node.path) ?? []), ...values]))
     }
     return Array.from(byField, ([field, values]) => ({
@@ -134,7 +107,7 @@ export class SafeFields {
 
   #countRecord(node: FieldNode, text: string, record: number): void {
     const { mayBeEnum, counts } = this.#getProfile(node)
-    if (!mayBeEnum || node.isEntryKey || counts.size > enumSymbolsMax) return
+    if (!mayBeEnum || node.isMapKey || counts.size > enumSymbolsMax) return
     const count = counts.get(text)
     if (count === undefined) {
       // A value that is too long is truncated, but remains too long to be kept.
@@ -147,36 +120,40 @@ export class SafeFields {
 
   /** False if no value of the field is counted or kept. */
   mayKeep(node: FieldNode): boolean {
-    const { codes, mayBeEnum, isSafeChoice } = this.#getProfile(node)
-    return mayBeEnum || isSafeChoice || codes !== undefined
+    const { codes, mayBeEnum, isSafeEnumOrBoolean } = this.#getProfile(node)
+    return mayBeEnum || isSafeEnumOrBoolean || codes !== undefined
   }
 
-  /** Whether a boolean, or a symbol that a schema lists, is safe. */
-  keepsChoice(node: FieldNode): boolean {
-    return this.#getProfile(node).isSafeChoice
+  /** Applies only to the enums that a schema declares. `keeps` decides about those in text. */
+  keepsEnumOrBoolean(node: FieldNode): boolean {
+    return this.#getProfile(node).isSafeEnumOrBoolean
   }
 
   /** Whether this value of the field is safe to keep, judging by the counts so far. */
   keeps(node: FieldNode, text: string): boolean {
-    if (node.isEntryKey || text.length > valueCharsMax) return false
-    if (text === 'true' || text === 'false') return this.keepsChoice(node)
+    if (node.isMapKey || text.length > valueCharsMax) return false
+    if (text === 'true' || text === 'false') return this.keepsEnumOrBoolean(node)
     if (mayBeAddressState(node.path, text)) return false
-    const { codes, isEnvelope, mayBeEnum, counts } = this.#getProfile(node)
-    if (codes?.test(text) === true) return true
-    if (!mayBeEnum) return false
-    // `source` is metadata only in a record of Debezium, which names its connector there.
-    if (node.path.startsWith('value.source.') && !this.#profilesByPath.has('value.source.connector')) return false
+    const profile = this.#getProfile(node)
+    if (profile.codes?.test(text) === true) return true
+    if (!profile.mayBeEnum) return false
+    // `source` is metadata only in a record of Debezium.
+    if (node.path.startsWith('value.source.') && !this.#hasSeenDebeziumConnector()) return false
     // Class names, media types, partitions and offsets say nothing about a person, so even a rare one is safe.
-    if (isEnvelope && isTypeName(text)) return true
-    if (isEnvelope && /^header\..*(?:partition|offset)$/.test(node.path)) return /^\d{1,12}$/.test(text)
-    const records = counts.get(text)?.records ?? 0
-    return counts.size <= enumSymbolsMax && records >= repeatsMin && isSymbol(text)
+    if (profile.isEnvelope && isTypeName(text)) return true
+    if (profile.isEnvelope && positionHeaderPath.test(node.path)) return /^\d{1,12}$/.test(text)
+    return isFrequentSymbol(text, profile)
+  }
+
+  /** Every field that has had a value has a profile. */
+  #hasSeenDebeziumConnector(): boolean {
+    return this.#profilesByPath.has('value.source.connector')
   }
 
   /** Completes "looks safe to keep because …". */
   explain(node: FieldNode): string | null {
-    const { values, choices, examples } = node.stats
-    if (values === 0) return choices > 0 && this.keepsChoice(node) ? 'it is a boolean or an enum' : null
+    const { values, enumsAndBooleans, examples } = node.stats
+    if (values === 0) return enumsAndBooleans > 0 && this.keepsEnumOrBoolean(node) ? 'it is a boolean or an enum' : null
     const { isEnvelope, counts } = this.#getProfile(node)
     if (![...examples, ...counts.keys()].some(text => this.keeps(node, text))) return null
     return isEnvelope ? 'it is envelope metadata' : 'it looks like an enum'
@@ -191,16 +168,23 @@ export class SafeFields {
   }
 }
 
+/** The headers in which a dead-letter record names the partition and offset of its original. */
+const positionHeaderPath = /^header\..*(?:partition|offset)$/
+
+function isFrequentSymbol(text: string, { counts }: FieldProfile): boolean {
+  const records = counts.get(text)?.records ?? 0
+  return counts.size <= enumSymbolsMax && records >= repeatsMin && isSymbol(text)
+}
+
 function createProfile(path: string): FieldProfile {
   // Times are never kept: comparing one with the masked times would reveal by how much those were shifted.
   // A name such as `timestamp-type` only describes a time.
   const isTime = hasTimeName(path) && !path.endsWith('type')
   const isEnvelope = isEnvelopeField(path) && !isTime
-  // `findSignInName` looks in the name for a sign that the field is private or an id.
-  const isPrivate = sensitiveName.test(toWords(path)) || findSignInName(path) !== undefined
-  if (isPrivate) return { codes: undefined, isEnvelope, mayBeEnum: false, isSafeChoice: false, counts: new Map() }
+  const isPrivate = sensitiveName.test(toWords(path)) || findPrivacySignInName(path) !== undefined
+  if (isPrivate) return { codes: undefined, isEnvelope, mayBeEnum: false, isSafeEnumOrBoolean: false, counts: new Map() }
   const name = toWords(path.slice(path.lastIndexOf('.') + 1))
   const codes = standardCodes.find(([pattern]) => pattern.test(name))?.[1]
   const mayBeEnum = isEnvelope || enumName.test(name)
-  return { codes, isEnvelope, mayBeEnum, isSafeChoice: mayBeEnum || choiceName.test(name), counts: new Map() }
+  return { codes, isEnvelope, mayBeEnum, isSafeEnumOrBoolean: mayBeEnum || harmlessName.test(name), counts: new Map() }
 }

@@ -11,12 +11,13 @@ import type { LeafType } from '../pseudonyms/domain.ts'
 import { TopicParts, type SurveyedRecord } from '../topic-parts.ts'
 import { orUnmaskable, ReasonCounts, Unmaskable } from '../unmaskable.ts'
 import type { DistinctValueBudget } from './distinct-sample.ts'
+import { EnumColumns } from './enum-columns.ts'
 import { FieldTree, type AsciiType, type Constraint, type FieldNode, type FieldVisitor } from './field-node.ts'
 import type { FieldRule } from './field-rules.ts'
 import { decideNames } from './json-names.ts'
 import { mayRepeatValue } from './name-forms.ts'
 import { mayHoldPrivate } from './private-values.ts'
-import { EnumColumns, SafeFields } from './safe-fields.ts'
+import { SafeFields } from './safe-fields.ts'
 
 /** In this many records of a topic, all fields are examined and compared with each other. */
 const detailedRecordsMax = 1_000
@@ -49,9 +50,11 @@ export class TopicSurvey implements FieldVisitor {
   /** For pairs of fields, the number of records in which they had the same value. */
   readonly equalCounts = new Map<FieldNode, Map<FieldNode, number>>()
   /** Set if safe values are kept or suggested. */
-  readonly safe: SafeFields | undefined
+  readonly safeFields: SafeFields | undefined
   readonly enumColumns = new EnumColumns()
+  /** The number of selected records so far. Unlike `tree.surveyedRecords`, it omits the extra sample. */
   records = 0
+  /** Limits the memory that the distinct values of all fields take. */
   readonly #budget: DistinctValueBudget
   /** The first field of the current record that has each value. */
   readonly #fieldByValue = new Map<string, FieldNode>()
@@ -74,7 +77,7 @@ export class TopicSurvey implements FieldVisitor {
       findConfirmedNames(masking, name),
     )
     this.#masksPrivateFields = this.tree.masks === 'private fields'
-    this.safe = masking.keepSafe === true || this.#masksPrivateFields ? new SafeFields() : undefined
+    this.safeFields = masking.keepSafe === true || this.#masksPrivateFields ? new SafeFields() : undefined
   }
 
   #listFieldRules({ rules, keep = [] }: Masking): FieldRule[] {
@@ -85,9 +88,13 @@ export class TopicSurvey implements FieldVisitor {
         this.matchedRules.add(rule)
       },
     })
-    const maskRules = rules
-      .filter(applies)
-      .map(rule => ({ ...toTrackedRule(rule), isKept: false, kind: rule.as, domain: rule.domain, isShared: rule.topic === null }))
+    const maskRules = rules.filter(applies).map(rule => ({
+      ...toTrackedRule(rule),
+      isKept: false,
+      kind: rule.as,
+      domain: rule.domain,
+      appliesToAllTopics: rule.topic === null,
+    }))
     const keepRules = keep.filter(applies).map(rule => ({ ...toTrackedRule(rule), isKept: true }))
     return [...maskRules, ...keepRules]
   }
@@ -105,48 +112,49 @@ export class TopicSurvey implements FieldVisitor {
     if (record.key !== null && this.keys.length < keysMax) this.keys.push({ ...copyRecord(record), value: null })
     if (this.records < smallSelectionMax) {
       this.#selectedPositions.add(formatPosition(record))
-      // This makes the walk collect the record's unreviewed property names for `#findRepeatedNames`.
-      this.tree.recordNames = new Set()
+      // The walk fills this set.
+      this.tree.unreviewedNamesInRecord = new Set()
     }
     const failure = this.#walk(record, root)
     if (failure !== undefined) this.unread.add(failure)
-    if (this.tree.recordNames) this.#findRepeatedNames(this.tree.recordNames)
-    if (this.records < detailedRecordsMax) this.#fieldByValue.clear()
+    if (this.tree.unreviewedNamesInRecord) this.#noteNamesEqualToMaskedValues(this.tree.unreviewedNamesInRecord)
+    if (this.#isDetailedRecord()) this.#fieldByValue.clear()
     this.records += 1
   }
 
   /** Notes the property names in the current record that equal one of its masked values, and would therefore reveal it. */
-  #findRepeatedNames(recordNames: ReadonlySet<string>): void {
-    const byLowerCase = new Map(Array.from(recordNames, name => [name.toLowerCase(), name]))
+  #noteNamesEqualToMaskedValues(unreviewedNamesInRecord: ReadonlySet<string>): void {
+    const byLowerCase = new Map(Array.from(unreviewedNamesInRecord, name => [name.toLowerCase(), name]))
     for (const [text, { path }] of this.#maskedTexts) {
       const name = byLowerCase.get(text)
-      if (name !== undefined && isSearchable(name) && !mayRepeatValue(name, path)) this.tree.repeatedNames.add(detachString(name))
+      if (name !== undefined && isSearchable(name) && !mayRepeatValue(name, path))
+        this.tree.namesEqualToMaskedValues.add(detachString(name))
     }
     this.#maskedTexts = []
-    this.tree.recordNames = undefined
+    this.tree.unreviewedNamesInRecord = undefined
   }
 
   /** Whether the decision about names in plain JSON, safe values or unknown schema ids needs more records than the selected ones. */
   needsSample(): boolean {
     if (this.records >= smallSelectionMax) return false
-    if (this.safe !== undefined || this.unread.all().length > 0) return true
+    if (this.safeFields !== undefined || this.unread.all().length > 0) return true
     return this.tree.listNodes().some(node => (node.isMasked || this.#masksPrivateFields) && node.stats.objects > 0)
   }
 
   /** Counts the names and the safe values in other records of the topic. Call it after the last `add`. */
   addSample(records: readonly SurveyedRecord[]): void {
-    const { tree, safe } = this
+    const { tree, safeFields } = this
     const safeValueCounter: FieldVisitor = {
       visitValue(node, text) {
-        safe?.count(node, text, tree.surveyedRecords)
+        safeFields?.count(node, text, tree.surveyedRecords)
         return undefined
       },
-      visitChoice(node, text) {
-        safe?.countChoice(node, text)
+      visitEnumOrBoolean(node, text) {
+        safeFields?.countEnumOrBoolean(node, text)
         return false
       },
       // Returning true skips the value without decoding it. Only the fields that may have safe values are decoded.
-      visitAscii: node => safe?.mayKeep(node) !== true,
+      visitAscii: node => safeFields?.mayKeep(node) !== true,
       visitOpaque: () => undefined,
     }
     tree.isSampling = true
@@ -172,51 +180,60 @@ export class TopicSurvey implements FieldVisitor {
     if (!this.#masksPrivateFields) return
     // Fields without a rule are masked if their values show a sign of being private.
     for (const node of this.tree.root.descendants())
-      if (node.rule === undefined && node.stats.findValueSign() !== undefined) node.isMasked = true
+      if (node.rule === undefined && node.stats.findPrivacySign() !== undefined) node.isMasked = true
   }
 
   visitValue(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): undefined {
-    const { stats } = node
-    this.safe?.count(node, text, this.tree.surveyedRecords)
+    this.safeFields?.count(node, text, this.tree.surveyedRecords)
     this.enumColumns.count(node, text)
-    if (this.tree.recordNames && node.mayHoldMasked && !node.isEntryKey) this.#maskedTexts.push([text.toLowerCase(), node])
+    if (this.tree.unreviewedNamesInRecord && node.mayNeedMasking && !node.isMapKey)
+      this.#maskedTexts.push([text.toLowerCase(), node])
+    if (this.#isDetailedRecord()) {
+      this.#examineInDetail(node, text, type, constraint)
+      return
+    }
+    if (this.#masksPrivateFields) node.stats.checkPrivacy(text)
+    if (mayNeedDomain(node)) this.#addToStats(node, text, type, constraint)
+  }
 
-    const isDetailed = this.records < detailedRecordsMax
-    // `judge` checks the value for signs that it is private, such as the form of an email address.
-    if (isDetailed || this.#masksPrivateFields) stats.judge(text)
-    if (isDetailed && type === 'text') stats.countHex(text)
-    if (!isDetailed && !mayNeedDomain(node)) return
+  #isDetailedRecord(): boolean {
+    return this.records < detailedRecordsMax
+  }
 
-    const hasGrown = stats.addValue(text, type)
-    if (hasGrown) this.#budget.noteGrowth(stats.distinct)
-    stats.isBounded ||= constraint !== undefined
-    if (!isDetailed) return
-
+  #examineInDetail(node: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): void {
+    node.stats.checkPrivacy(text)
+    if (type === 'text') node.stats.countHex(text)
+    this.#addToStats(node, text, type, constraint)
     const isFirstInRecord = this.#countRecord(node, text)
     if (isFirstInRecord) this.#compareWithinRecord(node, text)
   }
 
+  #addToStats({ stats }: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): void {
+    const hasGrown = stats.addValue(text, type)
+    if (hasGrown) this.#budget.noteGrowth(stats.distinct)
+    stats.hasSchemaLimits ||= constraint !== undefined
+  }
+
   /** The fast path: updates the statistics without decoding the value. Returns false if the value needs `visitValue` instead. */
   visitAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType): boolean {
-    if (this.records < detailedRecordsMax) return false
+    if (this.#isDetailedRecord()) return false
     if (this.#masksPrivateFields && mayHoldPrivate(bytes, from, to)) return false
     const { stats } = node
     if (mayNeedDomain(node)) {
-      const needsText = this.tree.recordNames !== undefined || this.safe?.mayKeep(node) === true
+      const needsText = this.tree.unreviewedNamesInRecord !== undefined || this.safeFields?.mayKeep(node) === true
       if (needsText) return false
       const hasGrown = stats.addBytes(bytes, from, to, type)
       if (hasGrown) this.#budget.noteGrowth(stats.distinct)
     }
-    // `mayHoldPrivate` has found nothing above, so the value counts as judged.
-    if (this.#masksPrivateFields) stats.judged += 1
+    // `mayHoldPrivate` has found nothing above, so the value counts as checked.
+    if (this.#masksPrivateFields) stats.privacyChecks += 1
     return true
   }
 
-  /** A choice is a boolean, or a symbol of a schema's enum. */
-  visitChoice(node: FieldNode, text: string): boolean {
-    node.stats.choices += 1
-    this.safe?.countChoice(node, text)
-    if (this.records < detailedRecordsMax) this.#countRecord(node, text)
+  visitEnumOrBoolean(node: FieldNode, text: string): boolean {
+    node.stats.enumsAndBooleans += 1
+    this.safeFields?.countEnumOrBoolean(node, text)
+    if (this.#isDetailedRecord()) this.#countRecord(node, text)
     return false
   }
 
@@ -249,7 +266,7 @@ export class TopicSurvey implements FieldVisitor {
  * Whether a field is masked, or may turn out to be because it has values that look private. Only such a field needs the
  * statistics that decide its domain, which is the group of fields that it shares its pseudonyms with.
  */
-const mayNeedDomain = ({ isMasked, stats }: FieldNode): boolean => isMasked || stats.signs.size > 0
+const mayNeedDomain = ({ isMasked, stats }: FieldNode): boolean => isMasked || stats.privacySigns.size > 0
 
 function chooseDefaultMasking({ anonymize, proposed }: Masking): FieldTree['masks'] {
   if (anonymize) return 'everything'

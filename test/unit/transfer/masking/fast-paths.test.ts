@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { moveDateText } from '../../../../src-main/transfer/masking/pseudonyms/date-text.ts'
+import { replaceDateText } from '../../../../src-main/transfer/masking/pseudonyms/date-text.ts'
 import { Keyring } from '../../../../src-main/transfer/masking/pseudonyms/keyed.ts'
 import { PseudonymCache } from '../../../../src-main/transfer/masking/pseudonyms/pseudonym-cache.ts'
 import { Splices } from '../../../../src-main/transfer/masking/formats/splices.ts'
@@ -71,9 +71,9 @@ describe('values in ASCII', () => {
     fc.assert(
       fc.property(fc.array(record, { minLength: 60, maxLength: 60 }), records => {
         const topic = topicOf('t', 2, records)
-        const [fast, slow] = [false, true].map(describesFields => {
+        const [fast, slow] = [false, true].map(isPreview => {
           const masker = maskerOf(rules, [topic])
-          Object.assign(masker.topics.get('t') as TopicMasker, { describesFields })
+          Object.assign(masker.topics.get('t') as TopicMasker, { isPreview })
           return { records: maskAll(masker, topic).map(show), summary: masker.summarize() }
         })
         expect(fast).toEqual(slow)
@@ -102,7 +102,7 @@ describe('values in ASCII', () => {
         const value = { id: `C-${at}`, day: `2026-03-0${at % 9}`, status: at < 10_200 ? 'NEW' : 'LATE', code: String(at % 50) }
         return recordOf(spell(JSON.stringify(value)))
       })
-      const { tree, safe } = surveyOf(topicOf('t', 1, records), rulesOf(['anonymize', 'keep-safe']))
+      const { tree, safeFields: safe } = surveyOf(topicOf('t', 1, records), rulesOf(['anonymize', 'keep-safe']))
       return Array.from(tree.root.descendants(), node => ({ ...node.stats, isKept: safe?.keeps(node, 'LATE') }))
     }
     const escape = (json: string) => json.replace(/(?<=:")./g, first => `\\u00${first.charCodeAt(0).toString(16)}`)
@@ -116,7 +116,7 @@ it('shifts each ISO time by its own day and shift', () => {
   fc.assert(
     fc.property(day, fc.constantFrom(-35, -700), (days, shiftDays) => {
       const format = (offsetDays: number) => new Date(timeMs + 4_711 + offsetDays * 86_400_000).toISOString()
-      expect(moveDateText(format(days), key, false, shiftDays)).toBe(format(days + shiftDays))
+      expect(replaceDateText(format(days), key, false, shiftDays)).toBe(format(days + shiftDays))
     }),
   )
 })

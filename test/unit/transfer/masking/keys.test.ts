@@ -86,7 +86,7 @@ describe('masked keys', () => {
     const first = maskAll(maskerOf(rules, [orders]), orders)
     const surveys = {
       surveys: [surveyOf(visits, rules)],
-      keyedElsewhere: [
+      otherTopicSurveys: [
         surveyOf(
           topicOf(
             'orders',

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { Masking } from '../../../../src-main/contract/masking.ts'
 import type { MaskReport } from '../../../../src-main/contract/slice-contents.ts'
 import { formatMasking } from '../../../../src-main/shared/wording/mask-report.ts'
-import { listNames } from '../../../../src-main/transfer/masking/survey/json-names.ts'
+import { listNames } from '../../../../src-main/transfer/masking/survey/list-names.ts'
 import { Masker } from '../../../../src-main/transfer/masking/masker.ts'
 import { proposeFields } from '../../../../src-main/transfer/masking/preview-masking.ts'
 import type { TopicMasker } from '../../../../src-main/transfer/masking/topic-masker.ts'
@@ -347,10 +347,10 @@ describe('the report', () => {
       'a@b.example',
     )
     const value = fc.oneof(word, fc.integer(), fc.boolean(), fc.constant('{"a":"Ada1815"}'))
-    const maskWith = (values: readonly object[], describesFields: boolean) => {
+    const maskWith = (values: readonly object[], isPreview: boolean) => {
       const topic = toTopic(values)
       const masker = maskerOf(['value.secret'], [topic])
-      ;(masker.topics.get('t') as TopicMasker).describesFields = describesFields
+      ;(masker.topics.get('t') as TopicMasker).isPreview = isPreview
       return [maskAll(masker, topic), masker.summarize()]
     }
     fc.assert(

@@ -8,7 +8,7 @@ import { secret } from './masked.ts'
 const createPseudonyms = (key: string, name = 'field') => {
   const pseudonyms = new Pseudonyms(key, new Map())
   return (text: string, type: LeafType, kind: PseudonymKind) =>
-    pseudonyms.get(text, type, { name, kind, isDistinct: kind === 'id' || kind === 'number' })
+    pseudonyms.get(text, type, { name, kind, mustBeUnique: kind === 'id' || kind === 'number' })
 }
 const pseudonym = createPseudonyms(secret)
 
@@ -86,7 +86,7 @@ describe('pseudonyms', () => {
 
   it('keep the sign within a range', () => {
     const pseudonyms = new Pseudonyms(secret, new Map())
-    const latitude = { name: 'lat', kind: 'number', isDistinct: false, range: [-89, 89] } as const
+    const latitude = { name: 'lat', kind: 'number', mustBeUnique: false, range: [-89, 89] } as const
     for (let value = -89; value <= 89; value += 1)
       expect(Math.sign(Number(pseudonyms.get(String(value), 'number', latitude)))).toBe(Math.sign(value))
   })

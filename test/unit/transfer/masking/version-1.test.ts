@@ -16,8 +16,8 @@ function maskAlone(written: readonly string[], topic: SampledTopic, all: readonl
   const rules = written.map(it => /^(?:(?<topic>\w+):)?(?<field>[^=]+)(?:=(?<as>\w+))?$/.exec(it)?.groups)
   const parsed = masking.parse({ version, rules: rules.map(it => ({ ...it })) })
   const keyed = all.filter(it => it !== topic && written.some(rule => rule.startsWith(`${it.name}:`)))
-  const keyedElsewhere = keyed.map(it => surveyOf(it, parsed))
-  const masker = new Masker({ masking: parsed, secret, surveys: [surveyOf(topic, parsed)], keyedElsewhere })
+  const otherTopicSurveys = keyed.map(it => surveyOf(it, parsed))
+  const masker = new Masker({ masking: parsed, secret, surveys: [surveyOf(topic, parsed)], otherTopicSurveys })
   return maskAll(masker, topic).map(it => JSON.parse(textOf(it.value) ?? '') as Record<string, unknown>)
 }
 

@@ -1,0 +1,45 @@
+// Lists the property names of plain JSON for the user to review, grouped by what was decided about them: kept as a field name,
+// kept although it is doubtful, replaced because it looks like data, or replaced because the user has not confirmed it.
+import type { NameGroup } from '../../../contract/views/masking.ts'
+import type { FieldNode } from './field-node.ts'
+
+/** Of names that are data, a few examples are enough. */
+const dataNamesMax = 20
+
+/** Lists each name in these objects once for each decision. What most needs a review comes first. */
+export function listNames(objects: readonly FieldNode[]): NameGroup[] {
+  const listedNames: ListedNames = { kept: new Set(), replaced: new Set() }
+  const certainNames = objects.flatMap(node => listKeptNames(node, { isDoubtful: false }))
+  const fieldGroups = createGroup('field', null, certainNames, listedNames)
+  const doubtfulGroups = objects.flatMap(node => {
+    const names = [...listKeptNames(node, { isDoubtful: true }), ...node.keptMapKeys]
+    return createGroup('doubtful', node.path, names, listedNames)
+  })
+  const unconfirmedGroups = objects.flatMap(node =>
+    createGroup('unconfirmed', node.path, listReplacedNames(node, 'unconfirmed'), listedNames),
+  )
+  const dataGroups = objects.flatMap(node => createGroup('data', node.path, listReplacedNames(node, 'data'), listedNames))
+  return [...doubtfulGroups, ...unconfirmedGroups, ...dataGroups, ...fieldGroups]
+}
+
+/** The names that are in a group already. */
+type ListedNames = Readonly<Record<'kept' | 'replaced', Set<string>>>
+
+/** Groups the names that are not listed yet, and adds them to `listed`. Returns no group if there are none. */
+function createGroup(kind: NameGroup['kind'], object: string | null, names: readonly string[], listed: ListedNames): NameGroup[] {
+  const isKept = kind !== 'data' && kind !== 'unconfirmed'
+  const alreadyListed = isKept ? listed.kept : listed.replaced
+  const newNames = [...new Set(names)].filter(name => !alreadyListed.has(name))
+  if (newNames.length === 0) return []
+  for (const name of newNames) alreadyListed.add(name)
+  const shownNames = kind === 'data' ? newNames.slice(0, dataNamesMax) : newNames
+  return [{ kind, isKept, object, names: shownNames, hasMore: shownNames.length < newNames.length }]
+}
+
+function listKeptNames(node: FieldNode, { isDoubtful }: { isDoubtful: boolean }): string[] {
+  const keptMembers = node.listUnreviewedMembers().filter(member => !node.replacedNames.has(member.name))
+  return keptMembers.filter(member => member.isDoubtful === isDoubtful).map(member => member.name)
+}
+
+const listReplacedNames = ({ replacedNames }: FieldNode, reason: 'data' | 'unconfirmed'): string[] =>
+  [...replacedNames.keys()].filter(name => replacedNames.get(name) === reason)
