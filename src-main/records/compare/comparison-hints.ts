@@ -11,7 +11,7 @@ import { sampleRecords } from './sample-records.ts'
 
 interface HintEvidence extends LatestValuesOptions {
   /** Whether any record of the second topic has a link of the first. */
-  readonly isLinked: boolean
+  readonly hasAnyMatch: boolean
   readonly isSecondCompacted: boolean
 }
 
@@ -19,7 +19,7 @@ const sides = ['first', 'second'] as const
 
 /** Explains a finished comparison. It reads records only if nothing links, or if compaction has left some unverified. */
 export async function findHints(topics: LinkedTopics, result: Comparison, evidence: HintEvidence): Promise<ComparisonHint[]> {
-  const isUnlinked = !evidence.isLinked && result.first.records > 0 && result.second.records > 0
+  const isUnlinked = !evidence.hasAnyMatch && result.first.records > 0 && result.second.records > 0
   const hints = isUnlinked ? await suggestLink(topics) : listMissingRegistries(result)
   if (!evidence.isSecondCompacted || result.counts.unverified === 0) return hints
   return [...hints, ...(await catchFailure(topics, 'The latest values of the keys', () => checkLatestValues(topics, evidence)))]

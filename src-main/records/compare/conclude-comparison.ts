@@ -1,7 +1,7 @@
 import { formatCount, formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { Comparison } from '../../contract/views/comparison.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
-import { horizonMarginMs } from './linked-topic.ts'
+import { deletionMarginMs } from './linked-topic.ts'
 
 interface Observations {
   /** In ascending order. */
@@ -25,7 +25,7 @@ export function concludeComparison(
   { delays, hints, comparesContent, ranges, inFlightAgeMs }: Observations,
 ): Comparison {
   // Timestamps tell the counterparts of deleted records from foreign records only if the delay is known to be short.
-  const mayLag = (delays.at(-1) ?? Infinity) > horizonMarginMs
+  const mayLag = (delays.at(-1) ?? Infinity) > deletionMarginMs
   const doubtful = mayLag && ranges.first.some(isTruncated) ? (counted.counts.extra ?? 0) : 0
   const figures = doubtful > 0 ? omitExtra(counted) : counted
   const { first, second, counts, paired } = figures

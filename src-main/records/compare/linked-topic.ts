@@ -45,7 +45,7 @@ export interface LinkReading {
   readonly summary: ComparedTopic
   readonly hints: readonly string[]
   /** Whether some offsets have no record, as after compaction. Offsets that could not be read are the gaps of `summary`. */
-  readonly hasHoles: boolean
+  readonly hasAbsentOffsets: boolean
 }
 
 /** Reads the link of each selected record. Throws BAD_INPUT if none has one, so that a typo doesn't look like lost records. */
@@ -95,7 +95,7 @@ export async function readLinks(topic: LinkedTopic, listener: LinkListener): Pro
   }
   // Compaction is detected by counting offsets. Reading `cleanup.policy` would need a permission, and would not show whether any
   // record has in fact been removed.
-  return { summary, hints, hasHoles: offsetsFound < countOffsets(resolved.ranges) }
+  return { summary, hints, hasAbsentOffsets: offsetsFound < countOffsets(resolved.ranges) }
 }
 
 /** Counts the offsets of a chunk that still have a record, including transaction markers and aborted records. */
@@ -112,15 +112,15 @@ function countStoredOffsets({ batches, from, to }: FetchedChunk): number {
 }
 
 /** Allows for the delay between the topics, and for clocks that differ. */
-export const horizonMarginMs = 60_000
+export const deletionMarginMs = 60_000
 
 /** Returns the time up to which retention or DeleteRecords may have removed records, or -Infinity if every log starts at offset 0. */
-export async function findHorizonMs({ client, signal, selection: { topic }, resolved }: LinkedTopic): Promise<number> {
+export async function findDeletedUntilMs({ client, signal, selection: { topic }, resolved }: LinkedTopic): Promise<number> {
   const truncatedRanges = resolved.ranges.filter(({ fromOffset }) => fromOffset > 0)
   // Timestamp 0 finds the oldest remaining record. Without a timestamp for it, records of any age may have been removed.
   const queries = truncatedRanges.map(({ partition }) => ({ topic, partition, at: { timestampMs: 0 } }))
   const oldestRecords = queries.length === 0 ? [] : await listOffsets(client, queries, { signal })
   const times = oldestRecords.map(({ error, timestampMs }) => (error === 'NONE' && timestampMs > 0 ? timestampMs : Infinity))
   // The maximum of no times is -Infinity.
-  return Math.max(...times) + horizonMarginMs
+  return Math.max(...times) + deletionMarginMs
 }

@@ -22,7 +22,7 @@ const keysSampled = 1_000
 
 /** The scan stores keys as raw bytes. This shows a sample of them to the decoding, which detects their format and loads their schemas. */
 export async function prepareKeys({ table }: TopicKeys, decoding: Decoding): Promise<void> {
-  const toRecord = (id: number) => ({ ...toKeyRecord(table.key(id)), timestampMs: table.times[id]! })
+  const toRecord = (id: number) => ({ ...toKeyRecord(table.key(id)), timestampMs: table.timestampsMs[id]! })
   await decoding.prepare(Array.from({ length: Math.min(table.count, keysSampled) }, (_, id) => toRecord(id)))
 }
 
@@ -76,7 +76,7 @@ export function sortKeys(ids: Uint32Array, keys: TopicKeys, { sort, descending }
 }
 
 function getSortColumn(sort: Exclude<KeysSorting['sort'], 'key'>, ids: Uint32Array, { table, changes }: TopicKeys) {
-  if (sort === 'time') return table.times
+  if (sort === 'time') return table.timestampsMs
   if (sort === 'versions') return table.versions
   if (sort === 'partition') return table.partitions
   if (sort === 'offset') return table.offsets

@@ -33,7 +33,7 @@ const murmurMixer = 0x85ebca6b
 export class KeyTable {
   readonly partitions: Int32Array
   readonly offsets: Float64Array
-  readonly times: Float64Array
+  readonly timestampsMs: Float64Array
   /** The number of records with this key. */
   readonly versions: Uint32Array
   readonly isDeleted: Uint8Array
@@ -51,7 +51,7 @@ export class KeyTable {
   readonly #seed: number
   #usedBytes = 0
   #count = 0
-  /** The slot and hash of the key that `#find` last failed to find. `#take` inserts the key with them. */
+  /** The slot and hash of the key that `#find` last failed to find. `#findOrAdd` inserts the key with them. */
   #freeSlot = 0
   #missingKeyHash = 0
 
@@ -62,7 +62,7 @@ export class KeyTable {
     this.#seed = seed
     this.partitions = new Int32Array(keysMax)
     this.offsets = new Float64Array(keysMax)
-    this.times = new Float64Array(keysMax)
+    this.timestampsMs = new Float64Array(keysMax)
     this.versions = new Uint32Array(keysMax)
     this.isDeleted = new Uint8Array(keysMax)
     this.isMatch = new Uint8Array(keysMax)
@@ -78,12 +78,12 @@ export class KeyTable {
   }
 
   /** Returns the id of a key, adding it if it is new, or -1 if the table is full. A `length` of -1 means the null key. */
-  take(partition: number, bytes: Uint8Array, at: number, length: number): number {
-    if (length > storedBytesMax) return this.#take(partition, shortenKey(bytes, at, length), 0, length)
-    return this.#take(partition, bytes, at, length)
+  findOrAdd(partition: number, bytes: Uint8Array, at: number, length: number): number {
+    if (length > storedBytesMax) return this.#findOrAdd(partition, shortenKey(bytes, at, length), 0, length)
+    return this.#findOrAdd(partition, bytes, at, length)
   }
 
-  /** Like `take`, but never adds the key. */
+  /** Like `findOrAdd`, but never adds the key. */
   has(partition: number, bytes: Uint8Array, at: number, length: number): boolean {
     if (length > storedBytesMax) return this.#find(partition, shortenKey(bytes, at, length), 0, length) >= 0
     return this.#find(partition, bytes, at, length) >= 0
@@ -97,7 +97,7 @@ export class KeyTable {
   }
 
   /** Returns the id of the same key in another partition, or -1. */
-  findIn(partition: number, id: number): number {
+  findInPartition(partition: number, id: number): number {
     return this.#find(partition, this.#findChunk(id), this.#keyAt[id]! % chunkBytes, this.keyLengths[id]!)
   }
 
@@ -128,7 +128,7 @@ export class KeyTable {
     return compare(this.#findChunk(a), aFrom, aTo, this.#findChunk(b), bFrom, bTo)
   }
 
-  #take(partition: number, bytes: Uint8Array, at: number, length: number): number {
+  #findOrAdd(partition: number, bytes: Uint8Array, at: number, length: number): number {
     const existingId = this.#find(partition, bytes, at, length)
     if (existingId >= 0) return existingId
     const storedLength = Math.min(Math.max(length, 0), storedBytesMax)

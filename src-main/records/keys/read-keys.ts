@@ -160,15 +160,14 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
     // A key that is already stored is updated anyway. A query such as `key = a` also matches a value that contains the text "key = a",
     // so an earlier record with this key may have matched although this one does not.
     if (canSkip && !table.has(partition, bytes, cursor.keyAt, cursor.keyLength)) return
-    // `take` finds or adds the key. It returns the key's index in the table's arrays.
-    const id = table.take(partition, bytes, cursor.keyAt, cursor.keyLength)
+    const id = table.findOrAdd(partition, bytes, cursor.keyAt, cursor.keyLength)
     const isTableFull = id < 0
     if (isTableFull) {
       counts.leftOut += 1
       return
     }
     table.offsets[id] = offset
-    table.times[id] = timestampMs
+    table.timestampsMs[id] = timestampMs
     table.versions[id]! += 1
     table.isDeleted[id] = cursor.valueLength < 0 ? 1 : 0
     table.isMatch[id] = isMatch ? 1 : 0

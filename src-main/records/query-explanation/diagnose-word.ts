@@ -1,6 +1,5 @@
 // Explains why a plain word of a search query matches no record or every record, and suggests a correction.
 // Example: `!debug` matches nothing, because the `!` is searched as text → suggests `-debug`.
-// `watched` is what the scan has observed: whether any record matched the word (`hasMatched`), and whether any did not (`hasFailed`).
 import { parseQuery } from '../../shared/query/parse-query.ts'
 import { normalizeField } from '../../shared/query/query-text.ts'
 import type { WatchedQuery } from './query-watch.ts'
@@ -25,7 +24,7 @@ const decoration = /^[+'"*%]+|(?:['"*%]|~\d*|\^[\d.]+)+$/g
 /** Returns why a word matches none or all of the records. */
 export function diagnoseWord(wordCase: WordCase): TermDiagnosis | undefined {
   if (!wordCase.watched.hasMatched) return diagnoseNoMatch(wordCase)
-  return wordCase.watched.hasFailed ? undefined : diagnoseAllMatch(wordCase)
+  return wordCase.watched.hasMismatched ? undefined : diagnoseAllMatch(wordCase)
 }
 
 function replaceWord({ word, query: { text: query } }: WordCase, text: string): Correction | undefined {

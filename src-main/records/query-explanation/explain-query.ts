@@ -3,7 +3,6 @@
 // - hints about what was probably not intended, if possible with a corrected query.
 // Example: `status:PIAD total>100` → "status is PIAD" 0%, "total > 100" 40%, and the hint "… Did you mean status:PAID?".
 // A scan stops testing a record at the first term that rules it out, so the shares come from a sample to which every term is applied.
-// A sampled record's "weight" is the number of scanned records that it stands for.
 import { replaceField } from '../../shared/query/query-text.ts'
 import { formatField } from '../../shared/fields/record-field.ts'
 import type { FieldHint, QueryExplanation, QueryFix, QueryHint, TermShare } from '../../contract/views/search.ts'
@@ -36,7 +35,9 @@ export interface ExplanationSources extends ScanStage {
 }
 
 interface DiagnosedTerm extends ListedTerm {
+  /** What the scan has observed about the term. */
   readonly watched: WatchedTerm
+  /** The term in plain words. */
   readonly text: string
   readonly diagnosis: TermDiagnosis | undefined
 }
@@ -70,34 +71,52 @@ export function explainQueries(allSources: ExplanationSources): QueryExplanation
 /** The counts of a filter's only term are exact, because no other term keeps records from it. */
 const isOnlyTerm = (query: WatchedQuery, { isOnlyQuery }: ExplanationSources): boolean => isOnlyQuery && query.terms.length === 1
 
-const isSampleEmpty = (watch: QueryWatch): boolean => watch.weight === 0
+const isSampleEmpty = (watch: QueryWatch): boolean => watch.representedCount === 0
 
 function diagnoseTerms(query: WatchedQuery, sources: ExplanationSources): DiagnosedTerm[] {
-  const { watch, fields, fieldHints } = sources
   const listedTerms = flattenQuery(query.root)
-  const fieldNames = listedTerms.map(({ term }) => (term.kind === 'condition' ? formatField(term.field) : undefined))
-  const diagnose = ({ term, isNegated }: ListedTerm, watched: WatchedTerm, index: number) => {
-    const holdsForAllRecords = watch.isComplete || (isOnlyTerm(query, sources) && !watched.hasMatched)
-    const recordNoun = holdsForAllRecords ? 'scanned record' : 'sampled record'
-    const fieldName = fieldNames[index] ?? ''
-    const hasFieldHint = fieldHints.some(hint => hint.field === fieldName)
-    if (isSampleEmpty(watch) || hasFieldHint) return undefined
-    if (term.kind === 'word') return diagnoseWord({ ...term, watched, query, fields, recordNoun })
-    if (term.kind !== 'condition')
-      return watched.hasMatched ? undefined : { summary: `${formatTerm(term)} matches no ${recordNoun}.`, isSuspicious: false }
-    const otherFieldNames = fieldNames.toSpliced(index, 1).filter(other => other !== undefined)
-    const isFieldRepeated = otherFieldNames.some(other => fieldName === other || fieldName.startsWith(`${other}.`))
-    return diagnoseCondition({ condition: term, watched, query, isNegated, isFieldRepeated, fields, recordNoun })
-  }
   return listedTerms.map((listedTerm, index) => {
     const watched = query.terms[index] as WatchedTerm
-    return {
-      ...listedTerm,
-      watched,
-      text: describeTerm(listedTerm.term, query.settings),
-      diagnosis: diagnose(listedTerm, watched, index),
-    }
+    const text = describeTerm(listedTerm.term, query.settings)
+    const otherTerms = listedTerms.toSpliced(index, 1)
+    return { ...listedTerm, watched, text, diagnosis: diagnoseTerm({ ...listedTerm, watched, otherTerms }, query, sources) }
   })
+}
+
+interface TermInQuery extends ListedTerm {
+  readonly watched: WatchedTerm
+  readonly otherTerms: readonly ListedTerm[]
+}
+
+function diagnoseTerm(
+  { term, isNegated, watched, otherTerms }: TermInQuery,
+  query: WatchedQuery,
+  sources: ExplanationSources,
+): TermDiagnosis | undefined {
+  const { watch, fields, fieldHints } = sources
+  const fieldName = term.kind === 'condition' ? formatField(term.field) : ''
+  // A problem with the field already explains the term's result.
+  const hasFieldHint = fieldHints.some(hint => hint.field === fieldName)
+  if (isSampleEmpty(watch) || hasFieldHint) return undefined
+  const holdsForAllRecords = watch.isComplete || (isOnlyTerm(query, sources) && !watched.hasMatched)
+  const recordNoun = holdsForAllRecords ? 'scanned record' : 'sampled record'
+  switch (term.kind) {
+    case 'word':
+      return diagnoseWord({ ...term, watched, query, fields, recordNoun })
+    case 'condition': {
+      const isFieldRepeated = otherTerms.some(other => testsFieldOrParent(other, fieldName))
+      return diagnoseCondition({ condition: term, watched, query, isNegated, isFieldRepeated, fields, recordNoun })
+    }
+    case 'regex':
+    case 'poison':
+      return watched.hasMatched ? undefined : { summary: `${formatTerm(term)} matches no ${recordNoun}.`, isSuspicious: false }
+  }
+}
+
+function testsFieldOrParent({ term }: ListedTerm, fieldName: string): boolean {
+  if (term.kind !== 'condition') return false
+  const testedName = formatField(term.field)
+  return fieldName === testedName || fieldName.startsWith(`${testedName}.`)
 }
 
 const formatTerm = (term: Extract<Term, { kind: 'regex' | 'poison' }>): string =>
@@ -114,13 +133,16 @@ function toShare(
   if (isSampleEmpty(watch)) return { before, text, after, share: null, isEstimate: false, note }
   if (isOnlyTerm(query, sources))
     return { before, text, after, share: watched.scanMatches / watch.recordCount, isEstimate: false, note }
+  return { before, text, after, share: estimateShare(watched, watch), isEstimate: !watch.isComplete, note }
+}
+
+function estimateShare(watched: WatchedTerm, watch: QueryWatch): number {
   // The scan may have seen a match or a mismatch that the sample lacks. The share is then not allowed to be exactly 0 or 1.
   const shareOfOneRecord = 1 / watch.recordCount
   const minShare = watched.hasMatched ? Math.max(1, watched.scanMatches) * shareOfOneRecord : 0
-  const maxShare = watched.hasFailed ? 1 - shareOfOneRecord : 1
-  const sampledShare = watched.matchedWeight / watch.weight
-  const share = Math.min(Math.max(sampledShare, minShare), maxShare)
-  return { before, text, after, share, isEstimate: !watch.isComplete, note }
+  const maxShare = watched.hasMismatched ? 1 - shareOfOneRecord : 1
+  const sampledShare = watched.estimatedMatches / watch.representedCount
+  return Math.min(Math.max(sampledShare, minShare), maxShare)
 }
 
 /** Returns the hints about suspicious terms. If there are none and the result is empty, explains why it is empty. */
@@ -167,8 +189,7 @@ function isPlainList({ kind, field }: FieldHint, queries: readonly WatchedQuery[
   )
 }
 
-/** `hasFailed` means that some record did not match the term. */
-const rulesOutAll = ({ isNegated, watched }: DiagnosedTerm): boolean => (isNegated ? !watched.hasFailed : !watched.hasMatched)
+const rulesOutAll = ({ isNegated, watched }: DiagnosedTerm): boolean => (isNegated ? !watched.hasMismatched : !watched.hasMatched)
 
 /** A word without characters that could have been meant as syntax. */
 const plainWord = /^[\p{L}\p{N}][\p{L}\p{N} _.:@/-]*$/u

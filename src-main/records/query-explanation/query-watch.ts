@@ -1,7 +1,6 @@
 // Observes a scan, so that its query can be explained afterwards: which terms match how many records?
 // The scan itself cannot tell. It stops at the first term that fails, and it rules out most records by their raw bytes without decoding
-// them. So every term is also applied to a sample. A sampled record's "weight" is the number of scanned records that it stands for.
-// To sample a record that its raw bytes have ruled out, the scan "claims" it: the record is then decoded anyway, and passed to `observe`.
+// them. So every term is also applied to a sample, which includes some of the records that were ruled out.
 import type { QueryNode } from '../../shared/query/query-node.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
 import type { RecordFilter } from '../search/combine-filters.ts'
@@ -51,40 +50,45 @@ export class QueryWatch {
   /** The matches of the whole filter. */
   matchCount = 0
   /** The number of records that the sample stands for. */
-  weight = 0
+  representedCount = 0
   /** Samples the records that pass the check of their raw bytes. They are often few, and would be missed by a common sampler. */
-  readonly #passedSampler = new ThinningSampler()
+  readonly #candidateSampler = new ThinningSampler()
   readonly #ruledOutSampler = new ThinningSampler()
-  /** The weights of the records that `claim` has chosen and that have not arrived yet, by offset and partition. */
-  readonly #claimedWeights = new Map<number, Map<number, number>>()
+  /** The reserved records that have not been decoded yet, by offset and partition. A weight is how many records one stands for. */
+  readonly #reservedWeights = new Map<number, Map<number, number>>()
 
   get recordCount(): number {
-    return this.#passedSampler.count + this.#ruledOutSampler.count
+    return this.#candidateSampler.count + this.#ruledOutSampler.count
   }
 
   /** Whether the sample has every record. */
   get isComplete(): boolean {
-    return this.#passedSampler.isComplete && this.#ruledOutSampler.isComplete
+    return this.#candidateSampler.isComplete && this.#ruledOutSampler.isComplete
   }
 
-  /** Call it for each record that is ruled out by its raw bytes. If it returns true, `claim` the record. */
-  isClaimDue(): boolean {
+  /** Call it for each record that is ruled out by its raw bytes. Returns true if the sample needs this one. */
+  isRuledOutSampleDue(): boolean {
     return this.#ruledOutSampler.isDue()
   }
 
-  /** Adds a record that its raw bytes rule out to the sample. It must be passed to `observe` later. */
-  claim(partition: number, offset: number, sizeBytes: number): void {
-    const weights = this.#claimedWeights.get(offset) ?? new Map<number, number>()
+  /** Chooses a ruled-out record for the sample. The scan must decode it after all, and pass it to `sampleIfReserved`. */
+  reserveRuledOut(partition: number, offset: number, sizeBytes: number): void {
+    const weights = this.#reservedWeights.get(offset) ?? new Map<number, number>()
     weights.set(partition, this.#ruledOutSampler.choose(sizeBytes))
-    this.#claimedWeights.set(offset, weights)
+    this.#reservedWeights.set(offset, weights)
   }
 
-  /** Call it for each decoded record. Returns false for a record that was only decoded because it was claimed, and so cannot match. */
-  observe(partition: number, record: LogRecord): boolean {
-    const claimedWeight = this.#claimedWeights.size === 0 ? undefined : this.#takeClaim(partition, record.offset)
-    if (claimedWeight !== undefined) this.#sample(partition, record, claimedWeight)
-    else if (this.#passedSampler.isDue()) this.#sample(partition, record, this.#passedSampler.choose(sizeOf(record)))
-    return claimedWeight === undefined
+  /** Call it for each decoded record. Returns true if it was only decoded for the sample, and so cannot match. */
+  sampleIfReserved(partition: number, record: LogRecord): boolean {
+    const weight = this.#reservedWeights.size === 0 ? undefined : this.#takeReservation(partition, record.offset)
+    if (weight === undefined) return false
+    this.#sample(partition, record, weight)
+    return true
+  }
+
+  /** Call it for each decoded record that may match. */
+  observeCandidate(partition: number, record: LogRecord): void {
+    if (this.#candidateSampler.isDue()) this.#sample(partition, record, this.#candidateSampler.choose(sizeOf(record)))
   }
 
   noteMatch(partition: number, record: LogRecord): void {
@@ -92,16 +96,16 @@ export class QueryWatch {
     if (this.matchCount <= checkedMatchesMax) for (const query of this.queries) query.checkExcerpts(partition, record)
   }
 
-  #takeClaim(partition: number, offset: number): number | undefined {
-    const weights = this.#claimedWeights.get(offset)
+  #takeReservation(partition: number, offset: number): number | undefined {
+    const weights = this.#reservedWeights.get(offset)
     const weight = weights?.get(partition)
     weights?.delete(partition)
-    if (weights?.size === 0) this.#claimedWeights.delete(offset)
+    if (weights?.size === 0) this.#reservedWeights.delete(offset)
     return weight
   }
 
   #sample(partition: number, record: LogRecord, weight: number): void {
-    this.weight += weight
+    this.representedCount += weight
     for (const query of this.queries) {
       for (const term of query.terms) term.sample(partition, record, weight)
       query.checkExcerpts(partition, record)

@@ -15,7 +15,7 @@ export function findSyntaxHint(query: WatchedQuery, fields: ReadonlyMap<string, 
     term.kind === 'word' && terms[index]?.hasMatched === true ? term.word : [],
   )
   // A `pair` is a field and a value without a colon. Its first word is only pointless if every record contains it.
-  const isFirstTermInAllRecords = terms[0]?.hasFailed === false
+  const isFirstTermInAllRecords = terms[0]?.hasMismatched === false
   const suspects = excerpts
     // An excerpt that occurs in a record was meant as text.
     .filter(({ syntax, asText }) => !asText.hasMatched && !matchedWords.includes(syntax.excerpt))

@@ -19,10 +19,9 @@ export class WatchedTerm {
   /** The matches in the scan itself. A lower bound, unless this is the only term. */
   scanMatches = 0
   hasMatched = false
-  /** Whether a record did not match. */
-  hasFailed = false
+  hasMismatched = false
   /** The number of records that the sampled matches stand for. */
-  matchedWeight = 0
+  estimatedMatches = 0
   /** The first distinct values of a condition's field in the sample, with their counts. */
   readonly values = new Map<JsonToken, number>()
   /** Whether a sampled record lacks the field. */
@@ -51,10 +50,10 @@ export class WatchedTerm {
     try {
       const isMatch = this.#matches(partition, record)
       this.#noteResult(isMatch)
-      if (isMatch) this.matchedWeight += weight
+      if (isMatch) this.estimatedMatches += weight
       this.#sampleCount += 1
       // The values are mostly needed to explain a term that matches nothing or everything, so collecting them stops early for others.
-      const hasEnoughValues = this.hasMatched && this.hasFailed && this.#sampleCount > valuesMax
+      const hasEnoughValues = this.hasMatched && this.hasMismatched && this.#sampleCount > valuesMax
       if (this.#readField !== undefined && !hasEnoughValues) this.#addValues(this.#readField(partition, record))
     } catch (error) {
       // The scan itself reports records that cannot be decoded.
@@ -64,7 +63,7 @@ export class WatchedTerm {
 
   #noteResult(isMatch: boolean): void {
     if (isMatch) this.hasMatched = true
-    else this.hasFailed = true
+    else this.hasMismatched = true
   }
 
   #addValues(tokens: readonly JsonToken[]): void {

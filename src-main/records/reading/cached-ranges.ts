@@ -34,6 +34,13 @@ interface CachedReading {
   readonly fetchRanges: FetchRanges
 }
 
+interface CachedPass {
+  /** False if `onChunk` has ended the reading. */
+  readonly continues: boolean
+  /** The parts that must be fetched. */
+  readonly missingRanges: readonly ReadRange[]
+}
+
 const isUnfinished = ({ next, to }: ReadRange): boolean => next < to
 
 /** The cache has no log with this id, so it reports the whole range as missing. */
@@ -61,47 +68,37 @@ class CachedRanges {
     if (logIds.size === 0) return await fetchRanges(reading)
     const context = { reading, logIds, fetchRanges }
     while (reading.ranges.some(isUnfinished)) {
-      const missingRanges = await this.#readCached(context)
-      if (missingRanges === undefined) return
-      const continues = await this.#fetchMissing(context, missingRanges)
+      const cachedPass = await this.#readCached(context)
+      if (!cachedPass.continues) return
+      const continues = await this.#fetchMissing(context, cachedPass.missingRanges)
       if (!continues) return
     }
   }
 
-  /** Continues until no range has its next offset in the cache. Returns the parts to fetch, or undefined if `onChunk` ended the reading. */
-  async #readCached({ reading, logIds }: CachedReading): Promise<ReadRange[] | undefined> {
+  /** Passes on cached batches until no range has its next offset in the cache. */
+  async #readCached({ reading, logIds }: CachedReading): Promise<CachedPass> {
     const missingRanges: ReadRange[] = []
-    const lookUp = (ranges: readonly ReadRange[]): Promise<CacheResult[]> => {
-      const requests = ranges.map(({ partition, next, to }) => ({ id: logIds.get(partition) ?? uncachedLogId, from: next, to }))
-      return requests.length === 0 ? Promise.resolve([]) : this.#cache.call('read', requests)
-    }
-    let unfinishedRanges = reading.ranges.filter(isUnfinished)
-    let pendingLookup = lookUp(unfinishedRanges)
-    while (unfinishedRanges.length > 0) {
-      const results = await orCancelled(pendingLookup, reading.signal)
-      // The ranges advance now, so that the next lookup can start. They count as done only after `onChunk` has handled their batches.
-      const cachedChunks = []
-      const stillCachedRanges: ReadRange[] = []
-      for (const [index, range] of unfinishedRanges.entries()) {
-        // `missingTo` is set if the cache lacks the offsets that follow the spans, up to that offset.
-        const { spans, missingTo } = results[index] as CacheResult
-        if (missingTo !== undefined) missingRanges.push(limitRange(range, missingTo))
-        if (spans.length > 0) {
-          const chunk = advance(range, spans)
-          cachedChunks.push({ range, chunk, done: range.next })
-        }
-        if (missingTo === undefined && isUnfinished(range)) stillCachedRanges.push(range)
-      }
-      unfinishedRanges = stillCachedRanges
+    let ranges = reading.ranges.filter(isUnfinished)
+    let pendingLookup = this.#lookUp(ranges, logIds)
+    while (ranges.length > 0) {
+      const step = applyLookup(ranges, await orCancelled(pendingLookup, reading.signal))
+      missingRanges.push(...step.missingRanges)
+      ranges = step.stillCachedRanges
       // The main process prepares the next batches while these are searched.
-      pendingLookup = lookUp(unfinishedRanges)
+      pendingLookup = this.#lookUp(ranges, logIds)
       pendingLookup.catch(() => undefined)
-      for (const { range, chunk, done } of cachedChunks) {
-        if (!(await reading.onChunk(chunk))) return undefined
-        range.done = done
+      for (const { range, chunk, endOffset } of step.cachedChunks) {
+        const continues = await reading.onChunk(chunk)
+        if (!continues) return { continues, missingRanges }
+        range.done = endOffset
       }
     }
-    return missingRanges
+    return { continues: true, missingRanges }
+  }
+
+  #lookUp(ranges: readonly ReadRange[], logIds: CachedReading['logIds']): Promise<CacheResult[]> {
+    const requests = ranges.map(({ partition, next, to }) => ({ id: logIds.get(partition) ?? uncachedLogId, from: next, to }))
+    return requests.length === 0 ? Promise.resolve([]) : this.#cache.call('read', requests)
   }
 
   /** Returns false if `onChunk` ended the reading. */
@@ -131,6 +128,28 @@ class CachedRanges {
     }
     return state.continues
   }
+}
+
+interface LookupStep {
+  readonly cachedChunks: { readonly range: ReadRange; readonly chunk: FetchedChunk; readonly endOffset: number }[]
+  readonly missingRanges: ReadRange[]
+  /** The ranges of which the cache may have more. */
+  readonly stillCachedRanges: ReadRange[]
+}
+
+/** Sorts the ranges by the cache's result for each. It advances their `next` offsets at once, so that the next lookup can start. */
+function applyLookup(ranges: readonly ReadRange[], results: readonly CacheResult[]): LookupStep {
+  const step: LookupStep = { cachedChunks: [], missingRanges: [], stillCachedRanges: [] }
+  for (const [index, range] of ranges.entries()) {
+    const { spans, missingTo } = results[index] as CacheResult
+    if (spans.length > 0) {
+      const chunk = advance(range, spans)
+      step.cachedChunks.push({ range, chunk, endOffset: range.next })
+    }
+    if (missingTo !== undefined) step.missingRanges.push(limitRange(range, missingTo))
+    else if (isUnfinished(range)) step.stillCachedRanges.push(range)
+  }
+  return step
 }
 
 /** Returns a view of the range that ends earlier, and shares its progress. */

@@ -1,7 +1,5 @@
 // Caches the record batches that searches have fetched, so that the next search of the same topic need not fetch them again.
-// - A "page" is a topic's page in the UI. It "holds" the topic's cache for as long as it is open.
-// - A "scan" is one search or statistics run. It takes a "lease" on the cache, through which it reads and writes.
-// - A "log" is the cache of one partition. Its entries are "spans": runs of adjacent batches.
+// A topic is cached only while its page is open in the UI. Each partition is cached as a log of spans: runs of adjacent batches.
 // Example: the spans 0–500 and 800–900 are cached → a read from 0 returns the first, and a read from 500 returns `missingTo: 800`.
 import type { TransactionOutcome } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { batchBaseOffset, batchHeaderBytes, batchLastOffset } from '../../../broker-core/kafka/records/batch-header.ts'
@@ -55,6 +53,7 @@ export interface CacheAccess {
   write(id: number, span: CachedBatchSpan): void
 }
 
+/** The cache as one search or statistics run uses it. Release it when that run ends. */
 export interface CacheLease {
   readonly access: CacheAccess
   release(): void
@@ -70,8 +69,9 @@ export interface CacheOwner {
 interface Entry {
   span: CachedBatchSpan
   readonly log: CachedLog
+  /** The span's last batch. */
   readonly newest: NonNullable<OpenedLog['newest']>
-  usedInRound: number
+  overflowCountAtLastUse: number
 }
 
 interface CachedLog extends LogVersion {
@@ -84,8 +84,7 @@ interface CachedTopic {
   readonly connection: string
   readonly byPartition: Map<number, CachedLog>
   readonly byId: Map<number, CachedLog>
-  /** The number of open pages that hold the topic. */
-  holders: number
+  openPageCount: number
   isEnabled: boolean
 }
 
@@ -95,8 +94,8 @@ const spanBytesMax = 262_144
 /** The limits of one call of `read`: for each partition, and in total. */
 const partitionReadBytesMax = 1_048_576
 const readBytesMax = 4_194_304
-/** How many rounds an unused batch is kept. A search and its statistics may both overflow the cache before either needs a batch again. */
-const protectedRounds = 3
+/** A search and its statistics may both overflow the cache before either needs a batch again. */
+const overflowsUntilEviction = 3
 
 const bytesPerOutcome = 8
 const spanOverheadBytes = 1_024
@@ -109,8 +108,8 @@ const estimateBytes = ({ bytes, outcomes }: CachedBatchSpan): number =>
  * Keeps the batches that the scans of open pages have fetched. It lives in the main process, so that workers can share it and can be
  * killed. `cached-ranges.ts` checks it against the broker.
  *
- * A full cache rejects new batches, because evicting the least recently used would drop exactly what the next scan needs first. Each scan
- * that overflows it ends a round, and only batches that went unused for several rounds are replaced.
+ * A full cache rejects new batches, because evicting the least recently used would drop exactly what the next scan needs first. A batch
+ * is replaced only after several scans have overflowed the cache without using it.
  */
 export class ScanCache {
   readonly #bytesMax: number
@@ -118,7 +117,8 @@ export class ScanCache {
   /** In order of their last use. */
   readonly #entries = new Set<Entry>()
   #bytes = 0
-  #round = 0
+  /** How many scans have ended that did not fit into the cache. It serves as the clock by which entries age. */
+  #overflowCount = 0
   #lastId = 0
 
   constructor(bytesMax = cacheBytesMax) {
@@ -133,12 +133,18 @@ export class ScanCache {
   hold(owner: CacheOwner): () => void {
     const key = toKey(owner)
     const { connection } = owner
-    const topic = this.#topics.get(key) ?? { connection, byPartition: new Map(), byId: new Map(), holders: 0, isEnabled: true }
+    const topic = this.#topics.get(key) ?? {
+      connection,
+      byPartition: new Map(),
+      byId: new Map(),
+      openPageCount: 0,
+      isEnabled: true,
+    }
     this.#topics.set(key, topic)
-    topic.holders += 1
+    topic.openPageCount += 1
     return () => {
-      topic.holders -= 1
-      if (topic.holders > 0) return
+      topic.openPageCount -= 1
+      if (topic.openPageCount > 0) return
       this.#topics.delete(key)
       this.#disable(topic)
     }
@@ -159,12 +165,12 @@ export class ScanCache {
     const topic = this.#topics.get(toKey(owner))
     if (topic?.isEnabled !== true) return undefined
     let hasOverflowed = false
-    let unusedEntries: Entry[] | undefined
+    let evictableEntries: Entry[] | undefined
     // Returns whether a new span fits, after evicting unused entries if necessary.
-    const admit = (bytes: number): boolean => {
+    const makeRoom = (bytes: number): boolean => {
       if (this.#bytes + bytes > this.#bytesMax) {
-        unusedEntries ??= this.#listUnused()
-        this.#evict(unusedEntries, bytes)
+        evictableEntries ??= this.#listEvictable()
+        this.#evict(evictableEntries, bytes)
       }
       const fits = this.#bytes + bytes <= this.#bytesMax
       hasOverflowed ||= !fits
@@ -177,10 +183,10 @@ export class ScanCache {
         discard: id => this.#discard(topic, topic.byId.get(id)),
         disable: () => this.#disable(topic),
         read: requests => this.#read(topic, requests),
-        write: (id, span) => this.#write(topic.byId.get(id), span, admit),
+        write: (id, span) => this.#write(topic.byId.get(id), span, makeRoom),
       },
       release: () => {
-        if (hasOverflowed) this.#round += 1
+        if (hasOverflowed) this.#overflowCount += 1
       },
     }
   }
@@ -220,14 +226,14 @@ export class ScanCache {
     })
   }
 
-  #write(log: CachedLog | undefined, fetchedSpan: CachedBatchSpan, admit: (bytes: number) => boolean): void {
+  #write(log: CachedLog | undefined, fetchedSpan: CachedBatchSpan, makeRoom: (bytes: number) => boolean): void {
     if (log === undefined) return
-    for (const { span, newestAt } of splitUncached(fetchedSpan, log.entries)) {
-      if (!admit(estimateBytes(span))) return
+    for (const { span, lastBatchAt } of splitUncached(fetchedSpan, log.entries)) {
+      if (!makeRoom(estimateBytes(span))) return
       // Copied, because a view would keep the whole message in memory.
       const bytes = new Uint8Array(span.bytes)
-      const newest = { header: bytes.slice(newestAt, newestAt + batchHeaderBytes), sizeBytes: bytes.length - newestAt }
-      const entry = { span: { ...span, bytes }, log, newest, usedInRound: this.#round }
+      const newest = { header: bytes.slice(lastBatchAt, lastBatchAt + batchHeaderBytes), sizeBytes: bytes.length - lastBatchAt }
+      const entry = { span: { ...span, bytes }, log, newest, overflowCountAtLastUse: this.#overflowCount }
       log.entries.splice(findEntry(log.entries, span.from), 0, entry)
       this.#bytes += estimateBytes(span)
       this.#markUsed(entry)
@@ -235,30 +241,32 @@ export class ScanCache {
   }
 
   #markUsed(entry: Entry): void {
-    entry.usedInRound = this.#round
+    entry.overflowCountAtLastUse = this.#overflowCount
     this.#entries.delete(entry)
     this.#entries.add(entry)
   }
 
-  #isUnused(entry: Entry): boolean {
-    return this.#entries.has(entry) && this.#round - entry.usedInRound >= protectedRounds
+  #isEvictable(entry: Entry): boolean {
+    return this.#entries.has(entry) && this.#overflowCount - entry.overflowCountAtLastUse >= overflowsUntilEviction
   }
 
   /**
-   * Lists the entries that may be evicted, as a stack. The top entry is from the oldest round and was used last in that round, so a
+   * Lists the entries that may be evicted, as a stack. Of the oldest entries, the one that was used last is on top, because a
    * repeated scan would need it last.
    */
-  #listUnused(): Entry[] {
-    return [...this.#entries].filter(entry => this.#isUnused(entry)).sort((a, b) => b.usedInRound - a.usedInRound)
+  #listEvictable(): Entry[] {
+    return [...this.#entries]
+      .filter(entry => this.#isEvictable(entry))
+      .sort((a, b) => b.overflowCountAtLastUse - a.overflowCountAtLastUse)
   }
 
   /** Pops entries off the stack and removes them, until the needed bytes fit. */
-  #evict(unusedEntries: Entry[], neededBytes: number): void {
+  #evict(evictableEntries: Entry[], neededBytes: number): void {
     while (this.#bytes + neededBytes > this.#bytesMax) {
-      const entry = unusedEntries.pop()
+      const entry = evictableEntries.pop()
       if (entry === undefined) return
       // The entry may have been used or removed since the list was made.
-      if (!this.#isUnused(entry)) continue
+      if (!this.#isEvictable(entry)) continue
       this.#remove(entry.log, { index: findEntry(entry.log.entries, entry.span.from), count: 1 })
     }
   }
@@ -311,11 +319,11 @@ interface SpanInProgress {
   readonly startAt: number
   readonly outcomes: TransactionOutcome[]
   to: number
-  newestAt: number
+  lastBatchAt: number
   endAt: number
 }
 
-/** Cuts the batches that are not cached yet into spans of a limited size. `newestAt` is the position of a span's last batch. */
+/** Cuts the batches that are not cached yet into spans of a limited size. */
 function splitUncached({ from, bytes, outcomes }: CachedBatchSpan, entries: readonly Entry[]) {
   const batchPositions = [...batchStarts(bytes)]
   const pieces: SpanInProgress[] = []
@@ -331,16 +339,16 @@ function splitUncached({ from, bytes, outcomes }: CachedBatchSpan, entries: read
     let piece = pieces.at(-1)
     // Start a new span after a batch that was skipped, or if the current span would become too large.
     if (piece?.endAt !== at || endAt - piece.startAt > spanBytesMax) {
-      piece = { from: batchFrom, to: nextOffset, startAt: at, newestAt: at, endAt, outcomes: [] }
+      piece = { from: batchFrom, to: nextOffset, startAt: at, lastBatchAt: at, endAt, outcomes: [] }
       pieces.push(piece)
     }
     piece.to = nextOffset
-    piece.newestAt = at
+    piece.lastBatchAt = at
     piece.endAt = endAt
     piece.outcomes.push(outcomes[index] as TransactionOutcome)
   }
   return pieces.map(piece => ({
     span: { from: piece.from, to: piece.to, bytes: bytes.subarray(piece.startAt, piece.endAt), outcomes: piece.outcomes },
-    newestAt: piece.newestAt - piece.startAt,
+    lastBatchAt: piece.lastBatchAt - piece.startAt,
   }))
 }

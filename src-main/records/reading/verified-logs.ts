@@ -1,5 +1,4 @@
 // Checks the scan cache against the broker before a scan uses it. The cache keeps one "log" of batches per partition, identified by an id.
-// `newest` is the header and size of the log's last cached batch.
 import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { type CancelSignal, orCancelled, throwIfCancelled } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -18,6 +17,7 @@ export type RemoteCache = Pick<RpcClient<CacheAccess>, 'call' | 'notify'>
 interface LogCheck extends LogVersion {
   readonly leaderId: number
   readonly id: number
+  /** The header and size of the log's last cached batch. */
   readonly newest: NonNullable<OpenedLog['newest']>
 }
 
@@ -39,8 +39,8 @@ export class VerifiedLogs {
   readonly #topic: string
   readonly #cache: RemoteCache
   readonly #policy: Promise<Policy>
-  /** The partitions that have been checked. An entry gets the id of its cached log only once that log may be used. */
-  readonly #checkedPartitions = new Map<number, { readonly leaderEpoch: number; id?: number }>()
+  /** The partitions whose check has begun. `verifiedLogId` stays undefined until the cached log may be used. */
+  readonly #checkedPartitions = new Map<number, { readonly leaderEpoch: number; readonly verifiedLogId: number | undefined }>()
 
   constructor(client: KafkaClient, topic: string, cache: RemoteCache) {
     this.#client = client
@@ -67,7 +67,7 @@ export class VerifiedLogs {
     if (uncheckedVersions.length > 0) await this.#checkLogs(uncheckedVersions, signal)
     return new Map(
       versions.flatMap(({ partition }) => {
-        const id = this.#checkedPartitions.get(partition)?.id
+        const id = this.#checkedPartitions.get(partition)?.verifiedLogId
         return id === undefined ? [] : [[partition, id] as const]
       }),
     )
@@ -80,7 +80,7 @@ export class VerifiedLogs {
       const { id, newest } = openedLogs[index] as OpenedLog
       const { partition, leaderEpoch } = version
       // An empty log has nothing to verify, and can be used right away.
-      this.#checkedPartitions.set(partition, newest === undefined ? { leaderEpoch, id } : { leaderEpoch })
+      this.#checkedPartitions.set(partition, { leaderEpoch, verifiedLogId: newest === undefined ? id : undefined })
       if (newest !== undefined) checks.push({ ...version, id, newest })
     }
     const byLeader = groupedBy(checks, it => it.leaderId)
@@ -128,7 +128,7 @@ export class VerifiedLogs {
     const isSameBatch = error === 'NONE' && Buffer.compare(newest.header, records.subarray(0, batchHeaderBytes)) === 0
     if (isSameBatch) {
       this.#cache.notify('trim', id, logStartOffset)
-      this.#checkedPartitions.set(partition, { leaderEpoch, id })
+      this.#checkedPartitions.set(partition, { leaderEpoch, verifiedLogId: id })
     } else {
       this.#cache.notify('discard', id)
       // The next reading starts an empty log.

@@ -1,6 +1,5 @@
 // Wraps a compiled search filter with the bookkeeping of a scan. It loads the schemas that records need, counts the records on which the
 // filter fails, and collects what is needed to explain the result, such as "No scanned record has the field stauts."
-// A "part" is a record's key or value. A "gap" is a note in the result that some records could not be searched.
 import { createGap, type Gap } from '../../contract/coverage.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
@@ -27,11 +26,12 @@ export class CountingFilter {
   /** A quick check of a record's raw bytes, which rules out most records that cannot match. */
   readonly screen: Screen | undefined
   /** Notices fields of the filter that no record has. */
-  readonly fields: FieldWatch
+  readonly fieldWatch: FieldWatch
   /** Measures how many records each term of a query matches. Undefined without a query. */
-  readonly queries: QueryWatch | undefined
+  readonly queryWatch: QueryWatch | undefined
   /** Reads the fields of a record. A caller that needs further fields adds them here, so that each record is parsed only once. */
   readonly reader: RecordFields
+  /** Which of key and value the caller decodes in each match. */
   readonly matchParts: readonly PayloadPart[]
   /** Whether a query contains a regular expression. */
   readonly hasRegex: boolean
@@ -42,16 +42,14 @@ export class CountingFilter {
   /** Resolves when the topic's usual formats have been loaded. */
   #loadingUsualFormats: Promise<unknown> | undefined
   readonly #filter: RecordFilter | undefined
+  /** Which of key and value the filter may have to decode. */
   readonly #filterParts: readonly PayloadPart[]
   readonly #schemas: MissingSchemas
   /** The failures that a missing schema doesn't explain. */
-  #failures = 0
-  #firstFailure: string | null = null
+  #filterFailureCount = 0
+  #firstFilterFailure: string | null = null
 
-  /**
-   * Without a filter, every record matches. `matchParts` are the parts that the caller decodes in each match. Throws BAD_INPUT for an
-   * invalid filter.
-   */
+  /** Without a filter, every record matches. Throws BAD_INPUT for an invalid filter. */
   constructor(
     filter: Filter | null,
     decoding: Decoding,
@@ -59,11 +57,11 @@ export class CountingFilter {
     watchedFields: readonly RecordField[] = [],
   ) {
     this.reader = new RecordFields(decoding)
-    this.fields = new FieldWatch(this.reader)
-    for (const field of watchedFields) this.fields.add(field)
+    this.fieldWatch = new FieldWatch(this.reader)
+    for (const field of watchedFields) this.fieldWatch.add(field)
     const queries = new QueryWatch()
-    this.#filter = filter === null ? undefined : compileFilter(filter, this.reader, { fields: this.fields, queries })
-    this.queries = queries.queries.length === 0 ? undefined : queries
+    this.#filter = filter === null ? undefined : compileFilter(filter, this.reader, { fields: this.fieldWatch, queries })
+    this.queryWatch = queries.queries.length === 0 ? undefined : queries
     const subfilters = filter?.kind === 'all' ? filter.filters : [filter]
     this.#isOnlyQuery = subfilters.length === 1
     this.hasRegex = subfilters.some(subfilter => subfilter?.kind === 'query' && hasRegex(parseQuery(subfilter.text).root))
@@ -77,7 +75,7 @@ export class CountingFilter {
 
   /** Whether every record matches, and none has to be observed. */
   get acceptsAll(): boolean {
-    return this.#filter === undefined && this.fields.isSettled
+    return this.#filter === undefined && this.fieldWatch.isSettled
   }
 
   /** Must be called for all records before `matches`. */
@@ -94,24 +92,29 @@ export class CountingFilter {
 
   matches(partition: number, record: LogRecord): boolean {
     try {
-      this.fields.observe(partition, record)
-      // A record that its raw bytes have ruled out may still arrive here, as a sample for the explanation.
-      const mayMatch = this.queries?.observe(partition, record) ?? true
-      if (!mayMatch) return false
+      this.fieldWatch.observe(partition, record)
+      const isOnlySample = this.queryWatch?.sampleIfReserved(partition, record) ?? false
+      if (isOnlySample) return false
+      this.queryWatch?.observeCandidate(partition, record)
       const isMatch = this.#filter?.matches(partition, record) ?? true
-      if (isMatch) this.queries?.noteMatch(partition, record)
+      if (isMatch) this.queryWatch?.noteMatch(partition, record)
       this.#schemas.check(record, isMatch ? this.matchParts : this.#filterParts)
       return isMatch
     } catch (error) {
       // The filter may still work on the next record.
-      const schemaProblem = this.#schemas.check(record, this.#filterParts)
-      this.undecodable += 1
-      this.firstProblem ??= schemaProblem ?? describeProblem(error)
-      if (schemaProblem !== undefined) return false
-      this.#failures += 1
-      this.#firstFailure ??= describeProblem(error)
+      this.#countFailure(record, error)
       return false
     }
+  }
+
+  #countFailure(record: LogRecord, error: unknown): void {
+    const schemaProblem = this.#schemas.check(record, this.#filterParts)
+    this.undecodable += 1
+    this.firstProblem ??= schemaProblem ?? describeProblem(error)
+    // Records without their schema are reported by `#schemas`, and must not be reported twice.
+    if (schemaProblem !== undefined) return
+    this.#filterFailureCount += 1
+    this.#firstFilterFailure ??= describeProblem(error)
   }
 
   /** Whether a match is missing the schema of one of `matchParts`. It is already counted in `gaps`. */
@@ -121,10 +124,14 @@ export class CountingFilter {
 
   /** Returns the part of a result that says how the query was understood. */
   explain(stage: ScanStage): Explained {
-    const fieldHints = this.fields.hints()
-    const sources = { watch: this.queries ?? new QueryWatch(), isOnlyQuery: this.#isOnlyQuery, fields: this.fields.known }
+    const fieldHints = this.fieldWatch.hints()
+    const sources = {
+      watch: this.queryWatch ?? new QueryWatch(),
+      isOnlyQuery: this.#isOnlyQuery,
+      fields: this.fieldWatch.sampledFields,
+    }
     const { terms, hints } = explainQueries({ ...sources, ...stage, fieldHints })
-    const hasOnlyHeaderFields = [...this.fields.known.keys()].every(name => name.startsWith('header.'))
+    const hasOnlyHeaderFields = [...this.fieldWatch.sampledFields.keys()].every(name => name.startsWith('header.'))
     const wereNoPayloadsDecoded = this.gaps().length > 0 && hasOnlyHeaderFields
     // Undecoded records lack every field and value, and `gaps` has the real reason.
     const relevantHints = wereNoPayloadsDecoded ? hints.filter(({ kind }) => kind !== 'missing' && kind !== 'term') : hints
@@ -132,9 +139,12 @@ export class CountingFilter {
     return { explanation, ...(fieldHints.length > 0 && { fieldHints }) }
   }
 
+  /** Lists the records that could not be searched, by reason. */
   gaps(): Gap[] {
     const failureGaps =
-      this.#failures === 0 ? [] : [createGap('filter-failed', { records: this.#failures, detail: this.#firstFailure })]
+      this.#filterFailureCount === 0
+        ? []
+        : [createGap('filter-failed', { records: this.#filterFailureCount, detail: this.#firstFilterFailure })]
     return [...this.#schemas.gaps(), ...failureGaps]
   }
 }

@@ -34,7 +34,7 @@ export class FieldWatch {
   /** The built-in fields in the query, such as `size`. The user may have meant a field of the value with the same name. */
   readonly #builtInNames = new Set<string>()
   /** The fields of the first records, each with the JSON of one value. That is empty for headers and long values. */
-  readonly known = new Map<string, string>()
+  readonly sampledFields = new Map<string, string>()
   /** One for each field. */
   readonly #ambiguities = new Map<string, FieldHint>()
   #sampledCount = 0
@@ -64,7 +64,7 @@ export class FieldWatch {
     })
   }
 
-  /** Fills `known` from the first records, even if no field is missing. */
+  /** Fills `sampledFields` from the first records, even if no field is missing. */
   collectNames(): void {
     this.#needsNames = true
   }
@@ -101,9 +101,9 @@ export class FieldWatch {
 
   hints(): FieldHint[] {
     if (this.#sampledCount === 0) return []
-    const knownFields = [...this.known.keys()]
+    const knownFields = [...this.sampledFields.keys()]
     const missingNames = new Set([...this.#missingFields].map(({ field }) => formatField(field)))
-    const shadowedNames = [...this.#builtInNames].filter(name => this.known.has(`value.${name}`))
+    const shadowedNames = [...this.#builtInNames].filter(name => this.sampledFields.has(`value.${name}`))
     return [
       ...[...missingNames].map(field => describeMissingField(field, findNearestField(field, knownFields))),
       ...shadowedNames.map(field => ({
@@ -119,7 +119,8 @@ export class FieldWatch {
   #sample(record: LogRecord): void {
     this.#sampledCount += 1
     const add = (field: RecordField, json: string) => {
-      if (this.known.size < knownFieldsMax) this.known.set(formatField(field), json.length > exampleCharsMax ? '' : json)
+      if (this.sampledFields.size < knownFieldsMax)
+        this.sampledFields.set(formatField(field), json.length > exampleCharsMax ? '' : json)
     }
     for (const { name } of record.headers) add({ root: 'header', name }, '')
     for (const root of ['value', 'key'] as const) {

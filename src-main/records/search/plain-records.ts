@@ -1,8 +1,6 @@
 // A search first looks for its text (the "needle") in the raw bytes of a record. If the bytes lack it, the record can be skipped, but
 // only if the record is "plain": decoding it cannot reveal the needle. This file decides that, for every record of a scan.
 // Examples, for the needle `42`: the text `{"id":7}` is plain. The bytes 00 00 00 2a are not, because they may be shown as the integer 42.
-// A part (key or value) in an "envelope" has a known Avro or Protobuf schema. It is scanned field by field instead, and `mayShow`
-// then says whether a decoded field could contain the needle.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { CorruptRecords, VarintReader } from '../../../broker-core/kafka/records/record-varint.ts'
 import { withoutEscapes } from '../../shared/text/text-search.ts'
@@ -11,8 +9,9 @@ import type { KnownEnvelope } from '../../formats/decoders/schemas/known-envelop
 import { createPlainTextTest } from '../../formats/decoders/text.ts'
 import { Needles } from '../../formats/fields/needles.ts'
 import { hasBytes } from '../../formats/json/json-bytes.ts'
+import type { PayloadPart } from '../reading/missing-schemas.ts'
 import type { Needle } from './needle-search.ts'
-import type { RecordFields } from './record-fields.ts'
+import type { PartFields, RecordFields } from './record-fields.ts'
 
 /** Whether the bytes of the batch in this range are plain. */
 type IsPlain = (from: number, to: number) => boolean
@@ -23,56 +22,87 @@ const mayOccurInBinary = /^[\da-f+-]*$|[^!-~]|\./i
 /** For testing whether the chosen decoder shows text as text. Five bytes are never taken for a number. */
 const sampleText = new TextEncoder().encode('plain')
 
+/** What is known about the key or the value before any record is read. */
+interface PartCheck {
+  readonly part: PayloadPart
+  /** Whether the search looks at the decoded form at all. */
+  readonly isSearched: boolean
+  /** False if the chosen decoder treats even text as binary. */
+  readonly mayBeText: boolean
+  readonly reader: PartFields
+  /** Identifies the needle to `reader`. */
+  readonly needleBit: number
+}
+
+/** For this bit, the reader always says that a decoded field may contain the needle. */
+const unregisteredNeedleBit = 0
+
+function preparePartCheck(part: PayloadPart, { bytes, decodedParts, isName }: Needle, fields: RecordFields): PartCheck {
+  const reader = fields[part]
+  const isSearched = decodedParts.includes(part)
+  const mayBeText = !fields.decoding.isBinary(part, sampleText)
+  const needleBit = isSearched && isName !== true ? reader.addNeedle(Buffer.from(bytes).toString()) : unregisteredNeedleBit
+  return { part, isSearched, mayBeText, reader, needleBit }
+}
+
 /** Prepares the check in three stages: for a needle, then for the cursor of a batch, and finally for the record at that cursor. */
-export function plainRecords(needle: Needle, fields: RecordFields): (cursor: RecordCursor) => () => boolean {
+export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (cursor: RecordCursor) => () => boolean {
   const { bytes, decodedParts, isName: isJsonName = false } = needle
   // If no part is decoded for the search, the needle is only compared with raw bytes, so every record is plain.
   if (decodedParts.length === 0) return () => () => true
   const { decoding } = fields
-  const checksKey = decodedParts.includes('key')
-  const checksValue = decodedParts.includes('value')
+  const key = preparePartCheck('key', needle, fields)
+  const value = preparePartCheck('value', needle, fields)
   // A header may name the schema of the key or value. Such a header is binary, so checking the headers detects those records too.
   const checksHeaders = decoding.needsSchemas || decodedParts.includes('header')
   const text = Buffer.from(bytes).toString('latin1')
   const occursOnlyInText = isJsonName || !mayOccurInBinary.test(text)
-  const mayBeNumber = !isJsonName && /^[\de.+-]*$/i.test(text)
-  const mayKeyBeText = !decoding.isBinary('key', sampleText)
-  const mayValueBeText = !decoding.isBinary('value', sampleText)
-  // Each needle has a bit by which `mayShow` identifies it. 0 means that it is not registered, and `mayShow` is then always true.
-  const keyBit = checksKey && !isJsonName ? fields.key.addNeedle(Buffer.from(bytes).toString()) : 0
-  const valueBit = checksValue && !isJsonName ? fields.value.addNeedle(Buffer.from(bytes).toString()) : 0
+  // The bytes of a number may be printable by chance. That matters only if the needle could be a part of that number.
+  const mayBeInNumber = !isJsonName && /^[\de.+-]*$/i.test(text)
+  const findNumberSizes = ({ part, isSearched }: PartCheck) => (isSearched && mayBeInNumber ? decoding.numberSizes(part) : 0)
   const listHarmlessHeaders = createHarmlessHeaderLookup(needle, decoding)
   return cursor => {
     const isPlain = createPlainTextTest(cursor.bytes)
     const isPlainInValue = occursOnlyInText ? createPlainJsonTest(cursor.bytes, isPlain, text) : isPlain
+    const isKeyPlain = createKeyTest(key, needle, findNumberSizes(key), isPlain)
+    const isValuePlain = createValueTest(value, findNumberSizes(value), isPlainInValue)
     const varints = new VarintReader(cursor.bytes, 0, cursor.bytes.length)
-    // The bytes of a number may be printable by chance.
-    const keyNumberSizes = checksKey && mayBeNumber ? decoding.numberSizes('key') : 0
-    const valueNumberSizes = checksValue && mayBeNumber ? decoding.numberSizes('value') : 0
-    // `readEnveloped` scans the fields of the part, and returns whether it could.
-    function isKeyPlain({ keyAt, keyLength }: RecordCursor): boolean {
-      if (fields.key.findEnvelope(cursor) !== undefined)
-        return fields.key.readEnveloped(cursor) && !fields.key.mayShow(keyBit) && needle.isKey?.(cursor.key()) !== true
-      if (!mayKeyBeText || isNumberSize(keyNumberSizes, keyLength)) return false
-      return keyLength === 0 || isPlain(keyAt, keyAt + keyLength)
-    }
-    function isValuePlain({ valueAt, valueLength }: RecordCursor): boolean {
-      if (fields.value.findEnvelope(cursor) !== undefined)
-        return fields.value.readEnveloped(cursor) && !fields.value.mayShow(valueBit)
-      if (!mayValueBeText || isNumberSize(valueNumberSizes, valueLength)) return false
-      return valueLength === 0 || isPlainInValue(valueAt, valueAt + valueLength)
-    }
-    // The headers of an envelope are binary, but their decoded form is known.
+    // The headers that name a schema are binary, but their decoded form is known.
     const isHarmlessHeader: IsHarmlessHeader = (nameAt, nameEnd, from, to) =>
       hasHeader(listHarmlessHeaders(fields.value.findEnvelope(cursor)), cursor.bytes, nameAt, nameEnd, from, to) ||
       hasHeader(listHarmlessHeaders(fields.key.findEnvelope(cursor)), cursor.bytes, nameAt, nameEnd, from, to)
     return () => {
-      if (checksKey && cursor.keyLength >= 0 && !isKeyPlain(cursor)) return false
-      if (checksValue && cursor.valueLength >= 0 && !isValuePlain(cursor)) return false
+      if (key.isSearched && cursor.keyLength >= 0 && !isKeyPlain(cursor)) return false
+      if (value.isSearched && cursor.valueLength >= 0 && !isValuePlain(cursor)) return false
       return !checksHeaders || cursor.headerCount === 0 || areHeadersPlain(cursor, varints, isPlain, isHarmlessHeader)
     }
   }
 }
+
+const createKeyTest =
+  (key: PartCheck, needle: Needle, numberSizes: number, isPlain: IsPlain) =>
+  (cursor: RecordCursor): boolean => {
+    if (hasKnownSchema(key, cursor)) return doFieldsLackNeedle(key, cursor) && needle.isKey?.(cursor.key()) !== true
+    const { keyAt, keyLength } = cursor
+    if (!key.mayBeText || isNumberSize(numberSizes, keyLength)) return false
+    return keyLength === 0 || isPlain(keyAt, keyAt + keyLength)
+  }
+
+const createValueTest =
+  (value: PartCheck, numberSizes: number, isPlain: IsPlain) =>
+  (cursor: RecordCursor): boolean => {
+    if (hasKnownSchema(value, cursor)) return doFieldsLackNeedle(value, cursor)
+    const { valueAt, valueLength } = cursor
+    if (!value.mayBeText || isNumberSize(numberSizes, valueLength)) return false
+    return valueLength === 0 || isPlain(valueAt, valueAt + valueLength)
+  }
+
+/** An envelope is the prefix or header that names an Avro or Protobuf schema. */
+const hasKnownSchema = ({ reader }: PartCheck, cursor: RecordCursor): boolean => reader.findEnvelope(cursor) !== undefined
+
+/** Scans a key or value field by field. False if that fails, or if a decoded field may contain the needle. */
+const doFieldsLackNeedle = ({ reader, needleBit }: PartCheck, cursor: RecordCursor): boolean =>
+  reader.readIfEnveloped(cursor) && !reader.mayContainWhenDecoded(needleBit)
 
 /** Whether a header is known not to show the needle once it is decoded. The arguments are the byte ranges of its name and its value. */
 type IsHarmlessHeader = (nameAt: number, nameEnd: number, from: number, to: number) => boolean

@@ -10,7 +10,7 @@ import type { PathStep } from '../../shared/fields/field-path.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
 import { afterScalar, afterSpace, backslash, colon, quote, readField } from '../../formats/json/json-bytes.ts'
 import { frequentSearch, type Needle, needleSearch, type Pieces } from './needle-search.ts'
-import { plainRecords } from './plain-records.ts'
+import { compilePlainRecordTest } from './plain-records.ts'
 import { listFlattenedPaths } from './record-field.ts'
 import type { RecordFields } from './record-fields.ts'
 
@@ -135,7 +135,7 @@ const combineChecks =
 
 function compileNeedleCheck(needle: Needle, fields: RecordFields): ScreenCheck {
   const createSearch = needleSearch(needle)
-  const createPlainTest = plainRecords(needle, fields)
+  const createPlainTest = compilePlainRecordTest(needle, fields)
   const { isInHeaders = false } = needle
   return (cursor, pieces) => {
     const search = createSearch(cursor.bytes, pieces)
@@ -156,7 +156,10 @@ const dot = '.'.charCodeAt(0)
 /** Jumps from one occurrence of the name to the next, so that nesting, order and duplicate names don't matter. */
 function compileMemberCheck(screen: MemberScreen, fields: RecordFields): ScreenCheck {
   const name = Buffer.from(screen.name)
-  const createPlainTest = plainRecords({ bytes: name, caseSensitive: true, decodedParts: [screen.part], isName: true }, fields)
+  const createPlainTest = compilePlainRecordTest(
+    { bytes: name, caseSensitive: true, decodedParts: [screen.part], isName: true },
+    fields,
+  )
   const createSearch = frequentSearch(name)
   const isKey = screen.part === 'key'
   const partFields = fields[screen.part]
@@ -175,7 +178,7 @@ function compileMemberCheck(screen: MemberScreen, fields: RecordFields): ScreenC
       const from = isKey ? cursor.keyAt : cursor.valueAt
       const length = isKey ? cursor.keyLength : cursor.valueLength
       if (length < 0) return false
-      if (partFields.findEnvelope(cursor) !== undefined) return !partFields.readEnveloped(cursor) || hasPassingValue()
+      if (partFields.findEnvelope(cursor) !== undefined) return !partFields.readIfEnveloped(cursor) || hasPassingValue()
       if (foundAt < from) foundAt = search(from)
       for (; foundAt < from + length; foundAt = search(foundAt + 1)) {
         // After a dot, it may be the last part of a flattened name such as "http.status".

@@ -1,7 +1,5 @@
-// Extracts fields from a record's key or value (a "part") straight from its bytes, without decoding the whole part.
-// Callers first register what they need: paths such as `customer.id`, each of which gets a "slot", and search texts ("needles"), each of
-// which gets a bit. A "walk" is a function, compiled for JSON or for one schema, that collects all of them in one pass over the bytes.
-// An "envelope" is a recognized prefix or header that names the part's Avro or Protobuf schema.
+// Extracts fields from a record's key or value straight from its bytes, without decoding all of it.
+// Callers first register the paths and search texts that they need. One walk over a record's bytes then collects all of them.
 // Example: `slot = value.addPath(['total'])`, and then for each record: `if (value.read(record)) value.getValues(slot)` → [12.5].
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { formatPath, type PathStep } from '../../shared/fields/field-path.ts'
@@ -48,23 +46,24 @@ const failingWalk: FieldWalk = () => false
 
 /** Reads keys or values straight from their bytes. Where it is not sure, the caller must use the plain decoder. */
 export class PartFields {
-  /** The envelope of the last record, if it is known. */
+  /** The prefix or header that names the Avro or Protobuf schema of the last record. Undefined if it has no known one. */
   envelope: KnownEnvelope | undefined
   readonly #part: PayloadPart
   readonly #decoding: Decoding
   readonly #shortcuts: PartShortcuts
   readonly #scan = new FieldScan()
   readonly #paths: (readonly PathStep[])[] = []
-  readonly #slots = new Map<string, number>()
-  readonly #walks = new Map<KnownEnvelope, FieldWalk>()
+  readonly #slotsByPath = new Map<string, number>()
+  readonly #walksByEnvelope = new Map<KnownEnvelope, FieldWalk>()
   #jsonWalk: FieldWalk | undefined
   /** The bits of the needles that could occur in a row that shows its value in hex. */
-  #hexNeedles = 0
-  /** The record that was read last, so that it is walked only once. For a cursor, `#start` identifies the record within its batch. */
+  #hexByteNeedleBits = 0
+  /** The record that was read last, so that it is walked only once. */
   #lastRecord: LogRecord | RecordCursor | undefined
-  #start = -1
-  /** Whether the walk of the last record succeeded. Undefined if it has not been tried. */
-  #isWalked: boolean | undefined
+  /** A cursor moves through its batch, so its byte position is needed to identify the record. */
+  #lastRecordStart = -1
+  /** Undefined until the last record has been walked. */
+  #hasWalkSucceeded: boolean | undefined
 
   constructor(part: PayloadPart, decoding: Decoding) {
     this.#part = part
@@ -75,24 +74,24 @@ export class PartFields {
   /** Returns the slot for `getValues`. */
   addPath(steps: readonly PathStep[]): number {
     const name = formatPath(steps)
-    if (!this.#slots.has(name)) {
-      this.#slots.set(name, this.#paths.length)
+    if (!this.#slotsByPath.has(name)) {
+      this.#slotsByPath.set(name, this.#paths.length)
       this.#paths.push(steps)
       this.#scan.values.push([])
       this.#discardCompiledWalks()
     }
-    return this.#slots.get(name) as number
+    return this.#slotsByPath.get(name) as number
   }
 
-  /** Adds a search text (a needle), and returns its bit for `mayShow`. The text must not depend on JSON formatting. */
+  /** Adds a search text, and returns its bit for `mayContainWhenDecoded`. The text must not depend on JSON formatting. */
   addNeedle(text: string): number {
     const bit = this.#scan.needles.add(text)
-    this.#hexNeedles = this.#scan.needles.select(hexByte)
+    this.#hexByteNeedleBits = this.#scan.needles.select(hexByte)
     this.#discardCompiledWalks()
     return bit
   }
 
-  /** Returns true if the record's part is valid, and `getValues` and `mayShow` describe it. */
+  /** Returns true if the record's part is valid, and `getValues` and `mayContainWhenDecoded` describe it. */
   read(record: LogRecord): boolean {
     if (record instanceof CursorRecord) return this.#readAt(record.cursor)
     if (record !== this.#lastRecord) {
@@ -100,31 +99,31 @@ export class PartFields {
       this.#lastRecord = record
       this.envelope = bytes === null ? undefined : this.#shortcuts.findEnvelope(bytes, record.headers)
       const isReadable = bytes !== null && (this.envelope !== undefined || this.#isTextWithPaths(bytes, record))
-      this.#isWalked = isReadable && this.#walk(bytes, 0, bytes.length)
+      this.#hasWalkSucceeded = isReadable && this.#walk(bytes, 0, bytes.length)
     }
-    return this.#isWalked === true
+    return this.#hasWalkSucceeded === true
   }
 
   /** Like `read`, but false unless the part is in a known envelope. */
-  readEnveloped(cursor: RecordCursor): boolean {
+  readIfEnveloped(cursor: RecordCursor): boolean {
     return this.findEnvelope(cursor) !== undefined && this.#readAt(cursor)
   }
 
   /** Makes the record at the cursor the current one, and returns the envelope of its part. */
   findEnvelope(cursor: RecordCursor): KnownEnvelope | undefined {
-    if (cursor === this.#lastRecord && cursor.start === this.#start) return this.envelope
+    if (cursor === this.#lastRecord && cursor.start === this.#lastRecordStart) return this.envelope
     const isKey = this.#part === 'key'
     const from = isKey ? cursor.keyAt : cursor.valueAt
     this.#lastRecord = cursor
-    this.#start = cursor.start
-    this.#isWalked = undefined
+    this.#lastRecordStart = cursor.start
+    this.#hasWalkSucceeded = undefined
     const length = isKey ? cursor.keyLength : cursor.valueLength
     this.envelope = this.#shortcuts.findEnvelopeInBatch(cursor, from, from + length)
     return this.envelope
   }
 
-  /** Whether the part of the record at the cursor can be decoded without loading a schema first. If so, it may be read as a CursorRecord. */
-  isPrepared(cursor: RecordCursor): boolean {
+  /** Whether the key or value at the cursor can be decoded without loading a schema first. */
+  canDecodeInPlace(cursor: RecordCursor): boolean {
     const isKey = this.#part === 'key'
     const from = isKey ? cursor.keyAt : cursor.valueAt
     const length = isKey ? cursor.keyLength : cursor.valueLength
@@ -144,16 +143,18 @@ export class PartFields {
   }
 
   /** False if no decoded form of the part contains the needle, unless its bytes do. */
-  mayShow(needleBit: number): boolean {
-    const { foundNeedles, from, to } = this.#scan
+  mayContainWhenDecoded(needleBit: number): boolean {
     if (needleBit === unusableNeedle || this.envelope === undefined) return true
-    const isInField = (foundNeedles & needleBit) !== 0
-    if (isInField) return true
-    // No field has the needle, but the record list may show a large part in another form.
-    const sizeBytes = to - from
-    if (sizeBytes <= detectedRowBytesMax) return false
-    const mayBeInHexDump = sizeBytes > decodedRowBytesMax && (this.#hexNeedles & needleBit) !== 0
-    return this.envelope.isInHeaders || mayBeInHexDump
+    const isInField = (this.#scan.foundNeedles & needleBit) !== 0
+    return isInField || this.#mayBeInUndecodedRow(needleBit, this.envelope)
+  }
+
+  /** The record list may show a large key or value as text or in hex, in which a needle can occur although no field has it. */
+  #mayBeInUndecodedRow(needleBit: number, envelope: KnownEnvelope): boolean {
+    const sizeBytes = this.#scan.to - this.#scan.from
+    const mayBeShownAsText = sizeBytes > detectedRowBytesMax && envelope.isInHeaders
+    const mayBeInHexDump = sizeBytes > decodedRowBytesMax && (this.#hexByteNeedleBits & needleBit) !== 0
+    return mayBeShownAsText || mayBeInHexDump
   }
 
   #isTextWithPaths(bytes: Uint8Array, record: LogRecord): boolean {
@@ -163,12 +164,12 @@ export class PartFields {
   /** Walks the record at the cursor, unless that has been tried already. */
   #readAt(cursor: RecordCursor): boolean {
     this.findEnvelope(cursor)
-    if (this.#isWalked !== undefined) return this.#isWalked
+    if (this.#hasWalkSucceeded !== undefined) return this.#hasWalkSucceeded
     const isKey = this.#part === 'key'
     const from = isKey ? cursor.keyAt : cursor.valueAt
     const length = isKey ? cursor.keyLength : cursor.valueLength
-    this.#isWalked = length > 0 && this.#walk(cursor.bytes, from, from + length)
-    return this.#isWalked
+    this.#hasWalkSucceeded = length > 0 && this.#walk(cursor.bytes, from, from + length)
+    return this.#hasWalkSucceeded
   }
 
   #walk(bytes: Uint8Array, from: number, to: number): boolean {
@@ -181,15 +182,15 @@ export class PartFields {
     }
     if (to - from > walkedBytesMax) return false
     try {
-      let walk = this.#walks.get(envelope)
+      let walk = this.#walksByEnvelope.get(envelope)
       if (walk === undefined) {
         walk = this.#compile(envelope.layout)
-        this.#walks.set(envelope, walk)
+        this.#walksByEnvelope.set(envelope, walk)
       }
       return walk(scan, from + envelope.layout.start)
     } catch {
       // A schema can be too deep to compile. The plain decoder reports what is wrong with it.
-      this.#walks.set(envelope, failingWalk)
+      this.#walksByEnvelope.set(envelope, failingWalk)
       return false
     }
   }
@@ -203,7 +204,7 @@ export class PartFields {
   }
 
   #discardCompiledWalks(): void {
-    this.#walks.clear()
+    this.#walksByEnvelope.clear()
     this.#jsonWalk = undefined
     this.#lastRecord = undefined
   }

@@ -1,7 +1,7 @@
 // Runs a filter over fetched batches. For speed, each record takes the cheapest of three paths:
-// - It is ruled out by the filter's "screen", a quick check of its raw bytes.
-// - It is "visited": if every record matches, the listener reads it in place, through the batch's cursor.
-// - It is "materialized" as a `LogRecord` object, and passed to the real filter. Such records are processed in groups.
+// - If every record matches, the listener reads it in place, through the batch's cursor.
+// - It is ruled out by the filter's screen, a quick check of its raw bytes.
+// - It is materialized as a `LogRecord` object, and passed to the real filter. Such records are processed in groups.
 // Some records are materialized although they cannot match, as a sample for the hints about formats, fields and query terms.
 import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
@@ -50,6 +50,12 @@ export interface SearchListener {
   flush?(): Promise<boolean> | boolean
 }
 
+/** The group of records that is being read from a batch. */
+interface RecordGroup {
+  /** Whether it has materialized records that the listener has not received yet. */
+  hasPendingRecords: boolean
+}
+
 /** Finds and counts the matching records in fetched chunks. Search, export, browse, copy and slice share it, so they always agree. */
 export class RecordSearch {
   /** The number of records in the range, excluding control records and damaged ones. */
@@ -63,24 +69,24 @@ export class RecordSearch {
   readonly #wideScreenCheck: ScreenCheck | undefined
   readonly #runWithTimeout: RunWithTimeout
   readonly #pause: EventLoopPause
-  #materializedCount = 0
+  /** The number of records that have passed or bypassed the screen. */
+  #candidateCount = 0
 
   constructor(options: SearchOptions) {
     this.#options = options
     this.#pause = newEventLoopPause(options.clock)
     this.filter = options.filter
-    const { screen, fields, hasRegex, reader } = options.filter
+    const { screen, fieldWatch, hasRegex, reader } = options.filter
     this.#runWithTimeout = hasRegex ? createRegexTimeout(options.regexTimeoutMs) : work => work()
     this.#screenCheck = compileScreen(screen, reader)
-    this.#wideScreenCheck = compileScreen(fields.widen(screen), reader)
+    this.#wideScreenCheck = compileScreen(fieldWatch.widen(screen), reader)
   }
 
   /** Returns false if `flush` has ended the search. */
   async read(chunk: FetchedChunk, listener: SearchListener): Promise<boolean> {
     // Yield between chunks, so that this process can respond to liveness pings.
     await this.#pause.take()
-    // Shared with the selector, which clears `isEmpty` when it materializes a record.
-    const group = { isEmpty: true }
+    const group: RecordGroup = { hasPendingRecords: false }
     const select = this.#createSelector(chunk, listener, group)
     const batches = chunk.batches.filter(batch => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset) < chunk.to)
     const decompressor = new DecompressAhead(batches, this.#options.compression)
@@ -92,7 +98,7 @@ export class RecordSearch {
       if (!isDamaged(batch)) listener.passed?.(batch)
       for (const records of recordsOfBatch(batch, { compression, from: chunk.from, select })) {
         await this.#matchAll(chunk.partition, records, listener)
-        group.isEmpty = true
+        group.hasPendingRecords = false
         const continues = await listener.flush?.()
         if (continues === false) return false
       }
@@ -122,64 +128,65 @@ export class RecordSearch {
     return batchIsControl(batch.bytes, 0) || (this.#options.range.isolation === 'read-committed' && batch.outcome === 'aborted')
   }
 
-  /**
-   * Creates the predicate that chooses each record's path, and returns true if the record is to be materialized. While `group` holds
-   * materialized records, no record is visited, so that the listener gets all of them in order.
-   */
+  /** Creates a function that is called once per batch. Its result is called for each record, and returns true to materialize it. */
   #createSelector(
     { partition, to }: FetchedChunk,
     { visit }: SearchListener,
-    group: { isEmpty: boolean },
+    group: RecordGroup,
   ): NonNullable<BatchReadOptions['select']> {
     const { fromMs, untilMs } = timeBoundsOf(this.#options.range)
     const { filter } = this
-    // Samples records for the explanation of the query. To `claim` a record is to add it to that sample.
-    const querySampler = this.#options.sampledRecords === 0 ? undefined : filter.queries
-    // A record can only be visited if the schemas of its key and value, as far as they are needed, have been loaded.
-    const partReaders = [...new Set(filter.matchParts)].map(part => filter.reader[part])
-    const isPrepared = (cursor: RecordCursor) => {
-      for (const partReader of partReaders) if (!partReader.isPrepared(cursor)) return false
-      return true
-    }
-    // The outer function is called once per batch, and the inner one for each record.
+    const canDecodeInPlace = createInPlaceTest(filter)
     return (cursor, batch) => {
-      const screenCheck = filter.fields.isSettled ? this.#screenCheck : this.#wideScreenCheck
-      // Each batch starts with an empty cache of its bytes as text.
-      const mayMatch = screenCheck?.(cursor, [])
-      const canVisit = visit !== undefined && filter.acceptsAll && !this.#isSampling && isWellFormed(cursor)
+      const mayMatch = this.#prepareScreen(cursor)
+      const canVisit = visit !== undefined && filter.acceptsAll && !this.#isSamplingFormats && isWellFormed(cursor)
       const cursorRecord = canVisit ? new CursorRecord(cursor, batch) : undefined
       return (offset, timestampMs) => {
         if (offset >= to || timestampMs < fromMs || timestampMs >= untilMs) return false
-        if (cursorRecord !== undefined && group.isEmpty && isPrepared(cursor)) {
+        // A record that is read in place would reach the listener before the pending ones.
+        if (cursorRecord !== undefined && !group.hasPendingRecords && canDecodeInPlace(cursor)) {
           cursorRecord.offset = offset
           cursorRecord.timestampMs = timestampMs
           visit?.(cursorRecord)
-        } else if (mayMatch === undefined || this.#belongsToSample(cursor) || mayMatch(partition, offset, timestampMs)) {
-          group.isEmpty = false
-          this.#materializedCount += 1
-          return true
-        } else if (querySampler?.isClaimDue() === true && cursor.valueLength <= sampledBytesMax) {
-          // The record cannot match, but the explanation of the query samples it.
-          querySampler.claim(partition, offset, cursor.valueLength)
-          group.isEmpty = false
-          return true
+          this.scanned += 1
+          return false
         }
-        // The record was visited or ruled out. Materialized records are counted when they reach the filter.
-        this.scanned += 1
-        return false
+        const isCandidate = mayMatch === undefined || this.#isInFormatSample(cursor) || mayMatch(partition, offset, timestampMs)
+        if (isCandidate) this.#candidateCount += 1
+        const isMaterialized = isCandidate || this.#reserveForExplanation(partition, offset, cursor)
+        // A materialized record is counted later, when it reaches the filter.
+        if (isMaterialized) group.hasPendingRecords = true
+        else this.scanned += 1
+        return isMaterialized
       }
     }
   }
 
+  /** Returns the screen for the records of one batch, or undefined if none can be ruled out. */
+  #prepareScreen(cursor: RecordCursor): ReturnType<ScreenCheck> | undefined {
+    const screenCheck = this.filter.fieldWatch.isSettled ? this.#screenCheck : this.#wideScreenCheck
+    // Each batch starts with an empty cache of its bytes as text.
+    return screenCheck?.(cursor, [])
+  }
+
+  /** Offers a record that cannot match to the sample from which the query is explained. Returns true if the sample takes it. */
+  #reserveForExplanation(partition: number, offset: number, { valueLength }: RecordCursor): boolean {
+    const { queryWatch } = this.filter
+    if (queryWatch === undefined || this.#options.sampledRecords === 0) return false
+    if (!queryWatch.isRuledOutSampleDue() || valueLength > sampledBytesMax) return false
+    queryWatch.reserveRuledOut(partition, offset, valueLength)
+    return true
+  }
+
   /** The hints about formats and fields come from the first records. */
-  get #isSampling(): boolean {
-    return this.#materializedCount < (this.#options.sampledRecords ?? sampledRecordsMax)
+  get #isSamplingFormats(): boolean {
+    return this.#candidateCount < (this.#options.sampledRecords ?? sampledRecordsMax)
   }
 
   /** Whether a record with a known schema bypasses the screen, as part of the first sample. */
-  #belongsToSample(cursor: RecordCursor): boolean {
+  #isInFormatSample(cursor: RecordCursor): boolean {
     const { key, value } = this.filter.reader
-    if (!this.#isSampling || cursor.valueLength > sampledBytesMax) return false
+    if (!this.#isSamplingFormats || cursor.valueLength > sampledBytesMax) return false
     return (value.findEnvelope(cursor) ?? key.findEnvelope(cursor)) !== undefined
   }
 
@@ -208,6 +215,15 @@ export class RecordSearch {
   #matches(partition: number, record: LogRecord): boolean {
     this.scanned += 1
     return this.filter.matches(partition, record)
+  }
+}
+
+/** A record can be read in place only if the schemas of its key and value, as far as the caller needs them, have been loaded. */
+function createInPlaceTest({ matchParts, reader }: CountingFilter): (cursor: RecordCursor) => boolean {
+  const partReaders = [...new Set(matchParts)].map(part => reader[part])
+  return cursor => {
+    for (const partReader of partReaders) if (!partReader.canDecodeInPlace(cursor)) return false
+    return true
   }
 }
 

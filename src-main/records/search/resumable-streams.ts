@@ -126,22 +126,22 @@ interface ResumableTail {
   take(item: TailItem): TailItem | undefined
 }
 
+/** What a tail has reported so far. */
+interface TailTotals {
+  readonly seenCount: number
+  /** The reasons why some records are not shown. */
+  readonly gaps: readonly Gap[]
+  readonly hints: ExplainedPart
+}
+
 export function createResumableTail(start: Cut | null = null): ResumableTail {
   let resumeOffsets = start
   let knownPartitionCount = 0
-  /** The records that earlier workers have seen. */
-  let seenBefore = 0
-  let seenTotal = 0
-  let coverage = fullCoverage
-  let earlierGaps: readonly Gap[] = []
-  let hints: ExplainedPart = { scanned: 0, explanation: noExplanation }
-  let earlierHints = hints
+  let allWorkers: TailTotals = { seenCount: 0, gaps: fullCoverage.gaps, hints: { scanned: 0, explanation: noExplanation } }
+  let earlierWorkers = allWorkers
   return {
     from() {
-      seenBefore = seenTotal
-      earlierHints = hints
-      // The new worker finds out by itself which partitions are unreadable or held back now.
-      earlierGaps = coverage.gaps.filter(gap => !isFailedRead(gap) && gap.reason !== 'open-transaction')
+      earlierWorkers = { ...allWorkers, gaps: allWorkers.gaps.filter(outlastsWorker) }
       return resumeOffsets
     },
     take(item) {
@@ -154,13 +154,20 @@ export function createResumableTail(start: Cut | null = null): ResumableTail {
         return item
       }
       resumeOffsets = item.next
-      seenTotal = seenBefore + item.seenTotal
-      coverage = toCoverage(earlierGaps, item.coverage.gaps)
-      // Merging explanations needs to know whether a worker has read any record. A tail counts only its matches, but a hint proves that too.
-      const scanned = item.seenTotal + item.explanation.hints.length
-      const mergedExplanation = mergeExplanations(earlierHints, { ...item, scanned })
-      hints = { scanned: earlierHints.scanned + scanned, ...mergedExplanation }
+      const seenTotal = earlierWorkers.seenCount + item.seenTotal
+      const coverage = toCoverage(earlierWorkers.gaps, item.coverage.gaps)
+      const scanned = countKnownScanned(item)
+      const mergedExplanation = mergeExplanations(earlierWorkers.hints, { ...item, scanned })
+      const hints = { scanned: earlierWorkers.hints.scanned + scanned, ...mergedExplanation }
+      allWorkers = { seenCount: seenTotal, gaps: coverage.gaps, hints }
       return { ...item, seenTotal, coverage, ...mergedExplanation }
     },
   }
 }
+
+/** A new worker finds out by itself which partitions are unreadable or held back now. */
+const outlastsWorker = (gap: Gap): boolean => !isFailedRead(gap) && gap.reason !== 'open-transaction'
+
+/** Merging explanations needs to know whether a worker has read any record. A tail counts only its matches, but a hint proves that too. */
+const countKnownScanned = ({ seenTotal, explanation }: Extract<TailItem, { kind: 'rows' }>): number =>
+  seenTotal + explanation.hints.length

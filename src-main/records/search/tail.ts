@@ -1,6 +1,5 @@
 // A "tail" is the live view of a topic: it follows the end of every partition, and streams the new records that match a filter.
 // `followTopic` fetches in the background and adds the matches to a shared state. Every 100 ms, `tail` takes them out and yields one item.
-// A `Cut` is a list with one offset per partition. A "gap" is a note that some records are not shown, and "coverage" is the list of gaps.
 // Example: 5,000 records arrive within one interval, and the limit is 100 → an item with 100 rows, `seen: 5000` and a gap for the others.
 import { setMaxListeners } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
@@ -9,10 +8,10 @@ import { replacementOf } from '../../../broker-core/client/connections/cluster-g
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TailBatches } from '../../../broker-core/client/reading/topic-tail.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import { createGap, formatPartitions, type Gap, listGaps } from '../../contract/coverage.ts'
+import { type Coverage, createGap, formatPartitions, type Gap, listGaps } from '../../contract/coverage.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { Cut, RecordRow } from '../../contract/views/records.ts'
-import type { TailItem } from '../../contract/views/search.ts'
+import type { Explained, TailItem } from '../../contract/views/search.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { endOf, type LogRecord } from '../../formats/log-record.ts'
 import { recordRow } from '../messages/record-row.ts'
@@ -33,7 +32,7 @@ export interface TailContext {
   readonly request: TailRequest
   readonly signal: AbortSignal
   readonly decoding: Decoding
-  /** The offsets at which an earlier tail stopped, or null to start with new records. */
+  /** For each partition, the offset at which an earlier tail stopped, or null to start with new records. */
   readonly from?: Cut | null
 }
 
@@ -42,40 +41,18 @@ export interface TailContext {
  * the offsets of two items. Only the rows of the next item are kept in memory.
  */
 export async function* tail(context: TailContext): AsyncGenerator<TailItem, void> {
-  const { client, request, signal, decoding, from = null } = context
+  const { client, request, signal, decoding } = context
   const search = createSearch({ ...request, start: { kind: 'oldest' }, untilMs: null }, context, keyAndValue)
   const columns = rowColumns(request, decoding)
   const reader = new TopicReader(client, request)
-  const start = await reader.resolveStart({ partitions: request.partitions, start: { kind: 'newest' }, signal })
-  const partitions = start.partitions.map(it => it.partition)
-  // A partition whose end offset could not be listed is still followed, so that failure is no lasting gap.
-  for (const partition of partitions) reader.ignoreFailedLookup(partition)
-  // Partitions that were added since the earlier tail stopped are read from their beginning.
-  const startOffsets = from === null ? start.anchor : partitions.map((_, index) => from[index] ?? 0)
-  // These partitions have no known end offset yet, so they start wherever their log ends when the leader responds.
-  const latePartitions = from === null ? [...start.unreadable.keys()] : []
-  // `followTopic` removes a partition from this set when its leader first responds.
+  const { partitions, startOffsets, latePartitions } = await resolveTailStart(reader, context)
   const unstartedPartitions = new Set(latePartitions)
   yield { kind: 'ready', partitions, from: startOffsets }
-  let previous: Pick<TailSnapshot, 'partitions' | 'next'> = { partitions, next: startOffsets }
+  let previous: TailPosition = { partitions, next: startOffsets }
   const rowsPerItemMax = Math.max(1, Math.ceil((request.rowsPerSecondMax * sendIntervalMs) / 1_000))
   const state = newTailState(partitions, startOffsets, rowsPerItemMax)
-  const stop = new AbortController()
-  const tailSignal = AbortSignal.any([signal, stop.signal])
-  // Every request adds a listener. This disables Node's warning about a leak.
-  setMaxListeners(0, tailSignal)
-  const fatalErrors: unknown[] = []
-  followTopic({
-    reader,
-    search,
-    state,
-    unstarted: unstartedPartitions,
-    newPartitions: request.partitions === null,
-    signal: tailSignal,
-  }).catch((error: unknown) => {
-    fatalErrors.push(error)
-    state.failed(error)
-  })
+  const newPartitions = request.partitions === null
+  const follower = followInBackground({ reader, search, state, unstarted: unstartedPartitions, newPartitions, signal })
   // More records can always arrive.
   const isDone = false
   let notShownCount = 0
@@ -83,42 +60,63 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
   try {
     while (!signal.aborted) {
       await state.changed(signal)
-      if (fatalErrors.length > 0) throw fatalErrors[0]
+      follower.throwIfFailed()
       const failure = state.takeFailure()
       if (failure !== undefined) yield failure
       const snapshot = state.take()
-      if (snapshot.partitions.length > previous.partitions.length)
-        yield {
-          kind: 'ready',
-          partitions: snapshot.partitions,
-          from: snapshot.partitions.map((_, index) => previous.next[index] ?? 0),
-        }
+      if (snapshot.partitions.length > previous.partitions.length) yield announceNewPartitions(snapshot, previous)
       previous = snapshot
-      // `settled` are earlier records whose transaction has ended since.
-      const { shown: shownRecords, settled, seen, seenTotal, next, heldBytes } = snapshot
+      const { shown: shownRecords, settled: endedTransactionRecords, seen, seenTotal, next, heldBytes } = snapshot
       notShownCount += seen - shownRecords.length
       const startedLate = latePartitions.filter(partition => !unstartedPartitions.has(partition))
       const coverage = reader.coverage(search.gaps(), describeLimits(notShownCount, startedLate))
       const hints = search.explain(isDone)
-      // Even without new rows, an item is sent if a gap or a hint has changed.
-      const notices = [
-        ...listGaps(coverage),
-        ...listHintMessages(hints.explanation),
-        ...hints.explanation.terms.map(formatTermShare),
-      ].join()
-      if (seen > 0 || settled.length > 0 || notices !== sentNotices) {
+      const notices = formatNotices(coverage, hints)
+      const hasNews = seen > 0 || endedTransactionRecords.length > 0 || notices !== sentNotices
+      if (hasNews) {
         sentNotices = notices
         if (shownRecords.length > 0) await decoding.loadUsualFormats()
         const rows = shownRecords.map(({ partition, record }) => recordRow(partition, record, decoding, columns)).sort(byTime)
-        yield { kind: 'rows', rows, seen, seenTotal, next, heldBytes, settled, coverage, ...hints }
+        yield { kind: 'rows', rows, seen, seenTotal, next, heldBytes, settled: endedTransactionRecords, coverage, ...hints }
       }
       await setTimeout(sendIntervalMs)
     }
   } finally {
-    stop.abort()
+    follower.stop()
     client.closeConnections(state.connectionName)
   }
 }
+
+interface TailStart {
+  readonly partitions: number[]
+  readonly startOffsets: Cut
+  /** These have no known end offset yet, so they start wherever their log ends when the leader responds. */
+  readonly latePartitions: readonly number[]
+}
+
+async function resolveTailStart(reader: TopicReader, { request, signal, from = null }: TailContext): Promise<TailStart> {
+  const start = await reader.resolveStart({ partitions: request.partitions, start: { kind: 'newest' }, signal })
+  const partitions = start.partitions.map(it => it.partition)
+  // A partition whose end offset could not be listed is still followed, so the result must not report that failure.
+  for (const partition of partitions) reader.ignoreFailedLookup(partition)
+  if (from === null) return { partitions, startOffsets: start.anchor, latePartitions: [...start.unreadable.keys()] }
+  // Partitions that were added since the earlier tail stopped are read from their beginning.
+  return { partitions, startOffsets: partitions.map((_, index) => from[index] ?? 0), latePartitions: [] }
+}
+
+/** The partitions that are followed, and the next offset of each. */
+type TailPosition = Pick<TailSnapshot, 'partitions' | 'next'>
+
+/** The new partitions start at offset 0, and the others continue where they were. */
+const announceNewPartitions = ({ partitions }: TailPosition, previous: TailPosition): TailItem => ({
+  kind: 'ready',
+  partitions,
+  from: partitions.map((_, index) => previous.next[index] ?? 0),
+})
+
+/** Joins the warnings and hints that the user sees into one text, to detect when any of them changes. */
+const formatNotices = (coverage: Coverage, { explanation }: Explained): string =>
+  [...listGaps(coverage), ...listHintMessages(explanation), ...explanation.terms.map(formatTermShare)].join()
 
 const byTime = (a: RecordRow, b: RecordRow): number =>
   a.timestampMs - b.timestampMs || a.partition - b.partition || a.offset - b.offset
@@ -144,6 +142,31 @@ interface FollowContext {
   /** Whether to follow partitions that are added to the topic later. */
   readonly newPartitions: boolean
   readonly signal: AbortSignal
+}
+
+interface Follower {
+  /** Throws the error that has ended `followTopic`, if any. */
+  throwIfFailed(): void
+  stop(): void
+}
+
+function followInBackground(context: FollowContext): Follower {
+  const controller = new AbortController()
+  const signal = AbortSignal.any([context.signal, controller.signal])
+  // Every request adds a listener. This disables Node's warning about a leak.
+  setMaxListeners(0, signal)
+  let fatalFailure: { readonly error: unknown } | undefined
+  followTopic({ ...context, signal }).catch((error: unknown) => {
+    fatalFailure = { error }
+    // This wakes up the loop that waits for the state to change.
+    context.state.failed(error)
+  })
+  return {
+    throwIfFailed() {
+      if (fatalFailure !== undefined) throw fatalFailure.error
+    },
+    stop: () => controller.abort(),
+  }
 }
 
 /**

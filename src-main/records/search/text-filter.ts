@@ -167,8 +167,8 @@ function createAbsenceTest(needle: Needle | undefined, fields: RecordFields): Ab
   const rawSearch = new Needles()
   rawSearch.add(text)
   const isAbsentFromRaw = (raw: string) => rawSearch.findIn(raw) === 0
-  // The field reader scans the part's bytes. `mayShow` then says whether a decoded field could contain the needle with this bit.
-  return (part, record, raw) => fields[part].read(record) && !fields[part].mayShow(needleBits[part]) && isAbsentFromRaw(raw)
+  return (part, record, raw) =>
+    fields[part].read(record) && !fields[part].mayContainWhenDecoded(needleBits[part]) && isAbsentFromRaw(raw)
 }
 
 const utf8Decoder = new TextDecoder('utf-8')

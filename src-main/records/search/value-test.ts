@@ -210,39 +210,61 @@ export function parseBound(operator: ComparisonOperator, operand: string, settin
   return coversPeriod ? endMs - 1 : startMs
 }
 
+/** Negative if the value is before the operand, and undefined if the two are not comparable. */
+type CompareWithOperand = (value: Value) => number | undefined
+
+/** Returns undefined if the operand is no time. */
+function compileTimeOrder(
+  operandMs: number | undefined,
+  field: RecordField,
+  settings: QuerySettings,
+): CompareWithOperand | undefined {
+  if (operandMs === undefined) return undefined
+  const readTime = createTimeReader(field, settings)
+  return value => {
+    const timeMs = readTime(value)
+    return timeMs === undefined ? undefined : timeMs - operandMs
+  }
+}
+
+/** Decides which texts may be ordered alphabetically against the operand. `isTextOperand` means that it is no number and no time. */
+function compileComparableTextTest(operand: string, isTextOperand: boolean): (text: string) => boolean {
+  if (isTextOperand) return isoPrefix.test(operand) ? () => true : text => !looksLikeDate(text)
+  // Times of day such as 14:03 are in alphabetical order.
+  return timeOfDayPattern.test(operand) ? text => timeOfDayPattern.test(text) : () => false
+}
+
+function compileTextOrder(
+  operator: ComparisonOperator,
+  operand: string,
+  isComparable: (text: string) => boolean,
+  { caseSensitive }: QuerySettings,
+): CompareWithOperand {
+  const normalize = createFolding(operand, caseSensitive)
+  const normalizedOperand = normalize(operand)
+  // At the end of a range, 2026-01 includes that month.
+  const includesPeriod = operator === '<=' && isoPrefix.test(operand)
+  return value => {
+    if (!isString(value)) return undefined
+    const text = normalize(toText(value))
+    if (!isComparable(text)) return undefined
+    if (text === normalizedOperand || (includesPeriod && text.startsWith(normalizedOperand))) return 0
+    return text < normalizedOperand ? -1 : 1
+  }
+}
+
 /** Numbers are ordered against numbers, times against times, and text against text. A value of another kind never passes. */
 function compileOrder(operator: ComparisonOperator, operand: string, field: RecordField, settings: QuerySettings): Passes {
   const operandMs = parseBound(operator, operand, settings)
   const comparesTimestamps = field.root === 'timestamp' && operandMs !== undefined
   const compareNumber = comparesTimestamps ? undefined : compileNumberOrder(operand)
-  const readTime = createTimeReader(field, settings)
-  const normalize = createFolding(operand, settings.caseSensitive)
-  const normalizedOperand = normalize(operand)
-  const isTextOperand = compareNumber === undefined && operandMs === undefined
-  const isTimeOfDay = timeOfDayPattern.test(operand)
-  const isDatePrefix = isoPrefix.test(operand)
-  const skipsDates = isTextOperand && !isDatePrefix
-  // Tries numbers, then times, then text. Negative if the value is before the operand, and undefined if they are not comparable.
-  function compare(value: Value): number | undefined {
-    const order = compareNumber?.(isString(value) ? toText(value) : value)
-    if (order !== undefined) return order
-    const timeMs = operandMs === undefined ? undefined : readTime(value)
-    if (timeMs !== undefined && operandMs !== undefined) return timeMs - operandMs
-    if (!isString(value)) return undefined
-    const text = normalize(toText(value))
-    // Times of day such as 14:03 are in alphabetical order.
-    const areComparable = isTextOperand || (isTimeOfDay && timeOfDayPattern.test(text))
-    if (!areComparable) return undefined
-    if (skipsDates && looksLikeDate(text)) return undefined
-    // At the end of a range, 2026-01 includes that month.
-    if (operator === '<=' && isDatePrefix && text.startsWith(normalizedOperand)) return 0
-    if (text === normalizedOperand) return 0
-    return text < normalizedOperand ? -1 : 1
-  }
+  const compareTime = compileTimeOrder(operandMs, field, settings)
+  const isTextOperand = compareNumber === undefined && compareTime === undefined
+  const compareText = compileTextOrder(operator, operand, compileComparableTextTest(operand, isTextOperand), settings)
   const passesIfLess = operator.startsWith('<')
   const passesIfEqual = operator.endsWith('=')
   return value => {
-    const order = compare(value)
+    const order = compareNumber?.(isString(value) ? toText(value) : value) ?? compareTime?.(value) ?? compareText(value)
     if (order === undefined) return false
     if (order === 0) return passesIfEqual
     return order < 0 ? passesIfLess : !passesIfLess

@@ -27,8 +27,10 @@ import { createGroupReader } from './group-reader.ts'
 import { StatsGroupSummary } from './group-summary.ts'
 import { LatestRecords } from './latest-records.ts'
 
-/** A progress report sorts samples of every group, which can be slow. The next one is due after `factor` times its duration. */
-const progressIntervalMs = { min: 200, max: 1_000, factor: 30 }
+const reportIntervalMinMs = 200
+const reportIntervalMaxMs = 1_000
+/** A progress report sorts samples of every group, which can be slow. So the next one waits this many times as long as it took. */
+const reportCostFactor = 30
 
 /** Progress runs from 0 to 1. */
 const fullProgress = 1
@@ -81,27 +83,16 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   }
 
   let progress = 0
-  let nextReportAtMs = 0
-  function reportIfDue(newProgress: number): void {
+  const reportIfDue = throttleByCost(() => onProgress?.(summarize('running', progress)))
+  function setProgress(newProgress: number): void {
     progress = newProgress
-    if (onProgress === undefined || performance.now() < nextReportAtMs) return
-    const reportStartMs = performance.now()
-    onProgress(summarize('running', progress))
-    const { min, max, factor } = progressIntervalMs
-    nextReportAtMs = performance.now() + Math.min(max, Math.max(min, (performance.now() - reportStartMs) * factor))
+    reportIfDue()
   }
 
   try {
-    // With `request.latest`, the topic is read twice, and each pass is half of the progress.
-    const ranges = latestRecords
-      ? await findLatest(context, selection, latestRecords, passProgress => reportIfDue(passProgress / 2))
-      : selection.ranges
-    await readMatches({ ranges, read: selection.read }, search, {
-      onMatch(partition, record) {
-        if (latestRecords === undefined || latestRecords.has(partition, record)) summary.add(partition, record)
-      },
-      onProgress: passProgress => reportIfDue(latestRecords ? (1 + passProgress) / 2 : passProgress),
-    })
+    const pass: SummaryPass = { selection, search, summary, onProgress: setProgress }
+    if (latestRecords === undefined) await addAllMatches(pass)
+    else await addLatestMatches(context, pass, latestRecords)
   } catch (error) {
     signal.throwIfAborted()
     const { code, message } = toFailure(error)
@@ -113,6 +104,41 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   if (selection.unreadable !== null) return summarize('incomplete', fullProgress, selection.unreadable)
   rejectUnknownNames(listFields(request), search)
   return summarize('done', fullProgress)
+}
+
+/** Returns a function that calls `report`, unless the last report was too recent. */
+function throttleByCost(report: () => void): () => void {
+  let nextReportAtMs = 0
+  return () => {
+    const startMs = performance.now()
+    if (startMs < nextReportAtMs) return
+    report()
+    const endMs = performance.now()
+    nextReportAtMs = endMs + Math.min(reportIntervalMaxMs, Math.max(reportIntervalMinMs, (endMs - startMs) * reportCostFactor))
+  }
+}
+
+interface SummaryPass {
+  readonly selection: ResolvedSelection
+  readonly search: RecordSearch
+  readonly summary: FieldSummary
+  readonly onProgress: (progress: number) => void
+}
+
+function addAllMatches({ selection, search, summary, onProgress }: SummaryPass): Promise<void> {
+  return readMatches(selection, search, { onMatch: (partition, record) => summary.add(partition, record), onProgress })
+}
+
+/** Reads the topic twice, so each pass is half of the progress. */
+async function addLatestMatches(context: StatsContext, pass: SummaryPass, latestRecords: LatestRecords): Promise<void> {
+  const { selection, search, summary, onProgress } = pass
+  const ranges = await findLatest(context, selection, latestRecords, passProgress => onProgress(passProgress / 2))
+  await readMatches({ ranges, read: selection.read }, search, {
+    onMatch(partition, record) {
+      if (latestRecords.has(partition, record)) summary.add(partition, record)
+    },
+    onProgress: passProgress => onProgress((1 + passProgress) / 2),
+  })
 }
 
 const listFields = ({ field, by }: StatsContext['request']): string[] => (by === undefined ? [field] : [field, by])

@@ -1,6 +1,6 @@
 // Accumulates the statistics of one field: counts by type, most frequent values, sums and percentiles, and figures over time.
-// An "amount" is the number that a value stands for: a JSON number, or a numeric string such as "12.5". Numeric strings count only in a
-// field without JSON numbers. Example: "1", "2" → the sum is 3. With "1", "2", 10 → the sum is 10, and the strings are reported separately.
+// Numeric strings such as "12.5" count as numbers only in a field without JSON numbers.
+// Example: "1", "2" → the sum is 3. With "1", "2", 10 → the sum is 10, and the strings are reported separately.
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import { detectOddTime, isPlausibleTime } from '../../shared/time/record-time.ts'
 import type { FieldStats, ValueType } from '../../contract/views/stats.ts'
@@ -10,7 +10,7 @@ import { type CanonicalValue, type FieldReader, getValueType } from '../search/r
 import { DateRange } from './date-range.ts'
 import { DecimalSum } from './decimal-sum.ts'
 import type { StatsGroupSummary } from './group-summary.ts'
-import { NumberSummary, toAmount } from './number-summary.ts'
+import { NumberSummary, toNumericValue } from './number-summary.ts'
 import { type Bucket, TimeBuckets } from './time-buckets.ts'
 import { ValueCounts } from './value-counts.ts'
 import { createGap, type Gap } from '../../contract/coverage.ts'
@@ -25,14 +25,14 @@ type Summary = Omit<
 /** The memory of a summary doesn't grow with the number of records. */
 export class FieldSummary {
   readonly #readField: FieldReader
-  readonly #counts = new ValueCounts()
+  readonly #valueCounts = new ValueCounts()
   readonly #overTime = new TimeBuckets()
   readonly #groups: StatsGroupSummary | undefined
   readonly #lacksSchema: (record: LogRecord) => boolean
   readonly #dates = new DateRange()
   readonly #numericStrings = new DecimalSum()
   #numbers = new NumberSummary()
-  readonly #types: Record<ValueType, number> = { string: 0, number: 0, boolean: 0, null: 0, object: 0, array: 0 }
+  readonly #typeCounts: Record<ValueType, number> = { string: 0, number: 0, boolean: 0, null: 0, object: 0, array: 0 }
   #recordCount = 0
   #missingCount = 0
   #undecodableCount = 0
@@ -70,7 +70,7 @@ export class FieldSummary {
 
   summarize(topCount: number, isFinal: boolean): Summary {
     const { numbers, hasExactPercentiles } = this.#numbers.summarize(isFinal)
-    const typeCounts = Object.entries(this.#types).filter(([, count]) => count > 0)
+    const typeCounts = Object.entries(this.#typeCounts).filter(([, count]) => count > 0)
     const valueCount = typeCounts.reduce((sum, [, count]) => sum + count, 0)
     const notes = [
       numbers !== null &&
@@ -85,15 +85,15 @@ export class FieldSummary {
       undecodable: this.#undecodableCount + this.#withoutSchemaCount,
       values: valueCount,
       types: Object.fromEntries(typeCounts),
-      distinct: Math.min(valueCount, this.#counts.distinct()),
-      top: this.#counts.top(topCount),
+      distinct: Math.min(valueCount, this.#valueCounts.distinct()),
+      top: this.#valueCounts.top(topCount),
       numbers,
       ...this.#summarizeMixedNumbers(numbers?.sum),
       ...this.#dates.summarize(numbers),
       ...(this.#groups === undefined ? {} : { grouping: this.#groups.summarize(topCount, isFinal) }),
       overTime: this.#overTime.summarize(),
       estimates: [
-        ...(this.#counts.isExact ? [] : (['distinct', 'top'] as const)),
+        ...(this.#valueCounts.isExact ? [] : (['distinct', 'top'] as const)),
         ...(hasExactPercentiles ? [] : (['percentiles'] as const)),
       ],
       notes: notes.filter(note => note !== false),
@@ -116,33 +116,44 @@ export class FieldSummary {
 
   #addValue(value: CanonicalValue, bucket: Bucket | undefined): void {
     const type = getValueType(value)
-    this.#counts.add(value)
-    this.#types[type] += 1
-    const amount = toAmount(value)
-    const isFirstNumber = type === 'number' && this.#types.number === 1
-    if (isFirstNumber && this.#types.string > 0) this.#clearNumbers()
-    if (amount === undefined) {
-      if (type === 'string') this.#dates.add(value as string)
-      return
-    }
-    if (type === 'string') {
-      this.#numericStrings.add(amount)
-      const hasJsonNumbers = this.#types.number > 0
-      if (hasJsonNumbers) return
-    }
-    this.#numbers.add(amount)
-    bucket?.sum.add(amount)
+    this.#valueCounts.add(value)
+    this.#typeCounts[type] += 1
+    if (type === 'number') this.#addJsonNumber(value, bucket)
+    else if (type === 'string') this.#addString(value as string, bucket)
   }
 
-  /** Removes the numeric strings from the sums, when the first JSON number arrives. */
-  #clearNumbers(): void {
+  #addJsonNumber(value: CanonicalValue, bucket: Bucket | undefined): void {
+    const isFirstNumber = this.#typeCounts.number === 1
+    if (isFirstNumber && this.#typeCounts.string > 0) this.#removeNumericStringsFromSums()
+    const numericValue = toNumericValue(value)
+    if (numericValue !== undefined) this.#addToSums(numericValue, bucket)
+  }
+
+  #addString(value: string, bucket: Bucket | undefined): void {
+    const numericValue = toNumericValue(value)
+    if (numericValue === undefined) {
+      this.#dates.add(value)
+      return
+    }
+    this.#numericStrings.add(numericValue)
+    const hasJsonNumbers = this.#typeCounts.number > 0
+    if (!hasJsonNumbers) this.#addToSums(numericValue, bucket)
+  }
+
+  #addToSums(numericValue: CanonicalValue, bucket: Bucket | undefined): void {
+    this.#numbers.add(numericValue)
+    bucket?.sum.add(numericValue)
+  }
+
+  /** Before the first JSON number, the sums consist of nothing else. */
+  #removeNumericStringsFromSums(): void {
     this.#numbers = new NumberSummary()
     this.#overTime.clearSums()
   }
 
   /** For a field with both JSON numbers and numeric strings: how many strings there are, and what the sum would be with them. */
   #summarizeMixedNumbers(sum = '0'): Pick<Summary, 'numericStrings'> {
-    if (this.#types.number === 0 || this.#numericStrings.count === 0) return {}
+    if (this.#typeCounts.number === 0 || this.#numericStrings.count === 0) return {}
     const total = new DecimalSum()
     total.add(sum)
     total.merge(this.#numericStrings)

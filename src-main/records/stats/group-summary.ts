@@ -9,7 +9,7 @@ import { type CanonicalValue, toFieldValue, getValueType } from '../search/recor
 import { DateRange } from './date-range.ts'
 import { DistinctValues } from './distinct-values.ts'
 import type { GroupReader } from './group-reader.ts'
-import { NumberSummary, toAmount } from './number-summary.ts'
+import { NumberSummary, toNumericValue } from './number-summary.ts'
 import { compareValues, detach } from './value-counts.ts'
 
 /** The limits apply to all groups together: the number of groups, the numbers kept for percentiles, and the distinct values kept. */
@@ -107,10 +107,10 @@ export class StatsGroupSummary {
     group.values += values.length
     for (let index = 0; index < values.length; index += 1) {
       const value = values[index] as CanonicalValue
-      const amount = toAmount(value)
-      if (amount !== undefined) {
-        group.numbers.add(amount)
-        group.roundedSum += Number(amount)
+      const numericValue = toNumericValue(value)
+      if (numericValue !== undefined) {
+        group.numbers.add(numericValue)
+        group.roundedSum += Number(numericValue)
       } else if (getValueType(value) === 'string') group.dates.add(value as string)
       this.#addDistinct(group, value)
     }

@@ -24,7 +24,7 @@ export class LatestRecords {
       return
     }
     const table = this.#table
-    const id = table.take(partition, key, 0, key.length)
+    const id = table.findOrAdd(partition, key, 0, key.length)
     if (id < 0)
       throw badInput(
         `cannot find the latest values of more than ${formatCount(table.count)} keys`,

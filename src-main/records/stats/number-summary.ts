@@ -14,7 +14,7 @@ const digitNine = '9'.charCodeAt(0)
 const defaultSampleSizeMax = 1_000_000
 
 /** Returns the number that a value stands for. Keys, headers and the 64-bit integers of Protobuf are strings even if they hold numbers. */
-export function toAmount(value: CanonicalValue): CanonicalValue | undefined {
+export function toNumericValue(value: CanonicalValue): CanonicalValue | undefined {
   if (typeof value === 'number') return value
   // A number such as 1e999 is valid JSON, but too large to calculate with.
   if (getValueType(value) === 'number')

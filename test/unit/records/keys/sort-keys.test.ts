@@ -15,7 +15,7 @@ it.each([
   fc.assert(
     fc.property(keys, texts => {
       const table = new KeyTable({ keysMax: texts.length, keyBytesMax: 2 ** 20 }, 1)
-      for (const text of texts) table.take(0, new TextEncoder().encode(text), 0, text.length)
+      for (const text of texts) table.findOrAdd(0, new TextEncoder().encode(text), 0, text.length)
       const ids = Uint32Array.from({ length: table.count }, (_value, id) => id)
       const byStart = prefixOrder(table, ids, isText)
       for (const a of ids)

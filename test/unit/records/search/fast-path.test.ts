@@ -145,7 +145,7 @@ async function search({ records }: { records: Case['records'] }, decoding: Decod
   }
   const batch = records.map(({ value, headers }) => ({ value, headers: headers.map(it => ({ key: it.name, value: it.value })) }))
   const { scanned } = await searchBatch(batch, filter, { sampledRecords: 0, take })
-  return { values, scanned, gaps: filter.gaps(), missing: filter.fields.hints().map(hint => hint.field) }
+  return { values, scanned, gaps: filter.gaps(), missing: filter.fieldWatch.hints().map(hint => hint.field) }
 }
 
 describe('reading Avro and Protobuf without decoding them', () => {

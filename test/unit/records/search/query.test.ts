@@ -194,7 +194,7 @@ describe('a field that no record has', () => {
     const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
     const filter = new CountingFilter({ kind: 'query', text }, decoding, [])
     await searchBatch(records, filter)
-    return filter.fields.hints().map(({ field, suggestion }) => [field, suggestion])
+    return filter.fieldWatch.hints().map(({ field, suggestion }) => [field, suggestion])
   }
 
   it.each([
@@ -225,7 +225,7 @@ describe('a field that no record has', () => {
     const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
     const filter = new CountingFilter({ kind: 'query', text }, decoding, [])
     for (const batch of [filler, [record]]) await searchBatch(batch, filter)
-    expect(filter.fields.hints()).toEqual([])
+    expect(filter.fieldWatch.hints()).toEqual([])
   })
 })
 

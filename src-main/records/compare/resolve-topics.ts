@@ -1,0 +1,85 @@
+// Validates a request to compare two topics, and looks up the offset ranges to read.
+import { badInput } from '../../base/failures.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
+import { formatField, parseField } from '../../shared/fields/record-field.ts'
+import { countOffsets, type RecordSelection, resolveSelection } from '../search/record-selection.ts'
+import type { TopicSource } from './compare-topics.ts'
+import type { LinkedTopic, LinkedTopics } from './linked-topic.ts'
+
+type CompareRequest = ParsedOf<'records.compare'>
+
+interface ResolveContext {
+  readonly request: CompareRequest
+  readonly first: TopicSource
+  readonly second: TopicSource
+  readonly signal: AbortSignal
+}
+
+/** `first` and `second` cover the whole topics. */
+export type ResolvedTopics = LinkedTopics & {
+  /** The part of the first topic that the request selects. Undefined if that is all of it. */
+  readonly selected: LinkedTopic | undefined
+}
+
+/** A comparison packs a record's partition and offset into 32 bits. */
+const offsetsMax = 4_000_000_000
+const wholeTopic = { partitions: null, isolation: 'read-committed', start: { kind: 'oldest' }, untilMs: null } as const
+
+/** Throws BAD_INPUT if both sides are the same topic, or if there are too many records. */
+export async function resolveTopics(
+  { request, first, second, signal }: ResolveContext,
+  recordsMax: number,
+): Promise<ResolvedTopics> {
+  const { link, to } = request
+  if (request.connection === to.connection && request.topic === to.topic)
+    throw badInput(`cannot compare ${to.topic} with itself: name another topic or another cluster`)
+  const toLink = to.link ?? link
+  const linksBy = chooseLinkKind([link, toLink], request)
+  async function resolve(source: TopicSource, field: string, selection: RecordSelection): Promise<LinkedTopic> {
+    // Timestamps need not ascend, so the end time does not limit the offsets that are read. The search still filters by it.
+    const bounds = typeof selection.newest === 'number' ? selection : { ...selection, untilMs: null }
+    const resolved = await resolveSelection(bounds, { ...source, signal })
+    if (countOffsets(resolved.ranges) > offsetsMax)
+      throw badInput(`cannot compare ${selection.topic}: it has more than ${formatCount(offsetsMax)} offsets`)
+    return { ...source, signal, selection, resolved, field, linksBy }
+  }
+  // The second topic's end is fixed first, so that the source of each of its records is within the first topic's range.
+  const topics = {
+    second: await resolve(second, toLink, { ...wholeTopic, topic: to.topic }),
+    selected: selectsPart(request) ? await resolve(first, link, { ...request, isolation: wholeTopic.isolation }) : undefined,
+    first: await resolve(first, link, { ...wholeTopic, topic: request.topic }),
+  }
+  if (isSameTopic(topics))
+    throw badInput(
+      `cannot compare ${to.topic} with itself: both sides have the same cluster id and topic id; check the addresses`,
+    )
+  // With a filter or an end time, the offsets don't tell how many records are selected.
+  const isCountKnown = request.filter === null && request.untilMs === null
+  if (isCountKnown && (topics.selected ?? topics.first).resolved.recordsAbout > recordsMax) throw tooManyRecords(recordsMax)
+  return topics
+}
+
+function chooseLinkKind(linkFields: readonly string[], { comparesContent }: CompareRequest): LinkedTopic['linksBy'] {
+  const areKeys = linkFields.every(field => formatField(parseField(field)) === 'key')
+  if (comparesContent) return 'content'
+  return areKeys ? 'key' : 'field'
+}
+
+function selectsPart({ partitions, start, untilMs, untilOffset, newest, filter }: CompareRequest): boolean {
+  const hasLimit = [partitions, untilMs, untilOffset, newest, filter].some(limit => limit !== null && limit !== undefined)
+  return start.kind !== 'oldest' || hasLimit
+}
+
+export const tooManyRecords = (recordsMax: number) =>
+  badInput(`cannot compare more than ${formatCount(recordsMax)} records at once: select fewer partitions or a shorter time range`)
+
+/** Two addresses can lead to one cluster. Its id alone proves too little, because container setups often use a fixed one. */
+function isSameTopic({ first, second }: LinkedTopics): boolean {
+  const { topic } = first.selection
+  const firstCluster = first.client.cluster()
+  const secondCluster = second.client.cluster()
+  if (topic !== second.selection.topic || firstCluster.clusterId === null || firstCluster.clusterId !== secondCluster.clusterId)
+    return false
+  return firstCluster.topics.get(topic)?.topicId === secondCluster.topics.get(topic)?.topicId
+}

@@ -1,0 +1,91 @@
+// Finds mistakes in what a search condition compares its field with, as in `total>limit`, `total>$100` and `level>=WARN`.
+import { type Condition, listBasicTests } from '../../shared/query/query-node.ts'
+import { normalizeField } from '../../shared/query/query-text.ts'
+import { decimalOf } from '../search/exact-compare.ts'
+import { parseBound } from '../search/value-test.ts'
+import { type ConditionRule, excludesValues, replaceValue, rewriteCondition } from './condition-context.ts'
+
+/** Returns the tests with <, <=, > or >=. */
+const listRangeBounds = ({ test }: Condition) =>
+  listBasicTests(test).flatMap(it => (it.kind === 'compare' && it.operator !== '=' ? [it] : []))
+
+/** In `total>limit`, the operand names another field, but is compared as text. */
+export const checkFieldOperand: ConditionRule = ({ condition, watched, fields, operand, values }) => {
+  const [test] = listBasicTests(condition.test)
+  const isField = /^[\p{L}_.]/u.test(operand) && fields.has(normalizeField(operand))
+  const hasMatchedAsValue = watched.hasMatched && listRangeBounds(condition).length === 0 && !excludesValues(condition)
+  const isValue = values.texts.includes(operand) || hasMatchedAsValue
+  if (test?.kind !== 'compare' || !isField || isValue) return undefined
+  return { summary: `${operand} was read as text, not as a field. To compare two fields, use js:.`, isSuspicious: true }
+}
+
+const yearAndMonth = /^\d{4}-\d\d$/
+/** A number with a currency sign before it or punctuation after it, such as `$100` or `100;`. */
+const decoratedNumber = /^\D?(?<number>-?\d+(?:\.\d+)?)[;,)]?$/
+
+const startsWithNumber = (text: string): boolean => /^-?\d/.test(text)
+
+/** A bound never matches if it is of another kind than the field's values: number, time or text. */
+export const checkBoundType: ConditionRule = context => {
+  const { condition, watched, query, field, values } = context
+  if (watched.hasMatched && !excludesValues(condition)) return undefined
+  for (const { operator, operand } of listRangeBounds(condition)) {
+    const isTime = parseBound(operator, operand, query.settings) !== undefined
+    const isNumber = decimalOf(operand) !== undefined
+    if (values.kind === 'time' && !isTime && !yearAndMonth.test(operand)) {
+      const summary = `${field} holds times, but “${operand}” cannot be read as a time. Write 2026-01-31 14:03, -15m or "1 hour ago".`
+      return { summary, isSuspicious: true }
+    }
+    if (values.kind === 'number' && !isNumber && !isTime) {
+      const number = decoratedNumber.exec(operand)?.groups?.number
+      const correction = number === undefined ? undefined : replaceValue(context, operand, number)
+      return { summary: `${field} holds numbers, but “${operand}” is not a number.`, correction, isSuspicious: true }
+    }
+    if (values.kind === 'text' && (isNumber || isTime) && !values.texts.some(startsWithNumber))
+      return { summary: `${field} holds neither numbers nor times.`, detail: values.describe(), isSuspicious: true }
+  }
+  return undefined
+}
+
+const severities = ['trace', 'debug', 'info', 'notice', 'warn', 'warning', 'error', 'severe', 'critical', 'fatal']
+const naturalOrder = new Intl.Collator('en', { numeric: true })
+
+/** Text is compared alphabetically, which is the wrong order for versions, addresses and log levels: `level>=WARN` misses ERROR. */
+export const checkAlphabeticalOrder: ConditionRule = context => {
+  const { condition, query, typedCondition, values } = context
+  const textBounds = listRangeBounds(condition).filter(
+    ({ operator, operand }) => decimalOf(operand) === undefined && parseBound(operator, operand, query.settings) === undefined,
+  )
+  if (values.kind !== 'text' || textBounds.length === 0) return undefined
+  const isEnumValue = (operand: string) =>
+    values.isEnum && values.texts.some(text => text.toLowerCase() === operand.toLowerCase())
+  const isMisleading = (operand: string) =>
+    isEnumValue(operand) || values.texts.some(text => differsFromNaturalOrder(text, operand))
+  if (!textBounds.some(({ operand }) => isMisleading(operand))) return undefined
+  const levels = listLevelsInBounds(values.texts, textBounds)
+  const correction = levels.length === 0 ? undefined : rewriteCondition(context, levels.join(','))
+  return { summary: `${typedCondition} compares text alphabetically.`, correction, isSuspicious: true }
+}
+
+/** For example, `v10` comes before `v9` alphabetically. */
+function differsFromNaturalOrder(text: string, operand: string): boolean {
+  if (!/\d/.test(operand)) return false
+  const isNaturallyBefore = naturalOrder.compare(text, operand) < 0
+  const isAlphabeticallyBefore = text.toLowerCase() < operand.toLowerCase()
+  return isNaturallyBefore !== isAlphabeticallyBefore
+}
+
+/** Returns the log levels whose severity is within the bounds. Empty unless all texts and bounds are log levels. */
+function listLevelsInBounds(texts: readonly string[], bounds: ReturnType<typeof listRangeBounds>): string[] {
+  const rank = (text: string) => severities.indexOf(text.toLowerCase())
+  const areLevels = [...texts, ...bounds.map(it => it.operand)].every(text => rank(text) >= 0)
+  if (!areLevels) return []
+  const isInBounds = (text: string) => bounds.every(({ operator, operand }) => satisfies(operator, rank(text) - rank(operand)))
+  return texts.filter(isInBounds).sort((a, b) => rank(a) - rank(b))
+}
+
+/** `difference` is the value minus the bound. */
+function satisfies(operator: string, difference: number): boolean {
+  if (difference === 0) return operator.endsWith('=')
+  return operator.startsWith('<') ? difference < 0 : difference > 0
+}

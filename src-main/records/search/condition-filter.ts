@@ -1,0 +1,164 @@
+// Compiles one condition of a search query. A condition also matches its own text: `status:PAID` finds the records whose status is PAID,
+// and those that contain "status:PAID". The filter's `screen` is a quick check of the raw bytes, which every possible match must pass.
+import { type Condition, listBasicTests } from '../../shared/query/query-node.ts'
+import type { RecordField } from '../../shared/fields/record-field.ts'
+import { isJson, minifyJson, parseString } from '../../shared/json/json-scanner.ts'
+import { DecodeError } from '../../formats/decoders/decoder.ts'
+import type { Decoding } from '../../formats/decoders/decoding.ts'
+import type { JsonToken } from '../../formats/json/json-path.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+import { allOf, anyOf, type RecordFilter } from './combine-filters.ts'
+import { compileKeyReadings, type KeyReadings, listNamedValues } from './key-readings.ts'
+import { everyScreen, fieldScreen, type Screen } from './raw-screen.ts'
+import { createConditionReader, listFieldParts, notJson } from './record-field.ts'
+import type { RecordFields } from './record-fields.ts'
+import { listWordFilters, textScreen } from './text-filter.ts'
+import { compileValueTest, needsDigits, type QuerySettings } from './value-test.ts'
+
+export interface ConditionSettings extends QuerySettings {
+  readonly decoding: Decoding
+  readonly fields: RecordFields
+}
+
+interface CompiledCondition {
+  /** Matches by the field, or by the condition's own text. */
+  readonly filter: RecordFilter
+  /** Matches only by the condition's own text. */
+  readonly literalFilter: RecordFilter
+}
+
+export function compileCondition(condition: Condition, context: ConditionSettings): CompiledCondition {
+  // `literals` has the ways to spell the condition as text.
+  const literalFilter = anyOf(condition.literals.map(words => allOf(compileWords(words, context))))
+  const keyReadings = compileNamedKeys(condition, context)
+  const filter = anyOf([compileFieldTest(condition, context, keyReadings), literalFilter])
+  // Widening makes the screen also pass the binary encodings of the named keys.
+  const operandScreen = keyReadings.widen(createOperandScreen(condition, context))
+  const screen = everyScreen([operandScreen, filter.screen])
+  return { filter: { ...filter, screen }, literalFilter }
+}
+
+/** Matches the keys that a condition names, however they are encoded: `key:42` finds text and integer keys. */
+function compileNamedKeys({ field, test }: Condition, { decoding, caseSensitive }: ConditionSettings): KeyReadings {
+  const namedKeys = isWholeKey(field) ? listNamedValues(test) : []
+  // A comparison with `=` is always case sensitive.
+  const isExact = listBasicTests(test).every(it => it.kind === 'compare')
+  return compileKeyReadings(namedKeys, decoding, caseSensitive || isExact)
+}
+
+/** A piece between wildcards that is spelled the same in the bytes of a record. */
+const verbatimPiece = /^[\w-]{2,}$/
+/** A whole operand that is spelled the same in the bytes of a record: a word, but no number or date. */
+const verbatimWord = /^(?!today|yesterday)[a-z][\w-]+$/i
+
+/**
+ * Returns a screen for a word that every match must contain. For `city:Lyon`, that is `Lyon`, whether a record matches by its field or by
+ * the literal text. Numbers and dates get no screen, because they have other spellings.
+ */
+function createOperandScreen({ field, test, literals }: Condition, { caseSensitive }: ConditionSettings): Screen | undefined {
+  const pieces = listRequiredTexts(test)
+  const verbatimPattern = pieces.length > 1 ? verbatimPiece : verbatimWord
+  const isInLiterals = (piece: string) => literals.every(words => words.length === 1 && words[0]?.includes(piece))
+  const word = pieces.find(piece => verbatimPattern.test(piece) && isInLiterals(piece))
+  if (word === undefined) return undefined
+  const isInBytes = field.root === 'key' || field.root === 'value' || field.root === 'header'
+  // The length of an array, and the value of a header that has none, are not spelled out.
+  const isComputed = /^null$/i.test(word) || ('steps' in field && field.steps.at(-1) === 'length')
+  return isInBytes && !isComputed ? textScreen(word, { in: 'any', caseSensitive }) : undefined
+}
+
+function listRequiredTexts(test: Condition['test']): readonly string[] {
+  if (test.kind === 'match') return test.pieces
+  return test.kind === 'compare' && test.operator === '=' ? [test.operand] : []
+}
+
+export function compileWords(
+  words: readonly string[],
+  context: Pick<ConditionSettings, 'fields' | 'caseSensitive' | 'timeZone'>,
+): RecordFilter[] {
+  const { fields, caseSensitive, timeZone } = context
+  return listWordFilters({ text: words.join(' '), words, byWords: true, in: 'any', caseSensitive, timeZone }, fields)
+}
+
+const isWholeKey = (field: RecordField): boolean => field.root === 'key' && field.steps.length === 0
+
+function compileFieldTest(condition: Condition, context: ConditionSettings, keyReadings: KeyReadings): RecordFilter {
+  const { field, test } = condition
+  const read = createConditionReader(field, context.fields)
+  const memberName = 'steps' in field ? field.steps.findLast(step => typeof step === 'string') : undefined
+  const passes = compileValueTest(test, field, context)
+  const doValuesPass = combineValueTests(test, passes)
+  const listShownForms = createShownFormsReader(condition, context.decoding)
+  const isExclusion = test.kind === 'none'
+  return {
+    screen: createFieldScreen(condition, passes),
+    parts: listFieldParts(field),
+    matches(partition, record) {
+      const hasNamedKey = keyReadings.matches(record.key)
+      if (hasNamedKey) return !isExclusion
+      const values = read(partition, record)
+      // Plain text has no fields, but broken JSON may hide a match.
+      if (values === notJson && isJsonWithName(field.root === 'key' ? record.key : record.value, memberName))
+        throw new DecodeError(`the ${field.root} is not valid JSON`)
+      return doValuesPass(listShownForms === undefined ? values : listShownForms(values, record))
+    },
+  }
+}
+
+type Passes = (value: JsonToken) => boolean
+
+/** One passing value is enough, except that an absence or an exclusion must hold for all values. */
+function combineValueTests(test: Condition['test'], passes: Passes): (values: readonly JsonToken[]) => boolean {
+  if (test.kind === 'absent') return values => values.every(passes)
+  if (test.kind === 'none') return values => values.length > 0 && values.every(passes)
+  return values => values.some(passes)
+}
+
+function createFieldScreen({ field, test }: Condition, passes: Passes): Screen | undefined {
+  // The screen requires the field, so it would rule out exactly the records that lack it.
+  if (test.kind === 'absent') return undefined
+  // A screen runs without a timeout, so it must not run a regular expression. It then only checks that the field exists.
+  const passesScreen = test.kind === 'regex' ? () => true : passes
+  return fieldScreen(field, passesScreen, { needsDigits: needsDigits(test) })
+}
+
+type ShownFormsReader = (values: readonly JsonToken[], record: LogRecord) => readonly string[]
+
+/** A whole key, value or header is compared in the forms in which it is shown. Undefined for other fields. */
+function createShownFormsReader({ field, test }: Condition, decoding: Decoding): ShownFormsReader | undefined {
+  if (field.root === 'header') return toShownTexts
+  if (field.root === 'value' && field.steps.length === 0) return values => toShownTexts(values).flatMap(withOtherForms)
+  if (!isWholeKey(field)) return undefined
+  const isOrderComparison = test.kind === 'compare' && /[<>]/.test(test.operator)
+  return (values, record) => {
+    const shownTexts = toShownTexts(values)
+    const streamsForms = record.key === null ? undefined : decoding.listKeyForms(record.key, record)
+    if (streamsForms === undefined) return shownTexts.flatMap(withOtherForms)
+    // A key of Kafka Streams, such as a windowed one, matches by its inner key and by its row's text. It is ordered by the inner key alone.
+    const [innerKey] = streamsForms
+    const texts = isOrderComparison ? [JSON.stringify(innerKey)] : [...streamsForms.map(it => JSON.stringify(it)), ...shownTexts]
+    return texts.flatMap(withOtherForms)
+  }
+}
+
+const toShownTexts = (values: readonly JsonToken[]): string[] => values.map(value => removeByteOrderMark(String(value)))
+
+/** Whether the bytes start like a JSON object, and contain the name of a member. */
+function isJsonWithName(bytes: Uint8Array | null, name = ''): boolean {
+  if (bytes === null || !/^\s*\{\s*"/.test(String.fromCharCode(...bytes.subarray(0, 16)))) return false
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(`${name}"`)
+}
+
+/** Rows and the inspector don't show a byte order mark, so nobody would type it. */
+const removeByteOrderMark = (value: string): string => (value.startsWith('"\uFEFF') ? `"${value.slice(2)}` : value)
+
+/**
+ * Takes a key or value as a JSON string, and adds the forms that a user would type instead. Kafka Connect and Avro keys are shown in
+ * quotes, so `"A-1"` also matches as `A-1`. Rows show JSON without its spaces, so `{ "a": 1 }` also matches as `{"a":1}`.
+ */
+function withOtherForms(value: string): readonly string[] {
+  const text = /^"(?:\\"|[{[])/.test(value) ? parseString(value) : undefined
+  if (text === undefined) return [value]
+  if (text.startsWith('"')) return parseString(text) === undefined ? [value] : [value, text]
+  return /\s/.test(text) && isJson(text) ? [value, JSON.stringify(minifyJson(text))] : [value]
+}
