@@ -1,7 +1,6 @@
 import { dashedUuid, hexOf } from '../../base/hex.ts'
-import { decimalText } from './cbor.ts'
 import { DecodeError } from './decoder.ts'
-import { formatInstant, bytesJson, numberText } from './value-text.ts'
+import { decimalText, formatInstant, bytesJson, numberText } from './value-text.ts'
 import { ByteReader } from './byte-reader.ts'
 import { recordSpans, type SpanRecorder } from './spans/span-tree.ts'
 import { structuredDecoder } from './structured.ts'

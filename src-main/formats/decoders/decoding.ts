@@ -3,8 +3,6 @@
 // 1. The poison check reports parts that are not in the topic's usual format.
 // 2. The Kafka Streams layer handles what Streams adds to keys and values, such as windows.
 // 3. The inner decoding, in this file, has one reader for each part. The user chooses `auto`, a decoder, or a chain like `base64>json`.
-// An "envelope" or "framing" is how a part names its schema, such as the prefix 00 00 00 00 07 for schema id 7. "Shortcuts" skip format
-// detection for envelopes that were seen before. "Hints" are notes to the user about a doubtful format.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { DecodedPart, FormatHint, Preview } from '../../contract/views/records.ts'
 import type { Decoder } from './decoder.ts'
@@ -19,11 +17,11 @@ import { findSchemaDecoders, detectFraming, hasPlausibleId } from './schemas/fin
 import { KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { createShortcuts, noShortcuts, type PartShortcuts, withEnvelopes } from './shortcuts.ts'
 import { glueKey } from './schemas/schema-keys.ts'
-import { isSchema, type Schemas } from './schemas/schemas.ts'
+import { isSchema, type SchemaLookup, type Schemas } from './schemas/schemas.ts'
 import { RegistryHints } from './registry-hints.ts'
 import { createStreamsDecoding } from './streams/streams-decoding.ts'
 import { addPoisonCheck, type PoisonCheck } from './topic-format/poison-check.ts'
-import { createTopicFormat, type TopicFormat } from './topic-format/topic-format.ts'
+import { createTopicFormat, type SampledFormat, type TopicFormat } from './topic-format/topic-format.ts'
 import type { RecordToDecode } from './topic-format/guess.ts'
 import { createPartReader } from './part-reader.ts'
 
@@ -36,6 +34,7 @@ export interface Decoding extends PoisonCheck {
   readonly needsSchemas: boolean
   /** False if the user chose the format of the keys, or the topic has a fixed one. */
   readonly guessesKeys: boolean
+  /** Fast paths for scans, which skip format detection for plain text and for schema ids that were seen before. */
   readonly shortcuts: Readonly<Record<'key' | 'value', PartShortcuts>>
   /** Loads the schemas of these records. Returns false if one could not be loaded; decoding then reports the reason. */
   prepare(records: Iterable<RecordToDecode>): Promise<boolean>
@@ -55,7 +54,7 @@ export interface Decoding extends PoisonCheck {
   isBinary(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** True when the bytes can only be shown in hex, or in a format that was guessed from a sample and that exports must not apply. */
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
-  /** The ambiguities and suggestions about the format of the prepared records. */
+  /** Notes to the user about doubtful formats in the prepared records. */
   hints(): readonly FormatHint[]
   /** A bit mask in which bit N is set if N bytes that look like text may be shown as a number, because the sample had such numbers. */
   numberSizes(part: 'key' | 'value'): number
@@ -104,57 +103,73 @@ export const newDecoding = (choice: DecodingChoice): Decoding =>
 const createPartDecoding = (choice: DecodingChoice, format: TopicFormat): PartDecoding =>
   createStreamsDecoding(choice, format, createInnerDecoding)
 
+/** What the inner decoding keeps for either the keys or the values. */
+export interface PartState {
+  readonly part: 'key' | 'value'
+  readonly reader: PartReader
+  /** Caches a decoder for each prefix or header that names a schema, such as 00 00 00 00 07 for schema id 7. */
+  readonly envelopes: KnownEnvelopes
+  readonly shortcuts: PartShortcuts
+  readonly registryHints: RegistryHints
+  /** Undefined if the format is not guessed from a sample. */
+  readonly sampledFormat: SampledFormat | undefined
+  readonly findHint: () => FormatHint | undefined
+}
+
 function createInnerDecoding(choice: DecodingChoice, format: TopicFormat): InnerDecoding {
-  // The parts whose format is guessed from a sample. Internal topics, such as __consumer_offsets, have a fixed format.
-  const sampledParts = (['key', 'value'] as const).filter(part => choice[part] === 'auto' && !hasInternalDecoder(choice.topic))
-  const registryHints = {
-    key: new RegistryHints(choice.schemas, choice.topic, 'key'),
-    value: new RegistryHints(choice.schemas, choice.topic, 'value'),
-  }
-  const envelopes = { key: new KnownEnvelopes('key'), value: new KnownEnvelopes('value') }
-  const createReader = (part: 'key' | 'value') => {
-    const sample = sampledParts.includes(part) ? format[part] : undefined
-    const reader = createPartReader(choice, part, registryHints[part], sample)
-    if (!hasShortcuts(choice, part)) return reader
-    const isDetected = choice[part] === 'auto'
-    return withEnvelopes(reader, envelopes[part], isDetected, () => registryHints[part].hint ?? sample?.hint)
-  }
-  const readers = {
-    key: createReader('key'),
-    value: createReader('value'),
-    header: createPartReader(choice, 'header', undefined),
-  }
-  const createPartShortcuts = (part: 'key' | 'value') => {
-    if (!hasShortcuts(choice, part)) return noShortcuts
-    const isDetected = () => choice[part] === 'auto' && choice.local?.ofTopic(choice.topic, part) === undefined
-    return createShortcuts(envelopes[part], format[part], isDetected)
-  }
-  const findHint = (part: 'key' | 'value') =>
-    registryHints[part].hint ?? (sampledParts.includes(part) ? format[part].hint : undefined)
+  const states = { key: createPartState(choice, 'key', format), value: createPartState(choice, 'value', format) }
+  const { key, value } = states
   return {
-    ...combineReaders(choice, readers),
-    shortcuts: { key: createPartShortcuts('key'), value: createPartShortcuts('value') },
+    ...combineReaders(choice, { key: key.reader, value: value.reader, header: createPartReader(choice, 'header', undefined) }),
+    shortcuts: { key: key.shortcuts, value: value.shortcuts },
     async prepare(recordsToPrepare) {
       const records = [...recordsToPrepare]
-      const areSchemasLoaded = await loadSchemas(choice, readers, envelopes, records, registryHints)
-      for (const part of sampledParts) {
-        const sample = selectSample(choice, part, records)
-        const findSchema = (bytes: Uint8Array, record: RecordToDecode) => findSchemaDecoder(choice, part, bytes, record)
-        const learnFormat = (from: readonly RecordToDecode[], { areOldest }: { readonly areOldest: boolean }) =>
-          format[part].learn(from, findSchema, areOldest)
-        // If these records leave the format uncertain, the topic's oldest records are sampled too.
-        const isUncertain = learnFormat(sample, { areOldest: false })
-        if (isUncertain) learnFormat(selectSample(choice, part, await format.readMore()), { areOldest: true })
-        await registryHints[part].learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)
-      }
-      for (const part of ['key', 'value'] as const)
-        if (usesSubject(choice[part])) await registryHints[part].subject.load(listPayloads(readers[part], part, records))
+      const areSchemasLoaded = await loadSchemas(choice, [key, value], records)
+      for (const state of [key, value]) await learnFormat(choice, state, records, format)
+      for (const { part, reader, registryHints } of [key, value])
+        if (usesSubject(choice[part])) await registryHints.subject.load(preprocessAll(reader, part, records))
       return areSchemasLoaded
     },
-    guessesKeys: sampledParts.includes('key'),
-    hints: () => (['key', 'value'] as const).flatMap(part => findHint(part) ?? []),
-    numberSizes: part => (sampledParts.includes(part) ? format[part].numberSizes : 0),
+    guessesKeys: key.sampledFormat !== undefined,
+    hints: () => [key, value].flatMap(state => state.findHint() ?? []),
+    numberSizes: part => states[part].sampledFormat?.numberSizes ?? 0,
   }
+}
+
+function createPartState(choice: DecodingChoice, part: 'key' | 'value', format: TopicFormat): PartState {
+  const isAuto = choice[part] === 'auto'
+  // Internal topics, such as __consumer_offsets, have a fixed format.
+  const sampledFormat = isAuto && !hasInternalDecoder(choice.topic) ? format[part] : undefined
+  const registryHints = new RegistryHints(choice.schemas, choice.topic, part)
+  const envelopes = new KnownEnvelopes(part)
+  const findHint = () => registryHints.hint ?? sampledFormat?.hint
+  const reader = createPartReader(choice, part, registryHints, sampledFormat)
+  const state = { part, reader, envelopes, shortcuts: noShortcuts, registryHints, sampledFormat, findHint }
+  if (!hasShortcuts(choice, part)) return state
+  // This is a function because the schema folder may get a file for the topic at any time.
+  const usesDetection = () => isAuto && choice.local?.ofTopic(choice.topic, part) === undefined
+  return {
+    ...state,
+    reader: withEnvelopes(reader, envelopes, isAuto, findHint),
+    shortcuts: createShortcuts(envelopes, format[part], usesDetection),
+  }
+}
+
+/** Updates the guessed format and the hints of the keys or values. Does nothing if their format is not guessed. */
+async function learnFormat(
+  choice: DecodingChoice,
+  { part, sampledFormat, registryHints }: PartState,
+  records: readonly RecordToDecode[],
+  { readMore: readOldestRecords }: TopicFormat,
+): Promise<void> {
+  if (sampledFormat === undefined) return
+  const findSchema = (bytes: Uint8Array, record: RecordToDecode) => findSchemaDecoder(choice, part, bytes, record)
+  const learnFrom = (from: readonly RecordToDecode[], { areOldest }: { readonly areOldest: boolean }) =>
+    sampledFormat.learn(from, findSchema, areOldest)
+  const sample = selectSample(choice, part, records)
+  const isUncertain = learnFrom(sample, { areOldest: false })
+  if (isUncertain) learnFrom(selectSample(choice, part, await readOldestRecords()), { areOldest: true })
+  await registryHints.learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)
 }
 
 const selectSample = ({ canSample }: DecodingChoice, part: 'key' | 'value', records: readonly RecordToDecode[]) =>
@@ -163,8 +178,8 @@ const selectSample = ({ canSample }: DecodingChoice, part: 'key' | 'value', reco
 /** The decoder `subject` reads Avro without a schema id, using the topic's subject in the registry. It may end a chain. */
 const usesSubject = (chosen: ChosenDecoder): boolean => /(?:^|>)subject$/.test(chosen)
 
-const listPayloads = (reader: PartReader, part: 'key' | 'value', records: readonly RecordToDecode[]): readonly Uint8Array[] =>
-  records.flatMap(record => (record[part] && reader.framed(record[part], record)) ?? [])
+const preprocessAll = (reader: PartReader, part: 'key' | 'value', records: readonly RecordToDecode[]): readonly Uint8Array[] =>
+  records.flatMap(record => (record[part] && reader.preprocess(record[part], record)) ?? [])
 
 function combineReaders(
   choice: DecodingChoice,
@@ -197,25 +212,48 @@ function findSchemaProblem(
   reader: PartReader,
   record: RecordToDecode,
 ): string | undefined {
-  const { topic, schemas, glue } = choice
-  const bytes = record[part]
-  if (bytes === null || !usesRegistry(choice[part])) return undefined
-  const framed = reader.framed(bytes, record)
-  if (framed === undefined) return undefined
-  const framing = detectFraming(choice, part, framed, record)
-  const glueVersion = glue === undefined ? undefined : readGlueVersion(framed)
+  const storedBytes = record[part]
+  if (storedBytes === null || !usesRegistry(choice[part])) return undefined
+  const bytes = reader.preprocess(storedBytes, record)
+  if (bytes === undefined) return undefined
   // Numbers and other binary data may start like an id, above all in keys. So an unknown id counts only if nothing else explains the bytes.
-  const looksFramed = () => part === 'value' && hasPlausibleId(framed) && reader.isUnreadable(bytes, record)
-  if (framing === undefined && glueVersion === undefined)
-    return schemas === undefined && looksFramed() ? 'no schema registry is configured' : undefined
-  // A lookup gives the schema, an object with a `problem`, 'missing' if the registry lacks the schema, or undefined if it was not fetched.
-  const lookup = glueVersion === undefined ? framing && schemas?.get(framing.schema) : glue?.get(glueKey(glueVersion, topic))
-  if (typeof lookup === 'object') return isSchema(lookup) ? undefined : lookup.problem
-  // Unlike a leading schema id, a record header or Glue's header is unlikely to be a coincidence.
-  const hasExplicitId = framing?.isInHeaders === true || glueVersion !== undefined
-  const needsSchema = (hasExplicitId && reader.isUnreadable(bytes, record)) || looksFramed()
+  const mayHaveId = part === 'value' && hasPlausibleId(bytes)
+  const reference = findSchemaReference(choice, part, bytes, record)
+  if (reference === undefined) {
+    const needsRegistry = choice.schemas === undefined && mayHaveId && reader.isUnreadable(storedBytes, record)
+    return needsRegistry ? 'no schema registry is configured' : undefined
+  }
+  const { name, lookup, isCertain } = reference
+  if (isSchema(lookup)) return undefined
+  if (typeof lookup === 'object') return lookup.problem
+  const needsSchema = (isCertain || mayHaveId) && reader.isUnreadable(storedBytes, record)
   if (!needsSchema) return undefined
-  return lookup === 'missing' ? `the registry has no ${framing?.name ?? 'such schema'}` : 'too many earlier lookups have failed'
+  // The record was prepared, so a schema that is not `missing` has been skipped on purpose.
+  return lookup === 'missing' ? `the registry has no ${name}` : 'too many earlier lookups have failed'
+}
+
+interface SchemaReference {
+  /** Completes the message "the registry has no …". */
+  readonly name: string
+  /** The schema, an object with the `problem` of fetching it, `missing`, or undefined if it was not requested. */
+  readonly lookup: SchemaLookup
+  /** Unlike a leading schema id, a record header or Glue's header is unlikely to be a coincidence. */
+  readonly isCertain: boolean
+}
+
+/** Returns the schema that the bytes or the record's headers name in a configured registry. AWS Glue takes precedence. */
+function findSchemaReference(
+  choice: DecodingChoice,
+  part: 'key' | 'value',
+  bytes: Uint8Array,
+  record: RecordToDecode,
+): SchemaReference | undefined {
+  const { topic, schemas, glue } = choice
+  const framing = detectFraming(choice, part, bytes, record)
+  const glueVersion = glue === undefined ? undefined : readGlueVersion(bytes)
+  if (glueVersion !== undefined)
+    return { name: framing?.name ?? 'such schema', lookup: glue?.get(glueKey(glueVersion, topic)), isCertain: true }
+  return framing && { name: framing.name, lookup: schemas?.get(framing.schema), isCertain: framing.isInHeaders }
 }
 
 /** Whether the decoder, or the last one of a chain, may need a registry. Others, such as `int64`, never do. */
@@ -223,8 +261,8 @@ const usesRegistry = (chosen: ChosenDecoder): boolean => /(?:^|>)(?:auto|avro|co
 
 /** The methods of `Decoding` for one part of a record. */
 export interface PartReader {
-  /** The bytes that may name a schema: those after the steps of a chain. Undefined if no schema is needed. */
-  framed(bytes: Uint8Array, context: RecordContext): Uint8Array | undefined
+  /** Runs the steps of a chain or a custom decoder, and returns the bytes in which to look for a schema id. Undefined if there are none. */
+  preprocess(bytes: Uint8Array, context: RecordContext): Uint8Array | undefined
   preview(bytes: Uint8Array, context: RecordContext | undefined): Preview
   whole(bytes: Uint8Array, context: RecordContext | undefined): DecodedPart
   text(bytes: Uint8Array, context: RecordContext | undefined): string

@@ -1,12 +1,12 @@
-// Fetches the schemas that a batch of records refers to, from the schema registry (`schemas`) or AWS Glue (`glue`), before it is decoded.
-// It also caches "envelopes": the prefix or headers by which a key or value names its schema. For example, after one value that starts
-// with 00 00 00 00 07 (schema id 7), later values with that prefix take a "shortcut": they are decoded without detecting their format.
+// Fetches the schemas that a batch of records refers to, from the schema registry or AWS Glue, before the batch is decoded.
+// It also caches a decoder for each envelope, which is the prefix or header that names a schema. For example, after one value that starts
+// with 00 00 00 00 07 (schema id 7), later values with that prefix are decoded without detecting their format.
 import { readGlueVersion } from './aws-glue.ts'
-import type { DecodingChoice, PartReader } from './decoding.ts'
+import type { SharedDecoding } from './decoder.ts'
+import type { DecodingChoice, PartState } from './decoding.ts'
 import { hasInternalDecoder } from './internal-topics.ts'
-import type { RegistryHints } from './registry-hints.ts'
 import { findSchemaDecoders, detectFraming, hasPlausibleId } from './schemas/find-decoders.ts'
-import type { KnownEnvelope, KnownEnvelopes } from './schemas/known-envelopes.ts'
+import type { KnownEnvelope } from './schemas/known-envelopes.ts'
 import { glueKey, type SchemaKey } from './schemas/schema-keys.ts'
 import { isSchema, type Schemas } from './schemas/schemas.ts'
 import { tryToShare } from './shortcuts.ts'
@@ -16,101 +16,129 @@ import type { RecordToDecode } from './topic-format/guess.ts'
 export const hasShortcuts = (choice: DecodingChoice, part: 'key' | 'value'): boolean =>
   choice.isPlain !== true && !hasInternalDecoder(choice.topic) && ['auto', 'avro', 'protobuf'].includes(choice[part])
 
-type ByPart<T> = Readonly<Record<'key' | 'value', T>>
-
-/** Some envelopes, such as compressed ones, cannot be cached. After this many failures, a schema is skipped for the rest of the batch. */
-const failedAttemptsMax = 3
-
 /** Loads the schemas of records, and remembers their envelopes. Returns false if a schema could not be loaded. */
 export async function loadSchemas(
   choice: DecodingChoice,
-  readers: ByPart<PartReader>,
-  envelopes: ByPart<KnownEnvelopes>,
+  partStates: readonly PartState[],
   records: readonly RecordToDecode[],
-  hints: ByPart<RegistryHints>,
 ): Promise<boolean> {
-  const { schemas, glue } = choice
+  const { schemas: registry, glue } = choice
   // Without a registry, nothing can be loaded. That counts as a failure only if a value seems to have a schema id.
-  if (schemas === undefined && glue === undefined) return !records.some(({ value }) => value !== null && hasPlausibleId(value))
-  const { keys, newEnvelopes } = findReferencedSchemas(choice, readers, envelopes, records)
-  await Promise.all([schemas?.load(keys.schemas), glue?.load(keys.glue)])
-  cacheEnvelopes(choice, newEnvelopes, envelopes, hints)
-  return areLoaded(schemas, keys.schemas) && areLoaded(glue, keys.glue)
+  if (registry === undefined && glue === undefined) return !records.some(({ value }) => value !== null && hasPlausibleId(value))
+  const { registryKeys, glueKeys, newEnvelopes } = findReferencedSchemas(choice, partStates, records)
+  await Promise.all([registry?.load(registryKeys), glue?.load(glueKeys)])
+  cacheEnvelopes(choice, newEnvelopes)
+  return areLoaded(registry, registryKeys) && areLoaded(glue, glueKeys)
 }
 
+/** The schema keys may repeat, because the most frequent ones are loaded first. */
 interface ReferencedSchemas {
-  /** The schemas to load from each registry. Keys may repeat, and the most frequent are loaded first. */
-  readonly keys: Readonly<Record<KnownEnvelope['registry'], readonly SchemaKey[]>>
-  readonly newEnvelopes: readonly NewEnvelope[]
+  readonly registryKeys: SchemaKey[]
+  readonly glueKeys: SchemaKey[]
+  readonly newEnvelopes: NewEnvelope[]
+}
+
+/** A key or value that names a schema, in an envelope that is not cached yet. */
+interface NewEnvelope {
+  readonly partState: PartState
+  readonly record: RecordToDecode
+  readonly bytes: Uint8Array
+  /** `registry` names the field of `DecodingChoice` that has the schema. */
+  readonly source: Pick<KnownEnvelope, 'registry' | 'schema' | 'isInHeaders'>
 }
 
 function findReferencedSchemas(
   choice: DecodingChoice,
-  readers: ByPart<PartReader>,
-  envelopes: ByPart<KnownEnvelopes>,
+  partStates: readonly PartState[],
   records: readonly RecordToDecode[],
 ): ReferencedSchemas {
-  const keys = { schemas: [] as SchemaKey[], glue: [] as SchemaKey[] }
-  const knownEnvelopes = new Set<KnownEnvelope>()
-  const newEnvelopes: NewEnvelope[] = []
+  const referenced: ReferencedSchemas = { registryKeys: [], glueKeys: [], newEnvelopes: [] }
+  const cachedEnvelopes = new Set<KnownEnvelope>()
   for (const record of records)
-    for (const part of ['key', 'value'] as const) {
-      const bytes = record[part]
-      if (bytes === null) continue
-      const envelope = envelopes[part].find(bytes, record.headers)
-      if (envelope !== undefined) {
-        knownEnvelopes.add(envelope)
-        continue
-      }
-      // These are the bytes that may start with a schema id, after any steps that the user chose, such as Base64.
-      const framed = readers[part].framed(bytes, record)
-      if (framed === undefined) continue
-      const framing = detectFraming(choice, part, framed, record)
-      if (framing !== undefined) keys.schemas.push(framing.schema)
-      const glueVersion = choice.glue === undefined ? undefined : readGlueVersion(framed)
-      const glueSchema = glueVersion === undefined ? undefined : glueKey(glueVersion, choice.topic)
-      if (glueSchema !== undefined) keys.glue.push(glueSchema)
-      const schema = glueSchema ?? framing?.schema
-      if (schema === undefined || !hasShortcuts(choice, part)) continue
-      const registry = glueSchema === undefined ? 'schemas' : 'glue'
-      const isInHeaders = framing?.isInHeaders === true
-      newEnvelopes.push({ part, record, bytes: framed, source: { registry, schema, isInHeaders } })
+    for (const partState of partStates) {
+      const storedBytes = record[partState.part]
+      if (storedBytes === null) continue
+      const envelope = partState.envelopes.find(storedBytes, record.headers)
+      if (envelope === undefined) addUncachedPart(referenced, choice, partState, record, storedBytes)
+      else cachedEnvelopes.add(envelope)
     }
-  // The schemas of known envelopes may have been evicted from the cache, and decoding without shortcuts still needs them.
-  for (const { registry, schema } of knownEnvelopes) keys[registry].push(schema)
-  return { keys, newEnvelopes }
-}
-
-/** A key or value that names a schema, in an envelope that is not known yet. */
-interface NewEnvelope {
-  readonly part: 'key' | 'value'
-  readonly record: RecordToDecode
-  readonly bytes: Uint8Array
-  readonly source: Pick<KnownEnvelope, 'registry' | 'schema' | 'isInHeaders'>
-}
-
-/** Adds to `envelopes` each candidate whose schema is loaded, and whose decoder can be reused for other records. */
-function cacheEnvelopes(
-  choice: DecodingChoice,
-  candidates: readonly NewEnvelope[],
-  envelopes: ByPart<KnownEnvelopes>,
-  hints: ByPart<RegistryHints>,
-): void {
-  const failureCounts = new Map<SchemaKey, number>()
-  for (const { part, record, bytes, source } of candidates) {
-    const failureCount = failureCounts.get(source.schema) ?? 0
-    const isCached = () => envelopes[part].find(bytes, record.headers) !== undefined
-    if (failureCount >= failedAttemptsMax || isCached()) continue
-    const isLoaded = isSchema(choice[source.registry]?.get(source.schema))
-    // A shared decoding is a decoder, with the envelope's layout, that also works for other records with this envelope.
-    const sharedDecoding = isLoaded ? tryToShare(findSchemaDecoders(choice, part, bytes, record)[0], bytes) : undefined
-    const matchesChosenFormat = choice[part] === 'auto' || choice[part] === sharedDecoding?.layout.format
-    // An id may mean two schemas; the second is the "rival". Until the user has been warned of that, each value is tried with both.
-    const needsRivalCheck = sharedDecoding?.hasRival === true && !hints[part].hasAmbiguity
-    if (sharedDecoding !== undefined && matchesChosenFormat && !needsRivalCheck)
-      envelopes[part].add(bytes, record.headers, { ...source, layout: sharedDecoding.layout, decoder: sharedDecoding.decoder })
-    if (!isCached()) failureCounts.set(source.schema, failureCount + 1)
+  // The schemas of cached envelopes may have been evicted, and the detail view and validation still need them.
+  for (const { registry, schema } of cachedEnvelopes) {
+    const keys = registry === 'glue' ? referenced.glueKeys : referenced.registryKeys
+    keys.push(schema)
   }
+  return referenced
+}
+
+/** Adds the schemas that a key or value names to `referenced`, and also its envelope if that may be cached. */
+function addUncachedPart(
+  referenced: ReferencedSchemas,
+  choice: DecodingChoice,
+  partState: PartState,
+  record: RecordToDecode,
+  storedBytes: Uint8Array,
+): void {
+  const { part, reader } = partState
+  // The schema id is visible only after the steps that the user chose, such as decoding Base64.
+  const bytes = reader.preprocess(storedBytes, record)
+  if (bytes === undefined) return
+  const framing = detectFraming(choice, part, bytes, record)
+  const glueSchema = findGlueSchema(choice, bytes)
+  if (framing !== undefined) referenced.registryKeys.push(framing.schema)
+  if (glueSchema !== undefined) referenced.glueKeys.push(glueSchema)
+  // A record may name a schema in both registries. The decoders then use that of AWS Glue.
+  const schema = glueSchema ?? framing?.schema
+  if (schema === undefined || !hasShortcuts(choice, part)) return
+  const registry = glueSchema === undefined ? 'schemas' : 'glue'
+  referenced.newEnvelopes.push({
+    partState,
+    record,
+    bytes,
+    source: { registry, schema, isInHeaders: framing?.isInHeaders === true },
+  })
+}
+
+function findGlueSchema({ glue, topic }: DecodingChoice, bytes: Uint8Array): SchemaKey | undefined {
+  const version = glue === undefined ? undefined : readGlueVersion(bytes)
+  return version === undefined ? undefined : glueKey(version, topic)
+}
+
+/** Some envelopes, such as compressed ones, cannot be cached. After this many failures, a schema is skipped for the rest of the batch. */
+const failedAttemptsMax = 3
+
+function cacheEnvelopes(choice: DecodingChoice, newEnvelopes: readonly NewEnvelope[]): void {
+  const failureCounts = new Map<SchemaKey, number>()
+  for (const envelope of newEnvelopes) {
+    const { partState, record, bytes, source } = envelope
+    const failureCount = failureCounts.get(source.schema) ?? 0
+    // An earlier record of the batch may have had the same envelope.
+    if (failureCount >= failedAttemptsMax || isCached(envelope)) continue
+    const decoding = findReusableDecoding(choice, envelope)
+    if (decoding !== undefined)
+      partState.envelopes.add(bytes, record.headers, { ...source, layout: decoding.layout, decoder: decoding.decoder })
+    // `add` can fail too, for example if the cache is full.
+    if (!isCached(envelope)) failureCounts.set(source.schema, failureCount + 1)
+  }
+}
+
+const isCached = ({ partState, record, bytes }: NewEnvelope): boolean =>
+  partState.envelopes.find(bytes, record.headers) !== undefined
+
+/** Returns a decoder and payload type that are right for every record with this envelope, if there are any. */
+function findReusableDecoding(
+  choice: DecodingChoice,
+  { partState, record, bytes, source }: NewEnvelope,
+): SharedDecoding | undefined {
+  const { part, registryHints } = partState
+  const isLoaded = isSchema(choice[source.registry]?.get(source.schema))
+  if (!isLoaded) return undefined
+  const [schemaDecoder] = findSchemaDecoders(choice, part, bytes, record)
+  const decoding = tryToShare(schemaDecoder, bytes)
+  if (decoding === undefined) return undefined
+  const matchesChosenFormat = choice[part] === 'auto' || choice[part] === decoding.layout.format
+  // In Apicurio, an id may also mean a second, rival schema. Until the user has been warned of that, each value is tried with both.
+  const needsRivalCheck = decoding.hasRival === true && !registryHints.hasAmbiguity
+  return matchesChosenFormat && !needsRivalCheck ? decoding : undefined
 }
 
 const areLoaded = (schemas: Schemas | undefined, keys: readonly SchemaKey[]): boolean =>

@@ -2,10 +2,9 @@
 // - `auto`, a decoder such as `int64`, or `schema:NAME` from the schema folder: a single decoder reads the bytes.
 // - `custom:NAME`: the user's own code reads them.
 // - A chain such as `base64>gunzip>json`: the steps convert the bytes, and the final decoder reads the result.
-// A "row" is a line in the table of records. "Hints" are notes to the user about a doubtful format.
 import { TextDecoder } from 'node:util'
 import { otherEncodings } from '../../shared/text/decode-text.ts'
-import type { Preview } from '../../contract/views/records.ts'
+import type { DecodedPart, Preview } from '../../contract/views/records.ts'
 import { isChain, parseChain, formatSteps, runChain } from './chain.ts'
 import { decodeCompact, decodePart, decodeFormatted, detectDecoder, partSpans, decodePreview } from './decode.ts'
 import type { DecoderChoice } from './decode.ts'
@@ -24,19 +23,19 @@ import { declaredAvro, declaresAvro } from './topic-format/declared-avro.ts'
 import type { SampledFormat } from './topic-format/topic-format.ts'
 import type { ChosenDecoder, DecodingChoice, Part, PartReader } from './decoding.ts'
 
-/** For a row, the steps of a decoder chain run only on values up to this size, and only up to this output. */
+/** For a row of the records table, the steps of a decoder chain run only on values up to this size, and only up to this output. */
 const rowInputBytesMax = 262_144
 const rowOutputBytesMax = 1_048_576
 
-/** `format` is what a sample of the topic has shown. It is passed only if the user left the choice at `auto`. */
+/** `sampledFormat` is what a sample of the topic has shown. It is passed only if the user left the choice at `auto`. */
 export function createPartReader(
   choice: DecodingChoice,
   part: Part,
   registryHints: RegistryHints | undefined,
-  format?: SampledFormat,
+  sampledFormat?: SampledFormat,
 ): PartReader {
   const chosen = part === 'header' ? 'auto' : choice[part]
-  if (format !== undefined) return createSingleReader(choice, part, 'auto', registryHints, format)
+  if (sampledFormat !== undefined) return createSingleReader({ choice, part, chosen: 'auto', registryHints, sampledFormat })
   if (!isChain(chosen)) return createFinalReader(choice, part, chosen, registryHints)
   const { steps, last } = parseChain<SingleDecoder>(chosen)
   return createChainReader(createFinalReader(choice, part, last, registryHints), steps)
@@ -54,67 +53,90 @@ const createFinalReader = (
   registryHints: RegistryHints | undefined,
 ): PartReader =>
   isCustom(chosen)
-    ? customReader(choice, part, chosen, createSingleReader(choice, part, 'auto', registryHints))
-    : createSingleReader(choice, part, chosen, registryHints)
+    ? customReader(choice, part, chosen, createSingleReader({ choice, part, chosen: 'auto', registryHints }))
+    : createSingleReader({ choice, part, chosen, registryHints })
+
+interface ReaderOptions {
+  readonly choice: DecodingChoice
+  readonly part: Part
+  readonly chosen: Exclude<SingleDecoder, `custom:${string}`>
+  /** Collects warnings to the user about doubtful schemas. Undefined for headers. */
+  readonly registryHints: RegistryHints | undefined
+  readonly sampledFormat?: SampledFormat
+}
 
 /** Reads with a single decoder, chosen or detected: neither a chain nor a custom decoder. */
-function createSingleReader(
-  choice: DecodingChoice,
-  part: Part,
-  chosen: Exclude<SingleDecoder, `custom:${string}`>,
-  registryHints: RegistryHints | undefined,
-  format?: SampledFormat,
-): PartReader {
-  const resolveDecoder = (): DecoderChoice =>
-    isLocalSchema(chosen) ? findLocalSchemaDecoder(choice.local, chosen.slice('schema:'.length)) : chosen
-  /** The decoders to try before the general ones: those of schemas, and those guessed from the topic's sample. */
-  const listTopicDecoders = (bytes: Uint8Array, context: RecordContext | undefined) => {
-    // `subject` reads Avro without a schema id, using the topic's subject in the registry.
-    if (chosen === 'subject' && registryHints !== undefined) return [registryHints.subject.findDecoder(bytes)]
-    const schemaDecoders = findSchemaDecoders(choice, part, bytes, context)
-    // The hints track which schemas are used, in order to warn the user about doubtful ones.
-    if (chosen === 'auto' || chosen === schemaDecoders[0]?.name) registryHints?.observe(schemaDecoders[0], bytes)
-    if (chosen === 'connect') return schemaDecoders.map(decoder => withConnectTypes(decoder, bytes))
-    if (part === 'value' && chosen === 'auto' && context !== undefined && declaresAvro(context.headers))
-      return [...schemaDecoders, declaredAvro]
-    return format === undefined || format.decoders.length === 0 ? schemaDecoders : [...schemaDecoders, ...format.decoders]
-  }
-  const withHint = (preview: Preview): Preview => {
-    const hint = registryHints?.hint ?? format?.hint
-    return hint === undefined ? preview : { ...preview, hint }
-  }
-  const hasLocalSchema = () => part !== 'header' && choice.local?.ofTopic(choice.topic, part) !== undefined
-  const isInternal = hasInternalDecoder(choice.topic)
-  /** Whether the bytes can be shown as UTF-8, without a decoder. */
-  const isText = (bytes: Uint8Array, context: RecordContext | undefined) => {
-    if (isInternal) return false
-    const hasSchema = chosen === 'auto' && (hasLocalSchema() || isNamedInHeaders(choice, part, context))
-    if (hasSchema || format?.appliesTo(bytes) === true) return false
-    return isTextFormat(bytes, resolveDecoder())
-  }
+function createSingleReader(options: ReaderOptions): PartReader {
+  const isInternalTopic = hasInternalDecoder(options.choice.topic)
+  const isText = (bytes: Uint8Array, context: RecordContext | undefined) =>
+    !isInternalTopic && !hasSchemaOrGuess(options, bytes, context) && isTextFormat(bytes, resolveDecoder(options))
   return {
-    framed: bytes => bytes,
-    preview: (bytes, context) => withHint(decodePreview(bytes, resolveDecoder(), listTopicDecoders(bytes, context))),
-    whole(bytes, context) {
-      const decoded = decodePart(bytes, resolveDecoder(), listTopicDecoders(bytes, context))
-      // The envelope says how the bytes name their schema. `bare` means that they don't.
-      if (chosen === 'subject' && decoded.schema !== undefined)
-        return { ...decoded, envelope: { framing: 'bare', format: 'AVRO', ...decoded.schema } }
-      if (decoded.envelope === undefined || part === 'header') return decoded
-      return { ...decoded, envelope: withTextHeaders(decoded.envelope, part, context?.headers ?? noHeaders) }
+    preprocess: bytes => bytes,
+    preview: (bytes, context) =>
+      withHint(options, decodePreview(bytes, resolveDecoder(options), listTopicDecoders(options, bytes, context))),
+    whole: (bytes, context) =>
+      completeEnvelope(options, decodePart(bytes, resolveDecoder(options), listTopicDecoders(options, bytes, context)), context),
+    text: (bytes, context) => decodeFormatted(bytes, resolveDecoder(options), listTopicDecoders(options, bytes, context)),
+    spans: (bytes, context) => partSpans(bytes, resolveDecoder(options), listTopicDecoders(options, bytes, context)),
+    compact(bytes, context) {
+      if (isText(bytes, context)) return utf8.decode(bytes)
+      return decodeCompact(bytes, resolveDecoder(options), listTopicDecoders(options, bytes, context))
     },
-    text: (bytes, context) => decodeFormatted(bytes, resolveDecoder(), listTopicDecoders(bytes, context)),
-    spans: (bytes, context) => partSpans(bytes, resolveDecoder(), listTopicDecoders(bytes, context)),
-    compact: (bytes, context) =>
-      isText(bytes, context) ? utf8.decode(bytes) : decodeCompact(bytes, resolveDecoder(), listTopicDecoders(bytes, context)),
     isBinary: (bytes, context) => !isText(bytes, context),
-    isUnreadable(bytes, context) {
-      if (isText(bytes, context)) return false
-      if (format?.appliesTo(bytes) === true && isLossyGuess(bytes, listTopicDecoders(bytes, context))) return true
-      const decoder = resolveDecoder()
-      return (decoder === 'auto' ? detectDecoder(bytes, listTopicDecoders(bytes, context)) : decoder) === 'hex'
-    },
+    isUnreadable: (bytes, context) =>
+      !isText(bytes, context) && (isLossyGuess(options, bytes, context) || isShownAsHex(options, bytes, context)),
   }
+}
+
+/** Called for each value, because the schema folder may change. */
+const resolveDecoder = ({ choice, chosen }: ReaderOptions): DecoderChoice =>
+  isLocalSchema(chosen) ? findLocalSchemaDecoder(choice.local, chosen.slice('schema:'.length)) : chosen
+
+/** The decoders to try before the general ones: those of schemas, and those guessed from the topic's sample. */
+function listTopicDecoders(options: ReaderOptions, bytes: Uint8Array, context: RecordContext | undefined): readonly Decoder[] {
+  const { choice, part, chosen, registryHints, sampledFormat } = options
+  // `subject` reads Avro without a schema id, using the topic's subject in the registry.
+  if (chosen === 'subject' && registryHints !== undefined) return [registryHints.subject.findDecoder(bytes)]
+  const schemaDecoders = findSchemaDecoders(choice, part, bytes, context)
+  const isSchemaUsed = chosen === 'auto' || chosen === schemaDecoders[0]?.name
+  if (isSchemaUsed) registryHints?.observe(schemaDecoders[0], bytes)
+  if (chosen === 'connect') return schemaDecoders.map(decoder => withConnectTypes(decoder, bytes))
+  // A content-type header that says Avro overrides the guesses.
+  const hasAvroContentType = part === 'value' && chosen === 'auto' && context !== undefined && declaresAvro(context.headers)
+  if (hasAvroContentType) return [...schemaDecoders, declaredAvro]
+  const hasGuesses = sampledFormat !== undefined && sampledFormat.decoders.length > 0
+  return hasGuesses ? [...schemaDecoders, ...sampledFormat.decoders] : schemaDecoders
+}
+
+/** Whether a schema or a guessed format applies. The bytes are then decoded even if they look like text. */
+function hasSchemaOrGuess(options: ReaderOptions, bytes: Uint8Array, context: RecordContext | undefined): boolean {
+  const { choice, part, chosen, sampledFormat } = options
+  if (chosen !== 'auto') return false
+  const hasLocalSchema = part !== 'header' && choice.local?.ofTopic(choice.topic, part) !== undefined
+  return hasLocalSchema || isNamedInHeaders(choice, part, context) || sampledFormat?.appliesTo(bytes) === true
+}
+
+/** Adds the note that tells the user about a doubtful format, if there is one. */
+function withHint({ registryHints, sampledFormat }: ReaderOptions, preview: Preview): Preview {
+  const hint = registryHints?.hint ?? sampledFormat?.hint
+  return hint === undefined ? preview : { ...preview, hint }
+}
+
+/** The envelope says how the bytes name their schema, if at all. This adds what a decoder cannot tell from the bytes alone. */
+function completeEnvelope(
+  { part, chosen }: ReaderOptions,
+  decoded: DecodedPart,
+  context: RecordContext | undefined,
+): DecodedPart {
+  if (chosen === 'subject' && decoded.schema !== undefined)
+    return { ...decoded, envelope: { framing: 'bare', format: 'AVRO', ...decoded.schema } }
+  if (decoded.envelope === undefined || part === 'header') return decoded
+  return { ...decoded, envelope: withTextHeaders(decoded.envelope, part, context?.headers ?? noHeaders) }
+}
+
+function isShownAsHex(options: ReaderOptions, bytes: Uint8Array, context: RecordContext | undefined): boolean {
+  const decoder = resolveDecoder(options)
+  return (decoder === 'auto' ? detectDecoder(bytes, listTopicDecoders(options, bytes, context)) : decoder) === 'hex'
 }
 
 /**
@@ -123,9 +145,14 @@ function createSingleReader(
  */
 const lossyGuesses: ReadonlySet<unknown> = new Set(['int16', ...otherEncodings.filter(name => !name.startsWith('utf-16'))])
 
-/** The second argument of `recognise` says that the bytes are a whole value, not just its start. */
-const isLossyGuess = (bytes: Uint8Array, decoders: readonly Decoder[]): boolean =>
-  lossyGuesses.has(decoders.find(decoder => decoder.recognise(bytes, true) !== undefined)?.name)
+function isLossyGuess(options: ReaderOptions, bytes: Uint8Array, context: RecordContext | undefined): boolean {
+  if (options.sampledFormat?.appliesTo(bytes) !== true) return false
+  const isWholeValue = true
+  const usedDecoder = listTopicDecoders(options, bytes, context).find(
+    decoder => decoder.recognise(bytes, isWholeValue) !== undefined,
+  )
+  return lossyGuesses.has(usedDecoder?.name)
+}
 
 /** Runs the steps of a chain and decodes the result. If a step fails, a row shows hex and names the step. */
 function createChainReader(inner: PartReader, steps: readonly string[]): PartReader {
@@ -136,7 +163,7 @@ function createChainReader(inner: PartReader, steps: readonly string[]): PartRea
     sizeBytes,
   })
   return {
-    framed: (bytes, context) => tryChain(bytes, steps, rowOutputBytesMax, payload => inner.framed(payload, context)),
+    preprocess: (bytes, context) => tryChain(bytes, steps, rowOutputBytesMax, payload => inner.preprocess(payload, context)),
     preview(bytes, context) {
       try {
         if (bytes.length > rowInputBytesMax) throw new DecodeError('too large to expand in the list')

@@ -129,6 +129,15 @@ export function numberText(value: number): string {
   return Object.is(value, -0) ? '-0.0' : String(value)
 }
 
+/** Formats mantissa × 10^exponent with all digits, including trailing zeros. Uses an exponent if there would be many additional zeros. */
+export function decimalText(mantissa: bigint, exponent: number): string {
+  if (exponent === 0) return String(mantissa)
+  const digits = String(mantissa < 0n ? -mantissa : mantissa)
+  if (exponent > 0 || -exponent > digits.length + 6) return `${mantissa}e${exponent}`
+  const padded = digits.padStart(1 - exponent, '0')
+  return `${mantissa < 0n ? '-' : ''}${padded.slice(0, exponent)}.${padded.slice(exponent)}`
+}
+
 /** Like `numberText`, but keeps an ordinary number as it is. */
 export const toNumberToken = (value: number): string | number =>
   Number.isFinite(value) && !Object.is(value, -0) ? value : numberText(value)

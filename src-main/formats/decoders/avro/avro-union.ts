@@ -3,7 +3,7 @@
 //
 //   ["null", "string"]   "a" is shown bare, because only one branch accepts it.
 //   ["int", "long"]      The int 5 is shown bare. The long 5 is shown as {"long": 5}, because a bare 5 would be encoded as an int.
-//   [Cat, Dog]           Two records are *lookalikes*: both are JSON objects. In a union with lookalikes, every non-null value is named.
+//   [Cat, Dog]           Both branches are JSON objects. If two branches look alike in this way, every non-null value is named.
 import { parseExactJson, type ExactJson } from '../../json/exact-json.ts'
 import { parsePlainScalar, parseLogicalScalar } from './avro-scalars.ts'
 import { branchName, type AvroType, type AvroUnion } from './avro-type.ts'
@@ -16,50 +16,62 @@ export interface BranchNaming {
   readonly predict: (index: number) => 'always' | 'never' | 'sometimes'
 }
 
-/** The JSON type of a scalar. `text` is a JSON string. */
-type Form = 'text' | 'number' | 'boolean'
+type JsonScalarType = 'string' | 'number' | 'boolean'
+
+/** What a union's schema says about the ambiguity of its values. */
+interface UnionAmbiguity {
+  readonly branches: readonly AvroType[]
+  readonly branchNames: ReadonlySet<string>
+  readonly hasLookalikeBranches: boolean
+  /** Whether several branches accept a scalar of each JSON type. */
+  readonly isSharedType: Readonly<Record<JsonScalarType, boolean>>
+}
 
 export function createBranchNaming({ branches }: AvroUnion): BranchNaming {
-  const branchNames = new Set(branches.map(branchName))
-  const lookalikeGroups = branches.map(findLookalikeGroup)
-  const hasLookalikes = new Set(lookalikeGroups).size < lookalikeGroups.length
-  const fitsSeveralBranches = (form: Form) => branches.filter(type => listJsonForms(type).includes(form)).length > 1
-  const isAmbiguousForm = {
-    text: fitsSeveralBranches('text'),
-    number: fitsSeveralBranches('number'),
-    boolean: fitsSeveralBranches('boolean'),
-  }
-  const predict: BranchNaming['predict'] = index => {
-    const branch = branches[index] as AvroType
-    if (branch.kind === 'null') return 'never'
-    // Naming all values, and not just the ambiguous ones, gives all records of a topic the same shape.
-    if (hasLookalikes) return 'always'
-    if (branch.kind === 'record') {
-      // A record whose only field is called `long` would be mistaken for a named value of the branch `long`.
-      const looksLikeNamedValue = branch.fields.length === 1 && branchNames.has(branch.fields[0]!.name)
-      return looksLikeNamedValue ? 'always' : 'never'
-    }
-    const dependsOnValue =
-      branch.kind === 'map' || branch.kind === 'union' || listJsonForms(branch).some(form => isAmbiguousForm[form])
-    return dependsOnValue ? 'sometimes' : 'never'
-  }
+  const union = analyseUnion(branches)
+  const predict: BranchNaming['predict'] = index => predictNaming(union, branches[index] as AvroType)
   const isNeverNamed = branches.map((_, index) => predict(index) === 'never')
   return {
     predict,
     isNamed(index, text, onlyKey) {
-      if (branches[index]?.kind === 'null') return false
-      if (hasLookalikes) return true
-      // This shortcut is for speed: `text` was built by concatenation, and reading `text[0]` makes V8 copy it into one flat string.
+      // This shortcut is also for speed: `text` was built by concatenation, and reading `text[0]` makes V8 copy it into one flat string.
       if (isNeverNamed[index] === true) return false
-      const firstChar = text[0] as string
-      // A bare object is ambiguous only if it looks like a named value. An array never is.
-      if (firstChar === '{') return onlyKey !== undefined && branchNames.has(onlyKey)
-      if (firstChar === '[') return false
-      if (!isAmbiguousForm[detectForm(firstChar)]) return false
-      // A scalar is named if the encoder would choose another branch for the bare value.
-      return findScalarBranch(branches, parseExactJson(text)) !== index
+      return union.hasLookalikeBranches || isAmbiguousValue(union, index, text, onlyKey)
     },
   }
+}
+
+function analyseUnion(branches: readonly AvroType[]): UnionAmbiguity {
+  const isShared = (jsonType: JsonScalarType) => branches.filter(branch => listJsonTypes(branch).includes(jsonType)).length > 1
+  return {
+    branches,
+    branchNames: new Set(branches.map(branchName)),
+    hasLookalikeBranches: new Set(branches.map(findLookalikeGroup)).size < branches.length,
+    isSharedType: { string: isShared('string'), number: isShared('number'), boolean: isShared('boolean') },
+  }
+}
+
+function predictNaming(union: UnionAmbiguity, branch: AvroType): ReturnType<BranchNaming['predict']> {
+  if (branch.kind === 'null') return 'never'
+  // Naming all values, and not just the ambiguous ones, gives all records of a topic the same shape.
+  if (union.hasLookalikeBranches) return 'always'
+  if (branch.kind === 'record') {
+    // A record whose only field is called `long` would be mistaken for a named value of the branch `long`.
+    const looksLikeNamedValue = branch.fields.length === 1 && union.branchNames.has(branch.fields[0]!.name)
+    return looksLikeNamedValue ? 'always' : 'never'
+  }
+  // A map can look like a named value too, depending on its keys. So can the value of a nested union.
+  if (branch.kind === 'map' || branch.kind === 'union') return 'sometimes'
+  return listJsonTypes(branch).some(jsonType => union.isSharedType[jsonType]) ? 'sometimes' : 'never'
+}
+
+/** Whether the encoder might choose another branch than the one at `index` if the value were shown without its branch's name. */
+function isAmbiguousValue(union: UnionAmbiguity, index: number, text: string, onlyKey: string | undefined): boolean {
+  const firstChar = text[0] as string
+  // An object is ambiguous only if it looks like a named value. An array never is.
+  if (firstChar === '{') return onlyKey !== undefined && union.branchNames.has(onlyKey)
+  if (firstChar === '[') return false
+  return union.isSharedType[detectJsonType(firstChar)] && findScalarBranch(union.branches, parseExactJson(text)) !== index
 }
 
 /**
@@ -81,7 +93,7 @@ function fitsLogicalType(type: AvroType, json: ExactJson): boolean {
   }
 }
 
-/** Two branches are lookalikes if they are in the same group. `long` has its own group, so its values are named only where needed. */
+/** Branches of the same group look alike in JSON. `long` has its own group, so its values are named only where needed. */
 function findLookalikeGroup({ kind }: AvroType): string {
   switch (kind) {
     case 'int':
@@ -100,29 +112,29 @@ function findLookalikeGroup({ kind }: AvroType): string {
 }
 
 /** Tells the type of a JSON scalar from its first character. */
-function detectForm(firstChar: string): Form {
-  if (firstChar === '"') return 'text'
+function detectJsonType(firstChar: string): JsonScalarType {
+  if (firstChar === '"') return 'string'
   return firstChar === 't' || firstChar === 'f' ? 'boolean' : 'number'
 }
 
-/** Lists the forms that a scalar of this type may have. A logical type can change the form: a date is a string, a decimal a number. */
-function listJsonForms(type: AvroType): readonly Form[] {
+/** Lists the JSON types that a scalar of this Avro type may have. A logical type can change it: a date is a string, a decimal a number. */
+function listJsonTypes(type: AvroType): readonly JsonScalarType[] {
   switch (type.kind) {
     case 'boolean':
       return ['boolean']
     case 'string':
     case 'enum':
-      return ['text']
+      return ['string']
     case 'int':
     case 'long':
-      return type.logical === undefined ? ['number'] : ['number', 'text']
+      return type.logical === undefined ? ['number'] : ['number', 'string']
     case 'bytes':
     case 'fixed':
-      return type.logical === undefined ? ['text'] : ['number', 'text']
+      return type.logical === undefined ? ['string'] : ['number', 'string']
     case 'float':
     case 'double':
       // Infinity and NaN are strings in JSON.
-      return ['number', 'text']
+      return ['number', 'string']
     default:
       return []
   }

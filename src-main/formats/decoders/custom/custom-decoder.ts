@@ -1,6 +1,6 @@
 // Runs decoders that users supply as files. A JavaScript file exports `decode`, and optionally `encode`; it runs in a worker thread, while
 // this thread blocks until the response arrives. Three things protect the app from code that hangs: each call has a timeout, after which
-// the worker is terminated ("stopped"); the value that caused this is not tried again; and a decoder that is often slow is paused.
+// the worker is stopped; the value that caused this is not tried again; and a decoder that is often slow is paused.
 import { createHash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { basename } from 'node:path'
@@ -55,10 +55,6 @@ const defaultCallTimeoutMs = 2_000
 const msPerMebibyte = 500
 /** The file is checked for changes at most this often. */
 const statIntervalMs = 250
-/** How many values are remembered on which the decoder was stopped. */
-const stoppedValuesMax = 1_000
-/** How long a decoder is not used after it was too slow, or was stopped while loading. */
-const pauseMs = 30_000
 const bytesPerMebibyte = 1_048_576
 
 export function customDecoder(path: string, options: CustomOptions = {}): CustomDecoder {
@@ -71,7 +67,7 @@ export function customDecoder(path: string, options: CustomOptions = {}): Custom
     if (current?.stamp !== stamp) {
       current?.decoder.close()
       const settings = { onWait: () => undefined, callWithinMs: defaultCallTimeoutMs, ...options, nowMs }
-      current = { stamp, decoder: /\.avsc$/i.test(path) ? openAvroFile(path) : openDecoderVersion(path, settings) }
+      current = { stamp, decoder: /\.avsc$/i.test(path) ? openAvroFile(path) : openScriptFile(path, settings) }
     }
     checkedAtMs = nowMs()
     return current.decoder
@@ -98,28 +94,30 @@ function readFileStamp(path: string): string {
   throw new DecodeError(`${path} is not a file: name the JavaScript file that exports decode`)
 }
 
-/** Runs the current version of the file. A value on which the decoder had to be terminated is not retried. */
-function openDecoderVersion(path: string, options: Required<CustomOptions>): CustomDecoder {
+/** Runs the current version of a JavaScript file. */
+function openScriptFile(path: string, options: Required<CustomOptions>): CustomDecoder {
   const fileName = basename(path)
   const thread = createLazyThread(path, options)
   const breaker = createCircuitBreaker(fileName, options)
-  const problemsByValueHash = new Map<string, string>()
-  const call = (request: ThreadRequest, input: Uint8Array): CustomResult => {
-    const hashValue = () => createHash('sha256').update(request.kind).update(input).digest('base64')
-    const earlierProblem = problemsByValueHash.size === 0 ? undefined : problemsByValueHash.get(hashValue())
-    if (earlierProblem !== undefined) throw new DecodeError(earlierProblem)
-    breaker.throwIfPaused()
+  const stoppedCalls = new StoppedCalls()
+  /** Sends a request with a timeout, and tells the circuit breaker how long it took. */
+  const sendTimed = (request: ThreadRequest, inputBytes: number) => {
     const { send } = thread.load()
     const startMs = options.nowMs()
-    const sizeAllowanceMs = (input.length / bytesPerMebibyte) * msPerMebibyte
+    const sizeAllowanceMs = (inputBytes / bytesPerMebibyte) * msPerMebibyte
     const response = send(request, options.callWithinMs + sizeAllowanceMs)
     // The time allowed for the value's size is not counted, so that large values don't make a decoder seem slow.
-    const tookMs = response.kind === 'stopped' ? options.callWithinMs : options.nowMs() - startMs - sizeAllowanceMs
-    breaker.recordCall(tookMs)
+    breaker.recordCall(response.kind === 'stopped' ? options.callWithinMs : options.nowMs() - startMs - sizeAllowanceMs)
+    return response
+  }
+  const call = (request: ThreadRequest, input: Uint8Array): CustomResult => {
+    stoppedCalls.throwIfStoppedBefore(request, input)
+    breaker.throwIfPaused()
+    const response = sendTimed(request, input.length)
     if (response.kind !== 'stopped') return toResult(response, fileName)
     thread.end()
     const problem = `${fileName}: ${request.kind} ${response.why}, and was stopped`
-    setNewest(problemsByValueHash, hashValue(), problem, stoppedValuesMax)
+    stoppedCalls.add(request, input, problem)
     throw new DecodeError(problem)
   }
   return {
@@ -138,6 +136,27 @@ function openDecoderVersion(path: string, options: Required<CustomOptions>): Cus
   }
 }
 
+const stoppedCallsMax = 1_000
+
+/** Remembers the inputs on which the worker had to be stopped, so that they fail at once instead of hanging again. */
+class StoppedCalls {
+  readonly #problemsByHash = new Map<string, string>()
+
+  add(request: ThreadRequest, input: Uint8Array, problem: string): void {
+    setNewest(this.#problemsByHash, hashCall(request, input), problem, stoppedCallsMax)
+  }
+
+  throwIfStoppedBefore(request: ThreadRequest, input: Uint8Array): void {
+    // Most decoders are never stopped, and their inputs need no hashing.
+    if (this.#problemsByHash.size === 0) return
+    const problem = this.#problemsByHash.get(hashCall(request, input))
+    if (problem !== undefined) throw new DecodeError(problem)
+  }
+}
+
+const hashCall = ({ kind }: ThreadRequest, input: Uint8Array): string =>
+  createHash('sha256').update(kind).update(input).digest('base64')
+
 function toResult(response: ThreadResponse, fileName: string): CustomResult {
   if (response.kind === 'failed') throw new DecodeError(formatFailure(response, fileName))
   if (response.kind === 'loaded') throw new Error('a decoder answered a call with its exports')
@@ -145,16 +164,18 @@ function toResult(response: ThreadResponse, fileName: string): CustomResult {
 }
 
 /** A file that failed to load is retried after this delay, because one of its imports may have been installed or fixed. */
-const retryLoadAfterMs = 5_000
+const retryAfterLoadErrorMs = 5_000
+/** The delay is longer if loading had to be stopped, because each attempt may block this thread until the timeout. */
+const retryAfterStoppedLoadMs = 30_000
 
 /** Starts the thread and loads the file on first use, and again after the thread was ended. */
 function createLazyThread(path: string, { onWait, nowMs }: Required<CustomOptions>) {
   let running: (DecoderThread & { readonly canEncode: boolean }) | undefined
-  let failure: { readonly problem: string; readonly untilMs: number } | undefined
+  let failure: { readonly problem: string; readonly retryAtMs: number } | undefined
   return {
     load: () => {
       if (running !== undefined) return running
-      if (failure !== undefined && nowMs() < failure.untilMs) throw new DecodeError(failure.problem)
+      if (failure !== undefined && nowMs() < failure.retryAtMs) throw new DecodeError(failure.problem)
       const thread = startDecoderThread(onWait)
       const response = thread.send({ kind: 'load', url: pathToFileURL(path).href }, loadTimeoutMs)
       if (response.kind === 'loaded') {
@@ -162,10 +183,11 @@ function createLazyThread(path: string, { onWait, nowMs }: Required<CustomOption
         return running
       }
       thread.end()
-      const name = basename(path)
-      const problem =
-        response.kind === 'stopped' ? `${name}: loading it ${response.why}` : formatFailure(response as FailedResponse, name)
-      failure = { problem, untilMs: nowMs() + (response.kind === 'stopped' ? pauseMs : retryLoadAfterMs) }
+      const { problem, retryAfterMs } =
+        response.kind === 'stopped'
+          ? { problem: `${basename(path)}: loading it ${response.why}`, retryAfterMs: retryAfterStoppedLoadMs }
+          : { problem: formatFailure(response as FailedResponse, basename(path)), retryAfterMs: retryAfterLoadErrorMs }
+      failure = { problem, retryAtMs: nowMs() + retryAfterMs }
       throw new DecodeError(problem)
     },
     end: () => {
@@ -174,6 +196,9 @@ function createLazyThread(path: string, { onWait, nowMs }: Required<CustomOption
     },
   }
 }
+
+const slowCallWindowMs = 30_000
+const pauseMs = 30_000
 
 /**
  * A decoder that hangs on every value must not make a page take minutes. If its slow calls add up to three timeouts within 30 s, it is
@@ -193,7 +218,7 @@ function createCircuitBreaker(fileName: string, { nowMs, callWithinMs }: Require
     recordCall(tookMs: number) {
       if (tookMs < slowCallMs) return
       const atMs = nowMs()
-      slowCalls = [...slowCalls.filter(call => atMs - call.atMs < pauseMs), { atMs, tookMs }]
+      slowCalls = [...slowCalls.filter(call => atMs - call.atMs < slowCallWindowMs), { atMs, tookMs }]
       const totalMs = slowCalls.reduce((sum, call) => sum + call.tookMs, 0)
       if (totalMs >= 3 * callWithinMs) pausedUntilMs = atMs + pauseMs
     },

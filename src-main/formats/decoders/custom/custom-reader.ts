@@ -31,7 +31,7 @@ export function customReader(
   const describeSource = (bytes: Uint8Array) => ({ reason: `decoded by ${getDecoder().fileName}`, sizeBytes: bytes.length })
   return {
     // Returns the bytes in which the caller looks for a schema id.
-    framed(bytes, context) {
+    preprocess(bytes, context) {
       const decoded = decodeAhead(bytes, context)
       return decoded instanceof DecodeError || decoded.kind !== 'bytes' ? undefined : decoded.bytes
     },

@@ -1,5 +1,4 @@
-// Resolves parsed .proto files into the types with which values are read and written. A *feature* is an option of Protobuf Editions,
-// such as `features.field_presence`, which replaces what `syntax` used to decide.
+// Resolves parsed .proto files into the types with which values are read and written.
 import { builtinProtos } from './proto-builtin.ts'
 import {
   scalars,
@@ -19,7 +18,7 @@ const varintWire = 0
 const lengthDelimitedWire = 2
 const groupWire = 3
 
-/** The feature as set on the field, or else in the nearest enclosing scope. */
+/** Returns an option of Protobuf Editions, such as `features.field_presence`, from the field or else the nearest enclosing scope. */
 function findFeature({ options, scope }: ProtoField, name: string): string | undefined {
   const key = `features.${name}`
   let found = options.get(key)
@@ -28,25 +27,20 @@ function findFeature({ options, scope }: ProtoField, name: string): string | und
 }
 
 /** Repeated numbers are packed, except in proto2 and where an option says otherwise. */
-function isPacked({ syntax }: ProtoFile, field: ProtoField): boolean {
+function usesPackedEncoding({ syntax }: ProtoFile, field: ProtoField): boolean {
   const packedOption = field.options.get('packed')
   if (packedOption !== undefined) return packedOption === 'true'
   return syntax !== 'proto2' && findFeature(field, 'repeated_field_encoding') !== 'EXPANDED'
 }
 
 /** Whether a reader can tell an unset scalar from one set to its default. Without presence, defaults are not written. */
-function fieldHasPresence({ syntax }: ProtoFile, field: ProtoField): boolean {
+function scalarHasPresence({ syntax }: ProtoFile, field: ProtoField): boolean {
   if (field.label !== undefined || field.oneof !== undefined) return true
   return syntax === 'editions' ? findFeature(field, 'field_presence') !== 'IMPLICIT' : syntax === 'proto2'
 }
 
-/** Protobuf's JSON mapping uses lowerCamelCase. */
-function jsonNameOf({ options }: ProtoField, name: string): string {
-  const explicitName = options.get('json_name')
-  if (explicitName !== undefined) return explicitName
-  const isExtension = name.startsWith('[')
-  return isExtension ? name : name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
-}
+/** Protobuf's JSON mapping names fields in this way by default. */
+const toLowerCamelCase = (name: string): string => name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
 
 export interface EnumType {
   readonly kind: 'enum'
@@ -103,9 +97,11 @@ export interface KnownProto {
   readonly file: ProtoFile
 }
 
-/** A parsed message or enum, with the file that it comes from. Only a message has `messages`, its nested ones. */
+const isMessage = (declaration: ProtoMessage | ProtoEnum): declaration is ProtoMessage => 'messages' in declaration
+
+/** A parsed message or enum, with the file that it comes from. */
 interface Definition {
-  readonly from: KnownProto
+  readonly source: KnownProto
   readonly declaration: ProtoMessage | ProtoEnum
 }
 
@@ -117,9 +113,9 @@ export class MessageType {
   readonly types: ProtoTypes
   readonly #makeFields: () => readonly FieldType[]
   #fields: readonly FieldType[] | undefined
-  #sorted: readonly FieldType[] | undefined
-  #byNumber: ReadonlyMap<number, FieldType> | undefined
-  #byName: ReadonlyMap<string, FieldType> | undefined
+  #sortedFields: readonly FieldType[] | undefined
+  #fieldsByNumber: ReadonlyMap<number, FieldType> | undefined
+  #fieldsByName: ReadonlyMap<string, FieldType> | undefined
 
   constructor(fullName: string, types: ProtoTypes, makeFields: () => readonly FieldType[]) {
     this.fullName = fullName
@@ -133,21 +129,21 @@ export class MessageType {
 
   /** In the order in which serializers write them. */
   get byNumber(): readonly FieldType[] {
-    return (this.#sorted ??= this.fields.toSorted((left, right) => left.number - right.number))
+    return (this.#sortedFields ??= this.fields.toSorted((left, right) => left.number - right.number))
   }
 
   numbered(number: number): FieldType | undefined {
-    this.#byNumber ??= new Map(this.fields.map(field => [field.number, field]))
-    return this.#byNumber.get(number)
+    this.#fieldsByNumber ??= new Map(this.fields.map(field => [field.number, field]))
+    return this.#fieldsByNumber.get(number)
   }
 
   /** Finds a field by its name in the file, or by its name in Protobuf's JSON mapping. */
   named(name: string): FieldType | undefined {
-    this.#byName ??= new Map([
+    this.#fieldsByName ??= new Map([
       ...this.fields.map(field => [field.jsonName, field] as const),
       ...this.fields.map(field => [field.name, field] as const),
     ])
-    return this.#byName.get(name)
+    return this.#fieldsByName.get(name)
   }
 }
 
@@ -157,102 +153,94 @@ export class MessageType {
  */
 export class ProtoTypes {
   readonly #files: readonly KnownProto[]
-  readonly #definitions = new Map<string, Definition[]>()
+  readonly #definitionsByFullName = new Map<string, Definition[]>()
   readonly #byFileName = new Map<string, KnownProto[]>()
-  readonly #created = new Map<ProtoMessage | ProtoEnum, MessageType | EnumType>()
-  readonly #visible = new Map<KnownProto, ReadonlySet<KnownProto>>()
-  readonly #elsewhere: ((fullName: string) => MessageType | undefined) | undefined
+  readonly #typeCache = new Map<ProtoMessage | ProtoEnum, MessageType | EnumType>()
+  readonly #importedFilesCache = new Map<KnownProto, ReadonlySet<KnownProto>>()
+  readonly #findExternalMessage: ((fullName: string) => MessageType | undefined) | undefined
+  /** By the full name of the extended message. */
   #extensions: ReadonlyMap<string, readonly FieldType[]> | undefined
 
-  /** `elsewhere` finds messages of additional files by full name. It is not used to resolve the types of fields. */
-  constructor(files: readonly KnownProto[], elsewhere?: (fullName: string) => MessageType | undefined) {
+  /** `findExternalMessage` finds messages of additional files by full name. It is not used to resolve the types of fields. */
+  constructor(files: readonly KnownProto[], findExternalMessage?: (fullName: string) => MessageType | undefined) {
     this.#files = files
-    this.#elsewhere = elsewhere
+    this.#findExternalMessage = findExternalMessage
     for (const file of files) {
       const name = fileNameOf(file.path)
       this.#byFileName.set(name, [...(this.#byFileName.get(name) ?? []), file])
     }
-    for (const from of [...files, ...builtinFiles()]) {
+    for (const source of [...files, ...builtinFiles()]) {
       const add = (declaration: ProtoMessage | ProtoEnum) => {
-        const namesakes = this.#definitions.get(declaration.fullName)
-        if (namesakes === undefined) this.#definitions.set(declaration.fullName, [{ from, declaration }])
-        else namesakes.push({ from, declaration })
-        if ('messages' in declaration) declaration.messages.forEach(add)
+        const namesakes = this.#definitionsByFullName.get(declaration.fullName)
+        if (namesakes === undefined) this.#definitionsByFullName.set(declaration.fullName, [{ source, declaration }])
+        else namesakes.push({ source, declaration })
+        if (isMessage(declaration)) declaration.messages.forEach(add)
       }
-      from.file.messages.forEach(add)
-      from.file.enums.forEach(add)
+      source.file.messages.forEach(add)
+      source.file.enums.forEach(add)
     }
   }
 
   /** Finds a message by its full name. */
   message(fullName: string): MessageType | undefined {
-    const found = this.#definitions.get(fullName)?.find(({ declaration }) => 'messages' in declaration)
-    return found === undefined ? this.#elsewhere?.(fullName) : this.messageOf(found.from, found.declaration as ProtoMessage)
+    const found = this.#definitionsByFullName.get(fullName)?.find(({ declaration }) => isMessage(declaration))
+    return found === undefined
+      ? this.#findExternalMessage?.(fullName)
+      : this.messageOf(found.source, found.declaration as ProtoMessage)
   }
 
-  messageOf(from: KnownProto, declaration: ProtoMessage): MessageType {
-    return this.#typeOf({ from, declaration }) as MessageType
+  messageOf(source: KnownProto, declaration: ProtoMessage): MessageType {
+    return this.#resolveType({ source, declaration }) as MessageType
   }
 
-  /** Describes the fields of a file whose types are missing, and names the imports to look for. `predicate` follows a field's name. */
-  missingIn(from: KnownProto, predicate = 'is shown as bytes, because no file defines its type'): string[] {
-    const missingImports = from.file.imports.filter(path => this.#findImport(path, from.path) === undefined && !isBuiltin(path))
+  /** Describes the fields of a file whose types are missing, and names the imports to look for. `wording` goes between field and type. */
+  missingIn(source: KnownProto, wording = 'is shown as bytes, because no file defines its type'): string[] {
+    const missingImports = source.file.imports.filter(
+      path => this.#findImport(path, source.path) === undefined && !isBuiltin(path),
+    )
     const hint = missingImports.length === 0 ? '' : `; missing: ${missingImports.map(path => `import "${path}"`).join(', ')}`
     const problems: string[] = []
     const visit = (message: ProtoMessage) => {
-      for (const { name, type } of this.messageOf(from, message).fields)
+      for (const { name, type } of this.messageOf(source, message).fields)
         if (typeof type === 'object' && type.kind === 'missing')
-          problems.push(`${message.fullName}.${name} ${predicate} ${type.name}${hint}`)
+          problems.push(`${message.fullName}.${name} ${wording} ${type.name}${hint}`)
       message.messages.forEach(visit)
     }
-    from.file.messages.forEach(visit)
+    source.file.messages.forEach(visit)
     return problems
   }
 
-  #typeOf({ from, declaration }: Definition): MessageType | EnumType {
-    const cached = this.#created.get(declaration)
+  #resolveType({ source, declaration }: Definition): MessageType | EnumType {
+    const cached = this.#typeCache.get(declaration)
     if (cached !== undefined) return cached
-    const created =
-      'messages' in declaration
-        ? new MessageType(declaration.fullName, this, () => this.#fieldsOf(from, declaration))
-        : enumType(declaration)
-    this.#created.set(declaration, created)
+    const created = isMessage(declaration)
+      ? new MessageType(declaration.fullName, this, () => this.#createFields(source, declaration))
+      : createEnumType(declaration)
+    this.#typeCache.set(declaration, created)
     return created
   }
 
-  #fieldsOf(from: KnownProto, message: ProtoMessage): readonly FieldType[] {
-    this.#extensions ??= this.#allExtensions()
-    return [
-      ...message.fields.map(field => this.#createField(from, field, field.name)),
-      ...(this.#extensions.get(message.fullName) ?? []),
-    ]
+  #createFields(source: KnownProto, message: ProtoMessage): readonly FieldType[] {
+    this.#extensions ??= this.#collectExtensions()
+    return [...message.fields.map(field => this.#createField(source, field)), ...(this.#extensions.get(message.fullName) ?? [])]
   }
 
-  #allExtensions(): ReadonlyMap<string, readonly FieldType[]> {
+  #collectExtensions(): ReadonlyMap<string, readonly FieldType[]> {
     const extensions = new Map<string, FieldType[]>()
-    for (const from of this.#files)
-      for (const { of: extendee, field } of from.file.extensions) {
-        const extended = this.#find(from, field.scope, extendee)?.declaration.fullName ?? extendee
-        const { fullName } = field.scope
-        const scopePrefix = fullName === '' ? '' : `${fullName}.`
-        const type = this.#createField(from, field, `[${scopePrefix}${field.name}]`)
+    for (const source of this.#files)
+      for (const { of: extendee, field } of source.file.extensions) {
+        const extended = this.#findDefinition(source, field.scope, extendee)?.declaration.fullName ?? extendee
+        const type = this.#createExtension(source, field)
         extensions.set(extended, [...(extensions.get(extended) ?? []), type])
       }
     return extensions
   }
 
-  #createField(from: KnownProto, field: ProtoField, name: string): FieldType {
-    const { number, keyType, label, oneof } = field
-    const type = this.#resolveFieldType(from, field)
-    const isMessage = typeof type === 'object' && type.kind === 'message'
-    const isMissing = typeof type === 'object' && type.kind === 'missing'
-    const isGroup =
-      field.isGroup || (isMessage && keyType === undefined && findFeature(field, 'message_encoding') === 'DELIMITED')
-    const wireType = isGroup ? groupWire : findWireType(type)
+  #createField(source: KnownProto, field: ProtoField): FieldType {
+    const { name, number, keyType, label, oneof } = field
+    const type = this.#resolveFieldType(source, field)
+    const wireType = isGroupEncoded(field, type) ? groupWire : findWireType(type)
     const isRepeated = label === 'repeated'
-    const isExtension = name.startsWith('[')
-    const hasPresence = isMessage || isMissing || fieldHasPresence(from.file, field)
-    const emptyText = formatAbsentValue(type, { isRepeated, isMap: keyType !== undefined, hasPresence })
     return {
       name,
       key: JSON.stringify(name),
@@ -261,49 +249,58 @@ export class ProtoTypes {
       keyType: keyType as ScalarType | undefined,
       isRepeated,
       isRequired: label === 'required' || findFeature(field, 'field_presence') === 'LEGACY_REQUIRED',
-      isPacked:
-        isRepeated && !isMissing && wireType !== lengthDelimitedWire && wireType !== groupWire && isPacked(from.file, field),
+      isPacked: isRepeated && isPackable(type, wireType) && usesPackedEncoding(source.file, field),
       wireType,
       oneof,
-      jsonName: jsonNameOf(field, name),
-      implied: isExtension ? undefined : emptyText,
+      jsonName: field.options.get('json_name') ?? toLowerCamelCase(name),
+      implied: formatAbsentValue(source.file, field, type),
     }
   }
 
-  #resolveFieldType(from: KnownProto, { type, scope }: ProtoField): FieldType['type'] {
+  /** An extension is named like `[shop.note]`, in JSON too. It is not shown when it is absent. */
+  #createExtension(source: KnownProto, field: ProtoField): FieldType {
+    const { fullName: scopeName } = field.scope
+    const name = scopeName === '' ? `[${field.name}]` : `[${scopeName}.${field.name}]`
+    const jsonName = field.options.get('json_name') ?? name
+    return { ...this.#createField(source, field), name, key: JSON.stringify(name), jsonName, implied: undefined }
+  }
+
+  #resolveFieldType(source: KnownProto, { type, scope }: ProtoField): FieldType['type'] {
     if (scalars.has(type)) return type as ScalarType
-    const found = this.#find(from, scope, type)
-    return found === undefined ? { kind: 'missing', name: type.replace(/^\./, '') } : this.#typeOf(found)
+    const found = this.#findDefinition(source, scope, type)
+    return found === undefined ? { kind: 'missing', name: type.replace(/^\./, '') } : this.#resolveType(found)
   }
 
   /** Resolves a name from the innermost scope outwards. */
-  #find(from: KnownProto, scope: ProtoScope, name: string): Definition | undefined {
-    const candidates = name.startsWith('.') ? [name.slice(1)] : [...enclosing(scope.fullName)].map(candidate => candidate + name)
-    const visible = this.#visibleFrom(from)
+  #findDefinition(source: KnownProto, scope: ProtoScope, name: string): Definition | undefined {
+    const candidates = name.startsWith('.')
+      ? [name.slice(1)]
+      : [...listScopePrefixes(scope.fullName)].map(candidate => candidate + name)
+    const visible = this.#listImportedFiles(source)
     for (const candidate of candidates) {
-      const found = this.#definitions.get(candidate)
-      const visibleDefinition = found?.find(it => it.from === from) ?? found?.find(it => visible.has(it.from))
+      const found = this.#definitionsByFullName.get(candidate)
+      const visibleDefinition = found?.find(it => it.source === source) ?? found?.find(it => visible.has(it.source))
       if (visibleDefinition !== undefined) return visibleDefinition
     }
     for (const candidate of candidates) {
-      const found = this.#definitions.get(candidate)?.[0]
+      const found = this.#definitionsByFullName.get(candidate)?.[0]
       if (found !== undefined) return found
     }
     return undefined
   }
 
   /** All files that a file imports, directly or indirectly. */
-  #visibleFrom(from: KnownProto): ReadonlySet<KnownProto> {
-    const cached = this.#visible.get(from)
+  #listImportedFiles(source: KnownProto): ReadonlySet<KnownProto> {
+    const cached = this.#importedFilesCache.get(source)
     if (cached !== undefined) return cached
-    const visible = new Set([from])
+    const visible = new Set([source])
     // The loop also visits files that are added to the set on the way.
     for (const { path: importer, file } of visible)
       for (const path of file.imports) {
         const imported = this.#findImport(path, importer)
         if (imported !== undefined) visible.add(imported)
       }
-    this.#visible.set(from, visible)
+    this.#importedFilesCache.set(source, visible)
     return visible
   }
 
@@ -319,13 +316,24 @@ function findWireType(type: FieldType['type']): WireType {
   return type.kind === 'message' ? lengthDelimitedWire : varintWire
 }
 
+const hasKind = (type: FieldType['type'], kind: 'message' | 'missing'): boolean => typeof type === 'object' && type.kind === kind
+
+/** Whether the value is between a start tag and an end tag: a `group` of proto2, or a delimited message of Editions. */
+function isGroupEncoded(field: ProtoField, type: FieldType['type']): boolean {
+  if (field.isGroup) return true
+  const isMap = field.keyType !== undefined
+  return hasKind(type, 'message') && !isMap && findFeature(field, 'message_encoding') === 'DELIMITED'
+}
+
+/** Only numbers, booleans and enums can be packed. A missing type may be a message. */
+const isPackable = (type: FieldType['type'], wireType: WireType): boolean =>
+  !hasKind(type, 'missing') && wireType !== lengthDelimitedWire && wireType !== groupWire
+
 /** Returns the JSON of a field that is absent from the bytes, or undefined if that means that it is unset. */
-function formatAbsentValue(
-  type: FieldType['type'],
-  { isRepeated, isMap, hasPresence }: Record<'isRepeated' | 'isMap' | 'hasPresence', boolean>,
-): string | undefined {
-  if (isRepeated) return '[]'
-  if (isMap) return '{}'
+function formatAbsentValue(file: ProtoFile, field: ProtoField, type: FieldType['type']): string | undefined {
+  if (field.label === 'repeated') return '[]'
+  if (field.keyType !== undefined) return '{}'
+  const hasPresence = hasKind(type, 'message') || hasKind(type, 'missing') || scalarHasPresence(file, field)
   return hasPresence ? undefined : defaultText(type)
 }
 
@@ -341,12 +349,12 @@ let builtin: readonly KnownProto[] | undefined
 const builtinFiles = (): readonly KnownProto[] => (builtin ??= builtinProtos.map(text => ({ path: '', file: parseProto(text) })))
 
 /** For `a.b`: `a.b.`, `a.` and an empty prefix. */
-function* enclosing(scope: string): Generator<string> {
+function* listScopePrefixes(scope: string): Generator<string> {
   for (let at = scope.length; at > 0; at = scope.lastIndexOf('.', at - 1)) yield `${scope.slice(0, at)}.`
   yield ''
 }
 
-function enumType({ fullName, values }: ProtoEnum): EnumType {
+function createEnumType({ fullName, values }: ProtoEnum): EnumType {
   const names = new Map<number, string>()
   for (const [name, number] of values) if (!names.has(number)) names.set(number, name)
   return { kind: 'enum', fullName, names, numbers: new Map(values) }

@@ -1,7 +1,5 @@
 // Decodes a Protobuf message with its schema into compact JSON. With `int32 id = 1`, the bytes 08 07 become `{"id":7}`.
-// Most messages have their fields in order, and are written out in a single pass (`#readInOrder`). For all others, the values are first
-// collected by field number (`FieldStates`). A field that is absent is shown with its default, `implied`, if it has one.
-// `this.at` is the read position, and `to` is the position at which the current message ends.
+// Most messages have their fields in order, and are written out in a single pass. For all others, the values are first collected by field.
 import { TextBudget } from '../avro/avro-cursor.ts'
 import { DecodeError, prependStep } from '../decoder.ts'
 import { ProtobufBytes, classifyEncoding, type ProtobufTag } from './protobuf-bytes.ts'
@@ -46,18 +44,39 @@ interface FieldState {
   parts?: { readonly from: number; readonly to: number }[]
 }
 
-/** Keyed by field number, which is negated for unknown fields. */
-class FieldStates extends Map<number, FieldState> {
+/** The fields of one message that have been read so far. */
+class CollectedFields {
+  readonly known = new Map<number, FieldState>()
+  /** Fields that the schema lacks, or declares with another wire type. Created on first use. */
+  unknown: Map<number, FieldState> | undefined
   #selectedByOneof: Map<string, number> | undefined
 
-  /** Selects a oneof's field and discards its previous one, since the last one wins. */
-  choose(oneof: string, number: number): void {
+  get size(): number {
+    return this.known.size + (this.unknown?.size ?? 0)
+  }
+
+  /** Discards the oneof's previous field, since the last one wins. */
+  selectOneofField(oneof: string, number: number): void {
     this.#selectedByOneof ??= new Map()
     const previousNumber = this.#selectedByOneof.get(oneof)
-    if (previousNumber !== undefined) this.delete(previousNumber)
+    if (previousNumber !== undefined) this.known.delete(previousNumber)
     this.#selectedByOneof.set(oneof, number)
   }
 }
+
+/** Whether the schema names the field's type, but no file defines it. */
+const hasMissingType = ({ type }: FieldType): boolean => typeof type === 'object' && type.kind === 'missing'
+
+const hasMessageType = ({ type }: FieldType): boolean => typeof type === 'object' && type.kind === 'message'
+
+/** A field whose type has changed may have another wire type. If its type is missing, any wire type is accepted. */
+const acceptsWireType = (field: FieldType, wireType: number): boolean =>
+  hasMissingType(field) || classifyEncoding(field, wireType) !== 'mismatch'
+
+/** Appends a member to a JSON object that has no closing brace yet, or starts one if `text` is empty. */
+const appendMember = (text: string, key: string, value: string): string => `${text}${text === '' ? '{' : ','}${key}:${value}`
+
+const closeObject = (text: string): string => (text === '' ? '{}' : `${text}}`)
 
 /** Returns the position after the value that starts at `from`. Infinity for a group, and for a varint or length that is unusually long. */
 function skipShortValue(bytes: Uint8Array, from: number, wireType: number): number {
@@ -86,52 +105,41 @@ export class ProtobufReader extends ProtobufBytes {
     textBudget.allow(bytes.length)
   }
 
-  /** Reads a message from the reader's position up to `to`, and returns its JSON. */
+  /** Reads a message from the read position, `this.at`, up to the position `to`, and returns its JSON. */
   message(type: MessageType, to: number, depth: number): string {
     if (depth > depthMax) throw new DecodeError('nested too deeply')
-    const inOrderJson = this.#readInOrder(type, to, depth)
-    if (inOrderJson !== undefined) return inOrderJson
-    const states = new FieldStates()
-    this.forEachField(to, tag => {
-      const field = type.numbered(tag.number)
-      if (field === undefined) return this.#readUnknownField(states, tag)
-      try {
-        const fits = this.#readField(states, field, tag, depth)
-        if (!fits) this.#readUnknownField(states, tag)
-      } catch (error) {
-        throw prependStep(error, field.name, fieldTypeName(field))
-      }
-    })
-    for (const [number, state] of states) {
-      const isKnownField = number > 0
-      if (isKnownField) this.#finishField(state, type.numbered(number) as FieldType, depth)
-      else if (state.count > 1) state.text = `[${state.text}]`
-    }
-    return this.#formatMessage(type, states, depth)
+    if (!isWellKnown(type) && this.#isInOrder(type, to)) return this.#readInOrder(type, to, depth)
+    const fields = this.#collectFields(type, to, depth)
+    for (const [number, state] of fields.known) this.#finishField(state, type.numbered(number) as FieldType, depth)
+    return this.#formatWellKnown(type, fields, depth) ?? this.#formatFields(type, fields)
   }
 
-  /**
-   * Serializers write each field once and in the order in which it is shown, so most messages need no state for each field. Returns
-   * undefined for all other messages, and leaves the read position unchanged.
-   */
-  #readInOrder(type: MessageType, to: number, depth: number): string | undefined {
-    if (isWellKnown(type) || !this.#isInOrder(type, to)) return undefined
+  /** Serializers write each field once and in the order in which it is shown, so most messages need no state for each field. */
+  #readInOrder(type: MessageType, to: number, depth: number): string {
     let text = ''
-    let nextTag = this.at < to ? this.tag() : undefined
     for (const field of type.byNumber) {
-      let value: string | undefined
-      for (; nextTag?.number === field.number; nextTag = this.at < to ? this.tag() : undefined) {
-        if (value === undefined) this.#textBudget.claim(field.key.length)
-        const element = this.#readElement(field, nextTag, depth)
-        value = value === undefined ? element : `${value},${element}`
-      }
-      if (value !== undefined && field.isRepeated) value = `[${value}]`
-      const { key, implied } = field
-      // Defaults are optional, and are left out once the budget has no room to spare.
-      if (value === undefined && implied !== undefined && this.#textBudget.spare(key.length + implied.length)) value = implied
-      if (value !== undefined) text += `${text === '' ? '{' : ','}${key}:${value}`
+      const value = this.#readOccurrences(field, to, depth) ?? this.#claimDefault(field)
+      if (value !== undefined) text = appendMember(text, field.key, value)
     }
-    return text === '' ? '{}' : `${text}}`
+    return closeObject(text)
+  }
+
+  /** Reads the consecutive occurrences of a field in a message that is in order. Undefined if the field is absent. */
+  #readOccurrences(field: FieldType, to: number, depth: number): string | undefined {
+    let values: string | undefined
+    // `#isInOrder` has checked that each tag is a single byte.
+    while (this.at < to && (this.bytes[this.at] as number) >> wireTypeBits === field.number) {
+      const tag = this.tag()
+      if (values === undefined) this.#textBudget.claim(field.key.length)
+      const element = this.#readElement(field, tag, depth)
+      values = values === undefined ? element : `${values},${element}`
+    }
+    return values !== undefined && field.isRepeated ? `[${values}]` : values
+  }
+
+  /** Returns the JSON to show for an absent field. Undefined if it has no default, or if the text budget has no room for it. */
+  #claimDefault({ key, implied: defaultJson }: FieldType): string | undefined {
+    return defaultJson !== undefined && this.#textBudget.spare(key.length + defaultJson.length) ? defaultJson : undefined
   }
 
   #readElement(field: FieldType, tag: ProtobufTag, depth: number): string {
@@ -168,46 +176,62 @@ export class ProtobufReader extends ProtobufBytes {
     return at === to
   }
 
-  /** Well-known types, such as Timestamp, have their own JSON form. Other messages list their known fields, then the unknown ones. */
-  #formatMessage(type: MessageType, states: ReadonlyMap<number, FieldState>, depth: number): string {
-    const wellKnownJson = formatWellKnown(
-      type,
-      states.size,
-      number => states.get(number)?.text,
-      (inner, bytes) => new ProtobufReader(bytes, this.#textBudget).message(inner, bytes.length, depth + 1),
-    )
-    if (wellKnownJson !== undefined) return wellKnownJson
-    let text = ''
-    const appendMember = (key: string, value: string) => {
-      text += `${text === '' ? '{' : ','}${key}:${value}`
-    }
-    for (const { key, number, implied } of type.byNumber) {
-      const value = states.get(number)?.text
-      if (value !== undefined) appendMember(key, value)
-      else if (implied !== undefined && this.#textBudget.spare(key.length + implied.length)) appendMember(key, implied)
-    }
-    for (const [number, { key, text: value }] of states) if (number < 0) appendMember(key, value)
-    return text === '' ? '{}' : `${text}}`
+  #collectFields(type: MessageType, to: number, depth: number): CollectedFields {
+    const fields = new CollectedFields()
+    this.forEachField(to, tag => {
+      const field = type.numbered(tag.number)
+      if (field === undefined) return this.#readUnknownField(fields, tag)
+      try {
+        if (acceptsWireType(field, tag.wireType)) this.#readKnownField(fields, field, tag, depth)
+        else this.#readUnknownField(fields, tag)
+      } catch (error) {
+        throw prependStep(error, field.name, fieldTypeName(field))
+      }
+    })
+    return fields
   }
 
-  /** Reads one occurrence into `states`. Returns false if the wire type doesn't fit the field, whose type may have changed. */
-  #readField(states: FieldStates, field: FieldType, tag: ProtobufTag, depth: number): boolean {
-    const encoding = classifyEncoding(field, tag.wireType)
-    // The schema names the field's type, but doesn't define it. Any wire type is accepted then.
-    const isTypeMissing = typeof field.type === 'object' && field.type.kind === 'missing'
-    if (!isTypeMissing && encoding === 'mismatch') return false
-    if (field.oneof !== undefined && !states.has(field.number)) states.choose(field.oneof, field.number)
-    const state = this.#recordOccurrence(states, field.number, field.key)
+  /** Well-known types, such as Timestamp, have their own JSON form. Undefined for other messages. */
+  #formatWellKnown(type: MessageType, fields: CollectedFields, depth: number): string | undefined {
+    return formatWellKnown(
+      type,
+      fields.size,
+      number => fields.known.get(number)?.text,
+      (inner, bytes) => new ProtobufReader(bytes, this.#textBudget).message(inner, bytes.length, depth + 1),
+    )
+  }
+
+  /** Lists the known fields, then the unknown ones. An unknown field that occurred several times is shown as a list. */
+  #formatFields(type: MessageType, { known, unknown }: CollectedFields): string {
+    let text = ''
+    for (const field of type.byNumber) {
+      const value = known.get(field.number)?.text ?? this.#claimDefault(field)
+      if (value !== undefined) text = appendMember(text, field.key, value)
+    }
+    if (unknown !== undefined)
+      for (const { key, text: values, count } of unknown.values())
+        text = appendMember(text, key, count > 1 ? `[${values}]` : values)
+    return closeObject(text)
+  }
+
+  /** Reads one occurrence of the field into its state. */
+  #readKnownField(fields: CollectedFields, field: FieldType, tag: ProtobufTag, depth: number): void {
+    if (field.oneof !== undefined && !fields.known.has(field.number)) fields.selectOneofField(field.oneof, field.number)
+    const state = this.#recordOccurrence(fields.known, field.number, field.key)
     if (field.keyType !== undefined) this.#readMapEntry(state, field, field.keyType, depth)
-    else if (encoding === 'packed' && !isTypeMissing) {
-      const to = this.end()
-      while (this.at < to) this.#appendValue(state, this.#readValue(field, tag, depth))
-    } else if (field.isRepeated) this.#appendValue(state, this.#readValue(field, tag, depth))
-    else if (typeof field.type === 'object' && field.type.kind === 'message') {
+    else if (field.isRepeated) this.#readListElements(state, field, tag, depth)
+    else if (hasMessageType(field)) {
       state.parts ??= []
       state.parts.push(this.pass(tag))
     } else state.text = this.#readValue(field, tag, depth)
-    return true
+  }
+
+  /** Reads one element, or all elements of a packed list. Without the definition of its type, a list cannot be unpacked. */
+  #readListElements(state: FieldState, field: FieldType, tag: ProtobufTag, depth: number): void {
+    const isPacked = classifyEncoding(field, tag.wireType) === 'packed' && !hasMissingType(field)
+    if (!isPacked) return this.#appendValue(state, this.#readValue(field, tag, depth))
+    const listEnd = this.end()
+    while (this.at < listEnd) this.#appendValue(state, this.#readValue(field, tag, depth))
   }
 
   /** Counts an occurrence of the field, and returns its state, which is created on the first one. */
@@ -282,8 +306,9 @@ export class ProtobufReader extends ProtobufBytes {
   }
 
   /** Collects a value of an unknown field, whose JSON key is its number. */
-  #readUnknownField(states: Map<number, FieldState>, tag: ProtobufTag): void {
-    this.#appendValue(this.#recordOccurrence(states, -tag.number, `"${tag.number}"`), this.#readUntyped(tag))
+  #readUnknownField(fields: CollectedFields, tag: ProtobufTag): void {
+    fields.unknown ??= new Map()
+    this.#appendValue(this.#recordOccurrence(fields.unknown, tag.number, `"${tag.number}"`), this.#readUntyped(tag))
   }
 
   /** A value of unknown type. Varints and bytes are shown as they are; other wire types are named, so that they can be written back. */

@@ -1,9 +1,7 @@
 // Reads a "framing": the way in which a key or value refers to its schema in a registry. The reference is a prefix or a header:
 // - Confluent's prefix is a zero byte and a 4-byte id. `00 00 00 00 05 …` refers to schema 5, and the payload starts at position 5.
-// - Apicurio's prefix is the same, or has an 8-byte id. Apicurio has two kinds of ids: content ids and global ids.
+// - Apicurio's prefix is the same, or has an 8-byte id. Apicurio has two kinds of ids: content ids and global ids (`hasGlobalIds`).
 // - Confluent's header `__value_schema_id` holds an id or a GUID. Apicurio has headers such as `apicurio.value.globalId`.
-// An "envelope" is the framing plus what only the schema can tell, such as the format and the subject.
-// The parameter `hasGlobalIds` is true if the registry is Apicurio.
 import { dashedUuid } from '../../../base/hex.ts'
 import { glueHeaderBytes, hasGlueHeader } from '../../../contract/decoders.ts'
 import { type Envelope, envelopeHeaders, type EnvelopeId, findEnvelopePart } from '../../../contract/envelope.ts'
@@ -51,7 +49,7 @@ const readUint32 = (bytes: Uint8Array, at: number): number =>
 /** Exact up to 2^53, which no registry reaches. */
 const readUint64 = (bytes: Uint8Array, at: number): number => readUint32(bytes, at) * 2 ** 32 + readUint32(bytes, at + 4)
 
-const isId = (id: number): boolean => id > 0 && id <= idMax
+const isValidId = (id: number): boolean => id > 0 && id <= idMax
 
 /** The schema id at the start of a value in the Confluent wire format (a zero byte and four bytes of id); undefined for other bytes. */
 export const framedSchemaId = (bytes: Uint8Array): number | undefined =>
@@ -79,7 +77,7 @@ export function readFraming(
 export function readPrefixFraming(bytes: Uint8Array, subject: string, hasGlobalIds: boolean): Framing | undefined {
   const id = framedSchemaId(bytes)
   if (id === undefined) return undefined
-  if (isId(id))
+  if (isValidId(id))
     return {
       kind: 'confluent',
       id: { kind: 'id', value: String(id) },
@@ -152,30 +150,27 @@ export function readHeaderFraming(
 
 export const isApicurioHeader = ({ kind }: Framing): boolean => kind === 'apicurio-headers'
 
-/** A 1 and the 16 bytes of a GUID, or a 0 and four bytes of id. For Protobuf, the message indexes follow. */
+/** The header is a 1 and the 16 bytes of a GUID, or a 0 and four bytes of id. For Protobuf, the message indexes follow. */
 function readConfluentHeader(header: Uint8Array, subject: string): Framing | undefined {
-  const isGuid = header[0] === guidMagicByte && header.length >= guidPrefixBytes
-  const id = framedSchemaId(header) ?? 0
-  if (!isGuid && !isId(id)) return undefined
-  const value = isGuid ? dashedUuid(header.subarray(1, guidPrefixBytes)) : String(id)
-  return {
-    kind: 'confluent-header',
-    id: { kind: isGuid ? 'guid' : 'id', value },
-    schema: isGuid ? guidKey(value, subject) : idKey(id, subject),
-    name: `schema ${value}`,
-    isInHeaders: true,
-    start: 0,
-    messageIndexes: header.subarray(isGuid ? guidPrefixBytes : prefixBytes),
+  if (header[0] === guidMagicByte && header.length >= guidPrefixBytes) {
+    const guid = dashedUuid(header.subarray(1, guidPrefixBytes))
+    return toConfluentHeaderFraming({ kind: 'guid', value: guid }, guidKey(guid, subject), header.subarray(guidPrefixBytes))
   }
+  const id = framedSchemaId(header)
+  if (id === undefined || !isValidId(id)) return undefined
+  return toConfluentHeaderFraming({ kind: 'id', value: String(id) }, idKey(id, subject), header.subarray(prefixBytes))
 }
 
-/** Returns 0 if the header is missing or holds no id. */
-function readIdHeader(header: Uint8Array | undefined): number {
-  if (header?.length === 8) return readUint64(header, 0)
-  return header?.length === 4 ? readUint32(header, 0) : 0
-}
+const toConfluentHeaderFraming = (id: EnvelopeId, schema: SchemaKey, messageIndexes: Uint8Array): Framing => ({
+  kind: 'confluent-header',
+  id,
+  schema,
+  name: `schema ${id.value}`,
+  isInHeaders: true,
+  start: 0,
+  messageIndexes,
+})
 
-/** Prefers the content id to the global id. */
 function readApicurioHeaders(
   part: 'key' | 'value',
   headers: readonly LogHeader[],
@@ -185,24 +180,39 @@ function readApicurioHeaders(
   const names = envelopeHeaders[part]
   // Avro in its JSON encoding can be read without a schema.
   if (readTextHeader(headers, names.avroEncoding) === 'JSON') return undefined
-  const isContentId = isId(readIdHeader(findHeader(headers, names.contentId)))
+  const contentIdFraming = readApicurioId(headers, 'content-id', part, subject)
   // Only Apicurio's own API can look up a global id.
-  if (!isContentId && !hasGlobalIds) return undefined
+  return contentIdFraming ?? (hasGlobalIds ? readApicurioId(headers, 'global-id', part, subject) : undefined)
+}
+
+/** Reads the header with one kind of id, which is a big-endian number of 4 or 8 bytes. */
+function readApicurioId(
+  headers: readonly LogHeader[],
+  kind: 'content-id' | 'global-id',
+  part: 'key' | 'value',
+  subject: string,
+): Framing | undefined {
+  const names = envelopeHeaders[part]
+  const isContentId = kind === 'content-id'
   const header = findHeader(headers, isContentId ? names.contentId : names.globalId)
-  const id = readIdHeader(header)
-  if (id === 0) return undefined
+  if (header?.length !== 4 && header?.length !== 8) return undefined
+  const sizeBytes = header.length === 4 ? 4 : 8
+  const id = sizeBytes === 4 ? readUint32(header, 0) : readUint64(header, 0)
+  // A content id is looked up through Confluent's API, whose ids have 32 bits.
+  const isValid = isContentId ? isValidId(id) : id > 0
+  if (!isValid) return undefined
   return {
     kind: 'apicurio-headers',
-    id: { kind: isContentId ? 'content-id' : 'global-id', value: String(id), sizeBytes: header?.length === 4 ? 4 : 8 },
+    id: { kind, value: String(id), sizeBytes },
     schema: isContentId ? idKey(id, subject) : globalIdKey(id, subject),
-    name: `${isContentId ? 'schema' : 'global id'} ${id}`,
+    name: isContentId ? `schema ${id}` : `global id ${id}`,
     isInHeaders: true,
     start: 0,
     messageName: readTextHeader(headers, names.message),
   }
 }
 
-/** Completes an envelope with the headers that accompany its id. */
+/** Adds Apicurio's further headers to an envelope, which describes all that is needed to write a value in the same way again. */
 export function withTextHeaders(envelope: Envelope, part: 'key' | 'value', headers: readonly LogHeader[]): Envelope {
   if (envelope.framing !== 'apicurio-headers') return envelope
   const { avroEncoding, javaClass, message } = envelopeHeaders[part]

@@ -1,10 +1,8 @@
 // Finds the schema ids in records, so that they can be replaced when the records are copied to a cluster with another registry.
 //
-// A key or value is "framed" if it has a schema id, usually as Confluent's prefix of a zero byte and four bytes of id. Other data can
-// begin the same way: the 64-bit key 20,000,000 is `00 00 00 00 01 31 2d 00`, which reads as id 1. Replacing that would corrupt the key.
-// So an id in a prefix counts as real only if the remaining bytes "fit" (can be decoded with) the schema, and the id is also either
-// - "proven": the schema is registered for this topic's keys or values, or a value fits it that is too long to do so by chance; or
-// - "plausible": neither the schema's subjects nor the topic's other records suggest that the fit is a coincidence.
+// A schema id is usually in Confluent's prefix of a zero byte and four bytes of id. Other data can begin the same way: the 64-bit key
+// 20,000,000 is `00 00 00 00 01 31 2d 00`, which reads as id 1. Replacing that would corrupt the key. So an id in a prefix counts only if
+// its schema can decode the remaining bytes, and the evidence from the topic's records and subjects says that this is no coincidence.
 import type { LogRecord } from '../../log-record.ts'
 import { type Framing, readFraming } from './framings.ts'
 import { type RegisteredSchema, framedDecoder } from './schemas.ts'
@@ -21,33 +19,32 @@ interface FramedBytes {
   readonly schema: RegisteredSchema | undefined
 }
 
-/**
- * Whether the bytes after the id are a value of the schema.
- * A schema that we cannot parse may still work in other clients, so any bytes count as fitting it.
- */
-function fitsSchema(framed: FramedBytes): boolean {
+/** Whether the schema can decode the bytes after the id. A schema that we cannot parse may work in other clients, so it always matches. */
+function matchesSchema(framed: FramedBytes): boolean {
   const { bytes, framing, schema } = framed
   if (schema?.type === 'JSON') return succeeds(() => JSON.parse(Buffer.from(bytes.subarray(framing.start)).toString()))
   const decoder = tryCreateDecoder(framed)
   return decoder === undefined || decodes(decoder, bytes)
 }
 
-/**
- * Says how easily other bytes would have fitted the schema too. The more lenient the schema, the less a fit proves.
- * - `anything`: bytes of any size fit, as for Avro's `bytes`, or for Protobuf fields that the schema lacks and that are only skipped.
- * - `same-size`: all bytes of this size fit, as for Avro schemas that consist of `fixed`, `float` and `double`.
- * - `strict`: arbitrary bytes do not fit.
- */
-function findLeniency(framed: FramedBytes): 'anything' | 'same-size' | 'strict' {
+/** Which arbitrary bytes a schema would have decoded too. The more it accepts, the less a match proves. */
+type AcceptedNoise =
+  /** As for Avro's `bytes`, or for Protobuf fields that the schema lacks and that are only skipped. */
+  | 'any-size'
+  /** As for Avro schemas that consist of `fixed`, `float` and `double`. */
+  | 'same-size'
+  | 'none'
+
+function findAcceptedNoise(framed: FramedBytes): AcceptedNoise {
   const { bytes, framing, schema } = framed
-  if (schema?.type === 'JSON') return 'strict'
+  if (schema?.type === 'JSON') return 'none'
   const decoder = tryCreateDecoder(framed)
-  if (decoder === undefined) return 'anything'
-  if (schema?.type === 'PROTOBUF') return hasUnknownFields(decoder, bytes) ? 'anything' : 'strict'
+  if (decoder === undefined) return 'any-size'
+  if (schema?.type === 'PROTOBUF') return hasUnknownFields(decoder, bytes) ? 'any-size' : 'none'
   // Tests the Avro schema with a payload of only 0xff bytes, which is not a valid integer, length or union branch.
   const acceptsNoise = (size: number) => decodes(decoder, Buffer.concat([bytes], size).fill(0xff, framing.start))
-  if (!acceptsNoise(bytes.length)) return 'strict'
-  return acceptsNoise(bytes.length + 1) ? 'anything' : 'same-size'
+  if (!acceptsNoise(bytes.length)) return 'none'
+  return acceptsNoise(bytes.length + 1) ? 'any-size' : 'same-size'
 }
 
 /** Whether a Protobuf value has a top-level field that the schema lacks, or any field with the wrong wire type. */
@@ -104,7 +101,7 @@ export interface SchemaId<Schema = SourceSchema> {
   readonly source: Schema
 }
 
-/** Up to this size, numbers, UUIDs and windowed keys fit a schema by chance too often for the fit to prove anything. */
+/** Up to this size, numbers, UUIDs and windowed keys match a schema by chance too often for a match to prove anything. */
 const shortBytesMax = 24
 
 /** Whether the size is that of a 64-bit integer or a UUID. */
@@ -144,7 +141,7 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
       const framing = findFraming(this.#topic, part, record)
       if (bytes === null || framing?.isInHeaders === true) continue
       const source = framing && this.#lookUp(framing, part)
-      if (framing === undefined || source === undefined) this.#observeUnframed(part, bytes)
+      if (framing === undefined || source === undefined) this.#observeWithoutId(part, bytes)
       else this.#observeCandidate({ part, bytes, framing, source })
     }
   }
@@ -158,12 +155,9 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
       if (bytes === null || framing === undefined) continue
       const source = this.#lookUp(framing, part)
       const candidate = source && { part, bytes, framing, source }
-      // An id in a header cannot be a coincidence, so it needs no evidence.
-      const isFitting = candidate !== undefined && (framing.isInHeaders || fitsSchema(toFramedBytes(candidate)))
-      const isReal = isFitting && (framing.isInHeaders || this.#isProven(candidate) || this.#isPlausible(candidate))
-      const isObviouslyNumber = !isFitting && !framing.isInHeaders && isNumberSize(bytes.length)
-      if (isReal) schemaIds.push(candidate)
-      else if (!isObviouslyNumber) this.hasRejected = true
+      const isMatch = candidate !== undefined && (framing.isInHeaders || matchesSchema(toFramedBytes(candidate)))
+      if (isMatch && this.#isRealId(candidate)) schemaIds.push(candidate)
+      else if (isMatch || !mayBeNumberInsteadOfId(bytes, framing)) this.hasRejected = true
     }
     return schemaIds
   }
@@ -173,56 +167,65 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
     const evidence = this.#evidence[part]
     const isLong = bytes.length > shortBytesMax
     // Decoding is expensive, and another long value adds nothing.
-    if (isLong && evidence.fittingIds.has(source.id) && this.#isProven(candidate)) return
-    if (!fitsSchema(toFramedBytes(candidate))) return this.#observeUnframed(part, bytes)
-    evidence.fittingIds.add(source.id)
-    if (isLong && findLeniency(toFramedBytes(candidate)) !== 'anything') evidence.provenIds.add(source.id)
+    if (isLong && evidence.matchedIds.has(source.id) && this.#isConfirmedForTopic(candidate)) return
+    if (!matchesSchema(toFramedBytes(candidate))) return this.#observeWithoutId(part, bytes)
+    evidence.matchedIds.add(source.id)
+    if (isLong && findAcceptedNoise(toFramedBytes(candidate)) !== 'any-size') evidence.confirmedIds.add(source.id)
   }
 
-  #observeUnframed(part: RecordPart, bytes: Uint8Array): void {
+  #observeWithoutId(part: RecordPart, bytes: Uint8Array): void {
     const evidence = this.#evidence[part]
-    evidence.hasUnframed = true
+    evidence.hasPartWithoutId = true
     const mayBeFixedSize = isNumberSize(bytes.length) || (bytes[0] === 0 && bytes.length <= shortBytesMax)
-    if (mayBeFixedSize) evidence.unframedSizes.add(bytes.length)
+    if (mayBeFixedSize) evidence.sizesWithoutId.add(bytes.length)
   }
 
-  #isProven({ part, source }: SchemaId): boolean {
-    return this.#evidence[part].provenIds.has(source.id) || hasTopicSubject(source, this.#topic, part)
+  /** Decides about a candidate that matches its schema, or whose id is in a header and so cannot be a coincidence. */
+  #isRealId(candidate: SchemaId): boolean {
+    if (candidate.framing.isInHeaders || this.#isConfirmedForTopic(candidate)) return true
+    // The schema is not registered for this topic. That is normal with record-name strategies, and in dead-letter or mirrored topics.
+    const acceptedNoise = findAcceptedNoise(toFramedBytes(candidate))
+    if (this.#hasSimilarPartWithoutId(candidate, acceptedNoise)) return false
+    if (isUsedForSamePart(candidate)) return !isNumberSize(candidate.bytes.length) || acceptedNoise === 'none'
+    return mayUseRecordNameStrategy(candidate.source) && !this.#isNumberKeyWithValueSchema(candidate)
   }
 
-  /**
-   * Judges a fitting schema that is not registered under the topic's name. That is normal with record-name strategies, and in dead-letter
-   * or mirrored topics.
-   */
-  #isPlausible(candidate: SchemaId): boolean {
-    const { part, bytes, source } = candidate
-    const { hasUnframed, unframedSizes } = this.#evidence[part]
-    const leniency = findLeniency(toFramedBytes(candidate))
-    // A serializer frames every record, so similar records without framing show that this one fits only by chance.
-    const hasSimilarUnframed = leniency === 'anything' ? hasUnframed : unframedSizes.has(bytes.length)
-    if (hasSimilarUnframed) return false
-    const mayBeNumber = isNumberSize(bytes.length)
-    // A subject such as `orders-value` shows that the schema is used for the same part of another topic.
-    const hasSubjectForPart = source.subjects.some(subject => subject.endsWith(`-${part}`))
-    if (hasSubjectForPart) return !mayBeNumber || leniency === 'strict'
-    // Otherwise, the subject must be named after the record type, such as `shop.Order`.
-    const mayHaveRecordName = source.subjects.length === 0 || source.subjects.some(subject => !/-(key|value)$/.test(subject))
-    // A record name doesn't say whether the schema is for keys or values, but it is hardly ever for both.
-    const isNumberKeyWithValueSchema = mayBeNumber && part === 'key' && this.#evidence.value.fittingIds.has(source.id)
-    return mayHaveRecordName && !isNumberKeyWithValueSchema
+  #isConfirmedForTopic({ part, source }: SchemaId): boolean {
+    return this.#evidence[part].confirmedIds.has(source.id) || hasTopicSubject(source, this.#topic, part)
+  }
+
+  /** A serializer writes an id into every record, so similar records without one show that the candidate matches only by chance. */
+  #hasSimilarPartWithoutId({ part, bytes }: SchemaId, acceptedNoise: AcceptedNoise): boolean {
+    const { hasPartWithoutId, sizesWithoutId } = this.#evidence[part]
+    return acceptedNoise === 'any-size' ? hasPartWithoutId : sizesWithoutId.has(bytes.length)
+  }
+
+  /** A schema is hardly ever used for both keys and values, so such a key is more likely a number. */
+  #isNumberKeyWithValueSchema({ part, bytes, source }: SchemaId): boolean {
+    return part === 'key' && isNumberSize(bytes.length) && this.#evidence.value.matchedIds.has(source.id)
   }
 }
 
+const mayBeNumberInsteadOfId = (bytes: Uint8Array, framing: Framing): boolean =>
+  !framing.isInHeaders && isNumberSize(bytes.length)
+
+/** For a value, a subject such as `orders-value` shows that the schema is used for the values of some topic. Likewise for keys. */
+const isUsedForSamePart = ({ part, source }: SchemaId): boolean => source.subjects.some(subject => subject.endsWith(`-${part}`))
+
+/** Whether a subject may be named after the record type, such as `shop.Order`, instead of after a topic. */
+const mayUseRecordNameStrategy = ({ subjects }: SourceSchema): boolean =>
+  subjects.length === 0 || subjects.some(subject => !/-(key|value)$/.test(subject))
+
 /** What the keys, or the values, of a topic have shown so far. */
 const newEvidence = () => ({
-  /** The ids of the schemas that at least one key or value has fitted. */
-  fittingIds: new Set<number>(),
-  /** The ids of the schemas that a key or value has fitted which is too long to fit by chance. */
-  provenIds: new Set<number>(),
-  /** Whether a key or value has had no schema id, an unknown one, or one whose schema it does not fit. */
-  hasUnframed: false,
-  /** The sizes of those unframed keys or values that may be of a fixed-size type, such as a number. */
-  unframedSizes: new Set<number>(),
+  /** The ids of the schemas that at least one key or value has matched. */
+  matchedIds: new Set<number>(),
+  /** The ids of the schemas that were matched by a key or value too long to match by chance. */
+  confirmedIds: new Set<number>(),
+  /** Whether a key or value has had no schema id, an unknown one, or one whose schema it does not match. */
+  hasPartWithoutId: false,
+  /** The sizes of those keys or values, if they may be of a fixed-size type, such as a number. */
+  sizesWithoutId: new Set<number>(),
 })
 
 const toFramedBytes = ({ bytes, framing, source }: SchemaId) => ({ bytes, framing, schema: source.built })

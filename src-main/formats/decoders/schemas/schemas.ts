@@ -1,13 +1,11 @@
 // Creates the decoders for keys and values whose schema is in a registry.
 //
-// A "framing" is how a value refers to its schema: a prefix or a header with an id. For example, `00 00 00 00 05 …` is framed with
-// schema 5, and its payload starts at position 5. An "envelope" is the framing plus the format, the subject and the Protobuf message,
-// which is all that is needed to write a value in the same way. A "layout" is the payload's type and start, and "spans" are the byte
-// ranges of its fields.
+// A `Framing` is how a value refers to its schema: a prefix or a header with an id. For example, `00 00 00 00 05 …` is framed with
+// schema 5, and its payload starts at position 5.
 import type { SchemaKey } from './schema-keys.ts'
 import type { SubjectVersion } from '../../../contract/views/registry.ts'
 import { type Decoder, type ValueLayout, type SchemaCheck, type SharedLayout, DecodeError } from '../decoder.ts'
-import { detectDecoder } from '../decode.ts'
+import { findFallbackDecoder, findNumberOrUuidDecoder } from './fallback-decoder.ts'
 import { type Framing, messageNameTag } from './framings.ts'
 import type { Envelope, ProtobufMessage } from '../../../contract/envelope.ts'
 import { type IdentifiedMessage, identifyMessage } from './identify-message.ts'
@@ -16,7 +14,6 @@ import { readAvro, locateAvroFields } from '../avro/avro.ts'
 import { AvroOutput } from '../avro/avro-output.ts'
 import { parseSchemaJson, parseAvroType, type AvroNames } from '../avro/avro-schema.ts'
 import type { AvroType } from '../avro/avro-type.ts'
-import { hex, int64Decoder, uuidDecoder } from '../binary.ts'
 import { json } from '../json.ts'
 import { createJsonCheck } from './json-validator.ts'
 import { resolveJsonSchema, type ResolvedJsonSchema } from './resolve-json-schema.ts'
@@ -79,10 +76,7 @@ export function framedDecoder(
   bytes: Uint8Array,
   findExternalMessage?: FindMessage,
 ): Decoder {
-  if (!isSchema(lookup)) {
-    const numberDecoder = isKnownToExist(lookup) ? undefined : findNumberOrUuidDecoder(bytes)
-    return numberDecoder ?? fallbackDecoder(framing, lookup)
-  }
+  if (!isSchema(lookup)) return findFallbackDecoder(framing, lookup, bytes)
   const cache = decodersBySchema.get(lookup) ?? new Map<string, Decoder>()
   decodersBySchema.set(lookup, cache)
   const cacheKey = `${framing.kind} ${framing.id.sizeBytes} ${framing.messageName ?? framing.messageIndexes?.join(' ')}`
@@ -118,9 +112,10 @@ function tryDecode(decode: () => string): string | undefined {
   }
 }
 
-/** Apicurio's 4-byte prefix looks like Confluent's. It counts as Apicurio's only if the id is a global id, or if a message name follows. */
+/** Describes all that is needed to write a value in the same way again: its framing, format, subject and Protobuf message. */
 function toEnvelope({ kind, id }: Framing, registered: RegisteredSchema, message: MessageInEnvelope = {}): Envelope {
   const { type: format, registeredAs, idKind } = registered
+  // Apicurio's 4-byte prefix looks like Confluent's. It counts as Apicurio's only if the id is a global id, or if a message name follows.
   const isApicurio = idKind === 'global-id' || message.messageNaming === 'name' || message.messageNaming === 'full-name'
   const schemaFields = { format, ...registeredAs, ...message }
   if (kind === 'apicurio' || (kind === 'confluent' && isApicurio))
@@ -133,29 +128,6 @@ function toEnvelope({ kind, id }: Framing, registered: RegisteredSchema, message
 }
 
 export type MessageInEnvelope = Pick<Envelope, 'message' | 'messageNaming'>
-
-/** Shows hex, and explains why the schema is not available. Unless the schema is known to exist, any detected format takes precedence. */
-function fallbackDecoder({ name, isInHeaders }: Framing, lookup: Exclude<SchemaLookup, RegisteredSchema>): Decoder {
-  if (typeof lookup === 'object') {
-    const schemaName = isInHeaders ? `${name} (named in the headers)` : name
-    const reason = `uses ${schemaName}, which could not be fetched: ${lookup.problem}`
-    return { ...hex, recognise: bytes => (lookup.isRegistered || hasNoDetectedFormat(bytes) ? reason : undefined) }
-  }
-  const problem = lookup === 'missing' ? `the registry has no ${name}` : `${name} has not been fetched yet`
-  return { ...hex, recognise: bytes => (hasNoDetectedFormat(bytes) ? `binary data; ${problem}` : undefined) }
-}
-
-const hasNoDetectedFormat = (bytes: Uint8Array): boolean => detectDecoder(bytes) === 'hex'
-
-const isKnownToExist = (lookup: Exclude<SchemaLookup, RegisteredSchema>): boolean =>
-  typeof lookup === 'object' && lookup.isRegistered
-
-/** An int64 or a UUID that begins with a zero byte looks like a framed value. Returns its decoder if the bytes may be one of these. */
-function findNumberOrUuidDecoder(bytes: Uint8Array): Decoder | undefined {
-  if (bytes[0] !== 0) return undefined
-  const isWhole = true
-  return [uuidDecoder, int64Decoder].find(decoder => decoder.recognise(bytes, isWhole) !== undefined)
-}
 
 /** For example `framed with schema 5 of the registry: orders-value version 2`. */
 function describeFraming(framing: Framing, { idKind, registeredAs }: RegisteredSchema): string {
@@ -203,7 +175,7 @@ function createBinaryDecoder(framing: Framing, registered: RegisteredSchema, fin
   const { type, registeredAs: schema } = registered
   const { isInHeaders, start } = framing
   const { read, spans, findSharedLayout, ...readerMethods } =
-    type === 'AVRO' ? avroReader(registered, start) : protobufReader(registered, framing, findExternalMessage)
+    type === 'AVRO' ? createAvroReader(registered, start) : createProtobufReader(registered, framing, findExternalMessage)
   const reason = `${type === 'AVRO' ? 'Avro' : 'Protobuf'} ${describeFraming(framing, registered)}`
   const createDecoder = (readValue: FramedReader['read']) =>
     structuredDecoder({
@@ -216,7 +188,7 @@ function createBinaryDecoder(framing: Framing, registered: RegisteredSchema, fin
       read: readValue,
       spans,
     })
-  // Creates a faster decoder for all values with the same envelope. It falls back to the general reader if its printer returns nothing.
+  // Creates a faster decoder for all values with the same prefix and headers. Values that `print` cannot handle use the general reader.
   const createSharedDecoding = (bytes: Uint8Array) => {
     const layout = findSharedLayout?.(bytes)
     if (layout === undefined) return undefined
@@ -258,10 +230,13 @@ function canRead(read: FramedReader['read'], bytes: Uint8Array): boolean {
 
 /** The format-specific methods of an Avro or Protobuf decoder. Each takes the whole value, including its prefix. */
 interface FramedReader {
+  /** Returns compact JSON. */
   readonly read: (bytes: Uint8Array) => string
+  /** Returns the byte range of each field. */
   readonly spans: (bytes: Uint8Array) => SpanTree
+  /** Returns the payload's type, and the position at which it starts. */
   readonly layout: (bytes: Uint8Array) => ValueLayout
-  /** Returns the layout if every value with the same envelope has it too. */
+  /** Returns the layout if every value with the same prefix and headers has it too. */
   readonly findSharedLayout?: (bytes: Uint8Array) => SharedLayout | undefined
   readonly check?: (bytes: Uint8Array) => SchemaCheck
   readonly message?: (bytes: Uint8Array) => ProtobufMessage
@@ -269,7 +244,7 @@ interface FramedReader {
   readonly envelope?: (bytes: Uint8Array) => Envelope
 }
 
-function avroReader(registered: RegisteredSchema, start: number): FramedReader {
+function createAvroReader(registered: RegisteredSchema, start: number): FramedReader {
   const type = parseRegisteredAvro(registered)
   if (type.kind === 'bytes')
     return {
@@ -306,7 +281,7 @@ export function parseRegisteredAvro({ schema, references }: RegisteredSchema): A
   return parseAvroType(parseSchemaJson(schema), names)
 }
 
-function protobufReader(registered: RegisteredSchema, framing: Framing, findExternalMessage?: FindMessage): FramedReader {
+function createProtobufReader(registered: RegisteredSchema, framing: Framing, findExternalMessage?: FindMessage): FramedReader {
   const messages = registeredMessages(registered.schema, registered.references, findExternalMessage)
   const readMessage = (bytes: Uint8Array) => identifyMessage(messages, framing, bytes.subarray(framing.start))
   const describeGuess = (bytes: Uint8Array) => {
@@ -330,11 +305,8 @@ function protobufReader(registered: RegisteredSchema, framing: Framing, findExte
     findSharedLayout(bytes) {
       const { type, messageBytes, path } = readMessage(bytes)
       const start = bytes.length - messageBytes.length
-      // The second byte of Apicurio's message name is a tag. If the second byte of the indexes has the same value, another value with
-      // this prefix could turn out to start with a name, so the prefix alone does not determine the message.
-      const bytesBeforeMessage = start - framing.start
-      const resemblesName = bytesBeforeMessage >= 2 && bytes[framing.start + 1] === messageNameTag
-      if (path !== undefined && (resemblesName || messages.isAmbiguous(path))) return undefined
+      // Other values with the same message indexes could turn out to be another message.
+      if (path !== undefined && (indexesResembleName(bytes, framing.start, start) || messages.isAmbiguous(path))) return undefined
       return { format: 'protobuf', type, start }
     },
     check(bytes) {
@@ -352,6 +324,10 @@ function protobufReader(registered: RegisteredSchema, framing: Framing, findExte
     },
   }
 }
+
+/** Apicurio's message name stands where Confluent's message indexes do, and is recognised by the tag in its second byte. */
+const indexesResembleName = (bytes: Uint8Array, indexesFrom: number, indexesTo: number): boolean =>
+  indexesTo - indexesFrom >= 2 && bytes[indexesFrom + 1] === messageNameTag
 
 const describeMessage = ({ type, path }: IdentifiedMessage): ProtobufMessage => ({
   name: type.fullName,

@@ -1,9 +1,6 @@
 // Guesses whether sampled keys or values of 2, 4, 8 or 16 bytes are integers, floats, UUIDs, short text or other binary data.
 // One value rarely tells: 41 9f eb 85 is both the float 19.99 and the integer 1100999557. It is taken for a float if the other
-// values of its size are "round" floats too (they have few decimal digits). 00 00 00 2a is taken for the integer 42.
-// A guess has a decoder for the values of that size, an ambiguity that is shown to the user, both, or neither. A value is
-// "self-describing" if its format can be recognised without a sample, as with JSON, UTF-8 text or CBOR.
-import type { DecoderName } from '../../../contract/decoders.ts'
+// values of its size are floats with few decimal digits too. Values that are self-describing, such as JSON or CBOR, need no guess.
 import { openBrace, openBracket } from '../../json/json-bytes.ts'
 import {
   countSignificantDigits,
@@ -36,6 +33,7 @@ import { guessEncoding } from './guess-encoding.ts'
 export const fixedSizes = [2, 4, 8, 16] as const
 export type FixedSize = (typeof fixedSizes)[number]
 
+type NumberSize = Exclude<FixedSize, 16>
 type Part = 'key' | 'value'
 
 /** A UUID counts as the integer of 16 bytes. */
@@ -73,7 +71,7 @@ export function guessFixedSize(
   if (isVariableSizeBinary(values, otherSizeValues)) return { decoder: applyHexToSize(size) }
   const unrecognisedValues = values.filter(({ format }) => !isSelfDescribing(format)).map(({ bytes }) => bytes)
   const binaryGuess = size === 16 ? guessUuid(unrecognisedValues) : guessNumber(size, unrecognisedValues, otherSizeValues, part)
-  return guessWords(values, binaryGuess) ?? guessTextWithOutliers(size, values) ?? binaryGuess
+  return guessEncodedWords(values, binaryGuess) ?? guessTextWithOutliers(size, values) ?? binaryGuess
 }
 
 /** In a topic of text, some values have the size of a number, such as "paid" beside "shipped". */
@@ -112,16 +110,19 @@ function guessTextWithOutliers(size: FixedSize, values: readonly SampledValue[])
   const isMostlyText = countRecords(selfDescribingValues) >= 0.75 * recordCount || countRecords(words) > recordCount / 2
   if (!isMostlyText) return undefined
   const areRepeated = countRecords(selfDescribingValues) >= 3 * selfDescribingValues.length
-  // A counter looks like text while its last byte is a printable character. Its outliers differ from the text only in that byte.
-  const readPrefix = ({ bytes }: SampledValue) => bytes.toString('hex', 0, size - 1)
-  const textPrefixes = new Set(selfDescribingValues.map(readPrefix))
-  const outliers = values.filter(({ format }) => !isSelfDescribing(format))
-  const isCounter = !areRepeated && measureShare(outliers, it => textPrefixes.has(readPrefix(it))) > 0.5
-  if (isCounter) return undefined
+  if (!areRepeated && isCounterThatLooksLikeText(size, values)) return undefined
   // The shorter a number is, the more easily it looks like text, so short values need more evidence.
   const isCertain = size > 4 || (areRepeated && (size === 4 || selfDescribingValues.length > 1))
   if (isCertain) return detectEachValue
   return { ambiguity: { current: selfDescribingValues[0]?.format ?? 'text', others: [integerDecoders[size].name] } }
+}
+
+/** A counter looks like text while its last byte is a printable character. Its other values differ from that text only in the last byte. */
+function isCounterThatLooksLikeText(size: FixedSize, values: readonly SampledValue[]): boolean {
+  const withoutLastByte = ({ bytes }: SampledValue) => bytes.toString('hex', 0, size - 1)
+  const textPrefixes = new Set(values.filter(({ format }) => isSelfDescribing(format)).map(withoutLastByte))
+  const outliers = values.filter(({ format }) => !isSelfDescribing(format))
+  return measureShare(outliers, it => textPrefixes.has(withoutLastByte(it))) > 0.5
 }
 
 /** Whether a value was detected as text, or could be text in an encoding other than UTF-8. */
@@ -131,7 +132,7 @@ const isText = ({ format, isEncodedText }: SampledValue): boolean => isEncodedTe
  * Detects words that are not in UTF-8, such as "Köln" in Latin-1, and returns undefined for other values. The encoding is then
  * decided like that of any other text. With few values, the decoder of `binaryGuess` is offered as an alternative.
  */
-function guessWords(values: readonly SampledValue[], binaryGuess: Guess): Guess | undefined {
+function guessEncodedWords(values: readonly SampledValue[], binaryGuess: Guess): Guess | undefined {
   const { decoder = hex, ambiguity } = binaryGuess
   const isUnrecognisedUuidSize = ({ bytes, format }: SampledValue) => format === 'hex' && bytes.length === 16
   const isWord = (value: SampledValue) =>
@@ -154,64 +155,70 @@ function guessUuid(values: readonly Buffer[]): Guess {
   }
 }
 
-function guessNumber(size: 2 | 4 | 8, values: readonly Buffer[], otherSizeValues: readonly SampledValue[], part: Part): Guess {
-  const integer = integerDecoders[size]
-  const float = size === 4 ? float32 : float64Decoder
-  const isFloat = (bytes: Uint8Array) => isFloatOnItsOwn(bytes, part)
-  const nonFloats = values.filter(bytes => !isFloat(bytes))
-  // If nearly all integers are small, a large one that also fits another format is more likely a stray record in that format.
-  const hasLargeIntegers = size === 2 || measureShare(nonFloats, isSmallInteger) < nearlyAll
-  const asIntegers = applyToSize(integer, size, bytes => hasLargeIntegers || isSmallInteger(bytes), isFloat)
-  const asFloats = applyToSize(float, size, bytes => isOrdinary(readFloat(bytes)) || isScientificDouble(bytes), isIntegerOnItsOwn)
-  const withAmbiguity = (decoder: Decoder, other: DecoderName) => ({
-    decoder,
-    ambiguity: { current: decoder.name, others: [other] },
-  })
+function guessNumber(size: NumberSize, values: readonly Buffer[], otherSizeValues: readonly SampledValue[], part: Part): Guess {
   const estimate = part === 'key' ? estimateForKeys : estimateFloatLikelihood
   // Kafka has no serializer for floats of 2 bytes.
   const likelihood = size === 2 ? 'no' : estimate(values)
-  const areFloats = likelihood === 'certain' || likelihood === 'likely'
-  const decoder = areFloats ? asFloats : asIntegers
-  let alternative = findUtf16(values)
-  if (!areFloats) alternative ??= findSchemaId(values, otherSizeValues) ?? findLittleEndian(size, values)
-  if (alternative !== undefined) return { decoder, ambiguity: { current: decoder.name, ...alternative } }
-  switch (likelihood) {
-    case 'certain':
-      return { decoder: asFloats }
-    case 'likely':
-      return withAmbiguity(asFloats, integer.name)
-    case 'possible':
-      return withAmbiguity(asIntegers, float.name)
-    case 'no':
-      return values.every(bytes => bytes[0] === protobufFirstTag)
-        ? withAmbiguity(asIntegers, 'protobuf')
-        : { decoder: asIntegers }
+  if (favoursFloats(likelihood)) {
+    const asIntegers = likelihood === 'certain' ? undefined : { others: [integerDecoders[size].name] }
+    return toGuess(createFloatDecoder(size), findUtf16(values) ?? asIntegers)
   }
+  const asFloats = likelihood === 'possible' ? { others: [selectFloatDecoder(size).name] } : undefined
+  const alternative =
+    findUtf16(values) ??
+    findSchemaId(values, otherSizeValues) ??
+    findLittleEndian(size, values) ??
+    asFloats ??
+    findProtobuf(values)
+  return toGuess(createIntegerDecoder(size, values, part), alternative)
 }
 
-/** Estimates how likely it is that keys are floats. Keys are nearly always ids, so only round floats count as certain. */
+const favoursFloats = (likelihood: FloatLikelihood): boolean => likelihood === 'certain' || likelihood === 'likely'
+
+const selectFloatDecoder = (size: NumberSize): Decoder => (size === 4 ? float32 : float64Decoder)
+
+/** Another reading of the values, which is mentioned to the user. `others` are the decoders that are offered for it. */
+type Alternative = Omit<Ambiguity, 'current'>
+
+const toGuess = (decoder: Decoder, alternative: Alternative | undefined): Guess =>
+  alternative === undefined ? { decoder } : { decoder, ambiguity: { current: decoder.name, ...alternative } }
+
+function createFloatDecoder(size: NumberSize): Decoder {
+  const isTypical = (bytes: Uint8Array) => hasEverydayMagnitude(readFloat(bytes)) || isScientificDouble(bytes)
+  return applyToSize(selectFloatDecoder(size), size, isTypical, isIntegerOnItsOwn)
+}
+
+function createIntegerDecoder(size: NumberSize, values: readonly Buffer[], part: Part): Decoder {
+  const isFloat = (bytes: Uint8Array) => isFloatOnItsOwn(bytes, part)
+  const integers = values.filter(bytes => !isFloat(bytes))
+  // If nearly all integers are small, a large one that also fits another format is more likely a stray record in that format.
+  const areLargeIntegersTypical = size === 2 || measureShare(integers, isSmallInteger) < nearlyAll
+  return applyToSize(integerDecoders[size], size, bytes => areLargeIntegersTypical || isSmallInteger(bytes), isFloat)
+}
+
+/** Estimates how likely it is that keys are floats. Keys are nearly always ids, so only floats with few digits count as certain. */
 function estimateForKeys(keys: readonly Buffer[]): FloatLikelihood {
   const likelihood = estimateFloatLikelihood(keys)
   if (likelihood === 'no') return 'no'
-  // A single key of 4 bytes may be round by chance.
+  // A single key of 4 bytes may have few digits by chance.
   const hasEnoughEvidence = keys.length > 1 || keys[0]?.length === 8
-  return keys.every(isRound) && hasEnoughEvidence ? 'certain' : 'possible'
+  return keys.every(isShortFloat) && hasEnoughEvidence ? 'certain' : 'possible'
 }
 
 /**
  * Whether a value is shown as a float even if the others are small integers. A key of 4 bytes never is, because one in a hundred
- * 32-bit ids looks like a round float.
+ * 32-bit ids looks like a float with few digits.
  */
 function isFloatOnItsOwn(bytes: Uint8Array, part: Part): boolean {
-  if (bytes.length === 8) return recogniseWhole(float64Decoder, bytes) !== undefined && (part === 'value' || isRound(bytes))
-  return part === 'value' && recogniseWhole(float32, bytes) !== undefined && isRound(bytes)
+  if (bytes.length === 8) return recogniseWhole(float64Decoder, bytes) !== undefined && (part === 'value' || isShortFloat(bytes))
+  return part === 'value' && recogniseWhole(float32, bytes) !== undefined && isShortFloat(bytes)
 }
 
 /** Whether a value is shown as an integer even if the others are floats. Read as a float, a small integer is tiny, huge or NaN. */
-const isIntegerOnItsOwn = (bytes: Uint8Array): boolean => isSmallInteger(bytes) && !isRound(bytes) && readFloat(bytes) !== 0
+const isIntegerOnItsOwn = (bytes: Uint8Array): boolean => isSmallInteger(bytes) && !isShortFloat(bytes) && readFloat(bytes) !== 0
 
-/** Another reading of the values, which the ambiguity mentions to the user. */
-type Alternative = Omit<Ambiguity, 'current'>
+const findProtobuf = (values: readonly Buffer[]): Alternative | undefined =>
+  values.every(bytes => bytes[0] === protobufFirstTag) ? { others: ['protobuf'] } : undefined
 
 /** Without a byte order mark, short words in UTF-16 have the size of a number. */
 function findUtf16(values: readonly Buffer[]): Alternative | undefined {
@@ -227,33 +234,41 @@ function findSchemaId(values: readonly Buffer[], otherSizeValues: readonly Sampl
   const id = first.readUInt32BE(1)
   const hasHeader = (bytes: Buffer) => bytes.subarray(0, confluentHeaderBytes).equals(first.subarray(0, confluentHeaderBytes))
   if (id === 0 || !values.every(hasHeader)) return undefined
-  const readLastByte = (bytes: Buffer) => bytes.readUInt8(7)
-  // Avro's integers and ASCII strings end with a byte below 0x80.
-  const endsLikeAvro = values.every(bytes => readLastByte(bytes) < 0x80)
-  // Avro doubles positive integers, so close values that include odd ones are more likely a plain counter.
-  const isCounter = areClose(values) && values.some(bytes => readLastByte(bytes) % 2 !== 0)
   const isHeaderInOtherSizes = otherSizeValues.some(({ bytes }) => hasHeader(bytes))
   const isPlausibleId = id < 10_000
-  const hasEnoughValues = values.length >= 4
-  const isLikely = isHeaderInOtherSizes || (isPlausibleId && hasEnoughValues && endsLikeAvro && !isCounter)
+  const isLikely = isHeaderInOtherSizes || (isPlausibleId && endLikeAvro(values))
   return isLikely ? { others: [], unsupported: `Avro with schema id ${id}, which needs its registry or schema file` } : undefined
 }
 
+/** Whether values of 8 bytes end as Avro does. Fewer than four values may do so by chance. */
+function endLikeAvro(values: readonly Buffer[]): boolean {
+  const lastBytes = values.map(bytes => bytes.readUInt8(7))
+  // Avro doubles positive integers, so close values that include odd ones are more likely a plain counter.
+  const isCounter = areCloseAsIntegers(values) && lastBytes.some(byte => byte % 2 !== 0)
+  // Avro's integers and ASCII strings end with a byte below 0x80.
+  return values.length >= 4 && !isCounter && lastBytes.every(byte => byte < 0x80)
+}
+
 /** Detects little-endian numbers, such as 01 00 00 00, 02 00 00 00: their first byte varies, and their last byte hardly does. */
-function findLittleEndian(size: 2 | 4 | 8, values: readonly Buffer[]): Alternative | undefined {
-  const countDistinct = (at: number) => new Set(values.map(bytes => bytes[at])).size
-  const isLastByteVaried = countDistinct(size - 1) * 3 > values.length
+function findLittleEndian(size: NumberSize, values: readonly Buffer[]): Alternative | undefined {
+  const isLastByteVaried = countDistinctBytes(values, size - 1) * 3 > values.length
   if (isLastByteVaried) return undefined
   const reversed = values.map(bytes => Buffer.from(bytes.toReversed()))
-  const variesMoreThanLastByte = countDistinct(0) > countDistinct(size - 1) + 1
-  // A byte has only 256 values, so the required variety stops growing with the sample.
-  const requiredVariety = Math.min(values.length, 64) / 3
-  const isFirstByteVaried = variesMoreThanLastByte && countDistinct(0) > requiredVariety
-  const likelihood = size === 2 ? 'no' : estimateFloatLikelihood(reversed)
-  const areFloats = (likelihood === 'certain' || likelihood === 'likely') && (isFirstByteVaried || reversed.every(isRound))
-  if (areFloats) return { others: ['hex'], unsupported: 'little-endian floats' }
+  const isFirstByteVaried = variesMostlyInFirstByte(size, values)
+  const areFloats = size !== 2 && favoursFloats(estimateFloatLikelihood(reversed))
+  if (areFloats && (isFirstByteVaried || reversed.every(isShortFloat)))
+    return { others: ['hex'], unsupported: 'little-endian floats' }
   const areIntegers = isFirstByteVaried && measureShare(reversed, isSmallInteger) >= nearlyAll
   return areIntegers ? { others: ['hex'], unsupported: 'little-endian integers' } : undefined
+}
+
+const countDistinctBytes = (values: readonly Buffer[], at: number): number => new Set(values.map(bytes => bytes[at])).size
+
+function variesMostlyInFirstByte(size: NumberSize, values: readonly Buffer[]): boolean {
+  const firstByteVariety = countDistinctBytes(values, 0)
+  // A byte has only 256 values, so the required variety stops growing with the sample.
+  const requiredVariety = Math.min(values.length, 64) / 3
+  return firstByteVariety > requiredVariety && firstByteVariety > countDistinctBytes(values, size - 1) + 1
 }
 
 /** Whether the first byte holds nothing but the sign of a big-endian integer. */
@@ -300,7 +315,7 @@ function readFloat(bytes: Uint8Array): number {
  * Whether a float has an everyday magnitude. Read as floats, a quarter of all 32-bit integers and 3% of all 64-bit integers have
  * one, but counters and current timestamps don't.
  */
-const isOrdinary = (value: number): boolean => Math.abs(value) >= 1e-7 && Math.abs(value) < 1e13
+const hasEverydayMagnitude = (value: number): boolean => Math.abs(value) >= 1e-7 && Math.abs(value) < 1e13
 
 /** Whether a double is between 1e-40 and 1e40, like physical quantities. So are 13% of all 64-bit integers, read as doubles. */
 const isScientificDouble = (bytes: Uint8Array): boolean =>
@@ -308,9 +323,9 @@ const isScientificDouble = (bytes: Uint8Array): boolean =>
 
 /**
  * Whether the float has as few digits as people write, like 19.99. This is true of 1% of random 32-bit values, and of practically
- * no 64-bit ones. The standard encodings of NaN and infinity count as round too.
+ * no 64-bit ones. The standard encodings of NaN and infinity count too.
  */
-function isRound(bytes: Uint8Array): boolean {
+function isShortFloat(bytes: Uint8Array): boolean {
   const value = readFloat(bytes)
   if (!Number.isFinite(value)) return bytes.subarray(2).every(byte => byte === 0)
   if (isSmallInteger(bytes) || value === 0) return false
@@ -320,29 +335,28 @@ function isRound(bytes: Uint8Array): boolean {
 /** Estimates how likely it is that the values are floats rather than integers. */
 function estimateFloatLikelihood(values: readonly Buffer[]): FloatLikelihood {
   const isFloat32 = values[0]?.length === 4
-  const roundShare = measureShare(values, isRound)
-  if (roundShare >= nearlyAll) {
-    const mayBeChance = isFloat32 && values.length === 1 && !values.every(bytes => isOrdinary(readFloat(bytes)))
+  const shortFloatShare = measureShare(values, isShortFloat)
+  if (shortFloatShare >= nearlyAll) {
+    const mayBeChance = isFloat32 && values.length === 1 && !values.every(bytes => hasEverydayMagnitude(readFloat(bytes)))
     return mayBeChance ? 'possible' : 'certain'
   }
-  const ordinaryShare = measureShare(values, bytes => isOrdinary(readFloat(bytes)) || isRound(bytes))
-  if (ordinaryShare >= nearlyAll) return estimateForOrdinary(values, isFloat32)
-  const areScientific = values.length > 1 && measureShare(values, isScientificDouble) >= nearlyAll && !areClose(values)
+  const everydayShare = measureShare(values, bytes => hasEverydayMagnitude(readFloat(bytes)) || isShortFloat(bytes))
+  if (everydayShare >= nearlyAll) return estimateForLongFloats(values, isFloat32)
+  const areScientific = values.length > 1 && measureShare(values, isScientificDouble) >= nearlyAll && !areCloseAsIntegers(values)
   if (areScientific) return values.length >= convincingCount ? 'certain' : 'likely'
-  return ordinaryShare >= 0.5 || roundShare >= 0.2 ? 'possible' : 'no'
+  return everydayShare >= 0.5 || shortFloatShare >= 0.2 ? 'possible' : 'no'
 }
 
-/** For values that are floats of an ordinary magnitude, but have many digits. Large ids look like that too. */
-function estimateForOrdinary(values: readonly Buffer[], isFloat32: boolean): FloatLikelihood {
-  const distinctGaps = values.length >= convincingCount ? [...new Set(computeGaps(values))].map(Number) : []
-  // The gaps between ids are equal or random. A measurement that changes steadily is rounded to gaps that are nearly equal.
-  const isSteady =
-    distinctGaps.length > 1 && Math.min(...distinctGaps) > 2 && Math.max(...distinctGaps) < 2 * Math.min(...distinctGaps)
-  if (areClose(values)) return isSteady ? 'likely' : 'possible'
-  // For example, the ids 1100000000, 1100001000 and 1100002000.
-  const hasOneDecimalGap = distinctGaps.length === 1 && distinctGaps.every(gap => gap % 10 === 0)
-  if (isFloat32 && hasOneDecimalGap) return 'possible'
-  if (!isFloat32) return values.length > 1 ? 'certain' : 'likely'
+/** For values that are floats of an everyday magnitude, but have many digits. Large ids look like that too. */
+function estimateForLongFloats(values: readonly Buffer[], isFloat32: boolean): FloatLikelihood {
+  if (areCloseAsIntegers(values)) return isSteadyMeasurement(values) ? 'likely' : 'possible'
+  if (isFloat32) return estimateForScatteredFloat32(values)
+  return values.length > 1 ? 'certain' : 'likely'
+}
+
+/** Far more 32-bit integers than 64-bit ones look like everyday floats, so common kinds of integers are ruled out first. */
+function estimateForScatteredFloat32(values: readonly Buffer[]): FloatLikelihood {
+  if (areIdsInDecimalSteps(values)) return 'possible'
   // Floats from a billion upwards have the same bytes as the epoch seconds of 2011 to 2015.
   if (values.every(bytes => readFloat(bytes) >= 1e9)) return 'possible'
   if (values.length === 1) return recogniseWhole(float32, values[0] as Buffer) === undefined ? 'possible' : 'likely'
@@ -350,6 +364,23 @@ function estimateForOrdinary(values: readonly Buffer[], isFloat32: boolean): Flo
   const hasBothSigns = new Set(values.map(bytes => readFloat(bytes) < 0)).size > 1
   return hasBothSigns && values.length >= convincingCount ? 'certain' : 'likely'
 }
+
+/** The gaps between ids are equal or random. A measurement that changes steadily is rounded to gaps that are nearly equal. */
+function isSteadyMeasurement(values: readonly Buffer[]): boolean {
+  if (values.length < convincingCount) return false
+  const gaps = listDistinctGaps(values)
+  const smallestGap = Math.min(...gaps)
+  return gaps.length > 1 && smallestGap > 2 && Math.max(...gaps) < 2 * smallestGap
+}
+
+/** For example, the ids 1100000000, 1100001000 and 1100002000. */
+function areIdsInDecimalSteps(values: readonly Buffer[]): boolean {
+  if (values.length < convincingCount) return false
+  const gaps = listDistinctGaps(values)
+  return gaps.length === 1 && gaps.every(gap => gap % 10 === 0)
+}
+
+const listDistinctGaps = (values: readonly Buffer[]): number[] => [...new Set(computeGaps(values))].map(Number)
 
 /** Returns the differences between the sorted values, read as integers. */
 function computeGaps(values: readonly Buffer[]): bigint[] {
@@ -361,7 +392,7 @@ function computeGaps(values: readonly Buffer[]): bigint[] {
  * Whether the values, read as integers, are as close together as ids: most gaps are at most 16, or the whole range is small. As
  * floats, they would differ only in their last digits.
  */
-function areClose(values: readonly Buffer[]): boolean {
+function areCloseAsIntegers(values: readonly Buffer[]): boolean {
   const gaps = computeGaps(values)
   if (measureShare(gaps, gap => gap <= 16n) > 0.5) return true
   const range = gaps.reduce((sum, gap) => sum + gap, 0n)

@@ -1,5 +1,5 @@
 // Decides whether a key or value (a "part" of a record) is a poison pill: not in the format that its topic usually has, so that
-// consumers probably fail on it. The usual format comes from a sample of the topic. A part is "framed" if it has a schema id.
+// consumers probably fail on it. The usual format comes from a sample of the topic.
 // Example: most sampled values are JSON, so the value `{"id":` is poison, with the problem "is not valid JSON …" and the basis
 // "Most sampled values of this topic are JSON." Rows, the inspector, queries and writes all use this check.
 import { customNameOf, findDecoderInfo } from '../../../contract/decoders.ts'
@@ -35,7 +35,7 @@ export const toPoison = (verdict: FormatVerdict): Poison | undefined =>
 type CreateDecoding = (choice: DecodingChoice, format: TopicFormat) => PartDecoding
 
 /** These choices say how to show the bytes, or leave the schema to each record. So the topic's usual format still applies. */
-const choicesWithoutSchema: ReadonlySet<string> = new Set(['auto', 'hex', 'avro', 'protobuf'])
+const decodersKeepingUsualFormat: ReadonlySet<string> = new Set(['auto', 'hex', 'avro', 'protobuf'])
 
 export function addPoisonCheck(
   choice: DecodingChoice,
@@ -51,21 +51,29 @@ export function addPoisonCheck(
       return usualFormats
     },
     classify: (...checked) => classifyPart(choice, decoding, checked),
-    checkFormat(...checked) {
-      const [part, bytes, { headers }] = checked
-      if (bytes.length === 0 || hasInternalDecoder(choice.topic)) return undefined
-      const hasChosenFormat = !choicesWithoutSchema.has(choice[part])
-      if (hasChosenFormat) return checkChosenDecoder(choice, decoding, checked)
-      if (isWrappedByStreams(choice, decoding, checked)) return undefined
-      const knownEnvelope = decoding.shortcuts[part].findEnvelope(bytes, headers)
-      const framedPart = checkFramedPart(choice, checked, knownEnvelope?.decoder)
-      const verdict = checkUsualFormat(usualFormats[part], framedPart, checked)
-      if (toPoison(verdict) !== undefined || framedPart !== undefined) return verdict
-      if (choice[part] === 'auto' || choice[part] === 'hex') return verdict
-      // The user chose Avro or Protobuf, and the bytes name no schema, so that decoder must be able to read them.
-      return checkChosenDecoder(choice, decoding, checked) ?? verdict
-    },
+    checkFormat: (...checked) => checkPart(choice, decoding, usualFormats, checked),
   }
+}
+
+function checkPart(
+  choice: DecodingChoice,
+  decoding: PartDecoding,
+  usualFormats: UsualFormats,
+  checked: CheckedPart,
+): FormatVerdict {
+  const [part, bytes, { headers }] = checked
+  if (bytes.length === 0 || hasInternalDecoder(choice.topic)) return undefined
+  const chosenDecoder = choice[part]
+  if (!decodersKeepingUsualFormat.has(chosenDecoder)) return checkChosenDecoder(choice, decoding, checked)
+  if (isWrappedByStreams(choice, decoding, checked)) return undefined
+  const cachedDecoder = decoding.shortcuts[part].findEnvelope(bytes, headers)?.decoder
+  const schemaCheck = checkFramedPart(choice, checked, cachedDecoder)
+  const verdict = checkUsualFormat(usualFormats[part], schemaCheck, checked)
+  const hasSchemaId = schemaCheck !== undefined
+  if (hasSchemaId || toPoison(verdict) !== undefined) return verdict
+  // If the user chose Avro or Protobuf, that decoder must also be able to read bytes that name no schema.
+  const mustBeDecodable = chosenDecoder === 'avro' || chosenDecoder === 'protobuf'
+  return mustBeDecodable ? (checkChosenDecoder(choice, decoding, checked) ?? verdict) : verdict
 }
 
 /** Kafka Streams adds bytes of its own, which break every other format. */
@@ -97,21 +105,19 @@ async function decideFormats(viewChoice: DecodingChoice, windows: SpreadSample['
   return { key: findUsualFormat('key', classifyAll('key')), value: findUsualFormat('value', classifyAll('value')) }
 }
 
-/**
- * A framed part is `valid`, a `mismatch` of its schema, or `unchecked` if it could not be validated. Without a schema, it is `missing` if
- * the registry lacks the id, and `unavailable` if the schema could not be loaded.
- */
 function classifyPart(choice: DecodingChoice, decoding: PartDecoding, checked: CheckedPart): PartClass {
   const [part, bytes] = checked
   if (isWrappedByStreams(choice, decoding, checked)) return { kind: 'other' }
-  const framedPart = checkFramedPart(choice, checked)
-  if (framedPart === undefined) return { kind: classifyUnframed(bytes) }
-  if (framedPart.state === 'valid' || framedPart.state === 'unchecked') {
-    const subject = framedPart.schema.registeredAs?.subject
-    return { kind: 'framed', type: framedPart.schema.type, subject: subject === `${choice.topic}-${part}` ? subject : undefined }
+  const schemaCheck = checkFramedPart(choice, checked)
+  if (schemaCheck === undefined) return { kind: classifyWithoutSchemaId(bytes) }
+  // `unchecked` means that the schema exists, but our validator could not judge the part.
+  if (schemaCheck.state === 'valid' || schemaCheck.state === 'unchecked') {
+    const subject = schemaCheck.schema.registeredAs?.subject
+    return { kind: 'framed', type: schemaCheck.schema.type, subject: subject === `${choice.topic}-${part}` ? subject : undefined }
   }
-  const isUnknown = framedPart.state === 'unavailable' && mayNeedSchema(framedPart, checked)
-  return isUnknown ? { kind: 'unknown', reason: framedPart.problem } : { kind: 'broken-framed' }
+  // If the schema could not be loaded, the part may well be valid. Otherwise, it violates its schema or has an id that the registry lacks.
+  const isUnknown = schemaCheck.state === 'unavailable' && isSchemaIdLikelyReal(schemaCheck, checked)
+  return isUnknown ? { kind: 'unknown', reason: schemaCheck.problem } : { kind: 'broken-framed' }
 }
 
 /** Enough to tell whether a text starts like JSON. */
@@ -121,7 +127,7 @@ const jsonStartBytes = 64
  * Only a syntax error in text that starts like `{"` counts as broken JSON. JSON that is followed by more text may be a log line,
  * and JSON that is not UTF-8 may be normal for its topic, so both are `other`.
  */
-function classifyUnframed(bytes: Uint8Array): 'json' | 'broken-json' | 'other' {
+function classifyWithoutSchemaId(bytes: Uint8Array): 'json' | 'broken-json' | 'other' {
   const firstByte = bytes[afterSpace(bytes, startOfText(bytes))]
   if (firstByte !== openBrace && firstByte !== openBracket) return 'other'
   const error = findJsonError(bytes, { allowsLines: true })
@@ -131,46 +137,60 @@ function classifyUnframed(bytes: Uint8Array): 'json' | 'broken-json' | 'other' {
   return startsLikeJson(start) ? 'broken-json' : 'other'
 }
 
-/** Whether the schema id is probably real. Numbers and other binary data may start like one, especially in keys. */
-const mayNeedSchema = ({ isCertain }: FramedPart, [part, bytes]: CheckedPart): boolean =>
+/** Numbers and other binary data may start like a schema id, especially in keys. */
+const isSchemaIdLikelyReal = ({ isCertain }: FramedPart, [part, bytes]: CheckedPart): boolean =>
   isCertain || (part === 'value' && !hasNumberSize(bytes))
 
-function checkUsualFormat(usualFormat: UsualFormat, framedPart: FramedPart | undefined, checked: CheckedPart): FormatVerdict {
-  const [part, bytes] = checked
-  const jsonError = usualFormat.kind === 'json' ? findJsonError(bytes, { allowsLines: true }) : undefined
-  if (jsonError !== undefined) {
-    const basis = `Most sampled ${part}s of this topic are JSON.`
-    if (framedPart?.state === 'valid') return { poison: { problem: 'starts with a schema id, so it is not plain JSON', basis } }
-    const { message, charIndex } = describeJsonError(bytes, jsonError)
-    return { poison: { problem: `is not valid JSON ${message}`, basis, charIndex } }
-  }
-  if (framedPart !== undefined) return checkFramed(usualFormat, framedPart, checked)
+/** `schemaCheck` is the result of checking the part against the schema that it names. It is undefined if the part has no schema id. */
+function checkUsualFormat(usualFormat: UsualFormat, schemaCheck: FramedPart | undefined, checked: CheckedPart): FormatVerdict {
+  const [part] = checked
+  const jsonPoison = usualFormat.kind === 'json' ? findJsonPoison(schemaCheck, checked) : undefined
+  if (jsonPoison !== undefined) return { poison: jsonPoison }
+  if (schemaCheck !== undefined) return checkPartWithSchemaId(usualFormat, schemaCheck, checked)
   if (usualFormat.kind === 'framed')
-    return { poison: { problem: 'has no schema id, at byte 0 or in the headers', basis: describeFramed(usualFormat, part) } }
+    return { poison: { problem: 'has no schema id, at byte 0 or in the headers', basis: describeUsualSchema(usualFormat, part) } }
   return usualFormat.kind === 'unknown' ? { unknown: usualFormat.reason } : undefined
 }
 
-function checkFramed(usualFormat: UsualFormat, framedPart: FramedPart, checked: CheckedPart): FormatVerdict {
-  if (framedPart.state === 'valid') return undefined
-  const expectsSchemaId =
-    usualFormat.kind === 'framed' || (usualFormat.kind === 'partly-framed' && mayNeedSchema(framedPart, checked))
-  if (framedPart.state === 'mismatch' && (expectsSchemaId || framedPart.isCertain))
-    return {
-      poison: { problem: `does not match ${framedPart.name}: ${framedPart.problem}`, basis: 'The record names this schema.' },
-    }
-  // A missing id is poison only if the registry has the ids of other records. Otherwise, it is more likely the wrong registry.
-  if (framedPart.state === 'missing' && expectsSchemaId) {
-    const basis = 'The registry has the schemas of other sampled records.'
-    return { poison: { problem: `has an unknown schema id: ${framedPart.problem}`, basis } }
-  }
+/** For a topic that usually has plain JSON. */
+function findJsonPoison(schemaCheck: FramedPart | undefined, [part, bytes]: CheckedPart): Poison | undefined {
+  const jsonError = findJsonError(bytes, { allowsLines: true })
+  if (jsonError === undefined) return undefined
+  const basis = `Most sampled ${part}s of this topic are JSON.`
+  if (schemaCheck?.state === 'valid') return { problem: 'starts with a schema id, so it is not plain JSON', basis }
+  const { message, charIndex } = describeJsonError(bytes, jsonError)
+  return { problem: `is not valid JSON ${message}`, basis, charIndex }
+}
+
+function checkPartWithSchemaId(usualFormat: UsualFormat, schemaCheck: FramedPart, checked: CheckedPart): FormatVerdict {
+  if (schemaCheck.state === 'valid') return undefined
+  const isIdLikely = isSchemaIdLikelyReal(schemaCheck, checked)
+  const isIdExpected = usualFormat.kind === 'framed' || (usualFormat.kind === 'partly-framed' && isIdLikely)
+  const poison = findSchemaPoison(schemaCheck, isIdExpected)
+  if (poison !== undefined) return { poison }
   if (usualFormat.kind === 'unknown') return { unknown: usualFormat.reason }
-  const isUnknown = framedPart.state !== 'mismatch' && (expectsSchemaId || mayNeedSchema(framedPart, checked))
-  return isUnknown ? { unknown: framedPart.problem } : undefined
+  // A mismatch that is not poison means that the bytes start like a schema id only by chance.
+  if (schemaCheck.state === 'mismatch') return undefined
+  // The part could not be validated, which matters only if it really has a schema.
+  return isIdExpected || isIdLikely ? { unknown: schemaCheck.problem } : undefined
+}
+
+/** `isIdExpected` is true if the topic's sample suggests that this part has a schema id. */
+function findSchemaPoison(schemaCheck: FramedPart, isIdExpected: boolean): Poison | undefined {
+  if (schemaCheck.state === 'mismatch' && (isIdExpected || schemaCheck.isCertain))
+    return { problem: `does not match ${schemaCheck.name}: ${schemaCheck.problem}`, basis: 'The record names this schema.' }
+  // A missing id is poison only if the registry has the ids of other records. Otherwise, it is more likely the wrong registry.
+  if (schemaCheck.state === 'missing' && isIdExpected)
+    return {
+      problem: `has an unknown schema id: ${schemaCheck.problem}`,
+      basis: 'The registry has the schemas of other sampled records.',
+    }
+  return undefined
 }
 
 const typeTitles = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON' } as const
 
-function describeFramed({ type, subject }: Extract<UsualFormat, { kind: 'framed' }>, part: 'key' | 'value'): string {
+function describeUsualSchema({ type, subject }: Extract<UsualFormat, { kind: 'framed' }>, part: 'key' | 'value'): string {
   return subject === undefined
     ? `Most sampled ${part}s of this topic are ${typeTitles[type]} with a schema id.`
     : `Other ${part}s of this topic are ${typeTitles[type]} with a schema of its subject, ${subject}.`

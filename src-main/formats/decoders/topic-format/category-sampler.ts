@@ -1,0 +1,192 @@
+// Samples the keys or values of a topic whose format cannot be recognised one by one, and guesses one format for each category of them.
+// Example: after 16 distinct 8-byte values like 00 00 00 00 00 00 04 d2, the guess for 8 bytes is int64, and sampling of them stops.
+import { isUtf8 } from 'node:buffer'
+import type { DecoderName } from '../../../contract/decoders.ts'
+import { detectDecoder } from '../decode.ts'
+import type { Decoder } from '../decoder.ts'
+import { hasControlBytes } from '../text.ts'
+import { type Ambiguity, type Guess, isSelfDescribing, isTextName, type SampledValue } from './guess.ts'
+import { guessEncoding } from './guess-encoding.ts'
+import { type FixedSize, fixedSizes, guessFixedSize } from './guess-fixed-size.ts'
+
+/** Values that share a guess: those with one size in bytes that a number or UUID can have, or all text that is not UTF-8. */
+export type Category = FixedSize | 'encoded-text'
+const categories: readonly Category[] = [...fixedSizes, 'encoded-text']
+
+/** Sampling of a category stops at whichever of these limits it reaches first. */
+const distinctValuesMax = 16
+const valuesPerCategoryMax = 200
+/** No more values are added for comparison once the sample has this many. */
+const sampleSizeMax = 400
+/** Fewer sampled bytes of one size than this are too little evidence for a guess. */
+const evidenceBytesMin = 7
+const numberBytesMax = 8
+const fixedSizeMax = 16
+
+/** Returns a bit mask in which bit N stands for a size of N bytes. Masks are used because every record of a scan is tested. */
+const toSizeMask = (sizes: readonly number[]): number => sizes.reduce((bits, size) => bits | (1 << size), 0)
+const toSizeBit = (sizeBytes: number): number => (sizeBytes <= fixedSizeMax ? 1 << sizeBytes : 0)
+
+export class CategorySampler {
+  /** The decoders of the current guesses. Each recognises only the values of its category. */
+  decoders: readonly Decoder[] = []
+  readonly #part: 'key' | 'value'
+  readonly #guesses = new Map<Category, Guess>()
+  #samplingSizesMask = toSizeMask(fixedSizes)
+  #isSamplingEncodedText = true
+  #sizesWithDecoderMask = 0
+  readonly #sampledCounts = new Map<Category, number>()
+  /** An uncertain guess is checked once against the topic's oldest records, so that it depends less on the range being read. */
+  readonly #rechecks = new Map<Category, 'pending' | 'done'>()
+  /** The distinct sampled values, by their bytes as Latin-1 text. */
+  readonly #sample = new Map<string, SampledValue>()
+
+  constructor(part: 'key' | 'value') {
+    this.#part = part
+  }
+
+  /** A mask of the sizes whose guess has a decoder, or that have no guess yet. */
+  get possibleNumberSizes(): number {
+    return this.#sizesWithDecoderMask | toSizeMask(fixedSizes.filter(size => !this.#guesses.has(size)))
+  }
+
+  isSamplingOrDecoding(sizeBytes: number): boolean {
+    return (toSizeBit(sizeBytes) & (this.#samplingSizesMask | this.#sizesWithDecoderMask)) !== 0
+  }
+
+  /** Returns the value's category, or undefined if it is in none that is still being sampled. */
+  findCategoryToSample(bytes: Uint8Array): Category | undefined {
+    const sizeBit = toSizeBit(bytes.length)
+    if ((sizeBit & this.#samplingSizesMask) !== 0) return hasNonZeroByte(bytes) ? (bytes.length as FixedSize) : undefined
+    const hasDecoderForSize = (sizeBit & this.#sizesWithDecoderMask) !== 0
+    return this.#isSamplingEncodedText && !hasDecoderForSize && mayBeEncodedText(bytes) ? 'encoded-text' : undefined
+  }
+
+  add(category: Category, bytes: Uint8Array): void {
+    const count = (this.#sampledCounts.get(category) ?? 0) + 1
+    this.#sampledCounts.set(category, count)
+    if (count === valuesPerCategoryMax) this.#stopSampling(category)
+    this.#addToSample(bytes)
+  }
+
+  /** Repeats the guesses of the changed categories. `comparisonValues` show what else the topic contains, such as text of other sizes. */
+  updateGuesses(changedCategories: ReadonlySet<Category>, comparisonValues: readonly Uint8Array[]): void {
+    for (const bytes of comparisonValues) if (this.#sample.size < sampleSizeMax) this.#addToSample(bytes)
+    for (const size of fixedSizes) if (changedCategories.has(size)) this.#guessSize(size)
+    // Encoded text may have the size of a number, so a change in any category can affect its guess.
+    if (this.#isSamplingEncodedText || changedCategories.has('encoded-text')) this.#guessTextEncoding()
+    this.decoders = categories.flatMap(category => this.#guesses.get(category)?.decoder ?? [])
+    this.#sizesWithDecoderMask = toSizeMask(fixedSizes.filter(size => this.#hasDecoderForSize(size)))
+  }
+
+  listPendingRechecks(): Category[] {
+    return categories.filter(category => this.#rechecks.get(category) === 'pending')
+  }
+
+  /** Resumes sampling of the categories that need a recheck against the topic's oldest records, and returns them. */
+  startRechecks(): Category[] {
+    const pendingCategories = this.listPendingRechecks()
+    for (const category of pendingCategories) {
+      this.#rechecks.set(category, 'done')
+      this.#resumeSampling(category)
+    }
+    return pendingCategories
+  }
+
+  listAmbiguities(): Ambiguity[] {
+    return categories.flatMap(category => this.#guesses.get(category)?.ambiguity ?? [])
+  }
+
+  /** Returns the format of the first sampled value that is shown as a number. */
+  findNumberFormat(): DecoderName | undefined {
+    return [...this.#sample.values()]
+      .filter(({ bytes }) => bytes.length <= numberBytesMax)
+      .map(({ bytes }) => detectDecoder(bytes, this.decoders))
+      .find(name => /^(?:int|float)/.test(name))
+  }
+
+  #guessSize(size: FixedSize): void {
+    const sample = [...this.#sample.values()]
+    const values = sample.filter(({ bytes }) => bytes.length === size && hasNonZeroByte(bytes))
+    const otherSizeValues = sample.filter(({ bytes }) => bytes.length !== size)
+    this.#setGuess(size, guessFixedSize(size, values, otherSizeValues, this.#part), values.length)
+    // A few bytes can look like anything, unless they begin with zero as small integers do.
+    const sampledBytes = (this.#sampledCounts.get(size) ?? 0) * size
+    if (sampledBytes < evidenceBytesMin && values.every(({ bytes }) => bytes[0] !== 0)) this.#requestRecheck(size)
+  }
+
+  #guessTextEncoding(): void {
+    // Values that are shown as numbers must not influence the guess of the encoding.
+    const nonNumbers = [...this.#sample.values()].filter(({ bytes }) => !this.#hasDecoderForSize(bytes.length))
+    const encodedTexts = nonNumbers.filter(value => value.isEncodedText && hasNonZeroByte(value.bytes))
+    const otherValues = nonNumbers.filter(value => !value.isEncodedText)
+    this.#setGuess('encoded-text', guessEncoding(encodedTexts, otherValues), encodedTexts.length)
+  }
+
+  #setGuess(category: Category, guess: Guess, distinctCount: number): void {
+    this.#guesses.set(category, guess)
+    const sampledCount = this.#sampledCounts.get(category) ?? 0
+    if (distinctCount >= distinctValuesMax || sampledCount >= valuesPerCategoryMax) this.#stopSampling(category)
+    if (guess.ambiguity !== undefined) this.#requestRecheck(category)
+  }
+
+  #hasDecoderForSize(sizeBytes: number): boolean {
+    return this.#guesses.get(sizeBytes as FixedSize)?.decoder !== undefined
+  }
+
+  #requestRecheck(category: Category): void {
+    if (!this.#rechecks.has(category)) this.#rechecks.set(category, 'pending')
+  }
+
+  #stopSampling(category: Category): void {
+    if (category === 'encoded-text') this.#isSamplingEncodedText = false
+    else this.#samplingSizesMask &= ~toSizeBit(category)
+  }
+
+  #resumeSampling(category: Category): void {
+    if (category === 'encoded-text') this.#isSamplingEncodedText = true
+    else this.#samplingSizesMask |= toSizeBit(category)
+  }
+
+  /** Adds a value to the sample, or counts it again. A value in a binary format, such as Protobuf, is never taken for encoded text. */
+  #addToSample(bytes: Uint8Array): void {
+    const excerpt = copyExcerpt(bytes)
+    const sampleKey = excerpt.toString('latin1')
+    const sampledValue = this.#sample.get(sampleKey)
+    if (sampledValue !== undefined) {
+      sampledValue.count += 1
+      return
+    }
+    const format = detectDecoder(bytes)
+    const isBinaryFormat = format === 'protobuf' || (isSelfDescribing(format) && !isTextName(format))
+    this.#sample.set(sampleKey, { bytes: excerpt, format, isEncodedText: !isBinaryFormat && mayBeEncodedText(bytes), count: 1 })
+  }
+}
+
+/** A value of only zeros is 0 in every number type, so it is no evidence. */
+const hasNonZeroByte = (bytes: Uint8Array): boolean => bytes.some(byte => byte !== 0)
+
+/** Whether the bytes may be text in an encoding other than UTF-8. */
+function mayBeEncodedText(bytes: Uint8Array): boolean {
+  const mayHaveSchemaId = bytes[0] === 0
+  // For up to 24 bytes, a loop rules out ASCII faster than the native check below.
+  if (mayHaveSchemaId || (bytes.length <= 24 && isAscii(bytes))) return false
+  return !isUtf8(bytes) && !hasControlBytes(bytes)
+}
+
+function isAscii(bytes: Uint8Array): boolean {
+  for (let at = 0; at < bytes.length; at += 1) if ((bytes[at] as number) >= 0x80) return false
+  return true
+}
+
+const excerptBytes = 1_024
+/** An excerpt keeps this many bytes of the value's start, and as many before its first non-ASCII byte. */
+const contextBytes = 16
+
+/** Copies a value. Of a long one, it keeps the start and the part around the first non-ASCII byte, which shows the encoding. */
+export function copyExcerpt(bytes: Uint8Array): Buffer {
+  if (bytes.length <= excerptBytes) return Buffer.from(bytes)
+  const from = bytes.findIndex(byte => byte >= 0x80) - contextBytes
+  if (from <= contextBytes) return Buffer.from(bytes.subarray(0, excerptBytes))
+  return Buffer.concat([bytes.subarray(0, contextBytes), bytes.subarray(from, from + excerptBytes)])
+}
