@@ -99,11 +99,10 @@ function SearchOrStopButton({ scan, search: { draft, submitted }, submit }: Sear
 }
 
 /** Shows how many records match the query in the box. */
-function MatchCount({ searching: { search, scan }, rows, loaded, filter, matching }: Messages) {
+function MatchCount({ searching: { search, scan }, rows, loaded, typedText, matching }: Messages) {
   const { draft, submitted } = search
-  // `filter` is the typed text that narrows the loaded rows, and `matching` is the state of applying it.
-  const isNarrowed = filter !== ''
-  const appliedText = isNarrowed || scan === null ? filter : (submitted?.text ?? '')
+  const isNarrowed = typedText !== ''
+  const appliedText = isNarrowed || scan === null ? typedText : (submitted?.text ?? '')
   // Show no count while only a part of the typed query is applied, since it would seem to be the count for all of it.
   const isDraftApplied = appliedText === draft.text.trim() && matching.state !== 'waiting' && matching.state !== 'skipped'
   if (!isDraftApplied) return null
