@@ -63,14 +63,13 @@ function suggestOrForValues(query: WatchedQuery, condition: Condition, index: nu
   const followingText = followingWords.exec(query.text.slice(source.to))?.[0] ?? ''
   const items = followingText.split(/[\s,]+/).filter(word => word !== '' && word !== 'or')
   const isSampledValue = (item: string) => values.someMatch({ kind: 'match', pieces: [item] })
-  // Without any following word, the text that is tested is a lone comma, which a field hardly ever has as its value.
-  const firstItem = items[0] ?? ','
-  if (!isSampledValue(firstItem)) return undefined
+  const [firstItem] = items
+  if (firstItem === undefined || !isSampledValue(firstItem)) return undefined
   if (items.some(item => operatorLikeWord.test(item) && !isSampledValue(item))) return undefined
   const operand = query.text.slice(source.operandFrom, source.to).replace(/,$/, '')
   const text = `(${[operand, ...items].join(' OR ')})`
   const correction = { from: source.operandFrom, to: source.to + followingText.length, text, label: source.subject + text }
-  return { summary: `“${items[0]}” was searched in the whole record. ${implicitAndNote}`, correction, isSuspicious: true }
+  return { summary: `“${firstItem}” was searched in the whole record. ${implicitAndNote}`, correction, isSuspicious: true }
 }
 
 /** Suggests OR for a query of plain words that all occur, but never in the same record. */

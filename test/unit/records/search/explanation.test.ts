@@ -15,6 +15,7 @@ const createOrder = (index: number) => ({
   level: pick(['INFO', 'WARN', 'INFO', 'ERROR', 'DEBUG'], index >> 1),
   version: pick(['1.2.0', '1.9.1', '1.10.0'], index),
   sizes: pick(['S,M', 'S', 'M'], index),
+  separator: pick([',', ';'], index),
   paid: index % 2 === 0,
   city: pick(['Paris', 'Lyon', 'New York', 'Lagos'], index),
   message: pick(
@@ -32,6 +33,11 @@ async function run(text: string, { count = 120, isDone = true, hasTimeRange = fa
   const { offsets, scanned } = await searchBatch(records, filter)
   return { offsets, scanned, ...filter.explain({ isDone, hasTimeRange }) }
 }
+
+it('a condition on a field that can be a comma is not taken for the start of a list', async () => {
+  const { explanation } = await run('separator:tab')
+  expect(JSON.stringify(explanation)).not.toContain('was searched in the whole record')
+})
 
 describe('the terms of a query', () => {
   it.for([
