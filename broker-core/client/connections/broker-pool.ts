@@ -38,6 +38,8 @@ interface Slot {
   sendAfterMs: number
 }
 
+const toSlotKey = (endpoint: Endpoint, name: string): string => `${addressOf(endpoint)}/${name}`
+
 /** Connections by address and name. They are opened when they are needed and closed after a long time without use. */
 export class BrokerPool {
   readonly #settings: ClientSettings
@@ -84,8 +86,8 @@ export class BrokerPool {
   /** Returns an open connection. Rejects with KafkaClientError. A failed attempt is not kept, so the next call tries again. */
   async connection(endpoint: Endpoint, name: string, context: ErrorContext): Promise<OutboundConnection> {
     if (this.#isClosed) throw new KafkaClientError('CLOSED')
-    const key = this.#chooseKey(endpoint, name)
-    const slot = this.#slots.get(key) ?? this.#open(key, endpoint, name)
+    const grantedName = this.#grantName(endpoint, name)
+    const slot = this.#findOrOpen(endpoint, grantedName)
     slot.usedAtMs = this.#env.clock.monotonicMs()
     try {
       const connection = await slot.opening
@@ -97,7 +99,7 @@ export class BrokerPool {
       this.#removeSlot(slot)
       // The connection broke while it was idle. Opening a new one is not a retry, because nothing was sent yet. Another call may
       // have started that already.
-      return await (this.#slots.get(key) ?? this.#open(key, endpoint, name)).opening
+      return await this.#findOrOpen(endpoint, grantedName).opening
     } catch (error) {
       if (this.#isClosed) throw new KafkaClientError('CLOSED')
       this.#failures.set(addressOf(endpoint), this.#env.clock.monotonicMs())
@@ -139,7 +141,7 @@ export class BrokerPool {
    */
   answered(endpoint: Endpoint, name: string, throttleTimeMs: number): void {
     if (this.#silences.size > 0) this.#silences.delete(addressOf(endpoint))
-    const slot = this.#slots.get(this.#chooseKey(endpoint, name))
+    const slot = this.#slots.get(toSlotKey(endpoint, this.#grantName(endpoint, name)))
     if (slot === undefined) return
     slot.usedAtMs = this.#env.clock.monotonicMs()
     if (throttleTimeMs <= 0) return
@@ -170,11 +172,14 @@ export class BrokerPool {
     await Promise.all(slots.map(slot => slot.opening.then(it => it.closed).catch(() => undefined)))
   }
 
-  /** Returns the key of the named connection, or that of the shared one if the limit allows no further connection. */
-  #chooseKey(endpoint: Endpoint, name: string): string {
-    const namedKey = `${addressOf(endpoint)}/${name}`
-    if (name === sharedConnection || this.#slots.has(namedKey) || this.#slots.size < connectionsMax) return namedKey
-    return `${addressOf(endpoint)}/${sharedConnection}`
+  /** Returns the requested name, or that of the shared connection if the limit allows no further connection. */
+  #grantName(endpoint: Endpoint, name: string): string {
+    return this.#slots.size < connectionsMax || this.#slots.has(toSlotKey(endpoint, name)) ? name : sharedConnection
+  }
+
+  #findOrOpen(endpoint: Endpoint, name: string): Slot {
+    const key = toSlotKey(endpoint, name)
+    return this.#slots.get(key) ?? this.#open(key, endpoint, name)
   }
 
   #open(key: string, endpoint: Endpoint, name: string): Slot {

@@ -238,6 +238,28 @@ describe('connections', () => {
     client.closeConnections('slow')
   })
 
+  it('closing a connection that was denied for the limit leaves the shared one open', async () => {
+    const cluster = await scriptedCluster(2)
+    let release = (): void => {}
+    const held = new Promise<void>(resolve => (release = resolve))
+    cluster.answer(listGroups, async ({ statesFilter }) => {
+      if (statesFilter.length > 0) await held
+      return noGroups
+    })
+    const client = clientOf(cluster)
+    const send = (nodeId: number, connectionName: string) =>
+      client.send(listGroups, noGroupsRequest, { to: 'broker', nodeId }, { connectionName })
+    const connectionsMax = 256
+    for (let index = 0; index < connectionsMax; index += 1) await send(1, `filler-${index}`)
+    await send(2, 'denied')
+    const waiting = client.send(listGroups, { ...noGroupsRequest, statesFilter: ['Stable'] }, { to: 'broker', nodeId: 2 })
+    await soon(() => cluster.count(listGroups)).toBe(connectionsMax + 2)
+    client.closeConnections('denied')
+    release()
+    await waiting
+    expect(cluster.count(listGroups)).toBe(connectionsMax + 2)
+  })
+
   it('reports a request without a response, with its name and broker', async () => {
     const cluster = await scriptedCluster(1)
     cluster.answer(listGroups, () => new Promise<never>(() => {}))
