@@ -53,18 +53,18 @@ const isTemporaryFile = (name: string): boolean => /^\.lock$|\.(deleted|cleaned|
 export const brokerFoldersIn = (folder: string): string[] => readdirSync(folder).filter(name => /^broker-\d+$/.test(name))
 
 /**
- * Lists the files that the brokers in `folder` need. `isComplete` is true for a broker that has finalized its indexes as on a clean
- * shutdown.
+ * Lists the files that the brokers in `folder` need. `hasFinalizedIndexes` is true for a running broker that has prepared its
+ * indexes as on a clean shutdown.
  */
-export function brokerFilesIn(folder: string, isComplete: (broker: string) => boolean = () => false): BrokerFile[] {
+export function brokerFilesIn(folder: string, hasFinalizedIndexes: (broker: string) => boolean = () => false): BrokerFile[] {
   return brokerFoldersIn(folder).flatMap(broker => {
     const view = readSettled(`${folder}/${broker}`, nodeDisk)
     const names = view.list(`${folder}/${broker}`)
-    const hasIndexes = isComplete(broker) || names.includes(cleanShutdownName)
+    const areIndexesFinal = hasFinalizedIndexes(broker) || names.includes(cleanShutdownName)
     return names.flatMap(name => {
       const path = `${broker}/${name}`
       if (isTemporaryFile(name)) return []
-      if (view.isDirectory(`${folder}/${path}`)) return logFiles(view, folder, path, hasIndexes)
+      if (view.isDirectory(`${folder}/${path}`)) return logFiles(view, folder, path, areIndexesFinal)
       return [{ ...locateFile(view, folder, path), isLinkable: false }]
     })
   })
@@ -75,7 +75,7 @@ function locateFile(view: SettledView, folder: string, path: string): Omit<Broke
   return { path, storedPath: location.slice(folder.length + 1), bytes: statSync(location).size }
 }
 
-function logFiles(view: SettledView, folder: string, log: string, hasIndexes: boolean): BrokerFile[] {
+function logFiles(view: SettledView, folder: string, log: string, areIndexesFinal: boolean): BrokerFile[] {
   const names = view.list(`${folder}/${log}`).filter(name => !isTemporaryFile(name))
   const locate = (name: string) => locateFile(view, folder, `${log}/${name}`)
   const active = baseOffsetsIn(names, '.log').at(-1)
@@ -85,9 +85,10 @@ function logFiles(view: SettledView, folder: string, log: string, hasIndexes: bo
   return names.flatMap(name => {
     const file = parseSegmentFileName(name)
     // After a crash these indexes are megabytes of zeros, and recovery rebuilds them.
-    if (!hasIndexes && file?.offset === active && (file?.kind === '.index' || file?.kind === '.timeindex')) return []
-    const isOfSegment = file !== undefined && file.kind !== '.snapshot' && !isMetadata
-    return [{ ...locate(name), isLinkable: isOfSegment && (file.offset !== active || isActiveLarge) }]
+    if (!areIndexesFinal && file?.offset === active && (file?.kind === '.index' || file?.kind === '.timeindex')) return []
+    const isLogOrIndex = file !== undefined && file.kind !== '.snapshot'
+    const isInSmallActiveSegment = file?.offset === active && !isActiveLarge
+    return [{ ...locate(name), isLinkable: isLogOrIndex && !isMetadata && !isInSmallActiveSegment }]
   })
 }
 
@@ -106,27 +107,35 @@ export function requireSpace(folder: string, bytes: number, volume: Volume): voi
 export function copyFiles(files: readonly BrokerFile[], from: string, to: string, volume: Volume): void {
   mkdirSync(to, { recursive: true, mode: 0o700 })
   const hasLinks = canLink(to, volume)
-  const copied = files.filter(file => !(file.isLinkable && hasLinks))
-  requireSpace(to, sumFileBytes(copied) + copied.length * blockBytes, volume)
+  const filesToLink = hasLinks ? files.filter(file => file.isLinkable) : []
+  const filesToCopy = hasLinks ? files.filter(file => !file.isLinkable) : [...files]
+  const requireSpaceForCopies = () => requireSpace(to, sumFileBytes(filesToCopy) + filesToCopy.length * blockBytes, volume)
+  requireSpaceForCopies()
   for (const folder of new Set(files.map(({ path }) => dirname(path)))) mkdirSync(join(to, folder), { recursive: true })
-  for (const { path, storedPath, isLinkable } of files) {
-    const source = join(from, storedPath)
-    if (!(isLinkable && hasLinks && isLinked(source, join(to, path), volume))) copy(source, join(to, path))
+
+  let hasLinkFailed = false
+  for (const file of filesToLink) {
+    const wasLinked = tryLink(join(from, file.storedPath), join(to, file.path), volume)
+    if (wasLinked) continue
+    hasLinkFailed = true
+    filesToCopy.push(file)
   }
+  if (hasLinkFailed) requireSpaceForCopies()
+  for (const { path, storedPath } of filesToCopy) copy(join(from, storedPath), join(to, path))
 }
 
 function canLink(folder: string, volume: Volume): boolean {
   const one = join(folder, 'one.tmp')
   const other = join(folder, 'other.tmp')
   writeFileSync(one, '')
-  const isPossible = isLinked(one, other, volume)
+  const isPossible = tryLink(one, other, volume)
   // This must not wait, because the brokers may be held.
   for (const path of [one, other]) discardPathSync(path, { waitMs: 0 })
   return isPossible
 }
 
 /** Linking can fail because a partition is on another disk, or because the file has reached its link limit. */
-function isLinked(from: string, to: string, volume: Volume): boolean {
+function tryLink(from: string, to: string, volume: Volume): boolean {
   try {
     volume.link(from, to)
     return true
