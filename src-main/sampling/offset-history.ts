@@ -6,7 +6,7 @@
 const unthinnedAgeMs = 120_000
 /** Older samples are thinned until they are up to this fraction of their age apart: 10 minutes at an age of 80 minutes. */
 const spacingPerAge = 1 / 8
-/** Samples older than this (6 hours) are dropped. The age of an older record has to be read from its timestamp. */
+/** Only one sample older than this (6 hours) is kept. The age of an older record has to be read from its timestamp. */
 const ageMaxMs = 21_600_000
 /** Between samples this close together, records are assumed to have arrived evenly. */
 export const closeSamplesMs = 35_000

@@ -42,8 +42,8 @@ export function sharedWorker(options: SharedOptions): SharedWorker {
   const { workers, crashing: crashingValues, sourceOf, pinOf, onThrottle, limits = loadScaledLimits } = options
   const { timers } = workers
   const usedConnections = new Set<string>()
-  /** What workers have stored for their successors: the requests of the open sessions (lists of records in the UI). */
-  const rememberedValues = new Map<string, unknown>()
+  /** The request of each list of records that is open in the UI, so that a successor can reopen it. */
+  const openSessions = new Map<string, unknown>()
   let currentWorker: { readonly link: WorkerLink; end(): void } | undefined
   let hasLostWorker = false
   const registeredCallers = new WeakSet<Caller>()
@@ -58,9 +58,10 @@ export function sharedWorker(options: SharedOptions): SharedWorker {
       if (currentWorker?.link === link) currentWorker = undefined
       hasLostWorker = true
       void endWorker()
-      return new SharedWorkerLost(error, crashingValues.learn(guard))
+      const hasFoundBadValue = crashingValues.learn(guard)
+      return new SharedWorkerLost(error, hasFoundBadValue)
     }
-    const linkOptions = { timers, guard, sourceOf, pinOf, onThrottle, usedConnections, memory: rememberedValues, limits, onLost }
+    const linkOptions = { timers, guard, sourceOf, pinOf, onThrottle, usedConnections, memory: openSessions, limits, onLost }
     const link: WorkerLink = workerLink(worker, linkOptions)
     return { link, end: () => void endWorker().then(() => crashingValues.discard(guard)) }
   }
@@ -70,9 +71,8 @@ export function sharedWorker(options: SharedOptions): SharedWorker {
     currentWorker = undefined
   }
   const idleTimer = createIdleTimer(timers, idlePeriods => {
-    const hasOpenSessions = rememberedValues.size > 0
     if (currentWorker?.link.isBusy() === true) idleTimer.restart()
-    else if (!hasOpenSessions || idlePeriods >= idlePeriodsWithSessions) close()
+    else if (openSessions.size === 0 || idlePeriods >= idlePeriodsWithSessions) close()
   })
   const callWorker: SharedWorker['callOnce'] = async (name, input, { caller, signal }) => {
     idleTimer.restart()

@@ -138,13 +138,17 @@ export class SnapshotStore {
       await this.#writeDescriptionFiles(paths.replaced, brokerFilesIn(this.#path), { name: automaticName, isAutomatic: true })
       await swapBrokers(this.#path, this.#directory.file, restoredFile, onReplaced)
       this.#directory.adopt(restoredFile)
-      const olderAutomatic = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== automaticName)
-      // Removes the oldest automatic snapshots. If one is locked by another program, the next restore removes it.
-      for (const { folder } of olderAutomatic.slice(automaticMax - 1)) await this.#discardSnapshot(folder).catch(() => undefined)
+      await this.#discardOldestAutomatic(automaticName)
       // The shape calls the broker properties that the user has set `chosen`.
       const { clusterId, voterDirectoryIds, added, properties: chosen } = restoredFile
       return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen }, replaced: automaticName }
     }
+  }
+
+  /** Leaves `automaticMax` automatic snapshots. If one is locked by another program, the next restore removes it. */
+  async #discardOldestAutomatic(newName: string): Promise<void> {
+    const newestFirst = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== newName)
+    for (const { folder } of newestFirst.slice(automaticMax - 1)) await this.#discardSnapshot(folder).catch(() => undefined)
   }
 
   async unstage(): Promise<void> {

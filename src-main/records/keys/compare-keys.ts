@@ -23,8 +23,7 @@ export const compareBytes: CompareBytes = (a, aFrom, aTo, b, bFrom, bTo) => {
   return byteOrEnd(a, aFrom + commonLength, aTo) - byteOrEnd(b, bFrom + commonLength, bTo)
 }
 
-/** Returns the length of the common prefix. */
-const measureCommonPrefix: CompareBytes = (a, aFrom, aTo, b, bFrom, bTo) => {
+function measureCommonPrefix(a: Uint8Array, aFrom: number, aTo: number, b: Uint8Array, bFrom: number, bTo: number): number {
   const length = Math.min(aTo - aFrom, bTo - bFrom)
   let same = 0
   while (same < length && a[aFrom + same] === b[bFrom + same]) same++
@@ -54,8 +53,8 @@ const commonBytesMax = 64
 /** What sorting needs of a `KeyTable`. */
 interface KeyPrefixes {
   readonly count: number
-  /** Fills `out` with the start of a key, as the function `copyStart` below does. */
-  copyStart(id: number, out: Uint8Array, isText: boolean): void
+  /** Fills `out` with the start of a key, encoded so that its byte order is the requested order. See `encodeSortablePrefix`. */
+  readSortablePrefix(id: number, out: Uint8Array, isText: boolean): void
 }
 
 /**
@@ -68,7 +67,7 @@ export function prefixOrder(table: KeyPrefixes, ids: Uint32Array, isText: boolea
   const commonLength = measurePrefixOfAll(table, ids, isText)
   const start = new Uint8Array(commonLength + comparedBytes)
   for (const id of ids) {
-    table.copyStart(id, start, isText)
+    table.readSortablePrefix(id, start, isText)
     firstNumbers[id] = readNumber(start, commonLength)
     secondNumbers[id] = readNumber(start, commonLength + numberBytes)
   }
@@ -86,9 +85,9 @@ function measurePrefixOfAll(table: KeyPrefixes, ids: Uint32Array, isText: boolea
   const first = new Uint8Array(commonBytesMax)
   // This view shrinks to the length that the keys so far have in common.
   let other = new Uint8Array(commonBytesMax)
-  if (ids.length > 0) table.copyStart(ids[0]!, first, isText)
+  if (ids.length > 0) table.readSortablePrefix(ids[0]!, first, isText)
   for (const id of ids) {
-    table.copyStart(id, other, isText)
+    table.readSortablePrefix(id, other, isText)
     let same = 0
     while (same < other.length && other[same] === first[same]) same++
     if (same < other.length) other = other.subarray(0, same)
@@ -100,7 +99,7 @@ function measurePrefixOfAll(table: KeyPrefixes, ids: Uint32Array, isText: boolea
  * Copies a key's prefix, padded with zeros. In text, each run of digits is preceded by its length, so that byte order equals natural
  * order.
  */
-export function copyStart(bytes: Uint8Array, from: number, to: number, out: Uint8Array, isText: boolean): void {
+export function encodeSortablePrefix(bytes: Uint8Array, from: number, to: number, out: Uint8Array, isText: boolean): void {
   let at = from
   let length = 0
   let isInNumber = false

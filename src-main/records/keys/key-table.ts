@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { type CompareBytes, copyStart } from './compare-keys.ts'
+import { type CompareBytes, encodeSortablePrefix } from './compare-keys.ts'
 import type { KeyState } from '../../contract/views/keys.ts'
 
 export interface KeyTableLimits {
@@ -110,10 +110,10 @@ export class KeyTable {
   }
 
   /** Copies the start of a key to `out`, in a form that lets a sort compare most keys quickly. A null key yields zeros. */
-  copyStart(id: number, out: Uint8Array, isText: boolean): void {
+  readSortablePrefix(id: number, out: Uint8Array, isText: boolean): void {
     const from = this.#keyAt[id]! % chunkBytes
     const length = Math.min(Math.max(this.keyLengths[id]!, 0), storedBytesMax)
-    copyStart(this.#findChunk(id), from, from + length, out, isText)
+    encodeSortablePrefix(this.#findChunk(id), from, from + length, out, isText)
   }
 
   /** Null keys come first. */

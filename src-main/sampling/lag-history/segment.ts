@@ -13,7 +13,10 @@ export type YieldPoint = () => Promise<void>
 export interface Ranked {
   /** The name of a group, or `clusterKey`. */
   readonly key: string
-  /** The value by which a series is ranked: the highest lag in a series of samples, or the latest end time in a series of stalls. */
+  /**
+   * The value by which a series is ranked: the highest lag in a series of samples, or the latest end time in a series of stalls.
+   * The other kinds are not ranked, and have 0.
+   */
   readonly peak: number
 }
 
@@ -30,7 +33,7 @@ export function compareRanks(a: Ranked, b: Ranked): number {
 
 /** The history of an hour or a day, in memory or in a file. */
 export interface LagSegment {
-  /** Returns the records of those keys that have any, without reading other series. */
+  /** Returns the entries of those keys that have any, without reading other series. */
   find(kind: SeriesKind, keys: readonly string[]): Promise<ReadonlyMap<string, Uint8Array>>
   /** Yields all series of a kind in the order of `compareRanks`, so that a search for the highest can stop early. */
   scan(kind: SeriesKind): AsyncIterable<Series>
@@ -58,9 +61,9 @@ export class MemorySegment implements LagSegment {
   /** The approximate memory use. */
   sizeBytes = 0
   private readonly series = new Map(seriesKinds.map(kind => [kind, new Map<string, GrowingSeries>()]))
-  private readonly onAppend: ((kind: SeriesKind, records: Series) => void) | undefined
+  private readonly onAppend: ((kind: SeriesKind, entries: Series) => void) | undefined
 
-  constructor(onAppend?: (kind: SeriesKind, records: Series) => void) {
+  constructor(onAppend?: (kind: SeriesKind, entries: Series) => void) {
     this.onAppend = onAppend
   }
 
@@ -84,20 +87,20 @@ export class MemorySegment implements LagSegment {
     this.append('restarts', { key: clusterKey, peak: 0, bytes: encodeRestart(atMs) })
   }
 
-  /** Appends records that are already encoded. */
-  append(kind: SeriesKind, records: Series): void {
-    const series = this.openSeries(kind, records.key)
-    const length = series.length + records.bytes.length
+  /** Appends entries that are already encoded. */
+  append(kind: SeriesKind, entries: Series): void {
+    const series = this.openSeries(kind, entries.key)
+    const length = series.length + entries.bytes.length
     if (length > series.buffer.length) {
       const grownBuffer = new Uint8Array(Math.max(bufferBytesMin, Math.ceil(length * bufferGrowthFactor)))
       grownBuffer.set(series.buffer)
       this.sizeBytes += grownBuffer.length - series.buffer.length
       series.buffer = grownBuffer
     }
-    series.buffer.set(records.bytes, series.length)
+    series.buffer.set(entries.bytes, series.length)
     series.length = length
-    series.peak = Math.max(series.peak, records.peak)
-    this.onAppend?.(kind, records)
+    series.peak = Math.max(series.peak, entries.peak)
+    this.onAppend?.(kind, entries)
   }
 
   async find(kind: SeriesKind, keys: readonly string[]): Promise<ReadonlyMap<string, Uint8Array>> {

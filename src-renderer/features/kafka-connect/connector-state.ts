@@ -1,5 +1,5 @@
 import type { ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
-import { firstCause, type Cause, type Sentence } from '../../common/monitoring/sentence.ts'
+import { firstCause, type Cause as SentenceRule, type Sentence } from '../../common/monitoring/sentence.ts'
 import type { Tone } from '../../widgets/display/tone.ts'
 import { texts } from './texts.ts'
 
@@ -57,9 +57,11 @@ const sentenceRules = {
     connector.state === 'UNASSIGNED' || listTaskIds(connector, 'UNASSIGNED').length > 0
       ? { tone: 'warn', main: sentenceTexts.unassigned(connector.name), rest: '' }
       : undefined,
-  resting({ connector: { name, state } }) {
+  inactive({ connector: { name, state } }) {
     const rest = describeInactiveState(state)
-    return state === 'RUNNING' ? undefined : { tone: 'muted', main: sentenceTexts.resting(name, connectorStateText(state)), rest }
+    return state === 'RUNNING'
+      ? undefined
+      : { tone: 'muted', main: sentenceTexts.inactive(name, connectorStateText(state)), rest }
   },
   'no tasks': ({ connector: { name, tasks } }) =>
     tasks.length === 0 ? { tone: 'warn', main: sentenceTexts.noTasks(name), rest: sentenceTexts.nothingMoves } : undefined,
@@ -71,7 +73,7 @@ const sentenceRules = {
       rest: areAllTasksRunning ? sentenceTexts.allTasks(connector.tasks.length) : '',
     }
   },
-} as const satisfies Readonly<Record<string, Cause<ConnectorContext>>>
+} as const satisfies Readonly<Record<string, SentenceRule<ConnectorContext>>>
 
 export const describeConnector = (connector: ConnectorSummary, trace?: string): Sentence =>
   firstCause<ConnectorContext>(sentenceRules, { connector, trace }) as Sentence
@@ -87,12 +89,15 @@ export function describeConnectCluster(all: readonly ConnectorSummary[], failed?
     return { ...sentence, rest: `${sentence.rest}${sentenceTexts.othersFailed(all.filter(hasFailed).length - 1)}`.trim() }
   }
   const firstWarning = all.map(it => describeConnector(it)).find(({ tone }) => tone === 'warn')
-  const counts = Object.keys(texts.states).map(
-    state => [all.filter(it => it.state === state).length, connectorStateText(state)] as const,
-  )
-  return (
-    firstWarning ?? { tone: 'good', main: sentenceTexts.good, rest: sentenceTexts.counts(counts.filter(([count]) => count > 0)) }
-  )
+  return firstWarning ?? { tone: 'good', main: sentenceTexts.good, rest: sentenceTexts.counts(countByState(all)) }
+}
+
+/** Leaves out the states that no connector has. */
+function countByState(connectors: readonly ConnectorSummary[]): (readonly [count: number, stateText: string])[] {
+  return Object.keys(texts.states).flatMap(state => {
+    const count = connectors.filter(it => it.state === state).length
+    return count === 0 ? [] : [[count, connectorStateText(state)] as const]
+  })
 }
 
 /** Shortens `org.apache.kafka.connect.file.FileStreamSinkConnector` to `FileStreamSink`. */

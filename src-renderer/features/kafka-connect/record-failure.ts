@@ -34,7 +34,10 @@ export function parseJsonFailure(trace: string, config: ConnectorConfig): JsonFa
   const usesWorkerConverter = (part: ConvertedPart) => config[`${part}.converter`] === undefined
   const possibleParts = bothParts.filter(part => explicitJsonParts.includes(part) || usesWorkerConverter(part))
   const clue = lacksSchema ? '' : extractClue(trace)
-  const isCertain = clue !== '' || possibleParts.length <= 1 || explicitJsonParts.length === bothParts.length
+  // If the worker's converter is not JSON after all, a valid part would look broken. Only a clue from the parser rules that out.
+  const areConvertersKnown = explicitJsonParts.length === bothParts.length
+  const hasOneCandidate = possibleParts.length <= 1
+  const isCertain = clue !== '' || hasOneCandidate || areConvertersKnown
   const likeliestParts: readonly ConvertedPart[] = explicitJsonParts.length > 0 ? explicitJsonParts : ['value']
   return { lacksSchema, clue, isCertain, parts: isCertain ? possibleParts : likeliestParts }
 }
@@ -55,8 +58,10 @@ function extractClue(trace: string): string {
 }
 
 // These build JavaScript filters for a record scan, in which a missing key or value is null and objects and arrays are already parsed.
+const failsToParse = (part: ConvertedPart): string =>
+  `(() => { try { JSON.parse(${part}); return false } catch { return true } })()`
 const isNotJson = (part: ConvertedPart): string =>
-  `(typeof ${part} === 'string' && ${part}.trim() !== '' && (() => { try { JSON.parse(${part}); return false } catch { return true } })())`
+  `(typeof ${part} === 'string' && ${part}.trim() !== '' && ${failsToParse(part)})`
 const hasNoSchema = (part: ConvertedPart): string =>
   `(${part} !== null && (typeof ${part} === 'string' || Object.keys(${part}).sort().join() !== 'payload,schema'))`
 

@@ -59,7 +59,7 @@ export const texts = {
     unassigned: (name: string) => `${name} is waiting for a worker.`,
     noTasks: (name: string) => `${name} has no tasks.`,
     nothingMoves: 'It is not moving any records.',
-    resting: (name: string, state: string) => `${name} is ${state.toLowerCase()}.`,
+    inactive: (name: string, state: string) => `${name} is ${state.toLowerCase()}.`,
     paused: 'Its tasks remain assigned to their workers.',
     stopped: 'Its offsets can be changed now.',
     runs: (name: string) => `${name} is running.`,

@@ -109,12 +109,14 @@ function unwrapVariables(settings: readonly Setting[], { title, documentNumber }
       return variable === undefined ? [setting] : [moveToContainerSection(variable)]
     }
     // An item results in one variable, at its `value` or at the first subfield of its `valueFrom`. Its other fields are dropped.
-    const previousItem = itemFields[index - 1]
-    const isFurtherSubfield = previousItem?.itemId === item.itemId && previousItem.field === item.field
-    if (item.field === 'name' || isFurtherSubfield) return []
+    if (item.field === 'name' || isFurtherSubfield(item, itemFields[index - 1])) return []
     return [moveToContainerSection(toListedVariable(item, variableName))]
   })
 }
+
+/** For example, `valueFrom.secretKeyRef.key` after `valueFrom.secretKeyRef.name`. */
+const isFurtherSubfield = (item: ItemField, previous: ItemField | undefined): boolean =>
+  previous?.itemId === item.itemId && previous.field === item.field
 
 /** Returns the last part of a path that is not a list index. */
 const findLastName = (path: string): string => path.split('.').findLast(part => /\D/.test(part)) ?? ''
@@ -134,6 +136,7 @@ interface ItemField {
 
 /** An item of a list such as `env`, `extraEnvVars` or `secrets`, with or without its index, or a bare index. */
 const listItem = String.raw`\w*(?:[eE]nv|[sS]ecrets)\w*(?:\.\d+)?|\d+`
+/** The container's path is matched lazily, and may be absent, so that a list such as `env.0` is not taken for a part of it. */
 const itemField = new RegExp(
   String.raw`^(?:(?<containerPath>.*?)\.)??(?:${listItem})\.(?<field>name|value|valueFrom)(?<subfield>\..*)?$`,
 )
@@ -173,7 +176,7 @@ function parseMappedVariable(setting: Setting): Variable | undefined {
   return { setting: { ...unescapeDollars(setting), name }, containerPath, containerId: `${setting.section} ${containerPath}` }
 }
 
-/** In Compose, `$$` is a literal dollar sign. References get braces to stay distinguishable: `a$$b$HOST` becomes `a$b${HOST}`. */
+/** In Compose, `$$` is a literal dollar sign. References get braces, so that a literal `$b` is not expanded later: `a$$b$HOST` becomes `a$b${HOST}`. */
 function unescapeDollars(setting: Setting): Setting {
   if (!/(?:^|\.)environment\./.test(setting.name) || !setting.value.includes('$$')) return setting
   const value = setting.value.replace(/\$(?:\$|\w+)/g, match => (match === '$$' ? '$' : `\${${match.slice(1)}}`))

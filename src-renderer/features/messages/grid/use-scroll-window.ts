@@ -97,11 +97,12 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
     if (rows.length === 0) lastLayout.current.isOpened = false
     if (element === null || rows.length === 0) return
     const prependedPx = (lastLayout.current.firstIndex - firstIndex) * rowHeightPx
+    const appendedPx = isReversed ? element.scrollHeight - lastLayout.current.scrollHeightPx - prependedPx : 0
     const scroll = (topPx: number) => scrollTo(element, isReversed, topPx)
     if (!lastLayout.current.isOpened) scroll(openingTop(input.opensAt, rows.length, rowHeightPx, element.clientHeight))
     else if (follows) scroll(element.scrollHeight)
-    // A reversed list grows at the top, so scroll by that growth to keep the visible rows in place.
-    else if (isReversed) element.scrollTop += element.scrollHeight - lastLayout.current.scrollHeightPx - prependedPx
+    // To keep the visible rows in place, scroll by what was added above them. A reversed list has its appended rows there.
+    else if (isReversed) element.scrollTop += appendedPx
     else if (prependedPx !== 0) element.scrollTop += prependedPx
     lastLayout.current = { firstIndex, isOpened: true, scrollHeightPx: element.scrollHeight }
     measure()
@@ -194,11 +195,11 @@ function loadAtEdges(
   return 'near'
 }
 
-/** When the inspector opens below the list, the end or the selected row stays visible. */
-function keepInView(element: HTMLElement, { shape, rowHeightPx, selectedAt, isReversed }: LatestInput): void {
-  if (element.clientHeight === shape.heightPx) return
+/** When the inspector opens below the list, the end or the selected row stays visible. Call it before the new size is rendered. */
+function keepInView(element: HTMLElement, { shape: beforeResize, rowHeightPx, selectedAt, isReversed }: LatestInput): void {
+  if (element.clientHeight === beforeResize.heightPx) return
   const rowTopPx = selectedAt * rowHeightPx
-  const wasRowVisible = rowTopPx >= shape.topPx - rowHeightPx && rowTopPx <= shape.topPx + shape.heightPx
-  if (isAtBottom(shape)) scrollTo(element, isReversed, element.scrollHeight)
+  const wasRowVisible = rowTopPx >= beforeResize.topPx - rowHeightPx && rowTopPx <= beforeResize.topPx + beforeResize.heightPx
+  if (isAtBottom(beforeResize)) scrollTo(element, isReversed, element.scrollHeight)
   if (selectedAt >= 0 && wasRowVisible) revealRow(element, isReversed, selectedAt, rowHeightPx)
 }
