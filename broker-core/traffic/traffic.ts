@@ -45,6 +45,8 @@ import { WrongPortTracker } from './wrong-ports.ts'
 interface TrafficOptions extends TopicLookup {
   readonly clock: Clock
   readonly compression: Compression
+  /** The time from which no request has gone unobserved. Defaults to now. */
+  readonly sinceMs?: number
   /** True for the client ids of other cluster nodes, whose requests are ignored. */
   isNode(clientId: string): boolean
 }
@@ -119,7 +121,7 @@ export class Traffic implements TrafficQueries {
   constructor(options: TrafficOptions) {
     this.#options = options
     this.recording = new Recording({ ...options, connectionOf: peer => this.#connections.get(peer) })
-    this.#sinceMs = options.clock.nowMs()
+    this.#sinceMs = options.sinceMs ?? options.clock.nowMs()
     this.#members = new MemberTracker(options.topicNames, this.topologies)
     this.#incidents = new GroupIncidentTracker(this.#pauses, this.#members)
     this.#history = new HistoryTracker(options, this.#members, this.#commits)

@@ -44,6 +44,7 @@ export class KafkaProxy {
   /** One for each port, just as each broker of the local cluster has its own. */
   readonly #traffic = new Map<number, Traffic>()
   readonly #noticedMs = new Map<string, number>()
+  readonly #startedMs: number
   #lastConnectionId = 0
 
   constructor(options: ProxyOptions, env: ProxyEnv) {
@@ -57,6 +58,7 @@ export class KafkaProxy {
     const accepted = (socket: Socket, nodeId: number) => this.#accepted(socket, nodeId)
     const opened = () => options.listening?.(this.addresses())
     this.#options = options
+    this.#startedMs = env.clock.nowMs()
     this.#parts = {
       env,
       upstream,
@@ -132,7 +134,10 @@ export class KafkaProxy {
 
   #trafficOf(nodeId: number): Traffic {
     const { env, topics } = this.#parts
-    const traffic = this.#traffic.get(nodeId) ?? new Traffic({ ...env, topicNames: topics.nameOf, isNode: () => false })
+    // A port that is first used later has missed nothing, so its record is complete since the proxy started.
+    const traffic =
+      this.#traffic.get(nodeId) ??
+      new Traffic({ ...env, sinceMs: this.#startedMs, topicNames: topics.nameOf, isNode: () => false })
     this.#traffic.set(nodeId, traffic)
     return traffic
   }

@@ -199,3 +199,11 @@ it.each([
     expect(notices.join()).toContain(`broker 1: another cluster answers at 127.0.0.1:${other.port}: ${name} instead of cluster`)
   },
 )
+
+it('reports the traffic of a port that is first used later as complete since the proxy started', async () => {
+  const env = steadyEnv()
+  let nowMs = 1_000
+  const { proxy } = await scriptedScene({}, { ...env, clock: { ...env.clock, nowMs: () => nowMs } })
+  nowMs = 9_000
+  expect(proxy.traffic(7).history(null).sinceMs).toBe(1_000)
+})
