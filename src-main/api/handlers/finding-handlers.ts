@@ -1,6 +1,7 @@
 // Handlers for the `findings.*` operations. A *finding* is a problem or risk that was detected in a cluster or its clients, such as a
 // stuck consumer group. A *diagnosis* is the current set of findings about a connection or a group.
 import type { HandlersOf } from '../../base/calls/handlers.ts'
+import { localConnection } from '../../connections/connections.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { ConnectionFindings } from '../../monitoring/diagnosis/collectors/connection-findings.ts'
 import type { RecordSources } from '../../monitoring/diagnosis/collectors/record-inspector.ts'
@@ -20,6 +21,16 @@ const watchIntervalMs = 1_000
 
 /** The findings that the reset of a test cluster causes in a group that keeps running. */
 const findingIdsCausedByReset = new Set(['deleted-unread', 'offset-past-end'])
+
+/** `emptiedGroups` were running while the local cluster was reset. A group of the same name on another cluster is unrelated. */
+export function isCausedByReset(
+  { id, about }: Pick<Finding, 'id' | 'about'>,
+  connection: string,
+  emptiedGroups: ReadonlySet<string>,
+): boolean {
+  const isAboutEmptiedGroup = connection === localConnection && about.kind === 'group' && emptiedGroups.has(about.group)
+  return isAboutEmptiedGroup && findingIdsCausedByReset.has(id)
+}
 
 /** Returns a function that looks up the diagnosis of a connection, and starts its sampler if necessary. */
 export const getDiagnoses = oncePer((workbench: Workbench) => {
@@ -58,14 +69,11 @@ const recordSources = (workbench: Workbench, connection: string, { client, sampl
 
 export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
   const getFindings = getDiagnoses(workbench)
-  const isRelevant = ({ id, about }: Finding) => {
-    // `emptiedGroups` were running while a test cluster was reset, which deleted their records.
-    const isAboutEmptiedGroup = about.kind === 'group' && workbench.state.emptiedGroups.has(about.group)
-    return !(isAboutEmptiedGroup && findingIdsCausedByReset.has(id))
-  }
+  const omitCausedByReset = (connection: string, findings: readonly Finding[]) =>
+    findings.filter(finding => !isCausedByReset(finding, connection, workbench.state.emptiedGroups))
   return {
-    'findings.all': async ({ connection }) => (await getFindings(connection).all()).filter(isRelevant),
-    'findings.recent': async ({ connection }) => (await getFindings(connection).now()).findings.filter(isRelevant),
+    'findings.all': async ({ connection }) => omitCausedByReset(connection, await getFindings(connection).all()),
+    'findings.recent': async ({ connection }) => omitCausedByReset(connection, (await getFindings(connection).now()).findings),
     'findings.coverage': ({ connection }) => getFindings(connection).coverage(),
     async 'findings.group'({ connection, group, isAbridged }) {
       const diagnosis = await getFindings(connection).ofGroup(group)
@@ -75,11 +83,11 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
     },
     'findings.topic': ({ connection, topic }) => getFindings(connection).ofTopic(topic),
     async *'findings.watch'({ connection, groupFindingsMax }, { signal }) {
-      // With a limit, each diagnosis is reduced to the findings that have changed, or to undefined if it is the same diagnosis.
-      const toUpdate = groupFindingsMax === undefined ? undefined : createDiagnosisUpdates(groupFindingsMax)
+      // A caller that sets a limit receives only the findings that have changed, and nothing while the diagnosis stays the same.
+      const findChanges = groupFindingsMax === undefined ? undefined : createDiagnosisUpdates(groupFindingsMax)
       while (!signal.aborted) {
         const diagnosis = await getFindings(connection).now()
-        const item = toUpdate === undefined ? diagnosis : toUpdate(diagnosis)
+        const item = findChanges === undefined ? diagnosis : findChanges(diagnosis)
         if (item !== undefined) yield item
         await pauseUnlessAborted(workbench.timers, watchIntervalMs, signal)
       }
