@@ -16,9 +16,11 @@ export function connectorStateTone(state: string): Tone {
 const listTaskIds = ({ tasks }: ConnectorSummary, state: string): number[] =>
   tasks.filter(it => it.state === state).map(it => it.task)
 
-/** Kafka Connect reports a connector as RUNNING even if all of its tasks have failed. */
-export const hasFailed = (connector: ConnectorSummary): boolean =>
-  connector.state === 'FAILED' || listTaskIds(connector, 'FAILED').length > 0
+/** Whether the connector or any of its tasks is in this state. Kafka Connect reports a connector as RUNNING whatever its tasks do. */
+const isInState = (connector: ConnectorSummary, state: string): boolean =>
+  connector.state === state || listTaskIds(connector, state).length > 0
+
+export const hasFailed = (connector: ConnectorSummary): boolean => isInState(connector, 'FAILED')
 
 /** Summarizes a connector's state, giving priority to the most serious problem in it or its tasks. */
 export function summarizeConnectorState(connector: ConnectorSummary): { readonly tone: Tone; readonly text: string } {
@@ -27,6 +29,7 @@ export function summarizeConnectorState(connector: ConnectorSummary): { readonly
   const unassigned = listTaskIds(connector, 'UNASSIGNED')
   if (state !== 'FAILED' && failed.length > 0) return { tone: 'bad', text: texts.tasksFailed(failed) }
   if (state === 'RUNNING' && unassigned.length > 0) return { tone: 'warn', text: texts.tasksUnassigned(unassigned) }
+  if (state === 'RUNNING' && isInState(connector, 'RESTARTING')) return { tone: 'warn', text: connectorStateText('RESTARTING') }
   if (state === 'RUNNING' && tasks.length === 0) return { tone: 'warn', text: texts.noTasks }
   return { tone: connectorStateTone(state), text: connectorStateText(state) }
 }
@@ -54,9 +57,9 @@ const sentenceRules = {
     return { tone: 'bad', main, rest: tasks.length === 0 ? '' : sentenceTexts.tasksStopped(tasks) }
   },
   unassigned: ({ connector }) =>
-    connector.state === 'UNASSIGNED' || listTaskIds(connector, 'UNASSIGNED').length > 0
-      ? { tone: 'warn', main: sentenceTexts.unassigned(connector.name), rest: '' }
-      : undefined,
+    isInState(connector, 'UNASSIGNED') ? { tone: 'warn', main: sentenceTexts.unassigned(connector.name), rest: '' } : undefined,
+  restarting: ({ connector }) =>
+    isInState(connector, 'RESTARTING') ? { tone: 'warn', main: sentenceTexts.restarting(connector.name), rest: '' } : undefined,
   inactive({ connector: { name, state } }) {
     const rest = describeInactiveState(state)
     return state === 'RUNNING'

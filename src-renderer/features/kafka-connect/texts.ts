@@ -57,6 +57,7 @@ export const texts = {
     tasksStopped: (tasks: readonly number[]) => `${formatTasks(tasks)} stopped.`,
     othersFailed: (count: number) => (count === 0 ? '' : ` ${plural(count, 'other connector')} failed too.`),
     unassigned: (name: string) => `${name} is waiting for a worker.`,
+    restarting: (name: string) => `${name} is restarting.`,
     noTasks: (name: string) => `${name} has no tasks.`,
     nothingMoves: 'It is not moving any records.',
     inactive: (name: string, state: string) => `${name} is ${state.toLowerCase()}.`,

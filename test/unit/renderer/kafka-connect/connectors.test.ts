@@ -39,6 +39,8 @@ describe('connector state', () => {
     [connector('a', 'FAILED'), 'Failed', 'a has failed.'],
     [connector('a', 'RUNNING'), 'No tasks', 'a has no tasks. It is not moving any records.'],
     [connector('a', 'RUNNING', 'UNASSIGNED'), 'Task 0 unassigned', 'a is waiting for a worker.'],
+    [connector('a', 'RESTARTING'), 'Restarting', 'a is restarting.'],
+    [connector('a', 'RUNNING', 'RESTARTING'), 'Restarting', 'a is restarting.'],
     [connector('a', 'PAUSED', 'PAUSED'), 'Paused', 'No failures. 1 connector is running, 1 is paused.'],
   ])('is the most severe state of the connector and its tasks: %#', (one, text, sentence) => {
     expect(summarizeConnectorState(one).text).toBe(text)
