@@ -86,7 +86,9 @@ export function fitColumns(content: TableContent, space: TableSpace): FittedColu
   const getShownWidth = (id: string, defaultPx: number) => (isShown(id) ? (resizedWidths[id] ?? defaultPx) : 0)
   const builtInWidths = { ...widths, time: space.isShortTime ? shortTimePx : widths.time }
   const builtInPx = sum(Object.entries(builtInWidths).map(([id, px]) => getShownWidth(id, px)))
-  const remainingPx = space.roomPx - builtInPx - sum(fieldWidths)
+  const fieldIds = fields.map((path, index) => (index < storedCount ? `field ${path}` : `query ${path}`))
+  const fieldsPx = sum(fieldIds.map((id, index) => (isShown(id) ? (fieldWidths[index] ?? 0) : 0)))
+  const remainingPx = space.roomPx - builtInPx - fieldsPx
 
   // Fill the remaining width with first-field columns. The value column gets what they leave.
   const isSavedView = space.layout.isComplete === true
@@ -96,7 +98,7 @@ export function fitColumns(content: TableContent, space: TableSpace): FittedColu
   const pickedFields = pickFields(eligibleFields, space, {
     remainingPx,
     reclaimableHeadersPx: mustKeepColumn('headers') ? 0 : getShownWidth('headers', widths.headers),
-    hasOtherFields: fieldWidths.some(px => px > 0),
+    hasOtherFields: fieldsPx > 0,
   })
   const pickedPx = sum(pickedFields.map(field => getShownWidth(toColumnId(field), field.widthPx)))
   const valuePx = widths.value + remainingPx - pickedPx
@@ -169,7 +171,7 @@ interface FieldSpace {
   readonly remainingPx: number
   /** The width that is gained if the headers column is dropped. */
   readonly reclaimableHeadersPx: number
-  /** Whether there are stored or temporary columns. */
+  /** Whether any stored or temporary column is visible. */
   readonly hasOtherFields: boolean
 }
 

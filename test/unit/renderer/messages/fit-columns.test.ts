@@ -20,16 +20,20 @@ const logs = createRows(createLog)
 
 interface Options {
   readonly chosen?: string[]
+  readonly hidden?: string[]
   readonly named?: string[]
   readonly queryFields?: string[]
   readonly roomPx?: number
 }
 
 /** Fits the columns after each of the lists has been loaded. */
-function fit(lists: readonly RecordRow[][], { chosen = [], named = [], queryFields = [], roomPx = 1_100 }: Options = {}) {
+function fit(
+  lists: readonly RecordRow[][],
+  { chosen = [], hidden = [], named = [], queryFields = [], roomPx = 1_100 }: Options = {},
+) {
   const profile = lists.reduce(extendProfile, emptyProfile)
   const content = { profile, formats: { key: null, value: null }, fields: queryFields, storedCount: 0, named }
-  return fitColumns(content, { layout: { widths: {}, hidden: [], chosen }, roomPx, isShortTime: true })
+  return fitColumns(content, { layout: { widths: {}, hidden, chosen }, roomPx, isShortTime: true })
 }
 
 it('hides empty columns and a field that repeats the time', () => {
@@ -70,6 +74,12 @@ it.each(['chosen', 'named'])('never hides a %s column, however narrow the list',
 it('gives freed width to the value before the size', () => {
   const options = [{ roomPx: 1_100 }, { roomPx: 800 }, { roomPx: 800, named: ['size'] }]
   expect(options.map(option => fit([logs], option).showsSize)).toEqual([true, false, true])
+})
+
+it('reserves no width for a hidden column', () => {
+  const options = { queryFields: ['a_field_with_a_long_name', 'another_field_with_a_long_name'] }
+  const hidden = options.queryFields.map(path => `query ${path}`)
+  expect([fit([logs], options).showsSize, fit([logs], { ...options, hidden }).showsSize]).toEqual([false, true])
 })
 
 it('keeps the empty column of a field in the query, but has none for a term that was found as text', () => {
