@@ -86,6 +86,11 @@ export class ActivityTable<R extends Row> {
     return scope === 'all' ? all : all.filter(row => nowMs - row.lastMs < recentMs || isAlive(row))
   }
 
+  allRows(): R[] {
+    // The scope `all` ignores the time.
+    return this.rows('all', 0)
+  }
+
   #evict(added: number): void {
     const oldestFirst = [...this.#rows].sort(([, one], [, other]) => one.row.lastMs - other.row.lastMs)
     this.#weight = oldestFirst.reduce((sum, [, { row }]) => sum + this.#weightOf(row), added)

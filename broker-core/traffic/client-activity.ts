@@ -20,7 +20,10 @@ import { mergeCounts, type Count, type Counts } from './tally.ts'
 import type { TransactionalIdActivity } from './transactional-ids.ts'
 import type { WrongPort } from './wrong-ports.ts'
 
-/** The observed activity of all clients, as plain data. Rows refer to their client by key; an evicted client is missing from `clients`. */
+/**
+ * The observed activity of all clients, as plain data. It covers either the last few seconds or all time, except that `grownTopics`,
+ * `topologies` and `access` always cover all time. Rows refer to their client by key; an evicted client is missing from `clients`.
+ */
 export interface ClientActivity {
   readonly asOfMs: number
   /** The activity of all merged brokers is complete from this time on. */
@@ -36,19 +39,20 @@ export interface ClientActivity {
   readonly producers: readonly ProducerActivity[]
   readonly errors: readonly ClientError[]
   readonly faultHits: readonly FaultHits[]
-  /** Topics whose partition count was increased, regardless of the scope. */
+  /** Topics whose partition count was increased. */
   readonly grownTopics: readonly string[]
   readonly consumed: readonly ConsumedTopic[]
   readonly members: readonly ObservedMember[]
-  /** The topologies of streams groups, regardless of the scope. */
+  /** The topologies of streams groups. */
   readonly topologies: readonly ObservedTopology[]
   readonly offsets: readonly OffsetActivity[]
   readonly groupIncidents: readonly GroupIncidents[]
   readonly metadataRequests: readonly MetadataActivity[]
   readonly commits: readonly CommitActivity[]
   readonly transactionalIds: readonly TransactionalIdActivity[]
-  /** The authentications at each broker, regardless of the scope. */
+  /** The authentications at each broker. */
   readonly access: readonly AccessActivity[]
+  /** Clients that connected to a listener that is not meant for them. */
   readonly wrongPorts: readonly WrongPort[]
 }
 
@@ -84,11 +88,7 @@ export function mergeActivity(activities: readonly ClientActivity[], nowMs: numb
     grownTopics: [...new Set(activities.flatMap(it => it.grownTopics))],
     consumed: mergeTable('consumed', it => `${it.topic} ${it.client} ${it.shareGroup ?? ''}`, mergeConsumedTopics),
     members: mergeTable('members', it => `${it.memberId} ${it.groupId}`, mergeMembers),
-    topologies: mergeTable(
-      'topologies',
-      it => it.groupId,
-      (_, otherRow) => otherRow,
-    ),
+    topologies: mergeTable('topologies', it => it.groupId, keepLastRow),
     offsets: mergeTable('offsets', it => `${it.client} ${it.topic} ${it.groupId}`, mergeRowsWithCounts),
     groupIncidents: mergeTable('groupIncidents', it => `${it.client} ${it.groupId}`, mergeRowsWithCounts),
     metadataRequests: mergeTable('metadataRequests', it => it.client, mergeRowsWithCounts),
@@ -99,11 +99,14 @@ export function mergeActivity(activities: readonly ClientActivity[], nowMs: numb
   }
 }
 
+const keepLastRow = <Row>(_row: Row, otherRow: Row): Row => otherRow
+
 interface CountedRow {
   readonly lastMs: number
   readonly counts: Counts<string>
 }
 
+/** Adds up the counts, and takes all other fields from the more recently active row. */
 function mergeRowsWithCounts<Row extends CountedRow>(row: Row, otherRow: Row): Row {
   const counts: Record<string, Count> = {}
   for (const name in row.counts) counts[name] = mergeCounts(row.counts[name] as Count, otherRow.counts[name] as Count)

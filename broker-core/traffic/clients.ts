@@ -1,4 +1,6 @@
-// Tracks each client's connections and requests. A "tally" counts events over time, and a `scope` selects the period that is reported.
+// Groups a broker's connections into clients (applications), and counts each client's requests, bytes and closed connections.
+// The counters can report either the last few seconds or all time, as selected by `scope`.
+
 import { ipOf } from '../kafka/env/network.ts'
 import type { Api } from '../kafka/protocol/api.ts'
 import type { ConnectionEnd } from '../kafka/wire/inbound-connection.ts'
@@ -62,21 +64,21 @@ export class Client {
   /** Lets the ErrorTracker skip the responses of healthy clients without a lookup. */
   hasOngoingErrors = false
   lastMs: number
-  /** Until then, it counts as recent even without a connection. */
-  keptUntilMs = 0
+  /** Until this time, the client is reported as recently active even if it has no connection. */
+  keepReportingUntilMs = 0
   #lastClosing: ObservedClient['lastClosing'] = null
   readonly #apis = new Map<Api, { version: number; readonly tally: Tally }>()
   /** True once the client was evicted or its table was cleared. Its connections then get a new Client. */
-  readonly isForgotten: () => boolean
+  readonly isEvicted: () => boolean
 
-  constructor(identity: Identity, id: number, nowMs: number, isForgotten: () => boolean) {
+  constructor(identity: Identity, id: number, nowMs: number, isEvicted: () => boolean) {
     this.identity = identity
     this.id = id
     this.lastMs = nowMs
-    this.isForgotten = isForgotten
+    this.isEvicted = isEvicted
   }
 
-  requested(api: Api, version: number, sizeBytes: number, nowMs: number): void {
+  countRequest(api: Api, version: number, sizeBytes: number, nowMs: number): void {
     let use = this.#apis.get(api)
     if (use === undefined) {
       use = { version, tally: new Tally() }
@@ -89,14 +91,15 @@ export class Client {
     this.lastMs = nowMs
   }
 
-  fetchedNothing(connection: Connection, nowMs: number): void {
+  countEmptyFetch(connection: Connection, nowMs: number): void {
     this.tallies.emptyFetches.add(nowMs)
-    if (nowMs - connection.emptySecondMs < 1_000) return
-    connection.emptySecondMs = nowMs
+    const isSecondAlreadyCounted = nowMs - connection.emptyFetchSecondStartMs < 1_000
+    if (isSecondAlreadyCounted) return
+    connection.emptyFetchSecondStartMs = nowMs
     this.tallies.emptyFetchSeconds.add(nowMs)
   }
 
-  closed(connection: Connection, end: ConnectionEnd, nowMs: number): void {
+  countClosedConnection(connection: Connection, end: ConnectionEnd, nowMs: number): void {
     const { closedAsIdle, closedByBroker, closedByClient, closedWhileWaiting } = this.tallies
     this.connections -= 1
     this.lastMs = nowMs
@@ -106,7 +109,7 @@ export class Client {
       return closedByBroker.add(nowMs)
     }
     closedByClient.add(nowMs)
-    if (connection.waiting > 0) closedWhileWaiting.add(nowMs)
+    if (connection.requestsInFlight > 0) closedWhileWaiting.add(nowMs)
   }
 
   activity(scope: Scope, nowMs: number): ObservedClient {
@@ -130,11 +133,12 @@ export class ClientTracker {
   #lastId = 0
 
   /** Returns the client of a connection. The lookup is repeated only if the client id or the principal has changed. */
-  of(connection: Connection, clientId: string | null, peer: Peer, nowMs: number): Client {
+  identify(connection: Connection, clientId: string | null, peer: Peer, nowMs: number): Client {
     const previousClient = connection.client
     const isSameIdentity = connection.clientId === clientId && connection.principal === peer.principal
-    if (previousClient !== undefined && isSameIdentity && !previousClient.isForgotten()) return previousClient
+    if (previousClient !== undefined && isSameIdentity && !previousClient.isEvicted()) return previousClient
     const client = this.#findOrAdd(createIdentity(clientId, peer, connection.software), nowMs)
+    // A connection that only changes its identity, as after authentication, moves to the new client and is not counted as opened.
     if (previousClient === undefined) client.tallies.opened.add(nowMs)
     else previousClient.connections -= 1
     client.connections += 1
@@ -143,7 +147,7 @@ export class ClientTracker {
   }
 
   activity(scope: Scope, nowMs: number): ObservedClient[] {
-    const isKept = (client: Client) => client.connections > 0 || nowMs < client.keptUntilMs
+    const isKept = (client: Client) => client.connections > 0 || nowMs < client.keepReportingUntilMs
     return this.table.rows(scope, nowMs, isKept).map(client => client.activity(scope, nowMs))
   }
 

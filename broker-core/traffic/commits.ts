@@ -1,3 +1,5 @@
+// Counts the offset commits of each client and measures their intervals, so that a slow committer can be told from a stuck consumer.
+
 import type { Api } from '../kafka/protocol/api.ts'
 import { offsetCommit } from '../kafka/protocol/messages/08-offset-commit.ts'
 import { txnOffsetCommit } from '../kafka/protocol/messages/28-txn-offset-commit.ts'
@@ -35,7 +37,7 @@ interface CommitRow {
   lastMs: number
   /** The time of the last commit without an error. */
   acceptedMs: number | null
-  readonly pausesMs: number[]
+  readonly intervalsMs: number[]
   readonly tallies: Tallies<(typeof countNames)[number]>
 }
 
@@ -62,21 +64,20 @@ export class CommitTracker {
     const isStillRelevant = (row: CommitRow) => nowMs - row.lastMs < retentionMs && row.client.connections > 0
     return this.table
       .rows(scope, nowMs, isStillRelevant)
-      .map(({ client, groupId, memberId, isTransactional, lastMs, pausesMs, tallies }) => ({
+      .map(({ client, groupId, memberId, isTransactional, lastMs, intervalsMs, tallies }) => ({
         client: client.identity.key,
         groupId,
         memberId,
         isTransactional,
         lastMs,
-        pausesMs: [...pausesMs],
+        pausesMs: [...intervalsMs],
         counts: readCounts(tallies, scope, nowMs),
       }))
   }
 
   lastCommits(): LastCommit[] {
-    // The scope `all` ignores the time.
     return this.table
-      .rows('all', 0)
+      .allRows()
       .flatMap(({ client, groupId, memberId, isTransactional, acceptedMs }) =>
         acceptedMs === null ? [] : { client: client.identity, groupId, memberId, isTransactional, atMs: acceptedMs },
       )
@@ -89,9 +90,7 @@ export class CommitTracker {
     row.lastMs = nowMs
     if (errorCode !== 0) return row.tallies.refused.add(nowMs)
     row.tallies.commits.add(nowMs)
-    const intervalMs = nowMs - (row.acceptedMs ?? nowMs)
-    if (intervalMs >= intervalMinMs) row.pausesMs.push(intervalMs)
-    if (row.pausesMs.length > intervalsMax) row.pausesMs.shift()
+    if (row.acceptedMs !== null) addInterval(row.intervalsMs, nowMs - row.acceptedMs)
     row.acceptedMs = nowMs
   }
 
@@ -101,9 +100,15 @@ export class CommitTracker {
     const key = `${client.id} ${memberId} ${groupId}`
     const existingRow = this.table.get(key)
     if (existingRow !== undefined) return existingRow
-    const initialValues = { isTransactional: false, acceptedMs: null, pausesMs: [], tallies: newTallies(countNames) }
+    const initialValues = { isTransactional: false, acceptedMs: null, intervalsMs: [], tallies: newTallies(countNames) }
     return this.table.add(key, { client, groupId, memberId, lastMs, ...initialValues })
   }
+}
+
+function addInterval(intervalsMs: number[], intervalMs: number): void {
+  if (intervalMs < intervalMinMs) return
+  intervalsMs.push(intervalMs)
+  if (intervalsMs.length > intervalsMax) intervalsMs.shift()
 }
 
 /** Returns the first error code among the partitions of a commit response, or 0. */

@@ -7,8 +7,6 @@ import { listOffsets } from '../kafka/protocol/messages/02-list-offsets.ts'
 import { shareFetch } from '../kafka/protocol/messages/78-share-fetch.ts'
 import type { Client } from './clients.ts'
 import {
-  type CodecBits,
-  codecNames,
   hasSavedProgress,
   recordDelivery,
   retractDelivery,
@@ -21,6 +19,7 @@ import {
   type PositionRow,
   switchConsumer,
 } from './positions.ts'
+import { type CodecBits, codecNames } from './delivered-batches.ts'
 import { type Connection, type Exchange, type TopicNames, resolveTopicName, observe, type ApiObserver } from './exchange.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
@@ -180,7 +179,7 @@ export class FetchTracker {
       row.tallies.deliveries.add(nowMs)
       row.tallies.bytes.add(nowMs, sizeBytes)
     }
-    if (isEmpty) client.fetchedNothing(connection, nowMs)
+    if (isEmpty) client.countEmptyFetch(connection, nowMs)
     connection.lastFetchMs = nowMs
   }
 

@@ -29,8 +29,7 @@ export interface Connection {
   /** The raw client id and principal that `client` was looked up with. */
   clientId: string | null
   principal: string
-  /** The number of requests in flight. */
-  waiting: number
+  requestsInFlight: number
   requests: number
   /** How many assignments a group's coordinator has sent on it. */
   assignments: number
@@ -38,7 +37,7 @@ export interface Connection {
   /** When the most recent Fetch started or completed. */
   lastFetchMs: number
   /** The start of the most recent second in which a Fetch returned no records. */
-  emptySecondMs: number
+  emptyFetchSecondStartMs: number
   closedMs: number | null
   /** The correlation id of the most recent request whose response an injected fault replaces or drops. */
   faultedRequest: number | null

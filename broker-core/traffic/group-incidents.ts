@@ -1,8 +1,9 @@
-// Detects, from the group requests that clients send, members that exceed `max.poll.interval.ms` or their session timeout, and
-// eager rebalances that stop a member. Java gives "consumer poll timeout has expired" as its reason for leaving, but other
-// libraries give none, so a late poll is sometimes inferred. Example with a poll interval of 300 s: a member commits at 12:00:00,
-// leaves without a reason at 12:05:00, and rejoins at 12:07:00. Its departure is *suspect*, and counts as an absence when it
-// rejoins. Nothing is blamed on the application if this process was *paused* meanwhile, as when the computer slept.
+// Detects three problems of group members from the requests that they send:
+// - A member exceeds `max.poll.interval.ms`. Java gives that as its reason for leaving. For other libraries it is inferred, if a member
+//   leaves after a whole poll interval without commits, and its client rejoins later.
+// - A member exceeds its session timeout, and gets UNKNOWN_MEMBER_ID.
+// - An eager rebalance stops a member from consuming.
+// A timeout is not counted if this process itself was suspended meanwhile, as when the computer slept.
 
 import { errorCode } from '../kafka/model/kafka-errors.ts'
 import type { Api, ResponseOf } from '../kafka/protocol/api.ts'
@@ -58,11 +59,11 @@ interface Membership {
   readonly joinedMs: number
   lastContactMs: number
   /** The time of its last commit; 0 if there was none. */
-  committedMs: number
+  lastCommitMs: number
   /** When the member gave up its partitions in the current rebalance. */
-  stoppedMs: number | null
-  /** `isSuspect`: the member probably left because it exceeded its poll interval. That is counted only when its client rejoins. */
-  end: { readonly atMs: number; readonly isSuspect: boolean } | null
+  stoppedSinceMs: number | null
+  /** Null while the member is in the group. A likely late poll is counted only when the client rejoins. */
+  end: { readonly atMs: number; readonly isLikelyLatePoll: boolean } | null
 }
 
 type GroupApi = Api<{ readonly groupId: string; readonly memberId: string }>
@@ -94,12 +95,12 @@ export class GroupIncidentTracker {
   ]
   readonly #memberships = new WeakMap<Connection, Membership>()
   /** The last membership that each client left, for an application that restarts before it rejoins. */
-  readonly #departures = new WeakMap<Client, Membership>()
+  readonly #lastLeftMemberships = new WeakMap<Client, Membership>()
   readonly #pauses: PauseDetector
   readonly #members: Pick<MemberTracker, 'markEvicted'>
 
   /**
-   * `members` must observe each request before this tracker does, because `markEvicted` annotates the departure that it has just recorded.
+   * `members` must observe each request before this tracker does. It records that a member has left, and `markEvicted` adds why.
    */
   constructor(pauses: PauseDetector, members: Pick<MemberTracker, 'markEvicted'>) {
     this.#pauses = pauses
@@ -114,20 +115,20 @@ export class GroupIncidentTracker {
 
   #onJoinResponse(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
     const { request, startedMs } = exchange
-    this.#countAbsenceIfSuspect(exchange, nowMs)
+    this.#confirmInferredLatePoll(exchange, nowMs)
     const membership = this.#recordContact(exchange, response?.errorCode ?? 0, nowMs)
     if (response?.errorCode !== 0) return
     if (membership === undefined)
       this.#startMembership(exchange, response.memberId, request.sessionTimeoutMs, request.rebalanceTimeoutMs, nowMs)
-    else if (eagerAssignors.has(response.protocolName ?? '')) membership.stoppedMs ??= startedMs
+    else if (eagerAssignors.has(response.protocolName ?? '')) membership.stoppedSinceMs ??= startedMs
   }
 
   #onSyncResponse(exchange: Exchange<typeof syncGroup>, responseCode: number, nowMs: number): void {
     const membership = this.#recordContact(exchange, responseCode, nowMs)
-    if (membership === undefined || membership.stoppedMs === null || responseCode !== 0) return
+    if (membership === undefined || membership.stoppedSinceMs === null || responseCode !== 0) return
     const row = this.#countIncident(exchange, 'stops', nowMs)
-    row.tallies.stoppedMs.add(nowMs, nowMs - membership.stoppedMs)
-    membership.stoppedMs = null
+    row.tallies.stoppedMs.add(nowMs, nowMs - membership.stoppedSinceMs)
+    membership.stoppedSinceMs = null
   }
 
   #onCommitResponse(
@@ -137,7 +138,7 @@ export class GroupIncidentTracker {
   ): void {
     const responseCode = response?.topics[0]?.partitions[0]?.errorCode ?? 0
     const membership = this.#recordContact(exchange, responseCode, nowMs)
-    if (membership !== undefined) membership.committedMs = nowMs
+    if (membership !== undefined) membership.lastCommitMs = nowMs
   }
 
   /**
@@ -151,30 +152,29 @@ export class GroupIncidentTracker {
     nowMs: number,
   ): void {
     const { memberEpoch } = exchange.request
-    if (rebalanceTimeoutMs === undefined) return
+    const isShareGroup = rebalanceTimeoutMs === undefined
+    if (isShareGroup) return
     const isLeaving = memberEpoch < 0
     if (isLeaving) return this.#onLeave(exchange, null, nowMs)
     const hasJoined = memberEpoch === 0 && responseCode === 0
     if (!hasJoined) return
-    this.#countAbsenceIfSuspect(exchange, nowMs)
+    this.#confirmInferredLatePoll(exchange, nowMs)
     this.#startMembership(exchange, memberId, Number.POSITIVE_INFINITY, rebalanceTimeoutMs, nowMs)
   }
 
   #onLeave(exchange: Exchange<GroupApi>, reason: string | null | undefined, atMs: number): void {
     const membership = this.#findMembership(exchange)
     const reportsLatePoll = /poll timeout|max\.poll\.interval/i.test(reason ?? '')
-    // If this process was paused, as when the computer slept, a late poll is not the application's fault.
-    const lastProgressMs = membership?.committedMs || membership?.joinedMs || atMs
-    const wasPaused = this.#pauses.resumedMs > lastProgressMs
-    if (reportsLatePoll && !wasPaused) {
+    const wasSuspended = this.#wasSuspendedSince(findLastProgressMs(membership) ?? atMs)
+    if (reportsLatePoll && !wasSuspended) {
       const row = this.#countIncident(exchange, 'latePolls', atMs)
       row.limitMs = membership?.pollIntervalMs ?? 0
     }
     if (membership === undefined || membership.end !== null) return
-    this.#departures.set(exchange.client, membership)
-    const isSuspect = !reason && !wasPaused && wasIdleForPollInterval(membership, atMs)
-    membership.end = { atMs, isSuspect }
-    if (reportsLatePoll || isSuspect)
+    this.#lastLeftMemberships.set(exchange.client, membership)
+    const isLikelyLatePoll = !reason && !wasSuspended && wasIdleForPollInterval(membership, atMs)
+    membership.end = { atMs, isLikelyLatePoll }
+    if (reportsLatePoll || isLikelyLatePoll)
       this.#markEvicted(membership, { limit: 'poll-interval', limitMs: membership.pollIntervalMs, isInferred: !reportsLatePoll })
   }
 
@@ -182,40 +182,43 @@ export class GroupIncidentTracker {
     this.#members.markEvicted(groupId, memberId, eviction)
   }
 
-  /** Called when a client joins. Counts its previous departure as an absence if that was suspect, and not just a quick resubscription. */
-  #countAbsenceIfSuspect(exchange: Exchange<GroupApi>, nowMs: number): void {
-    const membership = this.#findMembership(exchange) ?? this.#departures.get(exchange.client)
-    if (!membership?.end?.isSuspect || membership.groupId !== exchange.request.groupId) return
+  /** Called when a client joins. If it last left after a likely late poll, this counts it, unless the client has only resubscribed. */
+  #confirmInferredLatePoll(exchange: Exchange<GroupApi>, nowMs: number): void {
+    const membership = this.#findMembership(exchange) ?? this.#lastLeftMemberships.get(exchange.client)
+    if (!membership?.end?.isLikelyLatePoll || membership.groupId !== exchange.request.groupId) return
     const { atMs } = membership.end
     if (exchange.startedMs - atMs >= resubscribeMs) {
       const row = this.#countIncident(exchange, 'absences', nowMs)
       row.limitMs = membership.pollIntervalMs
     }
-    membership.end = { atMs, isSuspect: false }
+    membership.end = { atMs, isLikelyLatePoll: false }
   }
 
-  /**
-   * Records that the member has sent a request, and returns its membership. If the response is UNKNOWN_MEMBER_ID, it ends the
-   * membership instead, and counts a silence if the session had expired. Returns undefined for an unknown or ended membership.
-   */
+  /** Records that the member has sent a request. Returns its membership, or undefined if it is unknown or no longer in the group. */
   #recordContact(exchange: Exchange<GroupApi>, responseCode: number, nowMs: number): Membership | undefined {
     const membership = this.#findMembership(exchange)
     if (membership?.memberId !== exchange.request.memberId || membership.end !== null) return undefined
-    if (responseCode !== unknownMemberCode) {
-      membership.lastContactMs = nowMs
-      return membership
+    if (responseCode === unknownMemberCode) {
+      this.#countIfSessionExpired(exchange, membership, nowMs)
+      membership.end = { atMs: nowMs, isLikelyLatePoll: false }
+      return undefined
     }
+    membership.lastContactMs = nowMs
+    return membership
+  }
+
+  #countIfSessionExpired(exchange: Exchange<GroupApi>, membership: Membership, nowMs: number): void {
     const silentMs = exchange.startedMs - membership.lastContactMs
     const limitMs = membership.sessionTimeoutMs
-    const wasPaused = membership.lastContactMs < this.#pauses.resumedMs
-    if (silentMs >= limitMs && !wasPaused) {
-      const row = this.#countIncident(exchange, 'silences', nowMs)
-      row.silentMs = silentMs
-      row.limitMs = limitMs
-      this.#markEvicted(membership, { limit: 'session-timeout', limitMs, isInferred: false })
-    }
-    membership.end = { atMs: nowMs, isSuspect: false }
-    return undefined
+    if (silentMs < limitMs || this.#wasSuspendedSince(membership.lastContactMs)) return
+    const row = this.#countIncident(exchange, 'silences', nowMs)
+    row.silentMs = silentMs
+    row.limitMs = limitMs
+    this.#markEvicted(membership, { limit: 'session-timeout', limitMs, isInferred: false })
+  }
+
+  #wasSuspendedSince(sinceMs: number): boolean {
+    return this.#pauses.resumedMs > sinceMs
   }
 
   #startMembership(
@@ -226,7 +229,7 @@ export class GroupIncidentTracker {
     nowMs: number,
   ): void {
     const { connection, request } = exchange
-    const initialState = { joinedMs: nowMs, lastContactMs: nowMs, committedMs: 0, stoppedMs: null, end: null }
+    const initialState = { joinedMs: nowMs, lastContactMs: nowMs, lastCommitMs: 0, stoppedSinceMs: null, end: null }
     this.#memberships.set(connection, { groupId: request.groupId, memberId, sessionTimeoutMs, pollIntervalMs, ...initialState })
   }
 
@@ -247,8 +250,14 @@ export class GroupIncidentTracker {
   }
 }
 
+/** The time of the member's last commit, or of its join if it has never committed. */
+const findLastProgressMs = (membership: Membership | undefined): number | undefined =>
+  membership?.lastCommitMs || membership?.joinedMs || undefined
+
 /** Whether the member has been in its group for a whole poll interval, and has not committed during it. */
-function wasIdleForPollInterval({ committedMs, joinedMs, pollIntervalMs }: Membership, atMs: number): boolean {
+function wasIdleForPollInterval({ lastCommitMs, joinedMs, pollIntervalMs }: Membership, atMs: number): boolean {
   if (pollIntervalMs <= 0 || atMs - joinedMs < pollIntervalMs) return false
-  return atMs - committedMs >= Math.max(resubscribeMs, pollIntervalMs - autoCommitDelayMs)
+  // The last commit may have come somewhat later than the last poll, so a slightly shorter time without commits is enough.
+  const idleMinMs = Math.max(resubscribeMs, pollIntervalMs - autoCommitDelayMs)
+  return atMs - lastCommitMs >= idleMinMs
 }

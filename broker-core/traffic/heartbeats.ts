@@ -16,14 +16,15 @@ export interface AssignedTopic {
   readonly changelogs?: readonly string[]
 }
 
-/** A heartbeat and its response, in the terms that all types of group share. Undefined means unchanged since the last one. */
+/** The content of a heartbeat and its response. As in the protocol, a field is left undefined if it has not changed. */
 export interface Heartbeat {
   readonly protocol: HeartbeatProtocol
   readonly memberId: string
   readonly instanceId?: string | undefined
+  /** -1 if it has not changed. Missing in share groups, which have no such timeout. */
   readonly rebalanceTimeoutMs?: number
   readonly assignor?: string | undefined
-  /** Null if the broker resolves a pattern. */
+  /** The subscribed topics. Null for a regex subscription, because only the broker knows which topics match. */
   readonly topics: readonly string[] | null | undefined
   readonly assigned: readonly AssignedTopic[] | undefined
   readonly statuses?: NonNullable<ResponseOf<typeof heartbeatApis.streams>['status']> | undefined
@@ -31,7 +32,7 @@ export interface Heartbeat {
 
 interface Subtopology extends SubtopologyTopics {
   readonly subtopologyId: string
-  /** Indexes into the lists of the same names. */
+  /** Topics that must be co-partitioned, given as indexes into this subtopology's `sourceTopics` and `repartitionSourceTopics`. */
   readonly copartitionGroups: readonly Readonly<Record<'sourceTopics' | 'repartitionSourceTopics', readonly number[]>>[]
 }
 
@@ -39,7 +40,7 @@ type Topology = readonly Subtopology[]
 
 export interface ObservedTopology {
   readonly groupId: string
-  /** The sets of topics that the application joins. */
+  /** The sets of topics that must be co-partitioned, for example because the application joins them. */
   readonly copartitionGroups: readonly (readonly string[])[]
 }
 
@@ -101,22 +102,32 @@ const readShare: HeartbeatReader<typeof heartbeatApis.share> = (request, respons
 const readStreams: HeartbeatReader<typeof heartbeatApis.streams> = (request, response, topologies) => {
   const acceptedResponse = response?.errorCode === 0 ? response : undefined
   if (acceptedResponse && request.topology !== null) topologies?.set(request.groupId, request.topology.subtopologies)
-  // The topology is only needed if the response has a new assignment. Otherwise topics and partitions are reported as unchanged.
-  const topology = acceptedResponse?.activeTasks ? topologies?.get(request.groupId) : undefined
-  const partitionsBySubtopology = new Map(acceptedResponse?.activeTasks?.map(it => [it.subtopologyId, it.partitions]))
+  const activeTasks = acceptedResponse?.activeTasks
+  // Without a new assignment, `topics` and `assigned` stay undefined, so the topology is not needed.
+  const topology = activeTasks ? topologies?.get(request.groupId) : undefined
   return {
     protocol: 'streams',
     memberId: request.memberId,
     instanceId: request.instanceId ?? undefined,
     rebalanceTimeoutMs: request.rebalanceTimeoutMs,
     topics: topology && [...new Set(topology.flatMap(listInputTopics))],
-    assigned: topology?.flatMap(subtopology => {
-      const partitions = partitionsBySubtopology.get(subtopology.subtopologyId)
-      const changelogs = subtopology.stateChangelogTopics.map(it => it.name)
-      return partitions === undefined ? [] : listInputTopics(subtopology).map(topic => ({ topic, partitions, changelogs }))
-    }),
+    assigned: topology && listAssignedTopics(topology, activeTasks ?? []),
     statuses: acceptedResponse?.status ?? undefined,
   }
+}
+
+/** A task consumes the partition with its number in each input topic of its subtopology. */
+function listAssignedTopics(
+  topology: Topology,
+  tasks: readonly { readonly subtopologyId: string; readonly partitions: readonly number[] }[],
+): AssignedTopic[] {
+  const partitionsBySubtopology = new Map(tasks.map(it => [it.subtopologyId, it.partitions]))
+  return topology.flatMap(subtopology => {
+    const partitions = partitionsBySubtopology.get(subtopology.subtopologyId)
+    if (partitions === undefined) return []
+    const changelogs = subtopology.stateChangelogTopics.map(it => it.name)
+    return listInputTopics(subtopology).map(topic => ({ topic, partitions, changelogs }))
+  })
 }
 
 const readers = new Map<Api, HeartbeatReader<never>>([

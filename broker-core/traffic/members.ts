@@ -1,12 +1,10 @@
-// Tracks group members from the requests that they send: their settings, subscriptions, assignments and departures. It works
-// without access to the coordinator, so a proxy can use it too. There is one *row* for each group and member id. A member is
-// *expelled* if the coordinator rejects it as unknown or fenced, and *lost* if its connection has closed without a LeaveGroup. An
-// *ownership* is the period in which a member had one partition.
+// Tracks group members from the requests that they send: their settings, subscriptions, assignments, and how they left their group.
+// It needs no access to the coordinator, so a proxy can use it too. Its table has one row for each group and member id.
 
 import { unlessMalformed } from '../kafka/base/bytes/wire-format-error.ts'
 import { partitionName, type TopicPartition } from '../kafka/model/ids.ts'
 import { errorCode } from '../kafka/model/kafka-errors.ts'
-import type { Api, ResponseOf } from '../kafka/protocol/api.ts'
+import type { Api, RequestOf, ResponseOf } from '../kafka/protocol/api.ts'
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '../kafka/protocol/embedded/consumer-protocol.ts'
 import type { HeartbeatProtocol } from '../kafka/protocol/group-heartbeats.ts'
 import { decodeVersioned, type Message } from '../kafka/protocol/message.ts'
@@ -53,7 +51,7 @@ export interface ObservedMember {
   readonly topicsSinceMs: number
   /** The assigned partitions, each with the time of its assignment. */
   readonly assigned: readonly OwnedPartition[] | null
-  /** In a streams group, what the last accepted heartbeat was told, and since when. */
+  /** In a streams group, the statuses in the last successful heartbeat response, each with the time it first appeared. */
   readonly statuses?: readonly { readonly code: number; readonly detail: string; readonly sinceMs: number }[]
   readonly firstMs: number
   /** The time of the most recent membership request, or of its response if the request had to wait. */
@@ -77,7 +75,7 @@ interface OwnedPartition extends AssignedPartition {
   readonly sinceMs: number
 }
 
-/** A member's time in its group, as the history of records needs it. */
+/** When a member was in its group and which partitions it had. The record history uses this to tell who consumed a record. */
 export interface ObservedMembership
   extends Pick<
     ObservedMember,
@@ -109,6 +107,7 @@ export interface Eviction {
   readonly isInferred: boolean
 }
 
+/** The period in which a member had one partition. */
 export interface Ownership extends OwnedPartition {
   /** For a partition that is still assigned, this is an estimate that can lie a few seconds in the future. */
   readonly untilMs: number
@@ -125,7 +124,7 @@ type MemberRow = { -readonly [Name in keyof MemberFields]: MemberFields[Name] } 
 
 type GroupApi = Api<{ readonly groupId: string }>
 
-/** A member whose connection has been closed. */
+/** A member whose connection has closed although it has not left its group. */
 export type LostMember = Pick<ObservedMember, 'groupId' | 'memberId' | 'protocol'>
 
 /** The table's memory is limited by weight. A row weighs this much, plus 1 for each of its topics and partitions. */
@@ -138,10 +137,10 @@ const statusesMax = 8
 const detailLengthMax = 1_000
 const topicNameLengthMax = 249
 /** A member is assumed to keep its partitions for this long after a request, which covers the usual heartbeat intervals. */
-const ownedAfterRequestMs = 6_000
-/** A member that has vanished stays in its group until its session times out: after 45 s by default, and 30 minutes at most. */
-const vanishedRetentionMs = 1_800_000
-/** Long enough to see members come and go. */
+const assumedOwnershipMs = 6_000
+/** A silent member stays in its group until its session expires. By default, Kafka allows session timeouts of up to 30 minutes. */
+const silentRetentionMsMax = 1_800_000
+/** How long a member is still reported after it has left its group. */
 const leftRetentionMs = 300_000
 const expelledCodes = new Set([errorCode('UNKNOWN_MEMBER_ID'), errorCode('FENCED_MEMBER_EPOCH'), errorCode('FENCED_INSTANCE_ID')])
 
@@ -152,8 +151,8 @@ export class MemberTracker {
   )
   readonly observers: readonly ApiObserver[]
   readonly #topicNames: TopicNames
-  /** The members that `takeLost` has already returned. */
-  readonly #reportedAsLost = new WeakSet<MemberRow>()
+  /** The members that `takeDisconnected` has already returned. */
+  readonly #reportedAsDisconnected = new WeakSet<MemberRow>()
   /** The partitions that each member has most recently given up. */
   readonly #revokedOwnerships = new WeakMap<MemberRow, readonly Ownership[]>()
   /** In the newer protocols, a member keeps its id when it rejoins, and so can depart several times. */
@@ -167,7 +166,7 @@ export class MemberTracker {
         answered: (...args) => this.#onJoinResponse(...args),
       }),
       observe(syncGroup, { answered: (...args) => this.#onSyncResponse(...args) }),
-      observe(heartbeat, { answered: (...args) => this.#onHeartbeat(...args) }),
+      observe(heartbeat, { answered: (...args) => this.#onClassicHeartbeat(...args) }),
       observe(leaveGroup, { answered: (exchange, _, nowMs) => this.#onLeave(exchange, nowMs) }),
       ...observeHeartbeats((...args) => this.#onGroupHeartbeat(...args), topologies),
     ]
@@ -184,14 +183,9 @@ export class MemberTracker {
   }
 
   memberships(): ObservedMembership[] {
-    return this.#listAllRows().map(row => {
+    return this.table.allRows().map(row => {
       const { groupId, memberId, instanceId, topics, firstMs, rebalanceTimeoutMs, connection } = row
       const untilMs = row.end?.atMs ?? connection.closedMs
-      const ownedUntilMs = Math.min(untilMs ?? Number.POSITIVE_INFINITY, row.lastMs + ownedAfterRequestMs)
-      const ownerships = [
-        ...(this.#revokedOwnerships.get(row) ?? []),
-        ...(row.assigned ?? []).map(it => ({ ...it, untilMs: ownedUntilMs, isRevoked: false })),
-      ]
       return {
         groupId,
         memberId,
@@ -204,7 +198,7 @@ export class MemberTracker {
         untilMs,
         disconnectedMs: connection.closedMs,
         departures: this.#departures.get(row) ?? [],
-        ownerships,
+        ownerships: [...(this.#revokedOwnerships.get(row) ?? []), ...listCurrentOwnerships(row, untilMs)],
       }
     })
   }
@@ -217,24 +211,19 @@ export class MemberTracker {
   }
 
   /** Returns the members that disconnected without leaving their group. Each is returned only once. */
-  takeLost(): LostMember[] {
-    const lostRows = this.#listAllRows().filter(
-      row => row.connection.closedMs !== null && row.end === null && !this.#reportedAsLost.has(row),
-    )
-    for (const row of lostRows) this.#reportedAsLost.add(row)
-    return lostRows.map(({ groupId, memberId, protocol }) => ({ groupId, memberId, protocol }))
+  takeDisconnected(): LostMember[] {
+    const disconnectedRows = this.table
+      .allRows()
+      .filter(row => row.connection.closedMs !== null && row.end === null && !this.#reportedAsDisconnected.has(row))
+    for (const row of disconnectedRows) this.#reportedAsDisconnected.add(row)
+    return disconnectedRows.map(({ groupId, memberId, protocol }) => ({ groupId, memberId, protocol }))
   }
 
   /** Resets the counters. Members that may still be in their group are kept, because they send their settings only when they join. */
-  forgetPast(): void {
-    for (const row of this.#listAllRows())
-      if (row.end === null && !this.#reportedAsLost.has(row)) Object.assign(row.tallies, newTallies(memberCountNames))
+  resetCounts(): void {
+    for (const row of this.table.allRows())
+      if (row.end === null && !this.#reportedAsDisconnected.has(row)) Object.assign(row.tallies, newTallies(memberCountNames))
       else this.table.delete(toRowKey(row.groupId, row.memberId))
-  }
-
-  #listAllRows(): MemberRow[] {
-    // The scope `all` ignores the time.
-    return this.table.rows('all', 0)
   }
 
   #onJoinRequest(exchange: Exchange<typeof joinGroup>): void {
@@ -247,23 +236,16 @@ export class MemberTracker {
 
   #onJoinResponse(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
     const { request } = exchange
-    const code = response?.errorCode ?? 0
-    const assignsMemberId = code === 0 || code === errorCode('MEMBER_ID_REQUIRED')
+    const responseCode = response?.errorCode ?? 0
+    const assignsMemberId = responseCode === 0 || responseCode === errorCode('MEMBER_ID_REQUIRED')
     const assignedId = assignsMemberId ? response?.memberId : undefined
-    const row = this.#updateSender(exchange, assignedId || request.memberId, code, nowMs, assignsMemberId)
+    const row = this.#updateSender(exchange, assignedId || request.memberId, responseCode, nowMs, assignsMemberId)
     if (row === undefined) return
     row.joiningSinceMs = null
     row.heartbeatMs = null
-    if (code === 0) row.tallies.joins.add(nowMs)
-    const [preferredProtocol] = request.protocols
-    const isConsumer = request.protocolType === 'consumer' && preferredProtocol !== undefined
-    row.instanceId = request.groupInstanceId && truncateText(request.groupInstanceId)
-    row.protocolType = truncateText(request.protocolType)
-    row.sessionTimeoutMs = request.sessionTimeoutMs
-    row.rebalanceTimeoutMs = request.rebalanceTimeoutMs < 0 ? null : request.rebalanceTimeoutMs
-    row.assignors = request.protocols.slice(0, assignorsMax).map(({ name }) => truncateText(name))
-    const subscription = isConsumer ? tryDecode(consumerProtocolSubscription, preferredProtocol.metadata) : undefined
-    this.#updateSubscription(row, subscription?.topics ?? null, nowMs)
+    if (responseCode === 0) row.tallies.joins.add(nowMs)
+    recordJoinSettings(row, request)
+    this.#updateSubscription(row, readSubscribedTopics(request), nowMs)
   }
 
   #onSyncResponse(exchange: Exchange<typeof syncGroup>, response: ResponseOf<typeof syncGroup> | undefined, nowMs: number): void {
@@ -273,7 +255,11 @@ export class MemberTracker {
     this.#updateAssignment(row, topics, nowMs)
   }
 
-  #onHeartbeat(exchange: Exchange<typeof heartbeat>, response: ResponseOf<typeof heartbeat> | undefined, nowMs: number): void {
+  #onClassicHeartbeat(
+    exchange: Exchange<typeof heartbeat>,
+    response: ResponseOf<typeof heartbeat> | undefined,
+    nowMs: number,
+  ): void {
     const row = this.#updateSender(exchange, exchange.request.memberId, response?.errorCode ?? 0, nowMs)
     if (row !== undefined) countHeartbeat(row, nowMs)
   }
@@ -288,10 +274,11 @@ export class MemberTracker {
     }
   }
 
-  #onGroupHeartbeat(exchange: HeartbeatExchange, groupHeartbeat: Heartbeat, code: number, nowMs: number): void {
+  /** Handles ConsumerGroupHeartbeat, ShareGroupHeartbeat and StreamsGroupHeartbeat. */
+  #onGroupHeartbeat(exchange: HeartbeatExchange, groupHeartbeat: Heartbeat, responseCode: number, nowMs: number): void {
     const { memberEpoch } = exchange.request
     const { protocol, instanceId, rebalanceTimeoutMs = -1, assignor, topics, assigned, statuses } = groupHeartbeat
-    const row = this.#updateSender(exchange, groupHeartbeat.memberId, code, nowMs)
+    const row = this.#updateSender(exchange, groupHeartbeat.memberId, responseCode, nowMs)
     if (row === undefined) return
     row.protocol = protocol
     row.protocolType = protocol
@@ -312,7 +299,7 @@ export class MemberTracker {
   #updateStatuses(row: MemberRow, statuses: NonNullable<Heartbeat['statuses']>, nowMs: number): void {
     // Kafka Streams exits on some statuses. Keep the client's row as long as the member's, so that a finding can still name the client.
     const hasProblemStatus = statuses.some(it => it.statusCode !== streamsStatus.ASSIGNMENT_DELAYED)
-    row.client.keptUntilMs = hasProblemStatus ? nowMs + leftRetentionMs : 0
+    row.client.keepReportingUntilMs = hasProblemStatus ? nowMs + leftRetentionMs : 0
     row.statuses = statuses.slice(0, statusesMax).map(({ statusCode, statusDetail }) => ({
       code: statusCode,
       detail: statusDetail.slice(0, detailLengthMax),
@@ -324,19 +311,25 @@ export class MemberTracker {
    * Updates and returns the row of the member that sent a request. A row is created only if the coordinator accepted the member.
    * Returns undefined if there is no row, or if the response shows that the member was expelled.
    */
-  #updateSender(exchange: Exchange<GroupApi>, memberId: string, code: number, nowMs: number, isAccepted = code === 0) {
+  #updateSender(
+    exchange: Exchange<GroupApi>,
+    memberId: string,
+    responseCode: number,
+    nowMs: number,
+    isAccepted = responseCode === 0,
+  ) {
     const key = toRowKey(exchange.request.groupId, memberId)
     const isNew = this.table.get(key) === undefined
     if (isNew && (!isAccepted || memberId === '')) return undefined
     const row = this.table.get(key) ?? this.table.add(key, newRow(exchange, memberId, nowMs))
-    if (expelledCodes.has(code)) {
+    if (expelledCodes.has(responseCode)) {
       // Leave `lastMs` unchanged: it shows how long the member was silent.
       this.#recordDeparture(row, { how: 'expelled', reason: null, atMs: nowMs })
       row.joiningSinceMs = null
       return undefined
     }
-    if (code === 0) row.end = null
-    this.#reportedAsLost.delete(row)
+    if (responseCode === 0) row.end = null
+    this.#reportedAsDisconnected.delete(row)
     return recordRequest(row, exchange, nowMs)
   }
 
@@ -356,6 +349,7 @@ export class MemberTracker {
 
   #updateAssignment(row: MemberRow, topics: readonly AssignedTopic[], nowMs: number): void {
     const partitions = topics.flatMap(topic => this.#listPartitions(topic))
+    // The record history uses this count to recognize the first OffsetFetch after each assignment.
     row.connection.assignments += 1
     const previousPartitions = row.assigned ?? []
     const ownedSinceMs = new Map(previousPartitions.map(owned => [toPartitionName(owned), owned.sinceMs]))
@@ -376,11 +370,17 @@ export class MemberTracker {
   }
 }
 
+/** A member owns its current partitions until shortly after its last request, or until its membership ended if that was earlier. */
+function listCurrentOwnerships({ assigned, lastMs }: MemberRow, membershipEndMs: number | null): Ownership[] {
+  const untilMs = Math.min(membershipEndMs ?? Number.POSITIVE_INFINITY, lastMs + assumedOwnershipMs)
+  return (assigned ?? []).map(partition => ({ ...partition, untilMs, isRevoked: false }))
+}
+
 const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
 
 function getRetentionMs({ end, sessionTimeoutMs }: MemberRow): number {
   if (end !== null) return leftRetentionMs
-  return Math.min(vanishedRetentionMs, (sessionTimeoutMs ?? 0) + leftRetentionMs)
+  return Math.min(silentRetentionMsMax, (sessionTimeoutMs ?? 0) + leftRetentionMs)
 }
 
 const toRowKey = (groupId: string, memberId: string): string => `${memberId} ${groupId}`
@@ -390,6 +390,21 @@ function recordRequest(row: MemberRow, { client, connection }: Exchange, nowMs: 
   row.connection = connection
   row.lastMs = nowMs
   return row
+}
+
+function recordJoinSettings(row: MemberRow, request: RequestOf<typeof joinGroup>): void {
+  row.instanceId = request.groupInstanceId && truncateText(request.groupInstanceId)
+  row.protocolType = truncateText(request.protocolType)
+  row.sessionTimeoutMs = request.sessionTimeoutMs
+  row.rebalanceTimeoutMs = request.rebalanceTimeoutMs < 0 ? null : request.rebalanceTimeoutMs
+  row.assignors = request.protocols.slice(0, assignorsMax).map(({ name }) => truncateText(name))
+}
+
+/** Returns null if the member is not a consumer, or if its subscription cannot be decoded. */
+function readSubscribedTopics({ protocolType, protocols }: RequestOf<typeof joinGroup>): readonly string[] | null {
+  const [preferredProtocol] = protocols
+  if (protocolType !== 'consumer' || preferredProtocol === undefined) return null
+  return tryDecode(consumerProtocolSubscription, preferredProtocol.metadata)?.topics ?? null
 }
 
 function countHeartbeat(row: MemberRow, nowMs: number): void {

@@ -1,27 +1,14 @@
-// Follows a client's fetch position in each partition. A Fetch request names no group or member, so consumers with the same
-// client id share one row, and are told apart by their connections.
-// - A *delivery* is a response with records.
-// - A *rewind* is a request for a lower offset than the previous one.
-// - A *repeat* is a delivery of records that the consumer has already received.
-// - A *jump* is a forward offset reset after OFFSET_OUT_OF_RANGE.
-// Example: a consumer receives offsets 100 to 149, fails on 120, seeks back and receives 120 to 149 again. That is one repeat at
-// offset 120. If it keeps failing there, the repeat's `times` grows, which points to a poison pill.
+// Follows a client's fetch position in each partition, to detect records that are delivered again and offsets that are skipped.
+// Example: a consumer receives offsets 100 to 149, fails on 120, seeks back and receives 120 to 149 again. That is a `Repeat` at offset
+// 120. If it keeps failing there, the repeat's `times` grows, which points to a poison pill.
+// A Fetch request names no group or member, so all consumers with the same client id share one `PositionRow`. The row holds the progress
+// of the connection that fetched last, and `switchConsumer` swaps in the progress of another one.
 
-import { type CompressionName, compressionNames } from '../kafka/env/codec.ts'
+import type { CompressionName } from '../kafka/env/codec.ts'
 import type { Records } from '../kafka/protocol/api.ts'
 import type { Connection } from './exchange.ts'
 import type { Tallies } from './tally.ts'
-import {
-  batchCompression,
-  batchHeaderBytes,
-  batchIsControl,
-  batchIsTransactional,
-  batchLastOffset,
-  batchProducerId,
-  batchRecordCount,
-  batchSizeBytes,
-} from '../kafka/records/batch-header.ts'
-import { controlTypes } from '../kafka/records/control-records.ts'
+import { type CodecBits, codecNames, DeliveredBatches } from './delivered-batches.ts'
 
 /** A consumer's fetch position. Client libraries prefetch, so the application may be far behind it. */
 export interface Position {
@@ -57,11 +44,11 @@ export interface Position {
 export interface Repeat {
   readonly offset: number
   readonly times: number
-  /** How many of the redeliveries went to another connection than the delivery before, as after a crash. */
+  /** How many of the redeliveries went to a new connection, as after a crash and restart. */
   readonly reconnects: number
-  /** The highest number of connections that received them and were open at the same time. `times` counts for all together. */
+  /** The most connections that received these records while open at the same time. `times` is the total over all of them. */
   readonly consumers: number
-  /** How often a consumer that is still at the offset has received its records without moving on. */
+  /** Among the consumers that are still at this offset, the highest number of times that one has received its records in a row. */
   readonly deliveriesInPlace: number
   readonly sinceMs: number
   readonly lastMs: number
@@ -87,7 +74,7 @@ interface Jump {
   readonly atMs: number
 }
 
-/** The mutable state behind a `Position`. Its progress is that of `connection`, which sent the most recent request. */
+/** The mutable state behind a `Position`. */
 export interface PositionRow {
   offset: number
   sinceMs: number
@@ -98,16 +85,17 @@ export interface PositionRow {
   receivingSinceMs: number
   /** True if the partition is part of a fetch session, so that every Fetch of the connection requests it implicitly. */
   isInSession: boolean
+  /** The connection that sent the most recent request. */
   connection: Connection
   readonly batches: DeliveredBatches
   /** All records before this offset are known to have been delivered. -1 if none were. */
   deliveredUpTo: number
-  /** The previous delivery may have gone to another consumer with the same client id, so going back is no sign of a rewind. */
+  /** True if `deliveredUpTo` may come from another consumer with the same client id. A lower offset then does not prove a seek back. */
   followsOtherConsumer: boolean
   /** The progress of other open connections with the same client id. Undefined until there is one. */
   savedProgress: WeakMap<Connection, ConnectionProgress> | undefined
   /** The id of the connection that received the most recent delivery. */
-  deliveredTo: number
+  lastReceiverId: number
   startAtEnd: Position['startAtEnd']
   /** True if the consumer reached `offset` by consuming, not by seeking or by a reset. */
   wasReading: boolean
@@ -127,6 +115,7 @@ type ConnectionProgress = Pick<
 interface TopicRow {
   readonly isReadCommitted: boolean
   codecsRead: CodecBits
+  /** `offsets` counts consumed offsets, `aborted` records of aborted transactions, and `rewinds` requests for a lower offset. */
   readonly tallies: Tallies<'offsets' | 'aborted' | 'rewinds' | 'repeats' | 'jumps'>
   readonly positions: ReadonlyMap<number, PositionRow>
 }
@@ -134,8 +123,10 @@ interface TopicRow {
 /** Call this when a request names another offset than the current one. */
 export function movePosition(topicRow: TopicRow, position: PositionRow, to: number, connection: Connection, atMs: number): void {
   const { pendingReset, offset: from, wasReading } = position
+  // A higher offset means that records were consumed only if this connection has received some at its previous offset.
   const hasConsumed = to > from && position.deliveries > 0 && position.connection === connection
-  if (pendingReset !== null && to > from) {
+  const isForwardReset = pendingReset !== null && to > from
+  if (isForwardReset) {
     position.jump = { from, to, wasReading, isToEnd: pendingReset.isToEnd, atMs }
     topicRow.tallies.jumps.add(atMs)
   } else if (hasConsumed) {
@@ -185,6 +176,7 @@ export function markOutOfRange(position: PositionRow | undefined): void {
   if (position !== undefined) position.pendingReset ??= { isToEnd: false }
 }
 
+/** Call this for each partition that has records in a Fetch response. */
 export function recordDelivery(
   topicRow: TopicRow,
   partition: number,
@@ -204,17 +196,18 @@ export function recordDelivery(
 
 function deliver(topicRow: TopicRow, position: PositionRow, records: Records, connection: Connection, nowMs: number): void {
   const { batches, offset } = position
+  // The same batches are delivered again, and their records must not be counted twice.
   if (position.deliveries > 0) batches.forgetTransactions()
   const abortedCount = batches.inspect(records, topicRow.isReadCommitted)
   if (abortedCount > 0) topicRow.tallies.aborted.add(nowMs, abortedCount)
-  const isNewConnection = position.deliveredTo !== connection.id && !hasSavedProgress(position, connection)
-  // 0 means that nothing has been delivered yet.
-  if (isNewConnection || position.receivingSinceMs === 0) position.receivingSinceMs = nowMs
-  // A fetch session also delivers partitions that its request did not name, so `offset` may be that of another connection.
+  const isNewConnection = position.lastReceiverId !== connection.id && !hasSavedProgress(position, connection)
+  const isFirstDelivery = position.receivingSinceMs === 0
+  if (isNewConnection || isFirstDelivery) position.receivingSinceMs = nowMs
+  // A fetch session delivers partitions that the request did not name. Another connection may then have requested `offset`.
   const isOwnOffset = connection === position.connection
   if (isOwnOffset) detectRepeat(topicRow, position, isNewConnection, nowMs)
   position.followsOtherConsumer = !isOwnOffset
-  position.deliveredTo = connection.id
+  position.lastReceiverId = connection.id
   position.deliveredUpTo = Math.max(position.deliveredUpTo, offset + 1)
   position.deliveries += 1
   position.deliveredMs = nowMs
@@ -228,12 +221,14 @@ function detectRepeat(topicRow: TopicRow, position: PositionRow, isNewConnection
     return
   }
   if (!isNewConnection) return
-  // A new connection next to a running consumer may belong to another group. It counts as a restart only if a closed one began here too.
-  if (hasClosedConnectionAtOffset(position)) countRepeat(topicRow, position, isNewConnection, nowMs)
-  else rememberStart(position, nowMs)
+  // A new connection with the same client id is either a restarted consumer, or an unrelated one, for example from another group.
+  // It is taken for a restart if an earlier connection fetched the same offset and has closed since.
+  const isRestart = hasClosedConnectionAtOffset(position)
+  if (isRestart) countRepeat(topicRow, position, isNewConnection, nowMs)
+  else rememberStartOffset(position, nowMs)
 }
 
-/** After a rewind, the consumer continues through records that it already had. Only the response at the rewind's offset counts. */
+/** After seeking back, a consumer may need several responses to get through the old records again. Only the first of them counts. */
 function hasRewound({ offset, deliveredUpTo, deliveries, wasReading }: PositionRow): boolean {
   const isContinuing = wasReading && deliveries === 0
   return offset < deliveredUpTo && !isContinuing
@@ -242,7 +237,8 @@ function hasRewound({ offset, deliveredUpTo, deliveries, wasReading }: PositionR
 const hasClosedConnectionAtOffset = ({ repeats, offset }: PositionRow): boolean =>
   repeats.some(repeat => repeat.offset === offset && repeat.connections.some(connection => connection.closedMs !== null))
 
-function rememberStart(position: PositionRow, nowMs: number): void {
+/** Adds an entry with `times` 0, so that a later restart at this offset can be recognized. */
+function rememberStartOffset(position: PositionRow, nowMs: number): void {
   const { connection, offset, repeats } = position
   if (repeats.some(repeat => repeat.offset === offset)) return
   storeRepeat(position, {
@@ -289,7 +285,8 @@ function storeRepeat(position: PositionRow, repeat: RepeatRow): void {
 
 /** Takes back the most recent delivery, because its response never reached the consumer. */
 export function retractDelivery(position: PositionRow): void {
-  if (position.firstDelivery?.atMs === position.deliveredMs) position.firstDelivery = null
+  const wasFirstDelivery = position.firstDelivery?.atMs === position.deliveredMs
+  if (wasFirstDelivery) position.firstDelivery = null
   position.deliveries = 0
   position.deliveredUpTo = Math.min(position.deliveredUpTo, position.offset)
   position.repeats = noRepeats
@@ -345,83 +342,10 @@ export const newPosition = (offset: number, isInSession: boolean, connection: Co
   deliveredUpTo: -1,
   followsOtherConsumer: false,
   savedProgress: undefined,
-  deliveredTo: -1,
+  lastReceiverId: -1,
   startAtEnd: null,
   wasReading: false,
   pendingReset: null,
   repeats: noRepeats,
   jump: null,
 })
-
-/** A set of codecs, with one bit for each. */
-export type CodecBits = number
-
-export const codecNames = (codecs: CodecBits): CompressionName[] => compressionNames.filter((_, bit) => codecs & (1 << bit))
-
-// Limits on the batch headers read per partition and response. Transactional data gets a higher limit, to reach its markers.
-const headersMax = 16
-const transactionalHeadersMax = 500
-const transactionsMax = 16
-/** Where a transaction marker says "commit" or "abort": after five one-byte fields of its record, in the last of the key's four bytes. */
-const markerTypePosition = batchHeaderBytes + 8
-
-/** Inspects the headers of the batches that one consumer fetches from one partition. */
-class DeliveredBatches {
-  /** The codecs in the most recent response. */
-  codecs: CodecBits = 0
-  /** See `Position.deliveredEnd`. */
-  endOffset = -1
-  /** The record counts of transactions whose marker has not been seen yet, by producer id. */
-  #openTransactions: Map<number, number> | undefined
-
-  /**
-   * Updates `codecs` and `endOffset` from a response. Returns how many delivered records are now known to be aborted; it may undercount.
-   */
-  inspect({ chunks }: Records, isReadCommitted: boolean): number {
-    let abortedCount = 0
-    let headerCount = 0
-    this.codecs = 0
-    for (const chunk of chunks) {
-      for (let batchStart = 0; batchStart < chunk.length; batchStart += batchSizeBytes(chunk, batchStart)) {
-        headerCount += 1
-        const limit = this.#openTransactions === undefined ? headersMax : transactionalHeadersMax
-        if (headerCount > limit || !isCompleteBatch(chunk, batchStart)) {
-          this.forgetTransactions()
-          this.endOffset = -1
-          return abortedCount
-        }
-        this.codecs |= 1 << compressionNames.indexOf(batchCompression(chunk, batchStart) ?? 'none')
-        const isTransactional = batchIsTransactional(chunk, batchStart)
-        this.endOffset = isTransactional ? -1 : batchLastOffset(chunk, batchStart) + 1
-        if (!isReadCommitted && isTransactional) abortedCount += this.#trackTransaction(chunk, batchStart)
-      }
-    }
-    return abortedCount
-  }
-
-  /** Call this after skipping batches, because one of them may have committed an open transaction. */
-  forgetTransactions(): void {
-    this.#openTransactions?.clear()
-  }
-
-  /** Returns the record count of the transaction if this batch is its abort marker, and 0 otherwise. */
-  #trackTransaction(chunk: Uint8Array, batchStart: number): number {
-    this.#openTransactions ??= new Map<number, number>()
-    const openTransactions = this.#openTransactions
-    const producerId = batchProducerId(chunk, batchStart)
-    const recordCount = openTransactions.get(producerId) ?? 0
-    if (batchIsControl(chunk, batchStart)) {
-      openTransactions.delete(producerId)
-      return chunk[batchStart + markerTypePosition] === controlTypes.abort ? recordCount : 0
-    }
-    if (recordCount > 0 || openTransactions.size < transactionsMax)
-      openTransactions.set(producerId, recordCount + batchRecordCount(chunk, batchStart))
-    return 0
-  }
-}
-
-export function isCompleteBatch(chunk: Uint8Array, batchStart: number): boolean {
-  if (batchStart + batchHeaderBytes > chunk.length) return false
-  const sizeBytes = batchSizeBytes(chunk, batchStart)
-  return sizeBytes >= batchHeaderBytes && batchStart + sizeBytes <= chunk.length
-}

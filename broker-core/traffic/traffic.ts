@@ -1,7 +1,6 @@
-// Observes the client requests and responses of one broker or proxy, for the views of client activity and for findings. `Traffic`
-// passes each *exchange* (a request with its connection and client) to *trackers*, each of which follows one subject, such as
-// commits, in a bounded table of rows. A *peer* is the client's end of a connection. A *scope* selects recent activity or all of
-// it. A *recording* is a live list of requests for a watcher, and a *fault* is an error or a delay that the user injects.
+// Observes the client requests and responses of one broker or proxy, for the views of client activity and for findings. The server calls
+// `requested` and `answered` for each request. `Traffic` identifies the client, and passes the request on to a set of trackers. Each
+// tracker follows one subject, such as commits or group members, in a bounded table. The app reads the results through `TrafficQueries`.
 
 import type { Clock } from '../kafka/env/clock.ts'
 import type { Compression } from '../kafka/env/codec.ts'
@@ -34,7 +33,8 @@ import { type LostMember, MemberTracker } from './members.ts'
 import { OffsetTracker } from './offsets.ts'
 import { ProducerTracker } from './producers.ts'
 import { FetchTracker } from './consumed-topics.ts'
-import { Recording, type RecordedRequests } from './recording/recording.ts'
+import { Recording } from './recording/recording.ts'
+import type { RecordedRequests } from './recording/watcher.ts'
 import { AuthenticationTracker } from './authentications.ts'
 import type { Scope } from './tally.ts'
 import type { ClientActivity } from './client-activity.ts'
@@ -53,7 +53,9 @@ interface TrafficOptions extends TopicLookup {
 
 /** The queries that another thread can run. Arguments and results are plain data. */
 export interface TrafficQueries {
+  /** `scope` selects either the last few seconds or all time. */
   activity(scope: Scope): ClientActivity
+  /** Returns the client that produced a record, if it is known. */
   author(record: RecordCoordinates): Author | null
   /** What has happened to one record; without a query, to all. */
   history(query: HistoryQuery | null): TrafficHistory
@@ -94,7 +96,7 @@ export class Traffic implements TrafficQueries {
   readonly signIns = new AuthenticationTracker(this.#clients)
   readonly topologies = new StreamsTopologies()
   readonly wrongPorts = new WrongPortTracker()
-  /** Observes the controller listener, whose requests are not client activity. */
+  /** Takes the place of this object on the controller listener. It only notes clients that have connected there by mistake. */
   readonly ofController: Pick<Traffic, 'requested' | 'answered'> = {
     requested: (_, decoded, peer) => {
       const { clock, isNode } = this.#options
@@ -151,17 +153,19 @@ export class Traffic implements TrafficQueries {
     const connection = this.#findOrAddConnection(peer, clientId)
     if (connection === nodeConnection || decoded.kind === 'unknown-api') return undefined
     const { api } = decoded
+    // The library's name is part of a client's identity, so ApiVersions itself is not counted for any client.
     if (api === apiVersions) {
       if (decoded.kind === 'request') recordSoftware(connection, decoded.body, clientId)
       return undefined
     }
     const startedMs = this.#options.clock.nowMs()
-    const client = this.#clients.of(connection, clientId, peer, startedMs)
-    client.requested(api, version, frame.length, startedMs)
+    const client = this.#clients.identify(connection, clientId, peer, startedMs)
+    client.countRequest(api, version, frame.length, startedMs)
     connection.requests += 1
     connection.lastRequestMs = startedMs
     this.#pauses.check(startedMs)
     const request = decoded.kind === 'request' ? decoded.body : undefined
+    // True if an injected fault will keep the response from reaching the client (see `faultHit`).
     const isFaulted = connection.faultedRequest === correlationId
     const exchange: Exchange = { api, version, request, connection, client, startedMs, isFaulted }
     // The body could not be decoded, because the broker does not support its version.
@@ -169,21 +173,21 @@ export class Traffic implements TrafficQueries {
       this.#errors.failed(exchange, { code: unsupportedVersion }, startedMs)
       return undefined
     }
-    connection.waiting += 1
+    connection.requestsInFlight += 1
     for (const observer of this.#listObservers(api)) observer.requested?.(exchange)
     return exchange
   }
 
   /**
-   * Call this when a request has been handled. `response` is undefined if the protocol has none. `hasFailed` means that the
-   * connection is closed instead of a response being sent. `response` then has the errors that the client never sees, as with acks=0.
+   * Call this when a request has been handled. `response` is undefined for a Produce with acks=0, and `reply` is its encoded form.
+   * `closesConnection` means that the server closes the connection instead of responding. The errors in `response` still count then.
    */
-  answered(exchange: Exchange, response: unknown, reply: ReplyChunks, hasFailed = false): void {
+  answered(exchange: Exchange, response: unknown, reply: ReplyChunks, closesConnection = false): void {
     const { api, client, connection } = exchange
-    connection.waiting -= 1
+    connection.requestsInFlight -= 1
     const nowMs = this.#options.clock.nowMs()
     if (this.#shouldCountErrors(exchange, nowMs)) this.#errors.answered(exchange, response, nowMs)
-    if (hasFailed) return
+    if (closesConnection) return
     let sizeBytes = 0
     for (const chunk of reply ?? []) sizeBytes += chunk.length
     this.recording.encoded(reply, response, sizeBytes)
@@ -191,26 +195,30 @@ export class Traffic implements TrafficQueries {
     for (const observer of this.#listObservers(api)) observer.answered?.(exchange, response, nowMs)
   }
 
-  /** Call this when an injected fault hits a request: for a Fetch after `answered`, and for all others before `requested`. */
+  /**
+   * Call this when an error or a delay that the user has injected hits a request. For a Fetch, call it after `answered`. For all other
+   * requests, call it before `requested`.
+   */
   faultHit(peer: Peer, { api, header, body }: HitRequest, fault: Fault): void {
     const connection = this.#findOrAddConnection(peer, header.clientId)
     if (connection === nodeConnection || api === apiVersions) return
     const nowMs = this.#options.clock.nowMs()
-    const client = this.#clients.of(connection, header.clientId, peer, nowMs)
+    const client = this.#clients.identify(connection, header.clientId, peer, nowMs)
     this.#faultHits.hit(client, api.name, fault, nowMs)
     if (!replacesResponse(fault)) return
-    // With `applied`, the request takes effect although the client gets an error.
-    if (api === produce && body !== undefined && fault.error !== undefined && fault.applied !== true) {
-      const rejection = { client: client.identity, error: fault.error, atMs: nowMs }
+    // With `applied`, the request takes effect although the client gets an error, so it is not really rejected.
+    const rejectionError = fault.applied === true ? undefined : fault.error
+    if (api === produce && body !== undefined && rejectionError !== undefined) {
+      const rejection = { client: client.identity, error: rejectionError, atMs: nowMs }
       this.#history.rejections.add(body as RequestOf<typeof produce>, rejection, fault.topic)
     }
     if (api === fetch) return this.#retractFetch(connection, fault)
     // An error for one topic leaves the response for the other topics intact.
-    const rejectsOneTopic = fault.error !== undefined && fault.topic !== undefined && fault.applied !== true
+    const rejectsOneTopic = rejectionError !== undefined && fault.topic !== undefined
     if (!rejectsOneTopic) connection.faultedRequest = header.correlationId
   }
 
-  /** Call this every `tickIntervalMs` to have pauses of the process detected. */
+  /** Call this every `tickIntervalMs`. A gap between two calls shows that the process was suspended, as when the computer slept. */
   tick(): void {
     this.#pauses.tick(this.#options.clock.nowMs())
   }
@@ -219,7 +227,7 @@ export class Traffic implements TrafficQueries {
   signedIn(peer: Peer, clientId: string): void {
     const connection = this.#findOrAddConnection(peer, clientId)
     const nowMs = this.#options.clock.nowMs()
-    if (connection !== nodeConnection) this.signIns.signedIn(this.#clients.of(connection, clientId, peer, nowMs), nowMs)
+    if (connection !== nodeConnection) this.signIns.signedIn(this.#clients.identify(connection, clientId, peer, nowMs), nowMs)
   }
 
   activity(scope: Scope): ClientActivity {
@@ -281,7 +289,8 @@ export class Traffic implements TrafficQueries {
   forget(): void {
     this.#history.clear()
     this.#sinceMs = this.#options.clock.nowMs()
-    // Members and transactional producers send their settings only once, so `forgetPast` keeps the rows of those that are still there.
+    // Members and transactional producers send their settings only once. So their tables are not cleared, and `resetCounts` below
+    // keeps the rows of those that are still active.
     const retainedTables: readonly object[] = [this.#members.table, this.#transactionalIds.table]
     for (const table of this.#listTables())
       if (retainedTables.includes(table)) table.forgotten = 0
@@ -289,8 +298,8 @@ export class Traffic implements TrafficQueries {
     this.#produced.grownTopics.clear()
     this.signIns.beginAgain()
     this.wrongPorts.table.clear()
-    this.#members.forgetPast()
-    this.#transactionalIds.forgetPast()
+    this.#members.resetCounts()
+    this.#transactionalIds.resetCounts()
   }
 
   recorded(watcherId: number, keys: readonly string[] | null): RecordedRequests {
@@ -303,7 +312,7 @@ export class Traffic implements TrafficQueries {
 
   /** Returns each disconnected member once. Coordinators know only sessions, which outlive a killed application by up to a minute. */
   takeLostMembers(): LostMember[] {
-    return this.#members.takeLost()
+    return this.#members.takeDisconnected()
   }
 
   connectedTransactionalIds(): string[] {
@@ -319,8 +328,8 @@ export class Traffic implements TrafficQueries {
   }
 
   /**
-   * Errors do not count if they never reach the client, or just after this process was paused. Neither do errors of an EndTxn
-   * that aborts: a producer that aborts while it shuts down has lost nothing, whatever the response.
+   * Errors do not count if they never reach the client, or if this process has just resumed after being suspended. Errors of an EndTxn
+   * that aborts do not count either, because a producer that wanted to abort has lost nothing.
    */
   #shouldCountErrors({ api, request, connection, isFaulted }: Exchange, nowMs: number): boolean {
     if (isFaulted || connection.closedMs !== null || this.#pauses.isRecovering(nowMs)) return false
@@ -352,7 +361,7 @@ export class Traffic implements TrafficQueries {
     const nowMs = this.#options.clock.nowMs()
     connection.closedMs = nowMs
     connection.fetches.closedMs = nowMs
-    this.#clients.of(connection, connection.clientId, peer, nowMs).closed(connection, end, nowMs)
+    this.#clients.identify(connection, connection.clientId, peer, nowMs).countClosedConnection(connection, end, nowMs)
   }
 }
 
@@ -372,12 +381,12 @@ const newConnection = ({ connectionId, principal }: Peer, nowMs: number): Connec
   client: undefined,
   clientId: null,
   principal,
-  waiting: 0,
+  requestsInFlight: 0,
   requests: 0,
   assignments: 0,
   lastRequestMs: nowMs,
   lastFetchMs: 0,
-  emptySecondMs: 0,
+  emptyFetchSecondStartMs: 0,
   closedMs: null,
   faultedRequest: null,
   fetches: { id: connectionId, count: 0, closedMs: null },

@@ -102,7 +102,7 @@ export class TransactionalIdTracker {
   }
 
   /** Resets the counters. Connected producers are kept, because they send InitProducerId only once. */
-  forgetPast(): void {
+  resetCounts(): void {
     for (const row of this.table.rows('all', 0))
       if (isConnected(row)) Object.assign(row.tallies, newTallies(countNames))
       else this.table.delete(keyOf(row.client, row.transactionalId))

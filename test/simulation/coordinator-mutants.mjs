@@ -60,8 +60,8 @@ export const coordinatorMutants = [
     seed: 2,
     why: 'a transaction stays open in one of its partitions (TXN-10)',
     file: `${transactions}/marker-delivery.ts`,
-    find: `return parcels.map(() => 'retry')`,
-    put: `return parcels.map(() => 'written')`,
+    find: `return markers.map(() => 'retry')`,
+    put: `return markers.map(() => 'written')`,
     workload: 'ledger',
   },
   {

@@ -74,7 +74,7 @@ function readBounded(
 ): BoundedSetting {
   const value = Math.min(configNumber(config, name), Number.MAX_SAFE_INTEGER)
   return {
-    usual: () => value,
+    getDefault: () => value,
     min: limits.min === undefined ? 0 : configNumber(config, limits.min),
     max: limits.max === undefined ? Number.MAX_SAFE_INTEGER : configNumber(config, limits.max),
   }
@@ -94,7 +94,7 @@ const shareTimes = (config: BrokerConfig, assignmentIntervalMs: () => number): G
       min: 'group.share.min.assignment.interval.ms',
       max: 'group.share.max.assignment.interval.ms',
     }),
-    usual: assignmentIntervalMs,
+    getDefault: assignmentIntervalMs,
   },
 })
 
@@ -112,7 +112,7 @@ const streamsSettings = (config: BrokerConfig, assignmentIntervalMs: () => numbe
       min: 'group.streams.min.assignment.interval.ms',
       max: 'group.streams.max.assignment.interval.ms',
     }),
-    usual: assignmentIntervalMs,
+    getDefault: assignmentIntervalMs,
   },
   'initial.rebalance.delay.ms': readBounded(config, 'group.streams.initial.rebalance.delay.ms'),
   'num.standby.replicas': readBounded(config, 'group.streams.num.standby.replicas', {

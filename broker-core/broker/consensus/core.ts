@@ -67,9 +67,9 @@ const defaultRaftTimeouts: RaftTimeouts = {
 /** What a follower remembers about one leader. */
 interface Following {
   /** The monotonic time at which this node may send its next UpdateRaftVoter to the leader. */
-  updateAgainMs: number
+  nextUpdateMs: number
   /** The monotonic time at which this node may send its next request to become a voter. */
-  joinAgainMs: number
+  nextJoinMs: number
 }
 
 /** State shared by the parts of one raft node. Everything runs on one thread. */
@@ -86,33 +86,33 @@ export interface Core {
   readonly otherVoters: readonly Voter[]
   role: Role
   /** Counts role changes. Code that continues after an `await` compares it, to find out whether its role has ended meanwhile. */
-  turn: number
-  /** This follower has received data from the leader of its epoch. Pre-votes are refused then. */
+  roleVersion: number
+  /** True once this follower has fetched from the leader of its epoch. It then rejects pre-votes, since that leader is alive. */
   hasFetched: boolean
-  /** See `hasLostLog`. */
+  /** True while a node that has lost its log is catching up. It neither votes nor stands for election meanwhile. */
   isRestoringLog: boolean
-  /** Elections since a leader was last known; the pauses between them grow. */
+  /** The number of elections since a leader was last known. The backoff between elections grows with it. */
   electionAttempts: number
   readonly highWatermark: number
   stopped: boolean
-  /** Defined exactly while this node leads. */
+  /** The leader's state. Undefined in every other role. */
   leading: Leading | undefined
-  /** Defined exactly while this node follows. */
+  /** The follower's state. Undefined in every other role. */
   following: Following | undefined
   logEnd(): OffsetAndEpoch
   leaderId(): number | undefined
   /** Changes the role, persists it, and starts its work. */
   become(role: Role): void
-  /** Another node mentioned `epoch`, perhaps with its leader. Returns true when that changed the role. */
+  /** Call this with the epoch and the leader id from another node's message. Returns true if they changed this node's role. */
   observeEpoch(epoch: number, leaderId: number | undefined): boolean
-  /** The one timer of the present role. The next call replaces it, and it ends with the role. `lateMs` says how late it fired. */
+  /** Sets the role's only timer, replacing any previous one. A role change cancels it. `lateMs` says how late it fired. */
   armRoleTimer(delayMs: number, callback: (lateMs: number) => void): void
-  /** Starts background work of the present role. An error in it is a bug. */
+  /** Watches background work, and passes its failure to `options.bug`. */
   spawn(work: Promise<void>): void
   /** Resolves after `delayMs`, also when the role has changed meanwhile. */
   pause(delayMs: number): Promise<void>
   /** Call it after records were appended. Returns true if they change the voters or kraft.version. */
-  logGrew(): boolean
+  onAppend(): boolean
   /** Delivers newly committed batches to the listeners. The high watermark never decreases. */
   advanceHighWatermark(to: number): void
   /** Call it after a snapshot from the leader has replaced the log. */
@@ -123,7 +123,7 @@ export interface Core {
   /** Loads the latest snapshot into the listeners and restores the persisted role. */
   open(): void
   /** Ends the current role and its timer for good. */
-  shut(): void
+  close(): void
 }
 
 /** `enter` starts the work of a new role; `leave` ends the work of the previous one. */
@@ -138,7 +138,7 @@ class Node implements Core {
   readonly self: ReplicaKey
   readonly members: Members
   role: Role
-  turn = 0
+  roleVersion = 0
   hasFetched = false
   isRestoringLog: boolean
   electionAttempts = 0
@@ -147,6 +147,7 @@ class Node implements Core {
   following: Following | undefined
   readonly #enterRole: (core: Core) => void
   readonly #leaveRole: (core: Core) => void
+  /** Passes committed batches to the listeners, and announces the current leader to them. */
   readonly #delivery: RaftDelivery
   #cancelRoleTimer: CancelTimer = () => {}
 
@@ -173,9 +174,17 @@ class Node implements Core {
     this.#delivery = new RaftDelivery(log, options.timers, () => ({
       leaderId: this.leaderId(),
       epoch: this.role.epoch,
-      // A leader that has not written the first record of its epoch is not announced yet.
-      ownEpochStartOffset: this.role.kind === 'leader' ? (this.leading?.epochStartOffset ?? Number.POSITIVE_INFINITY) : undefined,
+      ownEpochStartOffset: this.#getOwnEpochStartOffset(),
     }))
+  }
+
+  /**
+   * Returns the offset of the first record of this leader's epoch, or undefined if this node is not the leader. A leader is announced
+   * only when that record is committed. Until it has been written, Infinity holds the announcement back.
+   */
+  #getOwnEpochStartOffset(): number | undefined {
+    if (this.role.kind !== 'leader') return undefined
+    return this.leading?.epochStartOffset ?? Number.POSITIVE_INFINITY
   }
 
   get isVoter(): boolean {
@@ -205,18 +214,20 @@ class Node implements Core {
 
   become(next: Role): void {
     const before = electionStateOf(this.role, this.self)
+    // `move` asserts that the transition is legal.
     const role = move(this.role, next, this.self)
     const after = electionStateOf(role, this.self)
     if (!isSameElection(before, after)) this.#saveElectionState(after)
     this.#cancelRoleTimer()
     this.#leaveRole(this)
     this.role = role
-    this.turn += 1
+    this.roleVersion += 1
     this.hasFetched = false
     if (role.kind === 'leader') this.electionAttempts = 0
     this.#delivery.announce()
-    // Callers that wait for a commit in an epoch that this node no longer leads get a negative result.
-    this.#delivery.lose(role.kind === 'leader' ? role.epoch : undefined)
+    // Pending `whenCommitted` calls resolve to false, unless this node is still the leader of their epoch.
+    const epochAsLeader = role.kind === 'leader' ? role.epoch : undefined
+    this.#delivery.failWaitersOfOtherEpochs(epochAsLeader)
     this.#enterRole(this)
   }
 
@@ -248,10 +259,10 @@ class Node implements Core {
     return new Promise(resolve => this.options.timers.after(delayMs, resolve))
   }
 
-  logGrew(): boolean {
-    const before = this.members.inForce
-    if (!this.members.grew()) return false
-    const { kraftVersion, voters, votersOffset } = this.members.inForce
+  onAppend(): boolean {
+    const before = this.members.latest
+    if (!this.members.onAppend()) return false
+    const { kraftVersion, voters, votersOffset } = this.members.latest
     const voterNames = [...voters.values()].map(keyText).join(', ')
     this.options.logger.write('info', 'raft.voters', {
       node: this.nodeId,
@@ -265,7 +276,7 @@ class Node implements Core {
   }
 
   #saveElectionState(state: ElectionState): void {
-    this.options.state.save(state, this.members.inForce.kraftVersion)
+    this.options.state.save(state, this.members.latest.kraftVersion)
   }
 
   advanceHighWatermark(to: number): void {
@@ -273,7 +284,7 @@ class Node implements Core {
   }
 
   snapshotLoaded(id: OffsetAndEpoch): void {
-    this.members.replaced(id)
+    this.members.onLogReplaced(id)
     this.#delivery.snapshotLoaded(id)
   }
 
@@ -295,9 +306,9 @@ class Node implements Core {
     this.#enterRole(this)
   }
 
-  shut(): void {
+  close(): void {
     this.stopped = true
-    this.turn += 1
+    this.roleVersion += 1
     this.#cancelRoleTimer()
     this.#leaveRole(this)
     this.#delivery.stop()

@@ -76,7 +76,7 @@ export class RaftDelivery {
   }
 
   /** Ends the waits for records of any epoch other than `epoch`: they are lost. */
-  lose(epoch: number | undefined): void {
+  failWaitersOfOtherEpochs(epoch: number | undefined): void {
     const lost = this.#waiters.filter(waiter => waiter.epoch !== epoch)
     this.#waiters = this.#waiters.filter(waiter => waiter.epoch === epoch)
     for (const waiter of lost) waiter.resolve(false)
@@ -95,7 +95,7 @@ export class RaftDelivery {
   stop(): void {
     this.#isStopped = true
     this.#cancelRest()
-    this.lose(undefined)
+    this.failWaitersOfOtherEpochs(undefined)
   }
 
   /** Delivers committed batches in order, a limited number per turn of the event loop; then resolves the waits for them. */

@@ -41,13 +41,13 @@ export function electionTimeoutMs(core: Core): number {
 
 /** Runs a pre-vote (role prospective) or a vote (role candidate): asks all voters and counts. */
 export function runRound(core: Core): void {
-  const { turn } = core
+  const { roleVersion } = core
   // The log does not change in these roles, and so neither do the voters.
   const { voters } = core.members
   const granted = new Map<number, ReplicaKey>(core.isVoter ? [[core.nodeId, core.self]] : [])
   const rejected = new Set<number>()
   const majority = majorityOf(voters)
-  const isOver = () => core.turn !== turn || core.stopped
+  const isOver = () => core.roleVersion !== roleVersion || core.stopped
   core.armRoleTimer(electionTimeoutMs(core), () => lose(core))
   if (granted.size >= majority) return win(core, [...granted.values()])
 

@@ -59,21 +59,21 @@ function anybodyInTurn(core: Core, exceptId?: number): () => number | undefined 
 
 /** `target` gets true when the last connection was refused or broken. */
 async function fetchLoop(core: Core, target: (isGone: boolean) => number | undefined): Promise<void> {
-  const { turn } = core
+  const { roleVersion } = core
   // A node that the others keep sending back to a leader that refuses it must not ask too often.
   let failures = core.electionAttempts
   let disconnects = 0
   let isGone = false
-  while (core.turn === turn && !core.stopped) {
+  while (core.roleVersion === roleVersion && !core.stopped) {
     const nodeId = target(isGone)
     if (nodeId === undefined) return
     const result = await core.options.peers.fetch(nodeId, fetchRequest(core)).catch(failureKind)
-    if (core.turn !== turn || core.stopped) return
+    if (core.roleVersion !== roleVersion || core.stopped) return
     const isBroken = typeof result === 'string'
     disconnects = result === 'disconnected' ? disconnects + 1 : 0
     isGone = disconnects > 0 || (isGone && nodeId !== core.leaderId())
     const outcome = isBroken ? 'again-later' : await applyFetch(core, nodeId, result)
-    if (core.turn !== turn || core.stopped) return
+    if (core.roleVersion !== roleVersion || core.stopped) return
     if (outcome === 'progress') {
       failures = 0
       continue
@@ -140,7 +140,7 @@ function appendFetched(core: Core, records: FetchedQuorumPartition['records']): 
   const from = log.endOffset
   log.appendRecords(records)
   log.flush()
-  core.logGrew()
+  core.onAppend()
   if (log.endOffset > from) return true
   logger.write('error', 'raft.records-damaged', { node: core.nodeId, leader: core.leaderId(), offset: from })
   return false
@@ -154,7 +154,7 @@ function truncate(core: Core, diverging: { readonly epoch: number; readonly endO
   assert(to >= core.highWatermark, `raft: divergence at ${to} below the high watermark ${core.highWatermark}`)
   core.options.logger.write('info', 'raft.log-truncated', { node: core.nodeId, epoch: core.role.epoch, from: log.endOffset, to })
   log.truncateTo(to)
-  core.members.truncated(log.endOffset)
+  core.members.onTruncate(log.endOffset)
 }
 
 /**
@@ -171,12 +171,12 @@ function joinVoters(core: Core, leaderId: number): void {
     isEnabled: core.options.autoJoins === true,
     canVote: own !== undefined,
     self: core.self,
-    membership: core.members.inForce,
+    membership: core.members.latest,
     nowMs,
-    notBeforeMs: following.joinAgainMs,
+    notBeforeMs: following.nextJoinMs,
   })
   if (step.kind === 'wait' || own === undefined) return
-  following.joinAgainMs = nowMs + core.timeouts.fetchTimeoutMs
+  following.nextJoinMs = nowMs + core.timeouts.fetchTimeoutMs
   const { clusterId, peers, logger } = core.options
   logger.write('info', 'raft.joining', { node: core.nodeId, leader: leaderId, step: step.kind })
   const requested =

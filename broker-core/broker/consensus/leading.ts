@@ -58,7 +58,7 @@ export function enterLeader(core: Core, role: Leader): void {
     cancelFlush: undefined,
     sinceMs: clock.monotonicMs(),
   }
-  core.logGrew()
+  core.onAppend()
   for (const voter of core.otherVoters) announceTo(core, voter)
   watchMajority(core)
   appended(core)
@@ -69,7 +69,7 @@ export function enterLeader(core: Core, role: Leader): void {
  * is wrong about this node.
  */
 function firstRecords(core: Core, role: Leader): ControlRecord[] {
-  const { kraftVersion, voters, votersOffset } = core.members.inForce
+  const { kraftVersion, voters, votersOffset } = core.members.latest
   const first: ControlRecord = {
     kind: 'leader-change',
     leaderId: core.nodeId,
@@ -105,7 +105,7 @@ export function append(core: Core, values: readonly Uint8Array[], epoch: number)
 /** Appends records about the quorum itself, which apply at once. Returns the offset of the last one. */
 export function appendToQuorum(core: Core, leading: Leading, records: readonly ControlRecord[]): number {
   const lastOffset = core.options.log.appendControl(records, leading.epoch)
-  core.logGrew()
+  core.onAppend()
   watchMajority(core)
   appended(core)
   return lastOffset
@@ -138,7 +138,7 @@ function advance(core: Core, leading: Leading): void {
 }
 
 /** This leader is no longer a voter, and its removal is committed. */
-const hasLeft = (core: Core): boolean => !core.isVoter && core.highWatermark > core.members.inForce.votersOffset
+const hasLeft = (core: Core): boolean => !core.isVoter && core.highWatermark > core.members.latest.votersOffset
 
 function completeDelayed(leading: Leading): void {
   for (const delayed of [...leading.delayed.values()]) delayed.complete()

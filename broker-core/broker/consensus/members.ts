@@ -15,10 +15,11 @@ import { setNewest } from '../../kafka/base/newest-entries.ts'
 interface MembersOptions {
   readonly self: ReplicaKey
   readonly log: RaftLog
-  /** `controller.quorum.voters`: the voters while the log names none (with kraft.version 1 it does). */
+  /** `controller.quorum.voters`: these voters apply with kraft.version 0, where the log has no voter records. */
   readonly staticVoters: ReadonlyMap<number, Endpoint>
   /** `controller.quorum.bootstrap.servers` */
   readonly bootstrapServers: readonly Endpoint[]
+  /** The addresses of all voters by id, if they are known for certain. No other address is used then. */
   readonly voterAddresses?: Readonly<Record<number, Endpoint>> | undefined
   /** Name of the controller listener. */
   readonly listenerName: string
@@ -33,15 +34,14 @@ const addressesMax = 32
 const firstBootstrapServerId = -2
 
 /**
- * The voters of the quorum according to this node's log, and the addresses of other nodes. The owner of the log must report each
- * change of it: `grew` after an append, `truncated` after a truncation, `covered` after a snapshot has removed the start of the
- * log, and `replaced` after a snapshot from the leader has replaced all of it.
+ * Tracks the voters of the KRaft quorum according to this node's log, and the addresses of other nodes. The code that changes the
+ * log must report each change through one of the `on…` methods.
  */
 export class Members {
   readonly #options: MembersOptions
   readonly #history: VoterHistory
   /** The offset up to which the log has been searched for membership records. */
-  #seenTo = 0
+  #scannedUpTo = 0
   /** Addresses that nodes reported for themselves since this process started. They are more recent than any record. */
   readonly #selfReportedAddresses = new Map<number, Endpoint>()
   /** Addresses that a node reported for another node. */
@@ -56,13 +56,13 @@ export class Members {
   load(): void {
     const { log } = this.#options
     const snapshot = log.latestSnapshot()
-    if (snapshot !== undefined) this.replaced(snapshot)
-    this.#seenTo = log.startOffset
-    this.grew()
+    if (snapshot !== undefined) this.onLogReplaced(snapshot)
+    this.#scannedUpTo = log.startOffset
+    this.onAppend()
   }
 
   /** The latest membership in the log, committed or not. */
-  get inForce(): QuorumMembership {
+  get latest(): QuorumMembership {
     return this.#history.latest()
   }
 
@@ -84,13 +84,12 @@ export class Members {
   }
 
   /**
-   * True for a voter, and for a former voter until it knows that its removal is committed. The removal record may be in no other
-   * log. This node's log is then the most complete one, so no other node could be elected (Raft dissertation, 4.2.2). A former
-   * voter does not count its own vote.
+   * True for a voter, and for a former voter until it knows that its removal is committed. If only this node has the removal
+   * record, its log is the most complete one, and no other node could win an election (Raft dissertation, 4.2.2).
    */
   canBeCandidate(highWatermark: number): boolean {
-    const { before, offset } = this.#history.latestChange()
-    return this.isVoter() || (offset >= highWatermark && isVoterOf(before.voters, this.#options.self))
+    const { before: previousMembership, offset } = this.#history.latestChange()
+    return this.isVoter() || (offset >= highWatermark && isVoterOf(previousMembership.voters, this.#options.self))
   }
 
   /** Returns the membership according to the records below `endOffset`. */
@@ -99,30 +98,30 @@ export class Members {
   }
 
   /** Call it after records were appended. Returns true when they change the quorum. */
-  grew(): boolean {
+  onAppend(): boolean {
     const { log } = this.#options
-    const records = log.readMembership(this.#seenTo)
+    const records = log.readMembership(this.#scannedUpTo)
     for (const { offset, change } of records) this.#history.append(offset, change)
-    this.#seenTo = log.endOffset
+    this.#scannedUpTo = log.endOffset
     return records.length > 0
   }
 
   /** Call it after the log was truncated to `endOffset`. */
-  truncated(endOffset: number): void {
+  onTruncate(endOffset: number): void {
     this.#history.truncateTo(endOffset)
-    this.#seenTo = Math.min(this.#seenTo, endOffset)
+    this.#scannedUpTo = Math.min(this.#scannedUpTo, endOffset)
   }
 
   /** Call it after a snapshot of this node has advanced the log start offset. */
-  covered(): void {
+  onLogStartAdvanced(): void {
     this.#history.forgetBelow(this.#options.log.startOffset)
   }
 
   /** Call it after a snapshot has replaced the whole log. */
-  replaced(id: OffsetAndEpoch): void {
+  onLogReplaced(id: OffsetAndEpoch): void {
     const { log } = this.#options
     this.#history.restartAt(id.endOffset, log.readSnapshotMembership(id))
-    this.#seenTo = id.endOffset
+    this.#scannedUpTo = id.endOffset
   }
 
   /** Remembers an address of a node. `isOwnAddress` is true if that node reported the address itself. */
@@ -132,31 +131,29 @@ export class Members {
     setNewest(addresses, nodeId, endpoint, addressesMax)
   }
 
-  /**
-   * Returns the possible addresses of a node, best first: the one that it reported itself, the one in the voter set, the one that
-   * another node reported, and then the bootstrap servers. These are included because a voter may have moved to another port
-   * without a record of it. If a different node is listening there, it responds with INVALID_VOTER_KEY. For a leader that
-   * reported its own address, only that address is returned: if the leader does not respond there, it is down.
-   */
+  /** Returns the addresses at which a node may be listening, best first. */
   endpointsOf(nodeId: number, leaderId: number | undefined): readonly Endpoint[] {
     const { bootstrapServers, voterAddresses } = this.#options
-    if (nodeId <= firstBootstrapServerId) {
-      const index = firstBootstrapServerId - nodeId
-      return bootstrapServers.slice(index, index + 1)
-    }
-    if (voterAddresses !== undefined) return voterAddresses[nodeId] === undefined ? [] : [voterAddresses[nodeId]]
+    const isBootstrapServer = nodeId <= firstBootstrapServerId
+    if (isBootstrapServer) return toList(bootstrapServers[firstBootstrapServerId - nodeId])
+    if (voterAddresses !== undefined) return toList(voterAddresses[nodeId])
     const selfReportedAddress =
       nodeId === this.#options.self.id ? this.#options.ownEndpoint : this.#selfReportedAddresses.get(nodeId)
+    // If the leader does not respond at the address that it reported itself, it is down. No other address is worth trying.
     if (selfReportedAddress !== undefined && nodeId === leaderId) return [selfReportedAddress]
     const knownAddresses = [
       selfReportedAddress,
       endpointOfVoter(this.voters.get(nodeId), this.listenerName),
       this.#secondHandAddresses.get(nodeId),
     ]
+    // The bootstrap servers come last, in case a voter has moved to another port without a record of it. Trying them is safe,
+    // because a different node would respond with INVALID_VOTER_KEY.
     const candidates = [...knownAddresses.filter(endpoint => endpoint !== undefined), ...bootstrapServers]
     return removeDuplicates(candidates)
   }
 }
+
+const toList = (endpoint: Endpoint | undefined): Endpoint[] => (endpoint === undefined ? [] : [endpoint])
 
 const removeDuplicates = (endpoints: readonly Endpoint[]): Endpoint[] =>
   endpoints.filter((endpoint, index) => endpoints.findIndex(other => isSameEndpoint(endpoint, other)) === index)

@@ -31,7 +31,7 @@ export function createRaftNode(options: RaftOptions): RaftNode {
     stop: () => stop(core),
     isStopped: () => core.stopped,
     abandon: () => {
-      if (!core.stopped) core.shut()
+      if (!core.stopped) core.close()
     },
     leaderAndEpoch: () => ({ leaderId: core.leaderId(), epoch: core.role.epoch }),
     get highWatermark() {
@@ -44,7 +44,7 @@ export function createRaftNode(options: RaftOptions): RaftNode {
       return log.latestSnapshot()?.endOffset ?? 0
     },
     endpointsOf: nodeId => core.members.endpointsOf(nodeId, core.leaderId()),
-    membership: () => core.members.inForce,
+    membership: () => core.members.latest,
     append: (values, epoch) => append(core, values, epoch),
     whenCommitted: (offset, epoch) => core.whenCommitted(offset, epoch),
     subscribe: listener => core.subscribe(listener),
@@ -64,8 +64,8 @@ export function createRaftNode(options: RaftOptions): RaftNode {
 
 function enter(core: Core): void {
   const { role } = core
-  const joinAgainMs = core.options.clock.monotonicMs() + core.timeouts.fetchTimeoutMs
-  core.following = role.kind === 'follower' ? { updateAgainMs: 0, joinAgainMs } : undefined
+  const nextJoinMs = core.options.clock.monotonicMs() + core.timeouts.fetchTimeoutMs
+  core.following = role.kind === 'follower' ? { nextUpdateMs: 0, nextJoinMs } : undefined
   core.options.logger.write('debug', 'raft.role-changed', {
     node: core.nodeId,
     role: role.kind,
@@ -134,8 +134,8 @@ function answerEnd(core: Core, request: RequestOf<typeof endQuorumEpoch>): Respo
 async function stop(core: Core): Promise<void> {
   if (core.stopped) return
   if (core.otherVoters.length > 0) await resign(core)
-  core.options.state.save(electionStateOf(core.role, core.self), core.members.inForce.kraftVersion)
-  core.shut()
+  core.options.state.save(electionStateOf(core.role, core.self), core.members.latest.kraftVersion)
+  core.close()
   core.options.log.flush()
 }
 

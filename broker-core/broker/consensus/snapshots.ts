@@ -30,7 +30,7 @@ export function answerFetchSnapshot(core: Core, request: RequestOf<typeof fetchS
 
 /** Fetches the whole snapshot, makes it the start of the log, and passes it to the listeners. */
 export async function receiveSnapshot(core: Core, leaderId: number, id: OffsetAndEpoch): Promise<'progress' | 'again-later'> {
-  const { turn } = core
+  const { roleVersion } = core
   const { log, peers, logger } = core.options
   if (id.endOffset <= core.highWatermark) return 'again-later'
   const receiver = log.receiveSnapshot(id)
@@ -38,7 +38,7 @@ export async function receiveSnapshot(core: Core, leaderId: number, id: OffsetAn
     const response = await peers.fetchSnapshot(leaderId, snapshotRequest(core, id, receiver.position)).catch(() => undefined)
     const answer = response === undefined ? undefined : onlyPartition(response.topics)
     if (
-      core.turn !== turn ||
+      core.roleVersion !== roleVersion ||
       core.stopped ||
       answer === undefined ||
       answer.errorCode !== 0 ||
@@ -92,5 +92,5 @@ export function writeSnapshot(core: Core, endOffset: number, values: readonly Ui
       lastAppendTimeMs: last.appendTimeMs > 0 ? last.appendTimeMs : clock.nowMs(),
     },
   )
-  core.members.covered()
+  core.members.onLogStartAdvanced()
 }

@@ -1,6 +1,6 @@
-// The leader's validation of AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter and an upgrade of kraft.version (KIP-853).
-// `whyNotNow` and `whyNever` return the error that prevents a change, or undefined. The `judge…` functions return the new voter
-// set, or an error. Example: with the voters 1, 2 and 3, adding 4 returns {1, 2, 3, 4}, and adding 3 returns DUPLICATE_VOTER.
+// The leader's validation of AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter and an upgrade of kraft.version (KIP-853). These functions
+// only compute the new voter set or an error, and change nothing.
+// Example: with the voters 1, 2 and 3, adding 4 returns {1, 2, 3, 4}, and adding 3 returns DUPLICATE_VOTER.
 
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { QuorumMembership } from './voter-history.ts'
@@ -24,7 +24,7 @@ export interface ChangeOutcome {
 }
 
 export const acceptedChange: ChangeOutcome = { error: 'NONE', message: null }
-export const refusedChange = (error: KafkaErrorName, message: string): ChangeOutcome => ({ error, message })
+export const rejectChange = (error: KafkaErrorName, message: string): ChangeOutcome => ({ error, message })
 
 /** What the leader knows when a change is requested. */
 interface LeaderState {
@@ -41,13 +41,13 @@ interface LeaderState {
  * differ by one voter. So the previous change must be committed first. The leader must also have committed a record of its own
  * epoch, or else a former leader could have a different change in its log (the known flaw of Raft's original single-server changes).
  */
-export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {
+export function checkChangeCanStart(state: LeaderState): ChangeOutcome | undefined {
   const { highWatermark, membership } = state
-  if (state.isBusy) return refusedChange('REQUEST_TIMED_OUT', 'The leader is still busy with an earlier change of the voters.')
+  if (state.isBusy) return rejectChange('REQUEST_TIMED_OUT', 'The leader is still busy with an earlier change of the voters.')
   if (highWatermark <= state.epochStartOffset)
-    return refusedChange('REQUEST_TIMED_OUT', 'The leader has not committed a record of its epoch yet.')
+    return rejectChange('REQUEST_TIMED_OUT', 'The leader has not committed a record of its epoch yet.')
   if (highWatermark <= membership.votersOffset)
-    return refusedChange(
+    return rejectChange(
       'REQUEST_TIMED_OUT',
       `The voters at offset ${membership.votersOffset} are not committed yet: the high watermark is ${highWatermark}.`,
     )
@@ -55,52 +55,51 @@ export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {
 }
 
 /** Returns an error if kraft.version is 0, which has static voters. `verb` names the change in the message, such as "add". */
-export const whyNever = (membership: QuorumMembership, verb: string): ChangeOutcome | undefined =>
+export const checkDynamicQuorum = (membership: QuorumMembership, verb: string): ChangeOutcome | undefined =>
   membership.kraftVersion > 0
     ? undefined
-    : refusedChange(
+    : rejectChange(
         'UNSUPPORTED_VERSION',
         `The cluster cannot ${verb} voters: its kraft.version is 0. Upgrade that feature to 1 first.`,
       )
 
-/** The voters after a change, or the reason why it is rejected. */
-type Judgement = { readonly voters: VoterSet } | ChangeOutcome
-export const isOutcome = (judgement: Judgement): judgement is ChangeOutcome => 'error' in judgement
+type VotersOrRejection = { readonly voters: VoterSet } | ChangeOutcome
+export const isRejection = (result: VotersOrRejection): result is ChangeOutcome => 'error' in result
 
-export function judgeAdd({ voters, kraftVersion }: QuorumMembership, voter: Voter): Judgement {
+export function tryAddVoter({ voters, kraftVersion }: QuorumMembership, voter: Voter): VotersOrRejection {
   const nextVoters = withVoter(voters, voter)
   if (nextVoters === undefined)
-    return refusedChange(
+    return rejectChange(
       'DUPLICATE_VOTER',
       `${keyText(voter)} cannot be added: id ${voter.id} is a voter already, ${formatVoters(voters)}.`,
     )
   if (!supportsKRaftVersion(voter, kraftVersion))
-    return refusedChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
+    return rejectChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
   return { voters: nextVoters }
 }
 
-export function judgeRemove({ voters }: QuorumMembership, key: ReplicaKey): Judgement {
+export function tryRemoveVoter({ voters }: QuorumMembership, key: ReplicaKey): VotersOrRejection {
   const nextVoters = withoutVoter(voters, key)
   if (nextVoters !== undefined) return { voters: nextVoters }
   if (voters.size === 1 && isVoterOf(voters, key))
-    return refusedChange('INVALID_REQUEST', `${keyText(key)} is the last voter and cannot be removed.`)
-  return refusedChange('VOTER_NOT_FOUND', `${keyText(key)} cannot be removed: the voters are ${formatVoters(voters)}.`)
+    return rejectChange('INVALID_REQUEST', `${keyText(key)} is the last voter and cannot be removed.`)
+  return rejectChange('VOTER_NOT_FOUND', `${keyText(key)} cannot be removed: the voters are ${formatVoters(voters)}.`)
 }
 
-export function judgeUpdate({ voters, kraftVersion }: QuorumMembership, voter: Voter): Judgement {
+export function tryUpdateVoter({ voters, kraftVersion }: QuorumMembership, voter: Voter): VotersOrRejection {
   const nextVoters = withUpdatedVoter(voters, voter)
   if (nextVoters === undefined)
-    return refusedChange('VOTER_NOT_FOUND', `${keyText(voter)} is not among the voters ${formatVoters(voters)}.`)
+    return rejectChange('VOTER_NOT_FOUND', `${keyText(voter)} is not among the voters ${formatVoters(voters)}.`)
   if (!supportsKRaftVersion(voter, kraftVersion))
-    return refusedChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
+    return rejectChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
   return { voters: nextVoters }
 }
 
 /**
- * The voters after an upgrade of kraft.version, each with the directory and the versions that it reported in this epoch.
- * `reportedVoters` has them by id.
+ * Returns the voter set to write when kraft.version is upgraded to `level`. Static voters have no known directory id or supported
+ * versions, so every voter must have reported them to this leader first (`reportedVoters`, by node id).
  */
-export function judgeUpgrade(
+export function tryUpgradeVoters(
   membership: QuorumMembership,
   level: number,
   reportedVoters: ReadonlyMap<number, Voter>,

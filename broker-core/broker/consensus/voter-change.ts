@@ -10,14 +10,14 @@ import { clusterMismatch, replicaKeyOf, leaderEndpoints } from './replies.ts'
 import {
   type ChangeOutcome,
   acceptedChange,
-  isOutcome,
-  judgeAdd,
-  judgeRemove,
-  judgeUpdate,
-  judgeUpgrade,
-  refusedChange,
-  whyNever,
-  whyNotNow,
+  isRejection,
+  tryAddVoter,
+  tryRemoveVoter,
+  tryUpdateVoter,
+  tryUpgradeVoters,
+  rejectChange,
+  checkDynamicQuorum,
+  checkChangeCanStart,
 } from './voter-change-rules.ts'
 import {
   isSameVoter,
@@ -43,17 +43,17 @@ type Change = (leading: Leading) => Promise<ChangeOutcome>
 
 /** Only the leader changes the voters, one change at a time. */
 async function asLeader(core: Core, clusterId: string | null, change: Change): Promise<ChangeOutcome> {
-  if (clusterMismatch(core, clusterId)) return refusedChange('INCONSISTENT_CLUSTER_ID', 'The request is for another cluster.')
+  if (clusterMismatch(core, clusterId)) return rejectChange('INCONSISTENT_CLUSTER_ID', 'The request is for another cluster.')
   const { leading } = core
   // The same error as from the controller's own APIs: the broker that forwarded the request then asks the new leader.
-  if (leading === undefined) return refusedChange('NOT_CONTROLLER', 'This node does not lead the quorum.')
+  if (leading === undefined) return rejectChange('NOT_CONTROLLER', 'This node does not lead the quorum.')
   return await change(leading)
 }
 
 /** No other change begins until `change` has ended. */
 async function exclusively(core: Core, leading: Leading, change: () => Promise<ChangeOutcome>): Promise<ChangeOutcome> {
-  const why = whyNotNow({
-    membership: core.members.inForce,
+  const why = checkChangeCanStart({
+    membership: core.members.latest,
     highWatermark: core.highWatermark,
     epochStartOffset: leading.epochStartOffset,
     isBusy: leading.isChanging,
@@ -73,8 +73,8 @@ async function commitVoters(core: Core, leading: Leading, voters: VoterSet, time
   const isCommitted = await Promise.race([core.whenCommitted(offset, leading.epoch), core.pause(timeoutMs).then(() => undefined)])
   if (isCommitted === true) return acceptedChange
   return isCommitted === undefined
-    ? refusedChange('REQUEST_TIMED_OUT', `The voters at offset ${offset} are not committed yet.`)
-    : refusedChange('NOT_CONTROLLER', 'The leader has lost its role; whether the voters were changed is not known.')
+    ? rejectChange('REQUEST_TIMED_OUT', `The voters at offset ${offset} are not committed yet.`)
+    : rejectChange('NOT_CONTROLLER', 'The leader has lost its role; whether the voters were changed is not known.')
 }
 
 function appendVoters(core: Core, leading: Leading, voters: VoterSet): number {
@@ -93,26 +93,26 @@ export function addVoter(core: Core, request: RequestOf<typeof addRaftVoter>): P
     const { listenerName } = core.members
     const listener = listenerNamed(request.listeners, listenerName)
     if (!isKey(key) || listener === undefined)
-      return refusedChange('INVALID_REQUEST', `A voter needs an id, a directory id and a listener ${listenerName}.`)
-    const never = whyNever(core.members.inForce, 'add')
+      return rejectChange('INVALID_REQUEST', `A voter needs an id, a directory id and a listener ${listenerName}.`)
+    const never = checkDynamicQuorum(core.members.latest, 'add')
     if (never !== undefined) return never
     const voter: Voter = { ...key, listeners: request.listeners, kraftVersions: { min: 0, max: 0 } }
     return await exclusively(core, leading, async () => {
-      const known = judgeAdd(core.members.inForce, { ...voter, kraftVersions: { min: 0, max: 99 } })
-      if (isOutcome(known)) return known
+      const known = tryAddVoter(core.members.latest, { ...voter, kraftVersions: { min: 0, max: 99 } })
+      if (isRejection(known)) return known
       const kraftVersions = await core.options.peers.kraftVersionsAt(listener).catch(() => undefined)
-      if (core.leading !== leading) return refusedChange('NOT_CONTROLLER', 'The leader has lost its role.')
+      if (core.leading !== leading) return rejectChange('NOT_CONTROLLER', 'The leader has lost its role.')
       if (kraftVersions === undefined)
-        return refusedChange(
+        return rejectChange(
           'REQUEST_TIMED_OUT',
           `Nobody answers at ${listener.host}:${listener.port}, the listener of ${keyText(key)}.`,
         )
       const isCaughtUp = await whenCaughtUp(core, leading, voter, timeoutMs)
-      if (core.leading !== leading) return refusedChange('NOT_CONTROLLER', 'The leader has lost its role.')
+      if (core.leading !== leading) return rejectChange('NOT_CONTROLLER', 'The leader has lost its role.')
       if (!isCaughtUp)
-        return refusedChange('REQUEST_TIMED_OUT', `${keyText(key)} lags behind the leader, or does not fetch from it.`)
-      const judged = judgeAdd(core.members.inForce, { ...voter, kraftVersions })
-      if (isOutcome(judged)) return judged
+        return rejectChange('REQUEST_TIMED_OUT', `${keyText(key)} lags behind the leader, or does not fetch from it.`)
+      const judged = tryAddVoter(core.members.latest, { ...voter, kraftVersions })
+      if (isRejection(judged)) return judged
       if (request.ackWhenCommitted) return await commitVoters(core, leading, judged.voters, timeoutMs)
       appendVoters(core, leading, judged.voters)
       return acceptedChange
@@ -138,12 +138,12 @@ async function whenCaughtUp(core: Core, leading: Leading, voter: Voter, timeoutM
 export function removeVoter(core: Core, request: RequestOf<typeof removeRaftVoter>): Promise<ChangeOutcome> {
   return asLeader(core, request.clusterId, async leading => {
     const key = replicaKeyOf(request.voterId, request.voterDirectoryId)
-    if (!isKey(key)) return refusedChange('INVALID_REQUEST', 'A voter is named by its id and its directory id.')
-    const never = whyNever(core.members.inForce, 'remove')
+    if (!isKey(key)) return rejectChange('INVALID_REQUEST', 'A voter is named by its id and its directory id.')
+    const never = checkDynamicQuorum(core.members.latest, 'remove')
     if (never !== undefined) return never
     return await exclusively(core, leading, async () => {
-      const judged = judgeRemove(core.members.inForce, key)
-      return isOutcome(judged) ? judged : await commitVoters(core, leading, judged.voters, timeoutMsDefault)
+      const judged = tryRemoveVoter(core.members.latest, key)
+      return isRejection(judged) ? judged : await commitVoters(core, leading, judged.voters, timeoutMsDefault)
     })
   })
 }
@@ -156,7 +156,7 @@ export async function updateVoter(
   const outcome = await asLeader(core, request.clusterId, async leading => {
     if (request.currentLeaderEpoch !== leading.epoch) {
       const isOld = request.currentLeaderEpoch < leading.epoch
-      return refusedChange(isOld ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH', `The leader is in epoch ${leading.epoch}.`)
+      return rejectChange(isOld ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH', `The leader is in epoch ${leading.epoch}.`)
     }
     const { minSupportedVersion: min, maxSupportedVersion: max } = request.kRaftVersionFeature
     const key = replicaKeyOf(request.voterId, request.voterDirectoryId)
@@ -164,7 +164,7 @@ export async function updateVoter(
     const { listenerName } = core.members
     const isReachable = listenerNamed(voter.listeners, listenerName) !== undefined
     if (!isKey(key) || !isReachable || min < 0 || min > max)
-      return refusedChange(
+      return rejectChange(
         'INVALID_REQUEST',
         `A voter needs an id, a directory id, a listener ${listenerName} and a range of versions.`,
       )
@@ -181,9 +181,9 @@ export async function updateVoter(
 }
 
 async function takeUpdate(core: Core, leading: Leading, voter: Voter): Promise<ChangeOutcome> {
-  const judged = judgeUpdate(core.members.inForce, voter)
-  if (isOutcome(judged)) return judged
-  if (core.members.inForce.kraftVersion === 0) {
+  const judged = tryUpdateVoter(core.members.latest, voter)
+  if (isRejection(judged)) return judged
+  if (core.members.latest.kraftVersion === 0) {
     leading.reportedVoters.set(voter.id, voter)
     return acceptedChange
   }
@@ -202,15 +202,15 @@ async function takeUpdate(core: Core, leading: Leading, voter: Voter): Promise<C
 export function upgradeKRaftVersion(core: Core, level: number, options: { readonly isTrial: boolean }): string | undefined {
   const { leading } = core
   if (leading === undefined) return 'This node does not lead the quorum.'
-  const { inForce } = core.members
-  if (level === inForce.kraftVersion) return undefined
+  const { latest } = core.members
+  if (level === latest.kraftVersion) return undefined
   const own = ownVoter(core)
   const reportedVoters = new Map(leading.reportedVoters)
   if (own !== undefined) reportedVoters.set(own.id, own)
-  const judged = judgeUpgrade(inForce, level, reportedVoters)
+  const judged = tryUpgradeVoters(latest, level, reportedVoters)
   if ('why' in judged) return judged.why
-  const now = whyNotNow({
-    membership: inForce,
+  const now = checkChangeCanStart({
+    membership: latest,
     highWatermark: core.highWatermark,
     epochStartOffset: leading.epochStartOffset,
     isBusy: leading.isChanging,

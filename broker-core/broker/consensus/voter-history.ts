@@ -1,3 +1,5 @@
+// Tracks how the KRaft voter set and kraft.version (together, the membership) change along the metadata log (KIP-853).
+
 import { assert } from '../../kafka/base/assert.ts'
 import { keyText, voterKeys, type VoterSet } from './voter-set.ts'
 
@@ -13,11 +15,8 @@ export type MembershipChange =
   | { readonly kind: 'kraft-version'; readonly level: number }
   | { readonly kind: 'voters'; readonly voters: VoterSet }
 
-/** Returns a text that is equal for two voter sets with the same node ids and directory ids, whatever their addresses. */
-const joinKeys = (voters: VoterSet): string =>
-  voterKeys(voters)
-    .map(key => keyText(key))
-    .join()
+/** Stands for the offset of a record that does not exist. It is lower than every real offset. */
+const noOffset = -1
 
 interface Entry {
   /** Offset of the record. The membership applies from here on. */
@@ -37,7 +36,7 @@ export class VoterHistory {
   #entries: Entry[] = []
 
   constructor(initial: Pick<QuorumMembership, 'kraftVersion' | 'voters'>) {
-    this.#base = { ...initial, votersOffset: -1 }
+    this.#base = { ...initial, votersOffset: noOffset }
   }
 
   latest(): QuorumMembership {
@@ -52,27 +51,27 @@ export class VoterHistory {
   /**
    * Returns the offset of the latest change of the voters, and the membership before it. A record that only updates addresses is
    * not a change. Example: after {1, 2} at offset 5, {1, 2, 3} at offset 9 and a new address for voter 2 at offset 12, it returns
-   * offset 9 and {1, 2}. The offset is -1 if the voters have not changed since `#base`.
+   * offset 9 and {1, 2}. The offset is `noOffset` if no entry has changed the voters.
    */
   latestChange(): { readonly before: QuorumMembership; readonly offset: number } {
-    const latestKeys = joinKeys(this.latest().voters)
-    const indexBeforeChange = this.#entries.findLastIndex(entry => joinKeys(entry.membership.voters) !== latestKeys)
-    const offset = this.#entries[indexBeforeChange + 1]?.offset ?? -1
-    const before = this.#entries[indexBeforeChange]?.membership ?? this.#base
-    const hasChanged = joinKeys(before.voters) !== latestKeys
-    return { before, offset: hasChanged ? offset : -1 }
+    let before = this.#base
+    let offset = noOffset
+    let previous = this.#base
+    for (const entry of this.#entries) {
+      if (!haveSameKeys(previous.voters, entry.membership.voters)) {
+        before = previous
+        offset = entry.offset
+      }
+      previous = entry.membership
+    }
+    return { before, offset }
   }
 
   /** Adds the next control record of the log. */
   append(offset: number, change: MembershipChange): void {
     const last = this.#entries.at(-1)
     assert(last === undefined || offset > last.offset, `voters: record at ${offset} after one at ${last?.offset}`)
-    const before = this.latest()
-    const membership =
-      change.kind === 'voters'
-        ? { ...before, voters: change.voters, votersOffset: offset }
-        : { ...before, kraftVersion: change.level }
-    this.#entries.push({ offset, membership })
+    this.#entries.push({ offset, membership: applyChange(this.latest(), change, offset) })
   }
 
   /** The log was truncated to `endOffset`. */
@@ -92,13 +91,18 @@ export class VoterHistory {
    */
   restartAt(endOffset: number, changes: readonly MembershipChange[]): void {
     this.#entries = []
-    for (const change of changes) {
-      // The offset of the original record is unknown. Any offset inside the snapshot will do, because they are all committed.
-      const votersOffset = endOffset - 1
-      this.#base =
-        change.kind === 'voters'
-          ? { ...this.#base, voters: change.voters, votersOffset }
-          : { ...this.#base, kraftVersion: change.level }
-    }
+    // The offset of the original record is unknown. Any offset inside the snapshot will do, because they are all committed.
+    const offsetInSnapshot = endOffset - 1
+    for (const change of changes) this.#base = applyChange(this.#base, change, offsetInSnapshot)
   }
 }
+
+const applyChange = (membership: QuorumMembership, change: MembershipChange, offset: number): QuorumMembership =>
+  change.kind === 'voters'
+    ? { ...membership, voters: change.voters, votersOffset: offset }
+    : { ...membership, kraftVersion: change.level }
+
+/** Compares node ids and directory ids, and ignores addresses. */
+const haveSameKeys = (left: VoterSet, right: VoterSet): boolean => joinKeys(left) === joinKeys(right)
+
+const joinKeys = (voters: VoterSet): string => voterKeys(voters).map(keyText).join()

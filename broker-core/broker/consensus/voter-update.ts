@@ -19,11 +19,11 @@ export function updateOwnVoter(core: Core, leaderId: number): void {
   const { following } = core
   const nowMs = core.options.clock.monotonicMs()
   const own = ownVoter(core)
-  if (following === undefined || own === undefined || !core.isVoter || nowMs < following.updateAgainMs) return
+  if (following === undefined || own === undefined || !core.isVoter || nowMs < following.nextUpdateMs) return
   const known = core.members.voters.get(core.nodeId)
-  const isRight = core.members.inForce.kraftVersion > 0 && known !== undefined && isSameVoter(known, own)
+  const isRight = core.members.latest.kraftVersion > 0 && known !== undefined && isSameVoter(known, own)
   if (isRight) return
-  following.updateAgainMs = nowMs + core.timeouts.fetchTimeoutMs
+  following.nextUpdateMs = nowMs + core.timeouts.fetchTimeoutMs
   core.spawn(sendUpdate(core, leaderId, own))
 }
 
@@ -31,8 +31,8 @@ async function sendUpdate(core: Core, leaderId: number, own: Voter): Promise<voi
   const { following } = core
   const response = await core.options.peers.updateRaftVoter(leaderId, updateRequest(core, own)).catch(() => undefined)
   // A leader that is busy or unreachable gets the update again later. With kraft.version 0 one success is enough.
-  const isSettled = response?.errorCode === 0 && core.members.inForce.kraftVersion === 0
-  if (following !== undefined && isSettled) following.updateAgainMs = Number.POSITIVE_INFINITY
+  const isSettled = response?.errorCode === 0 && core.members.latest.kraftVersion === 0
+  if (following !== undefined && isSettled) following.nextUpdateMs = Number.POSITIVE_INFINITY
 }
 
 const updateRequest = (core: Core, own: Voter): RequestOf<typeof updateRaftVoter> => ({

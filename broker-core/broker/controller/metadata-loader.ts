@@ -158,16 +158,27 @@ class SnapshotWriter {
   }
 
   writeIfDue(): void {
+    this.#startIntervalUnlessRunning()
+    const image = this.#loader.image()
+    const isDue = this.#hasIntervalElapsed || this.#loader.sinceSnapshot().bytes >= this.#limits.bytes
+    if (isDue && !this.#isWriting && this.#isNewerThanLastSnapshot(image)) this.#startWriting(image)
+  }
+
+  #startIntervalUnlessRunning(): void {
     this.#cancelTimer ??= this.#options.timers.after(this.#limits.intervalMs, () => {
       this.#hasIntervalElapsed = true
       this.writeIfDue()
     })
-    const image = this.#loader.image()
-    const isDue = this.#hasIntervalElapsed || this.#loader.sinceSnapshot().bytes >= this.#limits.bytes
-    if (!isDue || this.#isWriting || image.offset <= this.#raft.snapshotEndOffset) return
+  }
+
+  #isNewerThanLastSnapshot(image: MetadataImage): boolean {
+    return image.offset > this.#raft.snapshotEndOffset
+  }
+
+  #startWriting(image: MetadataImage): void {
     this.#isWriting = true
     this.#hasIntervalElapsed = false
-    this.#cancelTimer()
+    this.#cancelTimer?.()
     this.#cancelTimer = undefined
     this.#loader.resetSnapshotCounters()
     this.#encodeNextRecords(image, eachImageRecord(image), [])
@@ -189,7 +200,7 @@ class SnapshotWriter {
   #write(image: MetadataImage, values: readonly Uint8Array[]): void {
     this.#isWriting = false
     // Meanwhile the leader may have sent a newer snapshot, or the node may have stopped.
-    if (image.offset <= this.#raft.snapshotEndOffset || this.#raft.isStopped()) return
+    if (!this.#isNewerThanLastSnapshot(image) || this.#raft.isStopped()) return
     this.#raft.writeSnapshot(image.offset, values)
     this.#options.logger.write('info', 'metadata.snapshot', { endOffset: image.offset, epoch: image.epoch })
   }

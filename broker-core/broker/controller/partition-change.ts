@@ -15,9 +15,9 @@ export type Election = 'preferred' | 'online' | 'unclean'
 
 export interface ChangeContext {
   readonly topicId: string
-  /** The broker is not fenced, not in controlled shutdown (even by the present decision), and has the directory of its replica. */
+  /** True if the broker is unfenced, is not shutting down or being removed, and still has the log directory of its replica. */
   isAcceptableLeader(brokerId: number, directoryId: string | undefined): boolean
-  /** The topic's minimum. When the ISR falls below it, replicas move into the ELR (LEAD-04). */
+  /** When the ISR falls below this size, replicas move into the ELR (LEAD-04). */
   readonly minInsyncReplicas: number
   /** Feature `eligible.leader.replicas.version` is 1 or higher. */
   readonly hasElr: boolean
@@ -35,7 +35,7 @@ export interface WantedChange {
   readonly uncleanShutdownReplicas?: readonly number[]
   /** LEAD-07: the replica that unclean recovery has chosen. */
   readonly recoveredLeader?: number
-  /** One for each of `replicas`. */
+  /** The log directory ids, in the same order as `replicas`. */
   readonly directories?: readonly string[]
 }
 
@@ -85,13 +85,18 @@ export function changeRecordFor(
   }
   const electionResult = elect(partition, context, target, wanted.recoveredLeader)
   applyElection(partition, target, electionResult)
+  const isIsrEmptied = target.isr.length === 0 && partition.isr.length > 0
+  if (isIsrEmptied && context.hasElr) rememberLastLeader(partition, target)
+  if (isIsrEmptied && !context.hasElr) retainLastIsr(partition, target)
   return buildRecord(partition, context, target, wanted)
 }
 
 /** LEAD-07: the partition has no leader, and no replica is known to have all committed records. */
 export function needsUncleanRecovery(partition: PartitionImage): boolean {
   if (partition.leader !== noLeader || partition.eligibleLeaderReplicas.length > 0) return false
-  return partition.isr.length === 0 || (partition.isr.length === 1 && partition.leaderRecoveryState === recovering)
+  // Without ELR, the last replica never leaves the ISR. RECOVERING then shows that its log may be incomplete.
+  const hasOnlyIncompleteReplica = partition.isr.length === 1 && partition.leaderRecoveryState === recovering
+  return partition.isr.length === 0 || hasOnlyIncompleteReplica
 }
 
 /**
@@ -103,14 +108,13 @@ export function findLastLeader({ isr, lastKnownElr }: PartitionImage): number | 
   return otherReplicas.length === 0 ? lastLeader : undefined
 }
 
-/**
- * LEAD-09: a reassignment is complete when every added replica is in sync and, if the number of replicas shrinks, every remaining one is.
- */
+/** LEAD-09: completes a reassignment once the added replicas are in sync. If the replica set shrinks, all that remain must be in sync. */
 function completeReassignment(target: TargetState): void {
   if (target.adding.length === 0 && target.removing.length === 0) return
   const replicas = target.replicas.filter(replica => !target.removing.includes(replica))
   const isr = target.isr.filter(replica => !target.removing.includes(replica))
-  const mustBeInSync = target.adding.length < target.removing.length ? replicas : target.adding
+  const isShrinking = target.adding.length < target.removing.length
+  const mustBeInSync = isShrinking ? replicas : target.adding
   if (replicas.length === 0 || isr.length === 0 || !mustBeInSync.every(replica => isr.includes(replica))) return
   target.replicas = replicas
   target.isr = isr
@@ -141,40 +145,52 @@ interface ElectionResult {
   readonly isUnclean: boolean
 }
 
-/**
- * Tries these in order: the preferred replica (in a preferred election), the current leader, any replica with all committed
- * records, the choice of unclean recovery, and any live replica (in an unclean election).
- */
+/** Elects a replica with all committed records if there is one, and otherwise one that may lack some, if that is allowed. */
 function elect(
   partition: PartitionImage,
   context: ChangeContext,
   target: TargetState,
   recoveredLeader: number | undefined,
 ): ElectionResult {
-  const isAcceptable = (replica: number): boolean =>
-    context.isAcceptableLeader(replica, partition.directories[partition.replicas.indexOf(replica)])
-  // LEAD-05: while there is an in-sync replica, no other one may lead. An eligible leader might lack records that it had not
-  // flushed, and under it the in-sync replicas would be neither in the ISR nor in the ELR.
-  const candidates = target.isr.length > 0 || !context.hasElr ? target.isr : target.elr
-  const awaitsRecovery = needsUncleanRecovery(partition) && target.replicas.length > 1
-  const canLeadCleanly = (replica: number): boolean => !awaitsRecovery && candidates.includes(replica) && isAcceptable(replica)
-  const preferredReplica = target.replicas[0]
-  if (context.election === 'preferred' && preferredReplica !== undefined && canLeadCleanly(preferredReplica))
-    return { leader: preferredReplica, isUnclean: false }
-  const isLeaderStillReplica = target.replicas.includes(partition.leader)
-  if (isLeaderStillReplica && canLeadCleanly(partition.leader)) return { leader: partition.leader, isUnclean: false }
-  const cleanLeader = target.replicas.find(canLeadCleanly)
+  const cleanLeader = findCleanLeader(partition, context, target)
   if (cleanLeader !== undefined) return { leader: cleanLeader, isUnclean: false }
-  // LEAD-07: if there is only one replica, unclean recovery has no logs to compare, so that replica is elected at once.
-  const isSoleReplica =
-    target.replicas.length === 1 && needsUncleanRecovery(partition) && findLastLeader(partition) === preferredReplica
-  const recoveryLeader = isSoleReplica ? preferredReplica : recoveredLeader
-  if (recoveryLeader !== undefined && isAcceptable(recoveryLeader)) return { leader: recoveryLeader, isUnclean: true }
-  if (context.election === 'unclean') {
-    const uncleanLeader = target.replicas.find(isAcceptable)
-    if (uncleanLeader !== undefined) return { leader: uncleanLeader, isUnclean: true }
-  }
+  const uncleanLeader = findUncleanLeader(partition, context, target, recoveredLeader)
+  if (uncleanLeader !== undefined) return { leader: uncleanLeader, isUnclean: true }
   return { leader: noLeader, isUnclean: false }
+}
+
+/** Tries these in order: the preferred replica (in a preferred election), the current leader, and any other replica. */
+function findCleanLeader(partition: PartitionImage, context: ChangeContext, target: TargetState): number | undefined {
+  const mustCompareLogsFirst = needsUncleanRecovery(partition) && target.replicas.length > 1
+  if (mustCompareLogsFirst) return undefined
+  // LEAD-05: the ELR is used only if the ISR is empty, because an ELR member might lack records that it had not flushed.
+  const candidates = context.hasElr && target.isr.length === 0 ? target.elr : target.isr
+  const isAcceptable = (replica: number): boolean => context.isAcceptableLeader(replica, findDirectory(partition, replica))
+  const canLead = (replica: number): boolean => candidates.includes(replica) && isAcceptable(replica)
+  const [preferredReplica] = target.replicas
+  if (context.election === 'preferred' && preferredReplica !== undefined && canLead(preferredReplica)) return preferredReplica
+  if (target.replicas.includes(partition.leader) && canLead(partition.leader)) return partition.leader
+  return target.replicas.find(canLead)
+}
+
+/** Tries the choice of unclean recovery first, and then any live replica (in an unclean election). */
+function findUncleanLeader(
+  partition: PartitionImage,
+  context: ChangeContext,
+  target: TargetState,
+  recoveredLeader: number | undefined,
+): number | undefined {
+  const isAcceptable = (replica: number): boolean => context.isAcceptableLeader(replica, findDirectory(partition, replica))
+  const recoveryChoice = findSoleReplicaToRecover(partition, target) ?? recoveredLeader
+  if (recoveryChoice !== undefined && isAcceptable(recoveryChoice)) return recoveryChoice
+  return context.election === 'unclean' ? target.replicas.find(isAcceptable) : undefined
+}
+
+/** LEAD-07: if the last leader is the only replica, unclean recovery has no logs to compare, and chooses it at once. */
+function findSoleReplicaToRecover(partition: PartitionImage, { replicas }: TargetState): number | undefined {
+  if (replicas.length !== 1 || !needsUncleanRecovery(partition)) return undefined
+  const [soleReplica] = replicas
+  return soleReplica === findLastLeader(partition) ? soleReplica : undefined
 }
 
 function applyElection(partition: PartitionImage, target: TargetState, elected: ElectionResult): void {
@@ -194,21 +210,31 @@ function applyElection(partition: PartitionImage, target: TargetState, elected: 
   }
 }
 
+/** Unclean recovery needs to know the last leader (see `findLastLeader`). */
+function rememberLastLeader(partition: PartitionImage, target: TargetState): void {
+  if (target.replicas.includes(partition.leader)) target.lastKnownElr = [partition.leader]
+}
+
+/** Without ELR, the last in-sync replica stays in the ISR although it is offline, so that only it may lead again. */
+function retainLastIsr(partition: PartitionImage, target: TargetState): void {
+  target.isr = partition.isr.filter(replica => target.replicas.includes(replica))
+  if (target.isr.length > 0) return
+  // LEAD-03: a cancelled reassignment has removed that replica. The first remaining one takes its place, but may lack records.
+  target.isr = target.replicas.slice(0, 1)
+  target.recoveryState = recovering
+}
+
 function buildRecord(
   partition: PartitionImage,
   context: ChangeContext,
   target: TargetState,
   wanted: WantedChange,
 ): PartitionChangeRecord | undefined {
-  const isr = target.isr.length === 0 && !context.hasElr ? retainLastIsr(partition, target) : target.isr
-  const isIsrEmptied = context.hasElr && isr.length === 0 && partition.isr.length > 0
-  // Remember the last leader for unclean recovery (see `findLastLeader`).
-  if (isIsrEmptied && target.replicas.includes(partition.leader)) target.lastKnownElr = [partition.leader]
   const removesReplica = partition.replicas.some(replica => !target.replicas.includes(replica))
   const isLeaderChanging = target.leader !== partition.leader
   const record: PartitionChangeRecord = {
     ...partitionChange(context.topicId, partition.partition),
-    isr: listIfChanged(partition.isr, isr),
+    isr: listIfChanged(partition.isr, target.isr),
     // REPL-10: naming the leader increases the leader epoch, even if it is the same leader. That fences a removed replica.
     leader: isLeaderChanging || removesReplica ? target.leader : leaderUnchanged,
     replicas: listIfChanged(partition.replicas, target.replicas),
@@ -222,32 +248,22 @@ function buildRecord(
   return isNoChange(record) ? undefined : record
 }
 
-/**
- * Returns the ISR to store instead of an empty one when ELR is disabled. The last in-sync replica stays in the ISR although it is
- * offline, and only it may lead again. If it is no longer a replica (a reassignment was cancelled, with unclean elections
- * allowed), the first remaining replica takes its place, and `target` is marked as RECOVERING (LEAD-03).
- */
-function retainLastIsr(partition: PartitionImage, target: TargetState): readonly number[] {
-  const isr = partition.isr.filter(replica => target.replicas.includes(replica))
-  // An ISR that became empty while ELR was still enabled stays empty, because it is unknown which replica has the data.
-  if (isr.length > 0 || partition.isr.length === 0) return isr
-  target.recoveryState = recovering
-  return target.replicas.slice(0, 1)
-}
-
 /** Each replica keeps its directory; a new one gets the directory from `wanted`. */
 function changedDirectories(
   partition: PartitionImage,
   replicas: readonly number[],
   wanted: WantedChange,
 ): readonly string[] | null {
-  const findWantedDirectory = (replica: number) => wanted.directories?.[wanted.replicas?.indexOf(replica) ?? -1]
-  const findCurrentDirectory = (replica: number) => partition.directories[partition.replicas.indexOf(replica)]
   return listIfChanged(
     partition.directories,
-    replicas.map(replica => findWantedDirectory(replica) ?? findCurrentDirectory(replica) ?? zeroUuid),
+    replicas.map(replica => findDirectory(wanted, replica) ?? findDirectory(partition, replica) ?? zeroUuid),
   )
 }
+
+const findDirectory = (
+  { replicas = [], directories = [] }: Pick<WantedChange, 'replicas' | 'directories'>,
+  replica: number,
+): string | undefined => directories[replicas.indexOf(replica)]
 
 const isNoChange = (record: PartitionChangeRecord): boolean =>
   record.leader === leaderUnchanged &&

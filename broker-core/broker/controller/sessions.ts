@@ -1,3 +1,5 @@
+// The active controller's broker sessions (KIP-631). They are kept only in memory. Ids such as REPL-20 refer to docs/rules.
+
 import type { BrokerSessions } from './controller.ts'
 import type { MetadataImage } from './image.ts'
 import type { LogEndReport } from './log-end-reports.ts'
@@ -11,7 +13,7 @@ export interface SessionBook extends BrokerSessions {
   renew(brokerId: number, metadataOffset: number, nowMs: number): void
   /** Stores the log ends that a broker reported for unclean recovery. Does nothing if the broker has no session. */
   replaceLogEnds(brokerId: number, reports: readonly LogEndReport[]): void
-  /** The records that started the broker's controlled shutdown end at `offset`. Only the first call counts. */
+  /** Stores the offset of the last record that began the broker's controlled shutdown. Later calls for that broker are ignored. */
   shutdownDecided(brokerId: number, offset: number): void
   forget(brokerId: number): void
   /** Treats all brokers as if they had just been in contact. */
@@ -33,6 +35,9 @@ interface Session {
 /** The metadata offset of a broker that has not sent a heartbeat to this controller yet. */
 const unknownOffset = -1
 
+const listUnfenced = (image: MetadataImage) => [...image.brokers.values()].filter(broker => !broker.fenced)
+
+/** Called when a controller becomes active. Every unfenced broker starts with a full session. */
 export function openSessions(options: {
   readonly sessionTimeoutMs: number
   image(): MetadataImage
@@ -41,15 +46,18 @@ export function openSessions(options: {
   const { sessionTimeoutMs } = options
   const sessions = new Map<number, Session>()
   const shutdownOffsets = new Map<number, number>()
-  const listUnfenced = (image: MetadataImage) => [...image.brokers.values()].filter(broker => !broker.fenced)
-  for (const broker of listUnfenced(options.image()))
-    sessions.set(broker.brokerId, { startedMs: options.nowMs(), lastContactMs: options.nowMs(), metadataOffset: unknownOffset })
-  // REPL-19: the offset of a shutdown that an earlier controller decided is unknown. So the other brokers must have read the newest
-  // record before that broker may stop.
-  for (const { brokerId, inControlledShutdown } of listUnfenced(options.image()))
+  for (const { brokerId, inControlledShutdown } of listUnfenced(options.image())) {
+    sessions.set(brokerId, { startedMs: options.nowMs(), lastContactMs: options.nowMs(), metadataOffset: unknownOffset })
+    // REPL-19: a stopping broker must wait until the others have read the records that moved its leaderships. This controller does
+    // not know where its predecessor wrote those, so it assumes the newest record.
     if (inControlledShutdown) shutdownOffsets.set(brokerId, options.image().offset - 1)
-  const getExpiryMs = (brokerId: number): number =>
-    (sessions.get(brokerId)?.lastContactMs ?? Number.NEGATIVE_INFINITY) + sessionTimeoutMs
+  }
+
+  /** A broker without a session counts as expired long ago. */
+  function getExpiryMs(brokerId: number): number {
+    const session = sessions.get(brokerId)
+    return session === undefined ? Number.NEGATIVE_INFINITY : session.lastContactMs + sessionTimeoutMs
+  }
 
   return {
     renew(brokerId, metadataOffset, nowMs) {
@@ -66,7 +74,10 @@ export function openSessions(options: {
         session.logEnds = new Map(reports.map(report => [`${report.topicId}-${report.partition}`, report]))
     },
     logEnd: (brokerId, topicId, partition) => sessions.get(brokerId)?.logEnds?.get(`${topicId}-${partition}`),
-    ageMs: brokerId => options.nowMs() - (sessions.get(brokerId)?.startedMs ?? options.nowMs()),
+    ageMs(brokerId) {
+      const session = sessions.get(brokerId)
+      return session === undefined ? 0 : options.nowMs() - session.startedMs
+    },
     shutdownDecided(brokerId, offset) {
       if (!shutdownOffsets.has(brokerId)) shutdownOffsets.set(brokerId, offset)
     },
@@ -88,10 +99,8 @@ export function openSessions(options: {
     hasSession: brokerId => getExpiryMs(brokerId) > options.nowMs(),
     lowestActiveOffset() {
       const activeBrokers = listUnfenced(options.image()).filter(broker => !broker.inControlledShutdown)
-      return Math.min(
-        Number.POSITIVE_INFINITY,
-        ...activeBrokers.map(broker => sessions.get(broker.brokerId)?.metadataOffset ?? unknownOffset),
-      )
+      const metadataOffsets = activeBrokers.map(({ brokerId }) => sessions.get(brokerId)?.metadataOffset ?? unknownOffset)
+      return Math.min(Number.POSITIVE_INFINITY, ...metadataOffsets)
     },
     shutdownOffset: brokerId => shutdownOffsets.get(brokerId),
   }

@@ -1,3 +1,5 @@
+// Inspects the files of a KRaft metadata log (snapshots and segments) without starting a node on them.
+
 import type { Disk, ReadableDisk } from '../../kafka/env/disk.ts'
 import { readWhole } from '../../kafka/env/whole-file.ts'
 import { baseOffsetsIn, parseCheckpointFileName, segmentFileName } from '../../kafka/model/file-names.ts'
@@ -14,9 +16,11 @@ export function findStoredLogEnd(directory: string, disk: ReadableDisk): OffsetA
   const snapshots = names.flatMap(name => parseCheckpointFileName(name) ?? [])
   const latestSnapshot = snapshots.toSorted((a, b) => b.endOffset - a.endOffset)[0]
   const baseOffsets = baseOffsetsIn(names, '.log')
-  // A freshly formatted node has only a snapshot. A node that has run creates a segment before it writes `quorum-state`, so that
-  // file without any segment means that the log was lost.
-  if (baseOffsets.length === 0) return names.includes('quorum-state') ? undefined : latestSnapshot
+  if (baseOffsets.length === 0) {
+    // A freshly formatted node has only a snapshot. A node that has ever run also has `quorum-state`, and must have a segment.
+    const isLogLost = names.includes('quorum-state')
+    return isLogLost ? undefined : latestSnapshot
+  }
   let end: OffsetAndEpoch = latestSnapshot ?? { endOffset: 0, epoch: 0 }
   for (const [index, baseOffset] of baseOffsets.entries()) {
     const followsGap = baseOffset > end.endOffset
@@ -30,8 +34,12 @@ export function findStoredLogEnd(directory: string, disk: ReadableDisk): OffsetA
 
 /** Whether the metadata log in `directory` has any record, or a snapshot of records. Uses only file names and sizes. */
 export function hasStoredRecords(directory: string, disk: ReadableDisk & Pick<Disk, 'sizeOf'>): boolean {
-  const hasRecords = (name: string) =>
-    name.endsWith('.log') ? disk.sizeOf(`${directory}/${name}`) > 0 : (parseCheckpointFileName(name)?.endOffset ?? 0) > 0
+  const hasRecords = (name: string): boolean => {
+    if (name.endsWith('.log')) return disk.sizeOf(`${directory}/${name}`) > 0
+    // Formatting writes a snapshot at offset 0, which does not count.
+    const snapshot = parseCheckpointFileName(name)
+    return snapshot !== undefined && snapshot.endOffset > 0
+  }
   return disk.list(directory).some(hasRecords)
 }
 

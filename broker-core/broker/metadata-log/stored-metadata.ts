@@ -1,3 +1,5 @@
+// Reads a node's KRaft metadata log directly from its files, without changing them. The node may be running meanwhile.
+
 import { brokerRegistrationChangeRecord, registerBrokerRecord } from '../../kafka/protocol/persisted/metadata/brokers.ts'
 import { batchIsControl } from '../../kafka/records/batch-header.ts'
 import { recordsOf } from '../../kafka/records/record-reader.ts'
@@ -9,18 +11,22 @@ import type { MetadataRecord } from '../controller/metadata-records.ts'
 import { decodeMembership } from './raft-control-records.ts'
 import { type ReadingEnv, visitStoredLog } from './stored-log.ts'
 
-/** The state at the end of the metadata log in a log directory, which may be in use. `voters` is undefined for static voters. */
+/** Replays the whole log. `voters` is undefined if the log has no voter records, as with a static quorum. */
 export function readStoredMetadata(directory: string, env: ReadingEnv): { image: MetadataImage; voters: VoterSet | undefined } {
   const records: MetadataRecord[] = []
   let voters: VoterSet | undefined
   visitStoredLog(directory, env, batch => {
-    const isControl = batchIsControl(batch, 0)
+    const isControlBatch = batchIsControl(batch, 0)
     for (const record of recordsOf(batch, env.compression)) {
-      const change = isControl ? decodeMembership(record) : undefined
-      if (change?.kind === 'voters') voters = change.voters
-      if (!isControl && record.value !== null) records.push(decodeMetadataRecord(record.value))
+      if (isControlBatch) {
+        const change = decodeMembership(record)
+        if (change?.kind === 'voters') voters = change.voters
+      } else if (record.value !== null) {
+        records.push(decodeMetadataRecord(record.value))
+      }
     }
   })
+  // The image's cluster id and log position are placeholders, because they do not come from the records.
   return { image: evolveImage(emptyImage(''), records, { offset: 0, epoch: 0 }), voters }
 }
 

@@ -28,11 +28,11 @@ export interface RunningRegistration {
   readonly ready: Promise<void>
   /** REPL-19: asks the controller to move leadership elsewhere. Resolves when the controller allows the stop, or after `timeoutMs`. */
   controlledShutdown(timeoutMs: number): Promise<'allowed' | 'timed-out'>
-  /** Registers again with other listeners; epoch and partitions stay. Rejects when the controller does not take them. */
+  /** Registers again with new listeners. The broker keeps its epoch and its partitions. Rejects if the controller returns an error. */
   announce(listeners: BrokerRegistrationOptions['listeners']): Promise<void>
-  /** Another node leads the quorum now, and gets a heartbeat at once. */
+  /** Call this when there is a new active controller. It gets a heartbeat at once. */
   leaderChanged(): void
-  /** LEAD-07: sends a heartbeat at once. It and all later ones carry what `reports` returns at that time. */
+  /** LEAD-07: adds the log ends for unclean recovery to every heartbeat from now on, and sends one at once. */
   reportLogEnds(reports: () => readonly LogEndReport[]): void
   /** Ends heartbeats; nothing is sent afterwards. */
   stop(): void
@@ -69,14 +69,15 @@ interface BrokerRegistrationOptions {
   readonly registrationTimeoutMs: number
 }
 
-/** The delay between two attempts to register. */
-const registrationPauseMs = 100
-/** The heartbeat interval during a controlled shutdown. */
-const shutdownPauseMs = 20
+const noBrokerEpoch = -1
+/** A duplicate registration is retried, because the session of this broker's previous process will expire. */
+const retriableRegistrationErrors: readonly string[] = ['DUPLICATE_BROKER_REGISTRATION', 'NOT_CONTROLLER']
+const registrationRetryMs = 100
+const shutdownHeartbeatIntervalMs = 20
 /** Heartbeats follow each other quickly until the broker is unfenced for the first time. */
-const startPauseMs = 10
+const startupHeartbeatIntervalMs = 10
 /** A broker that is fenced later (after a long pause, or without a controller) tries again at this interval. */
-const fencedPauseMs = 200
+const fencedHeartbeatIntervalMs = 200
 
 /** Starts at once. The controller unfences the broker after the broker has applied the record of its own registration. */
 export function registerBroker(options: BrokerRegistrationOptions): RunningRegistration {
@@ -90,7 +91,7 @@ class Registration implements RunningRegistration {
   #options: BrokerRegistrationOptions
   readonly #settleReady: { resolve(): void; reject(error: Error): void }
   #state: BrokerState = 'starting'
-  #brokerEpoch = -1
+  #brokerEpoch = noBrokerEpoch
   #isFenced = true
   #isStopped = false
   #isSending = false
@@ -106,7 +107,7 @@ class Registration implements RunningRegistration {
     this.ready = new Promise<void>((resolve, reject) => (settle = { resolve, reject }))
     assert(settle !== undefined, 'registration: a promise runs its executor at once')
     this.#settleReady = settle
-    // A caller that does not wait for it must not fail because of its rejection.
+    // Avoids an unhandled rejection if nobody awaits `ready`.
     this.ready.catch(() => undefined)
   }
 
@@ -124,7 +125,7 @@ class Registration implements RunningRegistration {
   }
 
   controlledShutdown(timeoutMs: number): Promise<'allowed' | 'timed-out'> {
-    if (this.#brokerEpoch < 0 || this.#isStopped) return Promise.resolve('timed-out')
+    if (!this.#isRegistered() || this.#isStopped) return Promise.resolve('timed-out')
     this.#state = 'pending-controlled-shutdown'
     return new Promise(resolve => {
       const cancel = this.#options.env.timers.after(timeoutMs, () => resolve('timed-out'))
@@ -144,7 +145,7 @@ class Registration implements RunningRegistration {
     const { errorCode } = await channel.send(brokerRegistration, registrationRequest(nextOptions), { timeoutMs })
     if (errorCode !== 0) throw new Error(`broker ${nodeId} cannot register its listeners: ${errorName(errorCode)}`)
     this.#options = nextOptions
-    // Only a heartbeat tells the controller which directories are cordoned.
+    // A registration does not list the cordoned directories, so a heartbeat must report them again.
     void this.#sendHeartbeat()
   }
 
@@ -182,21 +183,31 @@ class Registration implements RunningRegistration {
       }
       const errorText = response === undefined ? 'no controller' : errorName(response.errorCode)
       env.logger.write('warn', 'broker.registration-refused', { broker: nodeId, error: errorText })
-      const isPermanentError =
-        response !== undefined && errorText !== 'DUPLICATE_BROKER_REGISTRATION' && errorText !== 'NOT_CONTROLLER'
-      // The cluster uses a feature level that this release does not support. Wait for the full timeout: the metadata that is
-      // still being fetched will stop this broker first, with an error that names the level.
-      if (errorText === 'UNSUPPORTED_VERSION') await metadata.whenAtLeast(Number.POSITIVE_INFINITY, timeoutMs)
-      if (isPermanentError || env.clock.monotonicMs() >= deadlineMs) {
+      if (errorText === 'UNSUPPORTED_VERSION') await this.#waitForFeatureLevelError(timeoutMs)
+      const isRetriable = response === undefined || retriableRegistrationErrors.includes(errorText)
+      if (!isRetriable || env.clock.monotonicMs() >= deadlineMs) {
         return this.#settleReady.reject(new Error(`broker ${nodeId} cannot register: ${errorText}`))
       }
-      await new Promise<void>(resolve => env.timers.after(registrationPauseMs, resolve))
+      await new Promise<void>(resolve => env.timers.after(registrationRetryMs, resolve))
     }
+  }
+
+  /**
+   * The cluster uses a feature level that this release does not support. The broker is still fetching the metadata, and will stop
+   * with a better error, which names that level. This leaves it the time to do so.
+   */
+  #waitForFeatureLevelError(timeoutMs: number): Promise<boolean> {
+    const unreachableOffset = Number.POSITIVE_INFINITY
+    return this.#options.metadata.whenAtLeast(unreachableOffset, timeoutMs)
+  }
+
+  #isRegistered(): boolean {
+    return this.#brokerEpoch >= 0
   }
 
   /** Sends one heartbeat at a time. If another one becomes due meanwhile, it follows at once. */
   async #sendHeartbeat(): Promise<void> {
-    if (this.#isStopped || this.#brokerEpoch < 0) return
+    if (this.#isStopped || !this.#isRegistered()) return
     if (this.#isSending) {
       this.#isAnotherHeartbeatDue = true
       return
@@ -254,7 +265,7 @@ class Registration implements RunningRegistration {
     env.logger.write('warn', 'broker.heartbeat-refused', { broker: nodeId, epoch: this.#brokerEpoch, error: errorText })
     // If the broker was unregistered while it is running, it registers again, unless it is shutting down anyway.
     if (errorText !== 'BROKER_ID_NOT_REGISTERED' || this.#state === 'pending-controlled-shutdown') return
-    this.#brokerEpoch = -1
+    this.#brokerEpoch = noBrokerEpoch
     void this.#register()
   }
 
@@ -283,9 +294,9 @@ class Registration implements RunningRegistration {
   }
 
   #chooseHeartbeatIntervalMs(): number {
-    if (this.#state === 'pending-controlled-shutdown') return shutdownPauseMs
-    if (this.#state === 'recovery') return startPauseMs
-    return this.#isFenced ? fencedPauseMs : this.#options.heartbeatIntervalMs
+    if (this.#state === 'pending-controlled-shutdown') return shutdownHeartbeatIntervalMs
+    if (this.#state === 'recovery') return startupHeartbeatIntervalMs
+    return this.#isFenced ? fencedHeartbeatIntervalMs : this.#options.heartbeatIntervalMs
   }
 
   async #trySend<T>(send: () => Promise<T>): Promise<T | undefined> {
@@ -305,10 +316,11 @@ function registrationRequest(options: BrokerRegistrationOptions): RequestOf<type
     clusterId: options.clusterId,
     incarnationId: options.incarnationId,
     listeners: options.listeners,
+    // A feature of which only level 0 is supported counts as unsupported, and is left out.
     features: registeredFeatures.filter(feature => feature.maxSupportedVersion > 0),
     rack: options.rack,
     isMigratingZkBroker: false,
     logDirs: options.logDirectoryIds,
-    previousBrokerEpoch: options.previousBrokerEpoch ?? -1,
+    previousBrokerEpoch: options.previousBrokerEpoch ?? noBrokerEpoch,
   }
 }

@@ -17,9 +17,9 @@ export interface Run {
   lastOffset: number
   state: RecordState
   deliveryCount: number
-  /** Only while acquired. */
+  /** Set only in the state `acquired`. */
   lock: Lock | undefined
-  /** Why the records were given up. Only while archiving. */
+  /** Why the records go to the dead-letter topic. Set only in the state `archiving`. */
   cause: GivenUp['cause'] | undefined
 }
 
@@ -44,10 +44,10 @@ export const rangesUpTo = (ranges: readonly OffsetRange[], offset: number): Offs
 
 export const isDone = ({ state }: Pick<Run, 'state'>): boolean => state === 'acknowledged' || state === 'archived'
 
-const areAlike = (one: Run, other: Run): boolean =>
+const canMerge = (one: Run, other: Run): boolean =>
   one.state === other.state && one.deliveryCount === other.deliveryCount && one.lock === other.lock && one.cause === other.cause
 
-/** The offsets from `startOffset` up to `endOffset` as runs: without gaps, and no run is like the next one. */
+/** A sorted list of runs that covers `startOffset` to `endOffset` without gaps. Adjacent runs with the same state are always merged. */
 export class Runs {
   readonly #runs: Run[] = []
   #startOffset: number
@@ -67,7 +67,7 @@ export class Runs {
     return this.#runs
   }
 
-  /** The index of the run that contains or follows `offset`. */
+  /** Finds the first run that contains or follows `offset`, by binary search. */
   indexOf(offset: number): number {
     let low = 0
     let high = this.#runs.length
@@ -79,28 +79,29 @@ export class Runs {
     return low
   }
 
-  /** The runs that have offsets in the range, whole. */
+  /** Returns the runs that overlap the range. They are not trimmed to it. */
   overlapping({ firstOffset, lastOffset }: OffsetRange): readonly Readonly<Run>[] {
     return this.#runs.slice(this.indexOf(firstOffset), this.indexOf(lastOffset) + 1).filter(run => run.firstOffset <= lastOffset)
   }
 
-  /** Adds the offsets from the end up to `lastOffset`. */
+  /** Adds the offsets from `endOffset` up to and including `lastOffset`. */
   append(lastOffset: number, state: RecordState, deliveryCount: number, lock?: Lock): void {
     const firstOffset = this.endOffset
     if (lastOffset < firstOffset) return
     const last = this.#runs.at(-1)
     const cause = state === 'archiving' ? 'unknown' : undefined
     const run: Run = { firstOffset, lastOffset, state, deliveryCount, lock, cause }
-    if (last !== undefined && areAlike(last, run)) last.lastOffset = lastOffset
+    if (last !== undefined && canMerge(last, run)) last.lastOffset = lastOffset
     else this.#runs.push(run)
   }
 
-  /** Lets `change` alter anything but the offsets of each run in the range, after cutting those that reach beyond it. */
+  /** Splits the runs at both ends of the range, and calls `change` for each run inside it. `change` must not modify the offsets. */
   change({ firstOffset, lastOffset }: OffsetRange, change: (run: Run) => void): void {
-    const from = this.#cutAt(firstOffset)
-    const to = this.#cutAt(lastOffset + 1)
+    const from = this.#splitAt(firstOffset)
+    const to = this.#splitAt(lastOffset + 1)
     for (let index = from; index < to; index++) change(this.#runs[index]!)
-    this.#mergeAlike(Math.max(from - 1, 0), Math.min(to + 1, this.#runs.length))
+    // The changed runs may now also match their two neighbours outside the range.
+    this.#mergeAdjacent(Math.max(from - 1, 0), Math.min(to + 1, this.#runs.length))
   }
 
   /** SH-02: moves the start offset past the records at the front that are done. */
@@ -112,8 +113,8 @@ export class Runs {
     this.#runs.splice(0, count)
   }
 
-  /** Makes a run begin at `offset`, and returns its index. */
-  #cutAt(offset: number): number {
+  /** Splits the run that contains `offset`, unless it already begins there. Returns the index of the first run from `offset` on. */
+  #splitAt(offset: number): number {
     const index = this.indexOf(offset)
     const run = this.#runs[index]
     if (run === undefined || run.firstOffset >= offset) return index
@@ -122,18 +123,20 @@ export class Runs {
     return index + 1
   }
 
-  /** Merges neighbouring runs that are alike, from index `from` up to but excluding `to`. */
-  #mergeAlike(from: number, to: number): void {
+  /** Merges neighbouring runs that have the same state, from index `from` up to but excluding `to`. */
+  #mergeAdjacent(from: number, to: number): void {
     let lastKeptIndex = from
     for (let index = from + 1; index < to; index++) {
       const last = this.#runs[lastKeptIndex]!
       const run = this.#runs[index]!
-      if (areAlike(last, run)) last.lastOffset = run.lastOffset
+      if (canMerge(last, run)) last.lastOffset = run.lastOffset
       else {
         lastKeptIndex += 1
         this.#runs[lastKeptIndex] = run
       }
     }
-    if (lastKeptIndex + 1 < to) this.#runs.splice(lastKeptIndex + 1, to - lastKeptIndex - 1)
+    // The remaining runs have been moved to the front, which leaves stale entries behind them.
+    const firstStaleIndex = lastKeptIndex + 1
+    if (firstStaleIndex < to) this.#runs.splice(firstStaleIndex, to - firstStaleIndex)
   }
 }

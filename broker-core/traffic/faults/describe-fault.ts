@@ -4,7 +4,8 @@ import { isAlwaysApplied } from './error-rules.ts'
 import { deniedPermission, type Fault, type FaultKind, kindOf } from './fault.ts'
 
 /** Turns `500ms` into `500 ms`, and `2m` into `2 min`. */
-const formatDuration = (time = ''): string => time.replace(/(?<=\d)(?=[a-z])/, ' ').replace(/ m$/, ' min')
+const formatDuration = (time = ''): string =>
+  time.replace(/(?<digit>\d)(?<unit>[a-z])/, '$<digit> $<unit>').replace(/ m$/, ' min')
 
 /** Returns a phrase with a leading space, such as " at broker 2", or an empty string without a value. */
 const optionalPhrase = (words: string, value: string | number | undefined): string =>
@@ -12,8 +13,13 @@ const optionalPhrase = (words: string, value: string | number | undefined): stri
 
 /** Names the requests that a fault is limited to, as in " of billing-1 in the group billing for orders at broker 2". */
 function describeSelection({ client, group, topic, broker }: Fault): string {
-  const clients = optionalPhrase('of', client) + optionalPhrase(client === undefined ? 'of the group' : 'in the group', group)
-  return clients + optionalPhrase('for', topic) + optionalPhrase('at broker', broker)
+  const groupWords = client === undefined ? 'of the group' : 'in the group'
+  return (
+    optionalPhrase('of', client) +
+    optionalPhrase(groupWords, group) +
+    optionalPhrase('for', topic) +
+    optionalPhrase('at broker', broker)
+  )
 }
 
 const describeRequests = (fault: Fault): string =>
@@ -21,10 +27,12 @@ const describeRequests = (fault: Fault): string =>
 
 function describeError(fault: Fault): string {
   const { api = '', error = '', applied = false } = fault
+  // `applied` means that the broker executes the request before the error is sent. For some errors it always does.
   const takesEffect = applied || isAlwaysApplied(api, error)
   return `${describeRequests(fault)} ${takesEffect ? 'take effect, but fail' : 'fail'} with ${error}`
 }
 
+/** A `cut` fault is a network partition between one broker and some or all of the others. */
 function describeCutTargets({ cut = [] }: Fault): string {
   return cut === 'all' ? 'the other brokers' : `broker${cut.length === 1 ? '' : 's'} ${cut.join(', ')}`
 }

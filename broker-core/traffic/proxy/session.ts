@@ -25,7 +25,7 @@ import { rewriteApiVersions } from './offered-versions.ts'
 import type { OwnPorts } from './own-ports.ts'
 import { withoutAutoCreation, onlyReads, authorizationError } from './read-only.ts'
 import { bareTokens, handshakeRefusal, hasResponse, readRequest } from './requests.ts'
-import { anyBroker, OtherCluster, type ProxyEnv, type Upstream } from './upstream.ts'
+import { anyBroker, OtherClusterError, type ProxyEnv, type Upstream } from './upstream.ts'
 
 /** Shared by all connections of a proxy. */
 export interface SessionParts {
@@ -261,7 +261,7 @@ export class Session implements ClientServer, Peer {
   }
 
   #brokerClosed(cause: Error | undefined): void {
-    if (cause instanceof ClusterReplacedError || cause instanceof OtherCluster) this.#parts.notice(cause.message)
+    if (cause instanceof ClusterReplacedError || cause instanceof OtherClusterError) this.#parts.notice(cause.message)
     if (!(cause instanceof SlowClientEvicted))
       return this.#client.finish(new ConnectionLost('the broker has closed it', { cause }))
     this.refused(cause.message)

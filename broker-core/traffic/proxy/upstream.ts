@@ -1,5 +1,8 @@
-// The proxy's connections (links) to the real cluster. The pin holds the id of the cluster that the proxy must stay on, and a mismatch
-// is an address at which another cluster has responded.
+// Opens the proxy's connections to the real cluster, and keeps the addresses of its brokers. The proxy is pinned to one cluster id, and
+// rejects any address at which another cluster responds. It works in one of two modes:
+// - Normally it can send requests of its own, and checks the cluster id with a Metadata request before it hands a connection to a client.
+// - If the cluster requires authentication and only the clients have credentials, the check waits until the client has authenticated.
+
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import { endpointText } from '../../kafka/env/address-mapping.ts'
 import type { Env } from '../../kafka/env/env.ts'
@@ -23,7 +26,7 @@ import { BrokerLink, metadataRequest, type MetadataTopics, proxyClientId } from 
 import type { FrameBudget } from './frame-budget.ts'
 import type { OwnPorts } from './own-ports.ts'
 
-/** How the proxy reaches its cluster. Mappings and tunnels are part of the network. */
+/** How the proxy reaches its cluster. Address mappings and tunnels are not configured here, but in `env.network`. */
 export interface UpstreamOptions {
   readonly bootstrap: readonly Endpoint[]
   readonly tls?: TlsOptions | (() => Promise<TlsOptions>) | undefined
@@ -46,6 +49,9 @@ const metadataCacheMs = 1_000
 /** The broker has closed the connection at the first request after ApiVersions. */
 class AuthenticationRequired extends ConnectionLost {}
 
+/** Another cluster has responded at a broker's address. At a bootstrap address, that is a ClusterReplacedError instead. */
+export class OtherClusterError extends Error {}
+
 /** Tracks the brokers of the cluster behind the proxy, and opens connections to them. The cluster id is checked on each connection. */
 export class Upstream {
   readonly #options: UpstreamOptions
@@ -56,9 +62,9 @@ export class Upstream {
   readonly #pin: ClusterPin
   readonly #ownPorts: OwnPorts
   /** Addresses that are known not to lead back to the proxy. Used only while the proxy cannot send its own requests. */
-  readonly #probed = new Map<string, true>()
+  readonly #loopFreeAddresses = new Map<string, true>()
   /** False if the cluster requires authentication and only the clients have credentials. */
-  #canRequest = false
+  #canSendOwnRequests = false
 
   constructor(options: UpstreamOptions, budget: FrameBudget, ownPorts: OwnPorts, env: ProxyEnv) {
     this.#options = options
@@ -72,7 +78,7 @@ export class Upstream {
   async discover(): Promise<readonly BrokerAddress[] | undefined> {
     try {
       const { brokers } = await firstSuccess(this.#options.bootstrap.map(endpoint => this.#discoverAt(endpoint)))
-      this.#canRequest = true
+      this.#canSendOwnRequests = true
       return brokers
     } catch (error) {
       if (error instanceof AuthenticationRequired && this.#options.sasl === undefined) return undefined
@@ -96,29 +102,30 @@ export class Upstream {
 
   /** Opens a connection to exactly this broker, and authenticates it if the proxy has credentials. */
   async open(nodeId: number): Promise<BrokerLink> {
-    if (nodeId === anyBroker) return await this.#openAny()
+    if (nodeId === anyBroker) return await this.#openToAnyBroker()
     if (!this.#addresses.has(nodeId)) await this.#refreshMetadata()
     const triedAddress = this.#getAddress(nodeId)
     try {
       return await this.#openToBroker(nodeId)
     } catch (error) {
+      // The address may be outdated. Try once more if the broker has moved, or if another cluster was found at its address.
       await this.#refreshMetadata().catch((cause: unknown) => {
         if (cause instanceof ClusterReplacedError) throw cause
       })
       const hasMoved = !isSameEndpoint(this.#getAddress(nodeId), triedAddress)
-      if (!hasMoved && !(error instanceof OtherCluster)) throw error
+      if (!hasMoved && !(error instanceof OtherClusterError)) throw error
       return await this.#openToBroker(nodeId)
     }
   }
 
   /** Rejects unless a broker of this cluster responds. An advertised address such as `localhost:9092` may lead to another cluster. */
   async check(endpoint: Endpoint): Promise<void> {
-    if (this.#canRequest) await this.#cachedMetadata(endpoint)
+    if (this.#canSendOwnRequests) await this.#cachedMetadata(endpoint)
   }
 
-  /** Returns undefined if the proxy cannot send its own requests. */
+  /** Fetches the metadata of some topics. Returns undefined if the proxy cannot send its own requests. */
   async topics(topics: NonNullable<MetadataTopics>): Promise<Metadata | undefined> {
-    return this.#canRequest ? await this.#fetchMetadata(await this.#findResponsive(), topics) : undefined
+    return this.#canSendOwnRequests ? await this.#fetchMetadata(await this.#findResponsiveAddress(), topics) : undefined
   }
 
   #getAddress(nodeId: number): Endpoint {
@@ -137,8 +144,8 @@ export class Upstream {
     return await this.#openForClient(address)
   }
 
-  async #openAny(): Promise<BrokerLink> {
-    if (this.#canRequest) return await this.#openForClient(await this.#findResponsive())
+  async #openToAnyBroker(): Promise<BrokerLink> {
+    if (this.#canSendOwnRequests) return await this.#openForClient(await this.#findResponsiveAddress())
     let failure: unknown
     for (const endpoint of this.addresses()) {
       const link = await this.#openForClient(endpoint).catch((error: unknown) => {
@@ -151,7 +158,7 @@ export class Upstream {
   }
 
   /** Returns a bootstrap address that responds, or else a known broker that does. */
-  async #findResponsive(): Promise<Endpoint> {
+  async #findResponsiveAddress(): Promise<Endpoint> {
     const firstOf = (endpoints: readonly Endpoint[]) => firstSuccess(endpoints.map(it => this.#cachedMetadata(it).then(() => it)))
     try {
       return await firstOf(this.#options.bootstrap)
@@ -161,7 +168,7 @@ export class Upstream {
   }
 
   async #refreshMetadata(): Promise<void> {
-    if (this.#canRequest) await this.#findResponsive()
+    if (this.#canSendOwnRequests) await this.#findResponsiveAddress()
   }
 
   /** Failures are not cached, so that a broker is used as soon as it is back. */
@@ -170,6 +177,7 @@ export class Upstream {
     const key = endpointText(endpoint)
     const cached = this.#metadataCache.get(key)
     if (cached !== undefined && clock.monotonicMs() < cached.untilMs) return cached.response
+    // The entry stays valid while its request is in flight. Afterwards it expires soon, or at once if the request has failed.
     const entry = { response: this.#fetchMetadata(endpoint, []), untilMs: Number.POSITIVE_INFINITY }
     setNewest(this.#metadataCache, key, entry, brokersMax)
     entry.response.then(
@@ -186,7 +194,10 @@ export class Upstream {
     return response
   }
 
-  /** Uses the client's handshake, whose errors explain wrong settings. The proxy has no ports yet, so it cannot reach itself. */
+  /**
+   * Fetches the first metadata. This uses our regular Kafka client's connection instead of a BrokerLink, because its errors explain
+   * wrong TLS or SASL settings. A loop back to the proxy is impossible here, because the proxy is not listening yet.
+   */
   async #discoverAt(endpoint: Endpoint): Promise<Metadata> {
     this.#rejectKnownMismatch(endpoint)
     const { sasl } = this.#options
@@ -216,25 +227,26 @@ export class Upstream {
     }
   }
 
-  /** Opens a connection for a client. */
   async #openForClient(endpoint: Endpoint): Promise<BrokerLink> {
-    if (!this.#canRequest) await this.#probe(endpoint)
+    if (!this.#canSendOwnRequests) await this.#rejectLoopToProxy(endpoint)
     const link = await this.#connect(endpoint)
-    if (this.#canRequest) await this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, []))
-    else link.checkAfterAuthentication(() => this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, [])))
+    const verifyCluster = () => this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, []))
+    if (this.#canSendOwnRequests) await verifyCluster()
+    else link.checkAfterAuthentication(verifyCluster)
     return link
   }
 
   /** Rejects if the address leads back to the proxy. Needs a separate connection: brokers allow only one ApiVersions before SASL. */
-  async #probe(endpoint: Endpoint): Promise<void> {
-    if (this.#probed.has(endpointText(endpoint))) return
+  async #rejectLoopToProxy(endpoint: Endpoint): Promise<void> {
+    if (this.#loopFreeAddresses.has(endpointText(endpoint))) return
     const link = await this.#connect(endpoint)
     await this.#authenticateAndRun(link, () => link.apiRanges())
     link.end()
-    setNewest(this.#probed, endpointText(endpoint), true, brokersMax)
+    setNewest(this.#loopFreeAddresses, endpointText(endpoint), true, brokersMax)
   }
 
   async #connect(endpoint: Endpoint): Promise<BrokerLink> {
+    // Throws if the address is one of the proxy's own ports.
     this.#ownPorts.refuse(endpoint)
     this.#rejectKnownMismatch(endpoint)
     const socket = await this.#env.network.connect(endpoint, {
@@ -248,8 +260,11 @@ export class Upstream {
   /** Authenticates if the proxy has credentials, and then sends the proxy's own requests. Closes the connection if anything fails. */
   async #authenticateAndRun<T>(link: BrokerLink, request: () => Promise<T>): Promise<T> {
     const { sasl } = this.#options
-    const [limitMs, stepName] = sasl === undefined ? [timeoutMs, 'the response'] : [3 * timeoutMs, 'the sign-in']
+    // Authentication takes several round trips.
+    const limitMs = sasl === undefined ? timeoutMs : 3 * timeoutMs
+    const stepName = sasl === undefined ? 'the response' : 'the sign-in'
     const cancel = this.#env.timers.after(limitMs, () => link.giveUp(new Error(`${stepName} has taken too long`)))
+    // If this connection turns out to lead to one of the proxy's own ports, it is closed.
     const stopWatching = this.#ownPorts.watch(link)
     try {
       if (sasl !== undefined) await link.signIn(sasl)
@@ -265,7 +280,7 @@ export class Upstream {
 
   async #fetchVerifiedMetadata(link: BrokerLink, topics: MetadataTopics): Promise<Metadata> {
     // If the proxy cannot send its own requests, this runs only after the client has authenticated on the link.
-    const hasAuthenticated = this.#options.sasl !== undefined || !this.#canRequest
+    const hasAuthenticated = this.#options.sasl !== undefined || !this.#canSendOwnRequests
     const response = this.#checkClusterId(link.endpoint, await link.requestMetadata(topics), hasAuthenticated)
     this.learn(response.brokers)
     return response
@@ -275,6 +290,7 @@ export class Upstream {
   #checkClusterId(endpoint: Endpoint, response: Metadata, hasAuthenticated: boolean): Metadata {
     if (response.errorCode !== 0) throw new Error(`Metadata: ${errorName(response.errorCode)}`)
     const foundId = response.clusterId || null
+    // The first cluster id that is seen becomes the pinned one.
     const expectedId = this.#pin.learn(foundId)
     if (foundId === expectedId) return response
     const isReplacement = this.#options.bootstrap.some(it => isSameEndpoint(it, endpoint))
@@ -291,7 +307,7 @@ export class Upstream {
 
   #toError({ address, expectedId, foundId, isReplacement }: Mismatch): Error {
     if (isReplacement) return new ClusterReplacedError(address, expectedId, foundId, this.#pin.advice)
-    return new OtherCluster(
+    return new OtherClusterError(
       `another cluster answers at ${address}: ${describeClusterId(foundId)} instead of ${describeClusterId(expectedId)}`,
     )
   }
@@ -301,8 +317,6 @@ export class Upstream {
     return tls === undefined ? {} : { tls: typeof tls === 'function' ? await tls() : tls }
   }
 }
-
-export class OtherCluster extends Error {}
 
 /** Resolves with the first result. If all attempts fail, rejects with the most informative error. */
 function firstSuccess<T>(attempts: readonly Promise<T>[]): Promise<T> {

@@ -1,7 +1,6 @@
-// Records which offsets were sent to which consumer connection, so that the app can show who has fetched a record. A *run* is a
-// range of consecutive offsets that one connection received from one partition, and its `source` is a `Delivery`. Example:
-// responses with offsets 0 to 99 and 100 to 199 form one run. If the consumer then seeks to 50, a second run starts there. A
-// change of the leader epoch also starts a new run. `topicKey` is the topic id in a broker, and the topic name in a proxy.
+// Records which offsets were sent to which consumer connection, so that the app can show who has fetched a record. Consecutive offsets
+// that one connection received from one partition are stored as a single `Run`. Example: responses with offsets 0 to 99 and 100 to 199
+// form one run. If the consumer then seeks to 50, or the leader epoch changes, a new run starts.
 
 import { errorCode } from '../../kafka/model/kafka-errors.ts'
 import type { Records, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -10,7 +9,16 @@ import { shareFetch } from '../../kafka/protocol/messages/78-share-fetch.ts'
 import { truncateText } from '../activity-table.ts'
 import { type ApiObserver, type ConnectionFetches, type Exchange, observe } from '../exchange.ts'
 import type { Author } from './authors.ts'
-import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
+import {
+  extendRun,
+  findTopicKey,
+  findTopicKeyById,
+  findTopicKeyByName,
+  OffsetRuns,
+  type PartitionKey,
+  type Run,
+  type TopicLookup,
+} from './offset-runs.ts'
 import { type SentRange, visitSentRanges } from './sent-ranges.ts'
 
 /** One connection that fetches one partition. */
@@ -31,20 +39,20 @@ export interface PartitionFetcher {
   startOffsetMs: number
   /** The error of the partition in its latest response; 0 if there was none. */
   errorCode: number
-  /** The latest offset that got OFFSET_OUT_OF_RANGE, and the next one that it requested; -1 until then. */
+  /** `from` is the latest offset that got OFFSET_OUT_OF_RANGE. `to` is the offset that the consumer reset to, or -1 until it has. */
   outOfRange: { readonly from: number; to: number } | null
 }
 
-/** The source of a run of records that were sent to a consumer. */
+/** The details of one run of offsets that were sent to a consumer. It is stored as the run's `source`. */
 export interface Delivery {
   readonly fetcher: PartitionFetcher
   /** -1 if it is unknown. */
   readonly leaderEpoch: number
   /** True if the client may have skipped these records, or never received them. */
   readonly isDoubtful: boolean
-  /** The value of `connection.count` when the latest records were sent. A later request proves that they have arrived. */
+  /** The sequence number of the connection's Fetch that got the latest records. Any later Fetch proves that they have arrived. */
   request: number
-  /** Where the records of that response begin. */
+  /** The first offset in the response to that Fetch. */
   responseOffset: number
   /** From this offset on, each offset held a record. Before it, compaction may have left gaps. */
   denseOffset: number
@@ -56,10 +64,9 @@ const outOfRangeCode = errorCode('OFFSET_OUT_OF_RANGE')
 const runsMax = 20_000
 const unknownOffset = -1
 const readCommittedLevel = 1
-/** `findTopicKey` takes a name and an id, of which one may be missing. */
-const noTopicName = ''
-const noTopicId = ''
+const unknownLeaderEpoch = -1
 
+type DeliveredRange = Omit<SentRange, 'recordsEndOffset'>
 type FetchExchange = Exchange<typeof fetch> | Exchange<typeof shareFetch>
 
 /** Tracks which offsets were sent on which connection, from the batch headers of Fetch responses. */
@@ -83,9 +90,9 @@ export class DeliveryTracker {
     this.#topics = topics
   }
 
-  /** Call this if the response to a connection's last Fetch did not reach the client, or did so without the records of one topic. */
+  /** Removes the records of a connection's last Fetch response, because they never reached the client. `topic` limits this to one topic. */
   retract(connection: ConnectionFetches, topic: string | undefined): void {
-    const topicKey = topic === undefined ? undefined : findTopicKey(this.#topics, topic, noTopicId)
+    const topicKey = topic === undefined ? undefined : findTopicKeyByName(this.#topics, topic)
     for (const run of this.runs.all) {
       const { fetcher, request, responseOffset } = run.source
       const isFromLastResponse = fetcher.connection === connection && request === connection.count
@@ -100,8 +107,7 @@ export class DeliveryTracker {
       const topicKey = findTopicKey(this.#topics, topic, topicId)
       if (topicKey === undefined) continue
       for (const { partition, fetchOffset } of partitions) {
-        const run =
-          this.#findNewestRun(topicKey, partition, exchange) ?? this.#startFetcher({ topicKey, partition }, exchange, fetchOffset)
+        const run = this.#findOrStartRun(topicKey, partition, exchange, fetchOffset)
         const { outOfRange } = run.source.fetcher
         if (outOfRange?.to === unknownOffset) outOfRange.to = fetchOffset
         run.source.fetcher.fetchOffset = fetchOffset
@@ -117,9 +123,7 @@ export class DeliveryTracker {
       const topicKey = findTopicKey(this.#topics, topic, topicId)
       if (topicKey === undefined) continue
       for (const { partitionIndex: partition, errorCode: code, logStartOffset, records } of partitions) {
-        const run =
-          this.#findNewestRun(topicKey, partition, exchange) ??
-          this.#startFetcher({ topicKey, partition }, exchange, unknownOffset)
+        const run = this.#findOrStartRun(topicKey, partition, exchange, unknownOffset)
         const { fetcher } = run.source
         fetcher.errorCode = code
         if (code === outOfRangeCode) fetcher.outOfRange = { from: fetcher.fetchOffset, to: unknownOffset }
@@ -145,33 +149,21 @@ export class DeliveryTracker {
   #onShareResponse(exchange: Exchange<typeof shareFetch>, response: ResponseOf<typeof shareFetch> | undefined, nowMs: number) {
     if (response === undefined || exchange.connection.closedMs !== null) return
     for (const { topicId, partitions } of response.responses) {
-      const topicKey = findTopicKey(this.#topics, noTopicName, topicId)
+      const topicKey = findTopicKeyById(this.#topics, topicId)
       if (topicKey === undefined) continue
-      for (const { partitionIndex: partition, acquiredRecords } of partitions)
+      for (const { partitionIndex: partition, acquiredRecords } of partitions) {
         for (const { firstOffset, lastOffset } of acquiredRecords) {
-          const run =
-            this.#findNewestRun(topicKey, partition, exchange) ??
-            this.#startFetcher({ topicKey, partition }, exchange, unknownOffset)
-          const range = {
-            firstOffset,
-            endOffset: lastOffset + 1,
-            leaderEpoch: -1,
-            // Every acquired offset has a record. The batches are not inspected, so they must be assumed to be transactional.
-            isDense: true,
-            isTransactional: true,
-          }
-          this.#addRange(run, range, exchange.isFaulted, nowMs)
+          const run = this.#findOrStartRun(topicKey, partition, exchange, unknownOffset)
+          // If an injected fault has replaced the response, the client may never have received the records.
+          const isDoubtful = exchange.isFaulted
+          this.#addRange(run, toAcquiredRange(firstOffset, lastOffset), isDoubtful, nowMs)
         }
+      }
     }
   }
 
   /** Returns the run that the range continues or starts. */
-  #addRange(
-    newestRun: Run<Delivery>,
-    range: Omit<SentRange, 'recordsEndOffset'>,
-    isDoubtful: boolean,
-    nowMs: number,
-  ): Run<Delivery> {
+  #addRange(newestRun: Run<Delivery>, range: DeliveredRange, isDoubtful: boolean, nowMs: number): Run<Delivery> {
     const { firstOffset, endOffset, leaderEpoch } = range
     if (endOffset <= firstOffset) return newestRun
     const { fetcher } = newestRun.source
@@ -180,14 +172,16 @@ export class DeliveryTracker {
       leaderEpoch === newestRun.source.leaderEpoch &&
       isDoubtful === newestRun.source.isDoubtful
     const run = continuesRun ? newestRun : this.#startRun(newestRun, fetcher, { firstOffset, leaderEpoch, isDoubtful }, nowMs)
-    const isNewResponse = run.source.request !== fetcher.connection.count
-    if (isNewResponse) run.source.responseOffset = firstOffset
-    run.source.request = fetcher.connection.count
-    if (!range.isDense) run.source.denseOffset = endOffset
-    if (!range.isDense || range.isTransactional) run.source.plainOffset = endOffset
+    updateDelivery(run.source, range)
     fetcher.lastMs = nowMs
     extendRun(run, endOffset, nowMs, nowMs)
     return run
+  }
+
+  #findOrStartRun(topicKey: string, partition: number, exchange: FetchExchange, fetchOffset: number): Run<Delivery> {
+    return (
+      this.#findNewestRun(topicKey, partition, exchange) ?? this.#startFetcher({ topicKey, partition }, exchange, fetchOffset)
+    )
   }
 
   /** Returns the connection's newest run in a partition, unless its client, share member or isolation level has changed since. */
@@ -195,10 +189,10 @@ export class DeliveryTracker {
     const run = this.runs.newest(topicKey, partition, connection.id)
     if (run?.source.fetcher.client !== client.identity) return undefined
     const { share, isReadCommitted } = run.source.fetcher
-    const isSameFetcher =
-      'memberId' in request
-        ? share?.memberId === request.memberId
-        : isReadCommitted === (request.isolationLevel === readCommittedLevel)
+    const isShareFetch = 'memberId' in request
+    const isSameFetcher = isShareFetch
+      ? share?.memberId === request.memberId
+      : isReadCommitted === (request.isolationLevel === readCommittedLevel)
     return isSameFetcher ? run : undefined
   }
 
@@ -219,7 +213,7 @@ export class DeliveryTracker {
       errorCode: 0,
       outOfRange: null,
     }
-    return this.#startRun(key, fetcher, { firstOffset: offset, leaderEpoch: -1, isDoubtful: false }, startedMs)
+    return this.#startRun(key, fetcher, { firstOffset: offset, leaderEpoch: unknownLeaderEpoch, isDoubtful: false }, startedMs)
   }
 
   #startRun(
@@ -240,4 +234,23 @@ export class DeliveryTracker {
     }
     return this.runs.start(key, fetcher.connection.id, source, firstOffset, nowMs)
   }
+}
+
+/** Every acquired offset has a record. The batches are not inspected, so they must be assumed to be transactional. */
+const toAcquiredRange = (firstOffset: number, lastOffset: number): DeliveredRange => ({
+  firstOffset,
+  endOffset: lastOffset + 1,
+  leaderEpoch: unknownLeaderEpoch,
+  isDense: true,
+  isTransactional: true,
+})
+
+function updateDelivery(delivery: Delivery, range: DeliveredRange): void {
+  const currentRequest = delivery.fetcher.connection.count
+  const isFirstRangeOfResponse = delivery.request !== currentRequest
+  if (isFirstRangeOfResponse) delivery.responseOffset = range.firstOffset
+  delivery.request = currentRequest
+  const mayHaveGaps = !range.isDense
+  if (mayHaveGaps) delivery.denseOffset = range.endOffset
+  if (mayHaveGaps || range.isTransactional) delivery.plainOffset = range.endOffset
 }

@@ -1,37 +1,37 @@
 // Collects what has happened to records, so that the app can show one record's history: who produced it, who fetched it, which
-// groups committed past it, and who deleted it. Events are stored as *runs*: ranges of consecutive offsets in one partition with
-// the same `source`. A run's *spans* give the approximate times within it. Example: one run says that a producer appended offsets
-// 0 to 999, and `selectHistory` for offset 500 keeps that run. `topicKey` is the topic id in a broker, and the topic name in a proxy.
+// groups committed past it, and who deleted it. Each event is stored as a `Run`, a range of consecutive offsets in one partition.
+// Example: one run says that a producer appended offsets 0 to 999, and `selectHistory` for offset 500 keeps that run.
 
 import type { Compression } from '../../kafka/env/codec.ts'
-import { errorName } from '../../kafka/model/kafka-errors.ts'
-import type { ResponseOf } from '../../kafka/protocol/api.ts'
-import { deleteRecords } from '../../kafka/protocol/messages/21-delete-records.ts'
 import type { CommitTracker, LastCommit } from '../commits.ts'
-import { type ApiObserver, type Exchange, observe } from '../exchange.ts'
+import type { ApiObserver } from '../exchange.ts'
 import type { ObservedMembership, MemberTracker } from '../members.ts'
 import { type Append, type Author, AuthorTracker } from './authors.ts'
+import { DeletionTracker } from './deletions.ts'
 import { type Delivery, DeliveryTracker } from './deliveries.ts'
 import { type OffsetLookup, type OffsetMove, OffsetMoveTracker, type RejectedCommit } from './offset-moves.ts'
-import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
+import type { PartitionKey, Run, TopicLookup } from './offset-runs.ts'
 import { type RejectedBatch, RejectionTracker } from './rejections.ts'
 
 /** What one broker, or one port of a proxy, has seen happen to records. Plain data, in ranges of offsets. */
 export interface TrafficHistory {
-  /** Nothing that happened after this time is missing, except for appends and rejections. */
+  /** From this time on, the deliveries, offset moves and deletions are complete. Earlier ones may have been evicted. */
   readonly sinceMs: number
   readonly appends: readonly Run<Append>[]
   readonly deliveries: readonly Run<Delivery>[]
+  /** The ranges of offsets that groups have committed past. */
   readonly offsetMoves: readonly Run<OffsetMove>[]
+  /** The offsets that OffsetFetch has returned. */
   readonly offsetLookups: readonly Run<OffsetLookup>[]
   readonly rejectedCommits: readonly Run<RejectedCommit>[]
   readonly lastCommits: readonly LastCommit[]
-  /** Each run stands for a DeleteRecords request, and ends at the offset that it named. The source is null if its effect is unknown. */
+  /** One run per DeleteRecords request and partition. Its source is the client, or null if it is unknown what was deleted. */
   readonly deletions: readonly Run<Author | null>[]
+  /** The batches that a broker has rejected in a Produce request. */
   readonly rejections: readonly RejectedBatch[]
   readonly members: readonly ObservedMembership[]
   readonly hasEvictedMembers: boolean
-  /** The settings of `acks` with which the selected partition has been produced to, apart from 0. Empty without a selection. */
+  /** The `acks` values of the recorded appends to the selected partition. Only `selectHistory` fills this in. */
   readonly acks: readonly number[]
 }
 
@@ -44,6 +44,7 @@ export interface HistoryQuery {
 
 /** Returns the part of a history that concerns one record. */
 export function selectHistory(history: TrafficHistory, { topic, topicId, position }: HistoryQuery): TrafficHistory {
+  // A broker identifies a topic by its id, and a proxy by its name.
   const isOfTopic = ({ topicKey }: PartitionKey) => topicKey === topicId || topicKey === topic
   const isOfPartition = (run: PartitionKey) => run.partition === position?.partition && isOfTopic(run)
   const containsRecord = (run: Run<unknown>) =>
@@ -67,7 +68,7 @@ export function selectHistory(history: TrafficHistory, { topic, topicId, positio
   }
 }
 
-/** Keeps the runs that contain the record. Each fetcher's first run is kept too, without its spans, to show who fetched the partition. */
+/** Keeps the runs that contain the record. Each consumer's first run is kept too, without its times, to show who fetched the partition. */
 function selectDeliveries(runs: readonly Run<Delivery>[], containsRecord: (run: Run<Delivery>) => boolean): Run<Delivery>[] {
   const selected: Run<Delivery>[] = []
   const seenFetchers = new Set<Delivery['fetcher']>()
@@ -79,43 +80,30 @@ function selectDeliveries(runs: readonly Run<Delivery>[], containsRecord: (run: 
   return selected
 }
 
-const deletionRunsMax = 2_000
-/** Deletion runs are never continued, so they can all have the same owner. */
-const deletionOwner = 0
-const noTopicId = ''
-
 export class HistoryTracker {
   readonly authors: AuthorTracker
   readonly deliveries: DeliveryTracker
   readonly rejections: RejectionTracker
   readonly observers: readonly ApiObserver[]
-  readonly #topics: TopicLookup
   readonly #members: MemberTracker
   readonly #commits: CommitTracker
   readonly #moves: OffsetMoveTracker
-  readonly #deletions = new OffsetRuns<Author | null>(deletionRunsMax)
-  readonly #pendingDeletions = new WeakMap<Exchange<typeof deleteRecords>, readonly Run<Author | null>[]>()
+  readonly #deletions: DeletionTracker
 
   constructor(options: TopicLookup & { readonly compression: Compression }, members: MemberTracker, commits: CommitTracker) {
-    this.#topics = options
     this.#members = members
     this.#commits = commits
     this.authors = new AuthorTracker(options)
     this.deliveries = new DeliveryTracker(options)
     this.rejections = new RejectionTracker(options, options.compression)
     this.#moves = new OffsetMoveTracker(options)
-    this.observers = [
-      ...[this.authors, this.deliveries, this.rejections, this.#moves].flatMap(it => it.observers),
-      observe(deleteRecords, {
-        requested: exchange => this.#onDeleteRequest(exchange),
-        answered: (...args) => this.#onDeleteResponse(...args),
-      }),
-    ]
+    this.#deletions = new DeletionTracker(options)
+    this.observers = [this.authors, this.deliveries, this.rejections, this.#moves, this.#deletions].flatMap(it => it.observers)
   }
 
   /** `startedMs` is when tracking began, or when it was last cleared. */
   read(startedMs: number): TrafficHistory {
-    const runLists = [this.deliveries.runs, this.#moves.runs, this.#deletions]
+    const runLists = [this.deliveries.runs, this.#moves.runs, this.#deletions.runs]
     return {
       sinceMs: Math.max(startedMs, ...runLists.map(it => it.evictedUntilMs)),
       appends: this.authors.runs.all,
@@ -124,7 +112,7 @@ export class HistoryTracker {
       offsetLookups: this.#moves.lookups.all,
       rejectedCommits: this.#moves.rejectedCommits.all,
       lastCommits: this.#commits.lastCommits(),
-      deletions: this.#deletions.all,
+      deletions: this.#deletions.runs.all,
       rejections: this.rejections.all,
       members: this.#members.memberships(),
       hasEvictedMembers: this.#members.table.forgotten > 0,
@@ -134,73 +122,8 @@ export class HistoryTracker {
 
   clear(): void {
     const { runs: moves, lookups, rejectedCommits } = this.#moves
-    for (const runs of [this.authors.runs, this.deliveries.runs, moves, lookups, rejectedCommits, this.#deletions]) runs.clear()
+    for (const runs of [this.authors.runs, this.deliveries.runs, moves, lookups, rejectedCommits, this.#deletions.runs])
+      runs.clear()
     this.rejections.all = []
-  }
-
-  #startDeletion(key: PartitionKey, { author }: { readonly author: Author | null }, nowMs: number): Run<Author | null> {
-    // A deletion covers everything below its offset.
-    const firstOffset = 0
-    return this.#deletions.start(key, deletionOwner, author, firstOffset, nowMs)
-  }
-
-  /**
-   * Adds provisional runs, because the leader deletes at once, but responds only when its followers have deleted too. A negative
-   * offset means the high watermark, which is unknown here, so that run covers all offsets.
-   */
-  #onDeleteRequest(exchange: Exchange<typeof deleteRecords>): void {
-    const { request, startedMs } = exchange
-    const runs = request.topics.flatMap(({ name, partitions }) => {
-      const topicKey = findTopicKey(this.#topics, name, noTopicId)
-      if (topicKey === undefined) return []
-      return partitions.map(({ partitionIndex: partition, offset }) => {
-        const run = this.#startDeletion({ topicKey, partition }, { author: null }, startedMs)
-        extendRun(run, offset < 0 ? Number.MAX_SAFE_INTEGER : offset, startedMs, startedMs)
-        return run
-      })
-    })
-    this.#pendingDeletions.set(exchange, runs)
-  }
-
-  /** Replaces the provisional runs of the request by its result. */
-  #onDeleteResponse(
-    exchange: Exchange<typeof deleteRecords>,
-    response: ResponseOf<typeof deleteRecords> | undefined,
-    nowMs: number,
-  ) {
-    if (response === undefined) return
-    // A run cannot be removed from the list, so it is made empty.
-    for (const run of this.#pendingDeletions.get(exchange) ?? []) run.endOffset = 0
-    for (const { name, partitions } of response.topics) {
-      const topicKey = findTopicKey(this.#topics, name, noTopicId)
-      if (topicKey === undefined) continue
-      const requestedPartitions = exchange.request.topics.find(it => it.name === name)?.partitions ?? []
-      const offsets = new Map(requestedPartitions.map(it => [it.partitionIndex, it.offset]))
-      for (const { partitionIndex: partition, lowWatermark, errorCode } of partitions) {
-        const offset = offsets.get(partition) ?? 0
-        const effect = classifyDeletion(offset, errorCode)
-        if (effect === 'none') continue
-        const author = effect === 'known' ? exchange.client.identity : null
-        const reportedEnd = effect === 'known' ? lowWatermark : Number.MAX_SAFE_INTEGER
-        const run = this.#startDeletion({ topicKey, partition }, { author }, nowMs)
-        extendRun(run, offset >= 0 ? offset : reportedEnd, exchange.startedMs, nowMs)
-      }
-    }
-  }
-}
-
-/** What the response to DeleteRecords says about its effect on one partition. A negative `offset` stands for the high watermark. */
-function classifyDeletion(offset: number, errorCode: number): 'known' | 'unknown' | 'none' {
-  switch (errorName(errorCode)) {
-    case 'NONE':
-      return 'known'
-    // The leader has deleted the records, but the response does not say where its high watermark was.
-    case 'REQUEST_TIMED_OUT':
-      return offset >= 0 ? 'known' : 'unknown'
-    // The leader may have been replaced after it had deleted the records.
-    case 'NOT_LEADER_OR_FOLLOWER':
-      return 'unknown'
-    default:
-      return 'none'
   }
 }

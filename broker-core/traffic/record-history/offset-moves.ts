@@ -1,7 +1,7 @@
-// Records how the committed offsets of groups have moved, so that the app can show who committed past a record. A *run* is a
-// range of offsets in one partition, and its `source` says who caused it. Example: the group's offset is 100. Member A commits
-// 150 and then 200, which forms one run from 100 to 200. When member B commits 260, a second run from 200 to 260 starts. An
-// *empty run* only marks an offset that was seen. `topicKey` is the topic id in a broker, and the topic name in a proxy.
+// Records how the committed offsets of groups have moved, so that the app can show who committed past a record. Each move is stored as a
+// `Run`, a range of offsets whose `source` says who caused it. Example: the group's offset is 100. Member A commits 150 and then 200,
+// which forms one run from 100 to 200. When member B commits 260, a second run from 200 to 260 starts.
+// An OffsetFetch moves nothing, but reveals the group's offset. It is stored as an empty run at that offset.
 
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
@@ -13,20 +13,20 @@ import { firstError } from '../commits.ts'
 import { type ApiObserver, type Exchange, observe } from '../exchange.ts'
 import { findRequestedOffsets } from '../offsets.ts'
 import type { Author } from './authors.ts'
-import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type TopicLookup } from './offset-runs.ts'
+import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
 
-/** The source of a run of offsets that a group has committed past. Such a run ends at the committed offset, or at -1 if there is none. */
+/** Who has committed past a run of offsets. The run ends at the committed offset, or at -1 if the group has none. */
 export interface OffsetMove {
   readonly groupId: string
   readonly client: Author
-  /** Empty for a client that is not a member. Null for an empty run that stands for an OffsetFetch. */
+  /** Empty for a client that is not a member. Null if the offset was only seen in an OffsetFetch response. */
   readonly memberId: string | null
   /** The committed offset before the run; null if it is unknown. */
   readonly previous: number | null
   readonly atMs: number
 }
 
-/** The source of an empty run at the offset that OffsetFetch returned, or at -1 if the group had none. */
+/** Who has sent an OffsetFetch. Its run is at the offset that was returned, or at -1 if the group had none. */
 export interface OffsetLookup {
   readonly groupId: string
   readonly client: Author
@@ -36,7 +36,7 @@ export interface OffsetLookup {
   readonly atMs: number
 }
 
-/** The source of a run of offsets that a consumer tried in vain to commit past. */
+/** Who has tried to commit past a run of offsets, and with which error that failed. */
 export interface RejectedCommit {
   readonly groupId: string
   readonly memberId: string
@@ -90,9 +90,11 @@ export class OffsetMoveTracker {
    */
   #addLookup(key: PartitionKey, groupId: string, offset: number, { client, connection }: Exchange, atMs: number): void {
     const { id: connectionId, assignments } = connection
-    const owner = `${connectionId} ${groupId}`
-    if (this.lookups.newest(key.topicKey, key.partition, owner)?.source.assignments === assignments) return
-    this.lookups.start(key, owner, { groupId, client: client.identity, connectionId, assignments, atMs }, offset, atMs)
+    const sourceKey = `${connectionId} ${groupId}`
+    const previousLookup = this.lookups.newest(key.topicKey, key.partition, sourceKey)?.source
+    const hasNewAssignment = previousLookup?.assignments !== assignments
+    if (!hasNewAssignment) return
+    this.lookups.start(key, sourceKey, { groupId, client: client.identity, connectionId, assignments, atMs }, offset, atMs)
   }
 
   #onOffsetCommit(
@@ -118,11 +120,12 @@ export class OffsetMoveTracker {
     const groupId = truncateText(request.groupId)
     const memberId = truncateText(request.memberId)
     const newestRun = this.runs.newest(key.topicKey, key.partition, groupId)
-    const isSameSource = newestRun?.source.memberId === memberId && newestRun.source.client === client.identity
-    if (isSameSource && newestRun.source.previous !== null && offset >= newestRun.endOffset) return newestRun
+    if (newestRun !== undefined && canContinue(newestRun, client.identity, memberId, offset)) return newestRun
     const previousOffset = newestRun?.endOffset ?? null
     const source = { groupId, client: client.identity, memberId, previous: previousOffset, atMs: startedMs }
-    return this.runs.start(key, groupId, source, Math.min(previousOffset ?? noOffset, offset), startedMs)
+    // A commit that moves the offset backwards gives an empty run at the new offset.
+    const firstOffset = Math.min(previousOffset ?? noOffset, offset)
+    return this.runs.start(key, groupId, source, firstOffset, startedMs)
   }
 
   #addRejectedCommit({ request, startedMs }: Exchange<typeof offsetCommit>, error: string, nowMs: number): void {
@@ -139,11 +142,18 @@ export class OffsetMoveTracker {
     }
   }
 
-  /** Ends the group's runs, because a transactional commit, or one that failed, may or may not take effect. */
+  /** A transactional or failed commit may or may not take effect. The group's offset is then unknown, so its runs cannot be continued. */
   #endRuns({ request }: Exchange<typeof offsetCommit> | Exchange<typeof txnOffsetCommit>): void {
     for (const topic of request.topics) {
       const topicKey = findTopicKey(this.#topics, topic.name, 'topicId' in topic ? topic.topicId : '') ?? ''
       for (const { partitionIndex } of topic.partitions) this.runs.end(topicKey, partitionIndex, truncateText(request.groupId))
     }
   }
+}
+
+/** A run whose start is unknown is not continued, so that the next commit begins a run with an exact start. */
+function canContinue({ source, endOffset }: Run<OffsetMove>, client: Author, memberId: string, offset: number): boolean {
+  const isSameCommitter = source.memberId === memberId && source.client === client
+  const hasKnownStart = source.previous !== null
+  return isSameCommitter && hasKnownStart && offset >= endOffset
 }

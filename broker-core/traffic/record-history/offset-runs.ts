@@ -1,8 +1,7 @@
-// A compact store for what has happened to offsets, without an entry for each record. A *run* is a range of consecutive offsets
-// that one source has produced, fetched or committed. Its *owner*, such as a connection or a group, is the key under which it is
-// found to be continued. A run is divided into *spans*, each with the period in which its offsets were handled.
-// Example: a run from 0 to 300 with the spans [0, 1000, 1050, 200, 5000, 5010] means that offsets 0 to 199 were handled between
-// the times 1000 and 1050, and offsets 200 to 299 between 5000 and 5010.
+// A compact store for what has happened to offsets, without an entry for each record. It keeps runs: ranges of consecutive offsets that
+// one source has produced, fetched or committed. To tell roughly when each offset was handled, a run is divided into time spans.
+// Example: a run from 0 to 300 has two spans. Offsets 0 to 199 were handled between the times 1000 and 1050, and the rest between 5000
+// and 5010. To save memory, that is stored as the flat array [0, 1000, 1050, 200, 5000, 5010].
 
 import type { TopicNames } from '../exchange.ts'
 
@@ -14,7 +13,7 @@ export interface CurrentTopic {
 
 export interface TopicLookup {
   readonly topicNames: TopicNames
-  /** A proxy has none, because it does not know the current ids and leader epochs. It then tracks no producers. */
+  /** Looks up a topic by name. Only a broker provides this, because a proxy does not know the current ids and leader epochs. */
   readonly topicNamed?: (name: string) => CurrentTopic | undefined
 }
 
@@ -27,6 +26,10 @@ export function findTopicKey({ topicNames, topicNamed }: TopicLookup, name: stri
   if (name === '') return isProxy ? topicNames(topicId) : topicId
   return isProxy ? name : topicNamed(name)?.topicId
 }
+
+export const findTopicKeyByName = (topics: TopicLookup, name: string): string | undefined => findTopicKey(topics, name, '')
+
+export const findTopicKeyById = (topics: TopicLookup, topicId: string): string | undefined => findTopicKey(topics, '', topicId)
 
 export interface PartitionKey {
   readonly topicKey: string
@@ -54,39 +57,46 @@ export interface Period {
 const spanMs = 100
 const spansMax = 32
 
-// The positions of a span's numbers in `Run.spans`.
-const firstOffsetAt = 0
-const fromMsAt = 1
-const toMsAt = 2
+// Accessors for the flat array `Run.spans`. `span` is the number of a span, starting at 0.
 const numbersPerSpan = 3
+const countSpans = (spans: readonly number[]): number => spans.length / numbersPerSpan
+const getFirstOffset = (spans: readonly number[], span: number): number => spans[span * numbersPerSpan]!
+const getFromMs = (spans: readonly number[], span: number): number => spans[span * numbersPerSpan + 1]!
+const getToMs = (spans: readonly number[], span: number): number => spans[span * numbersPerSpan + 2]!
+
+function setToMs(spans: number[], span: number, toMs: number): void {
+  spans[span * numbersPerSpan + 2] = toMs
+}
 
 /** Adds the offsets up to `endOffset`, which were handled between the two times. */
 export function extendRun(run: Run<unknown>, endOffset: number, fromMs: number, toMs: number): void {
   const { spans } = run
-  const lastSpanIndex = spans.length - numbersPerSpan
   run.lastMs = toMs
   if (endOffset <= run.endOffset) return
-  const fitsLastSpan = lastSpanIndex >= 0 && toMs - spans[lastSpanIndex + fromMsAt]! < spanMs
-  if (fitsLastSpan) spans[lastSpanIndex + toMsAt] = toMs
+  const lastSpan = countSpans(spans) - 1
+  const fitsLastSpan = lastSpan >= 0 && toMs - getFromMs(spans, lastSpan) < spanMs
+  if (fitsLastSpan) setToMs(spans, lastSpan, toMs)
   else spans.push(run.endOffset, fromMs, toMs)
-  if (spans.length > spansMax * numbersPerSpan) mergeSpans(spans, toMs)
+  if (countSpans(spans) > spansMax) mergeSpans(spans, toMs)
   run.endOffset = endOffset
 }
 
 /** Merges the two adjacent spans whose combined duration is smallest relative to their age, so that recent times stay precise. */
 function mergeSpans(spans: number[], nowMs: number): void {
-  let bestIndex = 0
+  let bestSpan = 0
   let lowestRatio = Number.POSITIVE_INFINITY
-  for (let spanIndex = 0; spanIndex + numbersPerSpan < spans.length; spanIndex += numbersPerSpan) {
-    const startMs = spans[spanIndex + fromMsAt]!
-    const endMs = spans[spanIndex + numbersPerSpan + toMsAt]!
-    const durationToAgeRatio = (endMs - startMs) / (nowMs - endMs + spanMs)
+  for (let span = 0; span + 1 < countSpans(spans); span++) {
+    const endMs = getToMs(spans, span + 1)
+    const combinedDurationMs = endMs - getFromMs(spans, span)
+    // Adding `spanMs` avoids a division by zero for the newest span.
+    const durationToAgeRatio = combinedDurationMs / (nowMs - endMs + spanMs)
     if (durationToAgeRatio >= lowestRatio) continue
     lowestRatio = durationToAgeRatio
-    bestIndex = spanIndex
+    bestSpan = span
   }
-  // This leaves the first span's offset and start, and the second one's end.
-  spans.splice(bestIndex + toMsAt, numbersPerSpan)
+  const nextSpan = bestSpan + 1
+  setToMs(spans, bestSpan, getToMs(spans, nextSpan))
+  spans.splice(nextSpan * numbersPerSpan, numbersPerSpan)
 }
 
 /** Returns when an offset was handled, and where its span ends. Undefined if the run does not contain the offset. */
@@ -95,10 +105,11 @@ export function findSpan(
   offset: number,
 ): { time: Period; endOffset: number } | undefined {
   if (offset < firstOffset || offset >= endOffset) return undefined
-  let spanIndex = spans.length - numbersPerSpan
-  while (spans[spanIndex + firstOffsetAt]! > offset) spanIndex -= numbersPerSpan
-  const time: Period = { fromMs: spans[spanIndex + fromMsAt]!, toMs: spans[spanIndex + toMsAt]! }
-  return { time, endOffset: spans[spanIndex + numbersPerSpan + firstOffsetAt] ?? endOffset }
+  const lastSpan = countSpans(spans) - 1
+  let span = lastSpan
+  while (getFirstOffset(spans, span) > offset) span--
+  const time: Period = { fromMs: getFromMs(spans, span), toMs: getToMs(spans, span) }
+  return { time, endOffset: span === lastSpan ? endOffset : getFirstOffset(spans, span + 1) }
 }
 
 /** A bounded list of runs. At the limit, the least recently used quarter is evicted. */
@@ -107,21 +118,21 @@ export class OffsetRuns<Source> {
   /** Nothing that happened after this time has been evicted. */
   evictedUntilMs = 0
   readonly #runsMax: number
-  /** The run that each owner may continue, by topic and partition. */
+  /** The run that each source may continue: by topic, partition, and a key for the source, such as a connection id or a group id. */
   readonly #newest = new Map<string, Map<number, Map<string | number, Run<Source>>>>()
 
   constructor(runsMax: number) {
     this.#runsMax = runsMax
   }
 
-  newest(topicKey: string, partition: number, owner: string | number): Run<Source> | undefined {
-    return this.#newest.get(topicKey)?.get(partition)?.get(owner)
+  newest(topicKey: string, partition: number, sourceKey: string | number): Run<Source> | undefined {
+    return this.#newest.get(topicKey)?.get(partition)?.get(sourceKey)
   }
 
-  /** Adds an empty run, which becomes the owner's newest. */
+  /** Adds an empty run, which becomes the newest one of its source. */
   start(
     { topicKey, partition }: PartitionKey,
-    owner: string | number,
+    sourceKey: string | number,
     source: Source,
     offset: number,
     nowMs: number,
@@ -129,17 +140,17 @@ export class OffsetRuns<Source> {
     if (this.all.length >= this.#runsMax) this.#evict()
     const run: Run<Source> = { topicKey, partition, source, firstOffset: offset, endOffset: offset, lastMs: nowMs, spans: [] }
     const partitions = this.#newest.get(topicKey) ?? new Map<number, Map<string | number, Run<Source>>>()
-    const owners = partitions.get(partition) ?? new Map<string | number, Run<Source>>()
-    owners.set(owner, run)
-    partitions.set(partition, owners)
+    const runsBySource = partitions.get(partition) ?? new Map<string | number, Run<Source>>()
+    runsBySource.set(sourceKey, run)
+    partitions.set(partition, runsBySource)
     this.#newest.set(topicKey, partitions)
     this.all.push(run)
     return run
   }
 
-  /** Keeps the owner's newest run from being continued. */
-  end(topicKey: string, partition: number, owner: string | number): void {
-    this.#newest.get(topicKey)?.get(partition)?.delete(owner)
+  /** Keeps the source's newest run from being continued. */
+  end(topicKey: string, partition: number, sourceKey: string | number): void {
+    this.#newest.get(topicKey)?.get(partition)?.delete(sourceKey)
   }
 
   clear(): void {
@@ -153,9 +164,9 @@ export class OffsetRuns<Source> {
     for (const { lastMs } of evictedRuns) this.evictedUntilMs = Math.max(this.evictedUntilMs, lastMs)
     this.all = this.all.filter(run => !evictedRuns.has(run))
     for (const [topicKey, partitions] of this.#newest) {
-      for (const [partition, owners] of partitions) {
-        for (const [owner, run] of owners) if (evictedRuns.has(run)) owners.delete(owner)
-        if (owners.size === 0) partitions.delete(partition)
+      for (const [partition, runsBySource] of partitions) {
+        for (const [sourceKey, run] of runsBySource) if (evictedRuns.has(run)) runsBySource.delete(sourceKey)
+        if (runsBySource.size === 0) partitions.delete(partition)
       }
       if (partitions.size === 0) this.#newest.delete(topicKey)
     }

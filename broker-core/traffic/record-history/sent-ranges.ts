@@ -10,7 +10,7 @@ import {
   batchSizeBytes,
   currentMagic,
 } from '../../kafka/records/batch-header.ts'
-import { isCompleteBatch } from '../positions.ts'
+import { isCompleteBatch } from '../delivered-batches.ts'
 
 /** Consecutive batches of one response that have the same leader epoch. */
 export interface SentRange {

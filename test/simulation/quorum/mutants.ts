@@ -66,7 +66,7 @@ export const quorumMutants: readonly Mutant[] = [
     name: 'counts answers to an earlier request',
     seed: 4,
     file: 'election.ts',
-    find: 'const isOver = () => core.turn !== turn || core.stopped',
+    find: 'const isOver = () => core.roleVersion !== roleVersion || core.stopped',
     replace: "const isOver = () => (core.role.kind !== 'candidate' && core.role.kind !== 'prospective') || core.stopped",
   },
   {

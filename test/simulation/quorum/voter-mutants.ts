@@ -23,9 +23,9 @@ export const voterMutants: readonly Mutant[] = [
     name: 'two changes at once',
     seed: 3,
     file: 'voter-change-rules.ts',
-    find: 'export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {',
+    find: 'export function checkChangeCanStart(state: LeaderState): ChangeOutcome | undefined {',
     replace:
-      'export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {\n  if (state.highWatermark >= 0) return undefined',
+      'export function checkChangeCanStart(state: LeaderState): ChangeOutcome | undefined {\n  if (state.highWatermark >= 0) return undefined',
   },
   {
     name: 'adds a voter and removes another in one step',
@@ -77,21 +77,21 @@ export const voterMutants: readonly Mutant[] = [
   {
     name: 'a follower does not read the voters from its log',
     file: 'following.ts',
-    find: '  core.logGrew()\n',
+    find: '  core.onAppend()\n',
     replace: '',
   },
   {
     name: 'keeps voters that were truncated',
     seed: 8,
     file: 'following.ts',
-    find: '  core.members.truncated(log.endOffset)\n',
+    find: '  core.members.onTruncate(log.endOffset)\n',
     replace: '',
   },
   {
     name: 'forgets the voters of the log after a restart',
     file: 'members.ts',
-    find: '    this.#seenTo = log.startOffset\n    this.grew()\n',
-    replace: '    this.#seenTo = log.endOffset\n',
+    find: '    this.#scannedUpTo = log.startOffset\n    this.onAppend()\n',
+    replace: '    this.#scannedUpTo = log.endOffset\n',
   },
   {
     name: 'a snapshot does not contain the voters',
@@ -105,7 +105,7 @@ export const voterMutants: readonly Mutant[] = [
     seed: 51,
     file: 'members.ts',
     find: 'this.#history.restartAt(id.endOffset, log.readSnapshotMembership(id))',
-    replace: 'if (this.#seenTo === 0) this.#history.restartAt(id.endOffset, log.readSnapshotMembership(id))',
+    replace: 'if (this.#scannedUpTo === 0) this.#history.restartAt(id.endOffset, log.readSnapshotMembership(id))',
   },
   {
     name: 'confirms a change before it is committed',
@@ -135,8 +135,8 @@ export const joiningMutants: readonly Mutant[] = [
     name: 'asks only once',
     seed: 3,
     file: 'following.ts',
-    find: 'following.joinAgainMs = nowMs + core.timeouts.fetchTimeoutMs',
-    replace: 'following.joinAgainMs = Number.POSITIVE_INFINITY',
+    find: 'following.nextJoinMs = nowMs + core.timeouts.fetchTimeoutMs',
+    replace: 'following.nextJoinMs = Number.POSITIVE_INFINITY',
   },
   {
     name: 'joins as the disk that was lost',

@@ -1,6 +1,7 @@
-// The controller's handling of AlterConfigs and IncrementalAlterConfigs. It returns the response and the metadata records to write,
-// and changes nothing itself. A `Refusal` is an error code with its message. ELR means eligible leader replicas (KIP-966).
+// The controller's handling of AlterConfigs and IncrementalAlterConfigs. For each resource, it computes the new values, validates them,
+// and turns the differences into metadata records. It returns those with the response, and changes nothing itself.
 // Ids such as META-09 refer to docs/rules.
+
 import { isPerBroker } from '../../../kafka/model/broker-config-table.ts'
 import { listItemsOf } from '../../../kafka/model/config-value.ts'
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
@@ -16,6 +17,7 @@ import { noLeader, type MetadataRecord } from '../metadata-records.ts'
 import { changeRecordFor } from '../partition-change.ts'
 import { topicNameProblem } from '../../../kafka/model/topic-name.ts'
 import { clusterWideConfig, minInsyncReplicasConfig } from '../topic-settings.ts'
+import { findIllegalClientMatch } from './client-match.ts'
 import { changeContext, hasElrFeature, isRefusal, partitionsWhere, refusal, refusalFields, type Refusal } from './decision.ts'
 
 type IncrementalRequest = RequestOf<typeof incrementalAlterConfigs>
@@ -26,6 +28,9 @@ interface Resource {
   readonly resourceName: string
 }
 
+/** An empty broker resource name addresses the default for all brokers. */
+const clusterDefaultName = ''
+
 /** Operations of IncrementalAlterConfigs. */
 export const operations = { set: 0, delete: 1, append: 2, subtract: 3 } as const
 
@@ -34,7 +39,7 @@ export function decideIncrementalAlterConfigs(
   state: ControllerState,
   request: IncrementalRequest,
 ): ControllerDecision<ResponseOf<typeof incrementalAlterConfigs>> {
-  return decideAll(state, request.resources, request.validateOnly, (resource, oldValues) =>
+  return alterResources(state, request.resources, request.validateOnly, (resource, oldValues) =>
     applyOperations(state, resource, oldValues),
   )
 }
@@ -44,7 +49,7 @@ export function decideAlterConfigs(
   state: ControllerState,
   request: LegacyRequest,
 ): ControllerDecision<ResponseOf<typeof alterConfigs>> {
-  return decideAll(state, request.resources, request.validateOnly, resource => {
+  return alterResources(state, request.resources, request.validateOnly, resource => {
     const values = new Map<string, string>()
     for (const { name, value } of resource.configs) {
       if (value === null) return refusal('INVALID_REQUEST', `Null value not supported for : ${name}`)
@@ -54,11 +59,11 @@ export function decideAlterConfigs(
   })
 }
 
-interface WithConfigs extends Resource {
+interface RequestedResource extends Resource {
   readonly configs: readonly { readonly name: string }[]
 }
 
-function decideAll<R extends WithConfigs>(
+function alterResources<R extends RequestedResource>(
   state: ControllerState,
   resources: readonly R[],
   validateOnly: boolean,
@@ -71,17 +76,17 @@ function decideAll<R extends WithConfigs>(
     const isRepeated = keys.filter(other => other === key).length > 1
     const outcome = isRepeated
       ? refusal('INVALID_REQUEST', 'Each resource must appear at most once.')
-      : decideOne(state, resource, computeValues)
+      : alterResource(state, resource, computeValues)
     const { resourceType, resourceName } = resource
     if (isRefusal(outcome)) return { ...refusalFields(outcome), resourceType, resourceName }
     records.push(...outcome)
     return { errorCode: 0, errorMessage: null, resourceType, resourceName }
   })
-  const recordsWithElections = [...records, ...electionsAfter(state, records)]
+  const recordsWithElections = [...records, ...electAfterUncleanElectionChange(state, records)]
   return { records: validateOnly ? [] : recordsWithElections, reply: { throttleTimeMs: 0, responses } }
 }
 
-function decideOne<R extends WithConfigs>(
+function alterResource<R extends RequestedResource>(
   state: ControllerState,
   resource: R,
   computeValues: (resource: R, oldValues: ReadonlyMap<string, string>) => ReadonlyMap<string, string> | Refusal,
@@ -93,34 +98,53 @@ function decideOne<R extends WithConfigs>(
   const oldValues = state.image.configs.get(configKey(resource.resourceType, resource.resourceName)) ?? new Map<string, string>()
   const values = computeValues(resource, oldValues)
   if (isRefusal(values)) return values
-  const clusterLevelRefusal = perBrokerRefusal(resource, values)
-  if (clusterLevelRefusal !== undefined) return clusterLevelRefusal
-  const problem = configsProblem(resource.resourceType, valuesToCheck(resource, oldValues, values), state.defaults.staticConfigs)
-  if (problem !== undefined) return refusal(configProblemError(resource.resourceType), problem)
-  const illegalPattern =
-    resource.resourceType === resourceTypes.clientMetrics ? illegalClientMatch(values.get('match') ?? '') : undefined
-  if (illegalPattern !== undefined) return refusal('INVALID_CONFIG', `Illegal client matching pattern: ${illegalPattern}`)
+  const valueRefusal = checkValues(state, resource, oldValues, values)
+  if (valueRefusal !== undefined) return valueRefusal
   const records = createConfigRecords(resource, oldValues, values, names)
-  const elrProblem = elrRefusal(state, resource, records)
-  return elrProblem ?? [...records, ...createClearElrRecords(state, resource, records)]
+  return checkMinIsrChange(state, resource, records) ?? [...records, ...createClearElrRecords(state, resource, records)]
+}
+
+function checkValues(
+  state: ControllerState,
+  resource: Resource,
+  oldValues: ReadonlyMap<string, string>,
+  values: ReadonlyMap<string, string>,
+): Refusal | undefined {
+  const { resourceType } = resource
+  const perBrokerRefusal = checkPerBrokerConfigs(resource, values)
+  if (perBrokerRefusal !== undefined) return perBrokerRefusal
+  const problem = configsProblem(resourceType, selectValuesToCheck(resource, oldValues, values), state.defaults.staticConfigs)
+  if (problem !== undefined) return refusal(configProblemError(resourceType), problem)
+  if (resourceType !== resourceTypes.clientMetrics) return undefined
+  const illegalPattern = findIllegalClientMatch(values.get('match') ?? '')
+  if (illegalPattern === undefined) return undefined
+  return refusal('INVALID_CONFIG', `Illegal client matching pattern: ${illegalPattern}`)
 }
 
 /**
- * META-09: what an earlier release stored must not block other changes. That can be any value of a broker, or a setting that has
- * since been removed, such as `message.format.version`. Other stored values are checked, because some limit each other.
+ * META-09: an invalid value that an earlier release has stored must not block other changes. So unchanged broker configs are not
+ * validated again, and neither are unchanged configs that no longer exist, such as `message.format.version`. Other unchanged values
+ * are validated, because some configs constrain each other.
  */
-function valuesToCheck(
+function selectValuesToCheck(
   { resourceType }: Resource,
   oldValues: ReadonlyMap<string, string>,
   values: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, string> {
-  const isExempt = (name: string) => resourceType === resourceTypes.broker || configNameProblem(resourceType, name) !== undefined
-  return new Map([...values].filter(([name, value]) => oldValues.get(name) !== value || !isExempt(name)))
+  const isUnknownName = (name: string) => configNameProblem(resourceType, name) !== undefined
+  const needsCheck = (name: string, value: string): boolean => {
+    if (oldValues.get(name) !== value) return true
+    return resourceType !== resourceTypes.broker && !isUnknownName(name)
+  }
+  return new Map([...values].filter(([name, value]) => needsCheck(name, value)))
 }
 
 /** Refuses settings that can only be changed for single brokers. */
-function perBrokerRefusal({ resourceType, resourceName }: Resource, values: ReadonlyMap<string, string>): Refusal | undefined {
-  if (resourceType !== resourceTypes.broker || resourceName !== '') return undefined
+function checkPerBrokerConfigs(
+  { resourceType, resourceName }: Resource,
+  values: ReadonlyMap<string, string>,
+): Refusal | undefined {
+  if (resourceType !== resourceTypes.broker || resourceName !== clusterDefaultName) return undefined
   const names = [...values.keys()].filter(isPerBroker)
   if (names.length === 0) return undefined
   const why = 'Cannot update these configs at default cluster level, broker id must be specified'
@@ -134,7 +158,7 @@ function checkResource(state: ControllerState, { resourceType, resourceName }: R
       if (state.image.topicsByName.has(resourceName)) return undefined
       return refusal('UNKNOWN_TOPIC_OR_PARTITION', `The topic '${resourceName}' does not exist.`)
     case resourceTypes.broker:
-      if (resourceName === '') return undefined
+      if (resourceName === clusterDefaultName) return undefined
       if (!/^\d{1,10}$/.test(resourceName))
         return refusal('INVALID_REQUEST', `Broker id must be an integer, but it is: ${resourceName}`)
       if (state.image.brokers.has(Number(resourceName)) || state.image.controllers.has(Number(resourceName))) return undefined
@@ -170,23 +194,27 @@ function applyOperations(
     if (!configListType(resource.resourceType, name)) {
       return refusal('INVALID_CONFIG', `Can't ${verb} to key ${name} because its type is not LIST.`)
     }
-    const before = listItemsOf(oldValues.get(name) ?? listDefault(state, resource, name))
-    const given = listItemsOf(value)
-    const after =
-      verb === 'APPEND'
-        ? [...before, ...given.filter(item => !before.includes(item))]
-        : before.filter(item => !given.includes(item))
-    values.set(name, after.join(','))
+    const oldItems = listItemsOf(oldValues.get(name) ?? findDefaultValue(state, resource, name))
+    const applyToList = verb === 'APPEND' ? appendItems : subtractItems
+    values.set(name, applyToList(oldItems, listItemsOf(value)).join(','))
   }
   return values
 }
+
+const appendItems = (items: readonly string[], added: readonly string[]): string[] => [
+  ...items,
+  ...added.filter(item => !items.includes(item)),
+]
+
+const subtractItems = (items: readonly string[], removed: readonly string[]): string[] =>
+  items.filter(item => !removed.includes(item))
 
 function nameListOperation(configOperation: number): 'APPEND' | 'SUBTRACT' | undefined {
   if (configOperation === operations.append) return 'APPEND'
   return configOperation === operations.subtract ? 'SUBTRACT' : undefined
 }
 
-function listDefault(state: ControllerState, resource: Resource, name: string): string {
+function findDefaultValue(state: ControllerState, resource: Resource, name: string): string {
   const definition = resource.resourceType === resourceTypes.topic ? topicConfig(name) : undefined
   return definition === undefined ? '' : clusterWideConfig(state.image, state.defaults, undefined, definition).value
 }
@@ -205,7 +233,7 @@ function createConfigRecords(
     value,
   })
   const removed = [...oldValues.keys()].filter(name => !values.has(name)).map(name => record(name, null))
-  // As in Kafka, the same value again tells a broker that the file which it names has changed: a certificate was renewed.
+  // As in Kafka, a broker config is written even if it is unchanged. That is how a broker is told to reload a renewed keystore.
   const isRewrittenIfUnchanged = (name: string) => resourceType === resourceTypes.broker && requestedNames.includes(name)
   const set = [...values]
     .filter(([name, value]) => oldValues.get(name) !== value || isRewrittenIfUnchanged(name))
@@ -216,11 +244,11 @@ function createConfigRecords(
 const findMinIsrChange = (records: readonly MetadataRecord[]): MetadataRecord | undefined =>
   records.find(record => record.type === 'ConfigRecord' && record.name === minInsyncReplicasConfig)
 
-/** LEAD-08: with ELR there is one minimum for the whole cluster, and it cannot be removed. */
-function elrRefusal(state: ControllerState, resource: Resource, records: readonly MetadataRecord[]): Refusal | undefined {
+/** LEAD-08: with eligible leader replicas (ELR, KIP-966), brokers must share one min.insync.replicas, which cannot be removed. */
+function checkMinIsrChange(state: ControllerState, resource: Resource, records: readonly MetadataRecord[]): Refusal | undefined {
   const change = findMinIsrChange(records)
   if (change === undefined || resource.resourceType !== resourceTypes.broker || !hasElrFeature(state.image)) return undefined
-  if (resource.resourceName !== '') {
+  if (resource.resourceName !== clusterDefaultName) {
     return refusal('INVALID_CONFIG', 'Broker-level min.insync.replicas cannot be altered while ELR is enabled.')
   }
   const isRemoval = change.type === 'ConfigRecord' && change.value === null
@@ -229,17 +257,20 @@ function elrRefusal(state: ControllerState, resource: Resource, records: readonl
     : undefined
 }
 
-/** LEAD-08: replicas that were eligible under another minimum may not be eligible under this one. */
+/** LEAD-08: the ELR was computed for the old min.insync.replicas, so a change of that config clears it. */
 function createClearElrRecords(state: ControllerState, resource: Resource, records: readonly MetadataRecord[]): MetadataRecord[] {
   if (findMinIsrChange(records) === undefined || !hasElrFeature(state.image)) return []
+  // An empty topic name clears the ELR of all topics.
   return [{ type: 'ClearElrRecord', topicName: resource.resourceType === resourceTypes.topic ? resource.resourceName : '' }]
 }
 
 /** LEAD-03: partitions without a leader get one as soon as unclean elections are allowed. */
-function electionsAfter(state: ControllerState, records: readonly MetadataRecord[]): MetadataRecord[] {
-  // Also when a topic's own value is removed and the cluster allows unclean elections.
-  const isTouched = records.some(record => record.type === 'ConfigRecord' && record.name === 'unclean.leader.election.enable')
-  if (!isTouched) return []
+function electAfterUncleanElectionChange(state: ControllerState, records: readonly MetadataRecord[]): MetadataRecord[] {
+  // Any change counts, even a removal: the topic may then inherit `true` from the cluster.
+  const isConfigChanged = records.some(
+    record => record.type === 'ConfigRecord' && record.name === 'unclean.leader.election.enable',
+  )
+  if (!isConfigChanged) return []
   const image = evolveImage(state.image, records, state.image)
   const elections: MetadataRecord[] = []
   for (const { topic, partition } of partitionsWhere(image, each => each.leader === noLeader)) {
@@ -247,39 +278,4 @@ function electionsAfter(state: ControllerState, records: readonly MetadataRecord
     if (record !== undefined) elections.push(record)
   }
   return elections
-}
-
-/** What the `match` setting of a client metrics subscription can select clients by. */
-const clientAttributes = new Set([
-  'client_instance_id',
-  'client_id',
-  'client_software_name',
-  'client_software_version',
-  'client_source_address',
-  'client_source_port',
-])
-
-/** Syntax of Java's patterns that JavaScript does not have, so it cannot be checked here. */
-const javaOnly = /\(\?|[+*?}]\+/
-
-/** TEL-02: the first invalid part of `<attribute>=<pattern>,…`; undefined when all are valid. */
-function illegalClientMatch(match: string): string | undefined {
-  return match
-    .split(',')
-    .map(item => item.trim())
-    .find(item => item !== '' && !isLegalMatchItem(item))
-}
-
-function isLegalMatchItem(item: string): boolean {
-  const [attribute = '', pattern = '', ...more] = item.split('=')
-  if (!clientAttributes.has(attribute.trim()) || pattern === '' || more.length > 0) return false
-  return javaOnly.test(pattern) || isValidRegExp(pattern.trim())
-}
-
-function isValidRegExp(text: string): boolean {
-  try {
-    return new RegExp(text) instanceof RegExp
-  } catch {
-    return false
-  }
 }

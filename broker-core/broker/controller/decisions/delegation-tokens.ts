@@ -1,3 +1,6 @@
+// The controller's handling of requests to create, renew and expire delegation tokens (KIP-48). Each function returns the response
+// and the metadata records to write, and changes nothing itself.
+
 import { uuidFromRandom } from '../../../kafka/base/bytes/uuid.ts'
 import { type KafkaErrorName, errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -13,9 +16,11 @@ export type DelegationToken = MetadataImage['delegationTokens'] extends Readonly
 /** The controller's `delegation.token.*` settings, and the functions that it needs for tokens. */
 export interface DelegationTokenRules {
   readonly maxLifetimeMs: number
+  /** `delegation.token.expiry.time.ms`: how long a token stays valid without being renewed. */
   readonly renewalMs: number
   /** Returns the HMAC of a token, which is its password (KIP-48). */
   keyOf(tokenId: string): Uint8Array
+  /** Compares two HMACs. */
   equals(left: Uint8Array, right: Uint8Array): boolean
   /** By the wall clock. */
   nowMs(): number
@@ -41,7 +46,7 @@ export function decideCreateToken(
   if (request.renewers.some(({ principalType }) => principalType !== 'User'))
     return { records: [], reply: { ...emptyReply, errorCode: errorCode('INVALID_PRINCIPAL_TYPE') } }
   const nowMs = rules.nowMs()
-  const lifetimeMs = request.maxLifetimeMs > 0 ? Math.min(rules.maxLifetimeMs, request.maxLifetimeMs) : rules.maxLifetimeMs
+  const lifetimeMs = limitRequestedMs(request.maxLifetimeMs, rules.maxLifetimeMs)
   const maxTimestamp = nowMs + lifetimeMs
   const token: MetadataRecord & { type: 'DelegationTokenRecord' } = {
     type: 'DelegationTokenRecord',
@@ -53,10 +58,6 @@ export function decideCreateToken(
     expirationTimestamp: Math.min(maxTimestamp, nowMs + rules.renewalMs),
     tokenId: uuidFromRandom(state.random.bytes(16)),
   }
-  const expiredTokens = [...state.image.delegationTokens.values()].filter(
-    ({ expirationTimestamp }) => expirationTimestamp < nowMs,
-  )
-  const removals = expiredTokens.map(({ tokenId }): MetadataRecord => ({ type: 'RemoveDelegationTokenRecord', tokenId }))
   const reply = {
     ...emptyReply,
     issueTimestampMs: nowMs,
@@ -65,8 +66,17 @@ export function decideCreateToken(
     tokenId: token.tokenId,
     hmac: rules.keyOf(token.tokenId),
   }
-  return { records: [...removals, token], reply }
+  return { records: [...removeExpiredTokens(state, nowMs), token], reply }
 }
+
+const removeExpiredTokens = ({ image }: ControllerState, nowMs: number): MetadataRecord[] =>
+  [...image.delegationTokens.values()]
+    .filter(({ expirationTimestamp }) => expirationTimestamp < nowMs)
+    .map(({ tokenId }) => ({ type: 'RemoveDelegationTokenRecord', tokenId }))
+
+/** A request may ask for less than the configured time. A value of 0 or below asks for the configured time. */
+const limitRequestedMs = (requestedMs: number, configuredMs: number): number =>
+  requestedMs > 0 ? Math.min(configuredMs, requestedMs) : configuredMs
 
 /** RenewDelegationToken (39). */
 export function decideRenewToken(
@@ -80,7 +90,7 @@ export function decideRenewToken(
   if (token === undefined) return reject('DELEGATION_TOKEN_NOT_FOUND')
   if (isExpired(token, nowMs)) return reject('DELEGATION_TOKEN_EXPIRED')
   if (!mayRenew(token, user)) return reject('DELEGATION_TOKEN_OWNER_MISMATCH')
-  const periodMs = renewPeriodMs > 0 ? Math.min(rules.renewalMs, renewPeriodMs) : rules.renewalMs
+  const periodMs = limitRequestedMs(renewPeriodMs, rules.renewalMs)
   return setExpiry(token, Math.min(token.maxTimestamp, nowMs + periodMs))
 }
 

@@ -4,11 +4,12 @@ import type { deleteTopics } from '../../../kafka/protocol/messages/20-delete-to
 import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { TopicImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
-import { type Refusal, refusal, refusalFields } from './decision.ts'
+import { isRefusal, type Refusal, refusal, refusalFields } from './decision.ts'
 
 type Request = RequestOf<typeof deleteTopics>
 type Response = ResponseOf<typeof deleteTopics>
 
+/** A request names a topic either by name, with a zero id, or by id, with a null name. */
 interface RequestedTopic {
   readonly name: string | null
   readonly topicId: string
@@ -18,19 +19,45 @@ interface RequestedTopic {
 export function decideDeleteTopics(state: ControllerState, request: Request): ControllerDecision<Response> {
   const requested: RequestedTopic[] = [...request.topics, ...request.topicNames.map(name => ({ name, topicId: zeroUuid }))]
   const records: MetadataRecord[] = []
-  // Entries that name the same topic, by name or by id, end up in one list.
-  const entriesByTopic = new Map<TopicImage | Refusal, RequestedTopic[]>()
+  const responses: Response['responses'][number][] = []
+  for (const { topicOrError, entries } of groupByTopic(state, requested)) {
+    if (isRefusal(topicOrError)) {
+      for (const { name, topicId } of entries) responses.push({ name, topicId, ...refusalFields(topicOrError) })
+    } else if (entries.length > 1) {
+      responses.push(rejectDuplicate(topicOrError, entries))
+    } else {
+      const { name, topicId } = topicOrError
+      records.push({ type: 'RemoveTopicRecord', topicId })
+      responses.push({ name, topicId, errorCode: 0, errorMessage: null })
+    }
+  }
+  return { records, reply: { throttleTimeMs: 0, responses } }
+}
+
+interface TopicEntries {
+  readonly topicOrError: TopicImage | Refusal
+  readonly entries: RequestedTopic[]
+}
+
+/** Groups the entries that name the same topic, whether by name or by id. An entry with an error forms a group of its own. */
+function groupByTopic(state: ControllerState, requested: readonly RequestedTopic[]): TopicEntries[] {
+  const groups: TopicEntries[] = []
+  const groupsByTopicId = new Map<string, TopicEntries>()
   for (const entry of requested) {
     const topicOrError = findTopic(state, entry)
-    entriesByTopic.set(topicOrError, [...(entriesByTopic.get(topicOrError) ?? []), entry])
+    if (isRefusal(topicOrError)) {
+      groups.push({ topicOrError, entries: [entry] })
+      continue
+    }
+    let group = groupsByTopicId.get(topicOrError.topicId)
+    if (group === undefined) {
+      group = { topicOrError, entries: [] }
+      groupsByTopicId.set(topicOrError.topicId, group)
+      groups.push(group)
+    }
+    group.entries.push(entry)
   }
-  const responses = [...entriesByTopic].flatMap(([topic, entries]) => {
-    if ('error' in topic) return entries.map(({ name, topicId }) => ({ name, topicId, ...refusalFields(topic) }))
-    if (entries.length > 1) return rejectDuplicate(topic, entries)
-    records.push({ type: 'RemoveTopicRecord', topicId: topic.topicId })
-    return { name: topic.name, topicId: topic.topicId, errorCode: 0, errorMessage: null }
-  })
-  return { records, reply: { throttleTimeMs: 0, responses } }
+  return groups
 }
 
 /** A topic that the request names twice is not deleted, and gets a single error in the response. */

@@ -2,7 +2,7 @@
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { electLeaders } from '../../../kafka/protocol/messages/43-elect-leaders.ts'
 import type { ControllerState, ControllerDecision } from '../controller.ts'
-import type { PartitionImage, TopicImage } from '../image.ts'
+import type { PartitionImage } from '../image.ts'
 import { leaderUnchanged, type MetadataRecord } from '../metadata-records.ts'
 import { type Election, changeRecordFor } from '../partition-change.ts'
 import { changeContext, isActiveBroker, isRefusal, partitionsWhere, type Refusal, refusal, refusalFields } from './decision.ts'
@@ -18,47 +18,53 @@ const electionsByType: Readonly<Record<number, Election | undefined>> = { 0: 'pr
  */
 export function decideElectLeaders(state: ControllerState, request: Request): ControllerDecision<Response> {
   const election = electionsByType[request.electionType]
-  if (election === undefined) {
-    const errorFields = refusalFields(refusal('INVALID_REQUEST', `Unknown election type ${request.electionType}`))
-    const replicaElectionResults = (request.topicPartitions ?? []).map(({ topic, partitions }) => ({
-      topic,
-      partitionResult: partitions.map(partitionId => ({ partitionId, ...errorFields })),
-    }))
-    return { records: [], reply: { throttleTimeMs: 0, errorCode: errorFields.errorCode, replicaElectionResults } }
-  }
+  if (election === undefined) return rejectUnknownElectionType(request)
   const records: MetadataRecord[] = []
-  const results = new Map<string, PartitionResult[]>()
+  const resultsByTopic = new Map<string, PartitionResult[]>()
   const isForAllPartitions = request.topicPartitions === null
-  const elect = (topicName: string, partitionId: number): void => {
-    const topic = state.image.topicsByName.get(topicName)
-    const outcome = electOne(state, { topicName, partitionId, topic }, election)
-    if (isRefusal(outcome) && isForAllPartitions && outcome.error === 'ELECTION_NOT_NEEDED') return
+  for (const requested of listRequestedPartitions(state, request)) {
+    const outcome = electLeader(state, requested, election)
+    const isNotNeeded = isRefusal(outcome) && outcome.error === 'ELECTION_NOT_NEEDED'
+    if (isNotNeeded && isForAllPartitions) continue
     if (!isRefusal(outcome)) records.push(outcome)
-    const fields = isRefusal(outcome) ? refusalFields(outcome) : { errorCode: 0, errorMessage: null }
-    const topicResults = results.get(topicName) ?? []
-    topicResults.push({ partitionId, ...fields })
-    results.set(topicName, topicResults)
+    const errorFields = isRefusal(outcome) ? refusalFields(outcome) : { errorCode: 0, errorMessage: null }
+    const topicResults = resultsByTopic.get(requested.topicName) ?? []
+    topicResults.push({ partitionId: requested.partitionId, ...errorFields })
+    resultsByTopic.set(requested.topicName, topicResults)
   }
-  if (request.topicPartitions === null) {
-    for (const { topic, partition } of partitionsWhere(state.image, () => true)) elect(topic.name, partition.partition)
-  } else {
-    for (const { topic, partitions } of request.topicPartitions) for (const partition of partitions) elect(topic, partition)
-  }
-  const replicaElectionResults = [...results].map(([topic, partitionResult]) => ({ topic, partitionResult }))
+  const replicaElectionResults = [...resultsByTopic].map(([topic, partitionResult]) => ({ topic, partitionResult }))
   return { records, reply: { throttleTimeMs: 0, errorCode: 0, replicaElectionResults } }
+}
+
+function rejectUnknownElectionType(request: Request): ControllerDecision<Response> {
+  const errorFields = refusalFields(refusal('INVALID_REQUEST', `Unknown election type ${request.electionType}`))
+  const replicaElectionResults = (request.topicPartitions ?? []).map(({ topic, partitions }) => ({
+    topic,
+    partitionResult: partitions.map(partitionId => ({ partitionId, ...errorFields })),
+  }))
+  return { records: [], reply: { throttleTimeMs: 0, errorCode: errorFields.errorCode, replicaElectionResults } }
 }
 
 interface RequestedPartition {
   readonly topicName: string
   readonly partitionId: number
-  readonly topic: TopicImage | undefined
 }
 
-function electOne(
+/** A request without a list of partitions is for all partitions of the cluster. */
+function listRequestedPartitions({ image }: ControllerState, { topicPartitions }: Request): RequestedPartition[] {
+  if (topicPartitions !== null)
+    return topicPartitions.flatMap(({ topic, partitions }) => partitions.map(partitionId => ({ topicName: topic, partitionId })))
+  return [...image.topicsById.values()].flatMap(({ name, partitions }) =>
+    partitions.map(({ partition }) => ({ topicName: name, partitionId: partition })),
+  )
+}
+
+function electLeader(
   state: ControllerState,
-  { topicName, partitionId, topic }: RequestedPartition,
+  { topicName, partitionId }: RequestedPartition,
   election: Election,
 ): MetadataRecord | Refusal {
+  const topic = state.image.topicsByName.get(topicName)
   const partition = topic?.partitions[partitionId]
   if (topic === undefined) return refusal('UNKNOWN_TOPIC_OR_PARTITION', `No such topic as ${topicName}`)
   if (partition === undefined) return refusal('UNKNOWN_TOPIC_OR_PARTITION', `No such partition as ${topicName}-${partitionId}`)

@@ -19,7 +19,7 @@ import {
   unfenceRecords,
 } from './broker-changes.ts'
 import { uncleanRecoveryRecords } from './unclean-recovery.ts'
-import { readLogEnds } from '../log-end-reports.ts'
+import { type LogEndReport, readLogEnds } from '../log-end-reports.ts'
 import { cordonMetadataVersion } from '../metadata-version.ts'
 import { replyOnly, brokerEpochProblem } from './decision.ts'
 
@@ -39,12 +39,6 @@ const isCaughtUp = (broker: BrokerRegistration, request: Request): boolean => re
 
 /** KIP-631: the next state of a broker after this heartbeat. */
 export function nextControlState(state: ControllerState, broker: BrokerRegistration, request: Request): BrokerControlState {
-  const mayShutDown = (): boolean => {
-    if (hasLeaderships(state, broker.brokerId)) return false
-    // The active brokers must have read the records that moved this broker's leaderships.
-    const shutdownOffset = state.sessions.shutdownOffset(broker.brokerId)
-    return shutdownOffset === undefined || shutdownOffset <= state.sessions.lowestActiveOffset()
-  }
   switch (getControlState(broker)) {
     case 'fenced':
       if (request.wantShutDown) return 'shutdown-now'
@@ -55,10 +49,17 @@ export function nextControlState(state: ControllerState, broker: BrokerRegistrat
       if (request.wantFence) return request.wantShutDown ? 'shutdown-now' : 'fenced'
       return request.wantShutDown ? 'controlled-shutdown' : 'unfenced'
     case 'controlled-shutdown':
-      return mayShutDown() ? 'shutdown-now' : 'controlled-shutdown'
+      return mayShutDown(state, broker) ? 'shutdown-now' : 'controlled-shutdown'
     case 'shutdown-now':
       return 'shutdown-now'
   }
+}
+
+/** A broker may stop when it leads no partition, and all active brokers have read the records that moved its leaderships. */
+function mayShutDown(state: ControllerState, { brokerId }: BrokerRegistration): boolean {
+  if (hasLeaderships(state, brokerId)) return false
+  const shutdownOffset = state.sessions.shutdownOffset(brokerId)
+  return shutdownOffset === undefined || shutdownOffset <= state.sessions.lowestActiveOffset()
 }
 
 /** BrokerHeartbeat (63). REPL-19 and REPL-20. */
@@ -71,16 +72,13 @@ export function decideBrokerHeartbeat(state: ControllerState, request: Request):
   }
   const previousState = getControlState(broker)
   const nextState = nextControlState(state, broker, request)
+  // Directory changes come first, so that a broker that this heartbeat unfences does not lead replicas in a failed directory.
   const directoryChanges = directoryRecords(state, broker, request)
-  // A broker that is unfenced by the same heartbeat must not lead replicas in a directory that just failed.
   const stateAfterDirectoryChanges = applyRecords(state, directoryChanges)
   const transitionChanges = transitionRecords(stateAfterDirectoryChanges, broker, previousState, nextState)
   const logEndReports = readLogEnds(request)
-  // LEAD-07: unclean recovery is attempted when a broker reports the log ends of leaderless partitions. For a broker that never
-  // sends such reports, such as Apache Kafka, it is attempted when the broker is unfenced.
   const isUnfencing = previousState === 'fenced' && nextState === 'unfenced'
-  const mayRecover = logEndReports === undefined ? isUnfencing : logEndReports.length > 0
-  const elections = mayRecover
+  const elections = shouldTryUncleanRecovery(logEndReports, isUnfencing)
     ? uncleanRecoveryRecords(applyRecords(stateAfterDirectoryChanges, transitionChanges), broker.brokerId, logEndReports)
     : []
   return {
@@ -95,6 +93,15 @@ export function decideBrokerHeartbeat(state: ControllerState, request: Request):
   }
 }
 
+/**
+ * LEAD-07: unclean recovery elects a leader for partitions that have no replica which is known to be complete. Our brokers trigger it
+ * by reporting the log ends of such partitions. Apache Kafka brokers never send reports, so being unfenced triggers it for them.
+ */
+function shouldTryUncleanRecovery(reports: readonly LogEndReport[] | undefined, isUnfencing: boolean): boolean {
+  const supportsReports = reports !== undefined
+  return supportsReports ? reports.length > 0 : isUnfencing
+}
+
 /** Returns the state as it will be once `records` are applied. */
 const applyRecords = (state: ControllerState, records: readonly MetadataRecord[]): ControllerState =>
   records.length === 0 ? state : { ...state, image: evolveImage(state.image, records, state.image) }
@@ -105,10 +112,11 @@ function transitionRecords(
   previousState: BrokerControlState,
   nextState: BrokerControlState,
 ): MetadataRecord[] {
+  // Every heartbeat during a controlled shutdown moves the leaderships that the broker still has.
   if (nextState === 'controlled-shutdown') return controlledShutdownRecords(state, broker)
   if (previousState === nextState) return []
   if (nextState === 'unfenced') return unfenceRecords(state, broker)
-  // A broker that may stop is fenced at once, so that no client is sent to it.
+  // That leaves `fenced` and `shutdown-now`. A broker that may stop is fenced too, so that no client is sent to it.
   return previousState === 'fenced' ? [] : fenceRecords(state, broker)
 }
 

@@ -25,12 +25,7 @@ export function decideBrokerRegistration(state: ControllerState, request: Reques
     return reject('INVALID_REQUEST')
   const registered = image.brokers.get(request.brokerId)
   const isRestart = registered !== undefined && registered.incarnationId !== request.incarnationId
-  // A second process with the same broker id must not register while the first one is alive. But if the new process has the same
-  // ports, or is the active controller itself, the first one must have ended. Unlike in Kafka, it then need not wait for the old
-  // session to expire. Equal directory ids prove nothing, because a copy of the directories has them too.
-  const mayBeAlive = isRestart && !registered.fenced && state.sessions.hasSession(request.brokerId)
-  const isActiveController = request.incarnationId === state.defaults.ownIncarnationId
-  if (mayBeAlive && !hasSamePorts(registered, request) && !isActiveController) return reject('DUPLICATE_BROKER_REGISTRATION')
+  if (isRestart && mayOldProcessBeRunning(state, registered, request)) return reject('DUPLICATE_BROKER_REGISTRATION')
   if (!supportsFinalizedFeatures(state, request)) return reject('UNSUPPORTED_VERSION')
   if (hasDuplicateDirectoryId(state, request)) return reject('INVALID_REGISTRATION')
   const isSameIncarnation = registered !== undefined && !isRestart
@@ -51,20 +46,38 @@ export function decideBrokerRegistration(state: ControllerState, request: Reques
       cordonedLogDirs: null,
     },
   ]
-  // KIP-966: a broker that has stopped cleanly sends its previous broker epoch. Older request versions lack that field, and count as
-  // unclean. So does a broker that was unregistered, because partitions may still rely on the old disks with its id.
-  const isUncleanStart = !isSameIncarnation && request.previousBrokerEpoch !== registered?.brokerEpoch
+  const isUncleanStart = !isSameIncarnation && !hasStoppedCleanly(registered, request)
   if (isUncleanStart) records.push(...uncleanShutdownRecords(state, request.brokerId))
   else if (isRestart) records.push(...cleanRestartRecords(state, registered, request))
   return { records, reply: { throttleTimeMs: 0, errorCode: 0, brokerEpoch } }
 }
 
 /**
+ * A second process with the same broker id must not register while the first one is running. Kafka always waits for the old session
+ * to expire. We skip that wait if the request proves that the old process has ended. Equal directory ids would prove nothing,
+ * because a copy of the directories has them too.
+ */
+function mayOldProcessBeRunning(state: ControllerState, registered: BrokerRegistration, request: Request): boolean {
+  if (registered.fenced || !state.sessions.hasSession(request.brokerId)) return false
+  const isActiveController = request.incarnationId === state.defaults.ownIncarnationId
+  const hasReplacedOldProcess = hasSamePorts(registered, request) || isActiveController
+  return !hasReplacedOldProcess
+}
+
+/**
+ * KIP-966: a broker that has stopped cleanly sends its previous broker epoch. Older request versions lack that field, and count as
+ * unclean. So does a broker without a registration: its id may have been unregistered while partitions still relied on its disks.
+ */
+const hasStoppedCleanly = (registered: BrokerRegistration | undefined, request: Request): boolean =>
+  request.previousBrokerEpoch === registered?.brokerEpoch
+
+/**
  * Takes the replicas offline that were in a directory which the broker no longer has (DISK-38). If the previous incarnation was
  * still unfenced, this also removes the broker from its ISRs and leaderships.
  */
 function cleanRestartRecords(state: ControllerState, registered: BrokerRegistration, { logDirs }: Request): MetadataRecord[] {
-  const missingDirectoryIds = registered.logDirectoryIds.filter(id => logDirs.length > 0 && !logDirs.includes(id))
+  const reportsDirectories = logDirs.length > 0
+  const missingDirectoryIds = reportsDirectories ? registered.logDirectoryIds.filter(id => !logDirs.includes(id)) : []
   const offlineRecords =
     missingDirectoryIds.length === 0 ? [] : offlineDirectoryRecords(state, registered.brokerId, new Set(missingDirectoryIds))
   if (registered.fenced) return offlineRecords
@@ -75,7 +88,7 @@ function cleanRestartRecords(state: ControllerState, registered: BrokerRegistrat
 const reject = (error: KafkaErrorName): ControllerDecision<Response> =>
   replyOnly({ throttleTimeMs: 0, errorCode: errorCode(error), brokerEpoch: -1 })
 
-/** Compares the listeners that both have, because a restart may add or remove one. */
+/** Compares only the listeners that are in both the old registration and the request, because a restart may add or remove one. */
 function hasSamePorts(registered: BrokerRegistration, request: Request): boolean {
   const commonListeners = request.listeners.filter(({ name }) =>
     registered.endpoints.some(endpoint => endpoint.listener === name),

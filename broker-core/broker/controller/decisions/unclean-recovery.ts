@@ -15,22 +15,25 @@ interface Candidate extends LogEndReport {
   readonly brokerId: number
 }
 
-/**
- * Returns the elections that the heartbeat of `brokerId` makes possible. `reports` is undefined for a broker that never sends
- * any. As in Kafka, that broker is elected for the partitions that it led last.
- */
+/** Returns the elections that the heartbeat of `brokerId` makes possible. `reports` is undefined if the broker cannot send any. */
 export function uncleanRecoveryRecords(
   state: ControllerState,
   brokerId: number,
   reports: readonly LogEndReport[] | undefined,
 ): MetadataRecord[] {
-  if (reports === undefined) {
-    const partitionsLedLast = partitionsWhere(
-      state.image,
-      partition => needsUncleanRecovery(partition) && findLastLeader(partition) === brokerId,
-    )
-    return [...partitionsLedLast].flatMap(({ topic, partition }) => elect(state, topic, partition, brokerId))
-  }
+  return reports === undefined ? electAsLastLeader(state, brokerId) : electByLogEnds(state, reports)
+}
+
+/** Without reports there are no logs to compare. As in Kafka, the broker is elected for the partitions that it led last. */
+function electAsLastLeader(state: ControllerState, brokerId: number): MetadataRecord[] {
+  const partitionsLedLast = partitionsWhere(
+    state.image,
+    partition => needsUncleanRecovery(partition) && findLastLeader(partition) === brokerId,
+  )
+  return [...partitionsLedLast].flatMap(({ topic, partition }) => elect(state, topic, partition, brokerId))
+}
+
+function electByLogEnds(state: ControllerState, reports: readonly LogEndReport[]): MetadataRecord[] {
   return reports.flatMap(report => {
     const topic = state.image.topicsById.get(report.topicId)
     const partition = topic?.partitions[report.partition]
@@ -50,36 +53,44 @@ function elect(
   return record === undefined ? [] : [record]
 }
 
-/**
- * Returns the broker to elect, or undefined to wait for more reports. It always waits for the last leader. It waits for the other
- * replicas too, unless the last leader knows of no loss and has been back for a session timeout.
- */
-function chooseLeader(state: ControllerState, { topicId }: TopicImage, partition: PartitionImage): number | undefined {
-  const { defaults, image, sessions } = state
-  const candidates = partition.replicas.flatMap((brokerId): Candidate[] => {
+/** Returns the broker to elect, or undefined to wait for more reports. */
+function chooseLeader(state: ControllerState, topic: TopicImage, partition: PartitionImage): number | undefined {
+  const candidates = listCandidates(state, topic, partition)
+  const lastLeaderId = findLastLeader(partition)
+  // If the last leader is unknown, any replica could be the most complete one, so all of them must report.
+  if (lastLeaderId === undefined)
+    return candidates.length === partition.replicas.length ? findMostComplete(candidates) : undefined
+  // Otherwise, always wait for the last leader, but not for brokers that have been unregistered.
+  const lastLeader = candidates.find(candidate => candidate.brokerId === lastLeaderId)
+  if (lastLeader === undefined) return undefined
+  const registeredReplicas = partition.replicas.filter(brokerId => state.image.brokers.has(brokerId))
+  const areReportsMissing = candidates.length < registeredReplicas.length
+  if (areReportsMissing && !canStopWaitingForFollowers(state, lastLeader)) return undefined
+  // The last leader is listed first, so that it wins a tie.
+  return findMostComplete([lastLeader, ...candidates])
+}
+
+const listCandidates = ({ sessions }: ControllerState, { topicId }: TopicImage, partition: PartitionImage): Candidate[] =>
+  partition.replicas.flatMap(brokerId => {
     const report = sessions.logEnd(brokerId, topicId, partition.partition)
     return report?.leaderEpoch === partition.leaderEpoch ? [{ ...report, brokerId }] : []
   })
-  const lastLeaderId = findLastLeader(partition)
-  const hasEveryReplicaReported = candidates.length === partition.replicas.length
-  if (lastLeaderId === undefined) return hasEveryReplicaReported ? findMostComplete(candidates) : undefined
-  const lastLeader = candidates.find(candidate => candidate.brokerId === lastLeaderId)
-  if (lastLeader === undefined) return undefined
-  const registeredReplicas = partition.replicas.filter(brokerId => image.brokers.has(brokerId))
-  const hasAllReports = candidates.length >= registeredReplicas.length
-  // A loss can go unnoticed, so brokers that start together get some time to report even if the last leader looks intact.
-  const trustsLastLeader = !lastLeader.hasLostRecords && sessions.ageMs(lastLeaderId) >= defaults.sessionTimeoutMs
-  // The last leader is listed first, so that it wins a tie.
-  return hasAllReports || trustsLastLeader ? findMostComplete([lastLeader, ...candidates]) : undefined
-}
+
+/**
+ * The followers' reports are not needed if the last leader knows of no lost records. But a loss can go unnoticed, so followers that
+ * start at about the same time still get one session timeout to report.
+ */
+const canStopWaitingForFollowers = ({ sessions, defaults }: ControllerState, lastLeader: Candidate): boolean =>
+  !lastLeader.hasLostRecords && sessions.ageMs(lastLeader.brokerId) >= defaults.sessionTimeoutMs
 
 /** Returns the broker id of the candidate with the most complete log. Among equals, the first one wins. */
 const findMostComplete = (candidates: readonly Candidate[]): number =>
   candidates.reduce((best, other) => (isMoreComplete(other, best) ? other : best)).brokerId
 
+/** Normally the later epoch wins, then the higher offset, and then the log without a known loss. */
 function isMoreComplete(report: LogEndReport, other: LogEndReport): boolean {
-  // If both logs have lost records, the longer one wins, so that no offset is used twice. `logEndOffset` is the real end of a
-  // log, whereas `endOffset` covers only the committed part of a log with a gap.
+  // Exception: if both logs have lost records, the longer one wins, so that no offset is used twice. This needs the real end of the
+  // log, `logEndOffset`. In a log with a gap, `endOffset` covers only the committed part.
   if (report.hasLostRecords && other.hasLostRecords && report.logEndOffset !== other.logEndOffset)
     return report.logEndOffset > other.logEndOffset
   // A log whose records have all expired has no epoch, but its end offset still counts.

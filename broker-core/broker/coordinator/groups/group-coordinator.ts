@@ -1,7 +1,6 @@
-// The group coordinator's API for request handlers. Each partition of `__consumer_offsets` that this broker leads is a *shard*
-// with its own state machine. `shards.ask(groupId, buildCommand, onError)` runs a command in the group's shard, and resolves with
-// the response; the command carries a `ticket` that identifies the waiting request. `shards.query` only reads. In both, `onError`
-// turns an error such as NOT_COORDINATOR into a response. Ids such as INT-02 refer to docs/rules.
+// The group coordinator's API for request handlers. Each partition of `__consumer_offsets` that this broker leads is a shard with its
+// own state machine, as in Kafka. This file turns each request into a command for the shard of its group, or into a read-only query.
+// Ids such as INT-02 refer to docs/rules.
 
 import { uuidFromRandom } from '../../../kafka/base/bytes/uuid.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -27,7 +26,7 @@ import type { GroupContext } from './common/context.ts'
 import { type GroupHeartbeatReply, refusedHeartbeat } from './common/heartbeat-reply.ts'
 import type { ConsumerHeartbeatCommand } from './consumer/commands.ts'
 import { type DescribedConsumerGroup, describeConsumerGroup } from './consumer/describe.ts'
-import { requestRefusal } from './consumer/heartbeat.ts'
+import { validateConsumerHeartbeat } from './consumer/heartbeat.ts'
 import { type GroupReport, describeClassicGroup, type GroupFilters, listGroupsIn, type GroupInList } from './describe.ts'
 import { groupMachine, type GroupShards } from './machine.ts'
 import { fetchOffsetsIn, type FetchedOffsets, type OffsetsToFetch } from './offsets/fetch.ts'
@@ -39,8 +38,11 @@ import { StateWork } from './share/state-work.ts'
 import { consumerGroupIn } from './state.ts'
 import { type StreamsRequests, streamsRequests } from './streams/requests.ts'
 
-/** A command without the fields that the coordinator adds. `freshId` is a random id, in case the member needs a new member id. */
-type Requested<Command> = Omit<Command, 'kind' | 'ticket' | 'freshId'>
+/**
+ * A command without the fields that the coordinator adds. The `ticket` ties a response to its waiting request, and `freshId` is a
+ * random id for a member that needs a new member id.
+ */
+type RequestFor<Command> = Omit<Command, 'kind' | 'ticket' | 'freshId'>
 
 interface TransactionEnd {
   readonly producer: FactProducer
@@ -59,14 +61,14 @@ export interface GroupCoordinator extends ShareRequests, StreamsRequests {
   partitionOf(groupId: string): number | undefined
   /** The leader epoch in which this broker coordinates the group; undefined when it does not. */
   leaderEpochOf(groupId: string): number | undefined
-  joinGroup(request: Requested<JoinCommand>): Promise<JoinReply>
-  syncGroup(request: Requested<SyncCommand>): Promise<SyncReply>
-  heartbeat(request: Requested<HeartbeatCommand>): Promise<KafkaErrorName>
-  leaveGroup(request: Requested<LeaveCommand>): Promise<LeaveReply>
-  /** One error for all offsets, or one for each in order. */
-  commitOffsets(request: Requested<CommitOffsetsCommand>): Promise<CommitReply>
+  joinGroup(request: RequestFor<JoinCommand>): Promise<JoinReply>
+  syncGroup(request: RequestFor<SyncCommand>): Promise<SyncReply>
+  heartbeat(request: RequestFor<HeartbeatCommand>): Promise<KafkaErrorName>
+  leaveGroup(request: RequestFor<LeaveCommand>): Promise<LeaveReply>
+  /** Returns either one error for the whole request, or one per offset in the order of the request. */
+  commitOffsets(request: RequestFor<CommitOffsetsCommand>): Promise<CommitReply>
   fetchOffsets(request: OffsetsToFetch): Promise<FetchedOffsets>
-  deleteOffsets(request: Requested<DeleteOffsetsCommand>): Promise<CommitReply>
+  deleteOffsets(request: RequestFor<DeleteOffsetsCommand>): Promise<CommitReply>
   deleteGroup(groupId: string): Promise<KafkaErrorName>
   /** Undefined when there is no such classic group. */
   describeGroup(groupId: string): Promise<GroupReport | KafkaErrorName | undefined>
@@ -74,7 +76,7 @@ export interface GroupCoordinator extends ShareRequests, StreamsRequests {
   listGroups(filters: GroupFilters): Promise<{ readonly error: KafkaErrorName; readonly groups: readonly GroupInList[] }>
   /** WriteTxnMarkers for one partition of the offsets topic: commits or drops pending offsets and writes the marker. */
   endTransaction(partition: number, end: TransactionEnd): Promise<KafkaErrorName>
-  consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<GroupHeartbeatReply>
+  consumerHeartbeat(request: RequestFor<ConsumerHeartbeatCommand>): Promise<GroupHeartbeatReply>
   /** Undefined when there is no such consumer group. */
   describeConsumerGroup(groupId: string): Promise<DescribedConsumerGroup | KafkaErrorName | undefined>
   close(): void
@@ -109,23 +111,13 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
       const partition = partitionOf(groupId)
       return partition === undefined ? undefined : shards.shard(partition)?.leaderEpoch
     },
-    ...groupRequests(shards, ports),
-    ...consumerRequests(shards, ports, context),
-    ...offsetRequests(shards),
+    ...createClassicHandlers(shards, ports),
+    ...createConsumerHandlers(shards, ports, context),
+    ...createOffsetHandlers(shards),
     ...shareRequests(share),
     ...streamsRequests(shards, ports.metadata, settings),
     deleteGroup: groupId => deleteGroup(share, groupId),
-    async listGroups(filters) {
-      const shardResults = await Promise.all(
-        shards
-          .all()
-          .map(shard => shard.query<GroupInList[] | KafkaErrorName>(state => listGroupsIn(state, filters), errorAsReply)),
-      )
-      // A shard returns either its groups or an error name.
-      const groups = shardResults.flatMap(result => (typeof result === 'string' ? [] : result))
-      const isLoading = shardResults.includes('COORDINATOR_LOAD_IN_PROGRESS')
-      return { error: isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE', groups }
-    },
+    listGroups: filters => listGroups(shards, filters),
     close() {
       unwatch()
       shards.close()
@@ -133,29 +125,41 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
   }
 }
 
-/** For requests whose reply to a coordinator error is just that error. */
+async function listGroups(shards: GroupShards, filters: GroupFilters): ReturnType<GroupCoordinator['listGroups']> {
+  const groupsOrErrors = await Promise.all(
+    shards.all().map(shard => shard.query<GroupInList[] | KafkaErrorName>(state => listGroupsIn(state, filters), errorAsReply)),
+  )
+  const groups = groupsOrErrors.flatMap(result => (typeof result === 'string' ? [] : result))
+  const isLoading = groupsOrErrors.includes('COORDINATOR_LOAD_IN_PROGRESS')
+  return { error: isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE', groups }
+}
+
+/**
+ * The last argument of `ask` and `query` turns an error of the shard, such as NOT_COORDINATOR, into a response. This one is for
+ * responses that consist of only an error.
+ */
 const errorAsReply = (error: KafkaErrorName): KafkaErrorName => error
 
-function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
+function createClassicHandlers(shards: GroupShards, ports: CoordinatorPorts) {
   const groupIdError = (groupId: string): KafkaErrorName | undefined => (groupId === '' ? 'INVALID_GROUP_ID' : undefined)
   return {
-    joinGroup(request: Requested<JoinCommand>): Promise<JoinReply> {
+    joinGroup(request: RequestFor<JoinCommand>): Promise<JoinReply> {
       const toErrorReply = (error: KafkaErrorName) => joinRefusal(error, request.memberId)
       const validationError = groupIdError(request.groupId)
       if (validationError !== undefined) return Promise.resolve(toErrorReply(validationError))
-      const freshId = dashedUuid(ports.random.bytes(16))
+      const freshId = formatAsUuid(ports.random.bytes(16))
       return shards.ask(
         request.groupId,
         (ticket: Ticket<JoinReply>) => ({ ...request, kind: 'join', ticket, freshId }),
         toErrorReply,
       )
     },
-    syncGroup(request: Requested<SyncCommand>): Promise<SyncReply> {
+    syncGroup(request: RequestFor<SyncCommand>): Promise<SyncReply> {
       const validationError = groupIdError(request.groupId)
       if (validationError !== undefined) return Promise.resolve(syncRefusal(validationError))
       return shards.ask(request.groupId, (ticket: Ticket<SyncReply>) => ({ ...request, kind: 'sync', ticket }), syncRefusal)
     },
-    heartbeat(request: Requested<HeartbeatCommand>): Promise<KafkaErrorName> {
+    heartbeat(request: RequestFor<HeartbeatCommand>): Promise<KafkaErrorName> {
       const validationError = groupIdError(request.groupId)
       if (validationError !== undefined) return Promise.resolve(validationError)
       // A group that is still loading accepts heartbeats, so that its members do not look for another coordinator.
@@ -166,7 +170,7 @@ function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
         toErrorReply,
       )
     },
-    leaveGroup(request: Requested<LeaveCommand>): Promise<LeaveReply> {
+    leaveGroup(request: RequestFor<LeaveCommand>): Promise<LeaveReply> {
       const toErrorReply = (error: KafkaErrorName): LeaveReply => ({ error, members: [] })
       const validationError = groupIdError(request.groupId)
       if (validationError !== undefined) return Promise.resolve(toErrorReply(validationError))
@@ -181,7 +185,7 @@ function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
   }
 }
 
-/** SH-11: a share group that still has state in the share coordinators is deleted in a second attempt, after that state. */
+/** Deletes a group of any type. If a share group still has state in the share coordinators, that is deleted first (SH-11). */
 async function deleteGroup(share: ShareParts, groupId: string): Promise<KafkaErrorName> {
   if (groupId === '') return 'INVALID_GROUP_ID'
   const tryDelete = () =>
@@ -209,11 +213,12 @@ function checkConsumerProtocolEnabled({ metadata }: CoordinatorPorts, settings: 
   return undefined
 }
 
-function consumerRequests(shards: GroupShards, ports: CoordinatorPorts, context: GroupContext) {
+function createConsumerHandlers(shards: GroupShards, ports: CoordinatorPorts, context: GroupContext) {
   return {
-    consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<GroupHeartbeatReply> {
+    consumerHeartbeat(request: RequestFor<ConsumerHeartbeatCommand>): Promise<GroupHeartbeatReply> {
       const validationError =
-        checkConsumerProtocolEnabled(ports, context.settings) ?? requestRefusal(request, context.settings.consumerAssignors)
+        checkConsumerProtocolEnabled(ports, context.settings) ??
+        validateConsumerHeartbeat(request, context.settings.consumerAssignors)
       if (validationError !== undefined) return Promise.resolve(validationError)
       const freshId = uuidFromRandom(ports.random.bytes(16))
       return shards.ask(
@@ -234,9 +239,9 @@ function consumerRequests(shards: GroupShards, ports: CoordinatorPorts, context:
   }
 }
 
-function offsetRequests(shards: GroupShards) {
+function createOffsetHandlers(shards: GroupShards) {
   return {
-    commitOffsets: (request: Requested<CommitOffsetsCommand>): Promise<CommitReply> =>
+    commitOffsets: (request: RequestFor<CommitOffsetsCommand>): Promise<CommitReply> =>
       shards.ask(
         request.groupId,
         (ticket: Ticket<CommitReply>) => ({ ...request, kind: 'commit-offsets', ticket }),
@@ -248,7 +253,7 @@ function offsetRequests(shards: GroupShards) {
         state => fetchOffsetsIn(state, request),
         error => ({ error, topics: [] }),
       ),
-    deleteOffsets: (request: Requested<DeleteOffsetsCommand>): Promise<CommitReply> =>
+    deleteOffsets: (request: RequestFor<DeleteOffsetsCommand>): Promise<CommitReply> =>
       shards.ask(
         request.groupId,
         (ticket: Ticket<CommitReply>) => ({ ...request, kind: 'delete-offsets', ticket }),
@@ -262,8 +267,8 @@ function offsetRequests(shards: GroupShards) {
   }
 }
 
-/** 16 random bytes as a version 4 uuid in its usual form, the last part of member ids (GRP-02). */
-function dashedUuid(random: Uint8Array): string {
+/** Formats 16 random bytes as a version 4 UUID with dashes. The member ids of classic groups end with one (GRP-02). */
+function formatAsUuid(random: Uint8Array): string {
   const bytes = random.slice(0, 16)
   // RFC 4122: the high bits of byte 6 are the version (4), and those of byte 8 are the variant (binary 10).
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40

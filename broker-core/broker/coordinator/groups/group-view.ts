@@ -27,7 +27,7 @@ export function maySubscribeTo(group: Group, topic: string): boolean {
 }
 
 /** The group has no members, and none is about to join. */
-export const isDeserted = (group: Group): boolean =>
+export const hasNoMembersOrJoiners = (group: Group): boolean =>
   isEmptyGroup(group) && (group.type !== 'classic' || group.pendingMembers.size === 0)
 
 /** Removes everything that the log contains of a group without members. */

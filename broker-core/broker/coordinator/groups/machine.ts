@@ -6,18 +6,16 @@
 import { unreachable } from '../../../kafka/base/assert.ts'
 import { answer, type Machine, nothing, replyTo } from '../runtime/machine.ts'
 import type { Shards } from '../runtime/shards.ts'
-import { type ClassicGroup, emptyClassicGroup } from './classic/classic-group.ts'
 import { decideCommit } from './classic/commit.ts'
-import { ClassicDraft, joinRefusal } from './classic/draft.ts'
+import { ClassicDraft } from './classic/draft.ts'
 import { decideHeartbeat, decideLeave, decideSessionExpired } from './classic/membership.ts'
-import { initialDelayOver, joinTimedOut, prepareRebalance, syncTimedOut } from './classic/rebalance.ts'
+import { initialDelayOver, joinTimedOut, syncTimedOut } from './classic/rebalance.ts'
 import { decideSync } from './classic/sync.ts'
+import { checkCommand } from './command-checks.ts'
 import type { CompleteTransactionCommand, GroupCommand } from './commands.ts'
-import { type GroupContext, sessionTimeoutMs } from './common/context.ts'
+import type { GroupContext } from './common/context.ts'
 import type { GroupDecision, ShareCatchUp } from './common/decision.ts'
-import { refusedHeartbeat } from './common/heartbeat-reply.ts'
-import { type ConsumerGroup, evolveConsumerGroup } from './consumer/consumer-group.ts'
-import { ConsumerDraft } from './consumer/draft.ts'
+import { evolveConsumerGroup } from './consumer/consumer-group.ts'
 import { decideConsumerHeartbeat } from './consumer/heartbeat.ts'
 import { decideRevocationExpired, decideConsumerSessionExpired } from './consumer/leave.ts'
 import { decideAnyJoin, groupForConsumer } from './consumer/migration.ts'
@@ -25,11 +23,11 @@ import { decideMixedHeartbeat, decideMixedLeave, decideMixedSync } from './consu
 import type { GroupFact } from './facts.ts'
 import { decideMemberCommit } from './offsets/commit.ts'
 import { decideDeleteGroup, decideDeleteOffsets } from './offsets/deletion.ts'
-import { decideExpireOffsets, decideTopicsDeleted, expiryTimer } from './offsets/expiry.ts'
+import { decideExpireOffsets, decideTopicsDeleted } from './offsets/expiry.ts'
 import { decodeGroupFact, encodeGroupFact } from './records.ts'
-import { type GroupSettings, groupsPerPartitionMax } from './settings.ts'
+import { resumeAfterLoad } from './resume.ts'
 import { isShareCommand } from './share/commands.ts'
-import { createsShareGroup, decideShare, refusedShareCommand, shareGroupResumed } from './share/decide.ts'
+import { decideShare } from './share/decide.ts'
 import { evolveShareGroup, isShareFact } from './share/share-group.ts'
 import {
   classicGroupIn,
@@ -42,35 +40,8 @@ import {
 } from './state.ts'
 import { decideDescription } from './streams/description.ts'
 import { decideStreamsHeartbeat } from './streams/heartbeat.ts'
-import { rejectHeartbeat } from './streams/response.ts'
 import { evolveStreamsGroup, isStreamsFact } from './streams/streams-group.ts'
-import { decideStreamsTimeout, resumeStreamsGroup } from './streams/timeouts.ts'
-
-/**
- * SH-08, GRP-17: rejects a consumer's request whose group id belongs to a share group or a streams group. Commands that are not
- * listed here need no check, because they later find no group of their type.
- */
-function rejectWrongGroupType(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
-  if (!('groupId' in command)) return undefined
-  const type = state.groups.get(command.groupId)?.type
-  if (type !== 'share' && type !== 'streams') return undefined
-  // A classic member may take over the id of an empty streams group.
-  const isTakeover = command.kind === 'join' && streamsGroupIn(state, command.groupId)?.members.size === 0
-  if (isTakeover) return undefined
-  switch (command.kind) {
-    case 'join':
-      return answer(command.ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
-    case 'consumer-heartbeat': {
-      const message = `Group ${command.groupId} is not a consumer group, but a ${type} group.`
-      return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND', message))
-    }
-    case 'commit-offsets':
-    case 'delete-offsets':
-      return type === 'share' ? answer(command.ticket, 'GROUP_ID_NOT_FOUND') : undefined
-    default:
-      return undefined
-  }
-}
+import { decideStreamsTimeout } from './streams/timeouts.ts'
 
 type GroupMachine = Machine<GroupsState, GroupCommand, GroupFact, ShareCatchUp>
 export type GroupShards = Shards<GroupsState, GroupCommand, GroupFact, ShareCatchUp>
@@ -92,10 +63,10 @@ export function groupMachine(context: GroupContext): GroupMachine {
 
 function decide(state: GroupsState, command: GroupCommand, nowMs: number, context: GroupContext): GroupDecision {
   const { settings } = context
-  const rejection =
-    rejectTooManyGroups(state, command) ?? rejectWrongGroupType(state, command) ?? rejectZombieProducer(state, command)
+  const rejection = checkCommand(state, command)
   if (rejection !== undefined) return rejection
   if (isShareCommand(command)) return decideShare(state, command, nowMs, context)
+  // Some commands apply to several types of group. If neither of these two takes one, the switch treats it as for a classic group.
   const typeSpecificDecision =
     decideForConsumerGroup(state, command, nowMs, context) ?? decideForStreamsGroup(state, command, nowMs, context)
   if (typeSpecificDecision !== undefined) return typeSpecificDecision
@@ -160,43 +131,18 @@ function changeClassicGroup(
   return draft.decision()
 }
 
-/** Refuses requests that would create more groups than the limit allows. */
-function rejectTooManyGroups(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
-  if (state.groups.size < groupsPerPartitionMax || !('groupId' in command) || state.groups.has(command.groupId)) return undefined
-  const error = 'COORDINATOR_NOT_AVAILABLE'
-  if (isShareCommand(command)) return createsShareGroup(command) ? refusedShareCommand(command, { error }) : undefined
-  switch (command.kind) {
-    case 'join':
-      return answer(command.ticket, joinRefusal(error, command.memberId))
-    case 'consumer-heartbeat':
-      return answer(command.ticket, refusedHeartbeat(error))
-    case 'streams-heartbeat':
-      return answer(command.ticket, rejectHeartbeat({ error, message: 'The coordinator has too many groups.' }))
-    case 'commit-offsets':
-      return answer(command.ticket, error)
-    default:
-      return undefined
-  }
-}
-
-/** TXN-05: rejects a TxnOffsetCommit if a newer epoch of the same producer has an open transaction in this partition. */
-function rejectZombieProducer({ offsets }: GroupsState, command: GroupCommand): GroupDecision | undefined {
-  if (command.kind !== 'commit-offsets' || command.producer === undefined) return undefined
-  const openEpoch = offsets.pendingEpoch(command.producer.producerId)
-  const isZombie = openEpoch !== undefined && command.producer.producerEpoch < openEpoch
-  return isZombie ? answer(command.ticket, 'INVALID_PRODUCER_EPOCH') : undefined
-}
-
 /**
  * A JoinGroup that gets MEMBER_ID_REQUIRED creates a group. If the member never returns and its id expires, this changes the
  * decision so that it removes the group.
  */
 function removeUnusedGroup({ offsets }: GroupsState, decision: GroupDecision): GroupDecision {
+  // A decision on a classic group has at most one fact, which holds the whole group.
   const [fact] = decision.facts
   if (fact?.kind !== 'classic-group' || fact.group === undefined) return decision
   const { generationId, groupId, members, pendingMembers } = fact.group
   const isUsed = generationId > 0 || members.size > 0 || pendingMembers.size > 0
   if (isUsed || offsets.hasOffsets(groupId) || offsets.hasPending(groupId)) return decision
+  // The group was never written to the log, so its removal is not written either.
   return { ...decision, facts: [{ ...fact, group: undefined, stored: false }] }
 }
 
@@ -258,37 +204,29 @@ function decideCompleteTransaction(state: GroupsState, command: CompleteTransact
 
 /** Must never fail: facts also come from the log, in any order that compaction leaves. */
 function evolve(state: GroupsState, fact: GroupFact): void {
-  switch (fact.kind) {
-    case 'classic-group':
-      if (fact.group !== undefined) state.groups.set(fact.groupId, fact.group)
-      else if (classicGroupIn(state, fact.groupId) !== undefined) state.groups.delete(fact.groupId)
-      return
-    case 'offset':
-      evolveOffset(state, fact)
-      return
-    case 'transaction-ended':
-      state.offsets.endTransaction(fact.producer.producerId, fact.committed)
-      return
-    default:
-      if (isShareFact(fact)) storeEvolvedGroup(state, shareGroupIn(state, fact.groupId), group => evolveShareGroup(group, fact))
-      else if (isStreamsFact(fact))
-        storeEvolvedGroup(state, streamsGroupIn(state, fact.groupId), group => evolveStreamsGroup(group, fact))
-      else storeEvolvedGroup(state, consumerGroupIn(state, fact.groupId), group => evolveConsumerGroup(group, fact))
+  if (fact.kind === 'offset') evolveOffset(state, fact)
+  else if (fact.kind === 'transaction-ended') state.offsets.endTransaction(fact.producer.producerId, fact.committed)
+  else if (fact.kind === 'classic-group') {
+    replaceGroup(state, classicGroupIn(state, fact.groupId), fact.group)
+  } else if (isShareFact(fact)) {
+    const group = shareGroupIn(state, fact.groupId)
+    replaceGroup(state, group, evolveShareGroup(group, fact))
+  } else if (isStreamsFact(fact)) {
+    const group = streamsGroupIn(state, fact.groupId)
+    replaceGroup(state, group, evolveStreamsGroup(group, fact))
+  } else {
+    const group = consumerGroupIn(state, fact.groupId)
+    replaceGroup(state, group, evolveConsumerGroup(group, fact))
   }
 }
 
 /**
- * Stores the result of `evolveGroup`, or deletes the group if there is none. `existingGroup` is undefined if the id now belongs
- * to another type of group, which a tombstone must not delete.
+ * Stores `nextGroup`, or deletes `oldGroup` if there is no next one. The callers look `oldGroup` up by its type, so that a tombstone
+ * never deletes a group of another type that has taken over the id.
  */
-function storeEvolvedGroup<G extends Group>(
-  { groups }: GroupsState,
-  existingGroup: G | undefined,
-  evolveGroup: (group: G | undefined) => G | undefined,
-): void {
-  const nextGroup = evolveGroup(existingGroup)
+function replaceGroup({ groups }: GroupsState, oldGroup: Group | undefined, nextGroup: Group | undefined): void {
   if (nextGroup !== undefined) groups.set(nextGroup.groupId, nextGroup)
-  else if (existingGroup !== undefined) groups.delete(existingGroup.groupId)
+  else if (oldGroup !== undefined) groups.delete(oldGroup.groupId)
 }
 
 function evolveOffset({ offsets }: GroupsState, fact: GroupFact & { kind: 'offset' }): void {
@@ -296,52 +234,4 @@ function evolveOffset({ offsets }: GroupsState, fact: GroupFact & { kind: 'offse
   if (offset === undefined) offsets.remove(groupId, topic, partition)
   else if (producer === undefined) offsets.commit(groupId, topic, partition, offset)
   else offsets.addPending(producer, groupId, topic, partition, offset)
-}
-
-/**
- * Restarts the sessions after this broker has become the coordinator (GRP-13). It also creates an empty classic group for each
- * group id that has only committed offsets.
- */
-function resumeAfterLoad(state: GroupsState, nowMs: number, context: GroupContext): GroupDecision {
-  const { settings } = context
-  const facts: GroupFact[] = []
-  const timers: GroupDecision['timers'][number][] = [expiryTimer(settings)]
-  const effects: ShareCatchUp[] = []
-  for (const groupId of state.offsets.groupIds()) {
-    if (state.groups.has(groupId)) continue
-    facts.push({ kind: 'classic-group', groupId, group: emptyClassicGroup(groupId, nowMs), stored: false })
-  }
-  for (const group of state.groups.values()) {
-    const resumed = resumeGroup(group, nowMs, context)
-    facts.push(...resumed.facts)
-    timers.push(...resumed.timers)
-    effects.push(...resumed.effects)
-  }
-  return { facts, replies: [], timers, effects }
-}
-
-function resumeGroup(group: Group, nowMs: number, context: GroupContext): GroupDecision {
-  if (group.type === 'classic') return resumeClassicGroup(group, nowMs, context.settings)
-  if (group.type === 'streams') return resumeStreamsGroup(group, nowMs, context)
-  return group.type === 'consumer' ? resumeConsumerGroup(group, context) : shareGroupResumed(group, nowMs, context)
-}
-
-function resumeClassicGroup(group: ClassicGroup, nowMs: number, settings: GroupSettings): GroupDecision {
-  const draft = new ClassicDraft(group, nowMs)
-  for (const member of group.members.values()) draft.sessionTimer(member.memberId, member.sessionTimeoutMs)
-  // CG-11: a group that was just converted from a consumer group has no leader yet. It must rebalance, so that the partitions of
-  // the member that left are assigned.
-  const isJustDowngraded = group.members.size > 0 && group.leaderId === null
-  // GRP-05: `group.max.size` may be lower on this broker. In the rebalance, the first members to rejoin stay in the group.
-  if (isJustDowngraded || group.members.size > settings.groupSizeMax) prepareRebalance(draft, settings)
-  return draft.decision()
-}
-
-function resumeConsumerGroup(group: ConsumerGroup, context: GroupContext): GroupDecision {
-  const draft = new ConsumerDraft(group, group.groupId)
-  for (const member of group.members.values()) {
-    draft.sessionTimer(member.memberId, member.classic?.sessionTimeoutMs ?? sessionTimeoutMs(context, group.groupId))
-    if (member.state === 'unrevoked') draft.revocationTimer(member.memberId, member.rebalanceTimeoutMs)
-  }
-  return draft.decision()
 }

@@ -8,7 +8,7 @@ import type { GroupFact } from './facts.ts'
 import { stateNameOf } from './group-view.ts'
 import type { Group, GroupsState } from './state.ts'
 
-/** A rebalance can have many causes, for example when all members of a large group start. */
+/** Only this many causes are named. A rebalance can have many, for example when all members of a large group start. */
 const causesMax = 3
 const clientReasonCharsMax = 200
 /** Rebalances that are watched at the same time. Further ones are not reported. */
@@ -24,22 +24,28 @@ interface Rebalance {
 /** Reports each rebalance when it has ended: how long it took, and why it was necessary. */
 export function rebalanceWatch(logger: Logger): MachineWatch<GroupsState, GroupCommand, GroupFact> {
   const ongoing = new Map<string, Rebalance>()
-  /** A command can change a group in several facts. This is the group before the first one. */
+  /** One command can result in several facts. This is the current command, and its group before the first of those facts. */
   let commandStart: { readonly command: GroupCommand; readonly group: Group | undefined } | undefined
 
   function trackChange(groupId: string, change: Change, nowMs: number): void {
-    const { beforeCommand, before, after } = change
-    let rebalance = ongoing.get(groupId)
-    if (rebalance === undefined) {
-      if (!hasBegun(before, after) || ongoing.size >= watchedMax) return
-      rebalance = { sinceMs: nowMs, membersBefore: beforeCommand?.members.size ?? 0, causes: new Set(), moreCauses: 0 }
-      ongoing.set(groupId, rebalance)
-    }
+    const rebalance = ongoing.get(groupId) ?? startWatchingIfBegun(groupId, change, nowMs)
+    if (rebalance === undefined) return
     addCause(rebalance, describeCause(change))
-    if (!isSettled(after)) return
+    if (!isRebalanceOver(change.afterFact)) return
     ongoing.delete(groupId)
+    report(groupId, rebalance, change.afterFact?.members.size ?? 0, nowMs)
+  }
+
+  function startWatchingIfBegun(groupId: string, change: Change, nowMs: number): Rebalance | undefined {
+    if (!hasRebalanceBegun(change.beforeFact, change.afterFact) || ongoing.size >= watchedMax) return undefined
+    const membersBefore = change.beforeCommand?.members.size ?? 0
+    const rebalance: Rebalance = { sinceMs: nowMs, membersBefore, causes: new Set(), moreCauses: 0 }
+    ongoing.set(groupId, rebalance)
+    return rebalance
+  }
+
+  function report(groupId: string, rebalance: Rebalance, membersAfter: number, nowMs: number): void {
     const { membersBefore, sinceMs } = rebalance
-    const membersAfter = after?.members.size ?? 0
     if (membersBefore === 0 && membersAfter === 0) return
     const reason = formatCauses(rebalance)
     logger.write('info', 'coordinator.rebalanced', {
@@ -53,12 +59,12 @@ export function rebalanceWatch(logger: Logger): MachineWatch<GroupsState, GroupC
 
   return {
     changing(state, fact, { command, nowMs }) {
-      if (!mayRebalance(fact)) return undefined
+      if (!affectsRebalance(fact)) return undefined
       const { groupId } = fact
-      const before = state.groups.get(groupId)
-      if (commandStart?.command !== command) commandStart = { command, group: before }
+      const beforeFact = state.groups.get(groupId)
+      if (commandStart?.command !== command) commandStart = { command, group: beforeFact }
       const beforeCommand = commandStart.group
-      return () => trackChange(groupId, { command, beforeCommand, before, after: state.groups.get(groupId) }, nowMs)
+      return () => trackChange(groupId, { command, beforeCommand, beforeFact, afterFact: state.groups.get(groupId) }, nowMs)
     },
   }
 }
@@ -67,9 +73,9 @@ interface Change {
   readonly command: GroupCommand
   /** The group before the command. */
   readonly beforeCommand: Group | undefined
-  /** The group before and after the present fact. */
-  readonly before: Group | undefined
-  readonly after: Group | undefined
+  /** The group before and after the current fact. */
+  readonly beforeFact: Group | undefined
+  readonly afterFact: Group | undefined
 }
 
 const rebalanceKinds = [
@@ -84,20 +90,24 @@ const rebalanceKinds = [
   'streams-member',
 ] as const
 
-const mayRebalance = (fact: GroupFact): fact is Extract<GroupFact, { kind: (typeof rebalanceKinds)[number] }> =>
+const affectsRebalance = (fact: GroupFact): fact is Extract<GroupFact, { kind: (typeof rebalanceKinds)[number] }> =>
   (rebalanceKinds as readonly string[]).includes(fact.kind)
 
-const epochOf = (group: Group | undefined): number => (group?.type === 'consumer' || group?.type === 'streams' ? group.epoch : 0)
+const getGroupEpoch = (group: Group | undefined): number =>
+  group?.type === 'consumer' || group?.type === 'streams' ? group.epoch : 0
 
-/** Each rebalance has a number of its own: the generation of a classic group, the epoch of a consumer or streams group. */
-function hasBegun(before: Group | undefined, after: Group | undefined): boolean {
-  if (after === undefined || after.type === 'share') return false
-  if (after.type !== 'classic') return after.epoch > epochOf(before)
-  if (before?.type === 'classic' && before.generationId !== after.generationId) return true
-  return after.state === 'PreparingRebalance'
+/**
+ * A consumer or streams group begins a rebalance by increasing its epoch. A classic group enters PreparingRebalance. If its join phase
+ * completes within the same change, only the new generation shows that.
+ */
+function hasRebalanceBegun(beforeFact: Group | undefined, afterFact: Group | undefined): boolean {
+  if (afterFact === undefined || afterFact.type === 'share') return false
+  if (afterFact.type !== 'classic') return afterFact.epoch > getGroupEpoch(beforeFact)
+  if (beforeFact?.type === 'classic' && beforeFact.generationId !== afterFact.generationId) return true
+  return afterFact.state === 'PreparingRebalance'
 }
 
-function isSettled(group: Group | undefined): boolean {
+function isRebalanceOver(group: Group | undefined): boolean {
   if (group === undefined || group.type === 'share') return true
   return ['Stable', 'Empty', 'Dead'].includes(stateNameOf(group))
 }
@@ -108,21 +118,24 @@ function addCause(rebalance: Rebalance, cause: string | undefined): void {
   else rebalance.moreCauses++
 }
 
-const formatCauses = ({ causes, moreCauses }: Rebalance): string | undefined =>
-  causes.size === 0 ? undefined : `${[...causes].join(', ')}${moreCauses === 0 ? '' : ` and ${moreCauses} more`}`
+function formatCauses({ causes, moreCauses }: Rebalance): string | undefined {
+  if (causes.size === 0) return undefined
+  const namedCauses = [...causes].join(', ')
+  return moreCauses === 0 ? namedCauses : `${namedCauses} and ${moreCauses} more`
+}
 
 /** What a command did to the members, in a few words; undefined if it is only the next step of a rebalance. */
-function describeCause({ command, beforeCommand, before, after }: Change): string | undefined {
+function describeCause({ command, beforeCommand, beforeFact, afterFact }: Change): string | undefined {
   const nameOf = (memberId: string): string => {
-    const { clientId = '' } = beforeCommand?.members.get(memberId) ?? after?.members.get(memberId) ?? {}
-    return clientId === '' ? memberId : clientId
+    const member = beforeCommand?.members.get(memberId) ?? afterFact?.members.get(memberId)
+    return member?.clientId || memberId
   }
   switch (command.kind) {
     case 'join': {
-      const isNew = (after?.members.size ?? 0) > (before?.members.size ?? 0)
+      const isNew = (afterFact?.members.size ?? 0) > (beforeFact?.members.size ?? 0)
       if (isNew) return `${command.caller.clientId} joined`
       // A member that rejoins is a cause only if the group was not rebalancing already.
-      const startsRebalance = before?.type === 'classic' && before.state !== 'PreparingRebalance'
+      const startsRebalance = beforeFact?.type === 'classic' && beforeFact.state !== 'PreparingRebalance'
       return startsRebalance ? `${nameOf(command.memberId)} joined again${formatClientReason(command.reason)}` : undefined
     }
     case 'leave': {
@@ -140,7 +153,7 @@ function describeCause({ command, beforeCommand, before, after }: Change): strin
       return `${nameOf(command.memberId)} did not give up its partitions in time`
     case 'consumer-heartbeat':
     case 'streams-heartbeat':
-      return describeHeartbeatCause(command.memberEpoch, nameOf(command.memberId), before, after)
+      return describeHeartbeatCause(command.memberEpoch, nameOf(command.memberId), beforeFact, afterFact)
     default:
       return undefined
   }
@@ -149,12 +162,12 @@ function describeCause({ command, beforeCommand, before, after }: Change): strin
 function describeHeartbeatCause(
   memberEpoch: number,
   name: string,
-  before: Group | undefined,
-  after: Group | undefined,
+  beforeFact: Group | undefined,
+  afterFact: Group | undefined,
 ): string | undefined {
   if (memberEpoch === leaveEpoch || memberEpoch === staticLeaveEpoch) return `${name} left`
   if (memberEpoch === joinEpoch) return `${name} joined`
-  const hasNewGroupEpoch = before?.type === after?.type && epochOf(after) > epochOf(before)
+  const hasNewGroupEpoch = beforeFact?.type === afterFact?.type && getGroupEpoch(afterFact) > getGroupEpoch(beforeFact)
   return hasNewGroupEpoch ? 'subscriptions or topics changed' : undefined
 }
 

@@ -63,7 +63,7 @@ type StreamsSettingName =
 
 /** The broker's value, and the limits for a group's own. */
 export interface BoundedSetting {
-  readonly usual: () => number
+  readonly getDefault: () => number
   readonly min: number
   readonly max: number
 }
@@ -95,21 +95,21 @@ export const defaultGroupSettings: GroupSettings = {
   hasConsumerProtocol: true,
   shareGroupSizeMax: 200,
   shareTimes: {
-    'session.timeout.ms': { usual: () => 45_000, min: 45_000, max: 60_000 },
-    'heartbeat.interval.ms': { usual: () => 5_000, min: 5_000, max: 15_000 },
-    'assignment.interval.ms': { usual: () => 0, min: 0, max: 15_000 },
+    'session.timeout.ms': { getDefault: () => 45_000, min: 45_000, max: 60_000 },
+    'heartbeat.interval.ms': { getDefault: () => 5_000, min: 5_000, max: 15_000 },
+    'assignment.interval.ms': { getDefault: () => 0, min: 0, max: 15_000 },
   },
   hasStreamsProtocol: true,
   streamsGroupSizeMax: 2_147_483_647,
   streamsRackAwareTags: [],
   streams: {
-    'session.timeout.ms': { usual: () => 45_000, min: 45_000, max: 60_000 },
-    'heartbeat.interval.ms': { usual: () => 5_000, min: 5_000, max: 15_000 },
-    'assignment.interval.ms': { usual: () => 0, min: 0, max: 15_000 },
-    'initial.rebalance.delay.ms': { usual: () => 3_000, min: 0, max: Number.MAX_SAFE_INTEGER },
-    'num.standby.replicas': { usual: () => 0, min: 0, max: 2 },
-    'task.offset.interval.ms': { usual: () => 60_000, min: 15_000, max: Number.MAX_SAFE_INTEGER },
-    'acceptable.recovery.lag': { usual: () => 10_000, min: 0, max: Number.MAX_SAFE_INTEGER },
+    'session.timeout.ms': { getDefault: () => 45_000, min: 45_000, max: 60_000 },
+    'heartbeat.interval.ms': { getDefault: () => 5_000, min: 5_000, max: 15_000 },
+    'assignment.interval.ms': { getDefault: () => 0, min: 0, max: 15_000 },
+    'initial.rebalance.delay.ms': { getDefault: () => 3_000, min: 0, max: Number.MAX_SAFE_INTEGER },
+    'num.standby.replicas': { getDefault: () => 0, min: 0, max: 2 },
+    'task.offset.interval.ms': { getDefault: () => 60_000, min: 15_000, max: Number.MAX_SAFE_INTEGER },
+    'acceptable.recovery.lag': { getDefault: () => 10_000, min: 0, max: Number.MAX_SAFE_INTEGER },
   },
 }
 

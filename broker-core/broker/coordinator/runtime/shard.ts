@@ -1,6 +1,7 @@
-// Runs a coordinator's state machine on one partition of its internal topic, such as `__consumer_offsets`. The machine turns a command
-// into a *decision*: *facts* (state changes, which are "durable" if they are written to the log), timers, replies and *effects* (work
-// that follows the commit). A *ticket* is the number that ties a reply to its waiting request.
+// Runs a coordinator's state machine on one partition of its internal topic, such as `__consumer_offsets`, like Kafka's
+// CoordinatorRuntime. For each command, the machine returns a decision: state changes ("facts"), timers, responses and side effects.
+// The shard applies the facts, appends them to the log, and holds back the responses and side effects until they are committed.
+
 import { assert } from '../../../kafka/base/assert.ts'
 import { unlessMalformed } from '../../../kafka/base/bytes/wire-format-error.ts'
 import type { Clock, Timers } from '../../../kafka/env/clock.ts'
@@ -8,86 +9,13 @@ import type { Compression, Crc32c } from '../../../kafka/env/codec.ts'
 import type { Logger } from '../../../kafka/env/logger.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { FactLog } from '../ports.ts'
+import { asCoordinatorError, findFencingError } from './append-errors.ts'
 import { CommitQueue } from './commit-queue.ts'
 import { FactBatches } from './fact-batches.ts'
 import { factsIn } from './fact-reader.ts'
-import type { Decision, Machine, PersistedFact, RefusalOf, TicketReply, Ticket, PersistedMarker } from './machine.ts'
+import type { Decision, Machine, PersistedFact, RefusalOf, TicketReply, Ticket } from './machine.ts'
 import { ShardTimers, type FiredTimer } from './shard-timers.ts'
-
-interface Waiter {
-  resolve(value: unknown): void
-  refuse(error: KafkaErrorName): void
-}
-
-/** The requests that wait for their responses, by ticket. Each gets only the first response or refusal. */
-class Waiters {
-  readonly #waiters = new Map<number, Waiter>()
-  #lastTicket = 0
-
-  get size(): number {
-    return this.#waiters.size
-  }
-
-  /** Returns the ticket. */
-  add(waiter: Waiter): number {
-    this.#waiters.set(++this.#lastTicket, waiter)
-    return this.#lastTicket
-  }
-
-  release(ticket: number, value: unknown): void {
-    const waiter = this.#waiters.get(ticket)
-    this.#waiters.delete(ticket)
-    waiter?.resolve(value)
-  }
-
-  refuse(ticket: number, error: KafkaErrorName): void {
-    const waiter = this.#waiters.get(ticket)
-    this.#waiters.delete(ticket)
-    waiter?.refuse(error)
-  }
-
-  refuseAll(error: KafkaErrorName): void {
-    for (const ticket of [...this.#waiters.keys()]) this.refuse(ticket, error)
-  }
-}
-
-/** The error with which the log would refuse this fact because of a newer producer or coordinator, counting markers not written yet. */
-function findFencingError(fact: PersistedFact, batches: FactBatches, log: FactLog): KafkaErrorName | undefined {
-  const pendingMarker = fact.producer && batches.markerOf(fact.producer.producerId)
-  const refusal = pendingMarker && findMarkerFencingError(fact, pendingMarker)
-  if (refusal !== undefined) return refusal
-  if (fact.kind === 'marker') return log.markerRefusal({ ...fact.producer, ...fact })
-  return fact.producer !== undefined && log.isZombie(fact.producer) ? 'INVALID_PRODUCER_EPOCH' : undefined
-}
-
-/** The error that the log would give for this fact once `pendingMarker` is written. */
-function findMarkerFencingError(fact: PersistedFact, pendingMarker: PersistedMarker): KafkaErrorName | undefined {
-  const epoch = fact.producer?.producerEpoch ?? 0
-  if (epoch < pendingMarker.producer.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
-  const isSuperseded = fact.kind === 'marker' && fact.coordinatorEpoch < pendingMarker.coordinatorEpoch
-  return isSuperseded ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
-}
-
-/** The coordinator error for an error of its log, as in Kafka. */
-function asCoordinatorError(error: KafkaErrorName): KafkaErrorName {
-  switch (error) {
-    case 'UNKNOWN_TOPIC_OR_PARTITION':
-    case 'NOT_ENOUGH_REPLICAS':
-    case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND':
-    case 'REQUEST_TIMED_OUT':
-      return 'COORDINATOR_NOT_AVAILABLE'
-    case 'NOT_LEADER_OR_FOLLOWER':
-    case 'FENCED_LEADER_EPOCH':
-    case 'KAFKA_STORAGE_ERROR':
-      return 'NOT_COORDINATOR'
-    case 'MESSAGE_TOO_LARGE':
-    case 'RECORD_LIST_TOO_LARGE':
-    case 'INVALID_FETCH_SIZE':
-      return 'UNKNOWN_SERVER_ERROR'
-    default:
-      return error
-  }
-}
+import { WaitingRequests } from './waiting-requests.ts'
 
 export interface ShardPorts {
   readonly clock: Clock
@@ -113,16 +41,22 @@ type Status = 'loading' | 'active' | 'closed'
 const refusedTimerRetryMs = 1_000
 const lockedLogRetryMs = 200
 
-type Mail<Command> =
+/** An entry in the queue. The `ticket` ties the response to its waiting request. */
+type Task<Command> =
   | { readonly kind: 'command'; readonly ticket: number; readonly command: Command }
   | { readonly kind: 'timer'; readonly timer: FiredTimer<Command> }
   | { readonly kind: 'query'; readonly ticket: number; readonly read: () => unknown }
 
+/** What is held back until the records are committed. */
+interface Output<Effect> {
+  readonly replies: TicketReply[]
+  readonly effects: Effect[]
+}
+
 /**
- * One state machine for one partition of an internal topic, during one leader epoch. The queue is emptied once per turn of the
- * event loop: each command is decided and applied at once, and the facts of all of them are appended together. Responses are sent
- * when the high watermark has passed the last append, including responses without facts, because they may be based on facts that
- * are not committed yet. If the log would refuse, a command with durable facts is refused before anything changes.
+ * One state machine for one partition, during one leader epoch. The queue is processed once per turn of the event loop: each command
+ * is applied to the state at once, and the records of all of them are appended together. Every response waits until that append is
+ * committed. This includes queries, because they may have read state that is not committed yet.
  */
 export class Shard<State, Command, Fact, Effect> {
   readonly partition: number
@@ -138,9 +72,9 @@ export class Shard<State, Command, Fact, Effect> {
   #batches: FactBatches
   #state: State
   #status: Status = 'loading'
-  #mailbox: Mail<Command>[] = []
-  #drainScheduled = false
-  readonly #waiters = new Waiters()
+  #queue: Task<Command>[] = []
+  #isProcessingScheduled = false
+  readonly #waitingRequests = new WaitingRequests()
   #unknownRecordCount = 0
   #hasReportedUnknown = false
 
@@ -158,7 +92,7 @@ export class Shard<State, Command, Fact, Effect> {
     this.#limits = options.limits ?? defaultShardLimits
     this.#perform = options.perform
     this.#state = machine.initial()
-    this.#timers = new ShardTimers(ports.timers, timer => this.#post({ kind: 'timer', timer }))
+    this.#timers = new ShardTimers(ports.timers, timer => this.#schedule({ kind: 'timer', timer }))
     this.#commits = new CommitQueue(ports.timers, this.#limits.commitTimeoutMs)
     this.#batches = new FactBatches(log.batchBytesMax)
     this.#unwatch = log.watchHighWatermark(highWatermark => this.#commits.advance(highWatermark))
@@ -178,15 +112,15 @@ export class Shard<State, Command, Fact, Effect> {
     this.#loadStep(this.#log.logStartOffset, this.#ports.clock.monotonicMs())
   }
 
-  /** Runs a request. Resolves with its response, or with the result of `refuse` for an error of the shard itself. */
-  ask<Value>(command: (ticket: Ticket<Value>) => Command, refuse: RefusalOf<Value>): Promise<Value> {
-    return this.#enqueue(refuse, ticket => ({ kind: 'command', ticket, command: command(ticket as Ticket<Value>) }))
+  /** Runs a request. Resolves with its response, or with the result of `toErrorResponse` for an error of the shard itself. */
+  ask<Value>(command: (ticket: Ticket<Value>) => Command, toErrorResponse: RefusalOf<Value>): Promise<Value> {
+    return this.#submit(toErrorResponse, ticket => ({ kind: 'command', ticket, command: command(ticket as Ticket<Value>) }))
   }
 
-  /** Reads the state in its turn. The response waits until everything that it read is committed. */
-  query<Value>(read: (state: State, nowMs: number) => Value, refuse: RefusalOf<Value>): Promise<Value> {
+  /** Reads the state after the commands that are already queued. The response waits until everything that it read is committed. */
+  query<Value>(read: (state: State, nowMs: number) => Value, toErrorResponse: RefusalOf<Value>): Promise<Value> {
     const { clock } = this.#ports
-    return this.#enqueue(refuse, ticket => ({ kind: 'query', ticket, read: () => read(this.#state, clock.nowMs()) }))
+    return this.#submit(toErrorResponse, ticket => ({ kind: 'query', ticket, read: () => read(this.#state, clock.nowMs()) }))
   }
 
   /** Leadership ended. All waiting requests get `error`. */
@@ -196,96 +130,106 @@ export class Shard<State, Command, Fact, Effect> {
     this.#unwatch()
     this.#timers.close()
     this.#commits.close()
-    this.#mailbox = []
-    this.#waiters.refuseAll(error)
+    this.#queue = []
+    this.#waitingRequests.rejectAll(error)
   }
 
-  /** Check it after each use of the log, because a failed disk also ends the leadership. */
+  /** Any call of the log can close the shard, because a disk failure ends the leadership. */
   #isClosed(): boolean {
     return this.#status === 'closed'
   }
 
-  #enqueue<Value>(refuse: RefusalOf<Value>, mail: (ticket: number) => Mail<Command>): Promise<Value> {
-    if (this.#status === 'closed') return Promise.resolve(refuse('NOT_COORDINATOR'))
-    if (this.#status === 'loading') return Promise.resolve(refuse('COORDINATOR_LOAD_IN_PROGRESS'))
-    if (this.#waiters.size >= this.#limits.waitingMax) return Promise.resolve(refuse('COORDINATOR_NOT_AVAILABLE'))
+  #submit<Value>(toErrorResponse: RefusalOf<Value>, task: (ticket: number) => Task<Command>): Promise<Value> {
+    if (this.#status === 'closed') return Promise.resolve(toErrorResponse('NOT_COORDINATOR'))
+    if (this.#status === 'loading') return Promise.resolve(toErrorResponse('COORDINATOR_LOAD_IN_PROGRESS'))
+    if (this.#waitingRequests.size >= this.#limits.waitingMax)
+      return Promise.resolve(toErrorResponse('COORDINATOR_NOT_AVAILABLE'))
     return new Promise<Value>(resolve => {
-      const ticket = this.#waiters.add({ resolve: value => resolve(value as Value), refuse: error => resolve(refuse(error)) })
-      this.#post(mail(ticket))
+      const ticket = this.#waitingRequests.add({
+        resolve: value => resolve(value as Value),
+        reject: error => resolve(toErrorResponse(error)),
+      })
+      this.#schedule(task(ticket))
     })
   }
 
-  #post(mail: Mail<Command>): void {
+  #schedule(task: Task<Command>): void {
     if (this.#status !== 'active') return
-    this.#mailbox.push(mail)
-    if (this.#drainScheduled) return
-    this.#drainScheduled = true
+    this.#queue.push(task)
+    if (this.#isProcessingScheduled) return
+    this.#isProcessingScheduled = true
     this.#ports.timers.soon(() => {
-      this.#drainScheduled = false
-      if (this.#status === 'active') this.#drain()
+      this.#isProcessingScheduled = false
+      if (this.#status === 'active') this.#processQueue()
     })
   }
 
-  #drain(): void {
-    const mailbox = this.#mailbox
-    this.#mailbox = []
+  #processQueue(): void {
+    const queue = this.#queue
+    this.#queue = []
     const nowMs = this.#ports.clock.nowMs()
-    const replies: TicketReply[] = []
-    const effects: Effect[] = []
-    const appendRefusal = this.#log.refusal()
-    for (const mail of mailbox) {
-      if (mail.kind === 'query') {
-        replies.push({ ticket: mail.ticket, value: mail.read() })
+    const output: Output<Effect> = { replies: [], effects: [] }
+    const logError = this.#log.refusal()
+    for (const task of queue) {
+      if (task.kind === 'query') {
+        output.replies.push({ ticket: task.ticket, value: task.read() })
         continue
       }
-      // A timer may have been cancelled or replaced while it was in the mailbox.
-      if (mail.kind === 'timer' && !mail.timer.take()) continue
-      const command = mail.kind === 'timer' ? mail.timer.command : mail.command
+      // A timer may have been cancelled or replaced while it was in the queue.
+      if (task.kind === 'timer' && !task.timer.take()) continue
+      const command = task.kind === 'timer' ? task.timer.command : task.command
       const decision = this.#machine.decide(this.#state, command, nowMs)
-      const refusal = this.#apply(decision, appendRefusal, replies, effects)
-      if (refusal === undefined) continue
-      // Renewals are the timer changes that apply even though the command was rejected.
+      const error = this.#apply(decision, logError, output)
+      if (error === undefined) continue
+      // A member's session is renewed even though its request has failed.
       for (const change of decision.renewals ?? []) this.#timers.apply(change)
-      this.#rejectMail(mail, refusal)
+      this.#rejectTask(task, error)
     }
-    if (this.#append(nowMs)) this.#awaitCommit(replies, effects)
+    const isAppended = this.#append(nowMs)
+    if (isAppended) this.#releaseAfterCommit(output)
   }
 
-  /** Applies a decision. If its facts cannot be written, returns the error, and nothing has changed. */
+  /** Applies a decision and adds to `output`. If its records cannot be written, it changes nothing and returns the error. */
   #apply(
     decision: Decision<Command, Fact, Effect>,
-    appendRefusal: KafkaErrorName | undefined,
-    replies: TicketReply[],
-    effects: Effect[],
+    logError: KafkaErrorName | undefined,
+    output: Output<Effect>,
   ): KafkaErrorName | undefined {
-    // An id can be longer in a request than in the key of a record.
-    const durableFacts = unlessMalformed(() => decision.facts.flatMap(fact => this.#machine.encode(fact) ?? []))
-    if (durableFacts === undefined) return 'INVALID_REQUEST'
-    if (durableFacts.length > 0 && appendRefusal !== undefined) return asCoordinatorError(appendRefusal)
-    if (!durableFacts.every(fact => this.#batches.fits(fact))) return 'UNKNOWN_SERVER_ERROR'
-    for (const fact of durableFacts) {
-      const fencingError = findFencingError(fact, this.#batches, this.#log)
-      if (fencingError !== undefined) return fencingError
-    }
-    for (const fact of durableFacts) this.#batches.add(fact)
+    // Facts that are kept only in memory have no record. Encoding fails if an id from a request is too long for a record key.
+    const records = unlessMalformed(() => decision.facts.flatMap(fact => this.#machine.encode(fact) ?? []))
+    if (records === undefined) return 'INVALID_REQUEST'
+    const error = this.#predictAppendError(records, logError)
+    if (error !== undefined) return error
+    for (const record of records) this.#batches.add(record)
     for (const fact of decision.facts) this.#machine.evolve(this.#state, fact)
     for (const change of decision.timers) this.#timers.apply(change)
-    replies.push(...decision.replies)
-    effects.push(...decision.effects)
+    output.replies.push(...decision.replies)
+    output.effects.push(...decision.effects)
     return undefined
   }
 
-  #rejectMail(mail: Mail<Command>, error: KafkaErrorName): void {
-    if (mail.kind === 'timer') {
-      this.#timers.apply({ key: mail.timer.key, delayMs: refusedTimerRetryMs, command: mail.timer.command })
+  /** `logError` is set if the log currently accepts no records at all, for example with too few in-sync replicas. */
+  #predictAppendError(records: readonly PersistedFact[], logError: KafkaErrorName | undefined): KafkaErrorName | undefined {
+    if (records.length > 0 && logError !== undefined) return asCoordinatorError(logError)
+    if (!records.every(record => this.#batches.fits(record))) return 'UNKNOWN_SERVER_ERROR'
+    for (const record of records) {
+      const fencingError = findFencingError(record, this.#batches, this.#log)
+      if (fencingError !== undefined) return fencingError
+    }
+    return undefined
+  }
+
+  /** A request gets the error. A timer has no one to send it to, so its command is tried again later. */
+  #rejectTask(task: Task<Command>, error: KafkaErrorName): void {
+    if (task.kind === 'timer') {
+      this.#timers.apply({ key: task.timer.key, delayMs: refusedTimerRetryMs, command: task.timer.command })
     } else {
-      this.#waiters.refuse(mail.ticket, error)
+      this.#waitingRequests.reject(task.ticket, error)
     }
   }
 
   /**
-   * Returns false when the log refused facts that it should have accepted. The state is ahead of the log then, and is loaded
-   * again.
+   * Returns false if the log rejects a batch unexpectedly. The state then has changes that the log lacks, so it is loaded again.
    */
   #append(nowMs: number): boolean {
     for (const batch of this.#batches.take(nowMs, this.#ports)) {
@@ -294,22 +238,22 @@ export class Shard<State, Command, Fact, Effect> {
       if (this.#isClosed()) return false
       const { partition, leaderEpoch } = this
       this.#ports.logger.write('warn', 'coordinator.append-failed', { partition, leaderEpoch, error: result.error })
-      this.#startOver(asCoordinatorError(result.error))
+      this.#reload(asCoordinatorError(result.error))
       return false
     }
     return true
   }
 
-  #awaitCommit(replies: readonly TicketReply[], effects: readonly Effect[]): void {
+  #releaseAfterCommit({ replies, effects }: Output<Effect>): void {
     if (replies.length === 0 && effects.length === 0) return
     this.#commits.push({
       offset: this.#log.logEndOffset - 1,
       release: () => {
-        for (const { ticket, value } of replies) this.#waiters.release(ticket, value)
+        for (const { ticket, value } of replies) this.#waitingRequests.respond(ticket, value)
       },
       expire: () => {
         const error = this.#status === 'closed' ? 'NOT_COORDINATOR' : 'COORDINATOR_NOT_AVAILABLE'
-        for (const { ticket } of replies) this.#waiters.refuse(ticket, error)
+        for (const { ticket } of replies) this.#waitingRequests.reject(ticket, error)
       },
       perform: () => {
         if (this.#status === 'active') for (const effect of effects) this.#perform(effect)
@@ -317,17 +261,17 @@ export class Shard<State, Command, Fact, Effect> {
     })
   }
 
-  #startOver(error: KafkaErrorName): void {
+  #reload(error: KafkaErrorName): void {
     this.#status = 'loading'
     this.#timers.close()
     this.#commits.close()
     this.#commits = new CommitQueue(this.#ports.timers, this.#limits.commitTimeoutMs)
     this.#commits.advance(this.#log.highWatermark)
     this.#batches = new FactBatches(this.#log.batchBytesMax)
-    this.#mailbox = []
+    this.#queue = []
     this.#state = this.#machine.initial()
     this.#unknownRecordCount = 0
-    this.#waiters.refuseAll(error)
+    this.#waitingRequests.rejectAll(error)
     this.load()
   }
 
@@ -335,7 +279,7 @@ export class Shard<State, Command, Fact, Effect> {
     if (this.#status !== 'loading') return
     const read = this.#log.read(fromOffset, this.#limits.loadStepBytes)
     if (this.#isClosed()) return
-    // A failed disk has closed the shard, so a read without a result means that a file is locked.
+    // A disk failure would have closed the shard. So a read without a result means that a file is locked for the moment.
     if (read === undefined) {
       this.#ports.timers.after(lockedLogRetryMs, () => this.#loadStep(fromOffset, startedMs))
       return
@@ -367,12 +311,11 @@ export class Shard<State, Command, Fact, Effect> {
       logger.write('warn', 'coordinator.unknown-records', { partition, count: this.#unknownRecordCount })
     }
     logger.write('debug', 'coordinator.loaded', { partition, leaderEpoch, tookMs: Math.round(clock.monotonicMs() - startedMs) })
-    const effects: Effect[] = []
-    const replies: TicketReply[] = []
+    const output: Output<Effect> = { replies: [], effects: [] }
     const decision = this.#machine.loaded(this.#state, clock.nowMs())
     assert(!decision.facts.some(fact => this.#machine.encode(fact) !== undefined), 'loading writes nothing')
-    this.#apply(decision, undefined, replies, effects)
-    this.#awaitCommit(replies, effects)
+    this.#apply(decision, undefined, output)
+    this.#releaseAfterCommit(output)
     if (this.#log.isJustRestored !== true) return
     // After the data was restored from a snapshot, the machine may want some timers to fire at once.
     for (const timer of decision.timers)

@@ -1,12 +1,11 @@
-// Merges the state batches of a share partition. A batch gives a range of offsets one delivery state and one delivery count.
-// A *run* is a list of batches in offset order and without overlaps.
-// Example: 0–9 with count 1, merged with 5–14 with count 2, gives 0–4 with count 1 and 5–14 with count 2.
+// Merges new state batches of a share partition (KIP-932) into the stored ones. A batch gives a range of offsets one delivery state and
+// one delivery count. Example: 0–9 with count 1, merged with 5–14 with count 2, gives 0–4 with count 1 and 5–14 with count 2.
 
 import type { StateBatch } from './store.ts'
 
 /**
- * SH-05: what is known about the records from `startOffset` on, in order and without overlaps. As in Kafka, the higher delivery
- * count wins where batches overlap, and then the higher state, whichever was written first. `stored` is such a result.
+ * Returns the batches from `startOffset` on, sorted and without overlaps, as `stored` already is. Where batches overlap, the higher
+ * delivery count wins, and then the higher state, regardless of which was written first. Kafka does the same (SH-05 in docs/rules).
  */
 export function combinedBatches(
   stored: readonly StateBatch[],
@@ -14,45 +13,49 @@ export function combinedBatches(
   startOffset: number,
 ): readonly StateBatch[] {
   let combined = stored
-  for (const run of splitIntoRuns(added)) combined = mergeRuns(combined, run, startOffset)
+  for (const layer of splitIntoLayers(added)) combined = mergeLayers(combined, layer, startOffset)
   // Even without new batches, the offsets below `startOffset` must be dropped.
-  if (added.length === 0) combined = mergeRuns(stored, [], startOffset)
+  if (added.length === 0) combined = mergeLayers(stored, [], startOffset)
   return combined.length === 0 ? noBatches : combined
 }
 
-/** Most share partitions have none, and they share this list. */
+/** Most share partitions have no batches. They share this list to save memory. */
 export const noBatches: readonly StateBatch[] = []
 
-/** Distributes batches that may overlap over runs. The batches that a leader sends form a single run. */
-function splitIntoRuns(batches: readonly StateBatch[]): StateBatch[][] {
-  const runs: StateBatch[][] = []
+/** Splits batches that may overlap into layers: lists that are sorted and have no overlaps. Usually there is only one. */
+function splitIntoLayers(batches: readonly StateBatch[]): StateBatch[][] {
+  const layers: StateBatch[][] = []
   for (const batch of batches.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
-    const run = runs.find(candidate => (candidate.at(-1)?.lastOffset ?? -1) < batch.firstOffset)
-    if (run === undefined) runs.push([batch])
-    else run.push(batch)
+    const layer = layers.find(candidate => candidate.at(-1)!.lastOffset < batch.firstOffset)
+    if (layer === undefined) layers.push([batch])
+    else layer.push(batch)
   }
-  return runs
+  return layers
 }
 
-/** Walks through two runs, from each offset at which a batch begins or ends to the next. */
-function mergeRuns(left: readonly StateBatch[], right: readonly StateBatch[], startOffset: number): StateBatch[] {
+/** Sweeps over both layers. Each step covers the offsets up to the next start or end of a batch, and takes the winning batch there. */
+function mergeLayers(left: readonly StateBatch[], right: readonly StateBatch[], startOffset: number): StateBatch[] {
   const result: StateBatch[] = []
   let leftIndex = 0
   let rightIndex = 0
   let offset = startOffset
   for (;;) {
-    while ((left[leftIndex]?.lastOffset ?? Infinity) < offset) leftIndex++
-    while ((right[rightIndex]?.lastOffset ?? Infinity) < offset) rightIndex++
+    while (endsBefore(offset, left[leftIndex])) leftIndex++
+    while (endsBefore(offset, right[rightIndex])) rightIndex++
     const leftBatch = left[leftIndex]
     const rightBatch = right[rightIndex]
     const nextBoundary = Math.min(findNextBoundary(offset, leftBatch), findNextBoundary(offset, rightBatch))
-    // Beyond 2^53 an offset has no successor.
-    if (nextBoundary === Infinity || nextBoundary <= offset) return result
+    const areBothLayersDone = nextBoundary === Infinity
+    if (areBothLayersDone) return result
+    // Beyond 2^53, adding 1 may not change a number, and the loop would never end.
+    if (nextBoundary <= offset) return result
     const winner = pickWinner(keepIfStarted(offset, leftBatch), keepIfStarted(offset, rightBatch))
     if (winner !== undefined) appendRange(result, winner, offset, nextBoundary - 1)
     offset = nextBoundary
   }
 }
+
+const endsBefore = (offset: number, batch: StateBatch | undefined): boolean => batch !== undefined && batch.lastOffset < offset
 
 /** Returns the start of the batch if it lies after `offset`, and otherwise the offset after its end. */
 function findNextBoundary(offset: number, batch: StateBatch | undefined): number {

@@ -1,12 +1,16 @@
+// The second phase of ending a transaction. After the coordinator has logged PrepareCommit or PrepareAbort, a marker is sent to every
+// partition of the transaction with WriteTxnMarkers, and retried until it is written. Then the coordinator completes the transaction.
+// Ids such as TXN-10 refer to docs/rules.
+
 import type { Timers } from '../../../kafka/env/clock.ts'
 import type { Logger } from '../../../kafka/env/logger.ts'
 import { errorName, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import type { RequestOf } from '../../../kafka/protocol/api.ts'
+import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { writeTxnMarkers } from '../../../kafka/protocol/messages/27-write-txn-markers.ts'
 import type { CoordinatorMetadata, MarkerSender } from '../ports.ts'
 import type { Transaction } from './transaction.ts'
 
-type Marker = RequestOf<typeof writeTxnMarkers>['markers'][number]
+type RequestMarker = RequestOf<typeof writeTxnMarkers>['markers'][number]
 
 interface MarkerDeliveryPorts {
   readonly metadata: Pick<CoordinatorMetadata, 'partitionLeader'>
@@ -22,14 +26,14 @@ interface Delivery {
   /** The number of markers that are not confirmed yet. */
   outstanding: number
   isStopped: boolean
-  /** Informs the coordinator. Resolves with false when it must be tried again later. */
+  /** Has the coordinator log CompleteCommit or CompleteAbort. Resolves with false if that must be tried again later. */
   readonly complete: () => Promise<boolean>
-  /** The callbacks of `settled`. */
-  readonly waiters: (() => void)[]
+  /** Resolves the pending calls of `settled`. */
+  readonly onFinished: (() => void)[]
 }
 
-/** A parcel is the marker of one transaction for one partition. */
-interface Parcel {
+/** The marker of one transaction for one partition. */
+interface PartitionMarker {
   readonly delivery: Delivery
   readonly topic: string
   readonly partition: number
@@ -43,19 +47,18 @@ type WriteResult = 'written' | 'retry' | 'fenced'
 const retryMs = 100
 /** A topic that stays unknown for so many attempts was deleted, so no marker is needed. */
 const unknownAttemptsMax = 5
-const parcelsPerRequestMax = 5_000
-/** Several requests, so that transactions on healthy partitions do not wait for one that is not replicated. */
+const markersPerRequestMax = 5_000
+/** More than one, so that a partition with slow replication does not hold up the transactions on other partitions. */
 const requestsPerNodeMax = 5
 
 /**
- * TXN-10: sends the markers of prepared transactions to the leaders of their partitions until they are written. A few requests
- * per broker are in flight at a time; the next one contains everything that has become due meanwhile. Each prepared transaction
- * is in the queues once, which limits them.
+ * TXN-10: queues the markers by the broker that leads their partition. Only a few requests per broker are in flight, and the next one
+ * takes the markers that have been queued meanwhile. The queues are bounded, because each transactional id has one delivery at most.
  */
 export class MarkerDelivery {
   readonly #ports: MarkerDeliveryPorts
   readonly #deliveries = new Map<string, Delivery>()
-  readonly #queues = new Map<number, Parcel[]>()
+  readonly #queues = new Map<number, PartitionMarker[]>()
   /** The number of requests in flight, by broker. */
   readonly #requestsInFlight = new Map<number, number>()
   #isClosed = false
@@ -77,16 +80,16 @@ export class MarkerDelivery {
       outstanding: 0,
       isStopped: false,
       complete,
-      waiters: earlier?.waiters.splice(0) ?? [],
+      onFinished: earlier?.onFinished.splice(0) ?? [],
     }
     this.#deliveries.set(transaction.transactionalId, delivery)
-    const parcels: Parcel[] = []
+    const markers: PartitionMarker[] = []
     for (const [topic, partitions] of transaction.partitions) {
-      for (const partition of partitions) parcels.push({ delivery, topic, partition, lookupFailures: 0 })
+      for (const partition of partitions) markers.push({ delivery, topic, partition, lookupFailures: 0 })
     }
-    delivery.outstanding = parcels.length
-    if (parcels.length === 0) this.#informCoordinator(delivery)
-    else this.#dispatch(parcels)
+    delivery.outstanding = markers.length
+    if (markers.length === 0) this.#completeTransaction(delivery)
+    else this.#dispatch(markers)
   }
 
   /** Resolves when no markers of this id are being written any more, or after `timeoutMs`. */
@@ -95,14 +98,14 @@ export class MarkerDelivery {
     if (delivery === undefined) return Promise.resolve()
     return new Promise(resolve => {
       const cancel = this.#ports.timers.after(timeoutMs, resolve)
-      delivery.waiters.push(() => {
+      delivery.onFinished.push(() => {
         cancel()
         resolve()
       })
     })
   }
 
-  /** The coordinator's partition has a new leader, which sends the markers (TXN-15). */
+  /** Call this when another broker has become the coordinator of some transactional ids. That broker sends their markers (TXN-15). */
   stop(isAffected: (transactionalId: string) => boolean): void {
     for (const [transactionalId, delivery] of this.#deliveries) if (isAffected(transactionalId)) this.#finish(delivery)
   }
@@ -113,20 +116,21 @@ export class MarkerDelivery {
     this.#queues.clear()
   }
 
-  #dispatch(parcels: readonly Parcel[]): void {
-    const toRetry: Parcel[] = []
+  #dispatch(markers: readonly PartitionMarker[]): void {
+    const toRetry: PartitionMarker[] = []
     const nodes = new Set<number>()
-    for (const parcel of parcels) {
-      if (parcel.delivery.isStopped) continue
-      const leader = this.#ports.metadata.partitionLeader(parcel.topic, parcel.partition)
-      if (leader === undefined) parcel.lookupFailures += 1
-      const isTopicDeleted = leader === undefined && parcel.lookupFailures >= unknownAttemptsMax
+    for (const marker of markers) {
+      if (marker.delivery.isStopped) continue
+      const leader = this.#ports.metadata.partitionLeader(marker.topic, marker.partition)
+      if (leader === undefined) marker.lookupFailures += 1
+      const isTopicDeleted = leader === undefined && marker.lookupFailures >= unknownAttemptsMax
       if (isTopicDeleted) {
-        this.#handleResult(parcel, 'written', toRetry)
+        this.#handleResult(marker, 'written', toRetry)
       } else if (leader === undefined || leader < 0) {
-        toRetry.push(parcel)
+        // The partition is not in the metadata yet, or has no leader.
+        toRetry.push(marker)
       } else {
-        getOrCreateQueue(this.#queues, leader).push(parcel)
+        getOrCreateQueue(this.#queues, leader).push(marker)
         nodes.add(leader)
       }
     }
@@ -137,41 +141,38 @@ export class MarkerDelivery {
   #sendQueued(nodeId: number): void {
     const requestCount = this.#requestsInFlight.get(nodeId) ?? 0
     if (requestCount >= requestsPerNodeMax || this.#isClosed) return
-    const queued = this.#queues.get(nodeId)?.splice(0, parcelsPerRequestMax) ?? []
-    const parcels = queued.filter(parcel => !parcel.delivery.isStopped)
-    if (parcels.length === 0) return
+    const queued = this.#queues.get(nodeId)?.splice(0, markersPerRequestMax) ?? []
+    const markers = queued.filter(marker => !marker.delivery.isStopped)
+    if (markers.length === 0) return
     this.#requestsInFlight.set(nodeId, requestCount + 1)
-    void this.#writeMarkers(nodeId, parcels).then(results => {
+    void this.#writeMarkers(nodeId, markers).then(results => {
       this.#requestsInFlight.set(nodeId, (this.#requestsInFlight.get(nodeId) ?? 1) - 1)
-      const toRetry: Parcel[] = []
-      for (const [index, parcel] of parcels.entries()) this.#handleResult(parcel, results[index] ?? 'retry', toRetry)
+      const toRetry: PartitionMarker[] = []
+      for (const [index, marker] of markers.entries()) this.#handleResult(marker, results[index] ?? 'retry', toRetry)
       this.#retry(toRetry)
       this.#sendQueued(nodeId)
     })
   }
 
-  async #writeMarkers(nodeId: number, parcels: readonly Parcel[]): Promise<readonly WriteResult[]> {
-    const { logger, markers } = this.#ports
+  async #writeMarkers(nodeId: number, markers: readonly PartitionMarker[]): Promise<readonly WriteResult[]> {
+    const { logger, markers: sender } = this.#ports
     try {
-      const response = await markers.send(nodeId, { markers: buildRequestMarkers(parcels) })
-      const errors = new Map<string, KafkaErrorName>()
-      for (const { producerId, topics } of response.markers) {
-        for (const { name, partitions } of topics) {
-          for (const { partitionIndex, errorCode } of partitions) {
-            errors.set(`${producerId}\0${name}\0${partitionIndex}`, errorName(errorCode))
-          }
-        }
-      }
-      return parcels.map(({ delivery, topic, partition }) =>
-        classifyError(errors.get(`${delivery.transaction.producerId}\0${topic}\0${partition}`)),
+      const response = await sender.send(nodeId, { markers: buildRequestMarkers(markers) })
+      const errors = indexErrors(response)
+      return markers.map(({ delivery, topic, partition }) =>
+        classifyError(errors.get(toErrorKey(delivery.transaction.producerId, topic, partition))),
       )
     } catch (error) {
-      logger.write('debug', 'transaction.markers-send-failed', { broker: nodeId, count: parcels.length, error: String(error) })
-      return parcels.map(() => 'retry')
+      logger.write('debug', 'transaction.markers-send-failed', { broker: nodeId, count: markers.length, error: String(error) })
+      return markers.map(() => 'retry')
     }
   }
 
-  #handleResult({ delivery, topic, partition, lookupFailures }: Parcel, result: WriteResult, toRetry: Parcel[]): void {
+  #handleResult(
+    { delivery, topic, partition, lookupFailures }: PartitionMarker,
+    result: WriteResult,
+    toRetry: PartitionMarker[],
+  ): void {
     if (delivery.isStopped) return
     if (result === 'retry') {
       toRetry.push({ delivery, topic, partition, lookupFailures })
@@ -186,17 +187,17 @@ export class MarkerDelivery {
       })
       this.#finish(delivery)
     } else if (--delivery.outstanding === 0) {
-      this.#informCoordinator(delivery)
+      this.#completeTransaction(delivery)
     }
   }
 
-  #informCoordinator(delivery: Delivery): void {
+  #completeTransaction(delivery: Delivery): void {
     void delivery.complete().then(isDone => {
       if (delivery.isStopped) return
       if (isDone) this.#finish(delivery)
       else
         this.#ports.timers.after(retryMs, () => {
-          if (!delivery.isStopped) this.#informCoordinator(delivery)
+          if (!delivery.isStopped) this.#completeTransaction(delivery)
         })
     })
   }
@@ -206,13 +207,26 @@ export class MarkerDelivery {
     if (this.#deliveries.get(delivery.transaction.transactionalId) === delivery) {
       this.#deliveries.delete(delivery.transaction.transactionalId)
     }
-    for (const resolve of delivery.waiters.splice(0)) resolve()
+    for (const resolve of delivery.onFinished.splice(0)) resolve()
   }
 
-  #retry(parcels: readonly Parcel[]): void {
-    if (parcels.length === 0 || this.#isClosed) return
-    this.#ports.timers.after(retryMs, () => this.#dispatch(parcels))
+  #retry(markers: readonly PartitionMarker[]): void {
+    if (markers.length === 0 || this.#isClosed) return
+    this.#ports.timers.after(retryMs, () => this.#dispatch(markers))
   }
+}
+
+const toErrorKey = (producerId: number, topic: string, partition: number): string => `${producerId}\0${topic}\0${partition}`
+
+function indexErrors(response: ResponseOf<typeof writeTxnMarkers>): Map<string, KafkaErrorName> {
+  const errors = new Map<string, KafkaErrorName>()
+  for (const { producerId, topics } of response.markers) {
+    for (const { name, partitions } of topics) {
+      for (const { partitionIndex, errorCode } of partitions)
+        errors.set(toErrorKey(producerId, name, partitionIndex), errorName(errorCode))
+    }
+  }
+  return errors
 }
 
 function classifyError(error: KafkaErrorName | undefined): WriteResult {
@@ -230,9 +244,9 @@ function classifyError(error: KafkaErrorName | undefined): WriteResult {
   }
 }
 
-function buildRequestMarkers(parcels: readonly Parcel[]): Marker[] {
+function buildRequestMarkers(markers: readonly PartitionMarker[]): RequestMarker[] {
   const byDelivery = new Map<Delivery, Map<string, number[]>>()
-  for (const { delivery, topic, partition } of parcels) {
+  for (const { delivery, topic, partition } of markers) {
     const topics = byDelivery.get(delivery) ?? new Map<string, number[]>()
     byDelivery.set(delivery, topics)
     topics.set(topic, [...(topics.get(topic) ?? []), partition])
@@ -247,7 +261,7 @@ function buildRequestMarkers(parcels: readonly Parcel[]): Marker[] {
   }))
 }
 
-function getOrCreateQueue(queues: Map<number, Parcel[]>, nodeId: number): Parcel[] {
+function getOrCreateQueue(queues: Map<number, PartitionMarker[]>, nodeId: number): PartitionMarker[] {
   let queue = queues.get(nodeId)
   if (queue === undefined) {
     queue = []

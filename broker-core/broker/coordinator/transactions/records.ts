@@ -1,3 +1,5 @@
+// Converts between the records of `__transaction_state` and *facts*: the new state of one transactional id, or its removal.
+
 import { unlessMalformed } from '../../../kafka/base/bytes/wire-format-error.ts'
 import { encodeRecordKey, encodeRecordValue, type RecordValueOf } from '../../../kafka/protocol/persisted/coordinator-record.ts'
 import { transactionLogRecord } from '../../../kafka/protocol/persisted/transaction/transaction-log.ts'
@@ -10,13 +12,14 @@ import type { PersistedFact, PersistedRecord } from '../runtime/machine.ts'
 import type { TransactionFact } from './commands.ts'
 import { noEpoch, type Partitions, type Transaction, type TransactionVersion } from './transaction.ts'
 
-// Converts between the records of `__transaction_state` and *facts*: the new state of one transactional id, or its removal.
+/** The version of the record's value that has tagged fields, such as the previous producer id (KIP-890). */
+const flexibleVersion = 1
 
-/** INT-03 in docs/rules. Uses version 1 (flexible) only if one of its fields has a value, so that older brokers can read the rest. */
+/** Writes Kafka's TransactionLogKey and TransactionLogValue (INT-03 in docs/rules). */
 export function encodeTransactionFact({ transactionalId, transaction }: TransactionFact): PersistedRecord {
   const key = encodeRecordKey(transactionLogRecord, { transactionalId })
   if (transaction === undefined) return { kind: 'record', key, value: null }
-  return { kind: 'record', key, value: encodeRecordValue(transactionLogRecord, toRecordValue(transaction), 1) }
+  return { kind: 'record', key, value: encodeRecordValue(transactionLogRecord, toRecordValue(transaction), flexibleVersion) }
 }
 
 function toRecordValue(transaction: Transaction): RecordValueOf<typeof transactionLogRecord> {
@@ -54,6 +57,7 @@ function readRecord({ key, value }: PersistedRecord): TransactionRecord | undefi
 
 function toTransaction(transactionalId: string, value: RecordValueOf<typeof transactionLogRecord>): Transaction | undefined {
   const status = transactionStatuses[value.transactionStatus]
+  // Dead and PrepareEpochFence are transient states that a coordinator does not write.
   if (status === undefined || status === 'Dead' || status === 'PrepareEpochFence') return undefined
   const partitions: Partitions = new Map(
     (value.transactionPartitions ?? []).map(({ topic, partitionIds }) => [topic, new Set(partitionIds)]),

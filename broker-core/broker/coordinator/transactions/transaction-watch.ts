@@ -1,18 +1,21 @@
+// Logs how transactions end, by watching the transaction coordinator. Thousands may end in a second, so ordinary ones are only counted.
+// Those that lasted long, timed out or were fenced are logged individually, and a long one is also logged while it is still open.
+
 import type { Logger } from '../../../kafka/env/logger.ts'
 import type { MachineWatch } from '../runtime/watched-machine.ts'
 import type { TransactionCommand, TransactionFact, TransactionsState } from './commands.ts'
 import type { Transaction } from './transaction.ts'
 
-/** Transactions that lasted longer are reported one by one. */
-const longMs = 10_000
-/** Usual transactions are only counted, and the counts are reported after this time. */
+/** A transaction that lasts this long is reported individually. */
+const longTransactionMs = 10_000
+/** The counts of ordinary transactions are logged after this time. */
 const countsIntervalMs = 5_000
-/** At most this many unusual transactions are reported one by one between two reports of the counts. Further ones are counted. */
+/** At most this many unusual transactions are reported individually between two logs of the counts. Further ones are counted. */
 const unusualReportsMax = 20
-/** Limits both the transactional ids that are counted separately, and those that are reported as long-running at one time. */
-const idsMax = 20
+const countedIdsMax = 20
+const longRunningIdsMax = 20
 const topicsMax = 10
-/** The name under which the transactional ids beyond `idsMax` are counted together. */
+/** The name under which the transactional ids beyond `countedIdsMax` are counted together. */
 const otherIds = ''
 
 interface Count {
@@ -23,85 +26,136 @@ interface Count {
 }
 
 /** Why the coordinator aborted a transaction. */
-type Cause = 'timed-out' | 'fenced'
+type AbortCause = 'timed-out' | 'fenced'
 
-/**
- * Reports how transactions end. Thousands may do so in a second; therefore only unusual ones are reported one by one: those that
- * were long, timed out or were fenced. A long-running transaction holds back read_committed consumers, so it is also reported while open.
- */
 export function transactionWatch(logger: Logger): MachineWatch<TransactionsState, TransactionCommand, TransactionFact> {
-  const counts = new Map<string, Count>()
-  const causes = new WeakMap<Transaction, Cause>()
-  /** The open transactions that have not been reported, by transactional id, in the order in which they began. */
-  const openTransactions = new Map<string, Transaction>()
-  /** The ids whose open transaction was reported as long-running. */
-  const longRunningIds = new Set<string>()
-  let countingSinceMs = 0
-  let unusualCount = 0
-
-  function reportCounts(): void {
-    for (const [transactionalId, count] of counts) logger.write('info', 'transaction.counted', { transactionalId, ...count })
-    counts.clear()
-    unusualCount = 0
-  }
-  function addToCounts({ transactionalId, status }: Transaction, nowMs: number): void {
-    if (counts.size === 0) countingSinceMs = nowMs
-    const name = counts.has(transactionalId) || counts.size < idsMax ? transactionalId : otherIds
-    const count = counts.get(name) ?? { committed: 0, aborted: 0, fromMs: nowMs, toMs: nowMs }
-    counts.set(name, count)
-    count.toMs = nowMs
-    if (status === 'CompleteCommit') count.committed++
-    else count.aborted++
-  }
-
-  function trackOpen(transactionalId: string, transaction: Transaction | undefined): void {
-    const previous = openTransactions.get(transactionalId)
-    const isOpen = transaction?.status === 'Ongoing'
-    const isSameTransaction = isOpen && transaction.startMs === previous?.startMs
-    // Deleting the entry first moves the id's next transaction to the end of the map.
-    if (previous !== undefined && !isSameTransaction) openTransactions.delete(transactionalId)
-    if (isOpen) openTransactions.set(transactionalId, transaction)
-  }
-  function reportLongRunning(nowMs: number): void {
-    for (const [transactionalId, transaction] of openTransactions) {
-      if (nowMs - transaction.startMs < longMs) return
-      openTransactions.delete(transactionalId)
-      if (longRunningIds.size >= idsMax) continue
-      longRunningIds.add(transactionalId)
-      const { startMs, timeoutMs } = transaction
-      logger.write('info', 'transaction.lasts', { transactionalId, startMs, timeoutMs, topics: formatTopics(transaction) })
-    }
-  }
+  const longRunning = new LongRunningReporter(logger)
+  const ended = new EndReporter(logger)
+  /** By the transaction as it was in PrepareAbort. */
+  const abortCauses = new WeakMap<Transaction, AbortCause>()
 
   return {
-    // The check for timeouts is a command too, so this is called every few seconds, also when no transaction ends any more.
+    // Called for every command. The periodic check for timeouts is one too, so this also runs while no client is active.
     commanded(nowMs) {
-      if (counts.size > 0 && nowMs - countingSinceMs >= countsIntervalMs) reportCounts()
-      reportLongRunning(nowMs)
+      ended.logCountsIfDue(nowMs)
+      longRunning.report(nowMs)
     },
-    // Called before each change, so `state` still has the transaction as it was.
+    // Called before each change: `transaction` is the new value, and `state` still has the old one.
     changing(state, { transactionalId, transaction }, { command, nowMs }) {
-      if (!longRunningIds.has(transactionalId)) trackOpen(transactionalId, transaction)
-      if (transaction === undefined) return undefined
-      const cause = findAbortCause(command)
-      if (transaction.status === 'PrepareAbort' && cause !== undefined) causes.set(transaction, cause)
-      if (transaction.status !== 'CompleteCommit' && transaction.status !== 'CompleteAbort') return undefined
-      const prepared = state.get(transactionalId)
-      const why = prepared && causes.get(prepared)
-      const lastedMs = transaction.startMs < 0 ? 0 : nowMs - transaction.startMs
-      const wasReportedAsOpen = longRunningIds.delete(transactionalId)
-      const isUnusual = why !== undefined || lastedMs >= longMs
-      if (isUnusual && !wasReportedAsOpen) unusualCount += 1
-      const isReportedIndividually = wasReportedAsOpen || (isUnusual && unusualCount <= unusualReportsMax)
-      if (isReportedIndividually)
-        logger.write('info', 'transaction.ended', { ...toLogFields(transaction), why, lastedMs, topics: formatTopics(prepared) })
-      else addToCounts(transaction, nowMs)
+      longRunning.track(transactionalId, transaction)
+      if (transaction?.status === 'PrepareAbort') {
+        const cause = findAbortCause(command)
+        if (cause !== undefined) abortCauses.set(transaction, cause)
+      } else if (transaction?.status === 'CompleteCommit' || transaction?.status === 'CompleteAbort') {
+        const prepared = state.get(transactionalId)
+        const abortCause = prepared && abortCauses.get(prepared)
+        const wasReportedAsOpen = longRunning.forget(transactionalId)
+        ended.report({ completed: transaction, prepared, abortCause, wasReportedAsOpen }, nowMs)
+      }
       return undefined
     },
   }
 }
 
-function findAbortCause({ kind }: TransactionCommand): Cause | undefined {
+/** Reports transactions that have been open for a long time, because they hold back read_committed consumers. */
+class LongRunningReporter {
+  readonly #logger: Logger
+  /** The open transactions that have not been reported, by transactional id, oldest first. */
+  readonly #unreported = new Map<string, Transaction>()
+  readonly #reportedIds = new Set<string>()
+
+  constructor(logger: Logger) {
+    this.#logger = logger
+  }
+
+  track(transactionalId: string, transaction: Transaction | undefined): void {
+    if (this.#reportedIds.has(transactionalId)) return
+    if (transaction?.status !== 'Ongoing') {
+      this.#unreported.delete(transactionalId)
+      return
+    }
+    // A new transaction belongs at the end of the map, so the entry of the previous one is deleted first.
+    const isNewTransaction = transaction.startMs !== this.#unreported.get(transactionalId)?.startMs
+    if (isNewTransaction) this.#unreported.delete(transactionalId)
+    this.#unreported.set(transactionalId, transaction)
+  }
+
+  report(nowMs: number): void {
+    for (const [transactionalId, transaction] of this.#unreported) {
+      const { startMs, timeoutMs } = transaction
+      // All further transactions are even younger.
+      if (nowMs - startMs < longTransactionMs) return
+      this.#unreported.delete(transactionalId)
+      if (this.#reportedIds.size >= longRunningIdsMax) continue
+      this.#reportedIds.add(transactionalId)
+      this.#logger.write('info', 'transaction.lasts', { transactionalId, startMs, timeoutMs, topics: formatTopics(transaction) })
+    }
+  }
+
+  /** Call this when a transaction has ended. Returns true if it had been reported. */
+  forget(transactionalId: string): boolean {
+    return this.#reportedIds.delete(transactionalId)
+  }
+}
+
+interface TransactionEnd {
+  readonly completed: Transaction
+  /** The transaction before it was completed, when it still had its partitions. */
+  readonly prepared: Transaction | undefined
+  readonly abortCause: AbortCause | undefined
+  readonly wasReportedAsOpen: boolean
+}
+
+/** Reports the end of unusual transactions individually, and counts all others. */
+class EndReporter {
+  readonly #logger: Logger
+  /** By transactional id. */
+  readonly #counts = new Map<string, Count>()
+  #countingSinceMs = 0
+  #unusualCount = 0
+
+  constructor(logger: Logger) {
+    this.#logger = logger
+  }
+
+  report({ completed, prepared, abortCause, wasReportedAsOpen }: TransactionEnd, nowMs: number): void {
+    const hasStartTime = completed.startMs >= 0
+    const lastedMs = hasStartTime ? nowMs - completed.startMs : 0
+    const isUnusual = abortCause !== undefined || lastedMs >= longTransactionMs
+    // A transaction that was reported as open always gets its end reported, regardless of the limit.
+    if (wasReportedAsOpen || (isUnusual && this.#admitUnusual())) {
+      const fields = { ...toLogFields(completed), why: abortCause, lastedMs, topics: formatTopics(prepared) }
+      this.#logger.write('info', 'transaction.ended', fields)
+    } else {
+      this.#addToCounts(completed, nowMs)
+    }
+  }
+
+  logCountsIfDue(nowMs: number): void {
+    if (this.#counts.size === 0 || nowMs - this.#countingSinceMs < countsIntervalMs) return
+    for (const [transactionalId, count] of this.#counts)
+      this.#logger.write('info', 'transaction.counted', { transactionalId, ...count })
+    this.#counts.clear()
+    this.#unusualCount = 0
+  }
+
+  #admitUnusual(): boolean {
+    this.#unusualCount += 1
+    return this.#unusualCount <= unusualReportsMax
+  }
+
+  #addToCounts({ transactionalId, status }: Transaction, nowMs: number): void {
+    if (this.#counts.size === 0) this.#countingSinceMs = nowMs
+    const name = this.#counts.has(transactionalId) || this.#counts.size < countedIdsMax ? transactionalId : otherIds
+    const count = this.#counts.get(name) ?? { committed: 0, aborted: 0, fromMs: nowMs, toMs: nowMs }
+    this.#counts.set(name, count)
+    count.toMs = nowMs
+    if (status === 'CompleteCommit') count.committed++
+    else count.aborted++
+  }
+}
+
+function findAbortCause({ kind }: TransactionCommand): AbortCause | undefined {
   if (kind === 'abort-timed-out') return 'timed-out'
   // InitProducerId fences the previous producer with this transactional id.
   return kind === 'init' ? 'fenced' : undefined

@@ -6,7 +6,7 @@ import { Pauses } from '../../coordinator/runtime/pauses.ts'
 import { shareKey } from '../../coordinator/share-state/share-key.ts'
 import type { SharePartitionId } from '../../coordinator/share-state/store.ts'
 import type { DeadLetterResult, DeadLetters, GivenUp } from '../dead-letter-port.ts'
-import { type LettersPlan, nextLetters, type SourceLog } from './letters.ts'
+import { type DeadLetterPlan, buildNextBatch, type SourceLog } from './letters.ts'
 
 export interface DeadLetterPorts {
   readonly env: Pick<Env, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression'>
@@ -156,12 +156,12 @@ function planOf({ groupId, partition }: SharePartitionId, given: readonly GivenU
 }
 
 function nextBatch(
-  plan: Omit<LettersPlan, 'letterBytesMax' | 'batchBytesMax'>,
-  letterBytesMax: number,
+  plan: Omit<DeadLetterPlan, 'singleRecordBytesMax' | 'batchBytesMax'>,
+  singleRecordBytesMax: number,
   { env }: DeadLetterPorts,
 ) {
-  const { records, lastOffset } = nextLetters(
-    { ...plan, letterBytesMax, batchBytesMax: Math.min(letterBytesMax, batchBytesMax) },
+  const { records, lastOffset } = buildNextBatch(
+    { ...plan, singleRecordBytesMax, batchBytesMax: Math.min(singleRecordBytesMax, batchBytesMax) },
     env.compression,
   )
   return { batch: encodeBatch({ records }, env), lastOffset }

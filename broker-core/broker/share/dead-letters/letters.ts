@@ -1,5 +1,7 @@
 // Builds the dead-letter records for offsets that a share group has given up on, because they were rejected or reached the delivery
-// limit. The *original* is the record at such an offset. Ids such as SH-07 refer to docs/rules.
+// limit. Each has headers that describe the failure and, if configured, a copy of the original record's key and value.
+// Ids such as SH-07 refer to docs/rules.
+
 import { type Compression, CompressionError } from '../../../kafka/env/codec.ts'
 import { batchHeaderBytes, batchIsControl, batchLastOffset } from '../../../kafka/records/batch-header.ts'
 import { batchesIn } from '../../../kafka/records/batch-iterator.ts'
@@ -7,10 +9,10 @@ import { type RecordToWrite, recordSizeBytes } from '../../../kafka/records/batc
 import { CorruptRecords, recordsOf, type RecordView } from '../../../kafka/records/record-reader.ts'
 import type { GivenUp } from '../dead-letter-port.ts'
 
-/** The log in which the records were given up. */
+/** The log of the partition that the share group consumes. */
 export interface SourceLog {
   readonly topic: string
-  /** Whole batches from this offset or the next one that is left; none at the end of the log, or if the disk has failed. */
+  /** Returns whole batches from `fromOffset` or the next existing offset. Returns none at the log end, or after a disk failure. */
   read(fromOffset: number): { readonly chunks: readonly Uint8Array[]; readonly nextOffset: number }
 }
 
@@ -18,8 +20,8 @@ interface PlannedRange extends GivenUp {
   readonly cause: keyof typeof causeTexts
 }
 
-export interface LettersPlan {
-  /** In offset order, and not empty. */
+export interface DeadLetterPlan {
+  /** The offsets that need a dead-letter record. In offset order, and not empty. */
   readonly ranges: readonly PlannedRange[]
   readonly groupId: string
   readonly partition: number
@@ -27,29 +29,27 @@ export interface LettersPlan {
   /** errors.deadletterqueue.copy.record.enable */
   readonly copiesRecords: boolean
   /** The size limit of a batch with a single dead-letter record. */
-  readonly letterBytesMax: number
+  readonly singleRecordBytesMax: number
   /** The size limit of a batch with several. */
   readonly batchBytesMax: number
   readonly nowMs: number
 }
 
-/** Kafka's texts, which applications compare. */
+/** These must match Kafka's texts exactly, because applications compare them. */
 const causeTexts = { rejected: 'Offset rejected by client.', 'delivery-limit': 'Offset delivery count exceeded the threshold.' }
 
 /**
  * SH-07: the dead-letter records for the first offsets of the plan, as many as fit in one batch and at least one. Such a record has
  * only its headers if the original is gone, unreadable, or too large for the topic.
  */
-export function nextLetters(plan: LettersPlan, compression: Compression): { records: RecordToWrite[]; lastOffset: number } {
-  const originals = readOriginals(plan, compression)
+export function buildNextBatch(plan: DeadLetterPlan, compression: Compression): { records: RecordToWrite[]; lastOffset: number } {
+  const findOriginal = plan.copiesRecords ? createOriginalFinder(plan, compression) : undefined
   const records: RecordToWrite[] = []
   let bytes = batchHeaderBytes
   let lastOffset = -1
-  let original = plan.copiesRecords ? originals.next().value : undefined
   for (const range of plan.ranges) {
     for (let offset = range.firstOffset; offset <= range.lastOffset; offset++) {
-      while (original !== undefined && original.offset < offset) original = originals.next().value
-      const record = buildDeadLetterRecord(plan, range, offset, original?.offset === offset ? original : undefined)
+      const record = buildDeadLetterRecord(plan, range, offset, findOriginal?.(offset))
       bytes += recordSizeBytes(record, records.length)
       if (bytes > plan.batchBytesMax && records.length > 0) return { records, lastOffset }
       records.push(record)
@@ -62,7 +62,7 @@ export function nextLetters(plan: LettersPlan, compression: Compression): { reco
 const encoder = new TextEncoder()
 
 function buildDeadLetterRecord(
-  plan: LettersPlan,
+  plan: DeadLetterPlan,
   range: PlannedRange,
   offset: number,
   original: RecordView | undefined,
@@ -82,7 +82,7 @@ function buildDeadLetterRecord(
   const headersOnly = { timestampMs: plan.nowMs, key: null, value: null, headers }
   if (original === undefined) return headersOnly
   const withPayload = { ...headersOnly, key: original.key, value: original.value }
-  if (batchHeaderBytes + recordSizeBytes(withPayload, 0) > plan.letterBytesMax) return headersOnly
+  if (batchHeaderBytes + recordSizeBytes(withPayload, 0) > plan.singleRecordBytesMax) return headersOnly
   // Copied, because a view would keep its whole decompressed batch in memory while later batches are read.
   return {
     ...headersOnly,
@@ -91,22 +91,33 @@ function buildDeadLetterRecord(
   }
 }
 
+/** Returns a function that finds the original record at an offset. It must be called with ascending offsets. */
+function createOriginalFinder(plan: DeadLetterPlan, compression: Compression): (offset: number) => RecordView | undefined {
+  const originals = readOriginals(plan, compression)
+  let current = originals.next().value
+  return offset => {
+    while (current !== undefined && current.offset < offset) current = originals.next().value
+    return current?.offset === offset ? current : undefined
+  }
+}
+
 /** Yields the records of every batch that overlaps a range. Each such batch is decompressed once, and no other batch is. */
-function* readOriginals({ ranges, source }: LettersPlan, compression: Compression): Generator<RecordView, undefined> {
-  let rangeIndex = 0
-  let offset = 0
-  while (rangeIndex < ranges.length) {
-    const fromOffset = Math.max(offset, ranges[rangeIndex]!.firstOffset)
+function* readOriginals({ ranges, source }: DeadLetterPlan, compression: Compression): Generator<RecordView, undefined> {
+  const unreadRanges = ranges.values()
+  let range = unreadRanges.next().value
+  let readUpTo = 0
+  while (range !== undefined) {
+    const fromOffset = Math.max(readUpTo, range.firstOffset)
     const { chunks, nextOffset } = source.read(fromOffset)
-    if (nextOffset <= fromOffset) return
+    const isAtLogEnd = nextOffset <= fromOffset
+    if (isAtLogEnd) return
     for (const batch of chunks.flatMap(chunk => [...batchesIn(chunk)])) {
-      const lastOffset = batchLastOffset(batch, 0)
-      const reachesRange = (ranges[rangeIndex]?.firstOffset ?? Infinity) <= lastOffset
-      if (reachesRange) yield* readableRecords(batch, compression)
+      const batchEnd = batchLastOffset(batch, 0)
+      if (range !== undefined && range.firstOffset <= batchEnd) yield* readableRecords(batch, compression)
       // Move past the ranges that end within this batch.
-      while ((ranges[rangeIndex]?.lastOffset ?? Infinity) <= lastOffset) rangeIndex++
+      while (range !== undefined && range.lastOffset <= batchEnd) range = unreadRanges.next().value
     }
-    offset = nextOffset
+    readUpTo = nextOffset
   }
 }
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import {
-  judgeAdd,
-  judgeRemove,
-  judgeUpdate,
-  judgeUpgrade,
-  whyNever,
-  whyNotNow,
+  tryAddVoter,
+  tryRemoveVoter,
+  tryUpdateVoter,
+  tryUpgradeVoters,
+  checkDynamicQuorum,
+  checkChangeCanStart,
 } from '../../../../broker-core/broker/consensus/voter-change-rules.ts'
 import { type Voter, voterSet } from '../../../../broker-core/broker/consensus/voter-set.ts'
 
@@ -28,11 +28,11 @@ describe('conditions for changing the voters (KIP-853)', () => {
     ['the first record of the epoch is committed', { ...ground, highWatermark: 41 }, undefined],
     ['the last change is not committed', { ...ground, membership: { ...membership, votersOffset: 50 } }, 'REQUEST_TIMED_OUT'],
     ['the last change is committed', { ...ground, membership: { ...membership, votersOffset: 49 } }, undefined],
-  ])('%s', (_, given, error) => expect(whyNotNow(given)?.error).toBe(error))
+  ])('%s', (_, given, error) => expect(checkChangeCanStart(given)?.error).toBe(error))
 
   it('is impossible with kraft.version 0', () => {
-    expect(whyNever(membership, 'add')).toBeUndefined()
-    expect(whyNever({ ...membership, kraftVersion: 0 }, 'add')?.error).toBe('UNSUPPORTED_VERSION')
+    expect(checkDynamicQuorum(membership, 'add')).toBeUndefined()
+    expect(checkDynamicQuorum({ ...membership, kraftVersion: 0 }, 'add')?.error).toBe('UNSUPPORTED_VERSION')
   })
 })
 
@@ -43,7 +43,7 @@ describe('possible changes (KIP-853)', () => {
     ['another directory of a voter', voter(2, 'new'), { error: 'DUPLICATE_VOTER' }],
     ['a node that does not speak kraft.version 1', voter(4, 'd4', 4, 0), { error: 'INVALID_REQUEST' }],
   ])('add %s', (_, added, expected) => {
-    const judged = ids(judgeAdd(membership, added))
+    const judged = ids(tryAddVoter(membership, added))
     if (Array.isArray(expected)) expect(judged).toEqual(expected)
     else expect(judged).toMatchObject(expected)
   })
@@ -53,21 +53,21 @@ describe('possible changes (KIP-853)', () => {
     ['another directory of a voter', { id: 2, directoryId: 'new' }, { error: 'VOTER_NOT_FOUND' }],
     ['no voter', { id: 4, directoryId: 'd4' }, { error: 'VOTER_NOT_FOUND' }],
   ])('remove %s', (_, key, expected) => {
-    const judged = ids(judgeRemove(membership, key))
+    const judged = ids(tryRemoveVoter(membership, key))
     if (Array.isArray(expected)) expect(judged).toEqual(expected)
     else expect(judged).toMatchObject(expected)
   })
 
   it('the last voter stays', () => {
     const alone = { ...membership, voters: voterSet([voter(1)]) }
-    expect(judgeRemove(alone, { id: 1, directoryId: 'd1' })).toMatchObject({ error: 'INVALID_REQUEST' })
+    expect(tryRemoveVoter(alone, { id: 1, directoryId: 'd1' })).toMatchObject({ error: 'INVALID_REQUEST' })
   })
 
   it('update: only a voter may change its address, and only with software that is new enough', () => {
-    const moved = judgeUpdate(membership, voter(2, 'd2', 99))
+    const moved = tryUpdateVoter(membership, voter(2, 'd2', 99))
     expect('voters' in moved && moved.voters.get(2)?.listeners[0]?.port).toBe(99)
-    expect(judgeUpdate(membership, voter(2, 'new'))).toMatchObject({ error: 'VOTER_NOT_FOUND' })
-    expect(judgeUpdate(membership, voter(2, 'd2', 2, 0))).toMatchObject({ error: 'INVALID_REQUEST' })
+    expect(tryUpdateVoter(membership, voter(2, 'new'))).toMatchObject({ error: 'VOTER_NOT_FOUND' })
+    expect(tryUpdateVoter(membership, voter(2, 'd2', 2, 0))).toMatchObject({ error: 'INVALID_REQUEST' })
   })
 })
 
@@ -77,7 +77,7 @@ describe('kraft.version 0 to 1 (KIP-853)', () => {
   const told = (...all: Voter[]) => new Map(all.map(each => [each.id, each]))
 
   it('uses the directories that voters reported in this epoch', () => {
-    const judged = judgeUpgrade(before, 1, told(voter(1), voter(2, 'x'), voter(3), voter(9)))
+    const judged = tryUpgradeVoters(before, 1, told(voter(1), voter(2, 'x'), voter(3), voter(9)))
     expect('voters' in judged && [...judged.voters.values()].map(({ id, directoryId }) => `${id}${directoryId}`)).toEqual([
       '1d1',
       '2x',
@@ -86,13 +86,15 @@ describe('kraft.version 0 to 1 (KIP-853)', () => {
   })
 
   it('waits for all voters, and for software that supports it', () => {
-    expect(judgeUpgrade(before, 1, told(voter(1), voter(2)))).toMatchObject({ why: expect.stringContaining('Voters 3 have not') })
-    expect(judgeUpgrade(before, 1, told(voter(1), voter(2), voter(3, 'd3', 3, 0)))).toMatchObject({
+    expect(tryUpgradeVoters(before, 1, told(voter(1), voter(2)))).toMatchObject({
+      why: expect.stringContaining('Voters 3 have not'),
+    })
+    expect(tryUpgradeVoters(before, 1, told(voter(1), voter(2), voter(3, 'd3', 3, 0)))).toMatchObject({
       why: expect.stringContaining('3 do not support'),
     })
   })
 
   it('there is no way back', () => {
-    expect(judgeUpgrade(membership, 0, told(voter(1), voter(2), voter(3)))).toMatchObject({ why: expect.any(String) })
+    expect(tryUpgradeVoters(membership, 0, told(voter(1), voter(2), voter(3)))).toMatchObject({ why: expect.any(String) })
   })
 })

@@ -54,8 +54,8 @@ export interface ClassicMember {
   readonly assignment: Uint8Array
   /** It has never had a response to a JoinGroup; its session starts with the first one. */
   readonly isNew: boolean
-  readonly join?: Ticket<JoinReply>
-  readonly sync?: Ticket<SyncReply>
+  readonly joinTicket?: Ticket<JoinReply>
+  readonly syncTicket?: Ticket<SyncReply>
 }
 
 /**
@@ -187,6 +187,6 @@ export function rebalanceTimeoutMs(group: ClassicGroup): number {
 
 export function hasAllMembersJoined(group: ClassicGroup): boolean {
   if (group.pendingMembers.size > 0) return false
-  for (const member of group.members.values()) if (member.join === undefined) return false
+  for (const member of group.members.values()) if (member.joinTicket === undefined) return false
   return true
 }

@@ -44,6 +44,7 @@ function commitRefusal(group: ClassicGroup, command: CommitOffsetsCommand): Kafk
     if (refusal !== undefined) return refusal
     if (generationId !== group.generationId) return 'ILLEGAL_GENERATION'
   } else if (!isTransactional) {
+    // Only TxnOffsetCommit may omit the member, because its versions before KIP-447 have no such fields.
     return 'UNKNOWN_MEMBER_ID'
   }
   return isTransactional ? undefined : stateRefusal(group)

@@ -77,8 +77,8 @@ export class ClassicDraft {
   removeMember(memberId: string, error: KafkaErrorName = 'UNKNOWN_MEMBER_ID'): void {
     const member = this.#group.members.get(memberId)
     if (member === undefined) return
-    if (member.join !== undefined) this.reply(member.join, joinRefusal(error, ''))
-    if (member.sync !== undefined) this.reply(member.sync, syncRefusal(error))
+    if (member.joinTicket !== undefined) this.reply(member.joinTicket, joinRefusal(error, ''))
+    if (member.syncTicket !== undefined) this.reply(member.syncTicket, syncRefusal(error))
     const members = new Map(this.#group.members)
     members.delete(memberId)
     const { groupInstanceId } = member
@@ -198,7 +198,7 @@ export const syncedReply = (group: ClassicGroup, assignment: Uint8Array): SyncRe
 
 /** The member without its waiting requests. */
 export function withoutTickets(member: ClassicMember, which: 'join' | 'sync'): ClassicMember {
-  const { join, sync, ...rest } = member
-  if (which === 'join') return sync === undefined ? rest : { ...rest, sync }
-  return join === undefined ? rest : { ...rest, join }
+  const { joinTicket, syncTicket, ...rest } = member
+  if (which === 'join') return syncTicket === undefined ? rest : { ...rest, syncTicket }
+  return joinTicket === undefined ? rest : { ...rest, joinTicket }
 }

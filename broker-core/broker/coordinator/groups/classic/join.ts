@@ -1,7 +1,7 @@
-// Decides the response to JoinGroup in the classic protocol, and how the group changes.
-// - A draft collects the changes to the group, its timers and the responses. `draft.decision()` returns them.
-// - A ticket identifies a request that is waiting for its response. `member.join` is the ticket of a member's waiting JoinGroup.
-// - A pending member has received its id with MEMBER_ID_REQUIRED, but has not joined with that id yet.
+// Handles JoinGroup in the classic protocol. It validates the request, adds or updates the member, and starts a rebalance if one is
+// needed. The response usually has to wait until all members have joined, so the member keeps a `joinTicket` to be answered later.
+// Changes are collected in a `ClassicDraft`, a working copy of the group. Ids such as GRP-01 refer to docs/rules.
+
 import { assert, unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { answer } from '../../runtime/machine.ts'
@@ -13,13 +13,14 @@ import {
   type ClassicMember,
   emptyClassicGroup,
   hasSameProtocols,
+  type JoinReply,
   memberRefusal,
   noBytes,
   selectProtocol,
   supportsProtocols,
 } from './classic-group.ts'
-import { ClassicDraft, joinedReply, joinRefusal, memberList } from './draft.ts'
-import { completeJoinIfAllThere, rebalanceOrCompleteJoin } from './rebalance.ts'
+import { ClassicDraft, joinedReply, joinRefusal, memberList, withoutTickets } from './draft.ts'
+import { completeJoinIfAllJoined, rebalanceOrCompleteJoin } from './rebalance.ts'
 
 /** KIP-394: from this version on, a new dynamic member must join a second time, with the id that it was given. */
 const firstVersionRequiringMemberId = 4
@@ -44,7 +45,7 @@ export function decideJoin(
   }
   if (memberId === '') joinNewMember(draft, command, settings)
   else joinKnownMember(draft, command, settings)
-  completeJoinIfAllThere(draft)
+  completeJoinIfAllJoined(draft)
   return draft.decision()
 }
 
@@ -62,7 +63,10 @@ function validateJoin(
   return group === undefined && command.memberId !== '' ? 'UNKNOWN_MEMBER_ID' : undefined
 }
 
-/** GRP-05. `groupSizeMax` is configured, and `membersPerGroupMax` is fixed. In a rebalance, the first members to rejoin stay. */
+/**
+ * GRP-05: checks both `group.max.size` and the fixed limit `membersPerGroupMax`. Pending members are those that have received their
+ * id with MEMBER_ID_REQUIRED, but have not joined with it yet.
+ */
 function hasRoomFor(group: ClassicGroup, memberId: string, settings: GroupSettings): boolean {
   const { groupSizeMax } = settings
   const isKnown = group.members.has(memberId) || group.pendingMembers.has(memberId)
@@ -71,18 +75,23 @@ function hasRoomFor(group: ClassicGroup, memberId: string, settings: GroupSettin
     case 'Empty':
     case 'Dead':
       return true
-    case 'PreparingRebalance': {
-      if (group.members.get(memberId)?.join !== undefined || group.pendingMembers.has(memberId)) return true
-      let waiting = 0
-      for (const member of group.members.values()) if (member.join !== undefined) waiting++
-      return waiting + group.pendingMembers.size < groupSizeMax
-    }
+    case 'PreparingRebalance':
+      return hasRoomDuringRebalance(group, memberId, groupSizeMax)
     case 'CompletingRebalance':
     case 'Stable':
-      return group.members.has(memberId) || group.pendingMembers.has(memberId) || group.members.size < groupSizeMax
+      return isKnown || group.members.size < groupSizeMax
     default:
       return unreachable(group.state)
   }
+}
+
+/** During a rebalance only the members that have rejoined count, so the first ones to rejoin stay in the group. */
+function hasRoomDuringRebalance({ members, pendingMembers }: ClassicGroup, memberId: string, groupSizeMax: number): boolean {
+  const isAlreadyCounted = members.get(memberId)?.joinTicket !== undefined || pendingMembers.has(memberId)
+  if (isAlreadyCounted) return true
+  let rejoinedCount = 0
+  for (const member of members.values()) if (member.joinTicket !== undefined) rejoinedCount++
+  return rejoinedCount + pendingMembers.size < groupSizeMax
 }
 
 function rejectForSize(group: ClassicGroup, command: JoinCommand, nowMs: number): GroupDecision {
@@ -90,7 +99,7 @@ function rejectForSize(group: ClassicGroup, command: JoinCommand, nowMs: number)
   if (command.memberId !== '') draft.removeMember(command.memberId)
   draft.reply(command.ticket, joinRefusal('GROUP_MAX_SIZE_REACHED', ''))
   // GRP-03: the others may have been waiting only for this member.
-  completeJoinIfAllThere(draft)
+  completeJoinIfAllJoined(draft)
   return draft.decision()
 }
 
@@ -134,6 +143,7 @@ function joinKnownMember(draft: ClassicDraft, command: JoinCommand, settings: Gr
       else rejoin(draft, member, command, settings)
       return
     case 'Stable':
+      // The leader rejoins to trigger a rebalance, for example because a topic has new partitions.
       if (group.leaderId === memberId || !isUnchanged) rejoin(draft, member, command, settings)
       else draft.reply(ticket, joinedReply(group, memberId))
       return
@@ -157,7 +167,7 @@ function createMember(memberId: string, command: JoinCommand): ClassicMember {
     protocols: command.protocols,
     assignment: noBytes,
     isNew: true,
-    join: command.ticket,
+    joinTicket: command.ticket,
   }
 }
 
@@ -171,9 +181,9 @@ function addMember(draft: ClassicDraft, memberId: string, command: JoinCommand, 
 }
 
 function rejoin(draft: ClassicDraft, member: ClassicMember, command: JoinCommand, settings: GroupSettings): void {
-  if (member.join !== undefined && member.join !== command.ticket) {
+  if (member.joinTicket !== undefined && member.joinTicket !== command.ticket) {
     // Answers an earlier JoinGroup of the same member, which its client has given up.
-    draft.reply(member.join, joinRefusal('REBALANCE_IN_PROGRESS', member.memberId))
+    draft.reply(member.joinTicket, joinRefusal('REBALANCE_IN_PROGRESS', member.memberId))
   }
   draft.putMember({
     ...createMember(member.memberId, command),
@@ -185,8 +195,8 @@ function rejoin(draft: ClassicDraft, member: ClassicMember, command: JoinCommand
 }
 
 /** Keeps the ticket of a SyncGroup that is still waiting. */
-const keepWaitingSync = (member: ClassicMember): Pick<ClassicMember, 'sync'> =>
-  member.sync === undefined ? {} : { sync: member.sync }
+const keepWaitingSync = (member: ClassicMember): Pick<ClassicMember, 'syncTicket'> =>
+  member.syncTicket === undefined ? {} : { syncTicket: member.syncTicket }
 
 interface Replacement {
   readonly command: JoinCommand
@@ -195,8 +205,8 @@ interface Replacement {
 }
 
 /**
- * GRP-10: the instance returns with a new member id, and the old one is fenced. Unless its protocol changed, the other members
- * are not affected.
+ * GRP-10: a static member has restarted. It takes over the assignment under a new member id, and the old id is fenced. A stable
+ * group does not rebalance, unless the restart changes the group's protocol.
  */
 function replaceStaticMember(
   draft: ClassicDraft,
@@ -209,28 +219,32 @@ function replaceStaticMember(
   const wasLeader = formerLeaderId === oldMemberId
   const wasPendingSync = draft.group.pendingSync.has(oldMemberId)
   draft.removeMember(oldMemberId, 'FENCED_INSTANCE_ID')
-  draft.putMember({ ...createMember(memberId, command), assignment: oldMember.assignment, isNew: false })
+  const newMember = { ...createMember(memberId, command), assignment: oldMember.assignment, isNew: false }
+  draft.putMember(newMember)
   if (wasLeader) draft.update({ leaderId: memberId })
   if (wasPendingSync) draft.update({ pendingSync: new Set(draft.group.pendingSync).add(memberId) })
   draft.sessionTimer(memberId, command.sessionTimeoutMs)
   const { group } = draft
-  if (group.state !== 'Stable') {
-    if (group.state === 'PreparingRebalance') return
+  // A rebalance that is already collecting members will answer this JoinGroup when it completes.
+  if (group.state === 'PreparingRebalance') return
+  if (group.state !== 'Stable' || selectProtocol(group) !== group.protocolName) {
     rebalanceOrCompleteJoin(draft, settings)
     return
   }
-  if (selectProtocol(group) !== group.protocolName) {
-    rebalanceOrCompleteJoin(draft, settings)
-    return
-  }
-  const skipsAssignment = command.caller.apiVersion >= firstVersionSkippingAssignment
-  const reply = skipsAssignment
-    ? joinedReply(group, memberId, { skipAssignment: wasLeader, members: wasLeader ? memberList(group) : [] })
-    : // Before KIP-814, a leader always reassigns. Naming its old member id as the leader makes it only sync.
-      joinedReply(group, memberId, { leader: formerLeaderId ?? '', members: [] })
-  draft.reply(command.ticket, reply)
-  // The JoinGroup has its response, so the member is stored without its ticket.
-  const { join: _answered, ...member } = createMember(memberId, command)
-  draft.putMember({ ...member, assignment: oldMember.assignment, isNew: false })
+  draft.reply(command.ticket, buildReplyWithoutRebalance(group, { command, memberId, oldMemberId }, formerLeaderId))
+  draft.putMember(withoutTickets(newMember, 'join'))
   draft.store()
+}
+
+/** The group keeps its assignment, so the response must stop a restarted leader from computing a new one. */
+function buildReplyWithoutRebalance(
+  group: ClassicGroup,
+  { command, memberId, oldMemberId }: Replacement,
+  formerLeaderId: string | null,
+): JoinReply {
+  // Older clients cannot be told to skip the assignment. With its old member id named as the leader, a leader acts as a follower.
+  if (command.caller.apiVersion < firstVersionSkippingAssignment)
+    return joinedReply(group, memberId, { leader: formerLeaderId ?? '', members: [] })
+  const isLeader = formerLeaderId === oldMemberId
+  return joinedReply(group, memberId, { skipAssignment: isLeader, members: isLeader ? memberList(group) : [] })
 }

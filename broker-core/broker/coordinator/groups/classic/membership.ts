@@ -103,7 +103,8 @@ export function decideSessionExpired(
   if (group.pendingMembers.has(memberId)) {
     draft.removePending(memberId)
   } else {
-    const isWaiting = member !== undefined && !member.isNew && (member.join !== undefined || member.sync !== undefined)
+    const isWaiting =
+      member !== undefined && !member.isNew && (member.joinTicket !== undefined || member.syncTicket !== undefined)
     if (member === undefined || isWaiting) return nothing
     draft.removeMember(memberId)
   }

@@ -9,7 +9,7 @@ import { subscribedTopicsOf } from './subscribed-topics.ts'
  * joined.
  */
 export function rebalanceOrCompleteJoin(draft: ClassicDraft, settings: GroupSettings): void {
-  if (draft.group.state === 'PreparingRebalance') completeJoinIfAllThere(draft)
+  if (draft.group.state === 'PreparingRebalance') completeJoinIfAllJoined(draft)
   else prepareRebalance(draft, settings)
 }
 
@@ -34,7 +34,7 @@ export function prepareRebalance(draft: ClassicDraft, settings: GroupSettings): 
 }
 
 /** GRP-03. The initial delay is not shortened (GRP-01). */
-export function completeJoinIfAllThere(draft: ClassicDraft): void {
+export function completeJoinIfAllJoined(draft: ClassicDraft): void {
   const { state, isInitialRebalance } = draft.group
   if (state === 'PreparingRebalance' && !isInitialRebalance && hasAllMembersJoined(draft.group)) completeJoin(draft)
 }
@@ -65,7 +65,7 @@ function completeJoin(draft: ClassicDraft): void {
   assert(draft.group.state === 'PreparingRebalance', 'the join phase ends where it began')
   draft.cancel('join')
   for (const member of [...draft.group.members.values()]) {
-    if (member.join === undefined && member.groupInstanceId === null) draft.removeMember(member.memberId)
+    if (member.joinTicket === undefined && member.groupInstanceId === null) draft.removeMember(member.memberId)
   }
   const { members, leaderId, generationId } = draft.group
   if (members.size === 0) {
@@ -74,8 +74,8 @@ function completeJoin(draft: ClassicDraft): void {
     draft.store()
     return
   }
-  const isLeaderThere = leaderId !== null && members.get(leaderId)?.join !== undefined
-  const newLeader = isLeaderThere ? leaderId : [...members.values()].find(member => member.join !== undefined)?.memberId
+  const isLeaderThere = leaderId !== null && members.get(leaderId)?.joinTicket !== undefined
+  const newLeader = isLeaderThere ? leaderId : [...members.values()].find(member => member.joinTicket !== undefined)?.memberId
   if (newLeader === undefined) {
     // Only static members are missing: wait for them until their sessions end.
     draft.update({ isInitialRebalance: false })
@@ -98,7 +98,7 @@ function beginGeneration(draft: ClassicDraft): void {
   draft.update({ subscribedTopics: subscribedTopicsOf(draft.group) })
   const { group } = draft
   for (const member of group.members.values()) {
-    if (member.join !== undefined) draft.reply(member.join, joinedReply(group, member.memberId))
+    if (member.joinTicket !== undefined) draft.reply(member.joinTicket, joinedReply(group, member.memberId))
     draft.sessionTimer(member.memberId, member.sessionTimeoutMs)
   }
   // Cooperative members keep their partitions until the leader decides otherwise, so these are not free if the group is upgraded
@@ -119,8 +119,8 @@ export function syncTimedOut(draft: ClassicDraft, generationId: number, settings
 
 function refuseSyncs(draft: ClassicDraft): void {
   for (const member of draft.group.members.values()) {
-    if (member.sync === undefined) continue
-    draft.reply(member.sync, syncRefusal('REBALANCE_IN_PROGRESS'))
+    if (member.syncTicket === undefined) continue
+    draft.reply(member.syncTicket, syncRefusal('REBALANCE_IN_PROGRESS'))
     draft.sessionTimer(member.memberId, member.sessionTimeoutMs)
   }
   draft.mapMembers(member => withoutTickets(member, 'sync'))

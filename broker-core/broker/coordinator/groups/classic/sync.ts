@@ -47,8 +47,8 @@ function syncGroupRefusal(group: ClassicGroup | undefined, command: SyncCommand)
 function awaitAssignment(draft: ClassicDraft, { memberId, ticket }: SyncCommand): void {
   const member = draft.group.members.get(memberId)
   if (member === undefined) return
-  if (member.sync !== undefined) draft.reply(member.sync, syncRefusal('REBALANCE_IN_PROGRESS'))
-  draft.putMember({ ...member, sync: ticket })
+  if (member.syncTicket !== undefined) draft.reply(member.syncTicket, syncRefusal('REBALANCE_IN_PROGRESS'))
+  draft.putMember({ ...member, syncTicket: ticket })
   draft.synced(memberId)
 }
 
@@ -58,8 +58,8 @@ function assign(draft: ClassicDraft, { assignments }: SyncCommand): void {
   draft.moveTo('Stable')
   const { group } = draft
   for (const member of group.members.values()) {
-    if (member.sync === undefined) continue
-    draft.reply(member.sync, syncedReply(group, assigned.get(member.memberId) ?? noBytes))
+    if (member.syncTicket === undefined) continue
+    draft.reply(member.syncTicket, syncedReply(group, assigned.get(member.memberId) ?? noBytes))
     draft.sessionTimer(member.memberId, member.sessionTimeoutMs)
   }
   draft.mapMembers(member => ({ ...withoutTickets(member, 'sync'), assignment: assigned.get(member.memberId) ?? noBytes }))

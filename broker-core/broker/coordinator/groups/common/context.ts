@@ -1,3 +1,6 @@
+// The context for handling a group's requests, and the lookup of group configs. A group can override a broker setting, but only within
+// the broker's minimum and maximum. Ids such as CG-13 refer to docs/rules.
+
 import type { CoordinatorMetadata } from '../../ports.ts'
 import type { BoundedSetting, GroupSettings } from '../settings.ts'
 
@@ -9,7 +12,7 @@ export interface GroupContext {
   metadataVersion(): number
 }
 
-/** The client as groups store it. Some rules depend on `apiVersion` of the request. */
+/** The client that has sent a request, and the version of that request. */
 export interface GroupCaller {
   readonly clientId: string
   /** In Kafka's form: a slash and the address. */
@@ -44,9 +47,9 @@ export const shareTimeMs = (context: GroupContext, groupId: string, name: keyof 
 export const streamsSetting = (context: GroupContext, groupId: string, name: keyof GroupSettings['streams']): number =>
   readSetting(context.settings.streams[name], context.metadata.groupConfig(groupId).get(`streams.${name}`))
 
-function readSetting({ usual: getBrokerDefault, min, max }: BoundedSetting, groupValue: string | undefined): number {
+function readSetting({ getDefault, min, max }: BoundedSetting, groupValue: string | undefined): number {
   const configured = parseSetting(groupValue)
-  return configured === undefined ? getBrokerDefault() : Math.min(Math.max(configured, min), max)
+  return configured === undefined ? getDefault() : Math.min(Math.max(configured, min), max)
 }
 
 const parseSetting = (text: string | undefined): number | undefined =>

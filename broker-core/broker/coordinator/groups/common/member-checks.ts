@@ -1,7 +1,10 @@
+// Validates the sender of a heartbeat in a consumer group (KIP-848) or a streams group: the group's size limit, the instance id of a
+// static member, and the member epoch. Ids such as CG-09 refer to docs/rules.
+
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { membersPerGroupMax } from '../settings.ts'
 import { type TopicIdPartitions, joinEpoch, type MemberProgress, staticLeaveEpoch } from './members.ts'
-import { isWithin } from './reconcile.ts'
+import { reportsOnly } from './reconcile.ts'
 
 export interface Rejection {
   readonly error: KafkaErrorName
@@ -25,19 +28,19 @@ interface Heartbeat {
 interface Membership {
   readonly members: ReadonlyMap<string, EpochMember>
   /** The static member that currently holds the heartbeat's `group.instance.id`, if any. */
-  readonly holder: EpochMember | undefined
+  readonly instanceHolder: EpochMember | undefined
   readonly sizeMax: number
 }
 
 /** Checks whether the sender of a heartbeat may join the group, or is still in it. */
-export function checkMember({ members, holder, sizeMax }: Membership, heartbeat: Heartbeat): Rejection | undefined {
+export function checkMember({ members, instanceHolder, sizeMax }: Membership, heartbeat: Heartbeat): Rejection | undefined {
   const { memberId, memberEpoch } = heartbeat
   const member = members.get(memberId)
   // CG-09: a static member that replaces the holder of its instance id does not make the group larger.
-  const isNew = member === undefined && holder === undefined
+  const isNew = member === undefined && instanceHolder === undefined
   if (isNew && members.size >= Math.min(sizeMax, membersPerGroupMax))
     return { error: 'GROUP_MAX_SIZE_REACHED', message: `The group has ${members.size} members already.` }
-  const instanceRejection = checkInstance(holder, heartbeat)
+  const instanceRejection = checkInstance(instanceHolder, heartbeat)
   if (instanceRejection !== undefined) return instanceRejection
   if (memberEpoch === joinEpoch) return undefined
   if (member === undefined) return { error: 'UNKNOWN_MEMBER_ID', message: `Member ${memberId} is not in the group.` }
@@ -46,15 +49,19 @@ export function checkMember({ members, holder, sizeMax }: Membership, heartbeat:
 }
 
 /** CG-09: an instance id belongs to one member at a time. */
-function checkInstance(holder: EpochMember | undefined, { instanceId, memberEpoch, memberId }: Heartbeat): Rejection | undefined {
-  if (instanceId === null || holder?.memberId === memberId) return undefined
+function checkInstance(
+  instanceHolder: EpochMember | undefined,
+  { instanceId, memberEpoch, memberId }: Heartbeat,
+): Rejection | undefined {
+  if (instanceId === null || instanceHolder?.memberId === memberId) return undefined
   if (memberEpoch !== joinEpoch) {
-    if (holder === undefined) return { error: 'UNKNOWN_MEMBER_ID', message: `Instance ${instanceId} is unknown.` }
+    if (instanceHolder === undefined) return { error: 'UNKNOWN_MEMBER_ID', message: `Instance ${instanceId} is unknown.` }
     return { error: 'FENCED_INSTANCE_ID', message: `Instance ${instanceId} is another member now.` }
   }
   // The instance id is available if its holder has left temporarily. Classic members do not report that they leave (GRP-11), so their
   // instance ids can always be taken over, as in a classic group.
-  const isInstanceAvailable = holder === undefined || holder.epoch === staticLeaveEpoch || Boolean(holder.classic)
+  const isInstanceAvailable =
+    instanceHolder === undefined || instanceHolder.epoch === staticLeaveEpoch || Boolean(instanceHolder.classic)
   if (isInstanceAvailable) return undefined
   return { error: 'UNRELEASED_INSTANCE_ID', message: `Instance ${instanceId} is in use.` }
 }
@@ -65,7 +72,7 @@ function checkInstance(holder: EpochMember | undefined, { instanceId, memberEpoc
  */
 function checkEpoch(member: EpochMember, { memberEpoch, ownedPartitions }: Heartbeat): Rejection | undefined {
   if (memberEpoch === member.epoch) return undefined
-  const isLostResponse = memberEpoch === member.previousEpoch && isWithin(ownedPartitions, member.assigned)
-  if (memberEpoch < member.epoch && isLostResponse) return undefined
+  const isPreviousEpoch = memberEpoch === member.previousEpoch && memberEpoch < member.epoch
+  if (isPreviousEpoch && reportsOnly(ownedPartitions, member.assigned)) return undefined
   return { error: 'FENCED_MEMBER_EPOCH', message: `The member epoch ${memberEpoch} is not ${member.epoch}.` }
 }

@@ -85,6 +85,10 @@ export abstract class MemberDraft<Member extends MemberProgress, Group extends G
     this.timers.push({ key, delayMs, command: { kind: 'member-revocation-expired', groupId, memberId, memberEpoch } })
   }
 
+  cancelRevocationTimer(memberId: string): void {
+    this.revocationTimer(memberId, undefined)
+  }
+
   reply<Value>(ticket: Ticket<Value>, value: NoInfer<Value>): void {
     this.#replies.push(replyTo(ticket, value))
   }

@@ -38,7 +38,7 @@ export const nothingOwned: Owned = new Map()
 
 export const noTarget: TargetAssignment = new Map()
 
-export const freshProgress: MemberProgress = {
+export const initialProgress: MemberProgress = {
   epoch: joinEpoch,
   previousEpoch: -1,
   state: 'stable',

@@ -1,3 +1,5 @@
+// A group stores a hash of its topics' metadata, and computes a new assignment when that hash changes.
+
 import type { GroupContext } from './context.ts'
 
 /** Changes when a subscribed topic is created, deleted, created again or extended, or when its replicas change racks. */
@@ -19,10 +21,11 @@ const fnvPrime = 0x01000193
 /** A multiplier from MurmurHash3, so that the two halves of the hash differ. */
 const murmurMultiplier = 0x85ebca6b
 const highSeed = 0x9dc5811c
-/** 21 bits of the high half and 32 of the low half fit into a safe integer. */
-const highMask = 2 ** 21 - 1
 
-/** Returns a 53-bit hash made of two FNV-like halves. It is stored with the group, and only has to detect changes. */
+/**
+ * Returns a 53-bit hash. It runs two 32-bit hashes in the style of FNV-1a (XOR a character, then multiply), and joins them. The
+ * constants are arbitrary, but must not change, because the hash is stored with the group.
+ */
 export function hashLines(lines: readonly string[]): bigint {
   let high = highSeed
   let low = fnvPrime
@@ -32,5 +35,6 @@ export function hashLines(lines: readonly string[]): bigint {
       high = Math.imul(high ^ line.charCodeAt(i), murmurMultiplier) ^ (low >>> 13)
     }
   }
-  return BigInt((high & highMask) * 2 ** 32 + (low >>> 0))
+  // 21 bits of the high half and all 32 of the low half make 53 bits, the size of a safe integer.
+  return (BigInt.asUintN(21, BigInt(high)) << 32n) | BigInt.asUintN(32, BigInt(low))
 }

@@ -50,8 +50,8 @@ function moved(before: MemberProgress, next: Omit<MemberProgress, 'previousEpoch
   const isSame =
     before.epoch === next.epoch &&
     before.state === next.state &&
-    sameOwned(before.assigned, next.assigned) &&
-    sameOwned(before.pendingRevocation, next.pendingRevocation)
+    haveSamePartitions(before.assigned, next.assigned) &&
+    haveSamePartitions(before.pendingRevocation, next.pendingRevocation)
   return isSame ? before : { ...next, previousEpoch: before.epoch }
 }
 
@@ -84,19 +84,19 @@ function owns(reported: readonly TopicIdPartitions[] | null, partitions: Owned):
 }
 
 /** CG-07: whether the member reports only partitions that it was assigned. */
-export function isWithin(reported: readonly TopicIdPartitions[] | null, assigned: Owned): boolean {
+export function reportsOnly(reported: readonly TopicIdPartitions[] | null, assigned: Owned): boolean {
   if (reported === null) return false
   return reported.every(({ topicId, partitions }) => partitions.every(id => assigned.get(topicId)?.has(id) === true))
 }
 
 /** Whether a member reports exactly the partitions that it is assigned. */
-export function isAllOf(reported: readonly TopicIdPartitions[] | null, assigned: Owned): boolean {
-  if (reported === null || !isWithin(reported, assigned)) return false
+export function reportsExactly(reported: readonly TopicIdPartitions[] | null, assigned: Owned): boolean {
+  if (reported === null || !reportsOnly(reported, assigned)) return false
   const count = reported.reduce((sum, { partitions }) => sum + partitions.length, 0)
   return count >= [...assigned.values()].reduce((sum, partitions) => sum + partitions.size, 0)
 }
 
-export function sameOwned(left: Owned, right: Owned): boolean {
+export function haveSamePartitions(left: Owned, right: Owned): boolean {
   if (left.size !== right.size) return false
   for (const [topicId, partitions] of left) {
     const others = right.get(topicId)

@@ -4,7 +4,7 @@ import { findPartitionOwner } from './consumer-group.ts'
 import type { ConsumerDraft } from './draft.ts'
 
 /** CG-05: the member's next step towards its target, after it reported its partitions (null: it did not). */
-export function advance(
+export function reconcileMember(
   draft: ConsumerDraft,
   memberId: string,
   reported: readonly TopicIdPartitions[] | null,
@@ -29,7 +29,7 @@ export function advance(
 }
 
 /** Whether a partition that the member waits for has become free. */
-export function canAdvance(draft: Pick<ConsumerDraft, 'group'>, memberId: string): boolean {
+export function hasFreeTargetPartition(draft: Pick<ConsumerDraft, 'group'>, memberId: string): boolean {
   const { group } = draft
   const assigned = group.members.get(memberId)?.assigned
   for (const [topicId, partitions] of group.targets.get(memberId) ?? noTarget) {

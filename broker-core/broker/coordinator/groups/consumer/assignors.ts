@@ -1,3 +1,5 @@
+// The server-side assignors for consumer groups (KIP-848): `range` and `uniform`. Ids such as CG-04 refer to docs/rules.
+
 import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { TargetAssignment } from '../common/members.ts'
 
@@ -11,8 +13,8 @@ export interface AssignableMember {
   readonly instanceId: string | null
   /** Topic ids. */
   readonly topics: ReadonlySet<string>
-  /** Its current target assignment, so that as few partitions as possible move. */
-  readonly present: TargetAssignment
+  /** The uniform assignor moves as few of these partitions as possible. */
+  readonly previousTarget: TargetAssignment
 }
 
 export type ServerAssignorName = 'uniform' | 'range'
@@ -26,9 +28,9 @@ export function assign(
 ): Map<string, TargetAssignment> {
   switch (name) {
     case 'uniform':
-      return uniform(members, topics)
+      return new UniformAssignor(members, topics).assign()
     case 'range':
-      return range(members, topics)
+      return assignRanges(members, topics)
     default:
       return unreachable(name)
   }
@@ -48,10 +50,10 @@ function addPartition(assignments: Assignments, memberId: string, topicId: strin
 }
 
 /**
- * For each topic a contiguous range per subscriber, in the same order for all topics, so that partitions with equal numbers stay
- * together.
+ * Gives each subscriber of a topic a contiguous range of its partitions. Members are taken in the same order for all topics, so that
+ * co-partitioned topics end up on the same members.
  */
-function range(
+function assignRanges(
   members: readonly AssignableMember[],
   topics: ReadonlyMap<string, AssignableTopic>,
 ): Map<string, TargetAssignment> {
@@ -76,131 +78,129 @@ function compare(a: string, b: string): number {
   return a < b ? -1 : 1
 }
 
-/**
- * Members get equal numbers of partitions (plus or minus one) wherever subscriptions allow it, and keep as many as possible.
- * First everyone keeps the partitions that are still theirs. Free partitions go to the member with the fewest. Then partitions
- * move from the member with the most to one with at least two fewer, until there is none.
- */
-function uniform(
-  members: readonly AssignableMember[],
-  topics: ReadonlyMap<string, AssignableTopic>,
-): Map<string, TargetAssignment> {
-  const assignments = createEmptyAssignments(members)
+/** A partition that is to move from one member to another. */
+interface Transfer {
+  readonly donorId: string
+  readonly recipientId: string
+  readonly topicId: string
+  readonly partition: number
+}
+
+/** Gives members equal numbers of partitions (plus or minus one) wherever their subscriptions allow it, and moves as few as possible. */
+class UniformAssignor {
+  readonly #members: readonly AssignableMember[]
+  readonly #topics: ReadonlyMap<string, AssignableTopic>
+  readonly #assignments: Assignments
   /** The number of partitions of each member. */
-  const load = new Map(members.map(({ memberId }) => [memberId, 0]))
-  const ownersByTopic = new Map<string, Map<number, string>>()
-  const assignTo = (memberId: string, topicId: string, partition: number): void => {
-    addPartition(assignments, memberId, topicId, partition)
-    load.set(memberId, (load.get(memberId) ?? 0) + 1)
-    ownersByTopic.get(topicId)?.set(partition, memberId)
-  }
-  const unassign = (memberId: string, topicId: string, partition: number): void => {
-    assignments.get(memberId)?.get(topicId)?.delete(partition)
-    load.set(memberId, (load.get(memberId) ?? 0) - 1)
-  }
-  for (const topicId of topics.keys()) ownersByTopic.set(topicId, new Map())
-  for (const member of members) keepCurrentPartitions(member, topics, ownersByTopic, assignTo)
+  readonly #loads = new Map<string, number>()
+  /** The partitions that some member has, by topic id. */
+  readonly #takenPartitions: ReadonlyMap<string, Set<number>>
 
-  const subscribers = new Map([...topics.keys()].map(topicId => [topicId, members.filter(member => member.topics.has(topicId))]))
-  // Topics with few subscribers leave the least choice, so they come first.
-  const topicsByFewestSubscribers = [...topics.values()].toSorted(
-    (a, b) => (subscribers.get(a.topicId)?.length ?? 0) - (subscribers.get(b.topicId)?.length ?? 0),
-  )
-  for (const { partitionCount, topicId } of topicsByFewestSubscribers) {
-    const candidates = subscribers.get(topicId) ?? []
-    if (candidates.length === 0) continue
-    const queue = createLeastLoadedQueue(candidates, load)
-    for (let partition = 0; partition < partitionCount; partition++) {
-      if (ownersByTopic.get(topicId)?.has(partition) !== true) assignTo(queue.next(), topicId, partition)
-    }
+  constructor(members: readonly AssignableMember[], topics: ReadonlyMap<string, AssignableTopic>) {
+    this.#members = members
+    this.#topics = topics
+    this.#assignments = createEmptyAssignments(members)
+    this.#takenPartitions = new Map([...topics.keys()].map(topicId => [topicId, new Set<number>()]))
   }
-  balance(members, { assignments, load, topics }, (from, to, topicId, partition) => {
-    unassign(from, topicId, partition)
-    assignTo(to, topicId, partition)
-  })
-  return removeEmptyTopics(assignments)
-}
 
-function keepCurrentPartitions(
-  member: AssignableMember,
-  topics: ReadonlyMap<string, AssignableTopic>,
-  ownersByTopic: ReadonlyMap<string, ReadonlyMap<number, string>>,
-  assignTo: (memberId: string, topicId: string, partition: number) => void,
-): void {
-  for (const [topicId, partitions] of member.present) {
-    const topic = topics.get(topicId)
-    if (topic === undefined || !member.topics.has(topicId)) continue
-    for (const partition of partitions) {
-      const isFree = ownersByTopic.get(topicId)?.has(partition) !== true
-      if (isFree && partition < topic.partitionCount) assignTo(member.memberId, topicId, partition)
-    }
+  assign(): Map<string, TargetAssignment> {
+    for (const member of this.#members) this.#keepPreviousPartitions(member)
+    this.#assignFreePartitions()
+    this.#balance()
+    return removeEmptyTopics(this.#assignments)
   }
-}
 
-/**
- * Repeatedly returns the subscriber of a topic with the fewest partitions. Members are kept in buckets by load, so that each step
- * is cheap.
- */
-function createLeastLoadedQueue(candidates: readonly AssignableMember[], load: ReadonlyMap<string, number>): { next(): string } {
-  const buckets = new Map<number, string[]>()
-  let lowest = Infinity
-  for (const { memberId } of candidates) {
-    const count = load.get(memberId) ?? 0
-    lowest = Math.min(lowest, count)
-    const bucket = buckets.get(count)
-    if (bucket === undefined) buckets.set(count, [memberId])
-    else bucket.push(memberId)
-  }
-  // Members are taken from the end of a bucket, so this preserves their order.
-  for (const bucket of buckets.values()) bucket.reverse()
-  return {
-    next() {
-      while ((buckets.get(lowest)?.length ?? 0) === 0) lowest++
-      const memberId = buckets.get(lowest)?.pop() ?? ''
-      const nextBucket = buckets.get(lowest + 1)
-      if (nextBucket === undefined) buckets.set(lowest + 1, [memberId])
-      else nextBucket.unshift(memberId)
-      return memberId
-    },
-  }
-}
-
-/** Moves one partition at a time from the member with the most to the one with the fewest, so that none moves twice. */
-function balance(
-  members: readonly AssignableMember[],
-  state: {
-    readonly assignments: Assignments
-    readonly load: Map<string, number>
-    readonly topics: ReadonlyMap<string, AssignableTopic>
-  },
-  move: (from: string, to: string, topicId: string, partition: number) => void,
-): void {
-  const total = [...state.topics.values()].reduce((sum, topic) => sum + topic.partitionCount, 0)
-  for (let moves = 0; moves < total; moves++) {
-    const transfer = findNextTransfer(members, state.assignments, memberId => state.load.get(memberId) ?? 0)
-    if (transfer === undefined) return
-    move(...transfer)
-  }
-}
-
-function findNextTransfer(
-  members: readonly AssignableMember[],
-  assignments: Assignments,
-  getLoad: (memberId: string) => number,
-): [from: string, to: string, topicId: string, partition: number] | undefined {
-  const byLoad = members.toSorted((a, b) => getLoad(b.memberId) - getLoad(a.memberId))
-  for (const donor of byLoad) {
-    for (let at = byLoad.length - 1; at >= 0; at--) {
-      const recipient = byLoad[at]
-      if (recipient === undefined || getLoad(donor.memberId) - getLoad(recipient.memberId) < 2) break
-      for (const [topicId, partitions] of assignments.get(donor.memberId) ?? []) {
-        const partition = [...partitions].at(-1)
-        if (partition !== undefined && recipient.topics.has(topicId))
-          return [donor.memberId, recipient.memberId, topicId, partition]
+  #keepPreviousPartitions(member: AssignableMember): void {
+    for (const [topicId, partitions] of member.previousTarget) {
+      const topic = this.#topics.get(topicId)
+      if (topic === undefined || !member.topics.has(topicId)) continue
+      for (const partition of partitions) {
+        if (this.#isFree(topicId, partition) && partition < topic.partitionCount) this.#add(member.memberId, topicId, partition)
       }
     }
   }
-  return undefined
+
+  /** Gives each free partition to the subscriber with the fewest. Topics with few subscribers go first: they leave less choice. */
+  #assignFreePartitions(): void {
+    const topicsByFewestSubscribers = [...this.#topics.values()]
+      .map(topic => ({ topic, subscribers: this.#members.filter(member => member.topics.has(topic.topicId)) }))
+      .filter(({ subscribers }) => subscribers.length > 0)
+      .toSorted((a, b) => a.subscribers.length - b.subscribers.length)
+    for (const { topic, subscribers } of topicsByFewestSubscribers) {
+      const leastLoaded = createLeastLoadedQueue(subscribers, this.#loads)
+      for (let partition = 0; partition < topic.partitionCount; partition++) {
+        if (this.#isFree(topic.topicId, partition)) this.#add(leastLoaded.next(), topic.topicId, partition)
+      }
+    }
+  }
+
+  /** Moves one partition at a time until no move improves the balance. The number of partitions limits the number of moves. */
+  #balance(): void {
+    const partitionCount = [...this.#topics.values()].reduce((sum, topic) => sum + topic.partitionCount, 0)
+    for (let moves = 0; moves < partitionCount; moves++) {
+      const transfer = this.#findNextTransfer()
+      if (transfer === undefined) return
+      const { donorId, recipientId, topicId, partition } = transfer
+      this.#assignments.get(donorId)?.get(topicId)?.delete(partition)
+      this.#loads.set(donorId, this.#getLoad(donorId) - 1)
+      this.#add(recipientId, topicId, partition)
+    }
+  }
+
+  /** Prefers the donor with the most partitions and the recipient with the fewest. A move helps only if they differ by at least two. */
+  #findNextTransfer(): Transfer | undefined {
+    const mostLoadedFirst = this.#members.toSorted((a, b) => this.#getLoad(b.memberId) - this.#getLoad(a.memberId))
+    const leastLoadedFirst = mostLoadedFirst.toReversed()
+    for (const { memberId: donorId } of mostLoadedFirst) {
+      for (const { memberId: recipientId, topics: recipientTopics } of leastLoadedFirst) {
+        if (this.#getLoad(donorId) - this.#getLoad(recipientId) < 2) break
+        for (const [topicId, partitions] of this.#assignments.get(donorId) ?? []) {
+          const partition = [...partitions].at(-1)
+          if (partition !== undefined && recipientTopics.has(topicId)) return { donorId, recipientId, topicId, partition }
+        }
+      }
+    }
+    return undefined
+  }
+
+  #add(memberId: string, topicId: string, partition: number): void {
+    addPartition(this.#assignments, memberId, topicId, partition)
+    this.#loads.set(memberId, this.#getLoad(memberId) + 1)
+    this.#takenPartitions.get(topicId)?.add(partition)
+  }
+
+  #isFree(topicId: string, partition: number): boolean {
+    return this.#takenPartitions.get(topicId)?.has(partition) !== true
+  }
+
+  #getLoad(memberId: string): number {
+    return this.#loads.get(memberId) ?? 0
+  }
+}
+
+/**
+ * Each call of `next` returns the id of the member with the fewest partitions, and counts one more partition for it. Members are kept
+ * in buckets by their number of partitions, so that no call has to sort them.
+ */
+function createLeastLoadedQueue(members: readonly AssignableMember[], loads: ReadonlyMap<string, number>): { next(): string } {
+  const membersByLoad = new Map<number, string[]>()
+  const addToBucket = (memberId: string, load: number): void => {
+    const bucket = membersByLoad.get(load)
+    if (bucket === undefined) membersByLoad.set(load, [memberId])
+    else bucket.push(memberId)
+  }
+  for (const { memberId } of members) addToBucket(memberId, loads.get(memberId) ?? 0)
+  let lowestLoad = Math.min(...membersByLoad.keys())
+  return {
+    next() {
+      for (; ; lowestLoad++) {
+        const memberId = membersByLoad.get(lowestLoad)?.shift()
+        if (memberId === undefined) continue
+        addToBucket(memberId, lowestLoad + 1)
+        return memberId
+      }
+    },
+  }
 }
 
 function removeEmptyTopics(assignments: Assignments): Map<string, TargetAssignment> {

@@ -1,9 +1,7 @@
-// The state of a consumer group (KIP-848), and how it changes. A *fact* is one change, and usually corresponds to one record in
-// `__consumer_offsets`. *Soft state* is kept only in memory, and is lost when the coordinator moves. Example: the fact `{ kind:
-// 'consumer-member', memberId: 'a', member: undefined }` is the tombstone of member a, and `evolveConsumerGroup` returns the
-// group without that member. Ids such as CG-11 refer to docs/rules.
+// The state of a consumer group (KIP-848), and `evolveConsumerGroup`, which applies one change to it. Changes are called facts, as in
+// event sourcing, and most of them correspond to one record in `__consumer_offsets`. Ids such as CG-11 refer to docs/rules.
 
-import { freshProgress, type MemberProgress, type TargetAssignment } from '../common/members.ts'
+import { initialProgress, type MemberProgress, type TargetAssignment } from '../common/members.ts'
 import { withEntry } from '../common/with-entry.ts'
 import type { ClassicProtocol } from '../classic/classic-group.ts'
 
@@ -39,15 +37,15 @@ export interface ConsumerGroup {
   readonly epoch: number
   /** Hash of the subscribed topics' metadata for which the epoch was created. */
   readonly metadataHash: bigint
-  /** Soft state: the metadata version that the hash was last compared with; -1 for never. */
-  readonly seenVersion: number
+  /** Not persisted: the metadata version against which `metadataHash` was last checked; -1 if it never was. */
+  readonly checkedMetadataVersion: number
   readonly targetEpoch: number
   /** When the target assignment was computed. For an empty group, when its last member left, which starts offset retention (OFF-05). */
   readonly targetSinceMs: number
-  /** Soft state: classic members that were asked to join again, or have not synced yet. */
-  readonly awaited: ReadonlySet<string>
-  /** Soft state: members that have not confirmed the last change of their assignment (CG-08). */
-  readonly unconfirmed: ReadonlySet<string>
+  /** Not persisted: classic members that were asked to join again, or have not synced yet. */
+  readonly membersWithRejoinTimer: ReadonlySet<string>
+  /** Not persisted: members that have not yet reported their latest assignment as owned (CG-08). */
+  readonly unconfirmedMembers: ReadonlySet<string>
   /** In order of joining. */
   readonly members: ReadonlyMap<string, ConsumerMember>
   /** Member ids by instance id. */
@@ -64,7 +62,7 @@ interface MemberKey extends GroupKey {
   readonly memberId: string
 }
 
-/** Changes of a consumer group, one for each of Kafka's records; undefined stands for the tombstone. */
+/** Changes of a consumer group, one kind for each of Kafka's record types. An undefined value is a tombstone. */
 export type ConsumerFact =
   | (GroupKey & { readonly kind: 'consumer-epoch'; readonly epoch: number | undefined; readonly metadataHash: bigint })
   | (MemberKey & { readonly kind: 'consumer-member'; readonly member: MemberMetadata | undefined })
@@ -72,23 +70,23 @@ export type ConsumerFact =
   | (MemberKey & { readonly kind: 'consumer-target'; readonly target: TargetAssignment | undefined })
   | (MemberKey & { readonly kind: 'consumer-current'; readonly progress: MemberProgress | undefined })
   | (GroupKey & { readonly kind: 'consumer-regex'; readonly regex: string; readonly resolved: ResolvedRegex | undefined })
-  /** Soft state: a classic member was asked to join again, and has limited time. */
-  | (MemberKey & { readonly kind: 'consumer-awaited'; readonly isAwaited: boolean })
-  /** Soft state: a member was told of a change of its assignment, and has not reported it back yet. */
+  /** Not persisted: a classic member was asked to join again, and has limited time. */
+  | (MemberKey & { readonly kind: 'consumer-rejoin-timer'; readonly isRunning: boolean })
+  /** Not persisted: a member was told of a change of its assignment, and has not reported it back yet. */
   | (MemberKey & { readonly kind: 'consumer-unconfirmed'; readonly isUnconfirmed: boolean })
-  /** Soft state: the metadata that the group was last compared with. */
-  | (GroupKey & { readonly kind: 'consumer-seen'; readonly version: number })
+  /** Not persisted: `metadataHash` has been checked against this metadata version. */
+  | (GroupKey & { readonly kind: 'consumer-metadata-checked'; readonly version: number })
 
 export const emptyConsumerGroup = (groupId: string): ConsumerGroup => ({
   type: 'consumer',
   groupId,
   epoch: 0,
   metadataHash: 0n,
-  seenVersion: -1,
+  checkedMetadataVersion: -1,
   targetEpoch: 0,
   targetSinceMs: 0,
-  awaited: new Set(),
-  unconfirmed: new Set(),
+  membersWithRejoinTimer: new Set(),
+  unconfirmedMembers: new Set(),
   members: new Map(),
   staticMembers: new Map(),
   targets: new Map(),
@@ -130,40 +128,58 @@ const unknownMetadata: MemberMetadata = {
  * member's records may come in any order, and there may be tombstones for members or groups that do not exist.
  */
 export function evolveConsumerGroup(existingGroup: ConsumerGroup | undefined, fact: ConsumerFact): ConsumerGroup | undefined {
+  if (existingGroup === undefined && !createsGroup(fact)) return undefined
   const group = existingGroup ?? emptyConsumerGroup(fact.groupId)
   switch (fact.kind) {
     case 'consumer-epoch':
       return fact.epoch === undefined ? undefined : { ...group, epoch: fact.epoch, metadataHash: fact.metadataHash }
-    case 'consumer-seen':
-      return { ...group, seenVersion: fact.version }
-    case 'consumer-awaited':
-      if (existingGroup === undefined || existingGroup.awaited.has(fact.memberId) === fact.isAwaited) return existingGroup
-      return { ...existingGroup, awaited: withMemberId(existingGroup.awaited, fact.memberId, { isIncluded: fact.isAwaited }) }
-    case 'consumer-unconfirmed':
-      if (existingGroup === undefined) return undefined
-      return {
-        ...existingGroup,
-        unconfirmed: withMemberId(existingGroup.unconfirmed, fact.memberId, { isIncluded: fact.isUnconfirmed }),
-      }
+    case 'consumer-metadata-checked':
+      return { ...group, checkedMetadataVersion: fact.version }
+    case 'consumer-rejoin-timer': {
+      if (group.membersWithRejoinTimer.has(fact.memberId) === fact.isRunning) return group
+      const update = fact.isRunning ? withId : withoutId
+      return { ...group, membersWithRejoinTimer: update(group.membersWithRejoinTimer, fact.memberId) }
+    }
+    case 'consumer-unconfirmed': {
+      const update = fact.isUnconfirmed ? withId : withoutId
+      return { ...group, unconfirmedMembers: update(group.unconfirmedMembers, fact.memberId) }
+    }
     case 'consumer-target-epoch':
-      if (fact.epoch === undefined && existingGroup === undefined) return undefined
       return { ...group, targetEpoch: fact.epoch ?? 0, targetSinceMs: fact.timestampMs }
     case 'consumer-target':
-      if (fact.target === undefined && existingGroup === undefined) return undefined
       return { ...group, targets: withEntry(group.targets, fact.memberId, fact.target) }
     case 'consumer-regex':
-      if (fact.resolved === undefined && existingGroup === undefined) return undefined
       return { ...group, regexes: withEntry(group.regexes, fact.regex, fact.resolved) }
     case 'consumer-member':
-      return fact.member === undefined
-        ? withoutMember(existingGroup, fact.memberId)
-        : withMember(group, fact.memberId, fact.member)
+      return fact.member === undefined ? withoutMember(group, fact.memberId) : withMember(group, fact.memberId, fact.member)
     case 'consumer-current': {
-      const member = existingGroup?.members.get(fact.memberId)
-      if (fact.progress === undefined && member === undefined) return existingGroup
-      const progress = fact.progress ?? freshProgress
+      const member = group.members.get(fact.memberId)
+      if (fact.progress === undefined && member === undefined) return group
+      const progress = fact.progress ?? initialProgress
       return withMember(group, fact.memberId, { ...unknownMetadata, ...member, ...progress })
     }
+  }
+}
+
+/** Any record with a value creates the group if it is missing. A tombstone does not, and neither does a flag of a member. */
+function createsGroup(fact: ConsumerFact): boolean {
+  switch (fact.kind) {
+    case 'consumer-epoch':
+    case 'consumer-target-epoch':
+      return fact.epoch !== undefined
+    case 'consumer-target':
+      return fact.target !== undefined
+    case 'consumer-regex':
+      return fact.resolved !== undefined
+    case 'consumer-member':
+      return fact.member !== undefined
+    case 'consumer-current':
+      return fact.progress !== undefined
+    case 'consumer-metadata-checked':
+      return true
+    case 'consumer-rejoin-timer':
+    case 'consumer-unconfirmed':
+      return false
   }
 }
 
@@ -173,7 +189,7 @@ function withMember(
   memberFields: MemberMetadata & Partial<MemberProgress>,
 ): ConsumerGroup {
   const previousMember = group.members.get(memberId)
-  const member: ConsumerMember = { ...freshProgress, ...previousMember, ...memberFields, memberId }
+  const member: ConsumerMember = { ...initialProgress, ...previousMember, ...memberFields, memberId }
   // CG-09: a member can rejoin with another instance id.
   const { instanceId } = member
   let { staticMembers } = group
@@ -184,13 +200,13 @@ function withMember(
   return { ...group, members: new Map(group.members).set(memberId, member), staticMembers }
 }
 
-function withoutMember(group: ConsumerGroup | undefined, memberId: string): ConsumerGroup | undefined {
-  const member = group?.members.get(memberId)
-  if (group === undefined || member === undefined) return group
+function withoutMember(group: ConsumerGroup, memberId: string): ConsumerGroup {
+  const member = group.members.get(memberId)
+  if (member === undefined) return group
   return {
     ...group,
-    awaited: withMemberId(group.awaited, memberId, { isIncluded: false }),
-    unconfirmed: withMemberId(group.unconfirmed, memberId, { isIncluded: false }),
+    membersWithRejoinTimer: withoutId(group.membersWithRejoinTimer, memberId),
+    unconfirmedMembers: withoutId(group.unconfirmedMembers, memberId),
     members: withEntry(group.members, memberId, undefined),
     staticMembers: withoutInstance(group, member),
   }
@@ -205,16 +221,12 @@ function withoutInstance(
   return isHolder ? withEntry(staticMembers, instanceId, undefined) : staticMembers
 }
 
-/** Returns a copy of the set that includes or excludes `memberId`. */
-function withMemberId(
-  memberIds: ReadonlySet<string>,
-  memberId: string,
-  { isIncluded }: { readonly isIncluded: boolean },
-): ReadonlySet<string> {
-  const next = new Set(memberIds)
-  if (isIncluded) next.add(memberId)
-  else next.delete(memberId)
-  return next
+const withId = (ids: ReadonlySet<string>, id: string): ReadonlySet<string> => new Set(ids).add(id)
+
+function withoutId(ids: ReadonlySet<string>, id: string): ReadonlySet<string> {
+  const remainingIds = new Set(ids)
+  remainingIds.delete(id)
+  return remainingIds
 }
 
 /** Topic id → partition → member id. A group's map of members is immutable, so it can be the cache key. */

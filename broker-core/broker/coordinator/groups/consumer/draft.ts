@@ -56,7 +56,11 @@ export class ConsumerDraft extends MemberDraft<ConsumerMember, ConsumerGroup, Co
     const key = rejoinKey(groupId, memberId)
     if (delayMs === undefined) this.timers.push({ key, cancel: true })
     else this.timers.push({ key, delayMs, command: { kind: 'member-session-expired', groupId, memberId } })
-    this.emit({ kind: 'consumer-awaited', groupId, memberId, isAwaited: delayMs !== undefined })
+    this.emit({ kind: 'consumer-rejoin-timer', groupId, memberId, isRunning: delayMs !== undefined })
+  }
+
+  cancelRejoinTimer(memberId: string): void {
+    this.rejoinTimer(memberId, undefined)
   }
 }
 

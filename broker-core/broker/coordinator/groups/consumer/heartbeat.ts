@@ -1,7 +1,6 @@
-// Handles ConsumerGroupHeartbeat (KIP-848) without side effects. The steps record their changes in a *draft*, a working copy of
-// the group. The result is a *decision*: the records to write, the timers to set, and the response for the request's `ticket`.
-// Example: a new member sends epoch 0. It is added, the group epoch increases, a target assignment is computed, and the response
-// has those of its partitions that no other member still owns. Ids such as CG-01 refer to docs/rules.
+// Handles ConsumerGroupHeartbeat (KIP-848). It validates the sender, stores its subscription, updates the group epoch and the target
+// assignment, and moves the member one step towards its target. Nothing is changed directly: the steps work on a draft of the group,
+// and the result lists the records to write, the timers to set and the response. Ids such as CG-01 refer to docs/rules.
 
 import { answer } from '../../runtime/machine.ts'
 import { type GroupContext, heartbeatIntervalMs, sessionTimeoutMs } from '../common/context.ts'
@@ -9,8 +8,8 @@ import type { GroupDecision } from '../common/decision.ts'
 import { refusedHeartbeat, type GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
 import { checkMember } from '../common/member-checks.ts'
 import { joinEpoch, leaveEpoch, noTarget, nothingOwned, staticLeaveEpoch } from '../common/members.ts'
-import { isAllOf, listPartitions, sameOwned } from '../common/reconcile.ts'
-import { advance } from './advance.ts'
+import { reportsExactly, listPartitions, haveSamePartitions } from '../common/reconcile.ts'
+import { reconcileMember } from './advance.ts'
 import type { ConsumerHeartbeatCommand } from './commands.ts'
 import type { ConsumerGroup, ConsumerMember, MemberMetadata } from './consumer-group.ts'
 import { ConsumerDraft } from './draft.ts'
@@ -19,18 +18,18 @@ import { refreshEpoch, seesAllTopics, updateTarget } from './target.ts'
 import { PatternError, topicPattern } from './topic-pattern.ts'
 
 /** The result of looking up the group id of a heartbeat. */
-export interface FoundGroup {
+export interface GroupLookup {
   /** Undefined if the group does not exist, or if this request may not convert it to a consumer group. */
   readonly group: ConsumerGroup | undefined
-  /** Starts a decision. For a classic group it includes the upgrade to a consumer group (CG-11). */
-  draft(): ConsumerDraft
+  /** Returns the working copy of the group. For a classic group, it already contains the upgrade to a consumer group (CG-11). */
+  createDraft(): ConsumerDraft
   /** A group of this name exists and cannot be upgraded. */
-  readonly isRefused?: true
+  readonly isUpgradeRejected?: true
 }
 
 /** ConsumerGroupHeartbeat: CG-01 to CG-10. */
 export function decideConsumerHeartbeat(
-  lookup: FoundGroup,
+  lookup: GroupLookup,
   command: ConsumerHeartbeatCommand,
   nowMs: number,
   context: GroupContext,
@@ -41,20 +40,20 @@ export function decideConsumerHeartbeat(
     if (group === undefined) return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND'))
     return decideConsumerLeave(group, command, nowMs, context)
   }
-  if (lookup.isRefused === true || (group === undefined && command.memberEpoch !== joinEpoch))
+  if (lookup.isUpgradeRejected === true || (group === undefined && command.memberEpoch !== joinEpoch))
     return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND'))
+  // In version 0, a new member sends no id and gets a generated one.
   const memberId = command.memberId === '' ? command.freshId : command.memberId
-  const refusal = memberRefusal(group, { ...command, memberId }, context)
+  const refusal = validateMember(group, { ...command, memberId }, context)
   if (refusal !== undefined) return answer(command.ticket, refusal)
-  const draft = lookup.draft()
+  const draft = lookup.createDraft()
   const previousMember = group?.members.get(memberId)
   replaceInstance(draft, memberId, command)
   if (command.memberEpoch === joinEpoch && previousMember !== undefined) resetAssignment(draft, previousMember)
-  const hasNewSubscription = updateMetadata(draft, memberId, command)
+  const hasNewSubscription = updateMemberMetadata(draft, memberId, command)
   refreshEpoch(draft, context, nowMs, { hasChangedMembers: hasNewSubscription, viewer: command.viewer ?? seesAllTopics })
   updateTarget(draft, context, nowMs)
-  // Reconciliation: moves the member's current assignment towards its target.
-  advance(draft, memberId, command.ownedPartitions, hasNewSubscription)
+  reconcileMember(draft, memberId, command.ownedPartitions, hasNewSubscription)
   const timeoutMs = sessionTimeoutMs(context, command.groupId)
   if (previousMember === undefined) draft.sessionTimer(memberId, timeoutMs)
   else draft.renewSession(memberId, timeoutMs)
@@ -63,9 +62,11 @@ export function decideConsumerHeartbeat(
   return draft.decision()
 }
 
+type HeartbeatRequest = Omit<ConsumerHeartbeatCommand, 'kind' | 'ticket' | 'freshId'>
+
 /** CG-01, CG-02: checks the request itself; undefined when it is valid. */
-export function requestRefusal(
-  request: Omit<ConsumerHeartbeatCommand, 'kind' | 'ticket' | 'freshId'>,
+export function validateConsumerHeartbeat(
+  request: HeartbeatRequest,
   assignors: readonly string[],
 ): GroupHeartbeatReply | undefined {
   const invalid = (message: string) => refusedHeartbeat('INVALID_REQUEST', message)
@@ -78,23 +79,25 @@ export function requestRefusal(
   if (rackId?.trim() === '') return invalid("RackId can't be empty.")
   if (memberEpoch < staticLeaveEpoch) return invalid(`MemberEpoch is invalid: ${memberEpoch}.`)
   if (memberEpoch === staticLeaveEpoch && instanceId === null) return invalid('InstanceId must be set to leave for a while.')
-  if (memberEpoch === joinEpoch) {
-    if (request.rebalanceTimeoutMs < 0) return invalid('RebalanceTimeoutMs must be provided in first request.')
-    if (request.ownedPartitions === null || request.ownedPartitions.length > 0) {
-      return invalid('TopicPartitions must be empty when (re-)joining.')
-    }
-    if (request.subscribedTopicNames === null && request.subscribedTopicRegex === null) {
-      return invalid('Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.')
-    }
-  }
+  const joinProblem = memberEpoch === joinEpoch ? findJoinProblem(request) : undefined
+  if (joinProblem !== undefined) return invalid(joinProblem)
   if (request.serverAssignor !== null && !assignors.includes(request.serverAssignor)) {
     return refusedHeartbeat('UNSUPPORTED_ASSIGNOR', `Supported assignors: ${assignors.join(', ')}.`)
   }
-  return regexRefusal(request.subscribedTopicRegex)
+  return validateRegex(request.subscribedTopicRegex)
+}
+
+function findJoinProblem(request: HeartbeatRequest): string | undefined {
+  if (request.rebalanceTimeoutMs < 0) return 'RebalanceTimeoutMs must be provided in first request.'
+  if (request.ownedPartitions === null || request.ownedPartitions.length > 0)
+    return 'TopicPartitions must be empty when (re-)joining.'
+  if (request.subscribedTopicNames === null && request.subscribedTopicRegex === null)
+    return 'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.'
+  return undefined
 }
 
 /** CG-10: rejects a subscription pattern that RE2 cannot compile. */
-function regexRefusal(regex: string | null): GroupHeartbeatReply | undefined {
+function validateRegex(regex: string | null): GroupHeartbeatReply | undefined {
   if (regex === null || regex === '') return undefined
   try {
     topicPattern(regex)
@@ -105,15 +108,15 @@ function regexRefusal(regex: string | null): GroupHeartbeatReply | undefined {
   }
 }
 
-function memberRefusal(
+function validateMember(
   group: ConsumerGroup | undefined,
   command: ConsumerHeartbeatCommand,
   { settings }: GroupContext,
 ): GroupHeartbeatReply | undefined {
   if (group === undefined) return undefined
   const holderId = command.instanceId === null ? undefined : group.staticMembers.get(command.instanceId)
-  const holder = holderId === undefined ? undefined : group.members.get(holderId)
-  const rejection = checkMember({ members: group.members, holder, sizeMax: settings.consumerGroupSizeMax }, command)
+  const instanceHolder = holderId === undefined ? undefined : group.members.get(holderId)
+  const rejection = checkMember({ members: group.members, instanceHolder, sizeMax: settings.consumerGroupSizeMax }, command)
   return rejection && refusedHeartbeat(rejection.error, rejection.message)
 }
 
@@ -125,16 +128,16 @@ function replaceInstance(draft: ConsumerDraft, memberId: string, { instanceId, m
   const holderId = instanceId === null ? undefined : draft.group.staticMembers.get(instanceId)
   if (memberEpoch !== joinEpoch || holderId === undefined || holderId === memberId) return
   const { groupId } = draft.group
-  const holder = draft.member(holderId)
+  const instanceHolder = draft.member(holderId)
   const target = draft.group.targets.get(holderId) ?? noTarget
   draft.removeMember(holderId)
-  draft.putMember(memberId, holder)
+  draft.putMember(memberId, instanceHolder)
   draft.emit({ kind: 'consumer-target', groupId, memberId, target })
   draft.putProgress(memberId, {
     epoch: joinEpoch,
     previousEpoch: joinEpoch,
     state: 'stable',
-    assigned: holder.assigned,
+    assigned: instanceHolder.assigned,
     pendingRevocation: nothingOwned,
   })
 }
@@ -151,8 +154,9 @@ function resetAssignment(draft: ConsumerDraft, { memberId }: ConsumerMember): vo
 }
 
 /** Stores what the heartbeat says about its member. Returns true when the group needs a new assignment. */
-function updateMetadata(draft: ConsumerDraft, memberId: string, command: ConsumerHeartbeatCommand): boolean {
+function updateMemberMetadata(draft: ConsumerDraft, memberId: string, command: ConsumerHeartbeatCommand): boolean {
   const previousMember = draft.group.members.get(memberId)
+  // A heartbeat omits the fields that have not changed, by sending null or -1. An empty regex ends a regex subscription.
   const nextMetadata: MemberMetadata = {
     instanceId: command.instanceId ?? previousMember?.instanceId ?? null,
     rackId: command.rackId ?? previousMember?.rackId ?? null,
@@ -187,9 +191,9 @@ const isSameMetadata = (left: MemberMetadata, right: MemberMetadata): boolean =>
   left.classic === right.classic
 
 /**
- * CG-08: marks a member as unconfirmed when its assignment changes, until it reports exactly those partitions as owned. Every
- * response to an unconfirmed member repeats the assignment. librdkafka sends no full request after a heartbeat that timed out, so
- * without this, the partitions in a lost response would never be consumed.
+ * CG-08: the response with a new assignment can get lost. A Java client then sends a full request to get it again, but librdkafka does
+ * not, and would never consume those partitions. So a member counts as unconfirmed from a change of its assignment until it reports
+ * exactly those partitions as owned, and every response repeats the assignment meanwhile.
  */
 function trackConfirmation(
   draft: ConsumerDraft,
@@ -197,11 +201,11 @@ function trackConfirmation(
   { memberEpoch, ownedPartitions }: ConsumerHeartbeatCommand,
   previousMember: ConsumerMember | undefined,
 ): void {
-  const { groupId, unconfirmed } = draft.group
+  const { groupId, unconfirmedMembers } = draft.group
   const { assigned } = draft.member(memberId)
-  const wasUnconfirmed = unconfirmed.has(memberId)
-  const hasChanged = previousMember !== undefined && !sameOwned(previousMember.assigned, assigned)
-  const isStillUnconfirmed = wasUnconfirmed && !isAllOf(ownedPartitions, assigned)
+  const wasUnconfirmed = unconfirmedMembers.has(memberId)
+  const hasChanged = previousMember !== undefined && !haveSamePartitions(previousMember.assigned, assigned)
+  const isStillUnconfirmed = wasUnconfirmed && !reportsExactly(ownedPartitions, assigned)
   // A join needs no confirmation, because a member that misses its response joins again.
   const isUnconfirmed = memberEpoch !== joinEpoch && (hasChanged || isStillUnconfirmed)
   if (isUnconfirmed !== wasUnconfirmed) draft.emit({ kind: 'consumer-unconfirmed', groupId, memberId, isUnconfirmed })
@@ -219,7 +223,7 @@ function buildReply(
     command.rebalanceTimeoutMs >= 0 &&
     (command.subscribedTopicNames !== null || command.subscribedTopicRegex !== null) &&
     command.ownedPartitions !== null
-  const needsAssignment = command.memberEpoch === joinEpoch || isFullRequest || draft.group.unconfirmed.has(memberId)
+  const needsAssignment = command.memberEpoch === joinEpoch || isFullRequest || draft.group.unconfirmedMembers.has(memberId)
   return {
     error: 'NONE',
     message: null,

@@ -34,8 +34,7 @@ export function decideConsumerLeave(
       pendingRevocation: nothingOwned,
     })
     draft.sessionTimer(memberId, sessionTimeoutMs(context, command.groupId))
-    // Cancels the timer.
-    draft.revocationTimer(memberId, undefined)
+    draft.cancelRevocationTimer(memberId)
   } else {
     fence(draft, memberId, nowMs, context)
   }
@@ -61,7 +60,7 @@ export function fence(draft: ConsumerDraft, memberId: string, nowMs: number, con
   if (mayDowngrade(draft.group, context)) downgrade(draft, nowMs, context)
   else refreshEpoch(draft, context, nowMs, { hasChangedMembers: true })
   const { groupId, members, epoch } = draft.group
-  // The timestamp records when the group became empty, for offset retention.
+  // An empty group gets no more heartbeats, so its target epoch is updated here. The timestamp starts the retention of its offsets.
   if (members.size === 0) draft.emit({ kind: 'consumer-target-epoch', groupId, epoch, timestampMs: nowMs })
 }
 

@@ -12,7 +12,7 @@ import { classicGroupIn, consumerGroupIn, type GroupsState } from '../state.ts'
 import type { ConsumerHeartbeatCommand } from './commands.ts'
 import { ConsumerDraft } from './draft.ts'
 import { partitionsInAssignment } from './embedded-assignment.ts'
-import type { FoundGroup } from './heartbeat.ts'
+import type { GroupLookup } from './heartbeat.ts'
 import { decideMixedJoin } from './mixed.ts'
 
 /** JoinGroup. An empty consumer group or streams group becomes classic when a member joins (CG-11, GRP-17). */
@@ -30,16 +30,16 @@ export function groupForConsumer(
   command: ConsumerHeartbeatCommand,
   nowMs: number,
   context: GroupContext,
-): FoundGroup {
+): GroupLookup {
   const { groupId } = command
   const group = consumerGroupIn(state, groupId) ?? classicGroupIn(state, groupId)
-  if (group === undefined || group.type === 'consumer') return { group, draft: () => new ConsumerDraft(group, groupId) }
+  if (group === undefined || group.type === 'consumer') return { group, createDraft: () => new ConsumerDraft(group, groupId) }
   if (command.memberEpoch === joinEpoch && isEmptyGroup(group)) {
-    return { group: undefined, draft: () => replaceEmptyGroup(group) }
+    return { group: undefined, createDraft: () => replaceEmptyGroup(group) }
   }
   const upgraded = command.memberEpoch === joinEpoch && mayUpgrade(group, context) ? upgrade(group, nowMs, context) : undefined
-  if (upgraded !== undefined) return { group: upgraded.group, draft: () => upgraded }
-  return { group: undefined, draft: () => new ConsumerDraft(undefined, groupId), isRefused: true }
+  if (upgraded !== undefined) return { group: upgraded.group, createDraft: () => upgraded }
+  return { group: undefined, createDraft: () => new ConsumerDraft(undefined, groupId), isUpgradeRejected: true }
 }
 
 function replaceEmptyGroup(group: ClassicGroup): ConsumerDraft {
@@ -117,10 +117,10 @@ function translate(group: ClassicGroup, member: ClassicMember, { metadata }: Gro
 /** Ends the classic group: waiting members are asked to join again, and its timers stop. */
 function leaveClassicGroup(group: ClassicGroup, nowMs: number): Pick<GroupDecision, 'facts' | 'replies' | 'timers'> {
   const draft = new ClassicDraft(group, nowMs)
-  for (const { join, memberId, sync } of group.members.values()) {
+  for (const { joinTicket, memberId, syncTicket } of group.members.values()) {
     draft.cancelSession(memberId)
-    if (join !== undefined) draft.reply(join, joinRefusal('REBALANCE_IN_PROGRESS', memberId))
-    if (sync !== undefined) draft.reply(sync, syncRefusal('REBALANCE_IN_PROGRESS'))
+    if (joinTicket !== undefined) draft.reply(joinTicket, joinRefusal('REBALANCE_IN_PROGRESS', memberId))
+    if (syncTicket !== undefined) draft.reply(syncTicket, syncRefusal('REBALANCE_IN_PROGRESS'))
   }
   for (const memberId of group.pendingMembers) draft.cancelSession(memberId)
   draft.cancel('join')

@@ -13,7 +13,7 @@ import type { GroupContext } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { joinEpoch, noTarget, nothingOwned } from '../common/members.ts'
 import { membersPerGroupMax } from '../settings.ts'
-import { advance, canAdvance } from './advance.ts'
+import { reconcileMember, hasFreeTargetPartition } from './advance.ts'
 import type { ConsumerGroup, ConsumerMember, MemberMetadata } from './consumer-group.ts'
 import { downgrade, mayDowngrade } from './downgrade.ts'
 import { ConsumerDraft } from './draft.ts'
@@ -27,9 +27,9 @@ const memberIdRequiredSince = 4
 /** JoinGroup: adds or updates the member, reconciles its assignment, and responds at once. */
 export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowMs: number, context: GroupContext): GroupDecision {
   const { caller, groupInstanceId, ticket } = command
-  const metadata = command.protocols[0]?.metadata
-  const subscription = metadata && subscriptionIn(metadata)
-  const refusal = mixedJoinRefusal(group, command, context)
+  const [preferredProtocol] = command.protocols
+  const subscription = preferredProtocol && subscriptionIn(preferredProtocol.metadata)
+  const refusal = validateJoin(group, command, context)
   if (refusal !== undefined) return answer(ticket, joinRefusal(refusal, command.memberId))
   if (subscription === undefined) return answer(ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
   const needsMemberId = command.memberId === ''
@@ -42,15 +42,15 @@ export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowM
   const hasNewSubscription = updateSubscription(draft, memberId, command, subscription)
   refreshEpoch(draft, context, nowMs, { hasChangedMembers: hasNewSubscription })
   updateTarget(draft, context, nowMs)
-  advance(draft, memberId, withTopicIds(subscription.ownedPartitions, context.metadata), hasNewSubscription)
+  reconcileMember(draft, memberId, withTopicIds(subscription.ownedPartitions, context.metadata), hasNewSubscription)
   draft.sessionTimer(memberId, command.sessionTimeoutMs)
   // The member is removed unless it sends SyncGroup within its rebalance timeout.
   draft.rejoinTimer(memberId, command.rebalanceTimeoutMs)
   draft.reply(ticket, {
-    ...joinRefusal('NONE', memberId),
+    ...createJoinReply(memberId),
     generationId: draft.member(memberId).epoch,
     protocolType: consumerProtocolType,
-    protocolName: command.protocols[0]?.name ?? null,
+    protocolName: preferredProtocol?.name ?? null,
   })
   // The group becomes classic if this member has replaced the last one that used the consumer protocol.
   const shouldDowngrade = replacedMember !== undefined && replacedMember.classic === null && mayDowngrade(draft.group, context)
@@ -58,7 +58,10 @@ export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowM
   return draft.decision()
 }
 
-function mixedJoinRefusal(group: ConsumerGroup, command: JoinCommand, { settings }: GroupContext): KafkaErrorName | undefined {
+/** A successful response that names no leader, so that no member computes an assignment. */
+const createJoinReply = (memberId: string) => joinRefusal('NONE', memberId)
+
+function validateJoin(group: ConsumerGroup, command: JoinCommand, { settings }: GroupContext): KafkaErrorName | undefined {
   const { sessionTimeoutMs, groupInstanceId, memberId } = command
   const isTimeoutInRange = sessionTimeoutMs >= settings.sessionTimeoutMsMin && sessionTimeoutMs <= settings.sessionTimeoutMsMax
   if (!isTimeoutInRange) return 'INVALID_SESSION_TIMEOUT'
@@ -123,19 +126,21 @@ function updateSubscription(
     classic: { sessionTimeoutMs: command.sessionTimeoutMs, protocols: command.protocols },
   }
   draft.putMember(memberId, nextMetadata)
-  if (previousMember === undefined || previousMember.rackId !== nextMetadata.rackId || previousMember.subscribedRegex !== null)
-    return true
-  return previousMember.subscribedTopics.join('\0') !== nextMetadata.subscribedTopics.join('\0')
+  if (previousMember === undefined) return true
+  const hasNewRack = previousMember.rackId !== nextMetadata.rackId
+  const hasLostRegex = previousMember.subscribedRegex !== null
+  const hasNewTopics = previousMember.subscribedTopics.join('\0') !== nextMetadata.subscribedTopics.join('\0')
+  return hasNewRack || hasLostRegex || hasNewTopics
 }
 
 /** The classic member that sent the request, or the error when there is none. */
-function classicMemberIn(group: ConsumerGroup, identity: MemberIdentity): ConsumerMember | KafkaErrorName {
+function findClassicMember(group: ConsumerGroup, identity: MemberIdentity): ConsumerMember | KafkaErrorName {
   const { groupInstanceId, memberId } = identity
   const currentMemberId = groupInstanceId === null ? memberId : group.staticMembers.get(groupInstanceId)
   const member = currentMemberId === undefined ? undefined : group.members.get(currentMemberId)
   if (member === undefined) return 'UNKNOWN_MEMBER_ID'
-  // GRP-12: fence a replaced member, whichever protocol its instance uses now. After UNKNOWN_MEMBER_ID it would rejoin, and take the
-  // instance id back.
+  // GRP-12: another member has taken over the instance id. The sender must be fenced even if that member is not a classic one, because
+  // after UNKNOWN_MEMBER_ID it would rejoin and take the instance id back.
   if (member.memberId !== memberId) return 'FENCED_INSTANCE_ID'
   return member.classic === null ? 'UNKNOWN_MEMBER_ID' : member
 }
@@ -143,7 +148,7 @@ function classicMemberIn(group: ConsumerGroup, identity: MemberIdentity): Consum
 /** SyncGroup: returns the assignment at once, unless the member must join again first. */
 export function decideMixedSync(group: ConsumerGroup, command: SyncCommand, { metadata }: GroupContext): GroupDecision {
   const { protocolName, protocolType, ticket } = command
-  const member = classicMemberIn(group, command)
+  const member = findClassicMember(group, command)
   if (typeof member === 'string') return answer(ticket, syncRefusal(member))
   if (command.generationId !== member.epoch) return answer(ticket, syncRefusal('ILLEGAL_GENERATION'))
   const protocol = member.classic?.protocols[0]
@@ -158,7 +163,7 @@ export function decideMixedSync(group: ConsumerGroup, command: SyncCommand, { me
     draft.reply(ticket, syncRefusal('REBALANCE_IN_PROGRESS'))
     return draft.decision()
   }
-  draft.rejoinTimer(member.memberId, undefined)
+  draft.cancelRejoinTimer(member.memberId)
   draft.reply(ticket, {
     error: 'NONE',
     protocolType: consumerProtocolType,
@@ -175,7 +180,7 @@ export function decideMixedHeartbeat(
   nowMs: number,
   context: GroupContext,
 ): GroupDecision {
-  const member = classicMemberIn(group, command)
+  const member = findClassicMember(group, command)
   if (typeof member === 'string') return answer(command.ticket, member)
   if (command.generationId !== member.epoch) return answer(command.ticket, 'ILLEGAL_GENERATION')
   const draft = new ConsumerDraft(group, command.groupId)
@@ -184,8 +189,9 @@ export function decideMixedHeartbeat(
   const mustRejoin =
     draft.group.epoch > member.epoch ||
     member.state === 'unrevoked' ||
-    (member.state === 'unreleased' && canAdvance(draft, member.memberId))
-  if (mustRejoin && !draft.group.awaited.has(member.memberId)) draft.rejoinTimer(member.memberId, member.rebalanceTimeoutMs)
+    (member.state === 'unreleased' && hasFreeTargetPartition(draft, member.memberId))
+  if (mustRejoin && !draft.group.membersWithRejoinTimer.has(member.memberId))
+    draft.rejoinTimer(member.memberId, member.rebalanceTimeoutMs)
   draft.reply(command.ticket, mustRejoin ? 'REBALANCE_IN_PROGRESS' : 'NONE')
   return draft.decision()
 }
@@ -202,12 +208,13 @@ export function decideMixedLeave(
     const { groupInstanceId, memberId } = identity
     const currentMemberId = groupInstanceId === null ? memberId : group.staticMembers.get(groupInstanceId)
     if (currentMemberId === undefined || !group.members.has(currentMemberId)) return { ...identity, error: 'UNKNOWN_MEMBER_ID' }
+    // An administrator removes a static member by its instance id alone, with an empty member id.
     if (memberId !== '' && currentMemberId !== memberId) return { ...identity, error: 'FENCED_INSTANCE_ID' }
     leavingIds.add(currentMemberId)
     return { ...identity, error: 'NONE' }
   })
   const draft = new ConsumerDraft(group, command.groupId)
-  // Only the last member is fenced, so that the group epoch increases once.
+  // `fence` removes a member and also increases the group epoch. It is used only for the last member, so that this happens once.
   const lastLeavingId = [...leavingIds].at(-1)
   for (const memberId of leavingIds) {
     if (memberId === lastLeavingId) fence(draft, memberId, nowMs, context)

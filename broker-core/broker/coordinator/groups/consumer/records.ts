@@ -54,8 +54,8 @@ export function encodeConsumerFact(fact: ConsumerFact): PersistedRecord | undefi
       }
       return groupRecord(consumerGroupRegularExpressionRecord, { groupId, regularExpression: fact.regex }, value)
     }
-    case 'consumer-seen':
-    case 'consumer-awaited':
+    case 'consumer-metadata-checked':
+    case 'consumer-rejoin-timer':
     case 'consumer-unconfirmed':
       return undefined
   }

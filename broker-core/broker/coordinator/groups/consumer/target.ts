@@ -9,10 +9,11 @@ import { hashTopicMetadata } from '../common/metadata-hash.ts'
 import { sameTarget } from '../common/reconcile.ts'
 import { type AssignableMember, type AssignableTopic, assign, type ServerAssignorName, assignorNames } from './assignors.ts'
 import type { TopicViewer } from './commands.ts'
-import { subscribedTopicsIn, topicsOfMember } from './consumer-group.ts'
+import { type ConsumerGroup, subscribedTopicsIn, topicsOfMember } from './consumer-group.ts'
 import type { ConsumerDraft } from './draft.ts'
 import { PatternError, topicPattern } from './topic-pattern.ts'
 
+/** The permissions of a client that is authorized to see every topic. */
 export const seesAllTopics: TopicViewer = { maySee: () => true, version: 0 }
 
 interface RefreshOptions {
@@ -29,22 +30,27 @@ export function refreshEpoch(
   nowMs: number,
   { hasChangedMembers, viewer }: RefreshOptions,
 ): void {
-  const isStale = draft.group.seenVersion !== computeTopicsVersion(draft, context, viewer)
-  if (!isStale && !hasChangedMembers) return
+  const mayTopicsHaveChanged = draft.group.checkedMetadataVersion !== computeTopicsVersion(draft, context, viewer)
+  if (!mayTopicsHaveChanged && !hasChangedMembers) return
   const usedRegexes = pruneRegexes(draft)
-  const regexesToResolve = usedRegexes.filter(regex => isStale || !draft.group.regexes.has(regex))
+  const regexesToResolve = usedRegexes.filter(regex => mayTopicsHaveChanged || !draft.group.regexes.has(regex))
   if (viewer !== undefined) resolveRegexes(draft, regexesToResolve, { ...context, viewer }, nowMs)
   const hash = hashTopicMetadata(subscribedTopicsIn(draft.group), context)
   if (hasChangedMembers || hash !== draft.group.metadataHash) draft.bumpEpoch(hash)
-  // The regexes could not be resolved without a viewer. Leave `seenVersion` as it is, so that the next heartbeat resolves them.
+  markTopicsAsChecked(draft, context, viewer)
+}
+
+function markTopicsAsChecked(draft: ConsumerDraft, context: GroupContext, viewer: TopicViewer | undefined): void {
+  // Regexes are not resolved without a viewer. The check must then stay due, so that the next heartbeat resolves them.
   if (viewer === undefined && draft.group.regexes.size > 0) return
   const version = computeTopicsVersion(draft, context, viewer)
-  if (version !== draft.group.seenVersion) draft.emit({ kind: 'consumer-seen', groupId: draft.group.groupId, version })
+  if (version !== draft.group.checkedMetadataVersion)
+    draft.emit({ kind: 'consumer-metadata-checked', groupId: draft.group.groupId, version })
 }
 
 /**
  * Returns a number that increases when topics change. For a group with regex subscriptions, it also increases when permissions
- * change. The group stores it as `seenVersion`, so that most heartbeats can skip the metadata hash.
+ * change: it is the sum of the two counters. While it stays the same, heartbeats need not compute the metadata hash.
  */
 function computeTopicsVersion({ group }: ConsumerDraft, context: GroupContext, viewer: TopicViewer | undefined): number {
   const permissionsVersion = group.regexes.size > 0 && viewer !== undefined ? viewer.version : 0
@@ -105,10 +111,25 @@ function matchingTopics(regex: string, metadata: GroupContext['metadata']): read
 export function updateTarget(draft: ConsumerDraft, context: GroupContext, nowMs: number): void {
   const { group } = draft
   if (group.epoch <= group.targetEpoch) return
-  // A negative value means that the clock was set back. The group must not wait until it has caught up.
+  if (isWithinAssignmentInterval(group, context, nowMs) && group.targets.size > 0) return
+  const { groupId } = group
+  const { members, topics } = collectAssignorInput(group, context)
+  const targets = assign(preferredAssignor(draft, context), members, topics)
+  for (const { memberId } of members) {
+    const target = targets.get(memberId) ?? noTarget
+    if (!sameTarget(group.targets.get(memberId), target)) draft.emit({ kind: 'consumer-target', groupId, memberId, target })
+  }
+  draft.emit({ kind: 'consumer-target-epoch', groupId, epoch: group.epoch, timestampMs: nowMs })
+}
+
+function isWithinAssignmentInterval(group: ConsumerGroup, context: GroupContext, nowMs: number): boolean {
   const elapsedMs = nowMs - group.targetSinceMs
-  const isWithinInterval = elapsedMs >= 0 && elapsedMs < assignmentIntervalMs(context, group.groupId)
-  if (isWithinInterval && group.targets.size > 0) return
+  // A negative value means that the clock was set back. That must not prolong the wait.
+  return elapsedMs >= 0 && elapsedMs < assignmentIntervalMs(context, group.groupId)
+}
+
+/** Returns the members and the topics that they subscribe to, by topic id. Topics that do not exist are left out. */
+function collectAssignorInput(group: ConsumerGroup, context: GroupContext) {
   const topics = new Map<string, AssignableTopic>()
   const members: AssignableMember[] = []
   for (const member of group.members.values()) {
@@ -124,16 +145,10 @@ export function updateTarget(draft: ConsumerDraft, context: GroupContext, nowMs:
       memberId: member.memberId,
       instanceId: member.instanceId,
       topics: subscribedTopicIds,
-      present: previousTarget,
+      previousTarget,
     })
   }
-  const { groupId } = group
-  const targets = assign(preferredAssignor(draft, context), members, topics)
-  for (const { memberId } of members) {
-    const target = targets.get(memberId) ?? noTarget
-    if (!sameTarget(group.targets.get(memberId), target)) draft.emit({ kind: 'consumer-target', groupId, memberId, target })
-  }
-  draft.emit({ kind: 'consumer-target-epoch', groupId, epoch: group.epoch, timestampMs: nowMs })
+  return { members, topics }
 }
 
 /** The assignor that most members request, otherwise the broker's first one. */

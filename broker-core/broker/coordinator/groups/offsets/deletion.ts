@@ -15,6 +15,7 @@ export function decideDeleteOffsets(state: GroupsState, command: DeleteOffsetsCo
   const group = state.groups.get(command.groupId)
   if (group === undefined) return answer(command.ticket, 'GROUP_ID_NOT_FOUND')
   const hasMembers = !isEmptyGroup(group)
+  // With another protocol type, such as Connect's, the coordinator cannot tell which topics the members are using.
   const hasKnownTopics = group.type === 'streams' || protocolTypeOf(group) === consumerProtocolType
   if (hasMembers && !hasKnownTopics) return answer(command.ticket, 'NON_EMPTY_GROUP')
   const tombstones: GroupFact[] = []
@@ -36,13 +37,14 @@ export function decideDeleteGroup(state: GroupsState, command: DeleteGroupComman
   if (command.groupId === '') return answer(command.ticket, 'INVALID_GROUP_ID')
   if (group === undefined) return answer(command.ticket, 'GROUP_ID_NOT_FOUND')
   if (!isEmptyGroup(group)) return answer(command.ticket, 'NON_EMPTY_GROUP')
-  // The caller then has the share coordinator delete the group's state, and tries again.
-  if (group.type === 'share' && topicIdsIn(group.ledger).length > 0) return answer(command.ticket, 'has-share-state')
+  const hasShareState = group.type === 'share' && topicIdsIn(group.ledger).length > 0
+  // This result does not reach the client. The caller has the share coordinators delete that state, and then tries again.
+  if (hasShareState) return answer(command.ticket, 'has-share-state')
   const tombstones = [...offsetTombstones(state, command.groupId), ...groupTombstones(group)]
   return { facts: tombstones, replies: [replyTo(command.ticket, 'NONE')], timers: [], effects: [] }
 }
 
-/** Tombstones for the selected offsets of a group, committed or pending. */
+/** Tombstones for the selected offsets of a group, whether committed or still pending in an open transaction. */
 export function offsetTombstones(
   state: GroupsState,
   groupId: string,
@@ -56,7 +58,8 @@ export function offsetTombstones(
     for (const [partition, { topicId }] of state.offsets.partitionsOf(groupId, topic)) remove(topic, partition, topicId)
   }
   for (const [topic, partition, { topicId }] of state.offsets.pendingPartitions(groupId)) {
-    if (state.offsets.get(groupId, topic, partition) === undefined) remove(topic, partition, topicId)
+    const isHandledAbove = state.offsets.get(groupId, topic, partition) !== undefined
+    if (!isHandledAbove) remove(topic, partition, topicId)
   }
   return tombstones
 }

@@ -1,41 +1,20 @@
+// Removes committed offsets that have expired or whose topic was deleted, and then the groups that are empty and have no offsets left.
+// The functions return *facts*, which are the records to write: here, tombstones. Ids such as OFF-05 refer to docs/rules.
+
 import { zeroUuid } from '../../../../kafka/base/bytes/uuid.ts'
+import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { GroupContext } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { GroupFact } from '../facts.ts'
-import { groupTombstones, isDeserted, maySubscribeTo } from '../group-view.ts'
+import { groupTombstones, hasNoMembersOrJoiners, maySubscribeTo } from '../group-view.ts'
 import type { GroupSettings } from '../settings.ts'
-import { forgottenTopics } from '../share/decide.ts'
+import { removeDeletedTopicsFromLedger } from '../share/decide.ts'
 import type { Group, GroupsState } from '../state.ts'
 import { offsetTombstones } from './deletion.ts'
 import type { StoredOffset } from './offset-store.ts'
 
-// Removes committed offsets that have expired or whose topic was deleted, and then the groups that are empty and have no offsets left.
-// The functions return *facts*, which are the records to write: here, tombstones. Ids such as OFF-05 refer to docs/rules.
-
 /** The most tombstones that one run writes; the next run continues. */
 const expiredPerRunMax = 10_000
-
-/** OFF-05: the start of an offset's retention time; undefined when it does not expire now. */
-function findRetentionStartMs(group: Group, topic: string, stored: StoredOffset): number | undefined {
-  if (group.type !== 'classic') {
-    const emptySinceMs = group.type === 'streams' ? group.epochSinceMs : group.targetSinceMs
-    if (group.members.size === 0) return Math.max(emptySinceMs, stored.commitTimestampMs)
-    return maySubscribeTo(group, topic) ? undefined : stored.commitTimestampMs
-  }
-  if (group.protocolType === null) return stored.commitTimestampMs
-  if (group.state === 'Empty') {
-    // Groups stored by old brokers do not say since when they have been empty.
-    return group.stateSinceMs < 0 ? stored.commitTimestampMs : Math.max(group.stateSinceMs, stored.commitTimestampMs)
-  }
-  return group.state === 'Stable' && !maySubscribeTo(group, topic) ? stored.commitTimestampMs : undefined
-}
-
-function isExpired(group: Group, topic: string, stored: StoredOffset, nowMs: number, retentionMs: number): boolean {
-  const retentionStartMs = findRetentionStartMs(group, topic, stored)
-  if (retentionStartMs === undefined) return false
-  if (stored.expireTimestampMs >= 0) return nowMs >= stored.expireTimestampMs
-  return nowMs - retentionStartMs >= retentionMs
-}
 
 /**
  * OFF-05: tombstones for expired offsets, and for groups that have nothing left. OFF-06: also for offsets of topics that were
@@ -53,8 +32,9 @@ export function decideExpireOffsets(
   }
   for (const group of state.groups.values()) {
     if (facts.length >= expiredPerRunMax) break
-    // SH-09: a share group does not expire.
-    if (group.type === 'share') facts.push(...forgottenTopics(group, topicId => metadata.topicById(topicId) === undefined))
+    // SH-09: a share group does not expire. Its ledger, the list of partitions that have share state, only loses deleted topics.
+    if (group.type === 'share')
+      facts.push(...removeDeletedTopicsFromLedger(group, topicId => metadata.topicById(topicId) === undefined))
     else expireGroup(state, group, shouldRemove, facts)
   }
   const timers = [expiryTimer(settings)]
@@ -77,7 +57,38 @@ function expireGroup(
       else facts.push({ kind: 'offset', groupId, topic, partition, offset: undefined })
     }
   }
-  if (isDeserted(group) && keptOffsetCount === 0 && !state.offsets.hasPending(groupId)) facts.push(...groupTombstones(group))
+  if (hasNoMembersOrJoiners(group) && keptOffsetCount === 0 && !state.offsets.hasPending(groupId))
+    facts.push(...groupTombstones(group))
+}
+
+function isExpired(group: Group, topic: string, stored: StoredOffset, nowMs: number, retentionMs: number): boolean {
+  const retentionStartMs = findRetentionStartMs(group, topic, stored)
+  if (retentionStartMs === undefined) return false
+  // Old versions of OffsetCommit can set an expiry time of their own.
+  const hasOwnExpiry = stored.expireTimestampMs >= 0
+  return hasOwnExpiry ? nowMs >= stored.expireTimestampMs : nowMs - retentionStartMs >= retentionMs
+}
+
+/**
+ * OFF-05: returns when the retention of an offset began, or undefined while members may be consuming its topic. Retention normally
+ * begins with the commit. In an empty group, it begins no earlier than when the last member left.
+ */
+function findRetentionStartMs(group: Group, topic: string, { commitTimestampMs }: StoredOffset): number | undefined {
+  if (group.type === 'classic') return findClassicRetentionStartMs(group, topic, commitTimestampMs)
+  if (group.members.size > 0) return maySubscribeTo(group, topic) ? undefined : commitTimestampMs
+  // When the last member leaves, that is the last change of the group's epoch and of its target assignment.
+  const emptySinceMs = group.type === 'streams' ? group.epochSinceMs : group.targetSinceMs
+  return Math.max(emptySinceMs, commitTimestampMs)
+}
+
+function findClassicRetentionStartMs(group: ClassicGroup, topic: string, commitTimestampMs: number): number | undefined {
+  const hasNeverHadMembers = group.protocolType === null
+  if (hasNeverHadMembers) return commitTimestampMs
+  if (group.state === 'Empty') {
+    // Groups stored by old brokers do not say since when they have been empty.
+    return group.stateSinceMs < 0 ? commitTimestampMs : Math.max(group.stateSinceMs, commitTimestampMs)
+  }
+  return group.state === 'Stable' && !maySubscribeTo(group, topic) ? commitTimestampMs : undefined
 }
 
 export const expiryTimer = (settings: GroupSettings) =>
@@ -88,8 +99,8 @@ export const expiryTimer = (settings: GroupSettings) =>
   }) as const
 
 /**
- * OFF-06: removes the offsets of deleted topics. A new topic may have the same name, and its offsets stay. Offsets committed
- * without a topic id belong to the deleted one.
+ * OFF-06: removes the offsets of deleted topics. If a topic has been recreated, the offsets with its new topic id stay. Offsets that
+ * were committed without a topic id are assumed to belong to the deleted topic.
  */
 export function decideTopicsDeleted(
   state: GroupsState,
@@ -101,7 +112,8 @@ export function decideTopicsDeleted(
     deletedIdsByName.has(topic) && (topicId === zeroUuid || topicId === deletedIdsByName.get(topic))
   const facts = [...groupIds].flatMap(groupId => offsetTombstones(state, groupId, isDeleted))
   for (const group of state.groups.values()) {
-    if (group.type === 'share') facts.push(...forgottenTopics(group, id => topics.some(({ topicId }) => topicId === id)))
+    if (group.type === 'share')
+      facts.push(...removeDeletedTopicsFromLedger(group, id => topics.some(({ topicId }) => topicId === id)))
   }
   return { facts, replies: [], timers: [], effects: [] }
 }

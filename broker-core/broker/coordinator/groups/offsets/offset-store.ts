@@ -26,8 +26,8 @@ interface PendingTransaction {
 
 interface PendingOffset {
   readonly stored: StoredOffset
-  /** The position in the order of commits, which distinguishes a later plain commit from an earlier pending one. */
-  readonly order: number
+  /** Increases with every commit. It shows whether a non-transactional commit came after this one, and so must not be overwritten. */
+  readonly sequence: number
 }
 
 /**
@@ -35,11 +35,11 @@ interface PendingOffset {
  * the marker commits or removes them (TXN-08).
  */
 export class OffsetStore {
-  /** By group id. `order` is as in `PendingOffset`. */
-  readonly #committed = new Map<string, ByTopic<StoredOffset & { readonly order: number }>>()
+  /** By group id. `sequence` is as in `PendingOffset`. */
+  readonly #committed = new Map<string, ByTopic<StoredOffset & { readonly sequence: number }>>()
   /** By producer id. */
   readonly #pending = new Map<number, PendingTransaction>()
-  #order = 0
+  #lastSequence = 0
 
   get(groupId: string, topic: string, partition: number): StoredOffset | undefined {
     return this.#committed.get(groupId)?.get(topic)?.get(partition)
@@ -92,7 +92,7 @@ export class OffsetStore {
   }
 
   commit(groupId: string, topic: string, partition: number, stored: StoredOffset): void {
-    getOrCreateMap(getOrCreateMap(this.#committed, groupId), topic).set(partition, { ...stored, order: ++this.#order })
+    getOrCreateMap(getOrCreateMap(this.#committed, groupId), topic).set(partition, { ...stored, sequence: ++this.#lastSequence })
   }
 
   remove(groupId: string, topic: string, partition: number): void {
@@ -108,7 +108,7 @@ export class OffsetStore {
       transaction = { producerEpoch, groups: transaction?.groups ?? new Map<string, ByTopic<PendingOffset>>() }
       this.#pending.set(producerId, transaction)
     }
-    getOrCreateMap(getOrCreateMap(transaction.groups, groupId), topic).set(partition, { stored, order: ++this.#order })
+    getOrCreateMap(getOrCreateMap(transaction.groups, groupId), topic).set(partition, { stored, sequence: ++this.#lastSequence })
   }
 
   /** Applies the marker of a transaction. An offset that was committed after the pending one stays. */
@@ -119,8 +119,9 @@ export class OffsetStore {
     for (const [groupId, topics] of transaction.groups) {
       for (const [topic, partitions] of topics) {
         const committedOffsets = getOrCreateMap(getOrCreateMap(this.#committed, groupId), topic)
-        for (const [partition, { stored, order }] of partitions) {
-          if ((committedOffsets.get(partition)?.order ?? -1) < order) committedOffsets.set(partition, { ...stored, order })
+        for (const [partition, { stored, sequence }] of partitions) {
+          const current = committedOffsets.get(partition)
+          if (current === undefined || current.sequence < sequence) committedOffsets.set(partition, { ...stored, sequence })
         }
       }
     }
@@ -129,7 +130,10 @@ export class OffsetStore {
 
 function getOrCreateMap<K, V extends Map<unknown, unknown>>(outerMap: Map<K, V>, key: K): V {
   let innerMap = outerMap.get(key)
-  if (innerMap === undefined) outerMap.set(key, (innerMap = new Map() as unknown as V))
+  if (innerMap === undefined) {
+    innerMap = new Map() as unknown as V
+    outerMap.set(key, innerMap)
+  }
   return innerMap
 }
 

@@ -11,8 +11,7 @@ export interface SharingMember {
   readonly memberId: string
   /** Ids of the topics that it subscribes to. */
   readonly topics: ReadonlySet<string>
-  /** The member's previous target assignment. */
-  readonly present: TargetAssignment
+  readonly previousTarget: TargetAssignment
 }
 
 interface Assignee extends SharingMember {
@@ -37,9 +36,12 @@ interface Pool {
  * Returns the new target assignments by member id. In each pool, all partitions get the same number of members, and the members'
  * partition counts differ by at most one. Within these limits, members keep their previous partitions.
  */
-export function assignShares(members: readonly SharingMember[], topics: TargetAssignment): ReadonlyMap<string, TargetAssignment> {
+export function assignShares(
+  members: readonly SharingMember[],
+  partitionsByTopic: TargetAssignment,
+): ReadonlyMap<string, TargetAssignment> {
   const assignees = members.map((member): Assignee => ({ ...member, nextTarget: new Map() }))
-  for (const pool of createPools(assignees, topics)) {
+  for (const pool of createPools(assignees, partitionsByTopic)) {
     const partitionCounts = keepPreviousPartitions(pool)
     assignRemainingPartitions(pool, partitionCounts)
     for (const { topicId, partition, members: chosenMembers } of pool.partitions) {
@@ -50,9 +52,9 @@ export function assignShares(members: readonly SharingMember[], topics: TargetAs
   return new Map(assignees.map(({ memberId, nextTarget }) => [memberId, nextTarget]))
 }
 
-function createPools(allMembers: readonly Assignee[], topics: TargetAssignment): Iterable<Pool> {
+function createPools(allMembers: readonly Assignee[], partitionsByTopic: TargetAssignment): Iterable<Pool> {
   const pools = new Map<string, Pool>()
-  for (const [topicId, partitions] of topics) {
+  for (const [topicId, partitions] of partitionsByTopic) {
     const subscribers = allMembers.filter(member => member.topics.has(topicId))
     if (subscribers.length === 0 || partitions.size === 0) continue
     // One digit per member: "101" means that the first and the third member subscribe to the topic.
@@ -68,31 +70,31 @@ const membersPerPartition = ({ members, partitions }: Pool): number => Math.ceil
 
 /** Adds members to the pool's partitions that they had before, up to their fair share. Returns each member's partition count. */
 function keepPreviousPartitions(pool: Pool): Map<Assignee, number> {
-  const membersNeeded = membersPerPartition(pool)
-  const assignmentCount = pool.partitions.length * membersNeeded
-  const partitionCounts = new Map(pool.members.map(member => [member, 0]))
-  /** Lets the member keep more of its present partitions. Returns true if it has `countMax` afterwards. */
-  const keepUpTo = (member: Assignee, countMax: number): boolean => {
-    const count = partitionCounts.get(member) ?? 0
-    const keptPartitions = pool.partitions
-      .filter(({ topicId, partition }) => member.present.get(topicId)?.has(partition) === true)
-      .filter(({ members }) => members.size < membersNeeded && !members.has(member))
-      .slice(0, countMax - count)
-    for (const { members } of keptPartitions) members.add(member)
-    partitionCounts.set(member, count + keptPartitions.length)
-    return count + keptPartitions.length === countMax
-  }
+  const assignmentCount = pool.partitions.length * membersPerPartition(pool)
   const fairShare = Math.floor(assignmentCount / pool.members.length)
+  const partitionCounts = new Map<Assignee, number>()
+  for (const member of pool.members) partitionCounts.set(member, keepPartitions(pool, member, fairShare))
+  // If the assignments do not divide evenly, some members that have their fair share may keep one more partition.
   let extraAssignments = assignmentCount % pool.members.length
-  const membersWithFairShare: Assignee[] = []
   for (const member of pool.members) {
-    if (keepUpTo(member, fairShare)) membersWithFairShare.push(member)
-  }
-  // If the assignments do not divide evenly, some members may keep one more partition.
-  for (const member of membersWithFairShare) {
-    if (extraAssignments > 0 && keepUpTo(member, fairShare + 1)) extraAssignments--
+    if (extraAssignments === 0) break
+    if (partitionCounts.get(member) !== fairShare) continue
+    const keptCount = keepPartitions(pool, member, 1)
+    partitionCounts.set(member, fairShare + keptCount)
+    extraAssignments -= keptCount
   }
   return partitionCounts
+}
+
+/** Adds the member to at most `countMax` of its previous partitions that still need members. Returns how many those were. */
+function keepPartitions(pool: Pool, member: Assignee, countMax: number): number {
+  const membersNeeded = membersPerPartition(pool)
+  const keptPartitions = pool.partitions
+    .filter(({ topicId, partition }) => member.previousTarget.get(topicId)?.has(partition) === true)
+    .filter(({ members }) => members.size < membersNeeded && !members.has(member))
+    .slice(0, countMax)
+  for (const { members } of keptPartitions) members.add(member)
+  return keptPartitions.length
 }
 
 /** Gives each partition that still lacks members to those with the fewest partitions, and updates `partitionCounts`. */

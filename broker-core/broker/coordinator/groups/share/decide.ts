@@ -1,9 +1,9 @@
-// Handles the commands for a share group. Before a partition can be assigned, the share coordinator must initialize its state
-// (KIP-932). The group's *ledger* records which partitions are being initialized, are initialized, or are being deleted.
-// Example: a member subscribes to a new topic, so the ledger is *behind*, and the group starts a *catch-up*. The command
-// `share-plan` lists the partitions to initialize, the caller sends them to the share coordinators, and `share-done` records the
-// outcome. After a failure, the timer command `share-retry` starts another catch-up.
-// Changes are recorded in a *draft*, a working copy of the group. Ids such as SH-08 refer to docs/rules.
+// Handles the commands for a share group (KIP-932). Besides its members, a group manages the state of its partitions in the share
+// coordinators: that state must be initialized before a partition is assigned, and deleted with the group's offsets. The steps are:
+// 1. `share-plan` lists what has to be initialized or deleted, and records that in `group.ledger` (ShareGroupStatePartitionMetadata).
+// 2. The caller sends the requests to the share coordinators.
+// 3. `share-done` records the outcome. If work remains, the timer command `share-retry` starts again.
+// Changes are collected in a draft, a working copy of the group. Ids such as SH-08 refer to docs/rules.
 
 import { answer, nothing } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
@@ -16,7 +16,7 @@ import { ShareDraft } from './draft.ts'
 import { decideShareHeartbeat, removeShareMember } from './heartbeat.ts'
 import {
   existingPartitions,
-  isBehind,
+  hasPendingStateWork,
   partitionsOfTopic,
   topicIdsIn,
   uninitializedPartitions,
@@ -39,21 +39,21 @@ export function decideShare(state: GroupsState, command: ShareCommand, nowMs: nu
     case 'share-plan':
       draft.reply(command.ticket, planStateWork(draft, command.purpose, context))
       // Schedule a retry now, in case `share-done` never arrives.
-      if (isBehind(draft.group, context.metadata)) draft.retryLater(nowMs)
-      else draft.stopWaiting()
+      if (hasPendingStateWork(draft.group, context.metadata)) draft.retryLater(nowMs)
+      else draft.cancelRetry()
       break
     case 'share-done':
       recordOutcome(draft, command.outcome)
-      continueCatchUp(draft, { hasFailed: command.outcome.hasFailures }, nowMs, context)
+      continueStateWork(draft, { hasFailed: command.outcome.hasFailures }, nowMs, context)
       draft.reply(command.ticket, 'NONE')
       break
     case 'share-retry':
-      continueCatchUp(draft, { hasFailed: false }, nowMs, context)
+      continueStateWork(draft, { hasFailed: false }, nowMs, context)
   }
   return draft.decision()
 }
 
-/** A group begins with its first member, or with offsets that are set for it. */
+/** A share group is created when a member joins it, or when an admin sets its offsets. */
 export const createsShareGroup = (command: ShareCommand): boolean =>
   (command.kind === 'share-heartbeat' && command.memberEpoch === joinEpoch) ||
   (command.kind === 'share-plan' && command.purpose.kind === 'alter-offsets')
@@ -83,42 +83,53 @@ export function refusedShareCommand(command: ShareCommand, refusal: ShareRefusal
 /** SH-10, SH-11: decides which state the share coordinators must initialize or delete, and notes that in the group's ledger. */
 function planStateWork(draft: ShareDraft, purpose: StatePurpose, { metadata }: GroupContext): StatePlan | ShareRefusal {
   const { group } = draft
+  // `catch-up` is the coordinator's own work. The other purposes are admin requests, which need an empty group.
   if (purpose.kind !== 'catch-up' && group.members.size > 0) return { error: 'NON_EMPTY_GROUP' }
   const work = listStateWork(group, purpose, metadata)
   // Skip topics whose state is being deleted: the pending deletion would also remove the new state.
-  const toInitialize = work.partitions.filter(({ topicId }) => !group.ledger.deleting.has(topicId))
-  // A new state epoch fences the leaders of these partitions, and an earlier attempt that is still on its way.
+  const toInitialize = work.partitionsToInitialize.filter(({ topicId }) => !group.ledger.deleting.has(topicId))
+  // The group epoch serves as the state epoch. Increasing it fences the partition leaders, and any earlier request still in flight.
   if (toInitialize.length > 0) draft.bumpEpoch()
-  const ledger = withDeleting(withInitializing(group.ledger, toInitialize), work.topicIds)
-  // The share coordinators forget the state of deleted topics by themselves.
-  draft.putLedger(withoutTopics(ledger, topicId => ledger.deleting.has(topicId) && metadata.topicById(topicId) === undefined))
-  const topicsToDelete = work.topicIds.filter(topicId => ledger.deleting.has(topicId)).flatMap(id => metadata.topicById(id) ?? [])
-  return { error: 'NONE', stateEpoch: draft.group.epoch, toInitialize, toDelete: topicsToDelete.flatMap(partitionsOfTopic) }
+  const ledger = withDeleting(withInitializing(group.ledger, toInitialize), work.topicIdsToDelete)
+  // A topic that no longer exists needs no request, because the share coordinators drop its state by themselves.
+  const isAlreadyGone = (topicId: string) => ledger.deleting.has(topicId) && metadata.topicById(topicId) === undefined
+  draft.putLedger(withoutTopics(ledger, isAlreadyGone))
+  const toDelete = work.topicIdsToDelete
+    .filter(topicId => ledger.deleting.has(topicId))
+    .flatMap(topicId => metadata.topicById(topicId) ?? [])
+    .flatMap(partitionsOfTopic)
+  return { error: 'NONE', stateEpoch: draft.group.epoch, toInitialize, toDelete }
 }
 
-/** The partitions to initialize, and the topics whose state is to be deleted. */
-function listStateWork(
-  group: ShareGroup,
-  purpose: StatePurpose,
-  metadata: GroupContext['metadata'],
-): { readonly partitions: readonly StartOfPartition[]; readonly topicIds: readonly string[] } {
+interface StateWork {
+  readonly partitionsToInitialize: readonly StartOfPartition[]
+  readonly topicIdsToDelete: readonly string[]
+}
+
+function listStateWork(group: ShareGroup, purpose: StatePurpose, metadata: GroupContext['metadata']): StateWork {
   switch (purpose.kind) {
-    case 'catch-up': {
-      const { initializing } = withInitializing(group.ledger, uninitializedPartitions(group, metadata))
-      // SH-06: a partition that was added to an initialized topic starts at offset 0. With `latest`, the group would skip the
-      // records that are produced before its first fetch (KAFKA-20742).
-      const partitions = existingPartitions(initializing, metadata).map(partition =>
-        group.ledger.initialized.has(partition.topicId) ? { ...partition, startOffset: 0 } : partition,
-      )
-      return { partitions, topicIds: [...group.ledger.deleting.keys()] }
-    }
+    case 'catch-up':
+      return {
+        partitionsToInitialize: listPartitionsWithoutState(group, metadata),
+        topicIdsToDelete: [...group.ledger.deleting.keys()],
+      }
     case 'alter-offsets':
-      return { partitions: purpose.partitions, topicIds: [] }
+      return { partitionsToInitialize: purpose.partitions, topicIdsToDelete: [] }
     case 'delete-offsets':
-      return { partitions: [], topicIds: purpose.topicIds }
+      return { partitionsToInitialize: [], topicIdsToDelete: purpose.topicIds }
     case 'delete-group':
-      return { partitions: [], topicIds: topicIdsIn(group.ledger) }
+      return { partitionsToInitialize: [], topicIdsToDelete: topicIdsIn(group.ledger) }
   }
+}
+
+/** Returns the partitions whose initialization is unfinished, and the subscribed ones whose initialization has not begun. */
+function listPartitionsWithoutState(group: ShareGroup, metadata: GroupContext['metadata']): StartOfPartition[] {
+  const { initializing } = withInitializing(group.ledger, uninitializedPartitions(group, metadata))
+  // SH-06: a partition that was added to an initialized topic starts at offset 0. With `latest`, the group would skip the
+  // records that are produced before its first fetch (KAFKA-20742).
+  return existingPartitions(initializing, metadata).map(partition =>
+    group.ledger.initialized.has(partition.topicId) ? { ...partition, startOffset: 0 } : partition,
+  )
 }
 
 function recordOutcome(draft: ShareDraft, { initialized, deletedTopicIds }: StateOutcome): void {
@@ -127,29 +138,32 @@ function recordOutcome(draft: ShareDraft, { initialized, deletedTopicIds }: Stat
   draft.putLedger(withoutTopics(withInitialized(ledger, initialized), isDeleted))
 }
 
-/** Starts another catch-up if the ledger is still behind: immediately, or after a delay if the last attempt has failed. */
-function continueCatchUp(
+/** If work remains, starts the next attempt: immediately, or after a delay if the last one has failed. */
+function continueStateWork(
   draft: ShareDraft,
   { hasFailed }: { readonly hasFailed: boolean },
   nowMs: number,
   { metadata }: GroupContext,
 ): void {
-  if (!isBehind(draft.group, metadata)) draft.stopWaiting()
+  if (!hasPendingStateWork(draft.group, metadata)) draft.cancelRetry()
   else if (hasFailed) draft.retryLater(nowMs)
-  else draft.catchUp(nowMs)
+  else draft.startStateWork(nowMs)
 }
 
-/** Restarts the sessions after this broker has become the coordinator, and repeats a catch-up that was left unfinished. */
-export function shareGroupResumed(group: ShareGroup, nowMs: number, context: GroupContext): GroupDecision {
+/** Restarts the sessions after this broker has become the coordinator, and continues unfinished work on the share state. */
+export function resumeShareGroup(group: ShareGroup, nowMs: number, context: GroupContext): GroupDecision {
   const draft = new ShareDraft(group)
   const timeoutMs = shareTimeMs(context, group.groupId, 'session.timeout.ms')
   for (const memberId of group.members.keys()) draft.sessionTimer(memberId, timeoutMs)
-  continueCatchUp(draft, { hasFailed: false }, nowMs, context)
+  continueStateWork(draft, { hasFailed: false }, nowMs, context)
   return draft.decision()
 }
 
 /** Takes deleted topics out of the group's ledger. */
-export function forgottenTopics({ groupId, ledger }: ShareGroup, isDeleted: (topicId: string) => boolean): ShareFact[] {
+export function removeDeletedTopicsFromLedger(
+  { groupId, ledger }: ShareGroup,
+  isDeleted: (topicId: string) => boolean,
+): ShareFact[] {
   const nextLedger = withoutTopics(ledger, isDeleted)
   return nextLedger === ledger ? [] : [{ kind: 'share-ledger', groupId, ledger: nextLedger }]
 }

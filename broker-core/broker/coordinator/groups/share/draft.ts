@@ -52,23 +52,27 @@ export class ShareDraft {
     this.#renewals.push(timer)
   }
 
+  cancelSessionTimer(memberId: string): void {
+    this.sessionTimer(memberId, undefined)
+  }
+
   /** Calls the share coordinators now, and schedules a retry in case that fails. */
-  catchUp(nowMs: number): void {
+  startStateWork(nowMs: number): void {
     this.#effects.push({ groupId: this.#group.groupId })
     this.retryLater(nowMs)
   }
 
   /** The pause grows with the time that the group has been waiting. */
   retryLater(nowMs: number): void {
-    const { groupId, waitingSinceMs } = this.#group
-    if (waitingSinceMs === undefined) this.emit({ kind: 'share-waiting', groupId, sinceMs: nowMs })
-    const delayMs = Math.min(Math.max(nowMs - (waitingSinceMs ?? nowMs), retryDelayMsMin), retryDelayMsMax)
+    const { groupId, stateWorkSinceMs } = this.#group
+    if (stateWorkSinceMs === undefined) this.emit({ kind: 'share-waiting', groupId, sinceMs: nowMs })
+    const delayMs = Math.min(Math.max(nowMs - (stateWorkSinceMs ?? nowMs), retryDelayMsMin), retryDelayMsMax)
     this.#timers.push({ key: retryKey(groupId), delayMs, command: { kind: 'share-retry', groupId } })
   }
 
-  stopWaiting(): void {
-    const { groupId, waitingSinceMs } = this.#group
-    if (waitingSinceMs === undefined) return
+  cancelRetry(): void {
+    const { groupId, stateWorkSinceMs } = this.#group
+    if (stateWorkSinceMs === undefined) return
     this.emit({ kind: 'share-waiting', groupId, sinceMs: undefined })
     this.#timers.push({ key: retryKey(groupId), cancel: true })
   }

@@ -7,7 +7,7 @@ import { answer, type Ticket } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { refusedHeartbeat } from '../common/heartbeat-reply.ts'
-import { joinEpoch, leaveEpoch, noTarget } from '../common/members.ts'
+import { joinEpoch, leaveEpoch, noTarget, type TargetAssignment } from '../common/members.ts'
 import { hashLines } from '../common/metadata-hash.ts'
 import { listPartitions, sameTarget } from '../common/reconcile.ts'
 import { assignShares } from './assignor.ts'
@@ -43,7 +43,7 @@ export function decideShareHeartbeat(
   context: GroupContext,
 ): GroupDecision {
   const { groupId, memberId, ticket } = command
-  const refusal = memberRefusal(group, command, context)
+  const refusal = validateMember(group, command, context)
   if (refusal !== undefined) return answer(ticket, refusal)
   const draft = new ShareDraft(group)
   if (command.memberEpoch === leaveEpoch) {
@@ -52,13 +52,14 @@ export function decideShareHeartbeat(
     return draft.decision()
   }
   const hasNewTopics = updateSubscription(draft, command)
-  refreshAssignment(draft, hasNewTopics, nowMs, context)
+  const assignableByTopic = assignablePartitions(draft.group, context.metadata)
+  refreshEpoch(draft, assignableByTopic, hasNewTopics)
+  if (isNewTargetDue(draft.group, nowMs, context)) computeTargets(draft, assignableByTopic, nowMs, context)
   moveToTarget(draft, memberId)
   draft.sessionTimer(memberId, shareTimeMs(context, groupId, 'session.timeout.ms'))
   const hasUninitializedPartitions = uninitializedPartitions(draft.group, context.metadata).length > 0
-  const isInitializationRunning = group.waitingSinceMs !== undefined
-  // `catchUp` asks the share coordinators to initialize the missing partitions.
-  if (hasUninitializedPartitions && !isInitializationRunning) draft.catchUp(nowMs)
+  const isInitializationRunning = group.stateWorkSinceMs !== undefined
+  if (hasUninitializedPartitions && !isInitializationRunning) draft.startStateWork(nowMs)
   const heartbeatIntervalMs = chooseHeartbeatIntervalMs(draft.group, hasUninitializedPartitions, nowMs, context)
   draft.reply(ticket, { ...buildReply(draft.group, command), heartbeatIntervalMs, isIncomplete: hasUninitializedPartitions })
   return draft.decision()
@@ -67,11 +68,11 @@ export function decideShareHeartbeat(
 /** Removes a member and cancels its session timer. The next heartbeat of any member computes the new assignment. */
 export function removeShareMember(draft: ShareDraft, memberId: string): void {
   for (const fact of shareMemberTombstones(draft.group.groupId, memberId)) draft.emit(fact)
-  draft.sessionTimer(memberId, undefined)
+  draft.cancelSessionTimer(memberId)
   draft.bumpEpoch()
 }
 
-function memberRefusal(
+function validateMember(
   { groupId, members }: ShareGroup,
   { memberEpoch, memberId }: ShareHeartbeat,
   { settings }: GroupContext,
@@ -97,29 +98,34 @@ function updateSubscription(draft: ShareDraft, { caller, groupId, memberId, ...r
     subscribedTopics: [...new Set(request.subscribedTopicNames ?? previousMember?.subscribedTopics)].toSorted(),
   }
   const hasNewTopics = JSON.stringify(previousMember?.subscribedTopics) !== JSON.stringify(subscription.subscribedTopics)
-  const isNewClient = (['rackId', 'clientId', 'clientHost'] as const).some(name => previousMember?.[name] !== subscription[name])
-  if (hasNewTopics || isNewClient) draft.emit({ kind: 'share-member', groupId, memberId, subscription })
+  const hasNewClientDetails = (['rackId', 'clientId', 'clientHost'] as const).some(
+    name => previousMember?.[name] !== subscription[name],
+  )
+  if (hasNewTopics || hasNewClientDetails) draft.emit({ kind: 'share-member', groupId, memberId, subscription })
   return hasNewTopics
 }
 
-/**
- * Increases the group epoch if a subscription or the assignable partitions have changed, and computes the target assignments for
- * that epoch. Within the assignment interval after the previous targets, a later heartbeat computes them instead.
- */
-function refreshAssignment(draft: ShareDraft, hasNewTopics: boolean, nowMs: number, context: GroupContext): void {
-  const assignableByTopic = assignablePartitions(draft.group, context.metadata)
+/** Increases the group epoch if a subscription or the assignable partitions have changed. */
+function refreshEpoch(draft: ShareDraft, assignableByTopic: TargetAssignment, hasNewTopics: boolean): void {
   const hash = hashLines([...assignableByTopic].map(([topicId, partitions]) => `${topicId} ${partitions.size}\n`))
   if (hasNewTopics || hash !== draft.group.metadataHash) draft.bumpEpoch(hash)
-  const { groupId, epoch, members, targetEpoch, targets, targetSinceMs } = draft.group
-  if (epoch <= targetEpoch) return
-  // A negative value means that the clock was set back. The group must not wait until it has caught up.
-  const elapsedMs = nowMs - targetSinceMs
-  const isWithinInterval = elapsedMs >= 0 && elapsedMs < shareTimeMs(context, groupId, 'assignment.interval.ms')
-  if (isWithinInterval && [...targets.values()].some(target => target.size > 0)) return
+}
+
+/** A new group epoch needs new target assignments. They wait for the assignment interval, unless nothing is assigned yet. */
+function isNewTargetDue(group: ShareGroup, nowMs: number, context: GroupContext): boolean {
+  if (group.epoch <= group.targetEpoch) return false
+  const elapsedMs = nowMs - group.targetSinceMs
+  // A negative value means that the clock was set back. That must not prolong the wait.
+  const isWithinInterval = elapsedMs >= 0 && elapsedMs < shareTimeMs(context, group.groupId, 'assignment.interval.ms')
+  return !isWithinInterval || [...group.targets.values()].every(target => target.size === 0)
+}
+
+function computeTargets(draft: ShareDraft, assignableByTopic: TargetAssignment, nowMs: number, context: GroupContext): void {
+  const { groupId, epoch, members, targets } = draft.group
   const subscribers = [...members.values()].map(({ memberId, subscribedTopics }) => ({
     memberId,
     topics: new Set(subscribedTopics.flatMap(name => context.metadata.topic(name)?.topicId ?? [])),
-    present: targets.get(memberId) ?? noTarget,
+    previousTarget: targets.get(memberId) ?? noTarget,
   }))
   for (const [memberId, target] of assignShares(subscribers, assignableByTopic)) {
     if (!sameTarget(targets.get(memberId), target)) draft.emit({ kind: 'share-target', groupId, memberId, target })
@@ -155,6 +161,6 @@ function chooseHeartbeatIntervalMs(
 ): number {
   const configuredMs = shareTimeMs(context, group.groupId, 'heartbeat.interval.ms')
   if (!hasUninitializedPartitions) return configuredMs
-  const waitedMs = nowMs - (group.waitingSinceMs ?? nowMs)
+  const waitedMs = nowMs - (group.stateWorkSinceMs ?? nowMs)
   return Math.min(Math.max(Math.round(waitedMs * initializingIntervalFraction), initializingIntervalMsMin), configuredMs)
 }

@@ -43,7 +43,7 @@ export function uninitializedPartitions(group: ShareGroup, metadata: Topics): Na
 }
 
 /** Whether the share coordinators still have to do something for the group. */
-export const isBehind = (group: ShareGroup, metadata: Topics): boolean =>
+export const hasPendingStateWork = (group: ShareGroup, metadata: Topics): boolean =>
   group.ledger.deleting.size > 0 ||
   existingPartitions(group.ledger.initializing, metadata).length > 0 ||
   uninitializedPartitions(group, metadata).length > 0

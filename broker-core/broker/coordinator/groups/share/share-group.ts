@@ -46,7 +46,7 @@ export interface ShareGroup {
   readonly targets: ReadonlyMap<string, TargetAssignment>
   readonly ledger: StateLedger
   /** Soft state: since when the group has been waiting for the share coordinators. */
-  readonly waitingSinceMs: number | undefined
+  readonly stateWorkSinceMs: number | undefined
 }
 
 /** Changes of a share group, one for each of Kafka's records; undefined stands for the tombstone. */
@@ -79,7 +79,7 @@ export const emptyShareGroup = (groupId: string): ShareGroup => ({
   members: new Map(),
   targets: new Map(),
   ledger: emptyLedger,
-  waitingSinceMs: undefined,
+  stateWorkSinceMs: undefined,
 })
 
 export const shareGroupState = (group: ShareGroup): 'Empty' | 'Stable' => (group.members.size === 0 ? 'Empty' : 'Stable')
@@ -102,7 +102,7 @@ export function evolveShareGroup(present: ShareGroup | undefined, fact: ShareFac
     case 'share-ledger':
       return (fact.ledger ?? present) && { ...group, ledger: fact.ledger ?? emptyLedger }
     case 'share-waiting':
-      return present && { ...present, waitingSinceMs: fact.sinceMs }
+      return present && { ...present, stateWorkSinceMs: fact.sinceMs }
     case 'share-member':
       if (fact.subscription !== undefined) return withMember(group, fact.memberId, fact.subscription)
       return present && { ...present, members: withEntry(present.members, fact.memberId, undefined) }

@@ -8,8 +8,8 @@ import { listTasks, taskKey, type TaskRole } from './tasks.ts'
 export interface AssignableThread {
   readonly memberId: string
   readonly processId: string
-  /** The tasks that it has before this assignment. */
-  readonly present: TargetAssignment
+  readonly previousTarget: TargetAssignment
+  /** How far the thread's local state stores have got, for each task that it has state for. */
   readonly taskOffsets: TaskOffsets
 }
 
@@ -34,8 +34,8 @@ interface Task {
   readonly subtopologyId: string
   readonly partition: number
   readonly isStateful: boolean
-  /** The threads that have its state, the most recent first. */
-  readonly candidates: Thread[]
+  /** Best first: the thread that had it as an active task, those that had it as a standby, then others with local state. */
+  readonly threadsWithState: Thread[]
   /** The processes that it is assigned to so far, in any role. */
   readonly processes: Set<Process>
 }
@@ -57,69 +57,90 @@ export function assignTasks(
   const tasks = collectTasks(subtopologies, threads)
   assignRole('activeTasks', tasks, threads, 1)
   const statefulTasks = tasks.filter(task => task.isStateful)
-  assignRole('standbyTasks', statefulTasks, threads, Math.min(standbyReplicas, membersByProcess.size - 1))
+  // Each standby needs a process of its own, besides the one with the active task.
+  const standbyCount = Math.min(standbyReplicas, membersByProcess.size - 1)
+  assignRole('standbyTasks', statefulTasks, threads, standbyCount)
   return new Map(threads.map(thread => [thread.memberId, thread.target]))
 }
 
 function collectTasks(subtopologies: readonly AssignableSubtopology[], threads: readonly Thread[]): Task[] {
   const tasks = new Map<string, Task[]>()
-  for (const { subtopologyId, taskCount, isStateful } of subtopologies) {
-    const create = (_: unknown, partition: number): Task => ({
-      subtopologyId,
-      partition,
-      isStateful,
-      candidates: [],
-      processes: new Set(),
-    })
-    tasks.set(subtopologyId, Array.from({ length: taskCount }, create))
-  }
-  const presentTasks = threads.map(thread => ({ thread, tasksByRole: listTasks(thread.present) }))
+  for (const subtopology of subtopologies) tasks.set(subtopology.subtopologyId, createTasks(subtopology))
+  const previousTasks = threads.map(thread => ({ thread, tasksByRole: listTasks(thread.previousTarget) }))
   for (const role of ['activeTasks', 'standbyTasks'] as const) {
-    for (const { thread, tasksByRole } of presentTasks) {
+    for (const { thread, tasksByRole } of previousTasks) {
       for (const { subtopologyId, partitions } of tasksByRole[role])
-        for (const partition of partitions) tasks.get(subtopologyId)?.[partition]?.candidates.push(thread)
+        for (const partition of partitions) tasks.get(subtopologyId)?.[partition]?.threadsWithState.push(thread)
     }
   }
   // Threads that have only reported local state for a task come last, those with the highest offset first.
   const reported = threads.flatMap(thread => thread.taskOffsets.map(it => ({ ...it, thread })))
   for (const { subtopologyId, partition, thread } of reported.sort((a, b) => b.offset - a.offset))
-    tasks.get(subtopologyId)?.[partition]?.candidates.push(thread)
+    tasks.get(subtopologyId)?.[partition]?.threadsWithState.push(thread)
   return [...tasks.values()].flat()
 }
 
-/** Assigns each task to `copies` more processes. */
-function assignRole(role: TaskRole, tasks: readonly Task[], threads: readonly Thread[], copies: number): void {
-  // A task with standbys is also on the process that has it as an active task.
-  const processCount = copies + (role === 'activeTasks' ? 0 : 1)
-  const totalLoad = threads.reduce((sum, thread) => sum + thread.load, tasks.length * copies)
-  const fairShare = Math.floor(totalLoad / threads.length)
+const createTasks = ({ subtopologyId, taskCount, isStateful }: AssignableSubtopology): Task[] =>
+  Array.from({ length: taskCount }, (_, partition) => ({
+    subtopologyId,
+    partition,
+    isStateful,
+    threadsWithState: [],
+    processes: new Set(),
+  }))
+
+/** Decides how many tasks a thread may have: every thread gets its fair share, and the remainder goes to different threads. */
+class Quota {
+  readonly #fairShare: number
   /** How many more threads may have one task above the fair share. */
-  let extraSlots = (totalLoad % threads.length) - threads.filter(thread => thread.load > fairShare).length
-  const assign = (task: Task, thread: Thread): void => {
-    if (thread.load === fairShare) extraSlots--
+  #extraSlots: number
+
+  constructor(threads: readonly Thread[], newTaskCount: number) {
+    const totalLoad = threads.reduce((sum, thread) => sum + thread.load, 0) + newTaskCount
+    this.#fairShare = Math.floor(totalLoad / threads.length)
+    const usedExtraSlots = threads.filter(thread => thread.load > this.#fairShare).length
+    this.#extraSlots = (totalLoad % threads.length) - usedExtraSlots
+  }
+
+  hasRoom({ load }: Thread): boolean {
+    return load < this.#fairShare || (load === this.#fairShare && this.#extraSlots > 0)
+  }
+
+  countTask(thread: Thread): void {
+    if (thread.load === this.#fairShare) this.#extraSlots--
     thread.load++
     thread.process.load++
+  }
+}
+
+/** Assigns `copies` instances of each task in this role, each to a process that does not have the task yet. */
+function assignRole(role: TaskRole, tasks: readonly Task[], threads: readonly Thread[], copies: number): void {
+  const quota = new Quota(threads, tasks.length * copies)
+  // Standbys are assigned second, so `task.processes` already contains the process with the active task.
+  const processesNeeded = role === 'activeTasks' ? copies : copies + 1
+  const needsCopy = (task: Task): boolean => task.processes.size < processesNeeded
+  const assign = (task: Task, thread: Thread): void => {
+    quota.countTask(thread)
     task.processes.add(thread.process)
     const key = taskKey(role, task.subtopologyId)
     thread.target.set(key, (thread.target.get(key) ?? new Set<number>()).add(task.partition))
   }
   const assignIfPossible = (task: Task, thread: Thread): void => {
-    const hasRoom = thread.load < fairShare || (thread.load === fairShare && extraSlots > 0)
-    if (hasRoom && task.processes.size < processCount && !task.processes.has(thread.process)) assign(task, thread)
+    if (quota.hasRoom(thread) && needsCopy(task) && !task.processes.has(thread.process)) assign(task, thread)
   }
-  // By partition, so that a thread with too many tasks gives up some of each subtopology.
+  // Sorted by partition, so that a thread with too many tasks gives up some of each subtopology.
   const interleaved = tasks.toSorted((a, b) => a.partition - b.partition)
   // First, tasks stay with the threads that have them in this role.
   for (const task of interleaved) {
     const key = taskKey(role, task.subtopologyId)
-    for (const thread of task.candidates)
-      if (thread.present.get(key)?.has(task.partition) === true) assignIfPossible(task, thread)
+    for (const thread of task.threadsWithState)
+      if (thread.previousTarget.get(key)?.has(task.partition) === true) assignIfPossible(task, thread)
   }
   // Then they go to threads that have their state.
-  for (const task of interleaved) for (const thread of task.candidates) assignIfPossible(task, thread)
+  for (const task of interleaved) for (const thread of task.threadsWithState) assignIfPossible(task, thread)
   // The rest go to the least loaded threads.
   for (const task of tasks) {
-    while (task.processes.size < processCount) {
+    while (needsCopy(task)) {
       const thread = findLeastLoaded(threads, task)
       if (thread === undefined) break
       assign(task, thread)

@@ -35,7 +35,7 @@ export function decideDescription(group: StreamsGroup | undefined, command: Desc
   if (description.length > descriptionBytesMax) {
     // The stored description may be that of an earlier version of the application.
     if (group.description !== undefined) draft.emit({ kind: 'streams-topology', groupId, topology })
-    draft.remember({ isDescriptionRejected: true })
+    draft.setInMemory({ isDescriptionRejected: true })
     const tooLarge = `The description has ${description.length} bytes, and the limit is ${descriptionBytesMax}.`
     draft.reply(ticket, { error: 'STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED', message: tooLarge })
   } else {

@@ -15,7 +15,7 @@ export class StreamsDraft extends MemberDraft<StreamsMember, StreamsGroup, Strea
   }
 
   /** Changes soft state. */
-  remember(change: Extract<StreamsFact, { kind: 'streams-soft' }>['change']): void {
+  setInMemory(change: Extract<StreamsFact, { kind: 'streams-soft' }>['change']): void {
     this.emit({ kind: 'streams-soft', groupId: this.group.groupId, change })
   }
 

@@ -1,6 +1,6 @@
-// Handles StreamsGroupHeartbeat (KIP-1071) without side effects. The steps record their changes in a *draft*, a working copy of
-// the group. The result is a *decision*: the records to write, the timers to set, and the response for the request's `ticket`.
-// `draft.emit` records a change, and `draft.remember` sets a field that is kept only in memory. Ids such as STR-01 refer to docs/rules.
+// Handles StreamsGroupHeartbeat (KIP-1071). It validates the sender and its topology, stores the member's details, updates the group
+// epoch and the target assignment, and moves the member one step towards its target. The steps work on a draft of the group, and the
+// result lists the records to write, the timers to set and the response. Ids such as STR-01 refer to docs/rules.
 
 import { encodeRecordValue } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import { streamsGroupTopologyRecord } from '../../../../kafka/protocol/persisted/group/streams-group.ts'
@@ -9,7 +9,7 @@ import { answer } from '../../runtime/machine.ts'
 import { type GroupContext, streamsSetting } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { checkMember, type Rejection } from '../common/member-checks.ts'
-import { freshProgress, joinEpoch, noTarget, staticLeaveEpoch } from '../common/members.ts'
+import { initialProgress, joinEpoch, noTarget, staticLeaveEpoch } from '../common/members.ts'
 import { groupTombstones, isEmptyGroup } from '../group-view.ts'
 import type { Group } from '../state.ts'
 import type { StreamsHeartbeat, StreamsHeartbeatCommand } from './commands.ts'
@@ -22,7 +22,7 @@ import {
   type StreamsMemberMetadata,
   type TaskOffsets,
 } from './streams-group.ts'
-import { advanceStreamsMember, refreshStreamsEpoch, updateStreamsTarget } from './target.ts'
+import { reconcileStreamsMember, refreshStreamsEpoch, updateStreamsTarget } from './target.ts'
 import { keyTasks, type TaskLists } from './tasks.ts'
 import { type ResolvedTopology, sortSubtopologies, type Topology } from './topology.ts'
 
@@ -43,18 +43,22 @@ export function decideStreamsHeartbeat(
   const reject = (rejection: Rejection): GroupDecision => answer(ticket, rejectHeartbeat(rejection))
   const draft = startDraft(existingGroup, command)
   if (draft === undefined) return reject(describeMissingGroup(groupId, existingGroup))
+  // Tasks are converted to the form of a consumer's partitions, so that both types of group can share checks and reconciliation.
   const reportedTasks = command.activeTasks === null ? null : keyTasks(command as TaskLists)
-  const holder = findInstance(draft.group, command.instanceId)
+  const instanceHolder = findInstance(draft.group, command.instanceId)
   // The size limit only applies to members that are joining.
   const sizeMax = memberEpoch === joinEpoch ? context.settings.streamsGroupSizeMax : Number.POSITIVE_INFINITY
-  const rejection = checkMember({ members: draft.group.members, holder, sizeMax }, { ...command, ownedPartitions: reportedTasks })
+  const rejection = checkMember(
+    { members: draft.group.members, instanceHolder, sizeMax },
+    { ...command, ownedPartitions: reportedTasks },
+  )
   if (rejection !== undefined) return reject(rejection)
   if (command.shutdownApplication && draft.group.shutdownMemberId === undefined)
-    draft.remember({ shutdownMemberId: command.memberId })
+    draft.setInMemory({ shutdownMemberId: command.memberId })
   const isLeaving = memberEpoch < 0
   if (isLeaving) leave(draft, command, nowMs, context)
   else {
-    const contentRejection = joinOrRenew(draft, command, { reportedTasks, nowMs }, context)
+    const contentRejection = handleJoinOrHeartbeat(draft, command, { reportedTasks, nowMs }, context)
     if (contentRejection !== undefined) return reject(contentRejection)
   }
   return draft.decision()
@@ -81,7 +85,7 @@ function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: num
   const { groupId, memberId } = command
   if (command.memberEpoch === staticLeaveEpoch) {
     const { assigned, epoch } = draft.member(memberId)
-    draft.putProgress(memberId, { ...freshProgress, epoch: staticLeaveEpoch, previousEpoch: epoch, assigned })
+    draft.putProgress(memberId, { ...initialProgress, epoch: staticLeaveEpoch, previousEpoch: epoch, assigned })
     draft.sessionTimer(memberId, streamsSetting(context, groupId, 'session.timeout.ms'))
   } else {
     draft.fence(memberId, nowMs)
@@ -89,8 +93,7 @@ function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: num
   draft.reply(command.ticket, acceptLeave(command))
 }
 
-/** A heartbeat of a member that joins or is in the group. */
-function joinOrRenew(
+function handleJoinOrHeartbeat(
   draft: StreamsDraft,
   command: StreamsHeartbeatCommand,
   { reportedTasks, nowMs }: { readonly reportedTasks: ReportedTasks; readonly nowMs: number },
@@ -101,16 +104,16 @@ function joinOrRenew(
   if (topology === null) return { error: 'UNKNOWN_MEMBER_ID', message: 'The group has no topology. Join it again.' }
   if (command.topology !== null && isTopologyChange(topology, command.topology)) return topologyChanged(groupId)
   if (draft.group.topology === undefined) draft.emit({ kind: 'streams-topology', groupId, topology })
-  // The first member starts the initial rebalance delay.
-  if (draft.group.members.size === 0) draft.remember({ delayedSinceMs: nowMs })
+  if (draft.group.members.size === 0) draft.setInMemory({ initialDelaySinceMs: nowMs })
   const previousMember = draft.group.members.get(memberId)
   const hasChangedMember = updateMember(draft, command)
-  updateOffsets(draft, command, topology)
+  updateTaskOffsets(draft, command, topology)
   const resolvedTopology = refreshStreamsEpoch(draft, { topology, hasChangedMember }, nowMs, context)
   const taskRejection = checkTasks(resolvedTopology, reportedTasks)
   if (taskRejection !== undefined) return taskRejection
+  // If the new target has to wait, this is the name of the setting that delays it.
   const delayedBy = updateStreamsTarget(draft, resolvedTopology, nowMs, context)
-  advanceStreamsMember(draft, memberId, reportedTasks)
+  reconcileStreamsMember(draft, memberId, reportedTasks)
   const timeoutMs = streamsSetting(context, groupId, 'session.timeout.ms')
   if (previousMember === undefined) draft.sessionTimer(memberId, timeoutMs)
   else draft.renewSession(memberId, timeoutMs)
@@ -169,25 +172,37 @@ function updateMember(draft: StreamsDraft, command: StreamsHeartbeat): boolean {
   const memberWithSameId = draft.group.members.get(memberId)
   const previousMember = findInstance(draft.group, command.instanceId) ?? memberWithSameId
   const metadata = mergeMetadata(previousMember, command)
-  const differs = (name: keyof StreamsMemberMetadata): boolean =>
-    JSON.stringify(previousMember?.[name]) !== JSON.stringify(metadata[name])
-  const changedFields = (Object.keys(metadata) as (keyof StreamsMemberMetadata)[]).filter(differs)
-  const takesOverInstance = previousMember !== undefined && previousMember !== memberWithSameId
-  if (takesOverInstance) {
+  const changedFields = listChangedFields(previousMember, metadata)
+  const replacesOtherMember = previousMember !== undefined && previousMember !== memberWithSameId
+  if (replacesOtherMember) {
     replaceInstance(draft, previousMember, memberId, metadata)
-    // The sender was already a member and has now replaced another one, so the group has one member fewer.
-    if (memberWithSameId !== undefined) return true
-  } else {
-    if (changedFields.length > 0) draft.emit({ kind: 'streams-member', groupId, memberId, member: metadata })
-    // A member that joins again has given up its tasks.
-    if (memberWithSameId !== undefined && command.memberEpoch === joinEpoch) draft.putProgress(memberId, freshProgress)
+    // If the sender was already a member, two members have become one.
+    const hasGroupShrunk = memberWithSameId !== undefined
+    return hasGroupShrunk || needsNewAssignment(metadata, changedFields)
   }
-  return metadata.instanceId === null ? changedFields.length > 0 : changedFields.some(name => assignmentInputs.includes(name))
+  if (changedFields.length > 0) draft.emit({ kind: 'streams-member', groupId, memberId, member: metadata })
+  // A member that joins again has given up its tasks.
+  const isRejoining = memberWithSameId !== undefined && command.memberEpoch === joinEpoch
+  if (isRejoining) draft.putProgress(memberId, initialProgress)
+  return needsNewAssignment(metadata, changedFields)
+}
+
+type MetadataField = keyof StreamsMemberMetadata
+
+function listChangedFields(previousMember: StreamsMember | undefined, metadata: StreamsMemberMetadata): MetadataField[] {
+  const fields = Object.keys(metadata) as MetadataField[]
+  return fields.filter(name => JSON.stringify(previousMember?.[name]) !== JSON.stringify(metadata[name]))
+}
+
+function needsNewAssignment({ instanceId }: StreamsMemberMetadata, changedFields: readonly MetadataField[]): boolean {
+  const isStaticMember = instanceId !== null
+  return isStaticMember ? changedFields.some(name => assignmentInputs.includes(name)) : changedFields.length > 0
 }
 
 /** The fields that the assignment depends on. A static member can change all others without causing a rebalance. */
-const assignmentInputs: readonly (keyof StreamsMemberMetadata)[] = ['topologyEpoch', 'rackId', 'clientTags', 'processId']
+const assignmentInputs: readonly MetadataField[] = ['topologyEpoch', 'rackId', 'clientTags', 'processId']
 
+/** A heartbeat omits unchanged fields by sending null or -1. A joining member always sends its endpoint, so null then means none. */
 function mergeMetadata(previousMember: StreamsMember | undefined, command: StreamsHeartbeat): StreamsMemberMetadata {
   const isJoining = command.memberEpoch === joinEpoch
   return {
@@ -204,17 +219,22 @@ function mergeMetadata(previousMember: StreamsMember | undefined, command: Strea
 }
 
 /** CG-09: a replacement takes over the tasks and the target of the instance that left. */
-function replaceInstance(draft: StreamsDraft, holder: StreamsMember, memberId: string, member: StreamsMemberMetadata): void {
+function replaceInstance(
+  draft: StreamsDraft,
+  instanceHolder: StreamsMember,
+  memberId: string,
+  member: StreamsMemberMetadata,
+): void {
   const { groupId, targets, shutdownMemberId } = draft.group
-  draft.removeMember(holder.memberId)
+  draft.removeMember(instanceHolder.memberId)
   draft.emit({ kind: 'streams-member', groupId, memberId, member })
-  draft.emit({ kind: 'streams-target', groupId, memberId, target: targets.get(holder.memberId) ?? noTarget })
-  draft.putProgress(memberId, { ...freshProgress, assigned: holder.assigned })
+  draft.emit({ kind: 'streams-target', groupId, memberId, target: targets.get(instanceHolder.memberId) ?? noTarget })
+  draft.putProgress(memberId, { ...initialProgress, assigned: instanceHolder.assigned })
   // Removing the last member clears a shutdown request, which must survive a replacement.
-  draft.remember({ shutdownMemberId })
+  draft.setInMemory({ shutdownMemberId })
 }
 
-function updateOffsets(draft: StreamsDraft, { groupId, memberId, ...request }: StreamsHeartbeat, topology: Topology): void {
+function updateTaskOffsets(draft: StreamsDraft, { groupId, memberId, ...request }: StreamsHeartbeat, topology: Topology): void {
   if (request.taskOffsets === null && request.taskEndOffsets === null) return
   const subtopologyIds = new Set(topology.subtopologies.map(it => it.subtopologyId))
   const merge = (name: 'taskOffsets' | 'taskEndOffsets'): TaskOffsets =>

@@ -4,7 +4,7 @@ import { listInputTopics, streamsStatus } from '../../../../kafka/protocol/strea
 import { type GroupContext, streamsSetting } from '../common/context.ts'
 import type { Rejection } from '../common/member-checks.ts'
 import { type TopicIdPartitions, joinEpoch } from '../common/members.ts'
-import { isAllOf, sameOwned } from '../common/reconcile.ts'
+import { reportsExactly, haveSamePartitions } from '../common/reconcile.ts'
 import type { StreamsHeartbeat, StreamsHeartbeatReply } from './commands.ts'
 import type { StreamsGroup, StreamsMember } from './streams-group.ts'
 import { listRequiredTags } from './target.ts'
@@ -41,9 +41,9 @@ export const acceptLeave = ({ memberId, memberEpoch }: StreamsHeartbeat): Stream
 export function acceptHeartbeat(request: StreamsHeartbeat, outcome: Outcome, context: GroupContext): StreamsHeartbeatReply {
   const { group, member, before, reported } = outcome
   const isJoining = request.memberEpoch === joinEpoch
-  const hasChanged = before === undefined || !sameOwned(before.assigned, member.assigned)
+  const hasChanged = before === undefined || !haveSamePartitions(before.assigned, member.assigned)
   // A client reports its tasks after a failed heartbeat. The response that it missed may have changed its assignment.
-  const isBehind = reported !== null && !isAllOf(reported, member.assigned)
+  const isBehind = reported !== null && !reportsExactly(reported, member.assigned)
   const lacksDescription = isJoining || (group.description === undefined && !group.isDescriptionRejected)
   const response: Response = {
     ...streamsGroupHeartbeat.response.zero,

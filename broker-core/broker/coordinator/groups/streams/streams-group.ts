@@ -6,11 +6,11 @@ import {
 import {
   computeAssignmentState,
   type AssignmentState,
-  freshProgress,
+  initialProgress,
   type MemberProgress,
   type TargetAssignment,
 } from '../common/members.ts'
-import { sameOwned } from '../common/reconcile.ts'
+import { haveSamePartitions } from '../common/reconcile.ts'
 import { withEntry } from '../common/with-entry.ts'
 import type { StreamsHeartbeat } from './commands.ts'
 import type { ResolvedTopology, Topology } from './topology.ts'
@@ -32,11 +32,11 @@ export interface StreamsMember extends StreamsMemberMetadata, MemberProgress, Re
 
 /** State that is not stored, and is therefore lost when the coordinator moves. */
 interface SoftState {
-  /** The topology with the partition counts of the metadata version `seenVersion`. */
+  /** The topology with the partition counts of the metadata version `checkedMetadataVersion`. */
   readonly resolved: ResolvedTopology | undefined
-  readonly seenVersion: number
+  readonly checkedMetadataVersion: number
   /** STR-06: when a member joined the empty group, until the first assignment. */
-  readonly delayedSinceMs: number | undefined
+  readonly initialDelaySinceMs: number | undefined
   /** STR-09: the member that requested the shutdown of the application. */
   readonly shutdownMemberId: string | undefined
   /** STR-08: changes whenever the partitions of an endpoint do. */
@@ -89,8 +89,8 @@ export const emptyStreamsGroup = (groupId: string): StreamsGroup => ({
   members: new Map(),
   targets: new Map(),
   resolved: undefined,
-  seenVersion: -1,
-  delayedSinceMs: undefined,
+  checkedMetadataVersion: -1,
+  initialDelaySinceMs: undefined,
   shutdownMemberId: undefined,
   endpointEpoch: 0,
   isDescriptionRejected: false,
@@ -120,7 +120,7 @@ export function evolveStreamsGroup(present: StreamsGroup | undefined, fact: Stre
       return fact.member === undefined && present === undefined ? undefined : withMember(group, fact.memberId, fact.member)
     case 'streams-current':
       if (fact.progress === undefined && !group.members.has(fact.memberId)) return present
-      return withMember(group, fact.memberId, fact.progress ?? freshProgress)
+      return withMember(group, fact.memberId, fact.progress ?? initialProgress)
     case 'streams-offsets':
       return withMember(group, fact.memberId, fact.offsets)
     case 'streams-soft':
@@ -130,7 +130,7 @@ export function evolveStreamsGroup(present: StreamsGroup | undefined, fact: Stre
 
 const newMember = (memberId: string): StreamsMember => ({
   ...streamsGroupMemberMetadataRecord.valueBody.zero,
-  ...freshProgress,
+  ...initialProgress,
   memberId,
   taskOffsets: [],
   taskEndOffsets: [],
@@ -152,7 +152,9 @@ function withMember(group: StreamsGroup, memberId: string, change: Partial<Strea
 function hasSameEndpointPartitions(before: StreamsMember | undefined, after: StreamsMember | undefined): boolean {
   if (!before?.userEndpoint || !after?.userEndpoint) return !before?.userEndpoint && !after?.userEndpoint
   const { host, port } = before.userEndpoint
-  return host === after.userEndpoint.host && port === after.userEndpoint.port && sameOwned(before.assigned, after.assigned)
+  return (
+    host === after.userEndpoint.host && port === after.userEndpoint.port && haveSamePartitions(before.assigned, after.assigned)
+  )
 }
 
 /** GRP-17: for a group without members, in Kafka's order. */

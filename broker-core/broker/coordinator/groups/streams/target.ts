@@ -1,7 +1,5 @@
-// Maintains the group epoch and the task assignment of a streams group (KIP-1071). A heartbeat calls the three steps in order:
-// `refreshStreamsEpoch`, `updateStreamsTarget` and `advanceStreamsMember`. They record their changes in a *draft*, a working copy
-// of the group; `draft.remember` sets a field that is kept only in memory. Assignments map a *task key* to partitions. A key
-// combines a role (active, standby or warm-up) with a subtopology id. Ids such as STR-05 refer to docs/rules.
+// Maintains the group epoch and the task assignment of a streams group (KIP-1071). A heartbeat calls three steps in order, on a draft
+// of the group: `refreshStreamsEpoch`, `updateStreamsTarget` and `reconcileStreamsMember`. Ids such as STR-05 refer to docs/rules.
 
 import { listItemsOf } from '../../../../kafka/model/config-value.ts'
 import { listTopologyTopics } from '../../../../kafka/protocol/streams-group-parts.ts'
@@ -14,6 +12,8 @@ import type { StreamsDraft } from './draft.ts'
 import type { StreamsGroup, StreamsMember } from './streams-group.ts'
 import { subtopologyInKey, taskKey, taskRoles } from './tasks.ts'
 import { type ResolvedTopology, resolveTopology, type Topology } from './topology.ts'
+
+const noValidTopologyEpoch = -1
 
 /** STR-08: the client tags that every member should have. */
 export function listRequiredTags({ metadata, settings }: GroupContext, groupId: string): readonly string[] {
@@ -38,23 +38,30 @@ export function refreshStreamsEpoch(
   context: GroupContext,
 ): ResolvedTopology {
   const { group } = draft
-  const seenVersion = context.metadataVersion()
-  const haveTopicsChanged = seenVersion !== group.seenVersion
-  const metadataHash = haveTopicsChanged
-    ? hashTopicMetadata(listTopologyTopics(topology.subtopologies), context)
-    : group.metadataHash
-  const cachedTopology = metadataHash === group.metadataHash ? group.resolved : undefined
-  const resolved = cachedTopology ?? resolveTopology(topology, name => context.metadata.topic(name)?.partitionCount)
-  if (haveTopicsChanged) draft.remember({ resolved, seenVersion })
-  const validatedTopologyEpoch = resolved.problem === undefined ? topology.epoch : -1
-  const lastAssignmentConfigs = listAssignmentConfigs(context, group.groupId)
+  const { metadataHash, resolved } = resolveWithCurrentMetadata(draft, topology, context)
+  const validatedTopologyEpoch = resolved.problem === undefined ? topology.epoch : noValidTopologyEpoch
+  const assignmentConfigs = listAssignmentConfigs(context, group.groupId)
   const isOutdated =
     hasChangedMember ||
     metadataHash !== group.metadataHash ||
     validatedTopologyEpoch !== group.validatedTopologyEpoch ||
-    JSON.stringify(lastAssignmentConfigs) !== JSON.stringify(group.lastAssignmentConfigs)
-  if (isOutdated) draft.bumpEpoch(nowMs, { metadataHash, validatedTopologyEpoch, lastAssignmentConfigs })
+    JSON.stringify(assignmentConfigs) !== JSON.stringify(group.lastAssignmentConfigs)
+  if (isOutdated) draft.bumpEpoch(nowMs, { metadataHash, validatedTopologyEpoch, lastAssignmentConfigs: assignmentConfigs })
   return resolved
+}
+
+/** Returns the hash of the topics' metadata, and the resolved topology. Both are cached in the group until a topic changes. */
+function resolveWithCurrentMetadata(draft: StreamsDraft, topology: Topology, context: GroupContext) {
+  const { group } = draft
+  const resolve = () => resolveTopology(topology, name => context.metadata.topic(name)?.partitionCount)
+  const metadataVersion = context.metadataVersion()
+  if (metadataVersion === group.checkedMetadataVersion)
+    return { metadataHash: group.metadataHash, resolved: group.resolved ?? resolve() }
+  const metadataHash = hashTopicMetadata(listTopologyTopics(topology.subtopologies), context)
+  const cachedTopology = metadataHash === group.metadataHash ? group.resolved : undefined
+  const resolved = cachedTopology ?? resolve()
+  draft.setInMemory({ resolved, checkedMetadataVersion: metadataVersion })
+  return { metadataHash, resolved }
 }
 
 /** STR-06, STR-07: computes the target for the group's epoch. If that has to wait, returns the setting that delays it. */
@@ -64,14 +71,11 @@ export function updateStreamsTarget(
   nowMs: number,
   context: GroupContext,
 ): string | undefined {
-  const { groupId, epoch, targetEpoch, targetSinceMs, delayedSinceMs, members, targets } = draft.group
+  const { groupId, epoch, targetEpoch, initialDelaySinceMs, members, targets } = draft.group
   if (epoch <= targetEpoch) return undefined
-  // A time in the future means that the clock was set back. The group must not wait until it has caught up.
-  const isDelayRunning = (name: 'initial.rebalance.delay.ms' | 'assignment.interval.ms', sinceMs = 0): boolean =>
-    sinceMs > 0 && sinceMs <= nowMs && nowMs < sinceMs + streamsSetting(context, groupId, name)
-  if (isDelayRunning('initial.rebalance.delay.ms', delayedSinceMs)) return 'streams.initial.rebalance.delay.ms'
-  if (isDelayRunning('assignment.interval.ms', targetSinceMs)) return 'streams.assignment.interval.ms'
-  const threads = [...members.values()].map(member => ({ ...member, present: targets.get(member.memberId) ?? noTarget }))
+  const delayingSetting = findDelayingSetting(draft.group, nowMs, context)
+  if (delayingSetting !== undefined) return delayingSetting
+  const threads = [...members.values()].map(member => ({ ...member, previousTarget: targets.get(member.memberId) ?? noTarget }))
   const subtopologies = [...resolved.subtopologies.values()].map(subtopology => ({
     ...subtopology,
     isStateful: subtopology.stateChangelogTopics.length > 0,
@@ -80,18 +84,33 @@ export function updateStreamsTarget(
   for (const [memberId, target] of assignTasks(threads, subtopologies, standbyCount))
     if (!sameTarget(targets.get(memberId), target)) draft.emit({ kind: 'streams-target', groupId, memberId, target })
   draft.emit({ kind: 'streams-target-epoch', groupId, epoch, timestampMs: nowMs })
-  if (delayedSinceMs !== undefined) draft.remember({ delayedSinceMs: undefined })
+  if (initialDelaySinceMs !== undefined) draft.setInMemory({ initialDelaySinceMs: undefined })
+  return undefined
+}
+
+function findDelayingSetting(group: StreamsGroup, nowMs: number, context: GroupContext): string | undefined {
+  const isDelayRunning = (
+    setting: 'initial.rebalance.delay.ms' | 'assignment.interval.ms',
+    sinceMs: number | undefined,
+  ): boolean => {
+    const hasStarted = sinceMs !== undefined && sinceMs > 0
+    // A start in the future means that the clock was set back. That must not prolong the wait.
+    return hasStarted && sinceMs <= nowMs && nowMs < sinceMs + streamsSetting(context, group.groupId, setting)
+  }
+  if (isDelayRunning('initial.rebalance.delay.ms', group.initialDelaySinceMs)) return 'streams.initial.rebalance.delay.ms'
+  if (isDelayRunning('assignment.interval.ms', group.targetSinceMs)) return 'streams.assignment.interval.ms'
   return undefined
 }
 
 /** STR-07: moves a member one step towards its target assignment. `reportedTasks` is null if its heartbeat omits them. */
-export function advanceStreamsMember(
+export function reconcileStreamsMember(
   draft: StreamsDraft,
   memberId: string,
   reportedTasks: readonly TopicIdPartitions[] | null,
 ): void {
   const { group } = draft
   const member = draft.member(memberId)
+  // The reconciliation is that of consumer groups. In place of a topic id it gets a task key: a role plus a subtopology id.
   const nextProgress = reconcile({
     progress: member,
     target: group.targets.get(memberId) ?? noTarget,
@@ -108,11 +127,11 @@ export function advanceStreamsMember(
  * The threads of one process share a state directory, so only one of them can have the task in any role.
  */
 function isTaken(group: StreamsGroup, member: StreamsMember, key: string, partition: number): boolean {
-  const allKeys = taskRoles.map(role => taskKey(role, subtopologyInKey(key)))
-  const exclusiveKeys = key.startsWith('activeTasks') ? [key] : []
+  const conflictsInSameProcess = taskRoles.map(role => taskKey(role, subtopologyInKey(key)))
+  const conflictsInOtherProcesses = key.startsWith('activeTasks') ? [key] : []
   for (const other of group.members.values()) {
     if (other === member) continue
-    const conflictingKeys = other.processId === member.processId ? allKeys : exclusiveKeys
+    const conflictingKeys = other.processId === member.processId ? conflictsInSameProcess : conflictsInOtherProcesses
     for (const conflictingKey of conflictingKeys)
       if (other.assigned.get(conflictingKey)?.has(partition) || other.pendingRevocation.get(conflictingKey)?.has(partition))
         return true

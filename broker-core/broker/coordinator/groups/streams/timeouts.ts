@@ -1,3 +1,6 @@
+// The member timers of a streams group (KIP-1071): what happens when one expires, and how a new coordinator restarts them. Changes are
+// collected in a draft, a working copy of the group. Ids such as CG-06 refer to docs/rules.
+
 import { nothing } from '../../runtime/machine.ts'
 import { type GroupContext, streamsSetting } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
@@ -30,6 +33,6 @@ export function resumeStreamsGroup(group: StreamsGroup, nowMs: number, context: 
   }
   // The endpoint epoch tells members that the endpoints for interactive queries have changed. It is not stored, so it restarts
   // from the clock. That avoids reusing an epoch that a member has already seen with other endpoints.
-  if (group.endpointEpoch > 0) draft.remember({ endpointEpoch: nowMs % endpointEpochRange })
+  if (group.endpointEpoch > 0) draft.setInMemory({ endpointEpoch: nowMs % endpointEpochRange })
   return draft.decision()
 }

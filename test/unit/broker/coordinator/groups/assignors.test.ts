@@ -14,13 +14,13 @@ const topicsOf = (counts: readonly number[]) =>
   new Map(topicIds.map((topicId, index) => [topicId, { topicId, partitionCount: counts[index] ?? 0 }]))
 const membersOf = (
   subscriptions: readonly (readonly string[])[],
-  present: ReadonlyMap<string, TargetAssignment> = new Map(),
+  previousTarget: ReadonlyMap<string, TargetAssignment> = new Map(),
 ): AssignableMember[] =>
   subscriptions.map((topics, index) => ({
     memberId: `m${index}`,
     instanceId: null,
     topics: new Set(topics),
-    present: present.get(`m${index}`) ?? new Map(),
+    previousTarget: previousTarget.get(`m${index}`) ?? new Map(),
   }))
 const sizeOf = (target: TargetAssignment | undefined): number =>
   [...(target?.values() ?? [])].reduce((sum, ids) => sum + ids.size, 0)

@@ -15,7 +15,7 @@ function assigned(subscriptions: readonly (readonly number[])[], sizes: readonly
   const members = subscriptions.map((own, index) => ({
     memberId: `m${index}`,
     topics: new Set(own.map(topic => `t${topic}`)),
-    present: before.get(`m${index}`) ?? new Map(),
+    previousTarget: before.get(`m${index}`) ?? new Map(),
   }))
   const targets = assignShares(members, topics)
   const held = members.map(({ memberId }) => named(targets.get(memberId)))

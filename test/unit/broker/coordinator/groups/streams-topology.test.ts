@@ -100,7 +100,7 @@ describe('STR-07: the sticky assignor', () => {
   const thread = (memberId: string, processId = memberId): AssignableThread => ({
     memberId,
     processId,
-    present: new Map(),
+    previousTarget: new Map(),
     taskOffsets: [],
   })
   const subtopologies = fc
@@ -112,9 +112,9 @@ describe('STR-07: the sticky assignor', () => {
   function assign(threads: readonly AssignableThread[], ...rest: [Parameters<typeof assignTasks>[1], number]) {
     const targets = assignTasks(threads, ...rest)
     return threads.map(it => {
-      const present = targets.get(it.memberId) ?? new Map()
-      const { activeTasks, standbyTasks } = listTasks(present)
-      return { ...it, present, active: nameTasks(activeTasks), standby: nameTasks(standbyTasks) }
+      const previousTarget = targets.get(it.memberId) ?? new Map()
+      const { activeTasks, standbyTasks } = listTasks(previousTarget)
+      return { ...it, previousTarget, active: nameTasks(activeTasks), standby: nameTasks(standbyTasks) }
     })
   }
 

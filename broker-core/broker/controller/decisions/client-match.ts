@@ -1,0 +1,36 @@
+// Validates the `match` config of a client metrics subscription (KIP-714), such as `client_id=billing.*,client_software_name=java`.
+
+/** What the `match` setting of a client metrics subscription can select clients by. */
+const clientAttributes = new Set([
+  'client_instance_id',
+  'client_id',
+  'client_software_name',
+  'client_software_version',
+  'client_source_address',
+  'client_source_port',
+])
+
+/** Syntax of Java's patterns that JavaScript does not have, so it cannot be checked here. */
+const javaOnlyRegexSyntax = /\(\?|[+*?}]\+/
+
+/** TEL-02 in docs/rules: returns the first invalid part of `<attribute>=<pattern>,…`; undefined when all are valid. */
+export function findIllegalClientMatch(match: string): string | undefined {
+  return match
+    .split(',')
+    .map(item => item.trim())
+    .find(item => item !== '' && !isLegalMatchItem(item))
+}
+
+function isLegalMatchItem(item: string): boolean {
+  const [attribute = '', pattern = '', ...more] = item.split('=')
+  if (!clientAttributes.has(attribute.trim()) || pattern === '' || more.length > 0) return false
+  return javaOnlyRegexSyntax.test(pattern) || isValidRegExp(pattern.trim())
+}
+
+function isValidRegExp(text: string): boolean {
+  try {
+    return new RegExp(text) instanceof RegExp
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,69 @@
+// The checks that the group coordinator runs before it handles any command. Each returns a decision that only sends an error
+// response, or undefined if the command may proceed. Ids such as SH-08 refer to docs/rules.
+
+import { answer } from '../runtime/machine.ts'
+import { joinRefusal } from './classic/draft.ts'
+import type { GroupCommand } from './commands.ts'
+import type { GroupDecision } from './common/decision.ts'
+import { refusedHeartbeat } from './common/heartbeat-reply.ts'
+import { groupsPerPartitionMax } from './settings.ts'
+import { isShareCommand } from './share/commands.ts'
+import { createsShareGroup, refusedShareCommand } from './share/decide.ts'
+import { type GroupsState, streamsGroupIn } from './state.ts'
+import { rejectHeartbeat } from './streams/response.ts'
+
+export const checkCommand = (state: GroupsState, command: GroupCommand): GroupDecision | undefined =>
+  rejectTooManyGroups(state, command) ?? rejectWrongGroupType(state, command) ?? rejectZombieProducer(state, command)
+
+/** Rejects requests that would create more groups than the limit allows. */
+function rejectTooManyGroups(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
+  if (state.groups.size < groupsPerPartitionMax || !('groupId' in command) || state.groups.has(command.groupId)) return undefined
+  const error = 'COORDINATOR_NOT_AVAILABLE'
+  if (isShareCommand(command)) return createsShareGroup(command) ? refusedShareCommand(command, { error }) : undefined
+  switch (command.kind) {
+    case 'join':
+      return answer(command.ticket, joinRefusal(error, command.memberId))
+    case 'consumer-heartbeat':
+      return answer(command.ticket, refusedHeartbeat(error))
+    case 'streams-heartbeat':
+      return answer(command.ticket, rejectHeartbeat({ error, message: 'The coordinator has too many groups.' }))
+    case 'commit-offsets':
+      return answer(command.ticket, error)
+    default:
+      return undefined
+  }
+}
+
+/**
+ * SH-08, GRP-17: rejects a consumer's request whose group id belongs to a share group or a streams group. Commands that are not
+ * listed here need no check, because they later find no group of their type.
+ */
+function rejectWrongGroupType(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
+  if (!('groupId' in command)) return undefined
+  const type = state.groups.get(command.groupId)?.type
+  if (type !== 'share' && type !== 'streams') return undefined
+  // A classic member may take over the id of an empty streams group.
+  const isTakeover = command.kind === 'join' && streamsGroupIn(state, command.groupId)?.members.size === 0
+  if (isTakeover) return undefined
+  switch (command.kind) {
+    case 'join':
+      return answer(command.ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
+    case 'consumer-heartbeat': {
+      const message = `Group ${command.groupId} is not a consumer group, but a ${type} group.`
+      return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND', message))
+    }
+    case 'commit-offsets':
+    case 'delete-offsets':
+      return type === 'share' ? answer(command.ticket, 'GROUP_ID_NOT_FOUND') : undefined
+    default:
+      return undefined
+  }
+}
+
+/** TXN-05: rejects a TxnOffsetCommit if a newer epoch of the same producer has an open transaction in this partition. */
+function rejectZombieProducer({ offsets }: GroupsState, command: GroupCommand): GroupDecision | undefined {
+  if (command.kind !== 'commit-offsets' || command.producer === undefined) return undefined
+  const openEpoch = offsets.pendingEpoch(command.producer.producerId)
+  const isZombie = openEpoch !== undefined && command.producer.producerEpoch < openEpoch
+  return isZombie ? answer(command.ticket, 'INVALID_PRODUCER_EPOCH') : undefined
+}

@@ -1,0 +1,61 @@
+// Resumes the groups of a partition of `__consumer_offsets` after this broker has become their coordinator and has loaded the log.
+// Timers are not stored, so they are started again here. Ids such as GRP-13 refer to docs/rules.
+
+import { type ClassicGroup, emptyClassicGroup } from './classic/classic-group.ts'
+import { ClassicDraft } from './classic/draft.ts'
+import { prepareRebalance } from './classic/rebalance.ts'
+import { type GroupContext, sessionTimeoutMs } from './common/context.ts'
+import type { GroupDecision, ShareCatchUp } from './common/decision.ts'
+import type { ConsumerGroup } from './consumer/consumer-group.ts'
+import { ConsumerDraft } from './consumer/draft.ts'
+import type { GroupFact } from './facts.ts'
+import { expiryTimer } from './offsets/expiry.ts'
+import type { GroupSettings } from './settings.ts'
+import { resumeShareGroup } from './share/decide.ts'
+import type { Group, GroupsState } from './state.ts'
+import { resumeStreamsGroup } from './streams/timeouts.ts'
+
+/** GRP-13: restarts all sessions, and creates an empty classic group for each group id that has only committed offsets. */
+export function resumeAfterLoad(state: GroupsState, nowMs: number, context: GroupContext): GroupDecision {
+  const { settings } = context
+  const facts: GroupFact[] = []
+  const timers: GroupDecision['timers'][number][] = [expiryTimer(settings)]
+  const effects: ShareCatchUp[] = []
+  for (const groupId of state.offsets.groupIds()) {
+    if (state.groups.has(groupId)) continue
+    facts.push({ kind: 'classic-group', groupId, group: emptyClassicGroup(groupId, nowMs), stored: false })
+  }
+  for (const group of state.groups.values()) {
+    const resumed = resumeGroup(group, nowMs, context)
+    facts.push(...resumed.facts)
+    timers.push(...resumed.timers)
+    effects.push(...resumed.effects)
+  }
+  return { facts, replies: [], timers, effects }
+}
+
+function resumeGroup(group: Group, nowMs: number, context: GroupContext): GroupDecision {
+  if (group.type === 'classic') return resumeClassicGroup(group, nowMs, context.settings)
+  if (group.type === 'streams') return resumeStreamsGroup(group, nowMs, context)
+  return group.type === 'consumer' ? resumeConsumerGroup(group, context) : resumeShareGroup(group, nowMs, context)
+}
+
+function resumeClassicGroup(group: ClassicGroup, nowMs: number, settings: GroupSettings): GroupDecision {
+  const draft = new ClassicDraft(group, nowMs)
+  for (const member of group.members.values()) draft.sessionTimer(member.memberId, member.sessionTimeoutMs)
+  // CG-11: a group that was just converted from a consumer group has no leader yet. It must rebalance, so that the partitions of
+  // the member that left are assigned.
+  const isJustDowngraded = group.members.size > 0 && group.leaderId === null
+  // GRP-05: `group.max.size` may be lower on this broker. In the rebalance, the first members to rejoin stay in the group.
+  if (isJustDowngraded || group.members.size > settings.groupSizeMax) prepareRebalance(draft, settings)
+  return draft.decision()
+}
+
+function resumeConsumerGroup(group: ConsumerGroup, context: GroupContext): GroupDecision {
+  const draft = new ConsumerDraft(group, group.groupId)
+  for (const member of group.members.values()) {
+    draft.sessionTimer(member.memberId, member.classic?.sessionTimeoutMs ?? sessionTimeoutMs(context, group.groupId))
+    if (member.state === 'unrevoked') draft.revocationTimer(member.memberId, member.rebalanceTimeoutMs)
+  }
+  return draft.decision()
+}

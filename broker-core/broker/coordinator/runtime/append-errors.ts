@@ -1,0 +1,48 @@
+// A coordinator changes its state before it appends the records, so it must know in advance whether its log would reject them.
+// This file predicts fencing errors, and translates the log's errors into those that a coordinator may return to clients.
+
+import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
+import type { FactLog } from '../ports.ts'
+import type { FactBatches } from './fact-batches.ts'
+import type { PersistedFact, PersistedMarker } from './machine.ts'
+
+/**
+ * Returns the error that the log would give for a record or transaction marker from a fenced producer or coordinator. Markers that
+ * are still waiting in `batches` count as written.
+ */
+export function findFencingError(fact: PersistedFact, batches: FactBatches, log: FactLog): KafkaErrorName | undefined {
+  const pendingMarker = fact.producer && batches.markerOf(fact.producer.producerId)
+  const refusal = pendingMarker && findMarkerFencingError(fact, pendingMarker)
+  if (refusal !== undefined) return refusal
+  if (fact.kind === 'marker') return log.markerRefusal({ ...fact.producer, ...fact })
+  return fact.producer !== undefined && log.isZombie(fact.producer) ? 'INVALID_PRODUCER_EPOCH' : undefined
+}
+
+/** The error that the log would give for this fact once `pendingMarker` is written. */
+function findMarkerFencingError(fact: PersistedFact, pendingMarker: PersistedMarker): KafkaErrorName | undefined {
+  const epoch = fact.producer?.producerEpoch ?? 0
+  if (epoch < pendingMarker.producer.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
+  const isSuperseded = fact.kind === 'marker' && fact.coordinatorEpoch < pendingMarker.coordinatorEpoch
+  return isSuperseded ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
+}
+
+/** The coordinator error for an error of its log, as in Kafka. */
+export function asCoordinatorError(error: KafkaErrorName): KafkaErrorName {
+  switch (error) {
+    case 'UNKNOWN_TOPIC_OR_PARTITION':
+    case 'NOT_ENOUGH_REPLICAS':
+    case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND':
+    case 'REQUEST_TIMED_OUT':
+      return 'COORDINATOR_NOT_AVAILABLE'
+    case 'NOT_LEADER_OR_FOLLOWER':
+    case 'FENCED_LEADER_EPOCH':
+    case 'KAFKA_STORAGE_ERROR':
+      return 'NOT_COORDINATOR'
+    case 'MESSAGE_TOO_LARGE':
+    case 'RECORD_LIST_TOO_LARGE':
+    case 'INVALID_FETCH_SIZE':
+      return 'UNKNOWN_SERVER_ERROR'
+    default:
+      return error
+  }
+}
