@@ -30,7 +30,7 @@ import type { PlacedBatches } from '../replication/placed-batches.ts'
 import { closeListeners, openListeners, type ListenerPair } from './listener-pair.ts'
 import { type MetadataNode, metadataNode } from './metadata-node.ts'
 import type { SecurityChange } from './security-change.ts'
-import { openStorage, type OpenStorage, waitingForLocks } from './open-storage.ts'
+import { openStorage, type OpenStorage, blockingOnLockedFiles } from './open-storage.ts'
 import { readStoredConfigs } from '../metadata-log/stored-configs.ts'
 import type { ConnectToPeer } from '../peers/peer-connector.ts'
 import { brokerConnector } from './peer-wiring.ts'
@@ -60,37 +60,41 @@ export interface RunningBroker {
    * Resolves when everything has stopped, and is safe to call again. `handsOver: false` skips the controlled shutdown. Use it
    * when all brokers stop together, because no broker would be left to take over leadership.
    */
-  stop(how?: { readonly handsOver: boolean }): Promise<void>
+  stop(options?: { readonly handsOver: boolean }): Promise<void>
   /**
    * Removes group members whose connection has closed, without waiting for their sessions to expire. Returns the transactional ids
    * of the producers that are still connected.
    */
   releaseLostClients(): Promise<readonly string[]>
-  /** The activity of its clients. */
+  /** The activity of this broker's clients. */
   readonly traffic: TrafficQueries & { tick(): void }
-  /** The records in flight in the share partitions that it leads. Read-only. */
-  recordsInFlight(question: InFlightQuestion): readonly PartitionInFlight[]
-  /** For the reset of a test cluster: see ContinuedOffsets. Replaces the offsets of earlier calls. */
+  /** Lists the in-flight records of the share partitions that this broker leads, without changing their state. */
+  recordsInFlight(query: InFlightQuestion): readonly PartitionInFlight[]
+  /**
+   * Called when a test cluster is reset under running consumers. Gives the offset at which each emptied partition continues, so that
+   * those consumers get no OFFSET_OUT_OF_RANGE. Replaces the offsets of earlier calls.
+   */
   continueOffsets(offsets: readonly ContinuedOffset[]): void
   /**
-   * For the baseline of a test cluster: replaces the cluster's settings if `replacement` is given, and returns those that it had before.
-   * Undefined unless this node is the active controller.
+   * Returns the cluster's current settings, and then replaces them if `replacement` is given. A test cluster uses this to save its
+   * initial settings and to restore them at a reset. Resolves to undefined unless this node is the active controller.
    */
   settings(replacement?: ClusterSettings): Promise<SettingsResult | undefined>
   /** Imports batches from a slice of another cluster with their original offsets, if this broker leads the partition. */
   place(placed: PlacedBatches): KafkaErrorName
   /**
-   * Prepares the first log directory for being copied or linked while this thread is blocked. Returns the files that a clean stop would
-   * add, or none if the preparation failed: the copy is then like the directory after a crash.
+   * Prepares the first log directory for a snapshot, which copies or hard-links its files while this thread is blocked. Returns the
+   * files that a clean shutdown would write, so that the snapshot can include them. If the preparation fails, the result is empty, and
+   * a broker that starts from the snapshot recovers its logs as it would after a crash.
    */
   readyForCopy(): StopFiles
   /** Runs a maintenance task on one replica immediately. Rejects with StorageFailure. */
   maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult>
   /**
-   * The permissions that users have needed. The users in `learning` may do everything from now on, so that the report shows all that
-   * they need. Undefined without an authorizer.
+   * Reports which permissions each user's requests have needed; undefined without an authorizer. From now on, ACLs are not enforced
+   * for `unrestrictedUsers`, so that later reports show everything that those users need.
    */
-  permissions(learning?: readonly string[]): PermissionReport | undefined
+  permissions(unrestrictedUsers?: readonly string[]): PermissionReport | undefined
   /** Changes listeners, certificates and the authorizer without a restart. One change at a time; it resolves after `ready`. */
   changeSecurity(change: SecurityChange): Promise<void>
   /** Drops everything at once, like a crash: no checkpoint and no clean-shutdown marker. For tests and the fault panel. */
@@ -106,8 +110,8 @@ interface BrokerObserver {
   /** Called before this node, as the active controller, changes feature levels. */
   readonly beforeLevels?: BeforeLevels | undefined
   /**
-   * For brokers that start together. Client requests are delayed until this resolves to a metadata offset, and this broker has
-   * reached that offset.
+   * When several brokers start together, this resolves to a metadata offset once they are ready. The broker delays client requests
+   * until it has applied the metadata up to that offset.
    */
   readonly clusterReady?: Promise<number> | undefined
 }
@@ -125,7 +129,9 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
   const config = { ...initialConfig, given: properties }
   const env = { ...hostEnv, logger: new BrokerLoggers(hostEnv.logger) }
   const failure = brokerFailure()
-  // Storage needs topic configurations before there is any metadata, so `metadata` is set once the node has been opened.
+
+  // `layers` resolves a configuration value from the topic, the dynamic broker configuration, the properties or the default. The
+  // logs need it before the metadata log is open, so it uses empty metadata until `lateBound.metadata` is set below.
   const lateBound: { metadata?: MetadataView } = {}
   const imageBeforeStart = emptyImage('')
   const layers: BrokerLayers = {
@@ -134,18 +140,19 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
     image: () => lateBound.metadata?.image() ?? imageBeforeStart,
   }
   const traffic = createTrafficMonitor(env, layers)
-  const readConfigs = () => waitingForLocks(env, () => readStoredConfigs(config, env))
+  const readConfigs = () => blockingOnLockedFiles(env, () => readStoredConfigs(config, env))
   const security = await brokerSecurity({ config, env, layers, traffic, readStoredConfigs: readConfigs })
   const shared = { config, given: properties, env, layers, security, traffic, faults }
   const settings = coordinatorSettings(config, layers)
+
   // A disk failure is fatal during the start. Once the broker is running, the handler is replaced by one that takes only the
   // failed directory offline.
   const diskFailureHandler: { report(failure: StorageFailure): void } = { report: failure.fail }
-  const storage = waitingForLocks(env, () =>
+  const storage = blockingOnLockedFiles(env, () =>
     openStorage(config, env, {
       configOf: topic => effectiveTopicConfig(layers, topic),
       cordoned: paths => cordonedAmong(brokerValue(layers, cordonedDirectoriesProperty) ?? '', paths),
-      // No producer expires before the metadata says how long to remember it.
+      // The expiration time can be changed dynamically, so no producer may expire until the metadata is available.
       producerIdExpirationMs: () =>
         lateBound.metadata === undefined ? Number.POSITIVE_INFINITY : Number(brokerValue(layers, 'producer.id.expiration.ms')),
       onFailure: error => diskFailureHandler.report(error),
@@ -154,6 +161,7 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
   )
   const { listeners, node } = await openNode(config, security, env, storage, failure.fail)
   lateBound.metadata = node.metadata
+
   const connectToBroker = brokerConnector(shared, node.metadata)
   const requestHandling = createRequestHandling(
     { ...shared, connectToBroker },
@@ -171,6 +179,7 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
   return running.broker
 }
 
+/** The dependencies that nearly all components of a broker have. */
 interface SharedParts {
   readonly config: BrokerConfig
   readonly env: Env & { readonly logger: BrokerLoggers }
@@ -191,7 +200,7 @@ interface OpenedParts {
   storageFailed(error: StorageFailure): void
 }
 
-/** Creates the components that handle requests: replicas, coordinators and dispatchers. None of them can prevent a start. */
+/** Creates the components that handle requests: replicas, coordinators and dispatchers. */
 function createRequestHandling(shared: SharedParts, { beforeLevels, bug, node, settings, storage, storageFailed }: OpenedParts) {
   const { config, env } = shared
   const topics = topicCreation({
@@ -248,7 +257,7 @@ const createTrafficMonitor = ({ clock, compression }: Env, layers: BrokerLayers)
     compression,
     topicNames: id => layers.image().topicsById.get(id)?.name,
     topicNamed: name => layers.image().topicsByName.get(name),
-    isNode: id => nodeClientId.test(id),
+    isNode: clientId => nodeClientId.test(clientId),
   })
 
 /** Opens the listeners and the metadata log. This fails if a port is taken or the log is damaged, and then releases the log directories. */
@@ -263,7 +272,7 @@ async function openNode(
   try {
     listeners = await openListeners(config, security, env)
     const options = { config, security, env, storage, listeners, bug }
-    return { listeners, node: waitingForLocks(env, () => metadataNode(options)) }
+    return { listeners, node: blockingOnLockedFiles(env, () => metadataNode(options)) }
   } catch (error) {
     if (listeners !== undefined) await closeListeners(listeners)
     for (const directory of storage.directories.all) directory.abandon()

@@ -1,3 +1,6 @@
+// Delays the requests of clients while a broker starts, so that they don't see a cluster that is only partly up. Requests from other
+// brokers are served at once, so that replicas can catch up meanwhile.
+
 import type { Timers } from '../../kafka/env/clock.ts'
 import type { MetadataView } from '../controller/image.ts'
 import type { Dispatch, Reply, RequestOrigin } from '../server/dispatch.ts'
@@ -6,22 +9,19 @@ import { clientIdOf } from '../server/quotas/connection-limits.ts'
 /** The client ids that brokers and controllers use among themselves, ours and those of Apache Kafka. */
 export const nodeClientId = /^(broker-\d+-(fetcher-\d+|coordinator|to-controller|txn-marker-sender)|raft-client-\d+)$/
 
-/** The client id with which a host prepares its cluster while other clients are still held. It grants no permission. */
+/** The client id that the app uses to set up a local cluster. Its requests are not delayed, but it gets no extra permissions. */
 export const setupClientId = 'brokerbench-setup'
 
-/** How long a ready broker holds its clients for other brokers. Well below the usual request timeout of 30 s. */
+/** How long a ready broker delays clients while it waits for the other brokers. Well below the usual request timeout of 30 s. */
 export const clusterWaitMs = 10_000
 
-/** Delays the requests of clients while a broker starts. Other brokers are served, so that replicas can catch up meanwhile. */
 export class ClientHold {
-  /**
-   * Whether each connection is exempt from the delay; undefined after `release`. The first frame decides, because only that one
-   * is sure to have a client id: SASL tokens may come without a header.
-   */
-  #exemptionByConnection: WeakMap<RequestOrigin, boolean> | undefined = new WeakMap()
-  #resolve: () => void = () => {}
-  readonly #released = new Promise<void>(resolve => (this.#resolve = resolve))
+  #isReleased = false
+  readonly #isExemptByConnection = new WeakMap<RequestOrigin, boolean>()
+  #resolveReleased: () => void = () => {}
+  readonly #released = new Promise<void>(resolve => (this.#resolveReleased = resolve))
 
+  /** Returns a request dispatcher that delays the requests of clients until `release` is called. */
   wrap(dispatch: Dispatch): Dispatch {
     return {
       served: dispatch.served,
@@ -31,17 +31,22 @@ export class ClientHold {
   }
 
   release(): void {
-    this.#exemptionByConnection = undefined
-    this.#resolve()
+    this.#isReleased = true
+    this.#resolveReleased()
   }
 
   #mustDelay(frame: Uint8Array, caller: RequestOrigin): boolean {
-    if (this.#exemptionByConnection === undefined) return false
-    if (!this.#exemptionByConnection.has(caller)) {
-      const clientId = clientIdOf(frame) ?? ''
-      this.#exemptionByConnection.set(caller, clientId === setupClientId || nodeClientId.test(clientId))
-    }
-    return this.#exemptionByConnection.get(caller) === false
+    return !this.#isReleased && !this.#isExempt(frame, caller)
+  }
+
+  /** The first frame of a connection decides. Later ones may have no client id, because SASL tokens can be sent without a header. */
+  #isExempt(frame: Uint8Array, caller: RequestOrigin): boolean {
+    const earlierDecision = this.#isExemptByConnection.get(caller)
+    if (earlierDecision !== undefined) return earlierDecision
+    const clientId = clientIdOf(frame) ?? ''
+    const isExempt = clientId === setupClientId || nodeClientId.test(clientId)
+    this.#isExemptByConnection.set(caller, isExempt)
+    return isExempt
   }
 
   async #handleLater(dispatch: Dispatch, frame: Uint8Array, caller: RequestOrigin): Promise<Reply> {

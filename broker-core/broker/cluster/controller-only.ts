@@ -13,8 +13,8 @@ import { emptyImage } from '../controller/image.ts'
 import { accessChecks, brokerSecurity } from '../security/broker-security.ts'
 import { metadataNode, type MetadataNode } from './metadata-node.ts'
 import { readStoredConfigs } from '../metadata-log/stored-configs.ts'
-import { followStores } from './follow-stores.ts'
-import { openStorage, waitingForLocks } from './open-storage.ts'
+import { watchKeyStoreConfigs } from './follow-stores.ts'
+import { openStorage, blockingOnLockedFiles } from './open-storage.ts'
 
 const readyPollMs = 10
 
@@ -24,7 +24,7 @@ const readyPollMs = 10
  */
 export async function startControllerOnly(config: BrokerConfig, env: Env): Promise<RunningBroker> {
   const failure = brokerFailure()
-  const storage = waitingForLocks(env, () => openStorage(config, env, { configOf: () => ({}), onFailure: failure.fail }))
+  const storage = blockingOnLockedFiles(env, () => openStorage(config, env, { configOf: () => ({}), onFailure: failure.fail }))
   const known: { node?: MetadataNode } = {}
   const nothingKnown = emptyImage('')
   const layers = { nodeId: config.nodeId, given: config.given, image: () => known.node?.metadata.image() ?? nothingKnown }
@@ -33,7 +33,7 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
     throw error
   })
   const listeners = { client: listener, others: [], controller: listener }
-  const node = waitingForLocks(env, () => metadataNode({ config, security, env, storage, listeners, bug: failure.fail }))
+  const node = blockingOnLockedFiles(env, () => metadataNode({ config, security, env, storage, listeners, bug: failure.fail }))
   known.node = node
   const dispatch: Dispatch = createDispatch({
     handlers: controllerListenerHandlers({
@@ -53,14 +53,14 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
     security.dispatch(listener.name, dispatch),
     new ConnectionLimits({ layers, nowMs: () => env.clock.monotonicMs(), listener: listener.name }),
   )
-  onCaughtUp(node, () => void followStores(security, node.metadata, config.nodeId))
+  onCaughtUp(node, () => void watchKeyStoreConfigs(security, node.metadata, config.nodeId))
   node.join()
 
   let ending: Promise<void> | undefined
   async function stop(): Promise<void> {
     await node.stop()
     await listener.close()
-    for (const directory of storage.directories.online) await directory.settleAndClose(-1)
+    for (const directory of storage.directories.online) await directory.closeAfterPendingFileChanges(-1)
     env.logger.write('info', 'controller.stopped', { node: config.nodeId })
   }
   async function kill(): Promise<void> {
@@ -94,7 +94,7 @@ const noTraffic = ({ clock, compression }: Pick<Env, 'clock' | 'compression'>): 
 
 async function openSecured(config: BrokerConfig, layers: BrokerLayers, env: Env) {
   const traffic = noTraffic(env)
-  const readConfigs = () => waitingForLocks(env, () => readStoredConfigs(config, env))
+  const readConfigs = () => blockingOnLockedFiles(env, () => readStoredConfigs(config, env))
   const security = await brokerSecurity({ config, env, layers, traffic, readStoredConfigs: readConfigs })
   return { security, listener: await openControllerListener(config, security, env) }
 }

@@ -110,7 +110,7 @@ function replicaMoves(options: DataPlaneOptions, replicas: Replicas, chosen: (ch
     logger: env.logger,
     throttle: new MoveThrottle(layers, () => env.clock.monotonicMs()),
     configOf: topic => effectiveTopicConfig(layers, topic),
-    directoryOnRecord(topicId, partition) {
+    directoryIdInMetadata(topicId, partition) {
       const found = metadata.image().topicsById.get(topicId)?.partitions[partition]
       return found?.directories[found.replicas.indexOf(config.nodeId)]
     },

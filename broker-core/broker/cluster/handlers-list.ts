@@ -136,7 +136,7 @@ export function clientHandlers(parts: HandlerParts): Handler[] {
     alterReplicaLogDirsHandler({
       move: (path, topic, partition) => parts.moves.alter(path, topic, partition),
     }),
-    describeLogDirsHandler({ directories: () => directories.views() }),
+    describeLogDirsHandler({ directories: () => directories.describe() }),
     describeClusterHandler({ image, fraction }),
     describeProducersHandler(directory),
     listConfigResourcesHandler({ image }),

@@ -54,11 +54,11 @@ export interface MetadataNode {
   readonly channel: ControllerChannel
   /** The broker epoch since this node last started; -1 before registration. */
   brokerEpoch(): number
-  /** See `RunningRegistration`. */
+  /** Tells the controller where this broker's logs end, so that it can elect a leader in an unclean recovery. */
   reportLogEnds: RunningRegistration['reportLogEnds']
-  /** Joins the quorum as a node that is not a broker. The controller listener must already serve. */
+  /** Joins the quorum as a controller-only node. The controller listener must already be accepting requests. */
   join(): void
-  /** Joins the quorum and registers as a broker. The controller listener must already serve. */
+  /** Joins the quorum and registers as a broker. The controller listener must already be accepting requests. */
   start(): RunningRegistration
   /** Sends the listeners of this configuration to the controller, if they differ from the registered ones. */
   announce(config: BrokerConfig): Promise<void>
@@ -74,15 +74,8 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
   const { config, storage } = options
   const env: Env = { ...options.env, timers: guardedTimers(options.env.timers, options.bug) }
   const { connect, raft, closeQuorum } = openQuorum(options, env)
-  const hostedNodes = readHostedNodes(config.given)
-  const incarnationId = createIncarnationId(uuidFromRandom(env.random.bytes(16)), hostedNodes)
-  const metadata = metadataLoader({ ...env, clusterId: storage.clusterId, correct: it => withCurrentAddresses(it, hostedNodes) })
-  raft.subscribe(levelGuard(() => raft.highWatermark))
-  raft.subscribe(metadata.listener)
-  metadata.snapshotInto(raft, {
-    bytes: configNumber(config, 'metadata.log.max.record.bytes.between.snapshots'),
-    intervalMs: configNumber(config, 'metadata.log.max.snapshot.interval.ms'),
-  })
+  const incarnationId = createIncarnationId(uuidFromRandom(env.random.bytes(16)), readHostedNodes(config.given))
+  const metadata = startMetadataLoader(options, env, raft)
   const controller = startController({
     ...env,
     raft,
@@ -137,6 +130,25 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
   }
 }
 
+/** Builds the metadata image from the committed records of the Raft log, and writes snapshots of it. */
+function startMetadataLoader({ config, storage }: MetadataNodeOptions, env: Env, raft: RaftNode): MetadataLoader {
+  // The nodes of the app's local cluster may get other ports at each start, so stored broker registrations are updated as they are read.
+  const localClusterNodes = readHostedNodes(config.given)
+  const metadata = metadataLoader({
+    ...env,
+    clusterId: storage.clusterId,
+    correct: record => withCurrentAddresses(record, localClusterNodes),
+  })
+  // The guard stops the node if a feature level is too new for this release. It must see each record before the loader does.
+  raft.subscribe(levelGuard(() => raft.highWatermark))
+  raft.subscribe(metadata.listener)
+  metadata.snapshotInto(raft, {
+    bytes: configNumber(config, 'metadata.log.max.record.bytes.between.snapshots'),
+    intervalMs: configNumber(config, 'metadata.log.max.snapshot.interval.ms'),
+  })
+  return metadata
+}
+
 function onNewLeader(raft: RaftNode, callback: () => void): void {
   raft.subscribe({
     loadSnapshot() {},
@@ -151,11 +163,11 @@ function onNewLeader(raft: RaftNode, callback: () => void): void {
 function registerAsController({ controllerListener, ...config }: BrokerConfig, channel: ControllerChannel, env: Env): () => void {
   if (controllerListener === undefined) return () => {}
   const { host, name, port } = controllerListener
-  const listener = { host, name, port, securityProtocol: protocolNumber(config, name) }
+  const listener = { host, name, port, securityProtocol: findSecurityProtocolId(config, name) }
   return registerController({ nodeId: config.nodeId, listener, channel, env })
 }
 
-/** Only nodes that can lead the quorum write the first records of a cluster. */
+/** Reads `bootstrap.checkpoint`, which has the first records of a new cluster. Only controllers need it. */
 function readBootstrap({ controllerListener, logDirectories: [firstDirectory] }: BrokerConfig, env: Env) {
   return controllerListener === undefined || firstDirectory === undefined ? undefined : readBootstrapFile(firstDirectory, env)
 }
@@ -169,7 +181,8 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
   const directoryId = storage.directories.all[0]?.directoryId
   assert(directoryId !== undefined, 'metadata: no log directory')
   const disk = guardedDisk(storage.metadataDisk, options.bug)
-  const hasLostLog = checkForLostLog(options, disk)
+  const isLogLost = hasLostMetadataLog(options, disk)
+  if (isLogLost) requireAnotherVoter(options)
   const log = openRaftLog({ directory, disk, clock: env.clock, codecs: env, logger: env.logger })
   const requestTimeoutMs = configNumber(config, 'controller.quorum.request.timeout.ms')
   // The connector and the peers need the raft node, which is created from them.
@@ -181,11 +194,13 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
     directoryId,
     clusterId,
     voters,
+    // A node asks other nodes for the leader, never itself.
     bootstrapServers: config.bootstrapServers.filter(server => !isOwnListener(options, server)),
     voterAddresses: readHostedNodes(config.given)?.voters,
-    listeners: controllerListeners(options),
+    listeners: listControllerListeners(options),
     autoJoins: configBoolean(config, 'controller.quorum.auto.join.enable'),
-    hasLostLog,
+    // This flag keeps the node out of elections until it has fetched the log again. With two voters, nobody could be elected then.
+    hasLostLog: isLogLost && countVoters(config) > 2,
     log,
     state: quorumStateFile({ directory, disk, clusterId, staticVoterIds: [...voters.keys()] }),
     peers,
@@ -211,26 +226,27 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
   }
 }
 
-/**
- * Detects a node that has partitions, but has lost the metadata log that names them. Returns true if it must stay out of elections until
- * it has fetched the log again. Throws LogDirectoryRefused if there is no other voter to fetch the log from.
- */
-function checkForLostLog({ config, storage }: MetadataNodeOptions, disk: Disk): boolean {
+/** A controller that has partition logs must once have had the metadata that created them. */
+function hasLostMetadataLog({ config, storage }: MetadataNodeOptions, disk: Disk): boolean {
+  const isController = config.controllerListener !== undefined
   const hasPartitions = storage.directories.all.some(directory => [...directory.logs()].length > 0)
-  if (!hasPartitions || config.controllerListener === undefined) return false
-  if (hasStoredRecords(storage.metadataLogPath, disk)) return false
-  const voterCount = Math.max(config.voters.length, config.bootstrapServers.length)
-  // Of two voters, neither can be elected without the other. So this node only abstains in a larger quorum.
-  const othersHaveMajority = voterCount > 2
-  if (!isOnlyVoter(config, config.controllerListener.port)) return othersHaveMajority
+  return isController && hasPartitions && !hasStoredRecords(storage.metadataLogPath, disk)
+}
+
+/** Throws LogDirectoryRefused if there is no other voter from which a lost metadata log could be fetched. */
+function requireAnotherVoter({ config, storage }: MetadataNodeOptions): void {
+  if (!isOnlyVoter(config, config.controllerListener?.port)) return
   throw new LogDirectoryRefused(
     `the metadata log in ${storage.metadataLogPath} is missing, and there is no other controller to fetch it from. ` +
       'Restore the log directory from a backup, or use an empty one. The records that are left can be read and exported with brokerbench open',
   )
 }
 
-function isOnlyVoter({ nodeId, voters, bootstrapServers }: BrokerConfig, controllerPort: number): boolean {
+const countVoters = ({ voters, bootstrapServers }: BrokerConfig): number => Math.max(voters.length, bootstrapServers.length)
+
+function isOnlyVoter({ nodeId, voters, bootstrapServers }: BrokerConfig, controllerPort: number | undefined): boolean {
   if (voters.length > 0) return voters.every(voter => voter.nodeId === nodeId)
+  // A dynamic quorum (KIP-853) configures no voters, so the bootstrap servers are the only evidence of other controllers.
   return bootstrapServers.length <= 1 && bootstrapServers.every(server => server.port === controllerPort)
 }
 
@@ -244,18 +260,17 @@ function listVoters({ config, listeners }: MetadataNodeOptions): Map<number, End
 }
 
 /** The address of this node's controller listener, as other nodes learn it. */
-function controllerListeners({ config, listeners }: MetadataNodeOptions): VoterListener[] {
+function listControllerListeners({ config, listeners }: MetadataNodeOptions): VoterListener[] {
   const { controllerListener: listener } = config
   if (listener === undefined || listeners.controller === undefined) return []
   return [{ name: listener.name, host: listener.host, port: listener.advertisedPort ?? listeners.controller.port }]
 }
 
-/** A node asks other nodes for the leader, never itself. */
 const isOwnListener = (options: MetadataNodeOptions, server: Endpoint): boolean =>
-  controllerListeners(options).some(listener => isSameEndpoint(listener, server))
+  listControllerListeners(options).some(listener => isSameEndpoint(listener, server))
 
 /** Returns the id that a listener's security protocol has on the wire. */
-const protocolNumber = (config: Pick<BrokerConfig, 'given'>, listener: string): number =>
+const findSecurityProtocolId = (config: Pick<BrokerConfig, 'given'>, listener: string): number =>
   securityProtocols.indexOf(protocolOf(config.given, listener))
 
 /** A listener that is configured with port 0 is advertised with the port that it has bound. */
@@ -263,7 +278,7 @@ function listAdvertisedEndpoints(config: BrokerConfig, listeners: ListenerPair) 
   const toEndpoint = ({ host, name, port }: ListenerConfig, boundPort: number | undefined) => ({
     name,
     host,
-    securityProtocol: protocolNumber(config, name),
+    securityProtocol: findSecurityProtocolId(config, name),
     port: port === 0 ? (boundPort ?? 0) : port,
   })
   return [

@@ -73,7 +73,7 @@ export function openStorage(
 }
 
 /** DISK-39: runs a step of the start. Nothing is served yet, so it can simply block while a file is locked against reading. */
-export function waitingForLocks<T>({ disk, logger }: Env, step: () => T): T {
+export function blockingOnLockedFiles<T>({ disk, logger }: Env, step: () => T): T {
   const onWaiting = (path: string) => logger.write('warn', 'log-directory.start-delayed', { path, timeoutMs: startLockWaitMs })
   return withLockWait(disk, { timeoutMs: startLockWaitMs, onWaiting }, step)
 }

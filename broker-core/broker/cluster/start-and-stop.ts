@@ -11,11 +11,12 @@ import { StorageFailure } from '../storage/partition-log.ts'
 import { configBoolean, type BrokerConfig } from '../config/broker-config.ts'
 import { type BrokerFailure, failureText } from './broker-failure.ts'
 import type { RunningRegistration } from '../registration/broker-registration.ts'
-import type { RunningBroker } from './broker.ts'
+import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
+import type { ContinuedOffset, PlacedBatches, RunningBroker } from './broker.ts'
 import { ClientHold, waitForCluster } from './client-hold.ts'
 import type { Coordination } from './coordination.ts'
 import type { DataPlane } from './data-plane.ts'
-import { followStores, onOwnConfigChange } from './follow-stores.ts'
+import { watchKeyStoreConfigs, onOwnConfigChange } from './follow-stores.ts'
 import { decideSettings } from '../controller/decisions/cluster-settings.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
 import { closeListeners, type ListenerPair } from './listener-pair.ts'
@@ -35,8 +36,11 @@ interface BrokerParts {
   readonly storage: OpenStorage
   readonly listeners: ListenerPair
   readonly node: MetadataNode
+  /** The replicas and their replication. */
   readonly data: DataPlane
+  /** The group, transaction and share coordinators. */
   readonly coordination: Coordination
+  /** The share partitions that this broker leads (KIP-932). */
   readonly shares: Shares
   readonly traffic: RunningBroker['traffic']
   readonly clientDispatch: (listener: string) => Dispatch
@@ -86,9 +90,10 @@ export function runBroker(createdParts: BrokerParts, clusterReady: Promise<numbe
     if (clusterReady !== undefined) await waitForCluster(clusterReady, node.metadata, env.timers)
     clientHold.release()
   }
+  /** The broker can be stopped during each `await`, and must then start nothing more. */
   async function startServing(): Promise<void> {
     if (termination !== undefined) return
-    await followStores(security, node.metadata, config.nodeId)
+    await watchKeyStoreConfigs(security, node.metadata, config.nodeId)
     if (termination !== undefined) return
     await data.start()
     if (termination !== undefined) return
@@ -113,19 +118,16 @@ export function runBroker(createdParts: BrokerParts, clusterReady: Promise<numbe
       metadataOffset: () => node.metadata.image().offset,
       failed: failure.failed,
       traffic: parts.traffic,
-      permissions: learning => permissionReport(parts, learning),
+      permissions: unrestrictedUsers => buildPermissionReport(parts, unrestrictedUsers),
       changeSecurity: change => changeSecurity(parts, change, ready),
       maintainNow: (...request) => storage.directories.maintainNow(...request),
-      readyForCopy: () => readyForCopy(parts),
-      recordsInFlight: question => parts.shares.partitions.inFlight(question),
-      place: placed => data.replicas.getById(placed.topicId, placed.partition)?.place(placed) ?? 'NOT_LEADER_OR_FOLLOWER',
-      continueOffsets(offsets) {
-        data.replicas.continued.replace(offsets)
-        parts.shares.partitions.continueAt(offsets)
-      },
+      readyForCopy: () => prepareForSnapshot(parts),
+      recordsInFlight: query => parts.shares.partitions.inFlight(query),
+      place: batches => importBatches(parts, batches),
+      continueOffsets: offsets => continueOffsetsAfterReset(parts, offsets),
       settings: replacement => node.controller.perform(state => decideSettings(state, replacement)),
       releaseLostClients: () => parts.coordination.releaseLostClients(),
-      stop: ({ handsOver } = { handsOver: true }) => (termination ??= stop(parts, handsOver ? registration : undefined)),
+      stop: ({ handsOver } = { handsOver: true }) => (termination ??= stop(parts, registration, { movesLeadership: handsOver })),
       kill: () => (termination ??= kill(parts)),
     },
     diskFailed(error) {
@@ -137,16 +139,35 @@ export function runBroker(createdParts: BrokerParts, clusterReady: Promise<numbe
   }
 }
 
+/** Appends batches from another cluster with their original offsets. */
+function importBatches({ data }: BrokerParts, batches: PlacedBatches): KafkaErrorName {
+  const replica = data.replicas.getById(batches.topicId, batches.partition)
+  return replica === undefined ? 'NOT_LEADER_OR_FOLLOWER' : replica.place(batches)
+}
+
+/** After a test cluster was reset, tells the replicas and share partitions at which offset each partition continues. */
+function continueOffsetsAfterReset({ data, shares }: BrokerParts, offsets: readonly ContinuedOffset[]): void {
+  data.replicas.continued.replace(offsets)
+  shares.partitions.continueAt(offsets)
+}
+
 function hasLostEssentialStorage({ directories }: OpenStorage): boolean {
   const [metadataDirectory] = directories.all
   return directories.online.length === 0 || metadataDirectory?.failure !== undefined
 }
 
-/** Stops cleanly. If `registration` is given, a controlled shutdown first moves leadership to other brokers. */
-async function stop(parts: BrokerParts, registration: RunningRegistration | undefined): Promise<void> {
+/** Stops cleanly. With `movesLeadership`, a controlled shutdown first moves leadership to other brokers. */
+async function stop(
+  parts: BrokerParts,
+  registration: RunningRegistration,
+  { movesLeadership }: { readonly movesLeadership: boolean },
+): Promise<void> {
   const { config, data, env, listeners, node, storage } = parts
-  if (registration?.state() === 'running' && configBoolean(config, 'controlled.shutdown.enable')) {
-    const outcome = await Promise.race([registration.controlledShutdown(controlledShutdownMs), whenAlone(node, config.nodeId)])
+  if (movesLeadership && registration.state() === 'running' && configBoolean(config, 'controlled.shutdown.enable')) {
+    const outcome = await Promise.race([
+      registration.controlledShutdown(controlledShutdownMs),
+      whenNoOtherBrokerIsActive(node, config.nodeId),
+    ])
     env.logger.write('info', 'broker.controlled-shutdown', { broker: config.nodeId, answer: outcome })
   }
   data.assignment.resignAll()
@@ -170,7 +191,7 @@ async function closeDirectory({ config, env, node }: BrokerParts, directory: Log
     env.logger.write('info', 'broker.closing-logs', { broker: config.nodeId, directory: directory.path })
   }
   try {
-    await directory.settleAndClose(node.brokerEpoch(), reportProgress)
+    await directory.closeAfterPendingFileChanges(node.brokerEpoch(), reportProgress)
   } catch (error) {
     const { path } = directory
     env.logger.write('error', 'log-directory.close-failed', { broker: config.nodeId, directory: path, error: String(error) })
@@ -178,7 +199,7 @@ async function closeDirectory({ config, env, node }: BrokerParts, directory: Log
 }
 
 /** Returns the files that a clean shutdown would add to the first log directory; none if it has failed or a file is locked. */
-function readyForCopy({ node, storage }: BrokerParts): StopFiles {
+function prepareForSnapshot({ node, storage }: BrokerParts): StopFiles {
   try {
     return storage.directories.all[0]?.readyForCopy(node.brokerEpoch()) ?? new Map()
   } catch (error) {
@@ -196,7 +217,7 @@ async function kill({ coordination, data, listeners, node, shares, storage }: Br
   for (const directory of storage.directories.all) directory.abandon()
 }
 
-/** After a failure nobody waits for the end, so errors are logged. */
+/** Kills the broker after a failure. No caller awaits the result, so errors are logged instead of thrown. */
 async function killAndLogErrors(parts: BrokerParts): Promise<void> {
   try {
     await kill(parts)
@@ -206,7 +227,7 @@ async function killAndLogErrors(parts: BrokerParts): Promise<void> {
 }
 
 /** Resolves when every other broker is stopped or stopping: no broker is left to take over leadership. */
-function whenAlone(node: MetadataNode, nodeId: number): Promise<'alone'> {
+function whenNoOtherBrokerIsActive(node: MetadataNode, nodeId: number): Promise<'alone'> {
   const isAlone = () =>
     [...node.metadata.image().brokers.values()].every(
       broker => broker.brokerId === nodeId || broker.fenced || broker.inControlledShutdown,
@@ -243,7 +264,7 @@ function whenRegistered(node: MetadataNode, nodeId: number, registration: Runnin
   })
 }
 
-function permissionReport({ listeners, security }: BrokerParts, learning: readonly string[] | undefined) {
-  const report = security.permissions(learning)
+function buildPermissionReport({ listeners, security }: BrokerParts, unrestrictedUsers: readonly string[] | undefined) {
+  const report = security.permissions(unrestrictedUsers)
   return report && { ...report, connected: listeners.client.clients() }
 }

@@ -1,8 +1,5 @@
-// Manages all `log.dirs` of a broker: finds the directory of a replica, and chooses one for a new replica.
-// - A *future log* is the copy that is built while a replica moves between two directories of this broker.
-// - A *stray* is a log on disk that the metadata does not assign to this broker. It is renamed, not deleted.
-// - A *loss* is an entry in a directory's `missingRecords`: offsets that a replica once had, and no longer has.
-// Ids such as DISK-42 refer to docs/rules.
+// Manages all `log.dirs` of a broker: finds the directory of a replica, and chooses one for a new replica. As in Kafka, a replica that
+// moves between two directories has both a current log and a future log. Ids such as DISK-42 refer to docs/rules.
 
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { Disk } from '../../kafka/env/disk.ts'
@@ -53,12 +50,12 @@ export class LogDirectories {
     return this.#directories.filter(directory => directory.failure === undefined)
   }
 
-  /** Whether the file system of any of them ignores the case of names. */
+  /** Whether any directory is on a case-insensitive file system. */
   get ignoresCase(): boolean {
     return this.#directories.some(directory => directory.ignoresCase)
   }
 
-  /** KIP-1066: paths of those that take no new replicas. */
+  /** KIP-1066: the paths of the directories that accept no new replicas. */
   get cordoned(): readonly string[] {
     return this.#cordoned(this.paths)
   }
@@ -79,11 +76,10 @@ export class LogDirectories {
   }
 
   /**
-   * KIP-858: true if the replica may be in one of this broker's directories that is offline or could not be opened. It must then
-   * not be created again elsewhere. `directoryId` is the replica's directory according to the metadata. If all directories are
-   * online, an unknown id means that its directory was removed from `log.dirs`; see `isReplaced`.
+   * KIP-858: whether the directory that the metadata names for a replica may be offline. The replica must then not be created again
+   * elsewhere. The id of a directory that could not be opened is unknown, so any id that belongs to no online directory counts.
    */
-  isOutOfReach(directoryId: string | undefined): boolean {
+  mayBeOffline(directoryId: string | undefined): boolean {
     const hasUnavailableDirectory = this.#unopened.length > 0 || this.online.length < this.#directories.length
     if (!hasUnavailableDirectory || directoryId === undefined || directoryId === zeroUuid) return false
     return !this.online.some(directory => directory.directoryId === directoryId)
@@ -95,19 +91,28 @@ export class LogDirectories {
    * this broker. Throws StorageFailure or DirectoryTaken.
    */
   createLog(spec: LogSpec, requestedPath?: string): PartitionLog {
-    const existingDirectory = this.#resolveDirectory(spec)
-    const log = existingDirectory?.createLog(spec) ?? this.#replaceMissingLog(spec, requestedPath)
+    const [longestLogDirectory, ...duplicateDirectories] = this.#listDirectoriesWithLog(spec)
+    // After a crash at the end of a move, two directories have the log (REPL-18). The shorter log is deleted.
+    for (const directory of duplicateDirectories) {
+      if (directory.failure === undefined) directory.deleteLog(spec.topic, spec.partition)
+    }
+    const existingDirectory = longestLogDirectory ?? this.#findDirectoryOfLogWithoutTopicId(spec)
+    // `LogDirectory.createLog` returns the log that the directory already has.
+    const log = existingDirectory?.createLog(spec) ?? this.#addLog(spec, requestedPath)
     log.reconfigure(spec.config)
     return log
   }
 
-  /** If the log existed and was lost, its replacement inherits the record of the loss (DISK-42). */
-  #replaceMissingLog(spec: LogSpec, requestedPath: string | undefined): PartitionLog {
+  /**
+   * Adds a log for a replica that has none. If an earlier log of the replica has disappeared, its directory lists the lost offsets in
+   * `missingRecords`. That entry moves to the directory of the new log (DISK-42).
+   */
+  #addLog(spec: LogSpec, requestedPath: string | undefined): PartitionLog {
     const oldDirectory = this.online.find(
       directory => directory.log(spec.topic, spec.partition) === undefined && directory.missingRecords.get(spec).length > 0,
     )
     const log = this.#promoteFutureLog(spec) ?? this.#chooseDirectory(requestedPath).createLog(spec)
-    const newDirectory = this.online.find(directory => this.isInSame(log, directory))
+    const newDirectory = this.online.find(directory => this.isStoredIn(log, directory))
     if (oldDirectory !== undefined && newDirectory !== oldDirectory) {
       newDirectory?.missingRecords.set(spec, oldDirectory.missingRecords.get(spec))
       oldDirectory.missingRecords.set(spec, [])
@@ -116,20 +121,24 @@ export class LogDirectories {
   }
 
   /** KIP-858: true if the metadata places a replica in a log directory that was replaced, or removed from `log.dirs`. */
-  isReplaced(directoryId: string | undefined): boolean {
-    if (directoryId === undefined || isReservedDirectoryId(directoryId) || this.isOutOfReach(directoryId)) return false
+  isDirectoryGone(directoryId: string | undefined): boolean {
+    if (directoryId === undefined || isReservedDirectoryId(directoryId) || this.mayBeOffline(directoryId)) return false
     return !this.#directories.some(directory => directory.directoryId === directoryId)
   }
 
   /** Records that these replicas were lost with a whole log directory, checkpoints included. Durable when it returns. */
   noteLostReplicas(partitions: readonly TopicPartition[]): void {
     const { missingRecords } = this.#findEmptiestDirectory()
+    // `unknownEnd` is the range from offset 0 on, because nothing is left that says how long the logs were.
     for (const partition of partitions) missingRecords.set(partition, [unknownEnd])
     missingRecords.flush()
   }
 
-  /** Call this once every assigned replica has its log. A loss without a log then belongs to a partition that is no longer here. */
-  forgetUnassignedLosses(): void {
+  /**
+   * Clears the lost offsets of partitions that have no log. Call this once every assigned replica has its log, because such partitions
+   * are then no longer assigned to this broker.
+   */
+  forgetMissingRecordsWithoutLog(): void {
     for (const directory of this.online) {
       const unassignedLosses = directory.missingRecords
         .all()
@@ -138,19 +147,18 @@ export class LogDirectories {
     }
   }
 
-  /**
-   * Returns the directory that has the log. After a crash during the swap of a move, two directories have it (REPL-18). The shorter
-   * log is then deleted.
-   */
-  #resolveDirectory({ topic, partition, topicId }: LogSpec): LogDirectory | undefined {
+  /** Returns the directories that have a log of this partition and topic id, the longest log first. */
+  #listDirectoriesWithLog({ topic, partition, topicId }: LogSpec): LogDirectory[] {
     const matches = this.#directories.flatMap(directory => {
       const log = directory.log(topic, partition)
       return log?.topicId === topicId ? [{ directory, log }] : []
     })
-    matches.sort((a, b) => b.log.logEndOffset - a.log.logEndOffset)
-    for (const { directory } of matches.slice(1)) if (directory.failure === undefined) directory.deleteLog(topic, partition)
-    // A log that has lost its `partition.metadata` has no topic id. It is reused, so that no second log is created next to it.
-    return matches[0]?.directory ?? this.#directories.find(directory => directory.log(topic, partition)?.topicId === zeroUuid)
+    return matches.sort((a, b) => b.log.logEndOffset - a.log.logEndOffset).map(({ directory }) => directory)
+  }
+
+  /** A log that has lost its `partition.metadata` has no topic id. It is reused, so that no second log is created next to it. */
+  #findDirectoryOfLogWithoutTopicId({ topic, partition }: LogSpec): LogDirectory | undefined {
+    return this.#directories.find(directory => directory.log(topic, partition)?.topicId === zeroUuid)
   }
 
   /**
@@ -167,18 +175,18 @@ export class LogDirectories {
   }
 
   /** Whether `directory` holds exactly this log. */
-  isInSame(log: PartitionLog, directory: LogDirectory): boolean {
+  isStoredIn(log: PartitionLog, directory: LogDirectory): boolean {
     return directory.log(log.topic, log.partition) === log
   }
 
-  /** Deletes exactly this log: a newer topic of the same name may use the name by now. */
+  /** Deletes this log, but not the log of a topic that was created again with the same name. */
   deleteLog(log: PartitionLog): void {
     for (const directory of this.online) {
-      if (directory.log(log.topic, log.partition) === log) directory.deleteLog(log.topic, log.partition)
+      if (this.isStoredIn(log, directory)) directory.deleteLog(log.topic, log.partition)
     }
   }
 
-  /** Does one task for one replica now. Rejects with StorageFailure. */
+  /** Rolls a segment, applies retention or compacts one replica immediately. Rejects with StorageFailure. */
   async maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult> {
     const existingDirectory = this.online.find(directory => directory.log(topic, partition) !== undefined)
     return (
@@ -187,17 +195,17 @@ export class LogDirectories {
   }
 
   /** Renames the logs that are not assigned to this broker to `-stray`, and deletes such future logs. */
-  setStraysAside(isAssigned: (log: PartitionLog) => boolean): void {
+  removeUnassignedLogs(isAssigned: (log: PartitionLog) => boolean): void {
     for (const directory of this.online) {
       const strays = [...directory.logs()].filter(log => !isAssigned(log))
-      for (const log of strays) directory.setStray(log.topic, log.partition)
+      for (const log of strays) directory.renameToStray(log.topic, log.partition)
       for (const futureLog of [...directory.futures()].filter(log => !isAssigned(log)))
         directory.deleteFuture(futureLog.topic, futureLog.partition)
     }
   }
 
   /** Describes every configured directory, for DescribeLogDirs. */
-  views(): LogDirectoryReport[] {
+  describe(): LogDirectoryReport[] {
     const cordoned = new Set(this.cordoned)
     const openedReports = this.#directories.map(directory => ({
       path: directory.path,
@@ -248,9 +256,11 @@ export class LogDirectories {
   }
 }
 
-/** Kafka reserves the first hundred ids for states such as "unassigned". In base64, only their last 2 of 22 characters are not zero. */
-const isReservedDirectoryId = (directoryId: string): boolean => directoryId.startsWith(zeroUuid.slice(0, 20))
+/** Kafka reserves the ids 0 to 99 for states such as "unassigned". In base64, they all start with the same 20 characters. */
+const reservedIdPrefix = zeroUuid.slice(0, 20)
+const isReservedDirectoryId = (directoryId: string): boolean => directoryId.startsWith(reservedIdPrefix)
 
+/** The offset lag is the distance from the log's end to `targetEndOffset`. */
 const replicaSize = (log: PartitionLog, targetEndOffset: number, { isFuture }: { readonly isFuture: boolean }): ReplicaSize => ({
   topic: log.topic,
   partition: log.partition,

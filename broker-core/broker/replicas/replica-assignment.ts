@@ -1,9 +1,5 @@
 // Makes this broker's replicas match the metadata: it creates and deletes logs, makes replicas leaders or followers, and applies
 // topic configurations. The work is written as generators, and may pause at each `yield` to keep the event loop responsive.
-// - A *stray* is a log on disk that the metadata does not assign to this broker.
-// - *Case twins* are topics such as `orders` and `Orders`, which would share a directory on a case-insensitive file system. Their
-// replicas are blocked until one of the topics is gone.
-// - A replica is *out of reach* if it is assigned to this broker but cannot be opened, for example because its disk is offline.
 // Ids such as DISK-42 refer to docs/rules.
 
 import { resourceTypes } from '../../kafka/model/config-values.ts'
@@ -19,7 +15,7 @@ import type { Replicas } from '../replication/replicas.ts'
 import { effectiveTopicConfig, type BrokerLayers } from '../server/config-layers.ts'
 import { DirectoryTaken } from '../storage/directory/log-directory-port.ts'
 import { StorageFailure } from '../storage/partition-log.ts'
-import { CaseTwins } from './case-twins.ts'
+import { CaseCollisions } from './case-collisions.ts'
 import type { DirectoryChoice } from './directory-choices.ts'
 import type { LogDirectories } from './log-directories.ts'
 import type { ReplicaMoves } from './replica-moves.ts'
@@ -29,15 +25,19 @@ import { SteppedWork } from './stepped-work.ts'
 interface ReplicaAssignmentOptions {
   readonly nodeId: number
   readonly replicas: Replicas
+  /** Fetches from the leaders for the replicas that are followers here. */
   readonly followers: Followers
   readonly directories: LogDirectories
   readonly moves: ReplicaMoves
   readonly recovery: ReplicaRecovery
+  /** The dependencies that each `Partition` gets, such as the clock. */
   readonly partitionPorts: PartitionPorts
+  /** The sources of configuration values. */
   readonly layers: BrokerLayers
   readonly logger: Logger
-  /** KIP-858: a replica is in another directory than the metadata says. */
+  /** KIP-858: tells the controller which log directory a replica is in. */
   directoryChosen(choice: DirectoryChoice): void
+  /** Reports an unexpected error, which stops the broker. */
   bug(error: unknown): void
   /** This broker started or stopped leading the partition in a leader epoch. */
   leadershipChanged(change: LeadershipChange): void
@@ -53,7 +53,7 @@ export interface LeadershipChange {
  * How long applying metadata may block the thread without a pause. Opening a log takes a millisecond or more, and the quorum
  * starts an election after a second of silence.
  */
-const stretchMs = 20
+const timeSliceMs = 20
 
 export class ReplicaAssignment {
   readonly #options: ReplicaAssignmentOptions
@@ -63,28 +63,33 @@ export class ReplicaAssignment {
    */
   readonly #reportedLeaderships = new Map<Partition, number>()
   readonly #work: SteppedWork
-  readonly #caseTwins: CaseTwins
+  /**
+   * On a case-insensitive file system, topics such as `orders` and `Orders` would share a directory. Their replicas are blocked
+   * until one of the topics is deleted.
+   */
+  readonly #caseCollisions: CaseCollisions
 
   constructor(options: ReplicaAssignmentOptions) {
     this.#options = options
     const { clock, timers } = options.partitionPorts
-    this.#work = new SteppedWork({ clock, timers, stretchMs, bug: options.bug })
-    this.#caseTwins = new CaseTwins(options)
+    this.#work = new SteppedWork({ clock, timers, timeSliceMs, bug: options.bug })
+    this.#caseCollisions = new CaseCollisions(options)
   }
 
-  /** Changes are applied in the order of the calls. A change of a few partitions is applied when this returns. */
+  /** Changes are applied in the order of the calls. A small change is complete when this returns; a large one continues later. */
   apply(delta: MetadataDelta): void {
     void this.#work.add(this.#applyDeltaInSteps(delta))
   }
 
-  /** Applies the first image after a start: everything in it is new, and logs that are not in it are strays. */
+  /** Applies the first image after a start: everything in it is new, and logs that it does not assign here are renamed to `-stray`. */
   applyAll(image: MetadataImage): Promise<void> {
     return this.#work.add(this.#applyImageInSteps(image))
   }
 
   *#applyDeltaInSteps(delta: MetadataDelta): Generator<void> {
     for (const topic of delta.deletedTopics) yield* this.#removeTopic(topic)
-    for (const topicId of new Set([...delta.changedTopicIds, ...this.#releaseTwins(delta.next)])) {
+    const unblockedTopicIds = this.#unblockResolvedCollisions(delta.next)
+    for (const topicId of new Set([...delta.changedTopicIds, ...unblockedTopicIds])) {
       const topic = delta.next.topicsById.get(topicId)
       if (topic !== undefined) yield* this.#assignTopic(topic, delta.next)
     }
@@ -95,23 +100,24 @@ export class ReplicaAssignment {
     const { directories, nodeId } = this.#options
     const isAssigned = (topic: TopicImage | undefined, partition: number) =>
       topic?.partitions[partition]?.replicas.includes(nodeId) === true
-    // Remove strays by name first, so that the log of a deleted `orders` does not block the directory of a new `Orders`.
-    directories.setStraysAside(log => isAssigned(image.topicsByName.get(log.topic), log.partition))
+    // Compare by topic name first, so that the log of a deleted `orders` does not block the directory of a new `Orders`.
+    directories.removeUnassignedLogs(log => isAssigned(image.topicsByName.get(log.topic), log.partition))
     this.#noteLostReplicas(image)
     for (const topic of image.topicsById.values()) yield* this.#assignTopic(topic, image)
-    // Now that the assigned logs are open and have their topic ids, remove the remaining strays by id.
-    directories.setStraysAside(
-      log => isAssigned(image.topicsById.get(log.topicId), log.partition) || this.#caseTwins.isBlocked(log.topic, log.partition),
+    // Now that the assigned logs are open and have their topic ids, compare by id.
+    directories.removeUnassignedLogs(
+      log =>
+        isAssigned(image.topicsById.get(log.topicId), log.partition) || this.#caseCollisions.isBlocked(log.topic, log.partition),
     )
-    directories.forgetUnassignedLosses()
+    directories.forgetMissingRecordsWithoutLog()
     this.#options.recovery.warnOfMissingRecords()
   }
 
-  /** DISK-42: records a loss for each replica whose log directory was replaced by an empty one. Only the metadata still lists them. */
+  /** DISK-42: finds the replicas whose log directory was replaced by an empty one, and marks all their records as missing. */
   #noteLostReplicas(image: MetadataImage): void {
     const { directories, nodeId, partitionPorts } = this.#options
-    const partitionsInReplacedDirectory = partitionsWhere(image, ({ replicas, directories: directoryIds }) =>
-      directories.isReplaced(directoryIds[replicas.indexOf(nodeId)]),
+    const partitionsInReplacedDirectory = partitionsWhere(image, partition =>
+      directories.isDirectoryGone(findDirectoryId(partition, nodeId)),
     )
     const lostPartitions = [...partitionsInReplacedDirectory]
       .map(({ topic, partition }) => ({ topic: topic.name, partition: partition.partition }))
@@ -124,10 +130,10 @@ export class ReplicaAssignment {
     }
   }
 
-  /** Returns the ids of the topics whose replicas are no longer blocked by a case twin, and must be assigned again. */
-  #releaseTwins(image: MetadataImage): Iterable<string> {
+  /** Returns the ids of the topics whose replicas are no longer blocked by a name collision, and must be assigned again. */
+  #unblockResolvedCollisions(image: MetadataImage): Iterable<string> {
     try {
-      return this.#caseTwins.release(image)
+      return this.#caseCollisions.release(image)
     } catch (error) {
       if (!(error instanceof StorageFailure)) throw error
       this.#options.partitionPorts.storageFailed(error)
@@ -135,7 +141,7 @@ export class ReplicaAssignment {
     }
   }
 
-  /** Ends every role because the broker stops. Logs stay as they are, and no more metadata is applied. */
+  /** Gives up every leadership because the broker is stopping. Logs stay as they are, and no more metadata is applied. */
   resignAll(): void {
     this.#work.stop()
     for (const replica of [...this.#reportedLeaderships.keys()]) this.#resign(replica)
@@ -161,22 +167,26 @@ export class ReplicaAssignment {
     const { nodeId, replicas } = this.#options
     for (const partition of topic.partitions) {
       const replica = replicas.getById(topic.topicId, partition.partition)
-      if (partition.replicas.includes(nodeId))
-        this.#applyPartitionState(partition, replica ?? this.#openReplica(topic, partition, image))
-      else if (replica !== undefined) this.#removeReplica(replica, 'NOT_LEADER_OR_FOLLOWER')
-      else replicas.forgetOutOfReach(topic.topicId, partition.partition)
+      if (partition.replicas.includes(nodeId)) {
+        const openReplica = replica ?? this.#openReplica(topic, partition, image)
+        if (openReplica !== undefined && !openReplica.isOffline) this.#applyPartitionState(partition, openReplica)
+      } else if (replica !== undefined) {
+        this.#removeReplica(replica, 'NOT_LEADER_OR_FOLLOWER')
+      } else {
+        replicas.clearUnopenable(topic.topicId, partition.partition)
+      }
       yield
     }
   }
 
-  #applyPartitionState(partition: PartitionImage, replica: Partition | undefined): void {
+  /** Makes the replica the leader or a follower, as the metadata says. */
+  #applyPartitionState(partition: PartitionImage, replica: Partition): void {
     const { nodeId, followers } = this.#options
-    if (replica === undefined || replica.isOffline) return
     this.#reportDirectory(replica, partition)
     if (partition.leader === nodeId) followers.unfollow(replica)
-    const isNewEpoch = replica.assign(partition)
+    const hasLeaderEpochChanged = replica.assign(partition)
     this.#options.recovery.update(replica, partition)
-    if (!isNewEpoch) return
+    if (!hasLeaderEpochChanged) return
     if (partition.leader !== nodeId) followers.follow(replica, partition.leader, partition.leaderEpoch)
     if (!replica.isLeader) return this.#resign(replica)
     this.#reportedLeaderships.set(replica, partition.leaderEpoch)
@@ -187,37 +197,38 @@ export class ReplicaAssignment {
    * KIP-858: tells the controller the replica's log directory if the metadata has a different one. A broker with a single
    * directory only does so if the metadata names a directory at all, as after a disk was replaced.
    */
-  #reportDirectory(replica: Partition, { partition, replicas, directories: directoryIdsInMetadata }: PartitionImage): void {
+  #reportDirectory(replica: Partition, partition: PartitionImage): void {
     const { directories, moves, nodeId } = this.#options
-    const idInMetadata = directoryIdsInMetadata[replicas.indexOf(nodeId)] ?? zeroUuid
+    const idInMetadata = findDirectoryId(partition, nodeId) ?? zeroUuid
     if (directories.all.length < 2 && idInMetadata === zeroUuid) return
     const directoryId = moves.directoryIdOf(replica)
     if (directoryId === undefined || directoryId === idInMetadata) return
-    this.#options.directoryChosen({ topicId: replica.topicId, partition, directoryId })
+    this.#options.directoryChosen({ topicId: replica.topicId, partition: partition.partition, directoryId })
   }
 
+  /** Opens or creates the replica's log. Returns undefined if its disk is offline or fails, or if its directory name is taken. */
   #openReplica(topic: TopicImage, partition: PartitionImage, image: MetadataImage): Partition | undefined {
     const { directories, layers, moves, nodeId, partitionPorts, replicas } = this.#options
-    const directoryId = partition.directories[partition.replicas.indexOf(nodeId)]
-    if (directories.isOutOfReach(directoryId) || this.#caseTwins.blockIfColliding(image, topic, partition)) {
-      replicas.setOutOfReach(topic.topicId, partition.partition)
+    const directoryId = findDirectoryId(partition, nodeId)
+    if (directories.mayBeOffline(directoryId) || this.#caseCollisions.blockIfColliding(image, topic, partition)) {
+      replicas.markUnopenable(topic.topicId, partition.partition)
       return undefined
     }
     const config = effectiveTopicConfig(layers, topic.name)
     try {
       const spec = { topic: topic.name, partition: partition.partition, topicId: topic.topicId, config }
       const log = directories.createLog(spec, moves.takeRequestedPath(spec.topic, spec.partition))
-      // This is 0, except after a test cluster was reset and its offsets continue where they were.
+      // A new log starts at 0, unless the reset of a test cluster has recreated the topic. It then continues at its old end offset.
       const startOffset = replicas.continued.startOfNewLog(spec)
       if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset)
       const replica = new Partition(log, nodeId, partition, partitionPorts)
       replica.setMinInsyncReplicas(Number(config['min.insync.replicas']))
       replicas.add(replica)
-      replicas.forgetOutOfReach(topic.topicId, partition.partition)
-      moves.opened(replica)
+      replicas.clearUnopenable(topic.topicId, partition.partition)
+      moves.resumeInterruptedMove(replica)
       return replica
     } catch (error) {
-      if (error instanceof DirectoryTaken) replicas.setOutOfReach(topic.topicId, partition.partition)
+      if (error instanceof DirectoryTaken) replicas.markUnopenable(topic.topicId, partition.partition)
       else if (error instanceof StorageFailure) partitionPorts.storageFailed(error)
       else throw error
       return undefined
@@ -228,7 +239,7 @@ export class ReplicaAssignment {
     for (const { partition } of topic.partitions) {
       const replica = this.#options.replicas.getById(topic.topicId, partition)
       if (replica !== undefined) this.#removeReplica(replica, 'UNKNOWN_TOPIC_OR_PARTITION')
-      this.#options.replicas.forgetOutOfReach(topic.topicId, partition)
+      this.#options.replicas.clearUnopenable(topic.topicId, partition)
       yield
     }
   }
@@ -277,3 +288,7 @@ export class ReplicaAssignment {
     }
   }
 }
+
+/** Returns the id of the log directory that holds this broker's replica, according to the metadata (KIP-858). */
+const findDirectoryId = ({ replicas, directories }: PartitionImage, nodeId: number): string | undefined =>
+  directories[replicas.indexOf(nodeId)]

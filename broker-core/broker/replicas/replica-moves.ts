@@ -1,5 +1,8 @@
-// A move copies a replica into a *future* log in the target directory. Once the copy has caught up, the target directory is *reported*
-// to the controller. As soon as the metadata names that directory, the future log replaces the current one.
+// Moves replicas between the log directories of this broker (KIP-113; REPL-18 in docs/rules). A move has three steps:
+// 1. Copy the replica's log to a future log in the target directory, a few milliseconds at a time.
+// 2. When the future log has caught up, report the target directory to the controller (KIP-858).
+// 3. When the metadata names that directory, replace the current log with the future log.
+
 import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
 import { isBusy, unlessBusy } from '../../kafka/env/disk.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
@@ -13,7 +16,7 @@ import { DirectoryTaken, type LogDirectory } from '../storage/directory/log-dire
 import { StorageFailure, type LogConfigInput } from '../storage/partition-log.ts'
 import type { DirectoryChoice } from './directory-choices.ts'
 import type { LogDirectories } from './log-directories.ts'
-import { judgeMove, nextOfMove, type MoveVerdict } from './replica-move-rules.ts'
+import { decideMove, chooseMoveStep, type MoveDecision } from './replica-move-rules.ts'
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 
 interface ReplicaMovesOptions {
@@ -26,7 +29,7 @@ interface ReplicaMovesOptions {
   readonly throttle: MoveThrottle
   configOf(topic: string): LogConfigInput
   /** KIP-858: the directory of this broker's replica according to the metadata. */
-  directoryOnRecord(topicId: string, partition: number): string | undefined
+  directoryIdInMetadata(topicId: string, partition: number): string | undefined
   /** Reports a replica's directory to the controller. */
   directoryChosen(choice: DirectoryChoice): void
   bug(error: unknown): void
@@ -35,22 +38,21 @@ interface ReplicaMovesOptions {
 interface Move {
   readonly replica: Partition
   readonly target: LogDirectory
-  /** False while a locked file prevents truncating the copy of an earlier run. */
-  isOpen: boolean
+  /** False as long as another program has locked a file of an existing future log. Each step then tries to open it again. */
+  isFutureLogOpen: boolean
   /** When the directory was last reported to the controller; undefined: not yet. */
   reportedMs: number | undefined
 }
 
 /** Copying runs for this long, and then pauses for as long, so that requests are served in between. */
 const timeSliceMs = 5
-/** Pause of a copy that has caught up and waits for the controller, or for the throttle. */
+/** The pause when all moves are waiting for the controller or the throttle. */
 const idleMs = 100
 const reportAgainMs = 30_000
 const stepBytesMax = 1024 * 1024
-/** Requested directories of replicas that do not exist yet. Beyond it the oldest is dropped. */
+/** How many requested directories are remembered for replicas that do not exist yet. The oldest are dropped first. */
 const requestedPathsMax = 10_000
 
-/** REPL-18 (KIP-113): moves replicas between the log directories of this broker, each copied in steps beside other work. */
 export class ReplicaMoves {
   readonly #options: ReplicaMovesOptions
   readonly #moves = new Map<Partition, Move>()
@@ -62,25 +64,26 @@ export class ReplicaMoves {
     this.#options = options
   }
 
-  /** AlterReplicaLogDirs of one partition. */
+  /** Handles AlterReplicaLogDirs for one partition. */
   alter(path: string, topic: string, partition: number): KafkaErrorName {
     const replica = this.#options.replicas.get(topic, partition)
-    // The verdict says whether an ongoing move is given up, and whether to begin one or to remember the path for a replica to come.
-    const verdict = this.#judge(path, { topic, partition, replica })
-    if (replica !== undefined && verdict.givesUp) this.#giveUp(replica)
-    if (verdict.action === 'remember') this.#rememberPath(`${topic}-${partition}`, path)
-    if (verdict.action !== 'begin' || replica === undefined) return verdict.error
+    const decision = this.#decide(path, { topic, partition, replica })
+    if (replica !== undefined && decision.cancelsOngoingMove) this.#abort(replica)
+    // The replica does not exist yet. When it is created, `takeRequestedPath` returns this directory.
+    if (decision.action === 'remember') setNewest(this.#requestedPaths, `${topic}-${partition}`, path, requestedPathsMax)
+    if (decision.action !== 'begin' || replica === undefined) return decision.error
     const target = this.#options.directories.online.find(directory => directory.path === path)
-    return target !== undefined && this.#begin(replica, target) ? 'NONE' : 'KAFKA_STORAGE_ERROR'
+    const hasBegun = target !== undefined && this.#begin(replica, target)
+    return hasBegun ? 'NONE' : 'KAFKA_STORAGE_ERROR'
   }
 
-  #judge(
+  #decide(
     targetPath: string,
     { topic, partition, replica }: { topic: string; partition: number; replica: Partition | undefined },
-  ): MoveVerdict {
+  ): MoveDecision {
     const { directories } = this.#options
     const existingState = replica?.isOffline ? 'offline' : 'online'
-    return judgeMove({
+    return decideMove({
       target: targetPath,
       configured: directories.paths,
       online: directories.online.map(directory => directory.path),
@@ -92,19 +95,19 @@ export class ReplicaMoves {
     })
   }
 
-  /** The requested directory of a replica that is created now. */
+  /** Returns and forgets the directory that was requested for a replica before it existed. */
   takeRequestedPath(topic: string, partition: number): string | undefined {
     const path = this.#requestedPaths.get(`${topic}-${partition}`)
     this.#requestedPaths.delete(`${topic}-${partition}`)
     return path
   }
 
-  /** A replica was opened. Continues a move that an earlier run began. */
-  opened(replica: Partition): void {
+  /** Continues a move if the replica has a future log from before the broker's restart. */
+  resumeInterruptedMove(replica: Partition): void {
     const { directories } = this.#options
     const { topic, topicId, partition } = replica
     const target = directories.online.find(directory => directory.future(topic, partition)?.topicId === topicId)
-    if (target === undefined || directories.isInSame(replica.log, target)) return
+    if (target === undefined || directories.isStoredIn(replica.log, target)) return
     this.#begin(replica, target)
   }
 
@@ -116,29 +119,30 @@ export class ReplicaMoves {
       : move.target.directoryId
   }
 
-  /** The replica is removed, and its copy with it. */
+  /** Ends the replica's move, if it has one, and deletes its future log. */
   cancel(replica: Partition): void {
     const move = this.#moves.get(replica)
     if (move === undefined) return
     this.#moves.delete(replica)
-    this.#unlessDiskFails(() => move.target.deleteFuture(replica.topic, replica.partition))
+    try {
+      move.target.deleteFuture(replica.topic, replica.partition)
+    } catch (error) {
+      // A directory reports its own disk failure, and its replicas then go offline.
+      if (!(error instanceof StorageFailure)) throw error
+    }
   }
 
-  /** Copies stay as they are, and the next run continues them. */
+  /** The future logs stay on disk, so the moves continue after a restart. */
   stop(): void {
     this.#isStopped = true
     this.#cancelTimer?.()
   }
 
-  #rememberPath(name: string, path: string): void {
-    setNewest(this.#requestedPaths, name, path, requestedPathsMax)
-  }
-
   /** Returns false if the future log cannot be created. If a file is merely locked, a later step opens it. */
   #begin(replica: Partition, target: LogDirectory): boolean {
-    const move: Move = { replica, target, isOpen: false, reportedMs: undefined }
+    const move: Move = { replica, target, isFutureLogOpen: false, reportedMs: undefined }
     try {
-      unlessBusy(() => this.#open(move))
+      unlessBusy(() => this.#openFutureLog(move))
     } catch (error) {
       // The log directory has already logged either error.
       if (error instanceof StorageFailure || error instanceof DirectoryTaken) return false
@@ -150,12 +154,12 @@ export class ReplicaMoves {
     return true
   }
 
-  #open(move: Move): void {
+  #openFutureLog(move: Move): void {
     move.target.openFuture(move.replica.log, this.#options.configOf(move.replica.topic))
-    move.isOpen = true
+    move.isFutureLogOpen = true
   }
 
-  #giveUp(replica: Partition): void {
+  #abort(replica: Partition): void {
     const move = this.#moves.get(replica)
     if (move === undefined) return
     this.cancel(replica)
@@ -163,7 +167,7 @@ export class ReplicaMoves {
     if (move.reportedMs !== undefined) this.#withdrawReport(replica)
   }
 
-  /** Withdraws the directory that was reported in advance. */
+  /** The controller was told the target of a move that will not finish, so report the replica's current directory again. */
   #withdrawReport({ topic, topicId, partition }: Partition): void {
     const directoryId = this.#options.directories.directoryIdOf(topic, partition)
     if (directoryId !== undefined) this.#options.directoryChosen({ topicId, partition, directoryId })
@@ -183,7 +187,7 @@ export class ReplicaMoves {
     })
   }
 
-  /** One step of every move in turn, for a few milliseconds. Returns true when there is more to copy at once. */
+  /** Advances the moves round-robin for one time slice. Returns true if there is more to copy right away. */
   #copyForTimeSlice(): boolean {
     const { clock } = this.#options
     const untilMs = clock.monotonicMs() + timeSliceMs
@@ -192,13 +196,19 @@ export class ReplicaMoves {
       hasMore = false
       for (const move of [...this.#moves.values()]) {
         if (this.#step(move)) hasMore = true
-        if (clock.monotonicMs() < untilMs) continue
-        // Put this move last, so that the others come first next time.
-        if (this.#moves.delete(move.replica)) this.#moves.set(move.replica, move)
-        return true
+        if (clock.monotonicMs() >= untilMs) {
+          this.#sendToBackOfQueue(move)
+          return true
+        }
       }
     }
     return hasMore
+  }
+
+  /** Lets the other moves go first in the next time slice. A Map iterates in insertion order. */
+  #sendToBackOfQueue(move: Move): void {
+    const isOngoing = this.#moves.delete(move.replica)
+    if (isOngoing) this.#moves.set(move.replica, move)
   }
 
   /** Advances a move and handles its errors. Returns true if there is more to copy at once. */
@@ -209,38 +219,37 @@ export class ReplicaMoves {
       return false
     }
     try {
-      return this.#unlessDiskFails(() => this.#advance(move)) === true
+      return this.#advance(move)
     } catch (error) {
-      if (isBusy(error)) return false
-      if (error instanceof DirectoryTaken) {
-        this.#giveUp(replica)
-        return false
-      }
-      // The copy refuses damaged bytes of the old disk, and the replica stays where it is.
-      if (!(error instanceof CorruptRecords)) throw error
-      const { topic, partition } = replica
-      this.#options.logger.write('error', 'replica-move.corrupt-records', {
-        broker: this.#options.brokerId,
-        topic,
-        partition,
-        error: error.message,
-      })
-      this.#giveUp(replica)
+      this.#handleStepError(replica, error)
       return false
     }
   }
 
+  #handleStepError(replica: Partition, error: unknown): void {
+    // The next step notices a failed disk and drops the move. A file that another program has locked is simply tried again.
+    if (error instanceof StorageFailure || isBusy(error)) return
+    if (error instanceof DirectoryTaken) return this.#abort(replica)
+    if (!(error instanceof CorruptRecords)) throw error
+    // The current log has corrupt records. They are not copied, and the replica stays where it is.
+    const { brokerId, logger } = this.#options
+    const { topic, partition } = replica
+    logger.write('error', 'replica-move.corrupt-records', { broker: brokerId, topic, partition, error: error.message })
+    this.#abort(replica)
+  }
+
+  /** Copies as much as the throttle allows, and then reports or swaps if the future log has caught up. Returns true if it has not. */
   #advance(move: Move): boolean {
     const { throttle } = this.#options
-    const roomBytes = throttle.roomBytes()
-    if (roomBytes <= 0) return false
-    if (!move.isOpen) this.#open(move)
-    const copiedBytes = move.target.copyToFuture(move.replica.log, Math.min(stepBytesMax, roomBytes))
+    const allowedBytes = throttle.roomBytes()
+    if (allowedBytes <= 0) return false
+    if (!move.isFutureLogOpen) this.#openFutureLog(move)
+    const copiedBytes = move.target.copyToFuture(move.replica.log, Math.min(stepBytesMax, allowedBytes))
     throttle.took(copiedBytes)
-    const next = nextOfMove({
+    const next = chooseMoveStep({
       isCaughtUp: copiedBytes === 0,
       isReported: move.reportedMs !== undefined,
-      isOnRecord: this.#isTargetInMetadata(move),
+      isInMetadata: this.#isTargetInMetadata(move),
     })
     if (next === 'swap') this.#swap(move)
     else if (next === 'ask-controller') this.#reportTarget(move)
@@ -253,7 +262,7 @@ export class ReplicaMoves {
   }
 
   #isTargetInMetadata({ replica, target }: Move): boolean {
-    return this.#options.directoryOnRecord(replica.topicId, replica.partition) === target.directoryId
+    return this.#options.directoryIdInMetadata(replica.topicId, replica.partition) === target.directoryId
   }
 
   #reportTarget(move: Move): void {
@@ -263,7 +272,7 @@ export class ReplicaMoves {
     this.#options.directoryChosen({ topicId, partition, directoryId: move.target.directoryId })
   }
 
-  /** The only place where a replica changes its directory: in one step, between two requests. */
+  /** Replaces the current log with the future log. This is synchronous, so no request sees a state in between. */
   #swap(move: Move): void {
     const { configOf, directories } = this.#options
     const { replica, target } = move
@@ -275,7 +284,7 @@ export class ReplicaMoves {
     directories.deleteLog(oldLog)
   }
 
-  /** One of the two disks failed. */
+  /** Ends a move whose source or target directory has failed. */
   #dropAfterDiskFailure(move: Move): void {
     this.#moves.delete(move.replica)
     this.#logEvent('replica-move.lost', move.replica, move.target)
@@ -284,15 +293,5 @@ export class ReplicaMoves {
 
   #logEvent(event: string, { topic, partition }: Partition, target: LogDirectory): void {
     this.#options.logger.write('info', event, { broker: this.#options.brokerId, topic, partition, directory: target.path })
-  }
-
-  /** Returns undefined when a disk failed. The directory reports the failure itself, and its replicas go offline. */
-  #unlessDiskFails<T>(work: () => T): T | undefined {
-    try {
-      return work()
-    } catch (error) {
-      if (!(error instanceof StorageFailure)) throw error
-      return undefined
-    }
   }
 }

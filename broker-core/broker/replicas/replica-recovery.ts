@@ -1,8 +1,9 @@
-// The broker's side of recovering from lost records. At startup, each log lists the offset ranges that it has lost in
-// `log.missing`. A *gap* is such a range with records after it; other ranges are at the end of the log.
-// Example: a follower has lost the segment with offsets 100 to 199. It truncates to 100 and fetches from the leader again. When
-// it is back in the ISR, the repair is finished, and `log.records-recovered` is logged. If the replica becomes leader instead,
-// nobody can supply the records, and `log.records-lost` is logged. Ids such as LEAD-07 refer to docs/rules.
+// The broker's side of recovering from lost records. At startup, each log lists the offset ranges that it has lost in `log.missing`.
+// Example: a follower has lost the segment with offsets 100 to 199, which leaves a gap in its log. It truncates to 100 and fetches
+// from the leader again. When it is back in the ISR, the repair is finished, and `log.records-recovered` is logged. If the replica
+// becomes leader instead, nobody can supply the records, and `log.records-lost` is logged.
+// If no replica of a partition is known to be complete, the partition needs unclean recovery (KIP-966): each broker reports where its
+// log ends, and the controller elects the most complete replica. Ids such as LEAD-07 refer to docs/rules.
 
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { PartitionImage } from '../controller/image.ts'
@@ -19,6 +20,11 @@ interface ReplicaRecoveryOptions {
   reportLogEnds(reports: () => readonly LogEndReport[]): void
 }
 
+interface Repair {
+  /** The last leader epoch in which the partition needed unclean recovery; undefined if it has not needed one. */
+  readonly uncleanRecoveryEpoch: number | undefined
+}
+
 /** How many partitions a warning names. */
 const listedPartitionsMax = 3
 
@@ -29,8 +35,8 @@ const listedPartitionsMax = 3
 export class ReplicaRecovery {
   readonly #options: ReplicaRecoveryOptions
   readonly #awaitingElection = new Set<Partition>()
-  /** The replicas with missing records, and the leader epoch in which their partition last needed unclean recovery, if it did. */
-  readonly #damagedReplicas = new Map<Partition, number | undefined>()
+  /** The replicas with missing records. */
+  readonly #damagedReplicas = new Map<Partition, Repair>()
 
   constructor(options: ReplicaRecoveryOptions) {
     this.#options = options
@@ -73,15 +79,17 @@ export class ReplicaRecovery {
 
   #advanceRepair(replica: Partition, state: PartitionImage): void {
     const { nodeId, logger } = this.#options
-    const recoveryEpoch = needsUncleanRecovery(state) ? state.leaderEpoch : this.#damagedReplicas.get(replica)
-    this.#damagedReplicas.set(replica, recoveryEpoch)
+    const earlierEpoch = this.#damagedReplicas.get(replica)?.uncleanRecoveryEpoch
+    const repair = { uncleanRecoveryEpoch: needsUncleanRecovery(state) ? state.leaderEpoch : earlierEpoch }
+    this.#damagedReplicas.set(replica, repair)
     if (state.leader === noLeader) return
     if (state.leader === nodeId) return this.#finishRepair(replica, findLostAtLeader(replica))
-    if (state.isr.includes(nodeId)) return this.#finishRepair(replica, findLostAtFollower(replica, recoveryEpoch))
+    if (state.isr.includes(nodeId)) return this.#finishRepair(replica, findLostAtFollower(replica, repair))
+    // This follower is out of sync. Fetching restores a missing end, but to fill a gap, it must first truncate to the gap.
     if (!replica.log.missing.some(isGap)) return
-    const directory = replica.truncateToFirstGap()
-    if (directory !== undefined)
-      logger.write('warn', 'log.refetching', { topic: replica.topic, partition: replica.partition, directory })
+    const backupDirectory = replica.truncateToFirstGap()
+    if (backupDirectory !== undefined)
+      logger.write('warn', 'log.refetching', { topic: replica.topic, partition: replica.partition, directory: backupDirectory })
   }
 
   #finishRepair(replica: Partition, lostRanges: readonly MissingRange[]): void {
@@ -89,7 +97,7 @@ export class ReplicaRecovery {
     const { topic, partition } = replica
     if (lostRanges.length === 0) logger.write('info', 'log.records-recovered', { topic, partition })
     else logger.write('error', 'log.records-lost', { topic, partition, offsets: describeRanges(lostRanges) })
-    replica.log.settleMissing()
+    replica.log.resolveMissingRanges()
     this.#damagedReplicas.delete(replica)
   }
 }
@@ -115,18 +123,21 @@ function findLostAtLeader({ log }: Partition): MissingRange[] {
   return log.missing.flatMap(range => {
     if (isGap(range)) return [range]
     const from = Math.max(range.from, log.logEndOffset)
-    return range.kind === 'open-end' || from < range.to ? [{ ...range, from }] : []
+    // For an `open-end` range it is unknown how far the log once reached, so it can never be shown to be complete.
+    const isStillMissing = range.kind === 'open-end' || from < range.to
+    return isStillMissing ? [{ ...range, from }] : []
   })
 }
 
 /**
  * Returns the ranges that a follower still lacks when it is in sync again. A leader from a clean election has all committed
- * records. One from unclean recovery has only those below the offset where its epoch began.
+ * records. A leader from unclean recovery has only the records below the offset at which its own epoch began.
  */
-function findLostAtFollower({ log }: Partition, recoveryEpoch: number | undefined): MissingRange[] {
-  if (recoveryEpoch === undefined) return []
-  const { endOffset } = log.endOffsetOfEpoch(recoveryEpoch)
-  const recoveredEnd = endOffset < 0 ? log.logEndOffset : endOffset
+function findLostAtFollower({ log }: Partition, { uncleanRecoveryEpoch }: Repair): MissingRange[] {
+  if (uncleanRecoveryEpoch === undefined) return []
+  const { endOffset } = log.endOffsetOfEpoch(uncleanRecoveryEpoch)
+  const isEpochKnown = endOffset >= 0
+  const recoveredEnd = isEpochKnown ? endOffset : log.logEndOffset
   return log.missing
     .filter(range => range.to > recoveredEnd)
     .map(range => ({ ...range, from: Math.max(range.from, recoveredEnd) }))

@@ -4,7 +4,7 @@ interface SteppedWorkOptions {
   readonly clock: Clock
   readonly timers: Timers
   /** How long it may keep the thread before others get a turn. */
-  readonly stretchMs: number
+  readonly timeSliceMs: number
   /** Receives an error of a step. Nothing is done afterwards. */
   bug(error: unknown): void
 }
@@ -43,10 +43,10 @@ export class SteppedWork {
   }
 
   #stretch(): void {
-    const { clock, stretchMs, timers } = this.#options
+    const { clock, timeSliceMs, timers } = this.#options
     // Also set while it runs, because a step may add work.
     this.#isScheduled = true
-    const untilMs = clock.monotonicMs() + stretchMs
+    const untilMs = clock.monotonicMs() + timeSliceMs
     try {
       for (let job = this.#jobs[0]; job !== undefined && !this.#isStopped; job = this.#jobs[0]) {
         if (job.steps.next().done === true) {

@@ -24,7 +24,7 @@ export class ContinuedOffsets {
   }
 
   /** Whether only resets have removed records. Those that a test deletes itself are out of range, as in Kafka. */
-  explainsStart({ topic, partition }: TopicPartition, logStartOffset: number): boolean {
+  isStartCausedByReset({ topic, partition }: TopicPartition, logStartOffset: number): boolean {
     return logStartOffset <= (this.#all.get(topic, partition)?.offset ?? -1)
   }
 

@@ -1,6 +1,6 @@
 import { CorruptRecords } from '../../kafka/records/record-varint.ts'
 import { afterError, afterOutOfRange, truncationPoint } from './follower-rules.ts'
-import { FollowerSession, type Followed } from './follower-session.ts'
+import { FollowerSession, type FollowedPartition } from './follower-session.ts'
 import type { Partition } from './partition.ts'
 import type {
   FollowerFetchAnswer,
@@ -36,7 +36,7 @@ export class FollowerLoop {
   readonly #options: FollowerLoopOptions
   readonly #session = new FollowerSession()
   /** The partitions whose log start has moved, and is not stored yet. */
-  readonly #unstoredStarts = new Map<Partition, Followed>()
+  readonly #unstoredStarts = new Map<Partition, FollowedPartition>()
   #endpoint: LeaderEndpoint | undefined
   /** Counts fetches; odd while one is in flight. */
   #turn = 0
@@ -130,7 +130,7 @@ export class FollowerLoop {
         this.#endpoint.close()
         return undefined
       }
-      const request = this.#session.request(this.#options, this.#positionOf)
+      const request = this.#session.buildRequest(this.#options, this.#positionOf)
       this.#turn += 1
       return await this.#endpoint.fetch(request)
     } catch (error) {
@@ -149,9 +149,9 @@ export class FollowerLoop {
     if (this.#ports.limit.roomBytes() > 0) return
     for (const followed of this.#session.active) {
       if (!this.#isLimited(followed.partition)) continue
-      this.#session.leaveOut(followed)
+      this.#session.pause(followed)
       this.#ports.timers.after(heldBackMs, () => {
-        if (this.#session.comesBack(followed)) this.#wake?.()
+        if (this.#session.resume(followed)) this.#wake?.()
       })
     }
   }
@@ -161,7 +161,7 @@ export class FollowerLoop {
     return limit.isOn && !partition.isInSync && limit.covers(partition.topic, partition.partition)
   }
 
-  readonly #positionOf = (followed: Followed): FollowerPosition => {
+  readonly #positionOf = (followed: FollowedPartition): FollowerPosition => {
     const { log, topic, topicId, partition } = followed.partition
     const { partitionMaxBytes } = this.#options
     // Never 0, because then no data would ever arrive.
@@ -187,11 +187,11 @@ export class FollowerLoop {
       const isSessionError = answer.error.includes('FETCH_SESSION')
       return isSessionError ? undefined : this.#pause(this.#options.backoffMs)
     }
-    this.#session.continuesAs(answer.sessionId)
+    this.#session.advanceEpoch(answer.sessionId)
     // The records are only lent until the next request to the leader, so all of them are stored first.
     const questions: Promise<void>[] = []
     for (const partitionAnswer of answer.partitions) {
-      const followed = this.#session.requested(partitionAnswer.topicId, partitionAnswer.partition)
+      const followed = this.#session.findRequested(partitionAnswer.topicId, partitionAnswer.partition)
       if (followed === undefined) continue
       const question = this.#takePartition(followed, partitionAnswer)
       if (question !== undefined) questions.push(question)
@@ -205,17 +205,17 @@ export class FollowerLoop {
     for (const [partition, followed] of this.#unstoredStarts) {
       if (!partition.isOffline && !partition.flushLogStartOffset()) return
       this.#unstoredStarts.delete(partition)
-      this.#session.noteMoved(followed)
+      this.#session.markPositionChanged(followed)
     }
   }
 
   /** Handles a partition's response at once, except for errors that need another request. */
-  #takePartition(followed: Followed, answer: FollowerPartitionAnswer): Promise<void> | undefined {
+  #takePartition(followed: FollowedPartition, answer: FollowerPartitionAnswer): Promise<void> | undefined {
     const { partition } = followed
     if (partition.isOffline || partition.isLeader || partition.leaderEpoch !== followed.leaderEpoch) return undefined
     if (answer.error !== 'NONE') return this.#takeError(followed, answer.error)
     if (answer.divergingEpoch !== undefined) {
-      this.#session.noteMoved(followed)
+      this.#session.markPositionChanged(followed)
       const own = partition.log.endOffsetOfEpoch(answer.divergingEpoch.epoch)
       const to = truncationPoint(answer.divergingEpoch, own, partition.log.logEndOffset)
       if (!partition.truncateTo(to)) return this.#retryLater(followed)
@@ -243,7 +243,7 @@ export class FollowerLoop {
     this.#count(partition, answer.recordsSizeBytes)
     followed.failures = 0
     if (!partition.isLogStartStored) this.#unstoredStarts.set(partition, followed)
-    if (hadRecords) this.#session.noteMoved(followed)
+    if (hadRecords) this.#session.markPositionChanged(followed)
     return undefined
   }
 
@@ -252,7 +252,7 @@ export class FollowerLoop {
     if (limit.isOn && limit.covers(topic, partition)) limit.took(bytes)
   }
 
-  async #takeError(followed: Followed, error: string): Promise<void> {
+  async #takeError(followed: FollowedPartition, error: string): Promise<void> {
     const action = afterError(error)
     this.#ports.logger.write('debug', 'follower.partition-error', { ...coordinates(followed.partition), error })
     if (action === 'out-of-range' && (await this.#returnIntoRange(followed))) return
@@ -261,18 +261,18 @@ export class FollowerLoop {
   }
 
   /** DISK-39: a file is locked. A replica whose disk has failed is no longer followed. */
-  #retryLater(followed: Followed): undefined {
+  #retryLater(followed: FollowedPartition): undefined {
     if (!followed.partition.isOffline) this.#backOff(followed)
   }
 
-  #backOff(followed: Followed): void {
+  #backOff(followed: FollowedPartition): void {
     const delayMs = Math.min(firstBackoffMs * 2 ** followed.failures, this.#options.backoffMs)
     followed.failures += 1
     this.#suspend(followed, delayMs)
   }
 
   /** REPL-14. Returns false when the leader did not tell its range, or a file is locked. */
-  async #returnIntoRange(followed: Followed): Promise<boolean> {
+  async #returnIntoRange(followed: FollowedPartition): Promise<boolean> {
     const { partition } = followed
     const bounds = await this.#endpoint?.logBounds(this.#positionOf(followed)).catch(() => undefined)
     // The partition may be deleted meanwhile, or its disk may have failed: then there is no log to change.
@@ -284,16 +284,16 @@ export class FollowerLoop {
     const level = partition.log.logEndOffset === 0 ? 'info' : 'warn'
     this.#ports.logger.write(level, 'follower.out-of-range', { ...coordinates(partition), action: action.kind })
     if (action.kind === 'restart') partition.restartAt(action.at)
-    this.#session.noteMoved(followed)
+    this.#session.markPositionChanged(followed)
     return true
   }
 
   /** Leaves the partition out of the session, for a while or until newer metadata replaces it. */
-  #suspend(followed: Followed, delayMs: number | undefined): void {
-    this.#session.leaveOut(followed)
+  #suspend(followed: FollowedPartition, delayMs: number | undefined): void {
+    this.#session.pause(followed)
     if (delayMs === undefined) return
     this.#ports.timers.after(delayMs, () => {
-      if (!this.#session.comesBack(followed)) return
+      if (!this.#session.resume(followed)) return
       if (followed.failures <= eagerRetries) this.#resume()
       else this.#wake?.()
     })

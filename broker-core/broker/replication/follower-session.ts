@@ -1,3 +1,6 @@
+// The follower's side of an incremental fetch session with one leader (KIP-227). The first fetch lists all partitions. Later ones list
+// only the partitions whose fetch position has changed, and those that the leader should forget.
+
 import { ByPartition } from '../../kafka/model/by-partition.ts'
 import type { Partition } from './partition.ts'
 import type { FollowerFetch, FollowerLoopOptions, FollowerPosition } from './ports.ts'
@@ -8,64 +11,68 @@ const noSession = 0
 const sessionEpochMax = 2_147_483_647
 
 /** A partition that this follower replicates. */
-export interface Followed {
+export interface FollowedPartition {
   readonly partition: Partition
   readonly leaderEpoch: number
-  /** Whether a fetch has named it. A response counts only then, not for a partition that replaced the requested one meanwhile. */
+  /**
+   * Whether a fetch has included this entry. If the partition is added again with a new leader epoch while a fetch is in flight, this
+   * is false for the new entry, so the response to the old fetch is ignored.
+   */
   isRequested: boolean
-  /** Failures in a row; the pauses between attempts grow. */
+  /** The number of consecutive failures, which determines the backoff. */
   failures: number
 }
 
-/** The partitions that a follower fetches from one leader, and what the leader's fetch session knows of them (KIP-227). */
 export class FollowerSession {
-  readonly #followed = new ByPartition<Followed>()
+  readonly #followed = new ByPartition<FollowedPartition>()
   /** The partitions that the next fetch removes from the leader's session. */
   readonly #forgotten = new Map<string, Partition>()
-  /** The partitions whose present position the fetch session does not know yet. */
-  readonly #moved = new Set<Followed>()
-  readonly #active = new Set<Followed>()
-  #sessionId = 0
+  /** The partitions whose fetch position has changed since it was last sent to the leader. */
+  readonly #changed = new Set<FollowedPartition>()
+  /** The partitions that are not paused. */
+  readonly #active = new Set<FollowedPartition>()
+  #sessionId = noSession
   #sessionEpoch = 0
 
   get partitionCount(): number {
     return this.#followed.size
   }
 
-  /** The partitions that are part of the next fetch. The others back off or wait for newer metadata. */
-  get active(): ReadonlySet<Followed> {
+  /** The partitions that are part of the next fetch. The others are paused, for example to back off after an error. */
+  get active(): ReadonlySet<FollowedPartition> {
     return this.#active
   }
 
-  add(partition: Partition, leaderEpoch: number): Followed {
+  add(partition: Partition, leaderEpoch: number): FollowedPartition {
     this.remove(partition)
-    const followed: Followed = { partition, leaderEpoch, isRequested: false, failures: 0 }
+    const followed: FollowedPartition = { partition, leaderEpoch, isRequested: false, failures: 0 }
     this.#followed.set(partition.topicId, partition.partition, followed)
-    this.comesBack(followed)
+    this.resume(followed)
     return followed
   }
 
   remove({ topicId, partition }: Partition): void {
     const followed = this.#followed.get(topicId, partition)
-    if (followed !== undefined) this.leaveOut(followed)
+    if (followed !== undefined) this.pause(followed)
     this.#followed.delete(topicId, partition)
   }
 
   clear(): void {
-    for (const partitions of [this.#followed, this.#active, this.#moved]) partitions.clear()
+    for (const partitions of [this.#followed, this.#active, this.#changed]) partitions.clear()
   }
 
   /** Builds the next fetch. Within a session, it lists only the partitions whose position has changed. */
-  request(options: FollowerLoopOptions, positionOf: (followed: Followed) => FollowerPosition): FollowerFetch {
+  buildRequest(options: FollowerLoopOptions, positionOf: (followed: FollowedPartition) => FollowerPosition): FollowerFetch {
     const isFull = this.#sessionId === noSession
     const positions: FollowerPosition[] = []
-    for (const followed of isFull ? this.#active : this.#moved) {
+    for (const followed of isFull ? this.#active : this.#changed) {
       followed.isRequested = true
       positions.push(positionOf(followed))
     }
-    this.#moved.clear()
-    const forgotten = isFull || this.#forgotten.size === 0 ? [] : [...this.#forgotten.values()].map(addressOf)
-    if (this.#forgotten.size > 0) this.#forgotten.clear()
+    this.#changed.clear()
+    const hasForgotten = this.#forgotten.size > 0
+    const forgotten = hasForgotten && !isFull ? [...this.#forgotten.values()].map(toPartitionAddress) : []
+    if (hasForgotten) this.#forgotten.clear()
     return {
       sessionId: this.#sessionId,
       sessionEpoch: this.#sessionEpoch,
@@ -77,48 +84,49 @@ export class FollowerSession {
     }
   }
 
-  /** The leader has answered, with this session or with 0 for none. */
-  continuesAs(sessionId: number): void {
+  /** Call this with the session id of each response. The id is `noSession` if the leader has not created a session. */
+  advanceEpoch(sessionId: number): void {
     this.#sessionId = sessionId
     const nextEpoch = this.#sessionEpoch >= sessionEpochMax ? 1 : this.#sessionEpoch + 1
     this.#sessionEpoch = sessionId === noSession ? 0 : nextEpoch
   }
 
-  /** The partition that a part of a response is about; undefined if it was left out or replaced since the request. */
-  requested(topicId: string, partition: number): Followed | undefined {
+  /** Looks up a partition of a response. Returns undefined if it was paused, removed or added again since the request was sent. */
+  findRequested(topicId: string, partition: number): FollowedPartition | undefined {
     const followed = this.#followed.get(topicId, partition)
     return followed?.isRequested === true && this.#active.has(followed) ? followed : undefined
   }
 
-  noteMoved(followed: Followed): void {
-    if (this.#active.has(followed)) this.#moved.add(followed)
+  markPositionChanged(followed: FollowedPartition): void {
+    if (this.#active.has(followed)) this.#changed.add(followed)
   }
 
-  /** Leaves a partition out of the fetches until `comesBack` is called. */
-  leaveOut(followed: Followed): void {
+  /** Leaves a partition out of the fetches until `resume` is called. */
+  pause(followed: FollowedPartition): void {
     const { partition } = followed
     this.#active.delete(followed)
-    this.#moved.delete(followed)
-    this.#forgotten.set(keyOf(partition.topicId, partition.partition), partition)
+    this.#changed.delete(followed)
+    this.#forgotten.set(toKey(partition.topicId, partition.partition), partition)
   }
 
-  /** Puts a partition that was left out back into the session. Returns false when it is no longer followed, or was replaced. */
-  comesBack(followed: Followed): boolean {
+  /** Includes a paused partition in the fetches again. Returns false if it was removed or added again in the meantime. */
+  resume(followed: FollowedPartition): boolean {
     const { topicId, partition } = followed.partition
     if (this.#followed.get(topicId, partition) !== followed) return false
     this.#active.add(followed)
-    this.#moved.add(followed)
-    this.#forgotten.delete(keyOf(topicId, partition))
+    this.#changed.add(followed)
+    this.#forgotten.delete(toKey(topicId, partition))
     return true
   }
 
+  /** Abandons the session, so that the next fetch is a full one. */
   reset(): void {
-    this.#sessionId = 0
+    this.#sessionId = noSession
     this.#sessionEpoch = 0
     this.#forgotten.clear()
     for (const followed of this.#followed.values()) followed.isRequested = false
   }
 }
 
-const keyOf = (topicId: string, partition: number) => `${topicId}:${partition}`
-const addressOf = ({ topic, topicId, partition }: Partition) => ({ topic, topicId, partition })
+const toKey = (topicId: string, partition: number) => `${topicId}:${partition}`
+const toPartitionAddress = ({ topic, topicId, partition }: Partition) => ({ topic, topicId, partition })

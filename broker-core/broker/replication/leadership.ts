@@ -93,7 +93,7 @@ export class Leadership {
   /**
    * For a follower at the log end and in the ISR, only the time of the fetch is recorded. Returns false for any other follower.
    */
-  followerIsStillThere(
+  tryRecordIdleFetch(
     brokerId: number,
     at: { readonly fetchOffset: number; readonly logStartOffset: number },
     reader: { readonly replicaEpoch: number; readonly nowMs: number },

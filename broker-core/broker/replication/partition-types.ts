@@ -1,23 +1,29 @@
+// The types around `Partition`, this broker's replica of one partition: its metadata, its dependencies, and its appends.
+// Ids such as DISK-38 refer to docs/rules.
+
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { BatchRejection } from '../../kafka/records/batch-validation.ts'
 import { StorageFailure } from '../storage/partition-log.ts'
 import type { IsrChannel } from './ports.ts'
 
-/** The metadata of this partition; the controller's PartitionImage has this form. */
+/** A partition's replicas and leader, as the controller has assigned them. */
 export interface PartitionAssignment {
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
   readonly leader: number
   readonly leaderEpoch: number
   readonly partitionEpoch: number
+  /** KIP-704: 1 while the leader is recovering after an unclean election, otherwise 0. */
   readonly leaderRecoveryState: 0 | 1
 }
 
+/** The dependencies that a replica needs while it is the leader. */
 export interface LeadershipPorts {
   readonly clock: Clock
   readonly timers: Timers
   readonly logger: Logger
+  /** Sends ISR changes to the controller. */
   readonly isrChannel: IsrChannel
   readonly brokers: BrokerStates
   readonly replicaLagTimeMaxMs: number
@@ -25,15 +31,16 @@ export interface LeadershipPorts {
 
 /** What leaders need to know about other brokers (KIP-841, KIP-903). */
 interface BrokerStates {
-  /** The epoch of the live registration; -1 when there is none, or the broker is fenced or shutting down. */
+  /** Returns the broker epoch, or -1 if the broker is unregistered, fenced or shutting down. */
   activeEpochOf(brokerId: number): number
   isAlive(brokerId: number): boolean
 }
 
+/** All dependencies of a replica. */
 export interface PartitionPorts extends LeadershipPorts {
   readonly clock: Clock
   readonly logger: Logger
-  /** DISK-38: the disk under this partition failed. */
+  /** DISK-38: reports that the disk with this partition's log has failed. */
   storageFailed(failure: StorageFailure): void
 }
 

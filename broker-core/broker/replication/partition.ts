@@ -197,12 +197,12 @@ export class Partition {
    * A short cut for a follower that is still at the log end and in the ISR: only the time is recorded (REPL-02). When it returns
    * false, call `followerFetched`.
    */
-  followerIsStillThere(
+  tryRecordIdleFetch(
     brokerId: number,
     at: { readonly fetchOffset: number; readonly logStartOffset: number },
     reader: { readonly replicaEpoch: number; readonly nowMs: number },
   ): boolean {
-    return this.#leadership?.followerIsStillThere(brokerId, at, reader) === true
+    return this.#leadership?.tryRecordIdleFetch(brokerId, at, reader) === true
   }
 
   /** The followers' progress while this broker leads. */

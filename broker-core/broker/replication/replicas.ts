@@ -8,7 +8,7 @@ export class Replicas {
   readonly #byName = new Map<string, (Partition | undefined)[]>()
 
   /** Partitions whose replica on this broker cannot be opened, because its directory has been offline since the start, or is another's. */
-  readonly #outOfReach = new Map<string, Set<number>>()
+  readonly #unopenable = new Map<string, Set<number>>()
 
   get(topic: string, partition: number): Partition | undefined {
     return this.#byName.get(topic)?.[partition]
@@ -35,18 +35,18 @@ export class Replicas {
     if (this.#byName.get(replica.topic) === ofId) this.#byName.delete(replica.topic)
   }
 
-  setOutOfReach(topicId: string, partition: number): void {
-    const ofId = this.#outOfReach.get(topicId) ?? new Set()
-    this.#outOfReach.set(topicId, ofId.add(partition))
+  markUnopenable(topicId: string, partition: number): void {
+    const ofId = this.#unopenable.get(topicId) ?? new Set()
+    this.#unopenable.set(topicId, ofId.add(partition))
   }
 
-  forgetOutOfReach(topicId: string, partition: number): void {
-    const ofId = this.#outOfReach.get(topicId)
-    if (ofId?.delete(partition) === true && ofId.size === 0) this.#outOfReach.delete(topicId)
+  clearUnopenable(topicId: string, partition: number): void {
+    const ofId = this.#unopenable.get(topicId)
+    if (ofId?.delete(partition) === true && ofId.size === 0) this.#unopenable.delete(topicId)
   }
 
-  isOutOfReach(topicId: string, partition: number): boolean {
-    return this.#outOfReach.get(topicId)?.has(partition) === true
+  isUnopenable(topicId: string, partition: number): boolean {
+    return this.#unopenable.get(topicId)?.has(partition) === true
   }
 
   *all(): Iterable<Partition> {

@@ -1,7 +1,6 @@
-// Checks requests against the ACLs. Ids such as SEC-10 refer to docs/rules.
-// - `usage` records which permissions each user has needed. A user in *learning* mode may do everything, so that all needs show up.
-// - A *withheld* permission is denied by an injected fault, whatever the ACLs say.
-// - A *quiet* check, such as the one that filters a list of topics, is neither recorded as a need nor reported if it is denied.
+// Checks requests against the ACLs, like Kafka's StandardAuthorizer. It also records which permissions each user has needed or was
+// denied, so that the app can suggest ACLs. Ids such as SEC-10 refer to docs/rules.
+
 import { aclResource, operationName, operationsOn, resourceTypeName } from '../../kafka/model/acls.ts'
 import { standardAuthorizer } from '../../kafka/model/broker-configs/restricted.ts'
 import type { Clock } from '../../kafka/env/clock.ts'
@@ -10,7 +9,7 @@ import type { Access } from '../server/access.ts'
 import { AclIndex, type Requester } from './acl-index.ts'
 import { hostOf } from '../server/address-bytes.ts'
 import type { SecurityEvents } from './security-events.ts'
-import { PermissionUsage } from './usage.ts'
+import { PermissionUsage, type UsedPermission } from './usage.ts'
 
 interface Client {
   readonly principal: string
@@ -34,24 +33,30 @@ export interface Authorizer {
   readonly usage: PermissionUsage
 }
 
-/** Returns undefined unless `authorizer.class.name` names the standard authorizer. Everything is allowed then. */
+/** Creates the authorizer if `authorizer.class.name` names the standard one. Otherwise returns undefined, and everything is allowed. */
 export function authorizerOf(parts: AuthorizerParts): Authorizer | undefined {
   if (parts.given.get('authorizer.class.name')?.trim() !== standardAuthorizer) return undefined
-  // Requiring authentication on the local cluster changes the super users while the broker is running.
+  // The property is read each time, because the app changes it at run time when it enables authentication on the local cluster.
   const superUsers = () => (parts.given.get('super.users') ?? '').split(';').map(name => name.trim())
   const { changes, index } = trackAclIndex(parts)
-  const isOpenByDefault = parts.given.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'true'
-  const usage: PermissionUsage = new PermissionUsage(({ host, operation, principal, resource, resourceType }) => {
+  const allowsIfNoAclFound = parts.given.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'true'
+  const usage: PermissionUsage = new PermissionUsage(recheckDenial)
+
+  /** Tells the usage report whether an operation that was denied earlier is now allowed, denied by an ACL, or missing an ACL. */
+  function recheckDenial(denial: UsedPermission & { readonly host: string }): 'allowed' | 'denied' | 'missing' {
+    const { host, operation, principal, resource, resourceType } = denial
     if (usage.isLearning(principal)) return 'allowed'
     const verdict = index().verdict({ principal, host }, operation, resourceType, resource)
-    if (verdict === 'no-entries') return isOpenByDefault ? 'allowed' : 'missing'
+    // With `no-entries`, the resource has no ACLs at all. With `no-match`, it has some, but none applies to this request.
+    if (verdict === 'no-entries') return allowsIfNoAclFound ? 'allowed' : 'missing'
     return verdict === 'no-match' ? 'missing' : verdict
-  })
+  }
+
   const policy: Policy = {
     usage,
     index,
     version: () => changes() + usage.version,
-    isOpenByDefault,
+    allowsIfNoAclFound,
     events: parts.events,
     clock: parts.clock,
     isSuperUser: principal => superUsers().includes(principal),
@@ -59,11 +64,13 @@ export function authorizerOf(parts: AuthorizerParts): Authorizer | undefined {
   return { usage, accessOf: client => new ClientAccess(policy, client) }
 }
 
+/** The state that the checks of all connections share. */
 interface Policy {
+  /** Records needed and denied permissions. It can also put a user in learning mode, where everything is allowed and recorded. */
   readonly usage: PermissionUsage
   readonly events: SecurityEvents
   readonly clock: Clock
-  readonly isOpenByDefault: boolean
+  readonly allowsIfNoAclFound: boolean
   isSuperUser(principal: string): boolean
   /** The same object until an ACL changes. */
   index(): AclIndex
@@ -84,8 +91,26 @@ function trackAclIndex({ image }: AuthorizerParts): { index: () => AclIndex; cha
   return { index: () => current().index, changes: () => current().changes }
 }
 
-/** How many decisions a connection remembers. When there are more, it forgets them all. */
-const rememberedMax = 1_000
+/** A connection clears its cache when it has this many decisions. */
+const cachedDecisionsMax = 1_000
+
+/** Remembers whether an operation on a resource is allowed. */
+class DecisionCache {
+  /** Indexed by operation and then by resource type. Each map has the decisions by resource name. */
+  readonly #decisions: Map<string, boolean>[][] = []
+  size = 0
+
+  get(operation: number, resourceType: number, name: string): boolean | undefined {
+    return this.#decisions[operation]?.[resourceType]?.get(name)
+  }
+
+  add(operation: number, resourceType: number, name: string, isAllowed: boolean): void {
+    const byResourceType = (this.#decisions[operation] ??= [])
+    const byName = (byResourceType[resourceType] ??= new Map())
+    byName.set(name, isAllowed)
+    this.size += 1
+  }
+}
 
 /** What the user of one connection may do. Remembers decisions until an ACL changes. */
 class ClientAccess implements Access {
@@ -94,10 +119,10 @@ class ClientAccess implements Access {
   readonly #requester: Requester
   /** Decided once, so that a waiting request is not denied because the super users have changed in the meantime. */
   readonly #isSuperUser: boolean
-  #version = -1
-  /** The cached decisions: by operation and resource type, then by resource name. */
-  #decisions = new Map<number, Map<string, boolean>>()
-  #decisionCount = 0
+  #cachedPolicyVersion: number | undefined
+  #cache = new DecisionCache()
+  /** Quiet checks have their own cache, so that a resource that was only listed is still recorded when it is first used. */
+  #quietCache = new DecisionCache()
 
   constructor(policy: Policy, client: Client) {
     this.#policy = policy
@@ -106,31 +131,43 @@ class ClientAccess implements Access {
     this.#requester = { principal: client.principal, host: hostOf(client.remoteAddress) }
   }
 
+  /**
+   * Whether the user may perform the operation. The outcome is recorded as a needed permission or as a denial, unless `isQuiet` is set.
+   * Quiet checks are for things that the client has not explicitly requested, such as the entries of a topic list.
+   */
   may(operation: number, resourceType: number, name: string, isQuiet = false): boolean {
-    this.#forgetOutdated()
-    // Packs the operation, the resource type (below 16) and `isQuiet` into one number. Quiet checks are cached separately, so that a
-    // resource that was only listed is still recorded when it is used.
-    const cacheKey = (operation * 16 + resourceType) * 2 + (isQuiet ? 1 : 0)
-    let decisionsByName = this.#decisions.get(cacheKey)
-    let isAllowed = decisionsByName?.get(name)
+    this.#clearOutdatedCache()
+    return isQuiet ? this.#checkQuietly(operation, resourceType, name) : this.#checkAndRecord(operation, resourceType, name)
+  }
+
+  #checkAndRecord(operation: number, resourceType: number, name: string): boolean {
+    let isAllowed = this.#cache.get(operation, resourceType, name)
     if (isAllowed === undefined) {
-      // A quiet check on the cluster is a shortcut that saves the checks on single resources. In learning mode it fails, so that
-      // those checks are made and recorded.
-      const isShortcut = isQuiet && resourceType === aclResource.cluster
-      isAllowed = !(isShortcut && this.#isLearning()) && this.#decide(operation, resourceType, name)
-      if (decisionsByName === undefined) this.#decisions.set(cacheKey, (decisionsByName = new Map()))
-      decisionsByName.set(name, isAllowed)
-      this.#decisionCount += 1
-      if (isAllowed && !isQuiet) this.#recordUse(operation, resourceType, name)
+      isAllowed = this.#decide(operation, resourceType, name)
+      this.#cache.add(operation, resourceType, name, isAllowed)
+      if (isAllowed) this.#recordUse(operation, resourceType, name)
     }
-    if (!isAllowed && !isQuiet) this.#reportDenial(operation, resourceType, name)
+    if (!isAllowed) this.#reportDenial(operation, resourceType, name)
     return isAllowed
   }
 
+  #checkQuietly(operation: number, resourceType: number, name: string): boolean {
+    const cachedDecision = this.#quietCache.get(operation, resourceType, name)
+    if (cachedDecision !== undefined) return cachedDecision
+    // Callers check the cluster quietly as a shortcut: whoever may create any topic needs no check for each one. In learning mode the
+    // shortcut must fail, so that the checks on the single resources are made and recorded.
+    const mustFailShortcut = resourceType === aclResource.cluster && this.#isLearning()
+    const isAllowed = !mustFailShortcut && this.#decide(operation, resourceType, name)
+    this.#quietCache.add(operation, resourceType, name, isAllowed)
+    return isAllowed
+  }
+
+  /** Whether the operation is allowed on at least one resource of this type (KIP-679). */
   mayWithAny(operation: number, resourceType: number): boolean {
-    this.#forgetOutdated()
+    this.#clearOutdatedCache()
+    // This check is never recorded, so it must not be the reason why a user in learning mode is allowed something.
     if (this.#isLearning()) return false
-    // As in Kafka, an arbitrary name is tried first. This covers super users, wildcards and `allow.everyone.if.no.acl.found`.
+    // Like Kafka, first try the dummy name `hardcode`. This covers super users, wildcards and `allow.everyone.if.no.acl.found`.
     if (this.#decide(operation, resourceType, 'hardcode')) return true
     return this.#policy.index().allowsAny(this.#requester, operation, resourceType)
   }
@@ -149,22 +186,24 @@ class ClientAccess implements Access {
 
   #decide(operation: number, resourceType: number, name: string): boolean {
     const { principal } = this.#requester
+    // Fault injection can withhold a permission, whatever the ACLs say.
     if (this.#policy.usage.isWithheld({ principal, operation, resourceType, resource: name })) return false
     if (this.#isSuperUser || this.#policy.usage.isLearning(principal)) return true
     const verdict = this.#policy.index().verdict(this.#requester, operation, resourceType, name)
-    return verdict === 'allowed' || (verdict === 'no-entries' && this.#policy.isOpenByDefault)
+    return verdict === 'allowed' || (verdict === 'no-entries' && this.#policy.allowsIfNoAclFound)
   }
 
   #isLearning(): boolean {
     return this.#policy.usage.isLearning(this.#requester.principal)
   }
 
-  #forgetOutdated(): void {
+  #clearOutdatedCache(): void {
     const version = this.#policy.version()
-    if (version === this.#version && this.#decisionCount < rememberedMax) return
-    this.#version = version
-    this.#decisions = new Map()
-    this.#decisionCount = 0
+    const isFull = this.#cache.size + this.#quietCache.size >= cachedDecisionsMax
+    if (version === this.#cachedPolicyVersion && !isFull) return
+    this.#cachedPolicyVersion = version
+    this.#cache = new DecisionCache()
+    this.#quietCache = new DecisionCache()
   }
 
   #recordUse(operation: number, resourceType: number, name: string): void {

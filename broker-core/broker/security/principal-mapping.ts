@@ -1,8 +1,9 @@
 // Implements `ssl.principal.mapping.rules`, which maps the subject of a client's certificate to a user name. The rules use Java's regular
 // expressions, which are translated to JavaScript's. Example: `RULE:^CN=(.*?),.*$/$1/L` maps `CN=Ada,O=Shop` to `ada`.
 import { ConfigError } from '../config/config-error.ts'
+import { translateJavaPattern, translateJavaReplacement } from './java-regex.ts'
 
-/** The user for a subject; undefined when the rule does not fit. */
+/** Returns the user name for a subject, or undefined if the rule does not match. */
 type Rule = (subject: string) => string | undefined
 
 const property = 'ssl.principal.mapping.rules'
@@ -11,12 +12,18 @@ const ruleSyntax =
   /\s*(?:(?<defaultKeyword>DEFAULT)|RULE:(?<pattern>(?:\\.|[^\\/])*)\/(?<replacement>(?:\\.|[^\\/])*)\/(?<caseFlag>[LU]?))?\s*(?:,|$)/y
 
 /**
- * SEC-08: from the subject of a client's certificate to a user name, by the first rule that fits. Undefined when none does, and
- * the client must be refused. Throws ConfigError.
+ * Parses the rules, and returns a function that applies the first matching one (SEC-08 in docs/rules). That function returns undefined
+ * if no rule matches, and the client must then be rejected. Throws ConfigError for invalid rules.
  */
 export function principalMapping(text: string): (subject: string) => string | undefined {
   const rules = parseRules(text)
-  return subject => rules.reduce<string | undefined>((name, rule) => name ?? rule(subject), undefined)
+  return subject => {
+    for (const rule of rules) {
+      const name = rule(subject)
+      if (name !== undefined) return name
+    }
+    return undefined
+  }
 }
 
 function parseRules(text: string): readonly Rule[] {
@@ -33,11 +40,11 @@ function parseRules(text: string): readonly Rule[] {
   return rules
 }
 
-/** As in Kafka, the pattern must fit the whole subject, and then replaces each place where it is found. */
+/** As in Kafka, the pattern must match the whole subject. Then every occurrence of it is replaced, as in Java's `replaceAll`. */
 function createRule(pattern: string, replacement: string, caseFlag: string): Rule {
-  const searchPattern = translatePattern(pattern)
+  const searchPattern = compilePattern(pattern)
   const wholePattern = new RegExp(`^(?:${searchPattern.source})$`, searchPattern.flags.replace('g', ''))
-  const template = translateReplacement(replacement)
+  const template = translateJavaReplacement(replacement)
   return subject => {
     if (!wholePattern.test(subject)) return undefined
     const name = subject.replace(searchPattern, template)
@@ -46,67 +53,12 @@ function createRule(pattern: string, replacement: string, caseFlag: string): Rul
   }
 }
 
-/** What differs in a Java replacement: an escaped character, `${name}`, `$0`, and a dollar sign that refers to no group. */
-const replacementSyntax = /\\(?<escaped>.)|\$\{(?<groupName>\w+)\}|\$(?<zero>0)|\$(?!\d)/g
-
-function translateReplacement(replacement: string): string {
-  return replacement.replace(replacementSyntax, (_, escaped?: string, groupName?: string, zero?: string) => {
-    if (groupName !== undefined) return `$<${groupName}>`
-    if (zero !== undefined) return '$&'
-    const literal = escaped ?? '$'
-    return literal === '$' ? '$$' : literal
-  })
-}
-
-/** Java's names for classes of ASCII characters. */
-const asciiClasses: Readonly<Record<string, string>> = {
-  Lower: 'a-z',
-  Upper: 'A-Z',
-  Alpha: 'a-zA-Z',
-  Digit: '0-9',
-  Alnum: 'a-zA-Z0-9',
-  XDigit: '0-9a-fA-F',
-  Punct: '!-/:-@\\[-`{-~',
-  Graph: '!-~',
-  Print: ' -~',
-  Blank: ' \\t',
-  Space: ' \\t-\\r',
-  Cntrl: '\\x00-\\x1f\\x7f',
-  ASCII: '\\x00-\\x7f',
-}
-const anchors: Readonly<Record<string, string>> = { '\\A': '^', '\\z': '$', '\\Z': '$' }
-/** One token of a Java pattern: a `\Q…\E` quote, a class such as `\p{Alpha}`, an escape, a `{1,3}` quantifier, `&&`, or a character. */
-const patternToken = /\\Q[\s\S]*?(?:\\E|$)|\\[pP]\{\w+\}|\\[\s\S]|\{\d+,?\d*\}|&&|[\s\S]/gu
-
-/** Translates a Java pattern. Throws ConfigError for syntax that has no translation, since it could match the wrong subjects. */
-function translatePattern(text: string): RegExp {
-  // Inline flags, such as `(?i)`, are supported only at the start, where they may follow a `^`.
-  const { flags = '', body = '' } = /^(?:\^?\(\?(?<flags>[isu]+)\))?(?<body>[\s\S]*)$/.exec(text)?.groups ?? {}
-  const anchorBeforeFlags = text.startsWith('^(?') && flags !== '' ? '^' : ''
-  let isInClass = false
+function compilePattern(pattern: string): RegExp {
   try {
-    const source = body.replace(patternToken, token => {
-      if (isInClass && (token === '[' || token === '&&')) throw new Error('classes of characters cannot be combined')
-      const wasInClass = isInClass
-      if (token === '[' || token === ']') isInClass = token === '['
-      return translateToken(token, wasInClass)
-    })
-    return new RegExp(anchorBeforeFlags + source, [...new Set(`gu${flags}`)].join(''))
+    return translateJavaPattern(pattern)
   } catch (error) {
+    // V8's message is "Invalid regular expression: /…/: Reason". Only the reason is kept, because it quotes the translated pattern.
     const reason = (error as Error).message.replace(/^.*: /, '').toLowerCase()
-    throw new ConfigError(`${property}: the pattern ${text} is wrong or not supported (${reason}): write it in a simpler way`)
+    throw new ConfigError(`${property}: the pattern ${pattern} is wrong or not supported (${reason}): write it in a simpler way`)
   }
-}
-
-/** `isInClass` is true inside square brackets. Literal characters become `\u{…}`, because the flag `u` rejects needless escapes. */
-function translateToken(token: string, isInClass: boolean): string {
-  const literal = (characters: string) => [...characters].map(one => `\\u{${one.codePointAt(0)?.toString(16)}}`).join('')
-  if (token.startsWith('\\Q')) return literal(token.slice(2).replace(/\\E$/, ''))
-  if (/^\\[^A-Za-z0-9]$/u.test(token)) return literal(token.slice(1))
-  if (token === '}' || (token === ']' && !isInClass)) return literal(token)
-  const { letter, name = '' } = /^\\(?<letter>[pP])\{(?<name>\w+)\}$/.exec(token)?.groups ?? {}
-  const isNegated = letter === 'P'
-  if (!Object.hasOwn(asciiClasses, name)) return anchors[token] ?? token
-  if (isInClass && isNegated) throw new Error('classes of characters cannot be combined')
-  return isInClass ? `${asciiClasses[name]}` : `[${isNegated ? '^' : ''}${asciiClasses[name]}]`
 }

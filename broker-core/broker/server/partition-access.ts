@@ -26,7 +26,7 @@ export function findReplica(directory: PartitionDirectory, address: PartitionAdd
   if (replica !== undefined) return replica
   const image = directory.image()
   const topic = address.byId ? image.topicsById.get(address.topicId) : image.topicsByName.get(address.topic)
-  if (topic !== undefined && replicas.isOutOfReach(topic.topicId, address.partition)) return 'KAFKA_STORAGE_ERROR'
+  if (topic !== undefined && replicas.isUnopenable(topic.topicId, address.partition)) return 'KAFKA_STORAGE_ERROR'
   if (topic === undefined) return address.byId ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION'
   return partitionImage(image, topic.topicId, address.partition) === undefined
     ? 'UNKNOWN_TOPIC_OR_PARTITION'

@@ -54,7 +54,7 @@ export function transactionAdmissions(deps: AdmissionDeps): AdmitTransaction {
     const { connectionId } = context
     const before = underWay.get(connectionId)
     const claim = claimOf(request, context, claimed)
-    if (before === undefined && typeof claim !== 'string' && deps.gate.isOpen(claim)) return undefined
+    if (before === undefined && typeof claim !== 'string' && deps.gate.isVerified(claim)) return undefined
     const go = async () => {
       const refusals = await enter(deps, claim, context, claimed)
       return refuseUnverified(refusals, claimed, transactionalData(deps, request, context))
@@ -103,8 +103,8 @@ async function enter(
   claimed: readonly Claimed[],
 ): Promise<ProduceRefusals> {
   if (typeof claim === 'string') return new Map(claimed.map(({ data }) => [data, claim]))
-  if (gate.isOpen(claim)) return noRefusals
-  const errors = await gate.enter(claim)
+  if (gate.isVerified(claim)) return noRefusals
+  const errors = await gate.verify(claim)
   const refusals = new Map<PartitionData, KafkaErrorName>()
   for (const [index, { data }] of claimed.entries()) {
     const error = errors[index] ?? 'UNKNOWN_SERVER_ERROR'

@@ -1,7 +1,6 @@
-// One partition's log. This class ties together the segments, the leader epoch cache, the producer state and the *tail*, an
-// in-memory cache of the newest batches. Most methods pass `#state` to a function in another file, and partition-log.ts documents
-// them. *Missing* ranges are offsets that the log was found to have lost at startup. A *gap* is such a range with records after
-// it. Ids such as DISK-39 refer to docs/rules.
+// One partition's log. This class ties together the segments, the leader epoch cache, the producer state and an in-memory cache of the
+// newest batches. Most methods pass `#state` to a function in another file. partition-log.ts documents the methods that it declares.
+// Ids such as DISK-39 refer to docs/rules.
 
 import { batchBaseOffset, batchLeaderEpoch } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
@@ -12,7 +11,13 @@ import { batchRulesOf, judgeLeaderAppend, stampBatches } from './leader-append.t
 import { parseLogConfig, type LogConfig } from './log-config.ts'
 import type { LogContext } from './log-context.ts'
 import { emptyRead, findOffsetForTime, findOffsetOfMaxTimestamp, readSegments } from './log-reading.ts'
-import { applyRetention, replaceSegments, truncateAndKeep, truncateFullyAndStartAt, truncateTo } from './directory/log-removal.ts'
+import {
+  applyRetention,
+  replaceSegments,
+  truncateWithBackup,
+  truncateFullyAndStartAt,
+  truncateTo,
+} from './directory/log-removal.ts'
 import {
   advanceHighWatermark,
   advanceLogStartOffset,
@@ -49,6 +54,7 @@ export class Log implements PartitionLog {
   readonly copying: CopyWatch
   readonly #state: LogState
   #topicId: string
+  /** The validation rules for produced batches, derived from the topic's configuration. */
   #rules: BatchRules
 
   constructor(loaded: LoadedLog, context: LogContext) {
@@ -105,6 +111,7 @@ export class Log implements PartitionLog {
     return this.#state.isClosed
   }
 
+  /** The offset ranges that were found to be lost at startup, and that have been neither fetched again nor reported as lost. */
   get missing(): readonly MissingRange[] {
     const ranges = this.#state.context.missingRecords.get(this)
     if (ranges.length === 0) return ranges
@@ -139,14 +146,15 @@ export class Log implements PartitionLog {
 
   appendAsFollower(batches: Uint8Array, options: { leaderEpochMax: number }): { lastOffset: number; batchCount: number } {
     assertOpen(this.#state)
+    // Only the first `sizeBytes` are appended. The response may end with a partial batch, for example.
     const { sizeBytes, batchCount } = validFromLeader(this.#state, batches, options.leaderEpochMax)
     for (let position = 0; position < sizeBytes; position = batchEnd(batches, position)) {
       const epoch = batchLeaderEpoch(batches, position)
       if (epoch >= 0) this.epochs.assign(epoch, batchBaseOffset(batches, position))
     }
+    const validBatches = sizeBytes === batches.length ? batches : batches.subarray(0, sizeBytes)
     try {
-      if (sizeBytes > 0)
-        appendBatches(this.#state, sizeBytes === batches.length ? batches : batches.subarray(0, sizeBytes), 'follower')
+      if (sizeBytes > 0) appendBatches(this.#state, validBatches, 'follower')
     } catch (error) {
       // The append has failed, for example on a locked file. Remove the epochs of the batches that were not written, so that the
       // next fetch does not report them to the leader.
@@ -162,12 +170,14 @@ export class Log implements PartitionLog {
 
   read(query: ReadQuery): ReadResult {
     if (query.fromOffset >= query.belowOffset || query.fromOffset >= this.#state.logEndOffset) return emptyRead(query.fromOffset)
-    if (query.fromOffset >= this.#state.tail.startOffset) return this.#state.tail.read(query)
+    const isInMemory = query.fromOffset >= this.#state.tail.startOffset
+    if (isInMemory) return this.#state.tail.read(query)
     return this.#state.context.files.toleratingLocks(() => readSegments(this.segments, query))
   }
 
-  /** DISK-39: for work on the whole log. Throws DiskError `busy` if one of its files is locked. */
+  /** DISK-39: opens the log's files before work that must not fail halfway. Throws DiskError `busy` if another program has locked one. */
   openFiles(): void {
+    // Reloading the producer state from offset 0 would read every segment and producer snapshot, so this opens them all.
     this.#state.snapshots.openForReload(this.segments, 0)
   }
 
@@ -185,7 +195,8 @@ export class Log implements PartitionLog {
     this.#state.context.flushLogStartOffsets()
   }
 
-  settleMissing(): void {
+  /** Clears `missing`, after those records have been fetched again or reported as lost. */
+  resolveMissingRanges(): void {
     const { missingRecords } = this.#state.context
     // Store the new log start. Otherwise a restart after a crash would detect and report a lost first segment again.
     this.#state.durability.storeLogStart(this.logEndOffset)
@@ -197,13 +208,15 @@ export class Log implements PartitionLog {
     )
   }
 
+  /** Truncates to the first missing range that has records after it. Returns the directory with the backup of the removed records. */
   truncateToFirstGap(): string | undefined {
     const { missing } = this
     const firstGap = missing.find(isGap)
     if (firstGap === undefined) return undefined
     const missingEnd = Math.max(this.highWatermark, ...missing.map(range => range.to))
+    // `open-end` means that the log may have been even longer than `missingEnd`.
     const kind = missing.some(range => range.kind === 'open-end') ? 'open-end' : 'end'
-    const directory = truncateAndKeep(this.#state, firstGap.from)
+    const directory = truncateWithBackup(this.#state, firstGap.from)
     // All missing ranges become a single one at the end of the log, which the follower fetches from the leader.
     this.#state.context.missingRecords.set(this, [{ kind, from: this.logEndOffset, to: missingEnd }])
     return directory
@@ -224,16 +237,16 @@ export class Log implements PartitionLog {
     this.#state.logEndOffset = offset
   }
 
-  /** REPL-18: after all records of `source` were copied, takes over the rest of its state. Everything is durable afterwards. */
+  /** REPL-18: completes a future log. Takes over the leader epochs and the producer state of `source`, and flushes everything. */
   inherit(source: Log): void {
     this.epochs.replaceWith(source.epochs.entries)
     this.#state.producers = source.#state.producers
-    this.#state.snapshots.takeAnew(this.#state.producers, this.#state.logEndOffset)
+    this.#state.snapshots.takeOrReplace(this.#state.producers, this.#state.logEndOffset)
     this.#state.durability.directoryChanged()
     this.#state.durability.flush(this.#state.logEndOffset)
   }
 
-  /** CLEAN-09: everything below `offset` was compacted. */
+  /** CLEAN-09: records that everything below `offset` has been compacted. */
   compactedTo(offset: number): void {
     this.#state.firstDirtyOffset = offset
   }
@@ -254,6 +267,7 @@ export class Log implements PartitionLog {
     return this.epochs.epochOf(offset)
   }
 
+  /** Whether the record at this offset was written before the local cluster was restored from a snapshot. */
   isRestored(offset: number): boolean {
     const epoch = this.epochOfOffset(Math.max(offset, this.logStartOffset))
     const firstEpochAfterRestore = this.#state.context.restoredEpoch(this) ?? 0
@@ -305,7 +319,7 @@ export class Log implements PartitionLog {
     this.#state.context.files.toleratingLocks(() => this.#state.durability.flush(this.#state.logEndOffset))
   }
 
-  /** `flush.ms`. */
+  /** Whether `flush.ms` requires a flush now. */
   get isFlushDue(): boolean {
     return this.#state.durability.isDue(this.#state.config.flushMs, this.#state.logEndOffset)
   }
@@ -314,7 +328,7 @@ export class Log implements PartitionLog {
     this.#state.durability.writeEpochs(this.#state.logEndOffset)
   }
 
-  /** Returns the bytes deleted. */
+  /** Deletes old segments and returns their size. With `below-start`, only segments below the log start offset are deleted. */
   applyRetention(scope: 'due' | 'below-start' = 'due'): number {
     return applyRetention(this.#state, scope)
   }

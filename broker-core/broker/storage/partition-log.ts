@@ -1,11 +1,10 @@
-// The interface through which the rest of the broker uses a partition's log. Records that are *kept aside* are moved to a
-// `-stray` directory instead of being deleted. Ids such as DISK-38 refer to docs/rules.
+// The interface through which the rest of the broker uses a partition's log. Ids such as DISK-38 refer to docs/rules.
 
 import type { BatchRejection } from '../../kafka/records/batch-validation.ts'
 import type { MissingRange } from './recovery/missing-ranges.ts'
 
 /**
- * One partition's records as other layers use them. All calls are synchronous on the broker's own thread; `storage/log.ts`
+ * The log of one partition. All calls are synchronous on the broker's own thread; `storage/log.ts`
  * implements them. Disk errors are thrown as StorageFailure and take the log directory offline (DISK-38). A call that needs a file
  * which another program has locked throws DiskError `busy`, and can be repeated later (DISK-39).
  */
@@ -22,11 +21,12 @@ export interface PartitionLog {
   readonly lastStableOffset: number
   readonly sizeBytes: number
   readonly latestEpoch: number | undefined
-  /** DISK-42: the offsets that were found missing at a start, until `settleMissing` is called. */
+  /** DISK-42: the offset ranges that were found to be lost at startup. They stay listed until `resolveMissingRanges` is called. */
   readonly missing: readonly MissingRange[]
 
   /**
-   * For leaders: validates (PROD-01..06), detects duplicates (IDEM-03), writes offsets and epoch into the bytes, and appends them with one write.
+   * For leaders: validates the batches (PROD-01..06), detects duplicates (IDEM-03), assigns offsets and the leader epoch in place, and
+   * appends the batches with one write.
    */
   appendAsLeader(batches: Uint8Array, options: LeaderAppend): AppendResult
   /**
@@ -35,24 +35,24 @@ export interface PartitionLog {
    */
   appendAsFollower(batches: Uint8Array, options: { leaderEpochMax: number }): { lastOffset: number; batchCount: number }
   /**
-   * Whole batches from the one that contains `fromOffset` (FETCH-03), below `belowOffset`. They are views, not copies,
-   * while they are in memory.
+   * Reads whole batches, starting with the one that contains `fromOffset` (FETCH-03). Batches that are cached in memory are returned
+   * as views, not as copies.
    */
   read(query: ReadQuery): ReadResult
-  /** Never goes back on a leader, and stays within [start, end]. Returns true when it changed. */
+  /** The high watermark never decreases on a leader, and stays between the log's start and end. Returns true if it changed. */
   advanceHighWatermark(to: number): boolean
   /** For DeleteRecords, and for followers that take over the leader's log start. */
   advanceLogStartOffset(to: number): boolean
   /** Makes the advanced log start durable. One write covers all logs of the directory, so advance them all first. */
   flushLogStartOffset(): void
   /** Clears `missing`. Call it when those records have been fetched again, or have been reported as lost. */
-  settleMissing(): void
+  resolveMissingRanges(): void
   /**
    * For followers: truncates to the first missing range that has records after it, so that the range is fetched from the leader.
-   * The later records are kept aside. Returns their directory, or undefined if there were none.
+   * The later records are backed up in a `-stray` directory. Returns that directory, or undefined if there were none.
    */
   truncateToFirstGap(): string | undefined
-  /** REPL-13: removes everything at and above `offset`. Committed records are kept aside (DISK-44). */
+  /** REPL-13: removes everything at and above `offset`. Committed records are backed up in a `-stray` directory (DISK-44). */
   truncateTo(offset: number): void
   /** REPL-14: removes everything and starts an empty log at `offset`. */
   truncateFullyAndStartAt(offset: number): void
@@ -97,7 +97,7 @@ export type AppendResult =
       readonly lastOffset: number
       /** -1 unless the topic uses log append time (PROD-05). */
       readonly logAppendTimeMs: number
-      /** IDEM-03: nothing was written, and the first response is repeated. */
+      /** IDEM-03: the batch had already been appended. Nothing was written, and the offsets are those of the original. */
       readonly duplicate: boolean
       readonly appendedBytes: number
     }
@@ -110,7 +110,7 @@ export interface ReadQuery {
   readonly belowOffset: number
   /** FETCH-05: return the first batch even when it is larger than `maxBytes`. */
   readonly atLeastOneBatch: boolean
-  /** Memory for what is read from a file. Default: a new buffer. */
+  /** Provides the buffer for reads from a file. By default, a new one is allocated. */
   readonly allocate?: ((sizeBytes: number) => Uint8Array) | undefined
 }
 
@@ -121,7 +121,7 @@ export interface ReadResult {
   readonly firstBatchBaseOffset: number
   /** The offset after the last batch returned, or `fromOffset`. */
   readonly nextOffset: number
-  /** FETCH-04: the next records below `belowOffset` are in another segment, so waiting brings no more from this one. */
+  /** FETCH-04: the read stopped at the end of a segment, although more records follow. Waiting would not return more data. */
   readonly endsAtSegment?: boolean
 }
 

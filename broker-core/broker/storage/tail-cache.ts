@@ -1,37 +1,37 @@
-// Keeps the *tail* of each log, its newest batches, in memory, so that consumers that are caught up need no file read. A tail is a list of
-// *pieces*. Each piece has one buffer, its *slab*, that holds consecutive appends.
+// Keeps the newest batches of each log in memory, so that consumers and followers that are caught up need no file read. A `TailCache`
+// is a list of buffers, each with several consecutive appends. One `TailBudget` limits the memory of all caches in a log directory.
 
 import { batchBaseOffset, batchLastOffset } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 
-/** Several appends in a row that share a buffer. */
-interface TailPiece {
+/** Holds several consecutive appends of one log. */
+interface TailBuffer {
   readonly owner: TailCache
-  /** Empty after the piece was dropped: its owner may still list the piece for a while, but not its memory. */
-  slab: Uint8Array
+  /** Replaced by an empty array when the buffer is dropped, so that its memory is freed even while the owner still lists it. */
+  bytes: Uint8Array
   usedBytes: number
   /** The position of each append. */
-  starts: number[]
+  appendStarts: number[]
   readonly baseOffset: number
   lastOffset: number
 }
 
 const noBytes = new Uint8Array(0)
 
-/** Larger appends are read from the page cache: one system call costs less than new memory for them. */
+/** Larger appends are not cached. Reading them from the operating system's page cache is cheaper than allocating memory for them. */
 const appendBytesMax = 4 * 1024
-const slabBytesMin = 2 * 1024
-const slabBytesMax = 64 * 1024
+const bufferBytesMin = 2 * 1024
+const bufferBytesMax = 64 * 1024
 
 /**
- * Limits the memory for the tails of all logs in a directory. At the limit the oldest appended piece of any log is dropped;
+ * Limits the memory for the caches of all logs in a directory. At the limit the oldest buffer of any log is dropped;
  * readers then use the page cache.
  */
 export class TailBudget {
   readonly bytesMax: number
   #usedBytes = 0
   /** Oldest first. */
-  readonly #pieces = new Set<TailPiece>()
+  readonly #buffers = new Set<TailBuffer>()
 
   constructor(bytesMax: number) {
     this.bytesMax = bytesMax
@@ -41,30 +41,30 @@ export class TailBudget {
     return this.#usedBytes
   }
 
-  /** Counts a new piece, and drops the oldest pieces until the total is within the limit. */
-  take(piece: TailPiece): void {
-    this.#pieces.add(piece)
-    this.#usedBytes += piece.slab.length
+  /** Counts a new buffer, and drops the oldest buffers until the total is within the limit. */
+  add(buffer: TailBuffer): void {
+    this.#buffers.add(buffer)
+    this.#usedBytes += buffer.bytes.length
     while (this.#usedBytes > this.bytesMax) {
-      const [oldest] = this.#pieces
+      const [oldest] = this.#buffers
       oldest!.owner.dropOldest()
     }
   }
 
-  release(piece: TailPiece): void {
-    this.#pieces.delete(piece)
-    this.#usedBytes -= piece.slab.length
-    piece.slab = noBytes
-    piece.starts = []
+  release(buffer: TailBuffer): void {
+    this.#buffers.delete(buffer)
+    this.#usedBytes -= buffer.bytes.length
+    buffer.bytes = noBytes
+    buffer.appendStarts = []
   }
 }
 
 /** Copies of the newest small batches of one log, without gaps up to the log end. */
 export class TailCache {
   readonly #budget: TailBudget
-  #pieces: TailPiece[] = []
-  /** The index of the oldest piece that has not been dropped. */
-  #head = 0
+  #buffers: TailBuffer[] = []
+  /** The buffers before this index have been dropped. They are removed from the array in bulk, which is cheaper than shifting it. */
+  #firstLiveIndex = 0
 
   constructor(budget: TailBudget) {
     this.#budget = budget
@@ -72,39 +72,47 @@ export class TailCache {
 
   /** The first offset that can be read here; Infinity when empty. */
   get startOffset(): number {
-    return this.#pieces[this.#head]?.baseOffset ?? Number.POSITIVE_INFINITY
+    return this.#buffers[this.#firstLiveIndex]?.baseOffset ?? Number.POSITIVE_INFINITY
   }
 
-  /** `bytes` are whole batches as written to the file. If they are too large to cache, all is dropped, because a tail has no gaps. */
-  add(bytes: Uint8Array, baseOffset: number, lastOffset: number): void {
-    if (bytes.length > Math.min(appendBytesMax, this.#budget.bytesMax)) return this.clear()
-    const last = this.#pieces.length > this.#head ? this.#pieces[this.#pieces.length - 1] : undefined
-    const hasRoom = last !== undefined && last.usedBytes + bytes.length <= last.slab.length
-    const piece = hasRoom ? last : this.#newPiece(last, bytes.length, baseOffset)
-    piece.slab.set(bytes, piece.usedBytes)
-    piece.starts.push(piece.usedBytes)
-    piece.usedBytes += bytes.length
-    piece.lastOffset = lastOffset
+  /** Caches an append. If it is too large, the whole cache is cleared, because the cache must reach the log end without a gap. */
+  add(batches: Uint8Array, baseOffset: number, lastOffset: number): void {
+    if (batches.length > Math.min(appendBytesMax, this.#budget.bytesMax)) return this.clear()
+    const last = this.#findNewestBuffer()
+    const hasRoom = last !== undefined && last.usedBytes + batches.length <= last.bytes.length
+    const buffer = hasRoom ? last : this.#addBuffer(last, batches.length, baseOffset)
+    buffer.bytes.set(batches, buffer.usedBytes)
+    buffer.appendStarts.push(buffer.usedBytes)
+    buffer.usedBytes += batches.length
+    buffer.lastOffset = lastOffset
   }
 
-  /** Buffers grow with the traffic, so that an idle partition uses little memory. */
-  #newPiece(last: TailPiece | undefined, bytesMin: number, baseOffset: number): TailPiece {
-    const preferredBytes = Math.min(slabBytesMax, this.#budget.bytesMax, Math.max(slabBytesMin, (last?.slab.length ?? 0) * 2))
-    const slab = new Uint8Array(Math.max(preferredBytes, bytesMin))
-    const piece: TailPiece = { owner: this, slab, usedBytes: 0, starts: [], baseOffset, lastOffset: -1 }
-    this.#pieces.push(piece)
-    this.#budget.take(piece)
-    return piece
+  #findNewestBuffer(): TailBuffer | undefined {
+    return this.#buffers.length > this.#firstLiveIndex ? this.#buffers[this.#buffers.length - 1] : undefined
+  }
+
+  /** Each buffer is twice as large as the previous one, within limits, so that an idle partition uses little memory. */
+  #addBuffer(last: TailBuffer | undefined, bytesMin: number, baseOffset: number): TailBuffer {
+    const preferredBytes = Math.min(
+      bufferBytesMax,
+      this.#budget.bytesMax,
+      Math.max(bufferBytesMin, (last?.bytes.length ?? 0) * 2),
+    )
+    const bytes = new Uint8Array(Math.max(preferredBytes, bytesMin))
+    const buffer: TailBuffer = { owner: this, bytes, usedBytes: 0, appendStarts: [], baseOffset, lastOffset: -1 }
+    this.#buffers.push(buffer)
+    this.#budget.add(buffer)
+    return buffer
   }
 
   dropOldest(): void {
-    const piece = this.#pieces[this.#head]!
-    this.#budget.release(piece)
-    this.#head++
-    // Shortens the list once most of its pieces have been dropped.
-    if (this.#head * 2 > this.#pieces.length) {
-      this.#pieces = this.#pieces.slice(this.#head)
-      this.#head = 0
+    const buffer = this.#buffers[this.#firstLiveIndex]!
+    this.#budget.release(buffer)
+    this.#firstLiveIndex++
+    // Shortens the list once most of its buffers have been dropped.
+    if (this.#firstLiveIndex * 2 > this.#buffers.length) {
+      this.#buffers = this.#buffers.slice(this.#firstLiveIndex)
+      this.#firstLiveIndex = 0
     }
   }
 
@@ -114,23 +122,23 @@ export class TailCache {
   }
 
   /**
-   * After a truncation, no piece may contain `offset`, and the remaining ones must reach the new end. This is rare, so everything
-   * is dropped.
+   * Truncations are rare, so if any cached record is affected, the whole cache is cleared.
    */
   truncateTo(offset: number): void {
-    if (this.#pieces.length > this.#head && this.#pieces[this.#pieces.length - 1]!.lastOffset >= offset) this.clear()
+    const newest = this.#findNewestBuffer()
+    if (newest !== undefined && newest.lastOffset >= offset) this.clear()
   }
 
   clear(): void {
-    if (this.#pieces.length === 0) return
-    for (let i = this.#head; i < this.#pieces.length; i++) this.#budget.release(this.#pieces[i]!)
-    this.#pieces = []
-    this.#head = 0
+    if (this.#buffers.length === 0) return
+    for (let i = this.#firstLiveIndex; i < this.#buffers.length; i++) this.#budget.release(this.#buffers[i]!)
+    this.#buffers = []
+    this.#firstLiveIndex = 0
   }
 
   /**
-   * Views on whole batches from the one that contains `fromOffset`, all below `belowOffset`. Call it only for offsets from
-   * `startOffset` on.
+   * Returns views on whole batches, starting with the one that contains `fromOffset`, which must be at least `startOffset`. All returned
+   * batches are below `belowOffset`.
    */
   read(query: { fromOffset: number; belowOffset: number; maxBytes: number; atLeastOneBatch: boolean }): TailRead {
     const result: { chunks: Uint8Array[]; sizeBytes: number; firstBatchBaseOffset: number; nextOffset: number } = {
@@ -139,28 +147,30 @@ export class TailCache {
       firstBatchBaseOffset: -1,
       nextOffset: query.fromOffset,
     }
-    for (let i = this.#findPieceIndex(query.fromOffset); i < this.#pieces.length; i++) {
-      const piece = this.#pieces[i]!
-      const { slab, usedBytes } = piece
-      const start = result.sizeBytes === 0 ? findBatchPosition(piece, query.fromOffset) : 0
-      const end = findReadEnd(piece, start, query, result.sizeBytes)
+    for (let i = this.#findBufferIndex(query.fromOffset); i < this.#buffers.length; i++) {
+      const buffer = this.#buffers[i]!
+      const { bytes, usedBytes } = buffer
+      const isFirstChunk = result.sizeBytes === 0
+      const start = isFirstChunk ? findBatchPosition(buffer, query.fromOffset) : 0
+      const end = findReadEnd(buffer, start, query, result.sizeBytes)
       if (end === start) break
-      if (result.sizeBytes === 0) result.firstBatchBaseOffset = batchBaseOffset(slab, start)
-      result.chunks.push(slab.subarray(start, end))
+      if (isFirstChunk) result.firstBatchBaseOffset = batchBaseOffset(bytes, start)
+      result.chunks.push(bytes.subarray(start, end))
       result.sizeBytes += end - start
-      result.nextOffset = end === usedBytes ? piece.lastOffset + 1 : batchBaseOffset(slab, end)
-      if (end < usedBytes) break
+      const hasReadToBufferEnd = end === usedBytes
+      result.nextOffset = hasReadToBufferEnd ? buffer.lastOffset + 1 : batchBaseOffset(bytes, end)
+      if (!hasReadToBufferEnd) break
     }
     return result
   }
 
-  /** Returns the index of the first piece that contains or follows `offset`. */
-  #findPieceIndex(offset: number): number {
-    let low = this.#head
-    let high = this.#pieces.length
+  /** Returns the index of the first buffer that contains or follows `offset`. */
+  #findBufferIndex(offset: number): number {
+    let low = this.#firstLiveIndex
+    let high = this.#buffers.length
     while (low < high) {
       const middle = (low + high) >>> 1
-      if (this.#pieces[middle]!.lastOffset < offset) low = middle + 1
+      if (this.#buffers[middle]!.lastOffset < offset) low = middle + 1
       else high = middle
     }
     return low
@@ -174,18 +184,18 @@ interface TailRead {
   readonly nextOffset: number
 }
 
-/** The position of the first batch that contains or follows `offset`. Readers are nearly always at the newest appends. */
-function findBatchPosition({ slab, usedBytes, starts }: TailPiece, offset: number): number {
-  let index = starts.length - 1
-  while (index > 0 && batchBaseOffset(slab, starts[index]!) > offset) index--
-  let at = starts[index]!
-  while (at < usedBytes && batchLastOffset(slab, at) < offset) at = batchEnd(slab, at)
+/** The position of the first batch that contains or follows `offset`. Searches backwards, because most reads are at the end. */
+function findBatchPosition({ bytes, usedBytes, appendStarts }: TailBuffer, offset: number): number {
+  let index = appendStarts.length - 1
+  while (index > 0 && batchBaseOffset(bytes, appendStarts[index]!) > offset) index--
+  let at = appendStarts[index]!
+  while (at < usedBytes && batchLastOffset(bytes, at) < offset) at = batchEnd(bytes, at)
   return at
 }
 
-/** Returns the position after the last batch from `start` on that the query allows. `takenBytes` were read from earlier pieces. */
+/** Returns the position after the last batch from `start` on that the query allows. `takenBytes` were read from earlier buffers. */
 function findReadEnd(
-  { slab: bytes, usedBytes }: TailPiece,
+  { bytes, usedBytes }: TailBuffer,
   start: number,
   query: { belowOffset: number; maxBytes: number; atLeastOneBatch: boolean },
   takenBytes: number,
@@ -195,7 +205,9 @@ function findReadEnd(
   for (let end = batchEnd(bytes, at, usedBytes); end !== -1; end = batchEnd(bytes, at, usedBytes)) {
     if (batchLastOffset(bytes, at) >= query.belowOffset) break
     const isFirst = takenBytes === 0 && at === start
-    if (takenBytes + end - start > query.maxBytes && !(isFirst && query.atLeastOneBatch)) break
+    const exceedsMaxBytes = takenBytes + end - start > query.maxBytes
+    const mayExceedMaxBytes = isFirst && query.atLeastOneBatch
+    if (exceedsMaxBytes && !mayExceedMaxBytes) break
     at = end
   }
   return at

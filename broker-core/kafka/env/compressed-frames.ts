@@ -7,20 +7,19 @@ const littleEndian = true
 const int32Bytes = 4
 
 const xerialHeaderBytes = 16
-/** The part of the header before the two versions. */
-const xerialSignatureBytes = 8
 /**
  * Kafka wraps snappy in the "xerial" framing of snappy-java: this header, and then blocks that each start with an int32 length.
  * The header is `82 SNAPPY 00`, the version 1, and the compatible version 1.
  */
 export const xerialMagic = new Uint8Array([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1])
+/** The part of the header before the two versions. */
+const xerialSignature = xerialMagic.subarray(0, 8)
 
 /** Whether a xerial header starts at `position`, with any versions. */
 export const isXerial = (bytes: Uint8Array, position = 0): boolean =>
-  position + xerialHeaderBytes <= bytes.length &&
-  xerialMagic.every((byte, index) => index >= xerialSignatureBytes || bytes[position + index] === byte)
+  position + xerialHeaderBytes <= bytes.length && xerialSignature.every((byte, index) => bytes[position + index] === byte)
 
-/** Raw snappy blocks of xerial streams. As in Java's decoder, streams may follow each other, and an incomplete length ends them. */
+/** Splits xerial data into raw snappy blocks. Like Java's decoder, it accepts repeated headers and ignores up to 3 trailing bytes. */
 export function xerialBlocks(bytes: Uint8Array): Uint8Array[] {
   const view = viewOf(bytes)
   const blocks: Uint8Array[] = []
@@ -73,10 +72,10 @@ export const lz4BlockBytesMax = 4194304
 /** An LZ4 block decompresses to at most 255 times its size. */
 const lz4RatioMax = 255
 
-/** Upper limit for the first LZ4 frame in `bytes`; decoders stop after it. */
+/** Returns the highest possible decompressed size of the first LZ4 frame. Decoders ignore anything after that frame. */
 export const lz4OutputBound = (bytes: Uint8Array): number => measureLz4Frame(bytes).bound
 
-/** Reads the block headers of the first frame. `end` is the position after it. */
+/** Reads the block headers of the first frame. Returns the highest possible decompressed size, and the position after the frame. */
 export function measureLz4Frame(bytes: Uint8Array): { readonly bound: number; readonly end: number } {
   if (bytes.length < lz4HeaderBytesMin) throw new CompressionError('lz4: frame cut off')
   const view = viewOf(bytes)
@@ -104,23 +103,26 @@ export function measureLz4Frame(bytes: Uint8Array): { readonly bound: number; re
 }
 
 /** LZ4 and zstd share the format of skippable frames: one of 16 magic numbers, a length, and data that decoders ignore. */
-export const isSkippableMagic = (magic: number): boolean => magic >>> 4 === 0x184d2a5
+export const isSkippableMagic = (magic: number): boolean => magic >= 0x184d2a50 && magic <= 0x184d2a5f
 
 const zstdMagic = 0xfd2fb528
 /** The magic number and the length of a skippable frame. */
 const skippableHeaderBytes = 8
 const zstdBlockHeaderBytes = 3
-// The frame header descriptor is the byte after the magic number. Its two highest bits are the content size flag.
+// The bits of the frame header descriptor, which is the byte after the magic number.
+const zstdContentSizeFlagShift = 6
 const zstdSingleSegmentBit = 0x20
 const zstdChecksumBit = 0x04
 const zstdDictionaryFlagMask = 0x03
+const zstdDictionaryIdBytesByFlag = [0, 1, 2, 4]
+const zstdContentSizeBytesByFlag = [1, 2, 4, 8]
 // Block types. An RLE block stores one byte, and its size says how often that byte is repeated.
 const zstdRleBlock = 1
 const zstdCompressedBlock = 2
 export const zstdBlockBytesMax = 128 * 1024
 
 interface ZstdFrames {
-  /** Without skippable frames. `bound` limits the decompressed size; the decoder enforces a stated size, so that can be used. */
+  /** All frames except skippable ones. `bound` is the highest possible decompressed size of a frame. */
   readonly frames: readonly { readonly bytes: Uint8Array; readonly bound: number }[]
   /** The position after the last frame. */
   readonly end: number
@@ -148,16 +150,7 @@ export function findZstdFrames(bytes: Uint8Array): ZstdFrames {
 
 /** RFC 8878 section 3.1.1: header, then blocks until the one marked last, then an optional checksum. */
 function measureZstdFrame(bytes: Uint8Array, view: DataView, start: number): { bound: number; end: number } {
-  const descriptor = bytes[start + int32Bytes]!
-  const isSingleSegment = (descriptor & zstdSingleSegmentBit) !== 0
-  const windowBytes = isSingleSegment ? 0 : 1
-  const dictionaryBytes = [0, 1, 2, 4][descriptor & zstdDictionaryFlagMask]!
-  const checksumBytes = descriptor & zstdChecksumBit ? int32Bytes : 0
-  const sizeFlag = descriptor >> 6
-  const hasContentSize = sizeFlag !== 0 || isSingleSegment
-  const descriptorEnd = start + int32Bytes + 1
-  const contentSizeAt = descriptorEnd + windowBytes + dictionaryBytes
-  const contentSizeBytes = hasContentSize ? 1 << sizeFlag : 0
+  const { contentSizeAt, contentSizeBytes, checksumBytes } = readZstdHeaderLayout(bytes, start)
   let position = contentSizeAt + contentSizeBytes
   let bound = 0
   for (let isLast = false; !isLast; ) {
@@ -170,25 +163,43 @@ function measureZstdFrame(bytes: Uint8Array, view: DataView, start: number): { b
     bound += type === zstdCompressedBlock ? zstdBlockBytesMax : size
     position += zstdBlockHeaderBytes + (type === zstdRleBlock ? 1 : size)
   }
-  if (hasContentSize && position <= bytes.length) bound = Math.min(bound, readContentSize(view, contentSizeAt, sizeFlag))
+  // The decoder enforces the content size that a header states, so it can be trusted as a bound.
+  if (contentSizeBytes > 0 && position <= bytes.length)
+    bound = Math.min(bound, readContentSize(view, contentSizeAt, contentSizeBytes))
   return { bound, end: position + checksumBytes }
 }
 
+/** A header is the magic number, a descriptor byte, and three optional fields: window size, dictionary id and content size. */
+function readZstdHeaderLayout(bytes: Uint8Array, start: number) {
+  const descriptorAt = start + int32Bytes
+  const descriptor = bytes[descriptorAt]!
+  const isSingleSegment = (descriptor & zstdSingleSegmentBit) !== 0
+  const windowBytes = isSingleSegment ? 0 : 1
+  const dictionaryIdBytes = zstdDictionaryIdBytesByFlag[descriptor & zstdDictionaryFlagMask]!
+  const contentSizeFlag = descriptor >> zstdContentSizeFlagShift
+  const hasContentSize = contentSizeFlag !== 0 || isSingleSegment
+  return {
+    contentSizeAt: descriptorAt + 1 + windowBytes + dictionaryIdBytes,
+    contentSizeBytes: hasContentSize ? zstdContentSizeBytesByFlag[contentSizeFlag]! : 0,
+    checksumBytes: descriptor & zstdChecksumBit ? int32Bytes : 0,
+  }
+}
+
 /** The field has 1, 2, 4 or 8 bytes. The 2-byte form stores the size minus 256. */
-function readContentSize(view: DataView, position: number, sizeFlag: number): number {
-  switch (sizeFlag) {
-    case 0:
-      return view.getUint8(position)
+function readContentSize(view: DataView, position: number, fieldBytes: number): number {
+  switch (fieldBytes) {
     case 1:
-      return view.getUint16(position, littleEndian) + 256
+      return view.getUint8(position)
     case 2:
+      return view.getUint16(position, littleEndian) + 256
+    case 4:
       return view.getUint32(position, littleEndian)
     default:
       return Number(view.getBigUint64(position, littleEndian))
   }
 }
 
-/** Throws CompressionError for framing that Java's decoders reject but ours tolerate, as they must for stored batches. */
+/** Throws CompressionError for framing that Java's decoders reject. Our decoders accept it, so that they can read any stored batch. */
 export function checkFraming(codec: CompressionName | undefined, bytes: Uint8Array): void {
   if (codec === 'lz4' && (bytes[lz4FlagsPosition]! & lz4IndependentBlocksBit) === 0)
     throw new CompressionError('lz4: the blocks are linked, but Kafka requires independent blocks')

@@ -1,37 +1,41 @@
+// Validates broker properties as Kafka does: first each value on its own, and then the constraints between properties. It also detects
+// valid values that this broker does not support.
+
 import { brokerConfigEntry, type BrokerConfigEntry } from './broker-config-table.ts'
 import { listItemsOf, valueProblem } from './config-value.ts'
 import { topicConfigProblem } from './topic-config-checks.ts'
 
-/** The reason why no broker can have this value, in one sentence; undefined for a valid value or an unknown name. */
+/** Returns why the value is invalid; undefined if it is valid or the property is unknown. */
 export function brokerValueProblem(name: string, value: string): string | undefined {
   const entry = brokerConfigEntry(name)
   if (entry === undefined) return undefined
   const problem = valueProblem(entry, value)
   if (problem !== undefined) return `Invalid value ${value} for configuration ${name}: ${problem}`
-  const { topicName } = entry
-  if (topicName === undefined) return undefined
+  // Some broker properties are the default for a topic config, whose rules then apply too.
+  const { topicName: topicConfigName } = entry
+  if (topicConfigName === undefined) return undefined
   // Kafka ignores repeated items in a topic's list, but not in the broker's default for it.
   const items = entry.type === 'list' ? listItemsOf(value) : []
   if (new Set(items).size !== items.length)
     return `Invalid value ${value} for configuration ${name}: Configuration contains duplicate values`
-  return topicConfigProblem(topicName, value, name)
+  return topicConfigProblem(topicConfigName, value, name)
 }
 
-/** The reason why the value cannot be honoured here, and what to do; undefined when it can be or has no effect. */
+/** Returns a message if the value enables a Kafka feature that this broker lacks; otherwise undefined. */
 export function unsupportedProblem(name: string, value: string): string | undefined {
   const entry = brokerConfigEntry(name)
-  if (entry?.unsupported === undefined || isDefaultValue(entry, value) || entry.supported?.includes(value.trim()))
-    return undefined
-  return `${name}=${value} is not supported: ${entry.unsupported}`
+  if (entry?.unsupported === undefined) return undefined
+  const isAccepted = isDefaultValue(entry, value) || entry.supported?.includes(value.trim()) === true
+  return isAccepted ? undefined : `${name}=${value} is not supported: ${entry.unsupported}`
 }
 
 /** Whether the value means the same as Kafka's default, however it is written. */
-export function isDefaultValue({ fallback, type }: BrokerConfigEntry, value: string): boolean {
-  if (type === 'list') return listItemsOf(value).join() === listItemsOf(fallback ?? '').join()
-  if (type === 'boolean') return value.trim().toLowerCase() === fallback
+export function isDefaultValue({ fallback: defaultValue, type }: BrokerConfigEntry, value: string): boolean {
+  if (type === 'list') return listItemsOf(value).join() === listItemsOf(defaultValue ?? '').join()
+  if (type === 'boolean') return value.trim().toLowerCase() === defaultValue
+  if (value.trim() === (defaultValue ?? '')) return true
   const isNumber = type !== 'string' && type !== 'class' && type !== 'password'
-  if (value.trim() === (fallback ?? '')) return true
-  return isNumber && fallback !== null && Number(value) === Number(fallback)
+  return isNumber && defaultValue !== null && Number(value) === Number(defaultValue)
 }
 
 type ReadText = (name: string) => string | null
@@ -62,7 +66,7 @@ const unlimitedOrPositive = (name: string): CombinationRule => ({
   requirement: 'must be -1 (unlimited) or at least 1',
 })
 
-const cleanerBytesMin = 1_048_576
+const cleanerThreadBufferBytesMin = 1_048_576
 const groupTimes = ['session.timeout.ms', 'heartbeat.interval.ms', 'assignment.interval.ms']
 const combinationRules: readonly CombinationRule[] = [
   ...['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'].map(unlimitedOrPositive),
@@ -82,7 +86,8 @@ const combinationRules: readonly CombinationRule[] = [
   atMost('group.streams.min.task.offset.interval.ms', 'group.streams.task.offset.interval.ms'),
   {
     names: ['log.cleaner.dedupe.buffer.size', 'log.cleaner.threads'],
-    isBroken: readNumber => readNumber('log.cleaner.dedupe.buffer.size') / readNumber('log.cleaner.threads') <= cleanerBytesMin,
+    isBroken: readNumber =>
+      readNumber('log.cleaner.dedupe.buffer.size') / readNumber('log.cleaner.threads') <= cleanerThreadBufferBytesMin,
     requirement: 'must be more than 1 MiB for each of log.cleaner.threads',
   },
   {

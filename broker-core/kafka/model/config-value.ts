@@ -1,3 +1,5 @@
+// Validates and normalizes configuration values by their type, like Kafka's ConfigDef. The error messages are Kafka's own.
+
 export type ConfigType = 'boolean' | 'string' | 'int' | 'short' | 'long' | 'double' | 'list' | 'class' | 'password'
 
 /** What a value has to be. */
@@ -6,6 +8,7 @@ export interface ValueRule {
   readonly min?: number
   readonly max?: number
   readonly oneOf?: readonly string[]
+  /** Whether `oneOf` is compared case-insensitively. */
   readonly isAnyCase?: boolean
 }
 
@@ -34,6 +37,7 @@ export function valueProblem(rule: ValueRule, value: string): string | undefined
   }
 }
 
+/** Whether the text is an integer that fits into a signed type with this many bits. */
 const isInteger = (text: string, bitCount: number): boolean =>
   /^[+-]?\d{1,19}$/.test(text) && BigInt.asIntN(bitCount, BigInt(text)) === BigInt(text)
 
@@ -55,7 +59,10 @@ export const listItemsOf = (list: string): string[] =>
     .map(item => item.trim())
     .filter(item => item !== '')
 
-/** META-08: a value as Kafka prints it after parsing it. An invalid one, which an earlier release may have stored, is only trimmed. */
+/**
+ * Returns a value as Kafka prints it after parsing it, such as `5` for `+05` (META-08 in docs/rules). An invalid value, which an earlier
+ * release may have stored, is only trimmed.
+ */
 export function normalizeValue(rule: Pick<ValueRule, 'type'> & { readonly keepsDuplicates?: boolean }, value: string): string {
   const { type, keepsDuplicates = false } = rule
   const text = value.trim()

@@ -1,3 +1,6 @@
+// Parses and writes JAAS configurations, in two forms: the value of `sasl.jaas.config`, which is one login module, and a JAAS file, which
+// has named sections of login modules. Both use the same tokenizer, with slightly different syntax rules.
+
 /** One entry of JAAS: `org.example.LoginModule required name="value" …;`. */
 export interface LoginModule {
   readonly module: string
@@ -13,8 +16,8 @@ export class JaasError extends Error {
 }
 
 /**
- * Reads a value of `sasl.jaas.config` as Kafka does. Where Kafka rejects it only because a number or a value with punctuation has no
- * quotes, or because quotes span lines, the value is read as it was meant. Throws JaasError, also for a second module.
+ * Parses a value of `sasl.jaas.config` as Kafka does. If that fails, it tries again with a lenient syntax, which allows unquoted numbers
+ * and punctuation, and line breaks within quotes. Throws JaasError if both fail, or if there is more than one module.
  */
 export function parseLoginModule(text: string): LoginModule {
   try {
@@ -26,7 +29,7 @@ export function parseLoginModule(text: string): LoginModule {
   }
 }
 
-/** For the settings of a client, where the last semicolon may be missing. Undefined for anything but one login module. */
+/** Like `parseLoginModule`, but accepts a missing final semicolon, and returns undefined instead of throwing. For client settings. */
 export const parseJaas = (text: string): LoginModule | undefined =>
   tryParse(() => parseLoginModule(text)) ?? tryParse(() => parseLoginModule(`${text};`))
 
@@ -99,36 +102,43 @@ function readModule(tokens: Tokens): LoginModule {
 /** Kafka's parser of `sasl.jaas.config` and Java's parser of JAAS files accept different unquoted text. The patterns are sticky. */
 interface Syntax {
   /** One run of white space, or one comment. */
-  readonly gap: RegExp
+  readonly ignored: RegExp
   readonly word: RegExp
   /** A value without quotes. */
   readonly bareValue: RegExp
   /** The group `content` has the text between the quotes. */
   readonly quoted: RegExp
-  /** Undefined when the value names something that does not exist. */
+  /** Replaces the `${…}` references in a value. Returns undefined if one of them cannot be resolved. */
   readonly expand?: (value: string) => string | undefined
 }
 
-/** Any slash outside quotes begins a comment, which takes the next character even if that ends the line. */
-const gap = /[\0- ]+|\/\*[\s\S]*?(?:\*\/|$)|\/[\s\S]?[^\r\n]*/y
+const whiteSpace = /[\0- ]+/
+const blockComment = /\/\*[\s\S]*?(?:\*\/|$)/
+/** As in Java's tokenizer, even a single slash begins a line comment. The character after it is skipped even if it is a line break. */
+const lineComment = /\/[\s\S]?[^\r\n]*/
+const ignored = new RegExp([whiteSpace, blockComment, lineComment].map(pattern => pattern.source).join('|'), 'y')
+/** A word is like a Java identifier that may also contain dots and hyphens. In a file, it may contain asterisks too. */
 const propertyWord = /[A-Za-z$_\xa0-\uffff][\w$.\xa0-\uffff-]*/y
 const fileWord = /[A-Za-z$_*\xa0-\uffff][\w$*.\xa0-\uffff-]*/y
 
-/** Quotes also end with their line. */
+/** Accepts single and double quotes. As in Java, a quoted text without a closing quote ends at the end of its line. */
 const propertySyntax: Syntax = {
-  gap,
+  ignored,
   word: propertyWord,
   bareValue: propertyWord,
   quoted: /(["'])(?<content>(?:\\[\s\S]|(?!\1)[^\\\r\n])*)\1?/y,
 }
-const fileSyntax: Syntax = { gap, word: fileWord, bareValue: fileWord, quoted: /(")(?<content>(?:\\[\s\S]|[^"\\\r\n])*)"?/y }
+/** Accepts only double quotes. */
+const fileSyntax: Syntax = { ignored, word: fileWord, bareValue: fileWord, quoted: /(")(?<content>(?:\\[\s\S]|[^"\\\r\n])*)"?/y }
+/** Has no comments. An unquoted value runs up to white space or a semicolon, and a quoted one may span lines. */
 const lenientSyntax: Syntax = {
-  gap: /\s+/y,
+  ignored: /\s+/y,
   word: /[\w$.\xa0-\uffff-]+/y,
   bareValue: /[^\s;"'][^\s;"]*/y,
   quoted: /(["'])(?<content>(?:\\[\s\S]|(?!\1)[^\\])*)\1/y,
 }
 
+/** Reads tokens one by one. A `what` parameter describes the expected token for the error message. */
 class Tokens {
   readonly #source: string
   readonly #syntax: Syntax
@@ -139,9 +149,10 @@ class Tokens {
     this.#syntax = syntax
   }
 
-  /** Also skips white space and comments. */
+  /** Skips white space and comments, and then returns whether the text has ended. */
   isAtEnd(): boolean {
-    while (this.#take(this.#syntax.gap) !== undefined);
+    let skipped = this.#take(this.#syntax.ignored)
+    while (skipped !== undefined) skipped = this.#take(this.#syntax.ignored)
     return this.#at >= this.#source.length
   }
 
@@ -194,7 +205,7 @@ const escapes: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f',
 
 /** Resolves escapes in the same way as Java's StreamTokenizer. */
 const resolveEscapes = (text: string): string =>
-  text.replace(/\\(?:([0-3]?[0-7]{1,2})|([\s\S]))/g, (_all, octal: string | undefined, character: string) =>
+  text.replace(/\\(?:(?<octal>[0-3]?[0-7]{1,2})|(?<character>[\s\S]))/g, (_all, octal: string | undefined, character: string) =>
     octal === undefined ? (escapes[character] ?? character) : String.fromCharCode(Number.parseInt(octal, 8)),
   )
 
@@ -204,11 +215,12 @@ const resolveEscapes = (text: string): string =>
  */
 function expandProperties(value: string, systemProperties: ReadonlyMap<string, string>): string | undefined {
   let areAllSet = true
-  const result = value.replace(/\$\{\{[\s\S]*?(?:\}\}|$)|\$\{([^}]*)\}/g, (match, name: string | undefined) => {
+  const result = value.replace(/\$\{\{[\s\S]*?(?:\}\}|$)|\$\{(?<name>[^}]*)\}/g, (match, name: string | undefined) => {
     if (name === undefined) return match
     const replacement = name === '/' ? '/' : systemProperties.get(name)
     areAllSet &&= replacement !== undefined
     return replacement ?? ''
   })
-  return areAllSet && (result !== '' || value === '') ? result : undefined
+  const hasBecomeEmpty = result === '' && value !== ''
+  return areAllSet && !hasBecomeEmpty ? result : undefined
 }

@@ -8,14 +8,15 @@ export interface TopicConfigDefinition {
   readonly type: ConfigType
   /** As text, the form in which configurations are sent and stored. */
   readonly defaultValue: string
+  /** The broker property that sets the cluster-wide default; null if there is none. */
   readonly brokerProperty: string | null
   readonly min?: number
   readonly max?: number
   readonly oneOf?: readonly string[]
-  /** Why a boolean cannot be true here. */
+  /** Set for a boolean that enables a feature which this broker lacks. Explains why `true` is rejected. */
   readonly unsupportedReason?: string
   readonly doc: string
-  /** Accepted and shown, but without effect here (docs/reference/supported.md lists them). */
+  /** The config is accepted and shown, but has no effect in this broker (docs/reference/supported.md lists them). */
   readonly withoutEffect?: boolean
   /** Internal to Kafka, which lists it only for topics that set it. */
   readonly isHidden?: boolean
@@ -302,7 +303,7 @@ export const topicConfig = (name: string): TopicConfigDefinition | undefined => 
 export const topicConfigText = (values: Readonly<Record<string, string>>, name: string): string =>
   (values[name] ?? byName.get(name)?.defaultValue ?? '').trim()
 
-/** The largest long becomes a number beyond every time and size (9.2e18), and means "no limit". */
+/** Long.MAX_VALUE, which means "no limit", loses precision as a number. That is harmless, because it still exceeds any time or size. */
 export const topicConfigNumber = (values: Readonly<Record<string, string>>, name: string): number =>
   Number(topicConfigText(values, name))
 

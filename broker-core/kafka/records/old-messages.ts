@@ -1,3 +1,7 @@
+// Reads the message formats 0 and 1, which Kafka wrote before 0.11 (docs/rules/files.md), and converts them to current record batches.
+// A message is an offset, a size, a CRC, the format (magic), attributes, a timestamp (only in format 1), a key and a value. A compressed
+// message is a wrapper, whose value contains other messages. Its first fields are at the same positions as in a current batch.
+
 import { getInt32, getInt64, getUint32 } from '../base/bytes/big-endian.ts'
 import { crc32, xxh32 } from '../base/bytes/hashes.ts'
 import { compressionNames, CompressionError, type CompressionName } from '../env/codec.ts'
@@ -5,26 +9,26 @@ import { batchBaseOffset, batchMagic, batchSizeBytes, currentMagic } from './bat
 import { type BatchCodecs, encodeBatch } from './batch-writer.ts'
 import { CorruptRecords } from './record-varint.ts'
 
-/**
- * The message formats 0 and 1, which Kafka wrote before 0.11 (docs/rules/files.md). A message has a checksum, attributes, from format 1 on a time,
- * a key and a value. The value of a compressed message contains other messages.
- */
+// Byte positions within a message.
 const crcAt = 12
 const crcCoversFrom = 16
 const attributesAt = 17
 const timestampAt = 18
+// The bits of the attributes.
 const compressionMask = 0x07
 const appendTimeBit = 0x08
-/** Where the key begins, by format. */
-const keyAt = [18, 26] as const
-/** The lengths of key and value. */
-const lengthsBytes = 8
+/** The position of the key's length field in each format. */
+const keyAtByMagic = { 0: 18, 1: 26 } as const
+/** The key and the value each start with an int32 length. */
+const lengthFieldBytes = 4
+/** The size of a message in format 0 with neither key nor value. */
+const messageBytesMin = 26
 /** The largest size of the content of a compressed message, as for current batches. */
 const decompressedBytesMax = 128 * 1024 * 1024
 
 /** A message without its content. */
 interface OldMessageHeader {
-  /** That of the last message inside, if it is compressed. */
+  /** For a wrapper, this is the offset of the last message inside it. */
   readonly offset: number
   readonly sizeBytes: number
   readonly magic: 0 | 1
@@ -35,12 +39,12 @@ interface OldMessageHeader {
   readonly isAppendTime: boolean
 }
 
-/** Reads at least the first 26 bytes. Undefined if they cannot be the beginning of a message in an old format. */
+/** Returns undefined if the bytes at `at` are too few, or are not the beginning of a message in an old format. */
 export function oldMessageHeader(bytes: Uint8Array, at: number): OldMessageHeader | undefined {
-  if (bytes.length - at < keyAt[1] || batchMagic(bytes, at) >= currentMagic) return undefined
+  if (bytes.length - at < messageBytesMin || batchMagic(bytes, at) >= currentMagic) return undefined
   const magic = batchMagic(bytes, at) as 0 | 1
   const sizeBytes = batchSizeBytes(bytes, at)
-  if (sizeBytes < keyAt[magic] + lengthsBytes || batchBaseOffset(bytes, at) < 0) return undefined
+  if (sizeBytes < keyAtByMagic[magic] + 2 * lengthFieldBytes || batchBaseOffset(bytes, at) < 0) return undefined
   const attributes = bytes[at + attributesAt]!
   return {
     offset: batchBaseOffset(bytes, at),
@@ -53,14 +57,14 @@ export function oldMessageHeader(bytes: Uint8Array, at: number): OldMessageHeade
 }
 
 export interface OldMessage extends OldMessageHeader {
-  /** The whole message: a view on the bytes that it was read from, or on the content of the compressed message around it. */
+  /** The whole message, as a view on the input or on the decompressed value of its wrapper. */
   readonly bytes: Uint8Array
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
 }
 
 /** Messages that cannot be read. */
-interface UnreadMessages {
+interface DamagedMessages {
   readonly firstOffset: number
   readonly lastOffset: number
   readonly damage: string
@@ -71,16 +75,16 @@ interface ConvertedMessages {
   /** The position after the last whole message. */
   readonly end: number
   /** In order of offsets. */
-  readonly batches: readonly (Uint8Array | UnreadMessages)[]
+  readonly batches: readonly (Uint8Array | DamagedMessages)[]
 }
 
 /** Converts the consecutive messages in old formats from `at` on to batches of the current format. Their offsets and times stay. */
 export function convertOldMessages(bytes: Uint8Array, at: number, codecs: BatchCodecs): ConvertedMessages {
-  const batches: (Uint8Array | UnreadMessages)[] = []
+  const batches: (Uint8Array | DamagedMessages)[] = []
   // Uncompressed messages that will share the next batch.
   let pendingMessages: OldMessage[] = []
   let end = at
-  let nextOffset = -1
+  let previousOffset: number | undefined
   const flush = () => {
     if (pendingMessages.length > 0) batches.push(toBatch(pendingMessages, codecs))
     pendingMessages = []
@@ -88,22 +92,38 @@ export function convertOldMessages(bytes: Uint8Array, at: number, codecs: BatchC
   for (let header = readHeaderIfComplete(bytes, end); header !== undefined; header = readHeaderIfComplete(bytes, end)) {
     const messageBytes = bytes.subarray(end, end + header.sizeBytes)
     const result = readMessage(messageBytes, header, codecs)
-    // The result is a string for a damaged message, and an array for a compressed one.
-    if (typeof result === 'string' || Array.isArray(result) || !canShareBatch(pendingMessages[0], result)) flush()
-    if (typeof result === 'string') {
-      // A compressed message has only the last offset of its content, so the damage is taken to start after the previous message.
-      const firstOffset = header.codec === 'none' || nextOffset < 0 ? header.offset : Math.min(nextOffset, header.offset)
-      batches.push({ firstOffset, lastOffset: header.offset, damage: result, bytes: messageBytes })
-    } else if (Array.isArray(result)) batches.push(toBatch(result, codecs, header))
-    else pendingMessages.push(result)
-    nextOffset = header.offset + 1
+    switch (result.kind) {
+      case 'uncompressed':
+        if (!canShareBatch(pendingMessages[0], result.message)) flush()
+        pendingMessages.push(result.message)
+        break
+      case 'wrapper':
+        flush()
+        batches.push(toBatch(result.messages, codecs, header))
+        break
+      case 'damaged':
+        flush()
+        batches.push({
+          firstOffset: estimateFirstOffset(header, previousOffset),
+          lastOffset: header.offset,
+          damage: result.problem,
+          bytes: messageBytes,
+        })
+    }
+    previousOffset = header.offset
     end += header.sizeBytes
   }
   flush()
   return { end, batches }
 }
 
-/** The messages from the beginning of `bytes` on, up to the first one that cannot be read. Compressed ones are replaced by their content. */
+/** A wrapper's header has only the last offset of its messages, so a damaged one is assumed to start after the previous message. */
+function estimateFirstOffset(header: OldMessageHeader, previousOffset: number | undefined): number {
+  if (header.codec === 'none' || previousOffset === undefined) return header.offset
+  return Math.min(previousOffset + 1, header.offset)
+}
+
+/** Reads the messages in `bytes`, up to the first one that is damaged. Wrappers are replaced by the messages inside them. */
 export function openOldMessages(
   bytes: Uint8Array,
   codecs: BatchCodecs,
@@ -112,9 +132,9 @@ export function openOldMessages(
   let at = 0
   for (let header = readHeaderIfComplete(bytes, at); header !== undefined; header = readHeaderIfComplete(bytes, at)) {
     const result = readMessage(bytes.subarray(at, at + header.sizeBytes), header, codecs)
-    if (typeof result === 'string') return { messages, problem: result }
-    if (Array.isArray(result)) messages.push(...result)
-    else messages.push(result)
+    if (result.kind === 'damaged') return { messages, problem: result.problem }
+    if (result.kind === 'wrapper') messages.push(...result.messages)
+    else messages.push(result.message)
     at += header.sizeBytes
   }
   return { messages, problem: null }
@@ -125,53 +145,62 @@ function readHeaderIfComplete(bytes: Uint8Array, at: number): OldMessageHeader |
   return header !== undefined && at + header.sizeBytes <= bytes.length ? header : undefined
 }
 
-/** The message, those inside of a compressed one, or why it cannot be read. */
-function readMessage(
-  messageBytes: Uint8Array,
-  header: OldMessageHeader,
-  codecs: BatchCodecs,
-): OldMessage | OldMessage[] | string {
-  if (crc32(messageBytes, crcCoversFrom, messageBytes.length) !== getUint32(messageBytes, crcAt)) return 'wrong checksum'
+type ReadResult =
+  | { readonly kind: 'uncompressed'; readonly message: OldMessage }
+  | { readonly kind: 'wrapper'; readonly messages: readonly OldMessage[] }
+  | { readonly kind: 'damaged'; readonly problem: string }
+
+function readMessage(messageBytes: Uint8Array, header: OldMessageHeader, codecs: BatchCodecs): ReadResult {
+  if (crc32(messageBytes, crcCoversFrom, messageBytes.length) !== getUint32(messageBytes, crcAt))
+    return { kind: 'damaged', problem: 'wrong checksum' }
   try {
-    const message = withContent(messageBytes, header)
-    return header.codec === 'none' ? message : messagesInside(message, codecs)
+    const message = readKeyAndValue(messageBytes, header)
+    return header.codec === 'none'
+      ? { kind: 'uncompressed', message }
+      : { kind: 'wrapper', messages: unwrapMessages(message, codecs) }
   } catch (error) {
-    if (error instanceof CorruptRecords || error instanceof CompressionError) return error.message
+    if (error instanceof CorruptRecords || error instanceof CompressionError) return { kind: 'damaged', problem: error.message }
     throw error
   }
 }
 
-function withContent(messageBytes: Uint8Array, header: OldMessageHeader): OldMessage {
-  const at = keyAt[header.magic]
+function readKeyAndValue(messageBytes: Uint8Array, header: OldMessageHeader): OldMessage {
+  const at = keyAtByMagic[header.magic]
   const key = readKeyOrValue(messageBytes, at)
-  const value = readKeyOrValue(messageBytes, at + 4 + (key?.length ?? 0))
+  const value = readKeyOrValue(messageBytes, at + lengthFieldBytes + (key?.length ?? 0))
   return { ...header, bytes: messageBytes, key, value }
 }
 
 /** Reads a 4-byte length, which is negative for null, and that many bytes. */
 function readKeyOrValue(messageBytes: Uint8Array, at: number): Uint8Array | null {
-  const length = at + 4 > messageBytes.length ? Number.POSITIVE_INFINITY : getInt32(messageBytes, at)
+  const start = at + lengthFieldBytes
+  if (start > messageBytes.length) throw new CorruptRecords('key or value exceeds its message')
+  const length = getInt32(messageBytes, at)
   if (length < 0) return null
-  if (at + 4 + length > messageBytes.length) throw new CorruptRecords('key or value exceeds its message')
-  return messageBytes.subarray(at + 4, at + 4 + length)
+  if (start + length > messageBytes.length) throw new CorruptRecords('key or value exceeds its message')
+  return messageBytes.subarray(start, start + length)
 }
 
-/** In format 1, the offsets inside begin at 0, and the compressed message has that of the last one. In format 0, they are final. */
-function messagesInside(wrapper: OldMessage, { compression }: BatchCodecs): OldMessage[] {
+/** Decompresses a wrapper, and returns the messages inside it with their absolute offsets. */
+function unwrapMessages(wrapper: OldMessage, { compression }: BatchCodecs): OldMessage[] {
   const { codec, value, magic } = wrapper
   if (codec === undefined) throw new CorruptRecords('unknown compression codec')
   if (value === null) throw new CorruptRecords('compressed message without content')
   const compressed = codec === 'lz4' && magic === 0 ? withFrameChecksum(value) : value
   const block = compression.decompress(codec, compressed, decompressedBytesMax)
   const inside: OldMessage[] = []
-  for (let at = 0; at < block.length; at += inside.at(-1)!.sizeBytes) {
+  let at = 0
+  while (at < block.length) {
     const header = readHeaderIfComplete(block, at)
     if (header === undefined || header.codec !== 'none') throw new CorruptRecords('malformed message inside of a compressed one')
-    inside.push(withContent(block.subarray(at, at + header.sizeBytes), header))
+    inside.push(readKeyAndValue(block.subarray(at, at + header.sizeBytes), header))
+    at += header.sizeBytes
   }
   const last = inside.at(-1)
   if (last === undefined) throw new CorruptRecords('compressed message without content')
+  // In format 1, the inner offsets start at 0, and the wrapper has the absolute offset of the last message. In format 0, the shift is 0.
   const shift = wrapper.offset - last.offset
+  // With log append time, the wrapper's timestamp applies to all messages.
   const time = wrapper.isAppendTime ? { timestampMs: wrapper.timestampMs, isAppendTime: true } : {}
   return inside.map(it => ({ ...it, ...time, offset: it.offset + shift }))
 }
@@ -201,15 +230,19 @@ const contentSizeBit = 0x08
 const dictionaryBit = 0x01
 
 /**
- * A copy of an LZ4 frame with the right checksum in its header. With message format 0, Kafka's clients computed it over the wrong bytes, and
- * decoders refuse such a frame.
+ * Returns a copy of an LZ4 frame with the correct header checksum. With message format 0, Kafka's clients computed it over the wrong
+ * bytes, and decoders reject such a frame.
  */
 function withFrameChecksum(frame: Uint8Array): Uint8Array {
   const flags = frame[frameMagicBytes] ?? 0
-  const descriptorBytes = 2 + (flags & contentSizeBit ? 8 : 0) + (flags & dictionaryBit ? 4 : 0)
+  const contentSizeBytes = flags & contentSizeBit ? 8 : 0
+  const dictionaryIdBytes = flags & dictionaryBit ? 4 : 0
+  // The flags and the block size take one byte each.
+  const descriptorBytes = 2 + contentSizeBytes + dictionaryIdBytes
   const end = frameMagicBytes + descriptorBytes
   if (frame.length <= end) return frame
   const fixed = frame.slice()
+  // The checksum is the second byte of the descriptor's hash.
   fixed[end] = (xxh32(frame.subarray(frameMagicBytes, end)) >>> 8) & 0xff
   return fixed
 }

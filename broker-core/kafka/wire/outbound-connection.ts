@@ -1,3 +1,6 @@
+// The client side of a connection to a broker or controller. Opening it has three steps: connect the socket, exchange ApiVersions, and
+// authenticate with SASL if credentials are given. request-queue.ts then matches the responses to the requests.
+
 import type { CancelTimer } from '../env/clock.ts'
 import type { Env } from '../env/env.ts'
 import type { ConnectOptions, Endpoint, NetworkError, Socket, TlsOptions } from '../env/network.ts'
@@ -16,9 +19,9 @@ export interface ConnectionOptions {
   readonly sasl?: SaslCredentials
   /** The default time limit of a call, and the limit for connecting. */
   readonly requestTimeoutMs: number
-  /** Requests that were sent and not answered yet; further ones wait here. Default 5. */
+  /** How many requests may await their response at once. Further ones wait in a queue. Default 5. */
   readonly inFlightMax?: number
-  /** Calls that may wait; the next one is refused with ConnectionBusy. Default 10,000. */
+  /** How many requests may wait in that queue. Further ones are rejected with ConnectionBusy. Default 10,000. */
   readonly waitingMax?: number
   /** Larger responses break the connection. Default 100 MiB. */
   readonly frameBytesMax?: number
@@ -35,10 +38,11 @@ interface CallOptions {
   readonly timeoutMs?: number
   /** Replaces the connection's own client id. */
   readonly clientId?: string | null
-  /** Goes before all waiting requests, and is sent even while the others are held back. */
+  /** Puts the request at the front of the queue, and sends it even while the queue is paused, as it is during re-authentication. */
   readonly isUrgent?: boolean
+  /** Reports the bytes sent and received for this call. */
   readonly onBytes?: OnBytes | undefined
-  /** Repeats the timeout for as long as responses keep arriving, so that a large one can cross a slow link. */
+  /** Restarts the timeout as long as data keeps arriving, so that a large response does not time out on a slow network. */
   readonly waitsWhileReceiving?: boolean | undefined
 }
 
@@ -77,6 +81,7 @@ export async function openConnection(
 ): Promise<OutboundConnection> {
   const connectOptions: ConnectOptions = {
     timeoutMs: options.requestTimeoutMs,
+    // How long the socket's read buffer must stay valid: until the next data arrives, or only until the data handler returns.
     lendsBytes: options.lendsBytes === true ? 'until-next' : 'until-returned',
     ...(options.tls === undefined ? {} : { tls: options.tls }),
   }
@@ -93,9 +98,9 @@ export async function openConnection(
   }
 }
 
-/** A connection before the ApiVersions response. */
+/** A connection that can send requests, but does not know the peer's API versions yet. */
 export type Link = Pick<OutboundConnection, 'endpoint' | 'call' | 'send' | 'isOpen' | 'close' | 'closed'> & {
-  /** Holds back all calls that are not urgent; the returned function ends this. */
+  /** Pauses all calls that are not urgent. Returns a function that resumes them. */
   hold(): () => void
   /** Closes the connection; pending calls reject with ConnectionLost caused by `reason`. */
   giveUp(reason: Error): void
@@ -105,6 +110,7 @@ const inFlightMaxDefault = 5
 const waitingMaxDefault = 10_000
 
 function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptions, env: Pick<Env, 'timers'>): Link {
+  // The splitter cuts the byte stream into response frames. The borrowing one avoids copying them.
   const createSplitter = options.lendsBytes === true ? createBorrowingSplitter : createFrameSplitter
   const splitter = createSplitter(options.frameBytesMax ?? frameBytesMaxDefault)
   const address = `${endpoint.host}:${endpoint.port}`
@@ -123,7 +129,7 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
     data(bytes) {
       try {
         queue.noteReceived(bytes.length)
-        splitter.push(bytes, queue.answer)
+        splitter.push(bytes, queue.handleResponse)
       } catch (error) {
         giveUp(error instanceof Error ? error : new Error(String(error)))
       }
@@ -139,7 +145,7 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
     endpoint,
     call<A extends Api>(api: A, version: number, request: RequestOf<A>, callOptions: CallOptions = {}) {
       const clientId = callOptions.clientId === undefined ? options.clientId : callOptions.clientId
-      return queue.ask<ResponseOf<A>>({
+      return queue.call<ResponseOf<A>>({
         timeoutMs: callOptions.timeoutMs ?? options.requestTimeoutMs,
         label: () => `${address}: ${api.name} v${version}`,
         isUrgent: callOptions.isUrgent ?? false,

@@ -1,3 +1,6 @@
+// Queues the requests of one connection. A request is sent at once if the in-flight limit and the socket allow it, and otherwise waits.
+// Kafka responds in order, so each response belongs to the oldest request in flight. A timeout closes the whole connection.
+
 import type { CancelTimer, Timers } from '../env/clock.ts'
 import type { Socket } from '../env/network.ts'
 import { correlationIdOf } from '../protocol/frames.ts'
@@ -14,25 +17,24 @@ interface PendingRequest<T> {
   /** Goes before all waiting requests, and is sent even while the queue is held. */
   readonly isUrgent?: boolean
   readonly onBytes?: OnBytes | undefined
-  /** Repeats the timeout for as long as responses keep arriving on the connection. */
+  /** Restarts the timeout as long as data keeps arriving on the connection. */
   readonly waitsWhileReceiving?: boolean | undefined
   encode(correlationId: number): readonly Uint8Array[]
   decode(frame: Uint8Array): T
 }
 
-/** The requests of one connection: sent and answered in order, with limits for those in flight and those waiting. */
 export interface RequestQueue {
   /** Sends a request, now or when its turn comes, and resolves with its decoded response. */
-  ask<T>(request: PendingRequest<T>): Promise<T>
+  call<T>(request: PendingRequest<T>): Promise<T>
   /** Sends a request without a response, after all waiting ones. */
   send(encode: PendingRequest<unknown>['encode']): void
-  /** Takes a frame from the peer. Throws WireFormatError when it does not answer the oldest request. */
-  answer(frame: Uint8Array): void
+  /** Handles a frame from the peer. Throws WireFormatError unless it is a valid response to the oldest request. */
+  handleResponse(frame: Uint8Array): void
   /** Call this for all data from the peer, before it is split into frames. */
   noteReceived(bytes: number): void
   /** Call this when the socket accepts data again, after its write buffer was full. */
   drained(): void
-  /** From now on only urgent requests are sent; the returned function ends this. */
+  /** Pauses all requests that are not urgent, for example during re-authentication. Returns a function that resumes them. */
   hold(): () => void
   isOpen(): boolean
   rejectAll(reason: ConnectionLost): void
@@ -47,12 +49,13 @@ interface Entry {
   readonly correlationId: number
   readonly chunks: readonly Uint8Array[]
   readonly isUrgent: boolean
-  /** Undefined when there will be no response. */
+  /** Undefined for a request that gets no response, such as Produce with acks=0. */
   expectedReply: ExpectedReply | undefined
 }
 
 interface ExpectedReply {
-  decode(frame: Uint8Array): void
+  /** Decodes the response, and resolves the caller's promise with it. */
+  complete(frame: Uint8Array): void
   reject(reason: Error): void
   readonly cancelTimer: CancelTimer
   readonly onBytes: PendingRequest<unknown>['onBytes']
@@ -65,30 +68,31 @@ interface Received {
 }
 
 /**
- * The lowest rate that counts as progress, so that a trickle cannot keep a request waiting forever. Many connections may share a slow link.
+ * The lowest receive rate that restarts a timeout, so that a trickle of bytes cannot keep a request waiting forever. It is low because
+ * many connections may share one slow network link.
  */
 const progressBytesPerMs = 0.25
 
-/** Correlation ids wrap around to 0 after this. */
-const int32Max = 0x7fffffff
+/** Correlation ids are non-negative int32 values, and wrap around to 0. */
+const correlationIdCount = 2 ** 31
 
 /** Closes the connection: a response is overdue, or a frame is not a valid response. */
-type GiveUp = (reason: Error) => void
+type Disconnect = (reason: Error) => void
 
-export function createRequestQueue(socket: Socket, limits: Limits, timers: Timers, giveUp: GiveUp): RequestQueue {
+export function createRequestQueue(socket: Socket, limits: Limits, timers: Timers, disconnect: Disconnect): RequestQueue {
   const inFlight: Entry[] = []
   let waitingEntries: Entry[] = []
-  let lastCorrelationId = -1
+  let requestCount = 0
   let isWritable = true
   let isHeld = false
   let closeReason: ConnectionLost | undefined
   const receivedTotals = { bytes: 0, responses: 0 }
 
+  /** Throws if the queue cannot accept another request. */
   function reserveCorrelationId(): number {
     if (closeReason !== undefined) throw closeReason
     if (waitingEntries.length >= limits.waitingMax) throw new ConnectionBusy(`${waitingEntries.length} calls are already waiting`)
-    lastCorrelationId = (lastCorrelationId + 1) & int32Max
-    return lastCorrelationId
+    return requestCount++ % correlationIdCount
   }
   function enqueue(entry: Entry): void {
     if (waitingEntries.length === 0 && maySend(entry)) return sendNow(entry)
@@ -96,8 +100,8 @@ export function createRequestQueue(socket: Socket, limits: Limits, timers: Timer
     else waitingEntries.push(entry)
     sendWaiting()
   }
-  const maySend = (entry: Entry): boolean =>
-    isWritable && closeReason === undefined && (entry.isUrgent || (!isHeld && inFlight.length < limits.inFlightMax))
+  const acceptsNonUrgent = (): boolean => !isHeld && inFlight.length < limits.inFlightMax
+  const maySend = (entry: Entry): boolean => isWritable && closeReason === undefined && (entry.isUrgent || acceptsNonUrgent())
   function sendNow(entry: Entry): void {
     if (entry.expectedReply !== undefined) inFlight.push(entry)
     isWritable = socket.write(entry.chunks)
@@ -112,15 +116,16 @@ export function createRequestQueue(socket: Socket, limits: Limits, timers: Timer
   }
 
   return {
-    ask: request =>
+    call: request =>
       new Promise((resolve, reject) => {
         const entry = encodeEntry(reserveCorrelationId(), request)
-        const cancelTimer = startTimeout(timers, request, receivedTotals, reject, giveUp)
-        entry.expectedReply = { decode: frame => resolve(request.decode(frame)), reject, cancelTimer, onBytes: request.onBytes }
+        const cancelTimer = startTimeout(timers, request, receivedTotals, reject, disconnect)
+        const complete = (frame: Uint8Array) => resolve(request.decode(frame))
+        entry.expectedReply = { complete, reject, cancelTimer, onBytes: request.onBytes }
         enqueue(entry)
       }),
     send: encode => enqueue(encodeEntry(reserveCorrelationId(), { encode })),
-    answer(frame) {
+    handleResponse(frame) {
       completeOldest(inFlight, frame)
       receivedTotals.responses += 1
       sendWaiting()
@@ -161,7 +166,7 @@ function encodeEntry(correlationId: number, request: Pick<PendingRequest<unknown
 function completeOldest(inFlight: Entry[], frame: Uint8Array): void {
   const entry = inFlight[0]
   checkCorrelation(entry, correlationIdOf(frame))
-  entry?.expectedReply?.decode(frame)
+  entry?.expectedReply?.complete(frame)
   entry?.expectedReply?.cancelTimer()
   inFlight.shift()
 }
@@ -172,7 +177,7 @@ function startTimeout(
   request: PendingRequest<unknown>,
   receivedTotals: Received,
   reject: (reason: Error) => void,
-  giveUp: GiveUp,
+  disconnect: Disconnect,
 ): CancelTimer {
   let receivedAtStart = { ...receivedTotals }
   let cancel = timers.after(request.timeoutMs, expire)
@@ -187,7 +192,7 @@ function startTimeout(
     }
     const error = createTimeoutError(request)
     reject(error)
-    giveUp(error)
+    disconnect(error)
   }
   return () => cancel()
 }

@@ -1,7 +1,7 @@
-// Reads a KRaft metadata log from disk, so that the UI can list its records and show the cluster's state at any offset.
-// An "image" is that state (brokers, topics, configs and so on), as in Kafka. `image.offset` is the first offset that it doesn't
-// include, and `evolveImage` returns a new image with more records applied.
-// Example: if the record at offset 7 creates a topic, imageBefore(8) has the topic, and imageBefore(7) doesn't.
+// Reads a KRaft metadata log from disk, so that the UI can list its records and show the cluster's state at any offset. As in Kafka,
+// that state is a `MetadataImage`. For example, if the record at offset 7 creates a topic, `imageBefore(8)` has the topic, and
+// `imageBefore(7)` doesn't. An image's `offset` is the first offset that it does not include.
+
 import {
   baseOffsetsIn,
   checkpointFileName,
@@ -93,10 +93,8 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
 
   function evictOldest(): void {
     if (records.length <= recordsMax) return
-    const evictedEntries = records.splice(0, records.length - recordsMax)
-    const last = evictedEntries.at(-1) as StoredMetadataRecord
-    const evicted = evictedEntries.map(it => it.record)
-    startImage = evolveImage(startImage, evicted, { offset: last.offset + 1, epoch: last.epoch })
+    const evictedRecords = records.splice(0, records.length - recordsMax)
+    startImage = applyRecords(startImage, evictedRecords)
   }
 
   /** Reads the rest of a segment. Returns false if the file is gone or has shrunk, or if its batches don't continue from `endOffset`. */
@@ -152,28 +150,40 @@ function createImageBuilder(readLog: () => Pick<MetadataHistory, 'start' | 'reco
   /** In order of their offsets. */
   let cachedImages: MetadataImage[] = []
   let lastResult: MetadataImage | undefined
+
+  /** Returns the newest known image that has no records from `offset` on. */
+  function findBaseImage(start: MetadataImage, offset: number): MetadataImage {
+    const isUsable = (image: MetadataImage) => image.offset >= start.offset && image.offset <= offset
+    const nearestCached = cachedImages.findLast(isUsable) ?? start
+    if (lastResult === undefined || !isUsable(lastResult)) return nearestCached
+    return lastResult.offset > nearestCached.offset ? lastResult : nearestCached
+  }
+
   return offset => {
     const { start, records } = readLog()
     cachedImages = cachedImages.filter(it => it.offset > start.offset)
-    const isUsable = (image: MetadataImage) => image.offset >= start.offset && image.offset <= offset
-    const nearestCached = cachedImages.findLast(isUsable) ?? start
-    let image = nearestCached
-    if (lastResult !== undefined && isUsable(lastResult) && lastResult.offset > nearestCached.offset) image = lastResult
+    let image = findBaseImage(start, offset)
+    let index = findRecordIndex(records, image.offset)
     const endIndex = findRecordIndex(records, offset)
-    for (let index = findRecordIndex(records, image.offset); index < endIndex; ) {
-      // Stops at each multiple of `recordsPerImage`, to cache the image there.
-      const nextIndex = Math.min(endIndex, index - (index % recordsPerImage) + recordsPerImage)
-      const lastRecord = records[nextIndex - 1] as StoredMetadataRecord
-      const addedRecords = records.slice(index, nextIndex).map(it => it.record)
-      image = evolveImage(image, addedRecords, { offset: lastRecord.offset + 1, epoch: lastRecord.epoch })
+    while (index < endIndex) {
+      const nextCacheIndex = (Math.floor(index / recordsPerImage) + 1) * recordsPerImage
+      const nextIndex = Math.min(endIndex, nextCacheIndex)
+      image = applyRecords(image, records.slice(index, nextIndex))
       const isNewerThanCache = image.offset > (cachedImages.at(-1)?.offset ?? start.offset)
-      if (nextIndex % recordsPerImage === 0 && isNewerThanCache) cachedImages.push(image)
+      if (nextIndex === nextCacheIndex && isNewerThanCache) cachedImages.push(image)
       index = nextIndex
     }
     // No records are left to apply. This only sets the image's offset to the requested one.
     lastResult = evolveImage(image, [], { offset, epoch: image.epoch })
     return lastResult
   }
+}
+
+/** Returns a new image that also includes these records. There must be at least one. */
+function applyRecords(image: MetadataImage, entries: readonly StoredMetadataRecord[]): MetadataImage {
+  const last = entries.at(-1) as StoredMetadataRecord
+  const records = entries.map(it => it.record)
+  return evolveImage(image, records, { offset: last.offset + 1, epoch: last.epoch })
 }
 
 /** The index of the first record at or after an offset. */
@@ -190,7 +200,7 @@ export function findRecordIndex(records: readonly StoredMetadataRecord[], offset
 
 const listSegments = (directory: string): number[] => baseOffsetsIn(readdirSync(directory), '.log')
 
-/** Empty if the log still has its first record, otherwise the oldest snapshot from which the log continues. */
+/** Returns an empty image if the log starts at offset 0. Otherwise loads the oldest snapshot from which the log continues. */
 function readStartImage(directory: string): MetadataImage {
   const empty = emptyImage('')
   const [firstOffset = 0] = listSegments(directory)

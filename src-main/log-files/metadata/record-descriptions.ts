@@ -7,7 +7,7 @@ import type { MetadataSubject } from '../../contract/views/metadata.ts'
 /** Topic names by id, since most records have only the id. */
 export type TopicNamesById = ReadonlyMap<string, string>
 
-/** Returns a record's subjects: the parts of the cluster's state that it changes, such as `topic orders`. Each lists its records. */
+/** Returns the parts of the cluster's state that a record changes, such as `topic orders`. The UI lists the records for each of them. */
 export function subjectsOf(record: MetadataRecord, names: TopicNamesById): MetadataSubject[] {
   switch (record.type) {
     case 'RegisterBrokerRecord':
@@ -24,9 +24,10 @@ export function subjectsOf(record: MetadataRecord, names: TopicNamesById): Metad
     case 'RemoveTopicRecord':
       return [`topic ${findTopicName(record, names)}`]
     case 'ClearElrRecord':
+      // An empty name means all topics.
       return record.topicName === '' ? [] : [`topic ${record.topicName}`]
     case 'ConfigRecord':
-      return configSubjects(record.resourceType, record.resourceName)
+      return listConfigSubjects(record.resourceType, record.resourceName)
     case 'FeatureLevelRecord':
       return [`feature ${record.name}`]
     case 'ClientQuotaRecord':
@@ -37,11 +38,11 @@ export function subjectsOf(record: MetadataRecord, names: TopicNamesById): Metad
     case 'ProducerIdsRecord':
       return ['producer IDs']
     default:
-      return accessSubjects(record)
+      return listSecuritySubjects(record)
   }
 }
 
-function accessSubjects(record: MetadataRecord): MetadataSubject[] {
+function listSecuritySubjects(record: MetadataRecord): MetadataSubject[] {
   switch (record.type) {
     case 'UserScramCredentialRecord':
     case 'RemoveUserScramCredentialRecord':
@@ -57,16 +58,17 @@ function accessSubjects(record: MetadataRecord): MetadataSubject[] {
   }
 }
 
-function configSubjects(resourceType: number, name: string): MetadataSubject[] {
+function listConfigSubjects(resourceType: number, name: string): MetadataSubject[] {
   const configSubject = `config ${resourceType}:${name}`
   if (resourceType === resourceTypes.topic) return [configSubject, `topic ${name}`]
-  return resourceType === resourceTypes.broker && name !== '' ? [configSubject, `broker ${name}`] : [configSubject]
+  // An empty broker name stands for the defaults of all brokers.
+  const isOneBroker = resourceType === resourceTypes.broker && name !== ''
+  return isOneBroker ? [configSubject, `broker ${name}`] : [configSubject]
 }
 
 const findTopicName = ({ topicId }: { readonly topicId: string }, names: TopicNamesById): string => names.get(topicId) ?? topicId
 
-/** Describes what a record changed in a few words. */
-// Basis: KIP-631, KIP-730, IDEM-01
+/** Describes what a record changed in a few words. See KIP-631, KIP-730 and IDEM-01. */
 export function summarizeRecord(record: MetadataRecord, names: TopicNamesById): string {
   switch (record.type) {
     case 'TopicRecord':
@@ -84,12 +86,12 @@ export function summarizeRecord(record: MetadataRecord, names: TopicNamesById): 
     case 'ProducerIdsRecord':
       return `Broker ${record.brokerId} gets producer IDs up to ${record.nextProducerId - 1}`
     default:
-      return brokerSummary(record) ?? accessSummary(record)
+      return summarizeNodeRecord(record) ?? summarizeOtherRecord(record)
   }
 }
 
-// Basis: KIP-631, KIP-919, REPL-20
-function brokerSummary(record: MetadataRecord): string | undefined {
+/** Returns undefined unless the record is about a broker or a controller. See KIP-631, KIP-919 and REPL-20. */
+function summarizeNodeRecord(record: MetadataRecord): string | undefined {
   switch (record.type) {
     case 'RegisterBrokerRecord':
       return `Broker ${record.brokerId} registered`
@@ -110,8 +112,8 @@ function brokerSummary(record: MetadataRecord): string | undefined {
   }
 }
 
-// Basis: KIP-546, KIP-801, KIP-900
-function accessSummary(record: MetadataRecord): string {
+/** Describes quotas, credentials and ACLs (KIP-546, KIP-801, KIP-900). Any other record is described by its type. */
+function summarizeOtherRecord(record: MetadataRecord): string {
   switch (record.type) {
     case 'ClientQuotaRecord':
       return `Quota ${record.key} of ${quotaName(record.entity)} ${record.remove ? 'removed' : `set to ${record.value}`}`
@@ -131,7 +133,7 @@ function accessSummary(record: MetadataRecord): string {
 
 type Change = Extract<MetadataRecord, { type: 'PartitionChangeRecord' }>
 
-// Basis: REPL-10, LEAD-03, LEAD-04, LEAD-09, KIP-858
+/** Lists the fields that the record changes. See REPL-10, LEAD-03, LEAD-04, LEAD-09 and KIP-858. */
 function describePartitionChange(change: Change): string {
   const list = (name: string, ids: readonly number[] | null) => (ids === null ? [] : [`${name} ${ids.join(', ') || 'none'}`])
   const leaderText = change.leader < 0 ? 'no leader' : `leader ${change.leader}`
@@ -151,7 +153,7 @@ function describePartitionChange(change: Change): string {
   return parts.join(' · ') || 'new partition epoch'
 }
 
-// Basis: REPL-19, REPL-20, KIP-841, KIP-858
+/** See REPL-19, REPL-20, KIP-841 and KIP-858. */
 function describeRegistrationChange(record: Extract<MetadataRecord, { type: 'BrokerRegistrationChangeRecord' }>): string {
   if (record.inControlledShutdown > 0) return 'is shutting down'
   // `fenced` is 1 for fenced, -1 for unfenced and 0 for no change.
@@ -159,8 +161,12 @@ function describeRegistrationChange(record: Extract<MetadataRecord, { type: 'Bro
   return 'changed its log directories'
 }
 
-/** By Kafka's id of the config resource type. */
-const resourceNames: Readonly<Record<number, string>> = { 2: 'Topic', 4: 'Broker', 16: 'Client metrics', 32: 'Group' }
+const resourceNames: Readonly<Record<number, string>> = {
+  [resourceTypes.topic]: 'Topic',
+  [resourceTypes.broker]: 'Broker',
+  [resourceTypes.clientMetrics]: 'Client metrics',
+  [resourceTypes.group]: 'Group',
+}
 
 export const resourceText = (resourceType: number, name: string): string =>
   `${resourceNames[resourceType] ?? `Resource ${resourceType}`} ${name === '' ? '(default)' : name}`
@@ -188,5 +194,5 @@ export function jsonOf(record: MetadataRecord): string {
     2,
   )
   // Puts lists of broker ids on one line.
-  return json.replaceAll(/\[\s*(-?\d+(?:,\s*-?\d+)*)\s*\]/g, (_, ids: string) => `[${ids.replaceAll(/\s+/g, ' ')}]`)
+  return json.replaceAll(/\[\s*(?<ids>-?\d+(?:,\s*-?\d+)*)\s*\]/g, (_, ids: string) => `[${ids.replaceAll(/\s+/g, ' ')}]`)
 }

@@ -60,7 +60,7 @@ export class CompactionCount implements CompactionOutput {
     this.#unread = unreadLosses(options.readers)
   }
 
-  keysRead(batch: Uint8Array, keys: number): void {
+  onKeysMapped(batch: Uint8Array, keys: number): void {
     this.#options.pass.takeKeys(batchRecordCount(batch, 0), keys)
   }
 
@@ -78,7 +78,7 @@ export class CompactionCount implements CompactionOutput {
     return []
   }
 
-  judged(record: RecordCursor, batch: Uint8Array, removal: Removal | undefined, newestOffset: number): void {
+  onRecordChecked(record: RecordCursor, batch: Uint8Array, removal: Removal | undefined, newestOffset: number): void {
     if (batchIsControl(batch, 0)) return
     const offset = batchBaseOffset(batch, 0) + record.offsetDelta
     if (offset < this.#options.logStartOffset) return

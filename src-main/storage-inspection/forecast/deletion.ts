@@ -1,6 +1,6 @@
-// Predicts what retention will delete from a log. `judgeSegments` gives each segment a verdict: the time after which it may be
-// deleted on its own (`afterMs`), which is -Infinity if it may be deleted now. But segments are only deleted oldest first. So
-// if segment 0 expires at 14:00 and segment 100 at 13:00, segment 100 waits for segment 0, and both are due at 14:00.
+// Predicts what retention will delete from a log, and when. Each segment has its own expiry time, but segments are only deleted oldest
+// first. So if segment 0 expires at 14:00 and segment 100 at 13:00, segment 100 waits for segment 0, and both are due at 14:00.
+
 import type { LogConfig } from '../../../broker-core/broker/storage/log-config.ts'
 import {
   countToDelete,
@@ -11,19 +11,27 @@ import {
 import type { DeletionForecast, GroupLoss, SegmentForecast } from '../../contract/views/forecast.ts'
 import { dueAfter, type ForecastGroupOffset, type ReplicaLog } from './stored-replica.ts'
 
-const groupsMax = 1_000
+const listedGroupsMax = 1_000
+
+interface SegmentExpiry {
+  readonly baseOffset: number
+  /** -Infinity if the segment may be deleted whatever its age, for example because of `retention.bytes`. Infinity if it never expires. */
+  readonly expiresMs: number
+}
 
 /** Predicts when and why each segment is deleted, using the brokers' own rules. Ignores compaction. */
 export function forecastSegmentDeletions(log: ReplicaLog, config: LogConfig, nowMs: number): SegmentForecast[] {
   const limits = toRetentionLimits(log, config, nowMs)
   const deletedCount = countToDelete(log.segments, limits)
   const verdicts = [...judgeSegments(log.segments, limits)]
-  /** Of the segments so far, the one that becomes deletable last. No later segment can be deleted before it. */
-  let lastToExpire = { baseOffset: -1, afterMs: -Infinity }
+  /** Of the segments so far, the one that expires last. No later segment can be deleted before it. */
+  let lastToExpire: SegmentExpiry | undefined
   return log.segments.map(({ baseOffset, endOffset, sizeBytes, newestMs }, index): SegmentForecast => {
     const verdict = verdicts[index] as RetentionVerdict
-    const isDelayed = lastToExpire.afterMs > verdict.afterMs && lastToExpire.afterMs >= nowMs
-    if (verdict.afterMs >= lastToExpire.afterMs) lastToExpire = { baseOffset, afterMs: verdict.afterMs }
+    const expiresMs = verdict.afterMs
+    if (lastToExpire === undefined || expiresMs >= lastToExpire.expiresMs) lastToExpire = { baseOffset, expiresMs }
+    const waitsForOlderSegment = lastToExpire.expiresMs > expiresMs && lastToExpire.expiresMs >= nowMs
+    const isDeletableAtAnyTime = lastToExpire.expiresMs === -Infinity
     return {
       baseOffset,
       endOffset,
@@ -31,8 +39,9 @@ export function forecastSegmentDeletions(log: ReplicaLog, config: LogConfig, now
       newestMs,
       reason: verdict.reason,
       isDeleted: index < deletedCount,
-      waitsFor: isDelayed ? lastToExpire.baseOffset : null,
-      dueMs: lastToExpire.afterMs === -Infinity ? nowMs : dueAfter(lastToExpire.afterMs),
+      waitsFor: waitsForOlderSegment ? lastToExpire.baseOffset : null,
+      dueMs: isDeletableAtAnyTime ? nowMs : dueAfter(lastToExpire.expiresMs),
+      // How much the log must grow until `retention.bytes` deletes the segment; null if that limit does not apply.
       dueBytes: verdict.missingBytes === Infinity ? null : Math.max(0, verdict.missingBytes),
       compaction: null,
       cleanableMs: null,
@@ -70,13 +79,15 @@ export function forecastDeletion(log: ReplicaLog, { config, readers: groupOffset
   }
 }
 
-/** The records that each group would miss if the log start offset advanced to `logStart`. */
+/** The records that each group would miss if the log start offset advanced from `currentLogStart` to `newLogStart`. */
 export const countGroupLosses = (
-  logStart: number,
-  logStartNow: number,
+  newLogStart: number,
+  currentLogStart: number,
   groupOffsets: readonly ForecastGroupOffset[],
 ): GroupLoss[] =>
-  groupLosses(groupOffsets.map(({ group, offset }) => ({ group, unreadRecords: logStart - Math.max(offset, logStartNow) })))
+  groupLosses(
+    groupOffsets.map(({ group, offset }) => ({ group, unreadRecords: newLogStart - Math.max(offset, currentLogStart) })),
+  )
 
 /** Adds up the losses of each group, highest first. */
 export function groupLosses(losses: readonly GroupLoss[]): GroupLoss[] {
@@ -86,5 +97,5 @@ export function groupLosses(losses: readonly GroupLoss[]): GroupLoss[] {
   return [...byGroup]
     .map(([group, unreadRecords]) => ({ group, unreadRecords }))
     .sort((a, b) => b.unreadRecords - a.unreadRecords || (a.group < b.group ? -1 : 1))
-    .slice(0, groupsMax)
+    .slice(0, listedGroupsMax)
 }

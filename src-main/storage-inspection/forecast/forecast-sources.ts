@@ -12,9 +12,9 @@ import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 
 interface CleanerSettings {
   /** How often retention is checked. Null if unknown. */
-  readonly retentionMs: number | null
+  readonly retentionCheckIntervalMs: number | null
   /** How often the cleaner looks for work. Null if unknown, or if it is switched off. */
-  readonly cleanerMs: number | null
+  readonly cleanerBackoffMs: number | null
   /** The memory that the cleaner has for its map of keys. */
   readonly mapBytesMax: number
 }
@@ -26,7 +26,7 @@ const dedupeBufferConfig = 'log.cleaner.dedupe.buffer.size'
 /** Kafka's default. */
 const defaultDedupeBufferBytes = 134_217_728
 
-/** Reads the settings of the cleaner from a broker, and falls back to Kafka's defaults. */
+/** Reads the settings from a broker. If that fails, the intervals are null and the map size is Kafka's default. */
 export async function fetchCleanerSettings(client: KafkaClient, brokerId: number, signal: AbortSignal): Promise<CleanerSettings> {
   const values = new Map<string, string | null>()
   try {
@@ -34,6 +34,7 @@ export async function fetchCleanerSettings(client: KafkaClient, brokerId: number
     const [result] = await describeConfigs(client, [{ type: 'broker', name: String(brokerId) }], { signal, names })
     for (const { name, value } of result?.configs ?? []) values.set(name, value)
   } catch {
+    // The forecast works without these settings, so only a cancellation is rethrown.
     signal.throwIfAborted()
   }
   const readNumber = (name: string): number | null => {
@@ -41,8 +42,8 @@ export async function fetchCleanerSettings(client: KafkaClient, brokerId: number
     return value === null ? null : Number(value)
   }
   return {
-    retentionMs: readNumber(retentionCheckConfig),
-    cleanerMs: values.get(cleanerEnableConfig) === 'false' ? null : readNumber(cleanerBackoffConfig),
+    retentionCheckIntervalMs: readNumber(retentionCheckConfig),
+    cleanerBackoffMs: values.get(cleanerEnableConfig) === 'false' ? null : readNumber(cleanerBackoffConfig),
     mapBytesMax: readNumber(dedupeBufferConfig) ?? defaultDedupeBufferBytes,
   }
 }
@@ -52,12 +53,14 @@ export interface GroupCommits {
   readonly committed: readonly (TopicPartition & { readonly offset: number })[]
 }
 
+/** Where a forecast gets its inputs. */
 export interface ForecastSources {
   readonly client: KafkaClient
   /** Undefined if no files of this cluster are on this machine. */
   readonly files: ReplicaFiles | undefined
   /** Reads a topic's configs from the metadata log on this machine, for directories without a broker. */
   readonly storedSettings: (topic: string) => Readonly<Record<string, string>>
+  /** Caches the timestamps that were read from segment files. */
   readonly times: SegmentTimes
   /** The groups that have committed offsets in the topic. Other groups and offsets may be included. */
   readonly groups: (topic: string) => Promise<readonly GroupCommits[]>
@@ -65,7 +68,7 @@ export interface ForecastSources {
   readonly signal: AbortSignal
 }
 
-/** The files of the replica, or why there is no forecast. */
+/** Finds the replica's files on this machine. Otherwise returns `{ reason }`, which explains why there can be no forecast. */
 export async function findForecastReplica(
   request: { readonly topic: string; readonly partition: number; readonly broker: number | null },
   { client, files, signal }: ForecastSources,
@@ -82,6 +85,7 @@ export interface KnownSettings {
   readonly hasBroker: boolean
 }
 
+/** Fetches the topic's configs from a broker. If there is none, uses those from the metadata log on disk. */
 export async function loadTopicSettings(
   topic: string,
   { client, signal, storedSettings }: ForecastSources,

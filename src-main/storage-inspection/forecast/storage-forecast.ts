@@ -150,7 +150,7 @@ export async function forecastStorage(request: ParsedOf<'storage.forecast'>, sou
   // Read the log end before the high watermark. Otherwise, records that arrive meanwhile look as if they were not replicated.
   const active = segments.at(-1)
   if (active !== undefined) void sources.times.segment(active).endOffset
-  const [live, readers, { retentionMs, cleanerMs }] = await Promise.all([
+  const [live, readers, { retentionCheckIntervalMs, cleanerBackoffMs }] = await Promise.all([
     hasBroker ? fetchLiveOffsets(client, request, signal) : undefined,
     hasBroker ? groupOffsetsByPartition(sources, topic) : noGroupOffsets,
     fetchCleanerSettings(client, brokerId, signal),
@@ -165,7 +165,7 @@ export async function forecastStorage(request: ParsedOf<'storage.forecast'>, sou
     asOfMs: state.nowMs,
     brokerId,
     reason: null,
-    checks: { retentionMs, cleanerMs },
+    checks: { retentionMs: retentionCheckIntervalMs, cleanerMs: cleanerBackoffMs },
     now: await forecastUnder(settings, log, state),
     tried: tried === undefined ? null : await forecastUnder(tried, log, state),
   }

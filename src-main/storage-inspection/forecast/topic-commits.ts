@@ -4,8 +4,11 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
 import type { GroupCommits } from './forecast-sources.ts'
 
-const firstPollWithinMs = 5_000
-/** A response lists every requested partition for each group, so for a larger topic it is cheaper to request all offsets of each group. */
+const timeoutMs = 5_000
+/**
+ * A response lists every requested partition for every group, even those without a commit. For a topic with more partitions than this,
+ * it is cheaper to request all offsets of each group.
+ */
 const requestedPartitionsMax = 40
 
 /**
@@ -17,21 +20,35 @@ export async function listTopicCommits(
   topic: string,
   signal: AbortSignal,
 ): Promise<GroupCommits[]> {
-  const hasBeenPolled = sampler.now.value.asOfMs !== 0
-  if (!hasBeenPolled) await sampler.nextRound(firstPollWithinMs)
-  const { groups, cluster } = sampler.now.value
+  // The sampler's timestamp is 0 until its first poll has finished.
+  const hasPolled = sampler.now.value.asOfMs !== 0
+  if (!hasPolled) await sampler.nextRound(timeoutMs)
   const sampledCommits = sampler
     .groupsOf(topic)
-    .map(({ group }) => ({ group, committed: sampler.group(group)?.now.lags.listTopic(topic) ?? [] }))
-  const hasSample = (group: string) => (sampler.group(group)?.now.asOfMs ?? null) !== null
-  const unsampledGroups = groups
-    .filter(it => it.error === null && !hasSample(it.group))
-    .map(({ group, type, coordinatorId }) => ({ groupId: group, type, coordinatorId }))
-  const partitions = cluster.topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? []
-  const options = { signal, timeoutMs: firstPollWithinMs, ...(partitions.length <= requestedPartitionsMax && { partitions }) }
-  const results = await readOffsetsOfGroups(client, partitions.length === 0 ? [] : unsampledGroups, options)
+    .map(({ group }) => ({ group, committed: readSampledOffsets(sampler, group, topic) }))
+  const partitions = sampler.now.value.cluster.topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? []
+  const isTopicKnown = partitions.length > 0
+  const groupsToQuery = isTopicKnown ? listUnsampledGroups(sampler) : []
+  const partitionFilter = partitions.length <= requestedPartitionsMax ? { partitions } : {}
+  const results = await readOffsetsOfGroups(client, groupsToQuery, { signal, timeoutMs, ...partitionFilter })
   signal.throwIfAborted()
   return [...sampledCommits, ...toGroupCommits(results)]
+}
+
+function readSampledOffsets(sampler: ClusterSampler, group: string, topic: string): GroupCommits['committed'] {
+  const latestSample = sampler.group(group)?.now
+  return latestSample?.lags.listTopic(topic) ?? []
+}
+
+/** Lists the groups that the sampler knows, but whose offsets it has not read yet. Groups with an error are left out. */
+function listUnsampledGroups(sampler: ClusterSampler) {
+  const hasSample = (group: string) => {
+    const sampledAtMs = sampler.group(group)?.now.asOfMs
+    return sampledAtMs !== undefined && sampledAtMs !== null
+  }
+  return sampler.now.value.groups
+    .filter(({ error, group }) => error === null && !hasSample(group))
+    .map(({ group, type, coordinatorId }) => ({ groupId: group, type, coordinatorId }))
 }
 
 /** Leaves out the groups whose offsets could not be read. */

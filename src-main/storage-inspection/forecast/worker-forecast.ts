@@ -1,3 +1,6 @@
+// Runs a compaction forecast in a worker thread: a dry run that shows which records compaction would remove from one partition. This
+// file collects the inputs from the brokers and the replica's files, and passes them to `forecastCompaction`.
+
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { readOffsetsOfGroups } from '../../../broker-core/client/admin/offsets-of-groups.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -25,7 +28,7 @@ import {
 import { toGroupCommits } from './topic-commits.ts'
 import { toLogConfig, applyProposedChange, toConfigValues } from './topic-settings.ts'
 
-/** Collects the inputs of a compaction forecast, which itself contacts no broker. Throws NOT_FOUND if the files are not on this machine. */
+/** Collects everything that `forecastCompaction` needs. Throws NOT_FOUND if the replica's files are not on this machine. */
 export async function buildCompactionRequest(
   request: ParsedOf<'storage.compactionForecast'>,
   sources: ForecastSources,
@@ -37,6 +40,7 @@ export async function buildCompactionRequest(
     loadTopicSettings(topic, sources),
   ])
   if ('reason' in replica) throw notFound(replica.reason)
+  // The request may contain config changes that the user wants to try out. Without any, the current settings apply.
   const proposedSettings = applyProposedChange(settings, request) ?? settings
   if (!toLogConfig(proposedSettings).compact)
     throw badInput(`${topic} is not compacted: set cleanup.policy to compact to see what compaction would do`)
@@ -46,15 +50,16 @@ export async function buildCompactionRequest(
     fetchCleanerSettings(client, replica.brokerId, signal),
   ])
   // The checkpoint files have the log start offset, and the offset up to which the cleaner has compacted the log.
-  const { logStart, cleaned } = readPartitionCheckpoints(replica.directory, topic, partition)
+  const { logStart, cleaned: firstDirtyOffset } = readPartitionCheckpoints(replica.directory, topic, partition)
+  const checkpointedOffsets = logStart === null ? {} : { logStart }
   return {
     directory: replica.directory,
     settings: toConfigValues(proposedSettings),
     rollFirst,
     mapBytesMax,
     readBytesMax,
-    offsets: liveOffsets ?? (logStart === null ? {} : { logStart }),
-    firstDirtyOffset: cleaned,
+    offsets: liveOffsets ?? checkpointedOffsets,
+    firstDirtyOffset,
     readers: groupOffsets.get(partition) ?? [],
   }
 }
@@ -85,10 +90,11 @@ export async function runCompactionForecast(
   await forecastCompaction(await buildCompactionRequest(request, sources), { env: nodeEnv(), signal, emit })
 }
 
-async function fetchCommits(client: KafkaClient, at: TopicPartition, signal: AbortSignal): Promise<GroupCommits[]> {
+/** Fetches the offset that each group has committed in the partition. */
+async function fetchCommits(client: KafkaClient, partition: TopicPartition, signal: AbortSignal): Promise<GroupCommits[]> {
   const options = { signal, timeoutMs: 5_000 }
   const { groups } = await listGroups(client, options)
-  const results = await readOffsetsOfGroups(client, groups, { ...options, partitions: [at] })
+  const results = await readOffsetsOfGroups(client, groups, { ...options, partitions: [partition] })
   signal.throwIfAborted()
   return toGroupCommits(results)
 }

@@ -26,22 +26,22 @@ import { removeRaftVoter } from '../../../kafka/protocol/messages/81-remove-raft
 import { unregisterController } from '../../../kafka/protocol/messages/94-unregister-controller.ts'
 import type { Access } from '../../server/access.ts'
 import {
-  type Asked,
-  clusterRefused,
-  groupRefused,
+  type CheckedRequest,
+  clusterAuthorizationFailed,
+  groupAuthorizationFailed,
   onCluster,
-  refusalOf,
-  refusedWhole,
+  errorFields,
+  errorResponse,
   type PermissionCheck,
   permissionCheck,
-  separated,
-  changedAnswer,
-  topicRefused,
+  splitByPermission,
+  mapResponse,
+  topicAuthorizationFailed,
 } from './permission-check.ts'
 import { withClusterOperations } from './topics.ts'
 
-const refusal = refusalOf(clusterRefused)
-const refusedCluster = errorCode(clusterRefused)
+const refusal = errorFields(clusterAuthorizationFailed)
+const refusedCluster = errorCode(clusterAuthorizationFailed)
 
 interface ConfigResource {
   readonly resourceType: number
@@ -54,17 +54,19 @@ function configError(
   wanted: number,
   { resourceName, resourceType: type }: ConfigResource,
 ): KafkaErrorName | undefined {
-  if (type === resourceTypes.topic) return access.may(wanted, aclResource.topic, resourceName) ? undefined : topicRefused
-  if (type === resourceTypes.group) return access.may(wanted, aclResource.group, resourceName) ? undefined : groupRefused
-  return access.may(wanted, aclResource.cluster, clusterName) ? undefined : clusterRefused
+  if (type === resourceTypes.topic)
+    return access.may(wanted, aclResource.topic, resourceName) ? undefined : topicAuthorizationFailed
+  if (type === resourceTypes.group)
+    return access.may(wanted, aclResource.group, resourceName) ? undefined : groupAuthorizationFailed
+  return access.may(wanted, aclResource.cluster, clusterName) ? undefined : clusterAuthorizationFailed
 }
 
 /** Separates resources, and gives each refused one its error. */
 function separatedConfigs<R extends ConfigResource>(access: Access, wanted: number, resources: readonly R[]) {
   const errors = new Map(resources.map(it => [it, configError(access, wanted, it)]))
-  const { allowed, refused } = separated(resources, it => errors.get(it) === undefined)
+  const { allowed, refused } = splitByPermission(resources, it => errors.get(it) === undefined)
   const answers = refused.map(it => ({
-    ...refusalOf(errors.get(it) ?? clusterRefused),
+    ...errorFields(errors.get(it) ?? clusterAuthorizationFailed),
     resourceType: it.resourceType,
     resourceName: it.resourceName,
   }))
@@ -75,7 +77,7 @@ const describeConfigsCheck = permissionCheck(describeConfigs, ({ access, next, r
   const { allowed, answers } = separatedConfigs(access, aclOperation.describeConfigs, request.resources)
   if (answers.length === 0) return next(request)
   const refused = answers.map(answer => ({ ...answer, configs: [] }))
-  return changedAnswer(next({ ...request, resources: allowed }), response => ({
+  return mapResponse(next({ ...request, resources: allowed }), response => ({
     ...response,
     results: [...response.results, ...refused],
   }))
@@ -84,11 +86,11 @@ const describeConfigsCheck = permissionCheck(describeConfigs, ({ access, next, r
 type Altering = typeof alterConfigs | typeof incrementalAlterConfigs
 
 const alteringCheck = <A extends Altering>(api: A): PermissionCheck =>
-  permissionCheck(api as typeof alterConfigs, ({ access, next, request }: Asked<typeof alterConfigs>) => {
+  permissionCheck(api as typeof alterConfigs, ({ access, next, request }: CheckedRequest<typeof alterConfigs>) => {
     const { allowed, answers } = separatedConfigs(access, aclOperation.alterConfigs, request.resources)
     if (answers.length === 0) return next(request)
     if (allowed.length === 0) return { throttleTimeMs: 0, responses: answers }
-    return changedAnswer(next({ ...request, resources: allowed }), response => ({
+    return mapResponse(next({ ...request, resources: allowed }), response => ({
       ...response,
       responses: [...response.responses, ...answers],
     }))
@@ -96,7 +98,7 @@ const alteringCheck = <A extends Altering>(api: A): PermissionCheck =>
 
 /** Everybody may learn where the brokers are. */
 export const describeClusterCheck = permissionCheck(describeCluster, ({ access, next, request }) =>
-  changedAnswer(next(request), response => withClusterOperations(access, response)),
+  mapResponse(next(request), response => withClusterOperations(access, response)),
 )
 
 export const clusterChecks: readonly PermissionCheck[] = [
@@ -128,7 +130,7 @@ export const clusterChecks: readonly PermissionCheck[] = [
     })),
   })),
   onCluster(alterPartitionReassignments, 'alter', ({ topics }) => ({
-    ...refusedWhole(alterPartitionReassignments, clusterRefused),
+    ...errorResponse(alterPartitionReassignments, clusterAuthorizationFailed),
     responses: topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...refusal })),

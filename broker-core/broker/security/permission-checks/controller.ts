@@ -14,21 +14,21 @@ import { controllerRegistration } from '../../../kafka/protocol/messages/70-cont
 import { assignReplicasToDirs } from '../../../kafka/protocol/messages/73-assign-replicas-to-dirs.ts'
 import { updateRaftVoter } from '../../../kafka/protocol/messages/82-update-raft-voter.ts'
 import {
-  changedAnswer,
-  clusterRefused,
-  mayWithCluster,
+  mapResponse,
+  clusterAuthorizationFailed,
+  mayOnCluster,
   onCluster,
   type PermissionCheck,
   permissionCheck,
-  refusedWhole,
+  errorResponse,
 } from './permission-check.ts'
 import { withClusterOperations } from './topics.ts'
 
 /** KIP-919: only administrators may learn where the controllers are. */
 const describeControllersCheck = permissionCheck(describeCluster, ({ access, next, request }) =>
-  mayWithCluster(access, aclOperation.alter)
-    ? changedAnswer(next(request), response => withClusterOperations(access, response))
-    : refusedWhole(describeCluster, clusterRefused),
+  mayOnCluster(access, aclOperation.alter)
+    ? mapResponse(next(request), response => withClusterOperations(access, response))
+    : errorResponse(describeCluster, clusterAuthorizationFailed),
 )
 
 /** What only the controller listener serves, or checks differently. Most of it is sent by other nodes. */

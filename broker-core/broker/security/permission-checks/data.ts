@@ -9,17 +9,17 @@ import type { RequestOf } from '../../../kafka/protocol/api.ts'
 import { batchHeaderBytes, batchIsTransactional, batchMagic, currentMagic } from '../../../kafka/records/batch-header.ts'
 import { ConnectionMustClose } from '../../server/connection-must-close.ts'
 import {
-  refusalOf,
+  errorFields,
   type PermissionCheck,
   permissionCheck,
-  separated,
-  changedAnswer,
+  splitByPermission,
+  mapResponse,
   topicNameOf,
-  topicRefused,
-  transactionRefused,
+  topicAuthorizationFailed,
+  transactionalIdAuthorizationFailed,
 } from './permission-check.ts'
 
-const refusedTopic = errorCode(topicRefused)
+const refusedTopic = errorCode(topicAuthorizationFailed)
 
 const produceCheck = permissionCheck(produce, ({ access, context, image, next, request }) => {
   const { transactionalId } = request
@@ -47,15 +47,15 @@ const produceCheck = permissionCheck(produce, ({ access, context, image, next, r
     hasTransactions(request) &&
     !(transactionalId !== null && access.may(aclOperation.write, aclResource.transactionalId, transactionalId))
   )
-    return answer(request.topicData, errorCode(transactionRefused))
+    return answer(request.topicData, errorCode(transactionalIdAuthorizationFailed))
   const mayWrite = (topic: (typeof request.topicData)[number]) => {
     const name = context.apiVersion < 13 ? topic.name : topicNameOf(image(), { topicId: topic.topicId })
     return name === undefined || access.may(aclOperation.write, aclResource.topic, name)
   }
-  const topics = separated(request.topicData, mayWrite)
+  const topics = splitByPermission(request.topicData, mayWrite)
   if (topics.refused.length === 0) return next(request)
   if (topics.allowed.length === 0 || request.acks === 0) return answer(topics.refused, refusedTopic)
-  return changedAnswer(next({ ...request, topicData: topics.allowed }), response => ({
+  return mapResponse(next({ ...request, topicData: topics.allowed }), response => ({
     ...response,
     responses: [...response.responses, ...refused(topics.refused, refusedTopic)],
   }))
@@ -77,7 +77,9 @@ function hasTransactions({ topicData }: RequestOf<typeof produce>): boolean {
 }
 
 const listOffsetsCheck = permissionCheck(listOffsets, ({ access, next, request }) => {
-  const { allowed, refused } = separated(request.topics, ({ name }) => access.may(aclOperation.describe, aclResource.topic, name))
+  const { allowed, refused } = splitByPermission(request.topics, ({ name }) =>
+    access.may(aclOperation.describe, aclResource.topic, name),
+  )
   if (refused.length === 0) return next(request)
   const topics = refused.map(({ name, partitions }) => ({
     name,
@@ -89,20 +91,22 @@ const listOffsetsCheck = permissionCheck(listOffsets, ({ access, next, request }
       leaderEpoch: -1,
     })),
   }))
-  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+  return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [...response.topics, ...topics],
   }))
 })
 
 const deleteRecordsCheck = permissionCheck(deleteRecords, ({ access, next, request }) => {
-  const { allowed, refused } = separated(request.topics, ({ name }) => access.may(aclOperation.delete, aclResource.topic, name))
+  const { allowed, refused } = splitByPermission(request.topics, ({ name }) =>
+    access.may(aclOperation.delete, aclResource.topic, name),
+  )
   if (refused.length === 0) return next(request)
   const topics = refused.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode: refusedTopic })),
   }))
-  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+  return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [...response.topics, ...topics],
   }))
@@ -111,7 +115,7 @@ const deleteRecordsCheck = permissionCheck(deleteRecords, ({ access, next, reque
 /** Followers have the permission for the cluster; consumers need one for each topic. */
 const offsetForLeaderEpochCheck = permissionCheck(offsetForLeaderEpoch, ({ access, next, request }) => {
   if (access.may(aclOperation.clusterAction, aclResource.cluster, clusterName, true)) return next(request)
-  const { allowed, refused } = separated(request.topics, ({ topic }) =>
+  const { allowed, refused } = splitByPermission(request.topics, ({ topic }) =>
     access.may(aclOperation.describe, aclResource.topic, topic),
   )
   if (refused.length === 0) return next(request)
@@ -119,20 +123,26 @@ const offsetForLeaderEpochCheck = permissionCheck(offsetForLeaderEpoch, ({ acces
     topic,
     partitions: partitions.map(({ partition }) => ({ partition, errorCode: refusedTopic, leaderEpoch: -1, endOffset: -1 })),
   }))
-  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+  return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [...response.topics, ...topics],
   }))
 })
 
 const describeProducersCheck = permissionCheck(describeProducers, ({ access, next, request }) => {
-  const { allowed, refused } = separated(request.topics, ({ name }) => access.may(aclOperation.read, aclResource.topic, name))
+  const { allowed, refused } = splitByPermission(request.topics, ({ name }) =>
+    access.may(aclOperation.read, aclResource.topic, name),
+  )
   if (refused.length === 0) return next(request)
   const topics = refused.map(({ name, partitionIndexes }) => ({
     name,
-    partitions: partitionIndexes.map(partitionIndex => ({ partitionIndex, ...refusalOf(topicRefused), activeProducers: [] })),
+    partitions: partitionIndexes.map(partitionIndex => ({
+      partitionIndex,
+      ...errorFields(topicAuthorizationFailed),
+      activeProducers: [],
+    })),
   }))
-  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+  return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [...response.topics, ...topics],
   }))

@@ -1,9 +1,9 @@
-// Checks the ACLs for the group APIs. A check passes the allowed part of a request to `next`, the API's handler, and adds an
-// authorization error for the rest to its response. `separated` splits a list into these two parts, `changedAnswer` edits a
-// response that may be a promise, and `refusedWhole` creates a response that has only an error.
+// Checks the ACLs for the group APIs. Each check passes the allowed part of a request to `next`, the API's handler, and adds
+// authorization errors for the rest to the handler's response.
+
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
-import type { Api, ResponseOf } from '../../../kafka/protocol/api.ts'
+import type { Api, RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { offsetCommit } from '../../../kafka/protocol/messages/08-offset-commit.ts'
 import { offsetFetch } from '../../../kafka/protocol/messages/09-offset-fetch.ts'
 import { findCoordinator } from '../../../kafka/protocol/messages/10-find-coordinator.ts'
@@ -17,37 +17,52 @@ import { deleteGroups } from '../../../kafka/protocol/messages/42-delete-groups.
 import { offsetDelete } from '../../../kafka/protocol/messages/47-offset-delete.ts'
 import { consumerGroupHeartbeat } from '../../../kafka/protocol/messages/68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribe } from '../../../kafka/protocol/messages/69-consumer-group-describe.ts'
+import type { MetadataImage } from '../../controller/image.ts'
 import type { Access } from '../../server/access.ts'
 import { operationsNotRequested } from '../../server/authorized-operations.ts'
 import {
-  clusterRefused,
-  mayWithCluster,
-  type Asked,
-  groupRefused,
-  refusalOf,
-  refusedWhole,
+  clusterAuthorizationFailed,
+  mayOnCluster,
+  type CheckedRequest,
+  groupAuthorizationFailed,
+  errorFields,
+  errorResponse,
   type PermissionCheck,
   permissionCheck,
-  separated,
-  changedAnswer,
+  splitByPermission,
+  mapResponse,
   topicNameOf,
-  topicRefused,
-  transactionRefused,
+  topicAuthorizationFailed,
+  transactionalIdAuthorizationFailed,
 } from './permission-check.ts'
 
-const topicErrorCode = errorCode(topicRefused)
-const groupErrorCode = errorCode(groupRefused)
+/** Newer versions of a request identify a topic by id, older ones by name. */
+interface TopicAddress {
+  readonly name: string
+  readonly topicId: string
+}
+
+const topicDeniedCode = errorCode(topicAuthorizationFailed)
+const groupDeniedCode = errorCode(groupAuthorizationFailed)
 
 export const mayRead = (access: Access, group: string): boolean => access.may(aclOperation.read, aclResource.group, group)
 
-/** For filtering a list. Unlike a denied request, a resource that is left out is not recorded as a denial. */
-const isVisible = (access: Access, resourceType: number, name: string): boolean =>
-  access.may(aclOperation.describe, resourceType, name, true)
+/** Whether a resource may appear in a list. Unlike a denied request, a resource that is left out is not recorded as a denial. */
+function isVisible(access: Access, resourceType: number, name: string): boolean {
+  const isQuiet = true
+  return access.may(aclOperation.describe, resourceType, name, isQuiet)
+}
 
-/** A request of a member needs the permission to read its group. */
+/** A topic with an unknown id passes the check, because the handler returns UNKNOWN_TOPIC_ID for it. */
+function mayAccessTopic(access: Access, operation: number, image: MetadataImage, topic: TopicAddress): boolean {
+  const name = topicNameOf(image, topic)
+  return name === undefined || access.may(operation, aclResource.topic, name)
+}
+
+/** For the requests of group members, which only need READ on the group. */
 const createMemberCheck = <A extends Api<{ groupId: string }>>(api: A): PermissionCheck =>
-  permissionCheck(api, ({ access, next, request }: Asked<A>) =>
-    mayRead(access, (request as { groupId: string }).groupId) ? next(request) : refusedWhole(api, groupRefused),
+  permissionCheck(api, ({ access, next, request }: CheckedRequest<A>) =>
+    mayRead(access, (request as { groupId: string }).groupId) ? next(request) : errorResponse(api, groupAuthorizationFailed),
   )
 
 const offsetCommitCheck = permissionCheck(offsetCommit, ({ access, image, next, request }) => {
@@ -57,23 +72,23 @@ const offsetCommitCheck = permissionCheck(offsetCommit, ({ access, image, next, 
       topicId,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: error })),
     }))
-  if (!mayRead(access, request.groupId)) return { throttleTimeMs: 0, topics: toErrorTopics(request.topics, groupErrorCode) }
-  const { allowed, refused } = separated(request.topics, topic => {
-    const name = topicNameOf(image(), topic)
-    return name === undefined || access.may(aclOperation.read, aclResource.topic, name)
-  })
+  if (!mayRead(access, request.groupId)) return { throttleTimeMs: 0, topics: toErrorTopics(request.topics, groupDeniedCode) }
+  const { allowed, refused } = splitByPermission(request.topics, topic =>
+    mayAccessTopic(access, aclOperation.read, image(), topic),
+  )
   if (refused.length === 0) return next(request)
-  const topics = toErrorTopics(refused, topicErrorCode)
+  const topics = toErrorTopics(refused, topicDeniedCode)
   if (allowed.length === 0) return { throttleTimeMs: 0, topics }
-  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+  return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [...response.topics, ...topics],
   }))
 })
 
+type RequestedGroup = RequestOf<typeof offsetFetch>['groups'][number]
 type FetchedTopic = ResponseOf<typeof offsetFetch>['groups'][number]['topics'][number]
 
-const noOffset = (partitionIndex: number, error: number) => ({
+const toPartitionError = (partitionIndex: number, error: number) => ({
   partitionIndex,
   committedOffset: -1,
   committedLeaderEpoch: -1,
@@ -82,93 +97,102 @@ const noOffset = (partitionIndex: number, error: number) => ({
 })
 
 /** Each group and topic that the user may not describe gets an error. A request for all offsets leaves such topics out instead. */
-const offsetFetchCheck = permissionCheck(offsetFetch, async asked => {
-  const { access, context, image, next, request } = asked
-  if (context.apiVersion < 8) return await checkSingleGroupOffsetFetch(asked)
-  const { allowed, refused } = separated(request.groups, ({ groupId }) =>
+const offsetFetchCheck = permissionCheck(offsetFetch, async checked => {
+  const { access, context, image, next, request } = checked
+  if (context.apiVersion < 8) return await checkSingleGroupOffsetFetch(checked)
+  const { allowed, refused } = splitByPermission(request.groups, ({ groupId }) =>
     access.may(aclOperation.describe, aclResource.group, groupId),
   )
-  const mayDescribe = (topic: { name: string; topicId: string }): boolean => {
-    const name = topicNameOf(image(), topic)
-    return name === undefined || access.may(aclOperation.describe, aclResource.topic, name)
-  }
-  const errorTopicsByGroup = new Map<string, FetchedTopic[]>()
-  const groups = allowed.map(group => {
-    const topics = separated(group.topics ?? [], mayDescribe)
-    if (topics.refused.length === 0) return group
-    errorTopicsByGroup.set(
-      group.groupId,
-      topics.refused.map(({ name, partitionIndexes, topicId }) => ({
-        name,
-        topicId,
-        partitions: partitionIndexes.map(index => noOffset(index, topicErrorCode)),
-      })),
-    )
-    return { ...group, topics: topics.allowed }
-  })
+  const { groups, errorTopicsByGroup } = removeDeniedTopics(allowed, access, image())
   const response = groups.length === 0 ? undefined : await next({ ...request, groups })
   const requestsAllTopics = (groupId: string) => request.groups.some(group => group.groupId === groupId && group.topics === null)
-  const isTopicVisible = (topic: { name: string; topicId: string }) =>
-    isVisible(access, aclResource.topic, topicNameOf(image(), topic) ?? '')
-  const fetchedGroups = (response?.groups ?? []).map(group => ({
-    ...group,
-    topics: [
-      ...(requestsAllTopics(group.groupId) ? group.topics.filter(isTopicVisible) : group.topics),
-      ...(errorTopicsByGroup.get(group.groupId) ?? []),
-    ],
-  }))
-  const errors = refused.map(({ groupId }) => ({ groupId, topics: [], errorCode: groupErrorCode }))
+  const isTopicVisible = (topic: TopicAddress) => isVisible(access, aclResource.topic, topicNameOf(image(), topic) ?? '')
+  const fetchedGroups = (response?.groups ?? []).map(group => {
+    const visibleTopics = requestsAllTopics(group.groupId) ? group.topics.filter(isTopicVisible) : group.topics
+    const errorTopics = errorTopicsByGroup.get(group.groupId) ?? []
+    return { ...group, topics: [...visibleTopics, ...errorTopics] }
+  })
+  const errors = refused.map(({ groupId }) => ({ groupId, topics: [], errorCode: groupDeniedCode }))
   return { ...(response ?? offsetFetch.response.zero), groups: [...fetchedGroups, ...errors] }
 })
 
+/** Returns the groups of an OffsetFetch without the topics that the user may not describe, and the errors for those topics. */
+function removeDeniedTopics(requestedGroups: readonly RequestedGroup[], access: Access, image: MetadataImage) {
+  const errorTopicsByGroup = new Map<string, FetchedTopic[]>()
+  const groups = requestedGroups.map(group => {
+    const { allowed, refused } = splitByPermission(group.topics ?? [], topic =>
+      mayAccessTopic(access, aclOperation.describe, image, topic),
+    )
+    if (refused.length === 0) return group
+    const errorTopics = refused.map(({ name, partitionIndexes, topicId }) => ({
+      name,
+      topicId,
+      partitions: partitionIndexes.map(index => toPartitionError(index, topicDeniedCode)),
+    }))
+    errorTopicsByGroup.set(group.groupId, errorTopics)
+    return { ...group, topics: allowed }
+  })
+  return { groups, errorTopicsByGroup }
+}
+
 /** Before v8, an OffsetFetch request has only one group. */
-async function checkSingleGroupOffsetFetch({ access, context, next, request }: Asked<typeof offsetFetch>) {
+async function checkSingleGroupOffsetFetch({ access, context, next, request }: CheckedRequest<typeof offsetFetch>) {
   const { groupId, topics } = request
   const emptyResponse = offsetFetch.response.zero
   if (!access.may(aclOperation.describe, aclResource.group, groupId)) {
-    if (context.apiVersion >= 2) return { ...emptyResponse, errorCode: groupErrorCode, topics: [] }
+    if (context.apiVersion >= 2) return { ...emptyResponse, errorCode: groupDeniedCode, topics: [] }
     // Before v2 there is no error for the whole group.
     const errorTopics = (topics ?? []).map(({ name, partitionIndexes }) => ({
       name,
-      partitions: partitionIndexes.map(index => noOffset(index, groupErrorCode)),
+      partitions: partitionIndexes.map(index => toPartitionError(index, groupDeniedCode)),
     }))
     return { ...emptyResponse, errorCode: 0, topics: errorTopics }
   }
-  if (topics === null)
-    return await changedAnswer(next(request), response => ({
+  const requestsAllTopics = topics === null
+  if (requestsAllTopics)
+    return await mapResponse(next(request), response => ({
       ...response,
       topics: response.topics.filter(({ name }) => isVisible(access, aclResource.topic, name)),
     }))
-  const { allowed, refused } = separated(topics, ({ name }) => access.may(aclOperation.describe, aclResource.topic, name))
+  const { allowed, refused } = splitByPermission(topics, ({ name }) => access.may(aclOperation.describe, aclResource.topic, name))
   if (refused.length === 0) return await next(request)
   const errors = refused.map(({ name, partitionIndexes }) => ({
     name,
-    partitions: partitionIndexes.map(index => noOffset(index, topicErrorCode)),
+    partitions: partitionIndexes.map(index => toPartitionError(index, topicDeniedCode)),
   }))
-  return await changedAnswer(next({ ...request, topics: allowed }), response => ({
+  return await mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [...response.topics, ...errors],
   }))
 }
 
-/** The key type 1 stands for a transactional id, 0 for a group, and 2 for a share partition, which only brokers look for. */
+const coordinatorKeyTypes = { group: 0, transaction: 1, share: 2 } as const
+
+/** Returns the permission check for the keys of a FindCoordinator request, and the error for a key that fails it. */
+function selectCoordinatorRule(access: Access, keyType: number) {
+  const mayDescribe = (resourceType: number) => (key: string) => access.may(aclOperation.describe, resourceType, key)
+  switch (keyType) {
+    case coordinatorKeyTypes.transaction:
+      return { mayFind: mayDescribe(aclResource.transactionalId), error: errorFields(transactionalIdAuthorizationFailed) }
+    case coordinatorKeyTypes.share:
+      // Only brokers look for the coordinator of a share partition.
+      return { mayFind: () => mayOnCluster(access, aclOperation.clusterAction), error: errorFields(clusterAuthorizationFailed) }
+    default:
+      return { mayFind: mayDescribe(aclResource.group), error: errorFields(groupAuthorizationFailed) }
+  }
+}
+
 const findCoordinatorCheck = permissionCheck(findCoordinator, ({ access, context, next, request }) => {
-  const isTransaction = request.keyType === 1
-  const type = isTransaction ? aclResource.transactionalId : aclResource.group
-  const isShare = request.keyType === 2
-  const resourceError = isTransaction ? transactionRefused : groupRefused
-  const error = refusalOf(isShare ? clusterRefused : resourceError)
-  const mayFind = (key: string) =>
-    isShare ? mayWithCluster(access, aclOperation.clusterAction) : access.may(aclOperation.describe, type, key)
+  const { mayFind, error } = selectCoordinatorRule(access, request.keyType)
   const noNode = { nodeId: -1, host: '', port: -1 }
   // Before v4, a request has only one key.
   if (context.apiVersion < 4)
     return mayFind(request.key) ? next(request) : { ...findCoordinator.response.zero, ...error, ...noNode }
-  const { allowed, refused } = separated(request.coordinatorKeys, mayFind)
+  const { allowed, refused } = splitByPermission(request.coordinatorKeys, mayFind)
   if (refused.length === 0) return next(request)
   const coordinators = refused.map(key => ({ key, ...noNode, ...error }))
   if (allowed.length === 0) return { ...findCoordinator.response.zero, coordinators }
-  return changedAnswer(next({ ...request, coordinatorKeys: allowed }), response => ({
+  return mapResponse(next({ ...request, coordinatorKeys: allowed }), response => ({
     ...response,
     coordinators: [...response.coordinators, ...coordinators],
   }))
@@ -177,22 +201,25 @@ const findCoordinatorCheck = permissionCheck(findCoordinator, ({ access, context
 const joinGroupCheck = permissionCheck(joinGroup, ({ access, context, next, request }) => {
   if (mayRead(access, request.groupId)) return next(request)
   // The protocol name is nullable only from v7 on.
-  return { ...refusedWhole(joinGroup, groupRefused), protocolName: context.apiVersion < 7 ? '' : null }
+  return { ...errorResponse(joinGroup, groupAuthorizationFailed), protocolName: context.apiVersion < 7 ? '' : null }
 })
 
 const describeGroupsCheck = permissionCheck(describeGroups, ({ access, context, next, request }) => {
-  const { allowed, refused } = separated(request.groups, group => access.may(aclOperation.describe, aclResource.group, group))
+  const { allowed, refused } = splitByPermission(request.groups, group =>
+    access.may(aclOperation.describe, aclResource.group, group),
+  )
   const errors = refused.map(groupId => ({
     groupId,
-    ...refusalOf(groupRefused),
+    ...errorFields(groupAuthorizationFailed),
     groupState: '',
     protocolType: '',
+    // The response has an error message only from v6 on.
     ...(context.apiVersion < 6 ? { errorMessage: null } : {}),
     protocolData: '',
     members: [],
     authorizedOperations: operationsNotRequested,
   }))
-  return changedAnswer(next({ ...request, groups: allowed }), response => ({
+  return mapResponse(next({ ...request, groups: allowed }), response => ({
     ...response,
     groups: [...response.groups.map(group => withOperations(access, group)), ...errors],
   }))
@@ -209,32 +236,38 @@ export function withOperations<G extends { groupId: string; errorCode: number; a
 }
 
 const listGroupsCheck = permissionCheck(listGroups, ({ access, next, request }) => {
+  // A user who may describe the cluster sees all groups.
   if (isVisible(access, aclResource.cluster, clusterName)) return next(request)
-  return changedAnswer(next(request), response => ({
+  return mapResponse(next(request), response => ({
     ...response,
     groups: response.groups.filter(({ groupId }) => isVisible(access, aclResource.group, groupId)),
   }))
 })
 
 const deleteGroupsCheck = permissionCheck(deleteGroups, ({ access, next, request }) => {
-  const { allowed, refused } = separated(request.groupsNames, group => access.may(aclOperation.delete, aclResource.group, group))
+  const { allowed, refused } = splitByPermission(request.groupsNames, group =>
+    access.may(aclOperation.delete, aclResource.group, group),
+  )
   if (refused.length === 0) return next(request)
-  const errors = refused.map(groupId => ({ groupId, ...refusalOf(groupRefused) }))
-  return changedAnswer(next({ ...request, groupsNames: allowed }), response => ({
+  const errors = refused.map(groupId => ({ groupId, ...errorFields(groupAuthorizationFailed) }))
+  return mapResponse(next({ ...request, groupsNames: allowed }), response => ({
     ...response,
     results: [...response.results, ...errors],
   }))
 })
 
 const offsetDeleteCheck = permissionCheck(offsetDelete, ({ access, next, request }) => {
-  if (!access.may(aclOperation.delete, aclResource.group, request.groupId)) return refusedWhole(offsetDelete, groupRefused)
-  const { allowed, refused } = separated(request.topics, ({ name }) => access.may(aclOperation.read, aclResource.topic, name))
+  if (!access.may(aclOperation.delete, aclResource.group, request.groupId))
+    return errorResponse(offsetDelete, groupAuthorizationFailed)
+  const { allowed, refused } = splitByPermission(request.topics, ({ name }) =>
+    access.may(aclOperation.read, aclResource.topic, name),
+  )
   if (refused.length === 0) return next(request)
   const topics = refused.map(({ name, partitions }) => ({
     name,
-    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: topicErrorCode })),
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: topicDeniedCode })),
   }))
-  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+  return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [...response.topics, ...topics],
   }))
@@ -242,19 +275,19 @@ const offsetDeleteCheck = permissionCheck(offsetDelete, ({ access, next, request
 
 /** A member must be allowed to describe the topics that it names. Those that a pattern matches are filtered by the coordinator. */
 const consumerHeartbeatCheck = permissionCheck(consumerGroupHeartbeat, ({ access, next, request }) => {
-  if (!mayRead(access, request.groupId)) return refusedWhole(consumerGroupHeartbeat, groupRefused)
+  if (!mayRead(access, request.groupId)) return errorResponse(consumerGroupHeartbeat, groupAuthorizationFailed)
   const names = request.subscribedTopicNames ?? []
   // Every topic is checked, so that each denial is recorded.
   const isRefused = names.filter(name => !access.may(aclOperation.describe, aclResource.topic, name)).length > 0
-  return isRefused ? refusedWhole(consumerGroupHeartbeat, topicRefused) : next(request)
+  return isRefused ? errorResponse(consumerGroupHeartbeat, topicAuthorizationFailed) : next(request)
 })
 
 type DescribedGroup = ResponseOf<typeof consumerGroupDescribe>['groups'][number]
 
 /** A consumer group or share group that the user may not describe. */
-export const refusedDescription = (groupId: string) => ({
+export const toDeniedGroupDescription = (groupId: string) => ({
   groupId,
-  ...refusalOf(groupRefused),
+  ...errorFields(groupAuthorizationFailed),
   groupState: '',
   groupEpoch: 0,
   assignmentEpoch: 0,
@@ -266,15 +299,18 @@ export const refusedDescription = (groupId: string) => ({
 export const hiddenTopicsMessage = 'The group has described topic(s) that the client is not authorized to describe.'
 
 const consumerDescribeCheck = permissionCheck(consumerGroupDescribe, ({ access, next, request }) => {
-  const { allowed, refused } = separated(request.groupIds, group => access.may(aclOperation.describe, aclResource.group, group))
-  const errors = refused.map(refusedDescription)
+  const { allowed, refused } = splitByPermission(request.groupIds, group =>
+    access.may(aclOperation.describe, aclResource.group, group),
+  )
+  const errors = refused.map(toDeniedGroupDescription)
+  // The description of a group names its assigned topics, so the user must be allowed to describe all of them.
   const checkAssignedTopics = (group: DescribedGroup): DescribedGroup => {
     const topics = group.members.flatMap(it => [...it.assignment.topicPartitions, ...it.targetAssignment.topicPartitions])
     if (topics.every(({ topicName }) => access.may(aclOperation.describe, aclResource.topic, topicName)))
       return withOperations(access, group)
-    return { ...refusedDescription(group.groupId), errorCode: topicErrorCode, errorMessage: hiddenTopicsMessage }
+    return { ...toDeniedGroupDescription(group.groupId), errorCode: topicDeniedCode, errorMessage: hiddenTopicsMessage }
   }
-  return changedAnswer(next({ ...request, groupIds: allowed }), response => ({
+  return mapResponse(next({ ...request, groupIds: allowed }), response => ({
     ...response,
     groups: [...response.groups.map(checkAssignedTopics), ...errors],
   }))

@@ -16,7 +16,7 @@ export interface NodeFacts {
 }
 
 /** One request of a user whose permissions are checked. */
-export interface Asked<A extends Api> extends NodeFacts {
+export interface CheckedRequest<A extends Api> extends NodeFacts {
   readonly request: RequestOf<A>
   readonly context: RequestContext
   readonly access: Access
@@ -31,7 +31,7 @@ export interface PermissionCheck {
 }
 
 /** `check` passes on what the user may do and answers the rest itself. */
-export function permissionCheck<A extends Api>(api: A, check: (asked: Asked<A>) => Answer<A>): PermissionCheck {
+export function permissionCheck<A extends Api>(api: A, check: (asked: CheckedRequest<A>) => Answer<A>): PermissionCheck {
   return {
     key: api.key,
     secure: (inner, { createsTopics, image }) => ({
@@ -49,34 +49,34 @@ export function permissionCheck<A extends Api>(api: A, check: (asked: Asked<A>) 
 /** Passes every request on. The place that lists an API with it says why that is safe. */
 export const unchecked = ({ key }: Api): PermissionCheck => ({ key, secure: inner => inner })
 
-export const clusterRefused: KafkaErrorName = 'CLUSTER_AUTHORIZATION_FAILED'
-export const topicRefused: KafkaErrorName = 'TOPIC_AUTHORIZATION_FAILED'
-export const groupRefused: KafkaErrorName = 'GROUP_AUTHORIZATION_FAILED'
-export const transactionRefused: KafkaErrorName = 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'
+export const clusterAuthorizationFailed: KafkaErrorName = 'CLUSTER_AUTHORIZATION_FAILED'
+export const topicAuthorizationFailed: KafkaErrorName = 'TOPIC_AUTHORIZATION_FAILED'
+export const groupAuthorizationFailed: KafkaErrorName = 'GROUP_AUTHORIZATION_FAILED'
+export const transactionalIdAuthorizationFailed: KafkaErrorName = 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'
 
-export const refusalOf = (error: KafkaErrorName) => ({ errorCode: errorCode(error), errorMessage: errorMessage(error) })
+export const errorFields = (error: KafkaErrorName) => ({ errorCode: errorCode(error), errorMessage: errorMessage(error) })
 
 /** An answer that consists of an error. */
-export function refusedWhole<A extends Api>(api: A, error: KafkaErrorName): ResponseOf<A> {
+export function errorResponse<A extends Api>(api: A, error: KafkaErrorName): ResponseOf<A> {
   const zero = api.response.zero as ResponseOf<A> & { errorMessage?: unknown }
-  return { ...zero, ...('errorMessage' in zero ? refusalOf(error) : { errorCode: errorCode(error) }) } as ResponseOf<A>
+  return { ...zero, ...('errorMessage' in zero ? errorFields(error) : { errorCode: errorCode(error) }) } as ResponseOf<A>
 }
 
-export const mayWithCluster = (access: Access, wanted: number): boolean => access.may(wanted, aclResource.cluster, clusterName)
+export const mayOnCluster = (access: Access, wanted: number): boolean => access.may(wanted, aclResource.cluster, clusterName)
 
 /** An API that needs one operation on the cluster. Without `refused`, the answer has one error for all. */
 export function onCluster<A extends Api>(
   api: A,
   wanted: keyof typeof aclOperation,
-  refused: (request: RequestOf<A>) => ResponseOf<A> = () => refusedWhole(api, clusterRefused),
+  refused: (request: RequestOf<A>) => ResponseOf<A> = () => errorResponse(api, clusterAuthorizationFailed),
 ): PermissionCheck {
   return permissionCheck(api, ({ access, next, request }) =>
-    mayWithCluster(access, aclOperation[wanted]) ? next(request) : refused(request),
+    mayOnCluster(access, aclOperation[wanted]) ? next(request) : refused(request),
   )
 }
 
 /** Changes an answer, whether it comes at once or later. A request without an answer stays without one. */
-export function changedAnswer<T>(
+export function mapResponse<T>(
   answer: Promise<T | undefined> | T | undefined,
   change: (value: T) => T,
 ): Promise<T | undefined> | T | undefined {
@@ -85,7 +85,7 @@ export function changedAnswer<T>(
 }
 
 /** Splits a list into what is allowed and what is refused. Usually everything is allowed, and the list is not copied. */
-export function separated<T>(
+export function splitByPermission<T>(
   items: readonly T[],
   isAllowed: (item: T) => boolean,
 ): { allowed: readonly T[]; refused: readonly T[] } {

@@ -3,7 +3,7 @@ import { readShareGroupState } from '../../../kafka/protocol/messages/84-read-sh
 import { writeShareGroupState } from '../../../kafka/protocol/messages/85-write-share-group-state.ts'
 import { deleteShareGroupState } from '../../../kafka/protocol/messages/86-delete-share-group-state.ts'
 import { readShareGroupStateSummary } from '../../../kafka/protocol/messages/87-read-share-group-state-summary.ts'
-import { clusterRefused, onCluster, type PermissionCheck, refusalOf } from './permission-check.ts'
+import { clusterAuthorizationFailed, onCluster, type PermissionCheck, errorFields } from './permission-check.ts'
 
 interface StateRequest {
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly { readonly partition: number }[] }[]
@@ -15,7 +15,7 @@ const noState = { stateEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryComplet
 const refused = ({ topics }: StateRequest) => ({
   results: topics.map(({ partitions, topicId }) => ({
     topicId,
-    partitions: partitions.map(({ partition }) => ({ partition, ...refusalOf(clusterRefused), ...noState })),
+    partitions: partitions.map(({ partition }) => ({ partition, ...errorFields(clusterAuthorizationFailed), ...noState })),
   })),
 })
 

@@ -6,7 +6,14 @@ import { streamsGroupTopologyDescriptionUpdate } from '../../../kafka/protocol/m
 import { listTopologyTopics } from '../../../kafka/protocol/streams-group-parts.ts'
 import { undescribedStreamsGroup } from '../../server/handlers/89-streams-group-describe.ts'
 import { hiddenTopicsMessage, mayRead, withOperations } from './groups.ts'
-import { changedAnswer, groupRefused, permissionCheck, refusedWhole, separated, topicRefused } from './permission-check.ts'
+import {
+  mapResponse,
+  groupAuthorizationFailed,
+  permissionCheck,
+  errorResponse,
+  splitByPermission,
+  topicAuthorizationFailed,
+} from './permission-check.ts'
 
 type DescribedGroup = ResponseOf<typeof streamsGroupDescribe>['groups'][number]
 
@@ -23,26 +30,31 @@ function topicsInTopology({ topology, topologyDescription }: DescribedGroup): re
 }
 
 const heartbeatCheck = permissionCheck(streamsGroupHeartbeat, ({ access, next, request }) => {
-  if (!mayRead(access, request.groupId)) return refusedWhole(streamsGroupHeartbeat, groupRefused)
+  if (!mayRead(access, request.groupId)) return errorResponse(streamsGroupHeartbeat, groupAuthorizationFailed)
   const topics = [...listTopologyTopics(request.topology?.subtopologies ?? [])]
-  const { refused } = separated(topics, name => access.may(aclOperation.describe, aclResource.topic, name))
-  return refused.length > 0 ? refusedWhole(streamsGroupHeartbeat, topicRefused) : next(request)
+  const { refused } = splitByPermission(topics, name => access.may(aclOperation.describe, aclResource.topic, name))
+  return refused.length > 0 ? errorResponse(streamsGroupHeartbeat, topicAuthorizationFailed) : next(request)
 })
 
 const descriptionUpdateCheck = permissionCheck(streamsGroupTopologyDescriptionUpdate, ({ access, next, request }) =>
-  mayRead(access, request.groupId) ? next(request) : refusedWhole(streamsGroupTopologyDescriptionUpdate, groupRefused),
+  mayRead(access, request.groupId)
+    ? next(request)
+    : errorResponse(streamsGroupTopologyDescriptionUpdate, groupAuthorizationFailed),
 )
 
 export const streamsGroupDescribeCheck = permissionCheck(streamsGroupDescribe, ({ access, next, request }) => {
   const { describe } = aclOperation
-  const { allowed, refused } = separated(request.groupIds, groupId => access.may(describe, aclResource.group, groupId))
+  const { allowed, refused } = splitByPermission(request.groupIds, groupId => access.may(describe, aclResource.group, groupId))
   const visible = (group: DescribedGroup): DescribedGroup =>
     topicsInTopology(group).every(topic => access.may(describe, aclResource.topic, topic))
       ? withOperations(access, group)
-      : { ...undescribedStreamsGroup(group.groupId, topicRefused), errorMessage: hiddenTopicsMessage }
-  return changedAnswer(next({ ...request, groupIds: allowed }), response => ({
+      : { ...undescribedStreamsGroup(group.groupId, topicAuthorizationFailed), errorMessage: hiddenTopicsMessage }
+  return mapResponse(next({ ...request, groupIds: allowed }), response => ({
     ...response,
-    groups: [...response.groups.map(visible), ...refused.map(groupId => undescribedStreamsGroup(groupId, groupRefused))],
+    groups: [
+      ...response.groups.map(visible),
+      ...refused.map(groupId => undescribedStreamsGroup(groupId, groupAuthorizationFailed)),
+    ],
   }))
 })
 

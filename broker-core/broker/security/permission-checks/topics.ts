@@ -1,5 +1,6 @@
-// Checks the ACLs for requests about topics. A check passes the allowed topics on to the handler (`next`), and adds errors for the others
-// to its response. A denial is recorded, unless the check is "quiet": leaving a topic out of a list, for example, is not a denial.
+// Checks the ACLs for requests about topics. Each check passes the allowed topics to `next`, the API's handler, and adds authorization
+// errors for the others to the handler's response. Ids such as SEC-14 refer to docs/rules.
+
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -15,21 +16,23 @@ import { operationsNotRequested } from '../../server/authorized-operations.ts'
 import { namedTopics } from '../../server/handlers/03-metadata.ts'
 import { namesFromCursor } from '../../server/handlers/75-describe-topic-partitions.ts'
 import {
-  type Asked,
-  refusalOf,
+  type CheckedRequest,
+  errorFields,
   type PermissionCheck,
   permissionCheck,
-  separated,
-  changedAnswer,
+  splitByPermission,
+  mapResponse,
   topicNameOf,
-  topicRefused,
+  topicAuthorizationFailed,
 } from './permission-check.ts'
 
-const topicDeniedCode = errorCode(topicRefused)
+const topicDeniedCode = errorCode(topicAuthorizationFailed)
 
-/** Like `access.may`, but does not record a denial. */
+/** Like `access.may`, but a denial is not logged. For checks of something that the client has not explicitly requested. */
 const mayQuietly = (access: Access, operation: number, resourceType: number, name: string): boolean =>
   access.may(operation, resourceType, name, true)
+
+const mayDescribe = (access: Access, name: string): boolean => access.may(aclOperation.describe, aclResource.topic, name)
 
 const mayDescribeQuietly = (access: Access, name: string): boolean =>
   mayQuietly(access, aclOperation.describe, aclResource.topic, name)
@@ -37,20 +40,17 @@ const mayDescribeQuietly = (access: Access, name: string): boolean =>
 type NamedTopic = { readonly name: string | null; readonly topicId: string }
 type DescribedTopic = { readonly name: string | null; readonly topicAuthorizedOperations: number }
 
-/** KIP-430, SEC-14: says what the user may do with the topic, if the request asked for that. */
+/** KIP-430, SEC-14: fills in the operations that the user may perform on the topic, if the request asked for them. */
 const withOperations = <T extends DescribedTopic>(access: Access, topic: T): T =>
   topic.topicAuthorizedOperations === operationsNotRequested || topic.name === null
     ? topic
     : { ...topic, topicAuthorizedOperations: access.operations(aclResource.topic, topic.name) }
 
-const mayDescribe = (access: Access, name: string, isQuiet?: boolean): boolean =>
-  access.may(aclOperation.describe, aclResource.topic, name, isQuiet)
-
 /** The list of all topics leaves out those that the user may not see. Asking for one of them by name or id is refused. */
-const metadataCheck = permissionCheck(metadata, asked => {
-  const { access, context, next, request } = asked
+const metadataCheck = permissionCheck(metadata, checked => {
+  const { access, context, next, request } = checked
   const requestsAllTopics = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
-  const { allowed, refused } = separated(namedTopics(request, context), topic => mayRequestMetadata(asked, topic))
+  const { allowed, refused } = splitByPermission(namedTopics(request, context), topic => mayRequestMetadata(checked, topic))
   const errors = refused.map(({ name, topicId }) => ({
     errorCode: topicDeniedCode,
     // From version 12, a topic that was requested by id gets no name.
@@ -60,21 +60,28 @@ const metadataCheck = permissionCheck(metadata, asked => {
     isInternal: false,
     topicAuthorizedOperations: operationsNotRequested,
   }))
-  // In version 0 an empty list means all topics, so the handler lists them all when every requested one was refused.
-  const isVisible = ({ name }: DescribedTopic) =>
-    requestsAllTopics ? name !== null && mayDescribeQuietly(access, name) : allowed.length > 0
-  return changedAnswer(next(requestsAllTopics ? request : { ...request, topics: allowed }), response => ({
+  const isVisible = ({ name }: DescribedTopic) => {
+    if (requestsAllTopics) return name !== null && mayDescribeQuietly(access, name)
+    // If every topic was denied, the handler gets an empty list. In version 0 that means all topics, and none of them may be returned.
+    return allowed.length > 0
+  }
+  return mapResponse(next(requestsAllTopics ? request : { ...request, topics: allowed }), response => ({
     ...withClusterOperations(access, response),
     topics: [...response.topics.filter(isVisible).map(topic => withOperations(access, topic)), ...errors],
   }))
 })
 
-/** A topic that the request would create needs the permission for that too. */
-function mayRequestMetadata({ access, createsTopics, image, request }: Asked<typeof metadata>, topic: NamedTopic): boolean {
+/** The user needs DESCRIBE on the topic, and also CREATE if the request would auto-create it. */
+function mayRequestMetadata(
+  { access, createsTopics: isAutoCreationEnabled, image, request }: CheckedRequest<typeof metadata>,
+  topic: NamedTopic,
+): boolean {
   const name = topicNameOf(image(), topic)
+  // The handler returns the error for an unknown topic id.
   if (name === undefined) return true
   if (!mayDescribe(access, name)) return false
-  if (!createsTopics || !request.allowAutoTopicCreation || image().topicsByName.has(name)) return true
+  const wouldCreateTopic = isAutoCreationEnabled && request.allowAutoTopicCreation && !image().topicsByName.has(name)
+  if (!wouldCreateTopic) return true
   return (
     mayQuietly(access, aclOperation.create, aclResource.cluster, clusterName) ||
     access.may(aclOperation.create, aclResource.topic, name)
@@ -95,10 +102,13 @@ export function withClusterOperations<R extends { readonly clusterAuthorizedOper
 /** The handler gets only the names that the user may see. So neither the size of a page nor its cursor reveals another topic. */
 const describeTopicPartitionsCheck = permissionCheck(describeTopicPartitions, ({ access, image, next, request }) => {
   const names = namesFromCursor(request, image())
-  // The handler refuses an invalid cursor without looking at any topic.
-  if (names === undefined) return next(request)
+  // The handler rejects an invalid cursor without looking at any topic.
+  const isCursorInvalid = names === undefined
+  if (isCursorInvalid) return next(request)
   const requestsAllTopics = request.topics.length === 0
-  const { allowed, refused } = separated(names, name => mayDescribe(access, name, requestsAllTopics))
+  const { allowed, refused } = splitByPermission(names, name =>
+    requestsAllTopics ? mayDescribeQuietly(access, name) : mayDescribe(access, name),
+  )
   const errors = (requestsAllTopics ? [] : refused).map(name => ({
     errorCode: topicDeniedCode,
     name,
@@ -108,8 +118,9 @@ const describeTopicPartitionsCheck = permissionCheck(describeTopicPartitions, ({
     topicAuthorizedOperations: operationsNotRequested,
   }))
   if (allowed.length === 0) return { throttleTimeMs: 0, topics: errors, nextCursor: null }
+  // A cursor applies only to its own topic. If that topic was denied, the page starts at the beginning of the next one.
   const cursor = request.cursor?.topicName === allowed[0] ? request.cursor : null
-  return changedAnswer(next({ ...request, topics: allowed.map(name => ({ name })), cursor }), response => ({
+  return mapResponse(next({ ...request, topics: allowed.map(name => ({ name })), cursor }), response => ({
     ...response,
     topics: [...response.topics.map(topic => withOperations(access, topic)), ...errors],
   }))
@@ -117,7 +128,7 @@ const describeTopicPartitionsCheck = permissionCheck(describeTopicPartitions, ({
 
 const createTopicsCheck = permissionCheck(createTopics, ({ access, next, request }) => {
   const mayCreateAnyTopic = mayQuietly(access, aclOperation.create, aclResource.cluster, clusterName)
-  const { allowed, refused } = separated(
+  const { allowed, refused } = splitByPermission(
     request.topics,
     ({ name }) => mayCreateAnyTopic || access.may(aclOperation.create, aclResource.topic, name),
   )
@@ -128,8 +139,8 @@ const createTopicsCheck = permissionCheck(createTopics, ({ access, next, request
     errorCode: topicDeniedCode,
     errorMessage: 'Authorization failed.',
   }))
-  const answer = allowed.length === 0 ? { throttleTimeMs: 0, topics: [] } : next({ ...request, topics: allowed })
-  return changedAnswer<ResponseOf<typeof createTopics>>(answer, response => ({
+  const handlerResponse = allowed.length === 0 ? { throttleTimeMs: 0, topics: [] } : next({ ...request, topics: allowed })
+  return mapResponse<ResponseOf<typeof createTopics>>(handlerResponse, response => ({
     ...response,
     topics: [...response.topics.map(topic => (maySeeConfigs(access, topic.name) ? topic : withoutConfigs(topic))), ...errors],
   }))
@@ -138,6 +149,7 @@ const createTopicsCheck = permissionCheck(createTopics, ({ access, next, request
 const maySeeConfigs = (access: Access, name: string): boolean =>
   mayQuietly(access, aclOperation.describeConfigs, aclResource.topic, name)
 
+/** KIP-525: hides the configuration of a created topic from a user who may not describe it. */
 const withoutConfigs = <T extends ResponseOf<typeof createTopics>['topics'][number]>(topic: T): T =>
   topic.errorCode === 0
     ? { ...topic, topicConfigErrorCode: topicDeniedCode, numPartitions: -1, replicationFactor: -1, configs: [] }
@@ -145,47 +157,61 @@ const withoutConfigs = <T extends ResponseOf<typeof createTopics>['topics'][numb
 
 const deleteTopicsCheck = permissionCheck(deleteTopics, ({ access, image, next, request }) => {
   if (mayQuietly(access, aclOperation.delete, aclResource.cluster, clusterName)) return next(request)
-  const errors: ResponseOf<typeof deleteTopics>['responses'][number][] = []
-  const isAllowed = (topic: NamedTopic): boolean => {
-    const refusal = findDeletionError(access, image(), topic)
-    if (refusal !== undefined) errors.push(refusal)
-    return refusal === undefined
+  // From v6 on, the request has `topics`, each with a name or an id. Before, it has `topicNames`.
+  const errors: DeletionError[] = []
+  const checkAndCollectError = (topic: NamedTopic): boolean => {
+    const error = findDeletionError(access, image(), topic)
+    if (error !== undefined) errors.push(error)
+    return error === undefined
   }
-  const topics = request.topics.filter(isAllowed)
-  const topicNames = request.topicNames.filter(name => isAllowed({ name, topicId: zeroUuid }))
+  const topics = request.topics.filter(checkAndCollectError)
+  const topicNames = request.topicNames.filter(name => checkAndCollectError({ name, topicId: zeroUuid }))
   if (topics.length + topicNames.length === 0) return { throttleTimeMs: 0, responses: errors }
-  return changedAnswer(next({ ...request, topics, topicNames }), response => ({
+  return mapResponse(next({ ...request, topics, topicNames }), response => ({
     ...response,
     responses: [...response.responses, ...errors],
   }))
 })
 
-/**
- * Undefined for a topic that may be passed on. A missing topic is answered here, because the controller may already know one that
- * is being created, and would delete it.
- */
-function findDeletionError(access: Access, image: MetadataImage, { name, topicId }: NamedTopic) {
-  const refusal = (error: KafkaErrorName, shownName = name) => ({ name: shownName, topicId, ...refusalOf(error) })
-  const mayDelete = (topicName: string) => access.may(aclOperation.delete, aclResource.topic, topicName)
-  // The controller refuses a topic with both a name and an id, or with neither.
-  if ((name === null) === (topicId === zeroUuid)) return undefined
-  if (name === null) {
-    const nameOfId = image.topicsById.get(topicId)?.name
-    if (nameOfId === undefined) return refusal('UNKNOWN_TOPIC_ID')
-    // SEC-14: a user who may not describe the topic does not learn its name.
-    return mayDelete(nameOfId) ? undefined : refusal(topicRefused, mayDescribeQuietly(access, nameOfId) ? nameOfId : null)
-  }
-  const isMissing = !image.topicsByName.has(name) && mayDescribeQuietly(access, name)
-  if (isMissing && !mayQuietly(access, aclOperation.delete, aclResource.topic, name)) return refusal('UNKNOWN_TOPIC_OR_PARTITION')
-  return mayDelete(name) && mayDescribe(access, name) ? undefined : refusal(topicRefused)
+type DeletionError = ResponseOf<typeof deleteTopics>['responses'][number]
+
+/** Returns undefined if the topic may be passed on to the controller. */
+function findDeletionError(access: Access, image: MetadataImage, { name, topicId }: NamedTopic): DeletionError | undefined {
+  const hasId = topicId !== zeroUuid
+  if (name === null && hasId) return checkDeletionById(access, image, topicId)
+  if (name !== null && !hasId) return checkDeletionByName(access, image, name)
+  // The controller itself rejects a topic with both a name and an id, or with neither.
+  return undefined
+}
+
+function checkDeletionById(access: Access, image: MetadataImage, topicId: string): DeletionError | undefined {
+  const name = image.topicsById.get(topicId)?.name
+  // An unknown id is not passed on. The controller may already know the topic, and would delete it without a check.
+  if (name === undefined) return { name: null, topicId, ...errorFields('UNKNOWN_TOPIC_ID') }
+  if (access.may(aclOperation.delete, aclResource.topic, name)) return undefined
+  // SEC-14: a user who may not describe the topic does not learn its name.
+  return { name: mayDescribeQuietly(access, name) ? name : null, topicId, ...errorFields(topicAuthorizationFailed) }
+}
+
+function checkDeletionByName(access: Access, image: MetadataImage, name: string): DeletionError | undefined {
+  const toError = (error: KafkaErrorName) => ({ name, topicId: zeroUuid, ...errorFields(error) })
+  // A user who may describe a topic, but not delete it, is still told that it does not exist. The request is not passed on, because
+  // the controller may already know a topic of that name, and would delete it.
+  const mayLearnThatMissing = !image.topicsByName.has(name) && mayDescribeQuietly(access, name)
+  if (mayLearnThatMissing && !mayQuietly(access, aclOperation.delete, aclResource.topic, name))
+    return toError('UNKNOWN_TOPIC_OR_PARTITION')
+  const isAllowed = access.may(aclOperation.delete, aclResource.topic, name) && mayDescribe(access, name)
+  return isAllowed ? undefined : toError(topicAuthorizationFailed)
 }
 
 const createPartitionsCheck = permissionCheck(createPartitions, ({ access, next, request }) => {
-  const { allowed, refused } = separated(request.topics, ({ name }) => access.may(aclOperation.alter, aclResource.topic, name))
+  const { allowed, refused } = splitByPermission(request.topics, ({ name }) =>
+    access.may(aclOperation.alter, aclResource.topic, name),
+  )
   if (refused.length === 0) return next(request)
-  const errors = refused.map(({ name }) => ({ name, ...refusalOf(topicRefused) }))
+  const errors = refused.map(({ name }) => ({ name, ...errorFields(topicAuthorizationFailed) }))
   if (allowed.length === 0) return { throttleTimeMs: 0, results: errors }
-  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+  return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
     results: [...response.results, ...errors],
   }))

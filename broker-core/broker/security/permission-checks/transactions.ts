@@ -10,20 +10,20 @@ import { describeTransactions } from '../../../kafka/protocol/messages/65-descri
 import { listTransactions } from '../../../kafka/protocol/messages/66-list-transactions.ts'
 import type { Access } from '../../server/access.ts'
 import {
-  clusterRefused,
-  groupRefused,
-  mayWithCluster,
-  refusedWhole,
+  clusterAuthorizationFailed,
+  groupAuthorizationFailed,
+  mayOnCluster,
+  errorResponse,
   type PermissionCheck,
   permissionCheck,
-  separated,
-  changedAnswer,
+  splitByPermission,
+  mapResponse,
   topicNameOf,
-  topicRefused,
-  transactionRefused,
+  topicAuthorizationFailed,
+  transactionalIdAuthorizationFailed,
 } from './permission-check.ts'
 
-const refusedTopic = errorCode(topicRefused)
+const refusedTopic = errorCode(topicAuthorizationFailed)
 
 const mayWrite = (access: Access, transactionalId: string): boolean =>
   access.may(aclOperation.write, aclResource.transactionalId, transactionalId)
@@ -32,12 +32,12 @@ const mayWrite = (access: Access, transactionalId: string): boolean =>
 const initProducerIdCheck = permissionCheck(initProducerId, ({ access, next, request }) => {
   const { transactionalId } = request
   if (transactionalId !== null)
-    return mayWrite(access, transactionalId) ? next(request) : refusedWhole(initProducerId, transactionRefused)
+    return mayWrite(access, transactionalId) ? next(request) : errorResponse(initProducerId, transactionalIdAuthorizationFailed)
   const isAllowed =
     access.may(aclOperation.idempotentWrite, aclResource.cluster, clusterName, true) ||
     access.mayWithAny(aclOperation.write, aclResource.topic) ||
-    mayWithCluster(access, aclOperation.idempotentWrite)
-  return isAllowed ? next(request) : refusedWhole(initProducerId, clusterRefused)
+    mayOnCluster(access, aclOperation.idempotentWrite)
+  return isAllowed ? next(request) : errorResponse(initProducerId, clusterAuthorizationFailed)
 })
 
 type Topics = readonly { readonly name: string; readonly partitions: readonly number[] }[]
@@ -51,41 +51,46 @@ const partitionErrors = (topics: Topics, errorOf: (name: string) => number) =>
 /** From v4 on only brokers send it, for their clients. In older versions, no partition is added if one topic is refused. */
 const addPartitionsCheck = permissionCheck(addPartitionsToTxn, ({ access, context, next, request }) => {
   if (context.apiVersion >= 4)
-    return mayWithCluster(access, aclOperation.clusterAction) ? next(request) : refusedWhole(addPartitionsToTxn, clusterRefused)
+    return mayOnCluster(access, aclOperation.clusterAction)
+      ? next(request)
+      : errorResponse(addPartitionsToTxn, clusterAuthorizationFailed)
   const { v3AndBelowTopics: topics, v3AndBelowTransactionalId: transactionalId } = request
   const answer = (errorOf: (name: string) => number) => ({
     ...addPartitionsToTxn.response.zero,
     resultsByTopicV3AndBelow: partitionErrors(topics, errorOf),
   })
-  if (!mayWrite(access, transactionalId)) return answer(() => errorCode(transactionRefused))
-  const { refused } = separated(topics, ({ name }) => access.may(aclOperation.write, aclResource.topic, name))
+  if (!mayWrite(access, transactionalId)) return answer(() => errorCode(transactionalIdAuthorizationFailed))
+  const { refused } = splitByPermission(topics, ({ name }) => access.may(aclOperation.write, aclResource.topic, name))
   if (refused.length === 0) return next(request)
   const names = new Set(refused.map(({ name }) => name))
   return answer(name => (names.has(name) ? refusedTopic : errorCode('OPERATION_NOT_ATTEMPTED')))
 })
 
 const addOffsetsCheck = permissionCheck(addOffsetsToTxn, ({ access, next, request }) => {
-  if (!mayWrite(access, request.transactionalId)) return refusedWhole(addOffsetsToTxn, transactionRefused)
+  if (!mayWrite(access, request.transactionalId)) return errorResponse(addOffsetsToTxn, transactionalIdAuthorizationFailed)
   return access.may(aclOperation.read, aclResource.group, request.groupId)
     ? next(request)
-    : refusedWhole(addOffsetsToTxn, groupRefused)
+    : errorResponse(addOffsetsToTxn, groupAuthorizationFailed)
 })
 
 const endTxnCheck = permissionCheck(endTxn, ({ access, next, request }) =>
-  mayWrite(access, request.transactionalId) ? next(request) : refusedWhole(endTxn, transactionRefused),
+  mayWrite(access, request.transactionalId) ? next(request) : errorResponse(endTxn, transactionalIdAuthorizationFailed),
 )
 
 /** It is sent by brokers, and by administrators who end hanging transactions. */
 const writeMarkersCheck = permissionCheck(writeTxnMarkers, ({ access, next, request }) => {
   const isAllowed =
-    access.may(aclOperation.alter, aclResource.cluster, clusterName, true) || mayWithCluster(access, aclOperation.clusterAction)
+    access.may(aclOperation.alter, aclResource.cluster, clusterName, true) || mayOnCluster(access, aclOperation.clusterAction)
   if (isAllowed) return next(request)
   return {
     markers: request.markers.map(({ producerId, topics }) => ({
       producerId,
       topics: topics.map(({ name, partitionIndexes }) => ({
         name,
-        partitions: partitionIndexes.map(partitionIndex => ({ partitionIndex, errorCode: errorCode(clusterRefused) })),
+        partitions: partitionIndexes.map(partitionIndex => ({
+          partitionIndex,
+          errorCode: errorCode(clusterAuthorizationFailed),
+        })),
       })),
     })),
   }
@@ -99,27 +104,27 @@ const offsetCommitCheck = permissionCheck(txnOffsetCommit, ({ access, image, nex
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: error })),
     }))
   const all = (error: number) => ({ throttleTimeMs: 0, topics: errors(request.topics, error) })
-  if (!mayWrite(access, request.transactionalId)) return all(errorCode(transactionRefused))
-  if (!access.may(aclOperation.read, aclResource.group, request.groupId)) return all(errorCode(groupRefused))
-  const { allowed, refused } = separated(request.topics, topic => {
+  if (!mayWrite(access, request.transactionalId)) return all(errorCode(transactionalIdAuthorizationFailed))
+  if (!access.may(aclOperation.read, aclResource.group, request.groupId)) return all(errorCode(groupAuthorizationFailed))
+  const { allowed, refused } = splitByPermission(request.topics, topic => {
     const name = topicNameOf(image(), topic)
     return name === undefined || access.may(aclOperation.read, aclResource.topic, name)
   })
   if (refused.length === 0) return next(request)
   const topics = errors(refused, refusedTopic)
   if (allowed.length === 0) return { throttleTimeMs: 0, topics }
-  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+  return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [...response.topics, ...topics],
   }))
 })
 
 const describeTransactionsCheck = permissionCheck(describeTransactions, ({ access, next, request }) => {
-  const { allowed, refused } = separated(request.transactionalIds, id =>
+  const { allowed, refused } = splitByPermission(request.transactionalIds, id =>
     access.may(aclOperation.describe, aclResource.transactionalId, id),
   )
   const errors = refused.map(transactionalId => ({
-    errorCode: errorCode(transactionRefused),
+    errorCode: errorCode(transactionalIdAuthorizationFailed),
     transactionalId,
     transactionState: '',
     transactionTimeoutMs: 0,
@@ -128,7 +133,7 @@ const describeTransactionsCheck = permissionCheck(describeTransactions, ({ acces
     producerEpoch: 0,
     topics: [],
   }))
-  return changedAnswer(next({ ...request, transactionalIds: allowed }), response => ({
+  return mapResponse(next({ ...request, transactionalIds: allowed }), response => ({
     ...response,
     transactionStates: [
       ...response.transactionStates.map(state => ({
@@ -141,7 +146,7 @@ const describeTransactionsCheck = permissionCheck(describeTransactions, ({ acces
 })
 
 const listTransactionsCheck = permissionCheck(listTransactions, ({ access, next, request }) =>
-  changedAnswer(next(request), response => ({
+  mapResponse(next(request), response => ({
     ...response,
     transactionStates: response.transactionStates.filter(({ transactionalId }) =>
       access.may(aclOperation.describe, aclResource.transactionalId, transactionalId, true),

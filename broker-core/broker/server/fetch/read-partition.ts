@@ -1,7 +1,6 @@
-// Builds the Fetch response for one partition. The *reader* is the consumer or follower that sent the request. An *entry* is one
-// partition of the fetch: its `target` is what the reader requested, and its other fields are what the fetch session last
-// returned. `directory` looks up this broker's replicas and metadata; it is not a directory on disk. A fetch that waits for
-// `min_bytes` reads its partitions more than once. Ids such as FETCH-01 refer to docs/rules.
+// Builds the Fetch response for one partition, for a consumer or a follower. `readForFetch` checks the permissions, the leadership
+// and the fetch offset, and then reads the records. A fetch that waits for `min_bytes` reads its partitions more than once.
+// Ids such as FETCH-01 refer to docs/rules.
 
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -25,9 +24,9 @@ export interface FetchReader {
   /** The request identifies topics by id instead of by name. */
   readonly byId: boolean
   readonly version: number
-  /** -1: a consumer. */
+  /** The follower's broker id; negative for a consumer. */
   readonly replicaId: number
-  /** KIP-903; -1 unknown. */
+  /** The follower's broker epoch (KIP-903); -1 if it is unknown. */
   readonly replicaEpoch: number
   /** The isolation level is read_committed (TXN-31). */
   readonly readCommitted: boolean
@@ -35,13 +34,13 @@ export interface FetchReader {
   isFirstRead: boolean
   /** Monotonic time of the fetch's arrival. */
   readonly nowMs: number
-  /** The consumer's rack. Empty when it names none, or when this broker does not select replicas for its readers (FF-01). */
+  /** The consumer's rack. Empty when it names none, or when this broker has no rack-aware replica selector (FF-01). */
   readonly rack: string
-  /** FF-04: consumers read from this follower, so it must learn of a new high watermark at once (KAFKA-9731). */
-  readonly wantsWatermark: boolean
+  /** FF-04: true for a follower that may serve consumers, and so must learn of a new high watermark at once (KAFKA-9731). */
+  readonly wakesOnHighWatermark: boolean
   /** LEAD-12: the replication throttle for followers, if one is set. */
   readonly limit: CatchUpLimit | undefined
-  /** Undefined where everybody may read everything. */
+  /** The client's permissions; undefined if the broker has no authorizer. */
   readonly access: Access | undefined
 }
 
@@ -50,10 +49,11 @@ interface ReadBudget {
   readonly maxBytes: number
   readonly atLeastOneBatch: boolean
   /** LEAD-12: how many bytes the replication throttle still allows. */
-  readonly limitedBytes: number
+  readonly throttleBudgetBytes: number
 }
 
 export interface PartitionRead {
+  /** The partition's entry in the fetch session: `target` is the request, and the other fields are what was last returned. */
   readonly entry: FetchEntry
   readonly response: FetchPartitionResponse
   readonly sizeBytes: number
@@ -74,62 +74,88 @@ const leaderSince = 16
 /** FETCH-11: clients that use an older Fetch version cannot decompress zstd (KIP-110). */
 const zstdSince = 10
 
+/** Any negative replica id means a consumer, including the -2 of Kafka's replica verification tool. */
+const isFollower = (reader: FetchReader): boolean => reader.replicaId >= 0
+
+const mayReadAtFollower = (reader: FetchReader): boolean => !isFollower(reader) && reader.version >= followerReadSince
+
 /** Validates the fetch of one partition (FETCH-01, FETCH-02, FETCH-06, FETCH-07), and reads as much as `budget` allows. */
 export function readForFetch(
-  directory: PartitionDirectory,
+  broker: PartitionDirectory,
   reader: FetchReader,
   entry: FetchEntry,
   budget: ReadBudget,
 ): PartitionRead {
   const { target } = entry
-  if (!mayFetch(directory, reader, target)) return buildErrorRead(directory, reader, entry, 'TOPIC_AUTHORIZATION_FAILED')
-  const replica = findReplica(directory, target)
-  if (typeof replica === 'string') return buildErrorRead(directory, reader, entry, refineError(directory, entry, replica))
-  const refusal = replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader))
-  if (refusal !== undefined) return buildErrorRead(directory, reader, entry, refusal)
-  const isFollower = reader.replicaId >= 0
-  if (isFollower && !replica.isReplica(reader.replicaId))
-    return buildErrorRead(directory, reader, entry, 'UNKNOWN_TOPIC_OR_PARTITION')
+  const replicaOrError = findReadableReplica(broker, reader, entry)
+  if (typeof replicaOrError === 'string') return buildErrorRead(broker, reader, entry, replicaOrError)
+  const replica = replicaOrError
   const divergingEpoch = findDivergence(replica, target.fetchOffset, target.lastFetchedEpoch)
   if (divergingEpoch !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), divergingEpoch })
   const { logStartOffset, logEndOffset } = replica.log
   if (target.fetchOffset < logStartOffset || target.fetchOffset > logEndOffset) {
-    // After the reset of a test cluster, a running consumer continues at the new log start instead of getting an error.
-    const isConsumerBelowStart = !isFollower && target.fetchOffset >= 0 && target.fetchOffset < logStartOffset
-    const skipsToStart = isConsumerBelowStart && directory.replicas.continued.explainsStart(replica, logStartOffset)
-    if (!skipsToStart) return buildErrorRead(directory, reader, entry, 'OFFSET_OUT_OF_RANGE')
+    if (!isConsumerBehindReset(broker, replica, reader, target))
+      return buildErrorRead(broker, reader, entry, 'OFFSET_OUT_OF_RANGE')
     entry.target = { ...target, fetchOffset: logStartOffset }
-    return readForFetch(directory, reader, entry, budget)
+    return readForFetch(broker, reader, entry, budget)
   }
-  if (isFollower && reader.isFirstRead) recordFollowerFetch(replica, reader, target)
-  const preferredReadReplica = findPreferredReplica(directory, replica, reader, target)
+  if (isFollower(reader) && reader.isFirstRead) recordFollowerFetch(replica, reader, target)
+  const preferredReadReplica = findPreferredReplica(broker, replica, reader, target)
   if (preferredReadReplica !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), preferredReadReplica })
-  return readRecords(directory, replica, reader, entry, isLimited(replica, reader) ? applyThrottle(budget) : budget)
+  return readRecords(broker, replica, reader, entry, isThrottled(replica, reader) ? applyThrottle(budget) : budget)
+}
+
+/** Returns this broker's replica of the partition, or the error if the reader may not fetch from it. */
+function findReadableReplica(broker: PartitionDirectory, reader: FetchReader, entry: FetchEntry): Partition | KafkaErrorName {
+  const { target } = entry
+  if (!mayFetch(broker, reader, target)) return 'TOPIC_AUTHORIZATION_FAILED'
+  const replica = findReplica(broker, target)
+  if (typeof replica === 'string') return refineError(broker, entry, replica)
+  const leadershipError = replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader))
+  if (leadershipError !== undefined) return leadershipError
+  if (isFollower(reader) && !replica.isReplica(reader.replicaId)) return 'UNKNOWN_TOPIC_OR_PARTITION'
+  return replica
+}
+
+/**
+ * Whether a consumer's offset is below the log start only because a test cluster was reset, which deletes all records. Such a consumer
+ * continues at the new log start instead of getting an error.
+ */
+function isConsumerBehindReset(
+  broker: PartitionDirectory,
+  replica: Partition,
+  reader: FetchReader,
+  target: FetchTarget,
+): boolean {
+  const { logStartOffset } = replica.log
+  const isBelowStart = target.fetchOffset >= 0 && target.fetchOffset < logStartOffset
+  return !isFollower(reader) && isBelowStart && broker.replicas.continued.isStartCausedByReset(replica, logStartOffset)
 }
 
 /** FETCH-08: a session remembers the name behind a topic id, so it can tell a deleted topic from a recreated one. */
-function refineError(directory: PartitionDirectory, { topicName }: FetchEntry, error: KafkaErrorName): KafkaErrorName {
+function refineError(broker: PartitionDirectory, { topicName }: FetchEntry, error: KafkaErrorName): KafkaErrorName {
   if (error !== 'UNKNOWN_TOPIC_ID' || topicName === undefined) return error
-  return directory.image().topicsByName.has(topicName) ? 'INCONSISTENT_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION'
+  return broker.image().topicsByName.has(topicName) ? 'INCONSISTENT_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION'
 }
 
-/** SEC-13: followers need the permission of brokers, consumers one for each topic. */
-function mayFetch(directory: PartitionDirectory, { access, replicaId }: FetchReader, target: FetchTarget): boolean {
+/** SEC-13: a follower needs CLUSTER_ACTION on the cluster, and a consumer needs READ on the topic. */
+function mayFetch(broker: PartitionDirectory, reader: FetchReader, target: FetchTarget): boolean {
+  const { access } = reader
   if (access === undefined) return true
-  if (replicaId >= 0) return access.may(aclOperation.clusterAction, aclResource.cluster, clusterName)
-  const topic = target.byId ? directory.image().topicsById.get(target.topicId)?.name : target.topic
+  if (isFollower(reader)) return access.may(aclOperation.clusterAction, aclResource.cluster, clusterName)
+  const topic = target.byId ? broker.image().topicsById.get(target.topicId)?.name : target.topic
   return topic === undefined || access.may(aclOperation.read, aclResource.topic, topic)
 }
 
 /** FF-01: returns the follower in the consumer's rack that it should fetch from instead (KIP-392). Only the leader redirects. */
 function findPreferredReplica(
-  directory: PartitionDirectory,
+  broker: PartitionDirectory,
   replica: Partition,
   reader: FetchReader,
   target: FetchTarget,
 ): number | undefined {
   if (reader.rack === '' || !replica.isLeader) return undefined
-  const { brokers } = directory.image()
+  const { brokers } = broker.image()
   const findRack = (brokerId: number) => brokers.get(brokerId)?.rack ?? null
   const followers = [...replica.followers()].map(({ brokerId, logStartOffset, logEndOffset }) => ({
     brokerId,
@@ -142,44 +168,41 @@ function findPreferredReplica(
   return preferredReplica(client, { rack: findRack(replica.assignment.leader) }, followers)
 }
 
-/** Whether there is nothing new in this partition for an incremental fetch. */
-export function isQuiet(directory: PartitionDirectory, replica: Partition, reader: FetchReader, entry: FetchEntry): boolean {
+/** Whether an incremental fetch can skip this partition, because nothing has changed since the last response. */
+export function hasNothingNew(broker: PartitionDirectory, replica: Partition, reader: FetchReader, entry: FetchEntry): boolean {
   const { target } = entry
-  if (entry.hadError || !mayFetch(directory, reader, target)) return false
+  if (entry.hadError || !mayFetch(broker, reader, target)) return false
   const { log } = replica
-  const isFollower = reader.replicaId >= 0
   const isUnchanged =
     target.fetchOffset === log.logEndOffset &&
     entry.highWatermark === log.highWatermark &&
     entry.logStartOffset === log.logStartOffset &&
     entry.lastStableOffset === log.lastStableOffset
   if (!isUnchanged || replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader)) !== undefined) return false
-  // FF-01: a consumer that waits at the end of a quiet partition must also learn of a better replica.
-  if (!isFollower) return findPreferredReplica(directory, replica, reader, target) === undefined
-  // `followerIsStillThere` records the time of the follower's fetch. It returns false if the follower needs a full read.
-  return !reader.isFirstRead || replica.followerIsStillThere(reader.replicaId, target, reader)
+  // FF-01: even without new records, a consumer must be told if it should fetch from another replica.
+  if (!isFollower(reader)) return findPreferredReplica(broker, replica, reader, target) === undefined
+  if (!reader.isFirstRead) return true
+  // The leader must still record that the follower has fetched. This fails if more than the time has changed, such as its ISR membership.
+  return replica.tryRecordIdleFetch(reader.replicaId, target, reader)
 }
 
-/** LEAD-12: whether sending this replica to `reader` counts for the throttle. */
-export function isLimited(replica: Partition, { limit, replicaId }: FetchReader): boolean {
+/** LEAD-12: the replication throttle applies to the configured partitions, and only to followers that are not in the ISR. */
+export function isThrottled(replica: Partition, { limit, replicaId }: FetchReader): boolean {
   return limit?.covers(replica.topic, replica.partition) === true && !replica.isr.includes(replicaId)
 }
 
 /** Allows one whole batch as long as any budget is left. Otherwise a throttle rate below the batch size would stop replication. */
-const applyThrottle = ({ maxBytes, limitedBytes }: ReadBudget): ReadBudget => ({
-  maxBytes: Math.min(maxBytes, limitedBytes),
-  atLeastOneBatch: maxBytes > 0 && limitedBytes > 0,
-  limitedBytes,
+const applyThrottle = ({ maxBytes, throttleBudgetBytes }: ReadBudget): ReadBudget => ({
+  maxBytes: Math.min(maxBytes, throttleBudgetBytes),
+  atLeastOneBatch: maxBytes > 0 && throttleBudgetBytes > 0,
+  throttleBudgetBytes,
 })
 
 /** The offset up to which `reader` may read this replica (FETCH-01). */
 export function readableEnd(replica: Partition, reader: FetchReader): number {
-  if (reader.replicaId >= 0) return replica.log.logEndOffset
+  if (isFollower(reader)) return replica.log.logEndOffset
   return reader.readCommitted ? replica.log.lastStableOffset : replica.log.highWatermark
 }
-
-/** Any negative replica id counts as a consumer, including the -2 of Kafka's replica verification tool. */
-const mayReadAtFollower = (reader: FetchReader) => reader.replicaId < 0 && reader.version >= followerReadSince
 
 function recordFollowerFetch(replica: Partition, reader: FetchReader, target: FetchTarget): void {
   replica.followerFetched(reader.replicaId, {
@@ -192,7 +215,7 @@ function recordFollowerFetch(replica: Partition, reader: FetchReader, target: Fe
 }
 
 function readRecords(
-  directory: PartitionDirectory,
+  broker: PartitionDirectory,
   replica: Partition,
   reader: FetchReader,
   entry: FetchEntry,
@@ -210,12 +233,13 @@ function readRecords(
     atLeastOneBatch,
     allocate: replyMemory,
   })
-  if (read === undefined) return buildErrorRead(directory, reader, entry, 'KAFKA_STORAGE_ERROR')
+  // The replica returns undefined if its files cannot be read, here and for the aborted transactions below.
+  if (read === undefined) return buildErrorRead(broker, reader, entry, 'KAFKA_STORAGE_ERROR')
   if (reader.version < zstdSince && read.chunks.some(holdsZstd)) {
-    return buildErrorRead(directory, reader, entry, 'UNSUPPORTED_COMPRESSION_TYPE')
+    return buildErrorRead(broker, reader, entry, 'UNSUPPORTED_COMPRESSION_TYPE')
   }
   const abortedTransactions = reader.readCommitted ? replica.abortedTransactions(target.fetchOffset, read.nextOffset) : null
-  if (abortedTransactions === undefined) return buildErrorRead(directory, reader, entry, 'KAFKA_STORAGE_ERROR')
+  if (abortedTransactions === undefined) return buildErrorRead(broker, reader, entry, 'KAFKA_STORAGE_ERROR')
   const records = { chunks: read.chunks, sizeBytes: read.sizeBytes }
   return {
     entry,
@@ -262,7 +286,7 @@ function buildResponse(
 }
 
 function buildErrorRead(
-  directory: PartitionDirectory,
+  broker: PartitionDirectory,
   reader: FetchReader,
   entry: FetchEntry,
   error: KafkaErrorName,
@@ -275,7 +299,7 @@ function buildErrorRead(
     lastStableOffset: -1,
     logStartOffset: -1,
     divergingEpoch: noDivergence,
-    currentLeader: namesLeader && reader.version >= leaderSince ? leaderHint(directory, entry.target) : noLeaderHint,
+    currentLeader: namesLeader && reader.version >= leaderSince ? leaderHint(broker, entry.target) : noLeaderHint,
     snapshotId: noSnapshot,
     abortedTransactions: null,
     preferredReadReplica: -1,

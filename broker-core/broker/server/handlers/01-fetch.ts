@@ -8,8 +8,8 @@ import type { Partition } from '../../replication/partition.ts'
 import type { CatchUpLimit } from '../../replication/ports.ts'
 import type { FetchAsk, FetchSessions, FetchTurn } from '../fetch/fetch-session.ts'
 import {
-  isLimited,
-  isQuiet,
+  isThrottled,
+  hasNothingNew,
   readableEnd,
   readForFetch,
   type FetchPartitionResponse,
@@ -78,7 +78,7 @@ function readerOf(deps: FetchDeps, request: Request, context: RequestContext): F
     isFirstRead: true,
     nowMs: deps.clock.monotonicMs(),
     rack: deps.selectsByRack && replicaId < 0 ? request.rackId : '',
-    wantsWatermark: deps.selectsByRack && replicaId >= 0,
+    wakesOnHighWatermark: deps.selectsByRack && replicaId >= 0,
     limit: replicaId >= 0 && deps.catchUpLimit.isOn ? deps.catchUpLimit : undefined,
     access: context.access,
   }
@@ -114,15 +114,15 @@ function readAll(deps: FetchDeps, reader: FetchReader, turn: FetchTurn, minBytes
   const reads: PartitionRead[] = []
   let sizeBytes = 0
   let availableBytes = 0
-  let limitedBytes = reader.limit?.roomBytes() ?? Number.POSITIVE_INFINITY
+  let throttleBudgetBytes = reader.limit?.roomBytes() ?? Number.POSITIVE_INFINITY
   let isUrgent = false
   for (const entry of turn.entries()) {
     if (turn.isIncremental && isSkipped(deps, reader, turn, entry)) continue
-    const budget = { maxBytes: maxBytes - sizeBytes, atLeastOneBatch: sizeBytes === 0, limitedBytes }
+    const budget = { maxBytes: maxBytes - sizeBytes, atLeastOneBatch: sizeBytes === 0, throttleBudgetBytes }
     const read = readForFetch(deps, reader, entry, budget)
     sizeBytes += read.sizeBytes
     availableBytes += read.availableBytes
-    if (reader.limit !== undefined && read.sizeBytes > 0) limitedBytes -= coveredBytes(deps, reader.limit, read)
+    if (reader.limit !== undefined && read.sizeBytes > 0) throttleBudgetBytes -= coveredBytes(deps, reader.limit, read)
     isUrgent ||= isAnsweredAtOnce(read.response) || read.endsAtSegment
     reads.push(read)
   }
@@ -132,7 +132,7 @@ function readAll(deps: FetchDeps, reader: FetchReader, turn: FetchTurn, minBytes
 /** Whether the partition is quiet. It then goes to sleep, unless its high watermark has yet to move. */
 function isSkipped(deps: FetchDeps, reader: FetchReader, { partitions }: FetchTurn, entry: FetchEntry): boolean {
   const replica = findReplica(deps, entry.target)
-  if (typeof replica === 'string' || !isQuiet(deps, replica, reader, entry)) return false
+  if (typeof replica === 'string' || !hasNothingNew(deps, replica, reader, entry)) return false
   if (reader.isFirstRead && replica.log.lastStableOffset === replica.log.logEndOffset) {
     partitions?.watch(entry, listsOf(replica, reader))
     partitions?.sleep(entry)
@@ -163,7 +163,7 @@ function listsToWatch(deps: FetchDeps, reader: FetchReader, turn: FetchTurn): re
 
 function listsOf({ logEndMoved, watermarkMoved }: Partition, reader: FetchReader): readonly WatchList[] {
   if (reader.replicaId < 0) return [watermarkMoved]
-  return reader.wantsWatermark ? [logEndMoved, watermarkMoved] : [logEndMoved]
+  return reader.wakesOnHighWatermark ? [logEndMoved, watermarkMoved] : [logEndMoved]
 }
 
 /** After a notification only the partition that changed is checked, because thousands may change one after the other. */
@@ -178,9 +178,9 @@ function hasNews(deps: FetchDeps, reader: FetchReader, { target, highWatermark }
   if (typeof replica === 'string') return true
   if (replica.accessRefusal(target.currentLeaderEpoch, reader.replicaId < 0) !== undefined) return true
   const hasData = target.fetchOffset < readableEnd(replica, reader) || target.fetchOffset < replica.log.logStartOffset
-  const isHeldBack = reader.limit !== undefined && reader.limit.roomBytes() <= 0 && isLimited(replica, reader)
+  const isHeldBack = reader.limit !== undefined && reader.limit.roomBytes() <= 0 && isThrottled(replica, reader)
   if (hasData && !isHeldBack) return true
-  if (reader.wantsWatermark && highWatermark >= 0 && highWatermark < replica.log.highWatermark) return true
+  if (reader.wakesOnHighWatermark && highWatermark >= 0 && highWatermark < replica.log.highWatermark) return true
   // REPL-08, REPL-09: deletions wait until the followers have taken over the start of the log.
   return reader.replicaId >= 0 && target.logStartOffset < replica.log.logStartOffset
 }

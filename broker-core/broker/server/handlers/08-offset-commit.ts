@@ -1,3 +1,6 @@
+// Handles OffsetCommit. Unknown topics and partitions get their errors here, and the other offsets go to the group coordinator. The
+// response has both kinds of results, in the order of the request. Ids such as OFF-07 refer to docs/rules.
+
 import type { CommitReply, OffsetInCommit } from '../../coordinator/groups/commands.ts'
 import type { GroupCoordinator } from '../../coordinator/groups/group-coordinator.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -9,7 +12,7 @@ import { findTopic, hasPartition, type TopicFinder } from '../topic-address.ts'
 type TopicRequest = RequestOf<typeof offsetCommit>['topics'][number]
 type TopicResponse = ResponseOf<typeof offsetCommit>['topics'][number]
 
-/** The error for each unknown topic or partition, indexed like the request. Undefined for a partition that exists. */
+/** `errors[t][p]` is the error for the p-th partition of the request's t-th topic, or undefined if that partition exists. */
 type LookupErrors = readonly (readonly (KafkaErrorName | undefined)[])[]
 
 /** From this version on topics have ids (OFF-07). */
@@ -22,25 +25,25 @@ export function offsetCommitHandler(deps: {
 }): Handler<typeof offsetCommit> {
   return handler(offsetCommit, async (request, { apiVersion }) => {
     const byId = apiVersion >= topicIdsSince
-    const { offsets, errors } = offsetsToCommit(deps.topics, request.topics, byId)
+    const { offsets, errors } = splitOffsetsAndErrors(deps.topics, request.topics, byId)
     const areAllUnknown = offsets.length === 0 && request.topics.length > 0
     const reply: CommitReply = areAllUnknown ? [] : await deps.groups.commitOffsets({ ...request, apiVersion, offsets })
-    return { throttleTimeMs: 0, topics: commitResults(request.topics, errors, reply) }
+    return { throttleTimeMs: 0, topics: mergeCommitResults(request.topics, errors, reply) }
   })
 }
 
 /** Separates the offsets of existing partitions from the errors of unknown ones. Also used for TxnOffsetCommit. */
-export function offsetsToCommit(
+export function splitOffsetsAndErrors(
   topics: TopicFinder,
   requestedTopics: readonly TopicRequest[],
   byId: boolean,
 ): { readonly offsets: readonly OffsetInCommit[]; readonly errors: LookupErrors } {
   const offsets: OffsetInCommit[] = []
   const errors = requestedTopics.map(requestedTopic => {
-    const topic = findTopic(topics, requestedTopic, byId)
+    const topicOrError = findTopic(topics, requestedTopic, byId)
     return requestedTopic.partitions.map((partition): KafkaErrorName | undefined => {
-      // A string is the name of the error for an unknown topic.
-      if (typeof topic === 'string') return topic
+      if (typeof topicOrError === 'string') return topicOrError
+      const topic = topicOrError
       if (!hasPartition(topic, partition.partitionIndex)) return 'UNKNOWN_TOPIC_OR_PARTITION'
       offsets.push({
         topic: topic.name,
@@ -56,25 +59,26 @@ export function offsetsToCommit(
   return { offsets, errors }
 }
 
-/**
- * Merges both kinds of results in the order of the request. `reply` is the coordinator's: one error for all offsets, or one for
- * each partition that has no lookup error.
- */
-export function commitResults(
+/** Builds the response from the errors of unknown partitions, and the coordinator's reply for the others. */
+export function mergeCommitResults(
   requestedTopics: readonly TopicRequest[],
-  errors: LookupErrors,
+  lookupErrors: LookupErrors,
   reply: CommitReply,
 ): readonly TopicResponse[] {
-  let replyIndex = 0
-  return requestedTopics.map(({ name, topicId, partitions }, topicIndex) => ({
+  const nextCoordinatorResult = iterateResults(reply)
+  return requestedTopics.map(({ name, topicId, partitions }, topicPosition) => ({
     name,
     topicId,
-    partitions: partitions.map(({ partitionIndex }, index) => {
-      const lookupError = errors[topicIndex]?.[index]
-      if (lookupError !== undefined) return { partitionIndex, errorCode: errorCode(lookupError) }
-      const error = typeof reply === 'string' ? reply : reply[replyIndex]
-      replyIndex += 1
-      return { partitionIndex, errorCode: errorCode(error ?? 'UNKNOWN_SERVER_ERROR') }
+    partitions: partitions.map(({ partitionIndex }, partitionPosition) => {
+      const error = lookupErrors[topicPosition]?.[partitionPosition] ?? nextCoordinatorResult()
+      return { partitionIndex, errorCode: errorCode(error) }
     }),
   }))
+}
+
+/** The coordinator replies with either one error for all offsets, or one result for each offset in the order of the request. */
+function iterateResults(reply: CommitReply): () => KafkaErrorName {
+  if (typeof reply === 'string') return () => reply
+  let nextIndex = 0
+  return () => reply[nextIndex++] ?? 'UNKNOWN_SERVER_ERROR'
 }

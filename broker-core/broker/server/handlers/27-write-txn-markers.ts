@@ -17,7 +17,7 @@ export interface PartitionMarker {
 
 interface WriteTxnMarkersDeps {
   readonly groups: Pick<GroupCoordinator, 'endTransaction'>
-  readonly gate: Pick<TransactionGate, 'shut'>
+  readonly gate: Pick<TransactionGate, 'invalidate'>
   /** Appends the marker at the leader and waits until it is replicated (TXN-12). */
   writeMarker(topic: string, partition: number, marker: PartitionMarker): Promise<KafkaErrorName>
 }
@@ -49,7 +49,7 @@ export function writeTxnMarkersHandler(deps: WriteTxnMarkersDeps): Handler<typeo
 
 function written(deps: WriteTxnMarkersDeps, marker: WireMarker, topic: string, partition: number): Promise<KafkaErrorName> {
   const { producerId, producerEpoch, coordinatorEpoch, transactionResult: committed, transactionVersion } = marker
-  deps.gate.shut(topic, partition, producerId)
+  deps.gate.invalidate(topic, partition, producerId)
   if (topic === '__consumer_offsets') {
     const producer = { producerId, producerEpoch }
     return deps.groups.endTransaction(partition, { producer, coordinatorEpoch, committed, transactionVersion })

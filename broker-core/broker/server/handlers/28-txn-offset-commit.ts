@@ -6,7 +6,7 @@ import { claimError } from '../claim-error.ts'
 import { handler, type Handler } from '../handler.ts'
 import type { TopicFinder } from '../topic-address.ts'
 import type { TransactionGate } from '../transaction-gate.ts'
-import { commitResults, offsetsToCommit } from './08-offset-commit.ts'
+import { mergeCommitResults, splitOffsetsAndErrors } from './08-offset-commit.ts'
 
 const topicIdsSince = 6
 /**
@@ -20,14 +20,14 @@ const abortableSince = 4
 export function txnOffsetCommitHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'commitOffsets' | 'partitionOf' | 'leaderEpochOf'>
   readonly topics: TopicFinder
-  readonly gate: Pick<TransactionGate, 'isOpen' | 'enter'>
+  readonly gate: Pick<TransactionGate, 'isVerified' | 'verify'>
 }): Handler<typeof txnOffsetCommit> {
   return handler(txnOffsetCommit, async (request, { apiVersion }) => {
     const { transactionalId, groupId, producerId, producerEpoch, memberId, groupInstanceId, generationIdOrMemberEpoch } = request
-    const { offsets, errors } = offsetsToCommit(deps.topics, request.topics, apiVersion >= topicIdsSince)
+    const { offsets, errors } = splitOffsetsAndErrors(deps.topics, request.topics, apiVersion >= topicIdsSince)
     const partition = deps.groups.partitionOf(groupId)
     const leaderEpoch = deps.groups.leaderEpochOf(groupId)
-    const all = (error: KafkaErrorName) => ({ throttleTimeMs: 0, topics: commitResults(request.topics, errors, error) })
+    const all = (error: KafkaErrorName) => ({ throttleTimeMs: 0, topics: mergeCommitResults(request.topics, errors, error) })
     // As in Kafka, a request without any known partition does not touch the transaction.
     if (offsets.length === 0 && request.topics.length > 0) return all('NONE')
     // Only OffsetCommit accepts an empty group id, for very old clients.
@@ -37,7 +37,7 @@ export function txnOffsetCommitHandler(deps: {
     const mode = apiVersion >= addsPartitionsSince ? 'add' : 'verify'
     const targets = [{ topic: '__consumer_offsets', partition, leaderEpoch }]
     const claim = { transactionalId, producerId, producerEpoch, mode, targets } as const
-    const [refusal] = deps.gate.isOpen(claim) ? [] : await deps.gate.enter(claim)
+    const [refusal] = deps.gate.isVerified(claim) ? [] : await deps.gate.verify(claim)
     if (refusal !== undefined && refusal !== 'NONE') return all(refusalFor(refusal, apiVersion))
     // The leader epoch changed meanwhile. The leader in between may have written the marker, and the offsets would stay pending
     // forever.
@@ -53,7 +53,7 @@ export function txnOffsetCommitHandler(deps: {
       producer: { producerId, producerEpoch },
     })
     const result = typeof reply === 'string' && apiVersion < transactionalMemberErrorsSince ? memberError(reply) : reply
-    return { throttleTimeMs: 0, topics: commitResults(request.topics, errors, result) }
+    return { throttleTimeMs: 0, topics: mergeCommitResults(request.topics, errors, result) }
   })
 }
 

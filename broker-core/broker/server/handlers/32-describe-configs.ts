@@ -1,5 +1,5 @@
-// Handles DescribeConfigs. A *layer* is one source of a value, such as the topic, the broker's dynamic configuration or the
-// built-in default. The first layer that has a value wins. *Synonyms* are the layers as the response lists them.
+// Handles DescribeConfigs. A config can have values from several sources, such as the topic, the broker's dynamic configuration and the
+// built-in default. Each of these values is a `ConfigLayer`. The first layer wins, and the response lists the layers as synonyms.
 // Example: a topic has `retention.ms=1000`, and the broker has `log.retention.ms=5000`. The value is 1000, and both are synonyms.
 
 import { configSource, resourceTypes } from '../../../kafka/model/config-values.ts'
@@ -24,7 +24,7 @@ type Entry = Result['configs'][number]
 /** The resource name of the dynamic defaults for all brokers. */
 const allBrokers = ''
 
-const wireTypes: Readonly<Record<string, number>> = {
+const configTypeIds: Readonly<Record<string, number>> = {
   boolean: 1,
   string: 2,
   int: 3,
@@ -46,49 +46,49 @@ interface DescribedConfig {
   readonly synonyms: readonly ConfigLayer[]
 }
 
-/** DescribeConfigs v1-4: META-08. Loggers are answered by `describingLoggers`. */
-export function describeConfigsHandler(deps: BrokerLayers): Handler<typeof describeConfigs> {
+/** DescribeConfigs v1-4 (META-08 in docs/rules). Requests for broker loggers are handled elsewhere, by `describingLoggers`. */
+export function describeConfigsHandler(broker: BrokerLayers): Handler<typeof describeConfigs> {
   return handler(describeConfigs, request => ({
     throttleTimeMs: 0,
     results: request.resources.map(resource => {
-      const description = describe(deps, resource)
+      const description = describe(broker, resource)
       return 'error' in description ? toErrorResult(resource, description) : toResult(request, resource, description)
     }),
   }))
 }
 
-interface Refusal {
+interface DescribeError {
   readonly error: KafkaErrorName
   readonly message?: string
 }
-const invalidRequest = (message?: string): Refusal => ({
+const invalidRequest = (message?: string): DescribeError => ({
   error: 'INVALID_REQUEST',
   ...(message === undefined ? {} : { message }),
 })
 
-function describe(deps: BrokerLayers, resource: Resource): readonly DescribedConfig[] | Refusal {
+function describe(broker: BrokerLayers, resource: Resource): readonly DescribedConfig[] | DescribeError {
   switch (resource.resourceType) {
     case resourceTypes.topic:
-      return describeTopic(deps, resource.resourceName)
+      return describeTopic(broker, resource.resourceName)
     case resourceTypes.broker:
-      return describeBroker(deps, resource.resourceName)
+      return describeBroker(broker, resource.resourceName)
     case resourceTypes.group:
       if (resource.resourceName === '') return invalidRequest('Group name must not be empty')
-      return describeGroupOrSubscription(deps, resourceTypes.group, resource.resourceName, configSource.group)
+      return describeGroupOrSubscription(broker, resourceTypes.group, resource.resourceName, configSource.group)
     case resourceTypes.clientMetrics:
       if (resource.resourceName === '') return invalidRequest('Client metrics subscription name must not be empty')
-      return describeGroupOrSubscription(deps, resourceTypes.clientMetrics, resource.resourceName, configSource.clientMetrics)
+      return describeGroupOrSubscription(broker, resourceTypes.clientMetrics, resource.resourceName, configSource.clientMetrics)
     default:
       return invalidRequest()
   }
 }
 
-function describeTopic(deps: BrokerLayers, topic: string): readonly DescribedConfig[] | Refusal {
+function describeTopic(broker: BrokerLayers, topic: string): readonly DescribedConfig[] | DescribeError {
   if (!isTopicName(topic)) return { error: 'INVALID_TOPIC_EXCEPTION' }
-  if (!deps.image().topicsByName.has(topic)) return { error: 'UNKNOWN_TOPIC_OR_PARTITION' }
-  return listTopicConfigs(dynamicConfigs(deps.image(), resourceTypes.topic, topic)).map(definition => {
+  if (!broker.image().topicsByName.has(topic)) return { error: 'UNKNOWN_TOPIC_OR_PARTITION' }
+  return listTopicConfigs(dynamicConfigs(broker.image(), resourceTypes.topic, topic)).map(definition => {
     const { name, type, doc, brokerProperty } = definition
-    const layers = normalizeLayers(definition, topicLayers(deps, topic, definition))
+    const layers = normalizeLayers(definition, topicLayers(broker, topic, definition))
     const topicLevelLayers = layers.filter(layer => layer.source === configSource.topic)
     return {
       name,
@@ -102,8 +102,8 @@ function describeTopic(deps: BrokerLayers, topic: string): readonly DescribedCon
 }
 
 /**
- * Replaces the effective value with its parsed form, as Kafka reports it. `asGiven` keeps the text for the synonyms, where Kafka
- * shows a broker property as it was typed. Hidden (internal) settings are not normalized at all.
+ * Normalizes the effective value, as Kafka does: for example, `TRUE` becomes `true`. Among the synonyms, however, Kafka shows a broker
+ * property as it was typed, so that text is kept in `asGiven`. Kafka's internal (hidden) configs are not normalized.
  */
 function normalizeLayers(
   definition: Parameters<typeof normalizeValue>[0] & { readonly isHidden?: boolean },
@@ -124,41 +124,44 @@ const brokerSources: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Returns the broker-level synonyms of a topic setting. If the inherited value is a built-in default, the list starts at
- * `brokerProperty` itself, as in Kafka. So for `retention.ms`, the default of `log.retention.hours` alone is not listed.
+ * Returns the broker-level synonyms of a topic config. If the topic inherits only a built-in default, Kafka lists just the synonyms of
+ * the directly corresponding `brokerProperty`. For `retention.ms` that is `log.retention.ms`, so the default of `log.retention.hours`
+ * is not listed.
  */
 function listInheritedSynonyms(layers: readonly ConfigLayer[], brokerProperty: string | null): readonly ConfigLayer[] {
   if (brokerProperty === null) return []
   const brokerLevelLayers = layers.filter(layer => layer.source !== configSource.topic)
-  return brokerLevelLayers[0]?.source === configSource.builtIn ? synonymsOf(brokerLevelLayers, brokerProperty) : brokerLevelLayers
+  const inheritsDefault = brokerLevelLayers[0]?.source === configSource.builtIn
+  return inheritsDefault ? synonymsOf(brokerLevelLayers, brokerProperty) : brokerLevelLayers
 }
 
 /** Describes this broker, or the dynamic defaults for all brokers. Of those defaults, only the ones that were set are listed. */
-function describeBroker(deps: BrokerLayers, name: string): readonly DescribedConfig[] | Refusal {
-  if (name === allBrokers) return describeBrokerDefaults(deps)
-  if (name !== String(deps.nodeId)) {
+function describeBroker(broker: BrokerLayers, name: string): readonly DescribedConfig[] | DescribeError {
+  if (name === allBrokers) return describeBrokerDefaults(broker)
+  if (name !== String(broker.nodeId)) {
     return invalidRequest(
       /^[+-]?\d+$/.test(name)
-        ? `Unexpected broker id, expected ${deps.nodeId} or empty string, but received ${name}`
+        ? `Unexpected broker id, expected ${broker.nodeId} or empty string, but received ${name}`
         : `Broker id must be an integer, but it is: ${name}`,
     )
   }
-  return [...listBrokerProperties(deps)].map(property => {
-    const synonyms = synonymsOf(brokerLayers(deps, property), property)
-    // Kafka does not parse a property with a listener's prefix.
+  return [...listBrokerProperties(broker)].map(property => {
+    const synonyms = synonymsOf(brokerLayers(broker, property), property)
+    // A property with a listener prefix is not in the table, and Kafka does not normalize its value.
     const definition = Object.hasOwn(brokerConfigTable, property) ? brokerConfigTable[property] : undefined
     const layers = definition === undefined ? synonyms : normalizeLayers(definition, synonyms)
     return { ...describeProperty(property), layers, synonyms }
   })
 }
 
-/** Everything that Kafka shows of every broker, and all other properties that were set. */
+/** Returns the names of all public broker properties, and of any others that were set. */
 function listBrokerProperties({ given: staticProperties, image, nodeId }: BrokerLayers): ReadonlySet<string> {
   const visibleNames = Object.keys(brokerConfigTable).filter(name => brokerConfigTable[name]?.isHidden !== true)
-  const dynamicNames = [allBrokers, String(nodeId)].flatMap(broker => [
-    ...dynamicConfigs(image(), resourceTypes.broker, broker).keys(),
+  const dynamicNames = [allBrokers, String(nodeId)].flatMap(resourceName => [
+    ...dynamicConfigs(image(), resourceTypes.broker, resourceName).keys(),
   ])
   const names = new Set([...visibleNames, ...staticProperties.keys(), ...dynamicNames])
+  // `cluster.id` can be among this broker's properties, but it is not a broker config in Kafka.
   names.delete('cluster.id')
   return names
 }
@@ -175,37 +178,41 @@ function describeProperty(property: string): Pick<DescribedConfig, 'name' | 'typ
   }
 }
 
-function describeBrokerDefaults(deps: BrokerLayers): readonly DescribedConfig[] {
-  return [...dynamicConfigs(deps.image(), resourceTypes.broker, allBrokers)].map(([property, value]) => {
+function describeBrokerDefaults(broker: BrokerLayers): readonly DescribedConfig[] {
+  return [...dynamicConfigs(broker.image(), resourceTypes.broker, allBrokers)].map(([property, value]) => {
     const layers = [{ name: property, value, source: configSource.dynamicBrokerDefault }]
     return { ...describeProperty(property), layers, synonyms: layers }
   })
 }
 
-/** Groups and client metrics: their settings, including those that were never set. */
+/** Describes the configs of a group or a client metrics subscription, including those that were never set. */
 function describeGroupOrSubscription(
-  deps: BrokerLayers,
+  broker: BrokerLayers,
   type: number,
   name: string,
   source: ConfigLayer['source'],
 ): readonly DescribedConfig[] {
-  const configuredValues = dynamicConfigs(deps.image(), type, name)
+  const configuredValues = dynamicConfigs(broker.image(), type, name)
   const visibleDefinitions = Object.entries(namedConfigs(type) ?? {}).filter(
     ([property, definition]) => definition.isHidden !== true || configuredValues.has(property),
   )
   return visibleDefinitions.map(([property, definition]) => {
-    const { type: valueType, fallback, brokerProperty } = definition
+    const { type: valueType, fallback: defaultValue, brokerProperty } = definition
     const value = configuredValues.get(property)
-    const layers: ConfigLayer[] = value === undefined ? [] : [{ name: property, value, source }]
-    if (brokerProperty !== undefined) layers.push(...brokerLayers(deps, brokerProperty))
-    if (layers.at(-1)?.source !== configSource.builtIn)
-      layers.push({ name: brokerProperty ?? property, value: fallback, source: configSource.builtIn })
+    const ownLayers: ConfigLayer[] = value === undefined ? [] : [{ name: property, value, source }]
+    const inheritedLayers = brokerProperty === undefined ? [] : brokerLayers(broker, brokerProperty)
+    const layers = withBuiltInDefault([...ownLayers, ...inheritedLayers], brokerProperty ?? property, defaultValue)
     const normalizedLayers = normalizeLayers(definition, layers)
     // As in Kafka, a subscription has no synonyms but its own values.
     const synonyms =
       type === resourceTypes.clientMetrics ? normalizedLayers.filter(layer => layer.source === source) : normalizedLayers
     return { name: property, type: valueType, doc: null, readOnly: false, layers: normalizedLayers, synonyms }
   })
+}
+
+/** Appends the built-in default, unless the layers already end with one. */
+function withBuiltInDefault(layers: readonly ConfigLayer[], name: string, value: ConfigLayer['value']): readonly ConfigLayer[] {
+  return layers.at(-1)?.source === configSource.builtIn ? layers : [...layers, { name, value, source: configSource.builtIn }]
 }
 
 function toResult(request: Request, resource: Resource, configs: readonly DescribedConfig[]): Result {
@@ -234,14 +241,14 @@ function toEntry(request: Request, config: DescribedConfig): Entry {
     synonyms: request.includeSynonyms
       ? config.synonyms.map(layer => ({ name: layer.name, value: readValue(withOriginalValue(layer)), source: layer.source }))
       : [],
-    configType: wireTypes[config.type] ?? 0,
+    configType: configTypeIds[config.type] ?? 0,
     documentation: request.includeDocumentation ? config.doc : null,
   }
 }
 
 const withOriginalValue = (layer: ConfigLayer): ConfigLayer => ({ ...layer, value: layer.asGiven ?? layer.value })
 
-const toErrorResult = (resource: Resource, { error, message }: Refusal): Result => ({
+const toErrorResult = (resource: Resource, { error, message }: DescribeError): Result => ({
   errorCode: errorCode(error),
   errorMessage: message ?? errorMessage(error),
   resourceType: resource.resourceType,

@@ -4,7 +4,10 @@ import { offsetDelete } from '../../../kafka/protocol/messages/47-offset-delete.
 import { handler, type Handler } from '../handler.ts'
 import { hasPartition, type TopicFinder } from '../topic-address.ts'
 
-/** Handles OffsetDelete v0 (GRP-15 in docs/rules). */
+/**
+ * Handles OffsetDelete v0 (GRP-15 in docs/rules). Only the partitions that exist are passed to the group coordinator. The others get
+ * UNKNOWN_TOPIC_OR_PARTITION.
+ */
 export function offsetDeleteHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'deleteOffsets'>
   readonly topics: Pick<TopicFinder, 'topic'>
@@ -19,13 +22,13 @@ export function offsetDeleteHandler(deps: {
       .flatMap(topic => topic.partitions.map(({ partitionIndex }) => ({ topic: topic.name, partition: partitionIndex })))
       .filter(({ topic, partition }) => exists(topic, partition))
     const reply = await deps.groups.deleteOffsets({ groupId, partitions })
-    // A single error applies to the whole group.
+    // The coordinator replies with a single error name if the request fails for the whole group.
     if (typeof reply === 'string') return { ...offsetDelete.response.zero, errorCode: errorCode(reply) }
-    // The reply has one error for each existing partition, in the order of the request.
-    const errors = reply.values()
+    // Otherwise it replies with one result for each existing partition, in the order of the request.
+    const coordinatorResults = reply.values()
     const takeResult = (topic: string, partition: number): KafkaErrorName => {
       if (!exists(topic, partition)) return 'UNKNOWN_TOPIC_OR_PARTITION'
-      return errors.next().value ?? 'UNKNOWN_SERVER_ERROR'
+      return coordinatorResults.next().value ?? 'UNKNOWN_SERVER_ERROR'
     }
     return {
       errorCode: 0,

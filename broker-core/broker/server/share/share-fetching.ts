@@ -1,3 +1,9 @@
+// Gets the records for one ShareFetch request (KIP-932), in three steps:
+// 1. Attach each partition of the share session to its share partition, which tracks the state of the group's records.
+// 2. Acquire records for the member, and wait up to `max_wait_ms` if there are too few.
+// 3. Write the share state, which confirms that this broker is still the leader. Only then are the records delivered. If the write
+//    fails, they are released again.
+
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf } from '../../../kafka/protocol/api.ts'
 import type { shareFetch } from '../../../kafka/protocol/messages/78-share-fetch.ts'
@@ -6,24 +12,27 @@ import type { Acquisition } from '../../share/acquisition.ts'
 import type { Deliveries } from '../../share/deliveries.ts'
 import type { SharePartition } from '../../share/share-partition.ts'
 import type { SessionEntry, ShareSession } from '../../share/share-sessions.ts'
-import { ledReplica, type PartitionId, type ShareCaller, type ShareDeps } from './share-requests.ts'
-
-// Gets the records for a ShareFetch request (KIP-932). A session has one *entry* per partition, whose `share` is the share partition.
-// Its `deliveries` track which records are acquired by whom. An *acquisition* is what this request has acquired in one partition.
-// It is handed over to the member once the pending state changes have been written (*confirmed*), and otherwise taken back.
-// `ledReplica` returns the leader replica, or the name of an error.
+import { findLeaderReplica, type PartitionId, type ShareCaller, type ShareDeps } from './share-requests.ts'
 
 type Request = RequestOf<typeof shareFetch>
 
+/** The result for one partition: either acquired records or an error. */
 export interface Fetched extends PartitionId {
   readonly error: KafkaErrorName
   readonly acquisition?: Acquisition
 }
 
+/** The records that this request has acquired in one partition. */
 interface Acquired {
   readonly entry: SessionEntry
+  /** The share partition's in-flight records, and the members that hold them. */
   readonly deliveries: Deliveries
   readonly acquisition: Acquisition
+}
+
+interface AcquiredWithConfirmation extends Acquired {
+  /** Resolves to whether the share state was written. */
+  readonly isConfirmed: Promise<boolean>
 }
 
 export const acquireModes = { batchOptimized: 0, recordLimit: 1 } as const
@@ -32,12 +41,12 @@ export const acquireModes = { batchOptimized: 0, recordLimit: 1 } as const
 const loadWaitMs = 500
 const emptyAcquisitionPauseMs = 5
 
-/** The part of one ShareFetch that gets records: it acquires, waits if there are none, and hands them over. */
 export class ShareFetching {
   readonly #deps: ShareDeps
   readonly #caller: ShareCaller
   readonly #session: ShareSession
   readonly #request: Request
+  /** The session's partitions. Their order rotates with each request, so that none is starved. */
   readonly #entries: readonly SessionEntry[]
   readonly #errors = new Map<SessionEntry, KafkaErrorName>()
 
@@ -49,61 +58,76 @@ export class ShareFetching {
     this.#entries = session.entriesInTurn()
   }
 
-  /** The partitions with records or an error. Locks begin after `acknowledged`, because the response waits for that too. */
+  /**
+   * Returns the partitions that have records or an error. `acknowledged` resolves when the acknowledgements of the same request are
+   * stored. The response waits for that, so the acquisition locks start only afterwards.
+   */
   async run(acknowledged: Promise<unknown>): Promise<Fetched[]> {
-    for (const entry of this.#entries) this.#open(entry)
+    for (const entry of this.#entries) this.#attachSharePartition(entry)
     const acquired = await this.#acquireOrWait()
-    const [confirmed] = await Promise.all([Promise.all(acquired.map(({ isConfirmed }) => isConfirmed)), acknowledged])
-    const sent = acquired.filter(({ acquisition, deliveries }, index) => {
-      const isSent = confirmed[index] === true && !deliveries.isEnded && !this.#session.isEnded
-      if (isSent) deliveries.handOver(acquisition, this.#caller)
-      else deliveries.takeBack(acquisition)
-      return isSent
-    })
-    return [
-      ...sent.map(({ acquisition, entry: { topicId, partition } }) => ({
-        topicId,
-        partition,
-        error: 'NONE' as const,
-        acquisition,
-      })),
-      ...[...this.#errors].map(([{ topicId, partition }, error]) => ({ topicId, partition, error })),
-    ]
+    const [confirmations] = await Promise.all([Promise.all(acquired.map(({ isConfirmed }) => isConfirmed)), acknowledged])
+    const results: Fetched[] = []
+    for (const [index, { acquisition, deliveries, entry }] of acquired.entries()) {
+      const canDeliver = confirmations[index] === true && !deliveries.isEnded && !this.#session.isEnded
+      if (canDeliver) {
+        deliveries.handOver(acquisition, this.#caller)
+        results.push({ topicId: entry.topicId, partition: entry.partition, error: 'NONE', acquisition })
+      } else {
+        deliveries.takeBack(acquisition)
+      }
+    }
+    for (const [{ topicId, partition }, error] of this.#errors) results.push({ topicId, partition, error })
+    return results
   }
 
-  /** Connects the entry to its share partition, or notes why it has none. */
-  #open(entry: SessionEntry): void {
-    const replica = ledReplica(this.#deps, this.#caller, entry)
-    if (entry.share !== undefined && (entry.share.isClosed || entry.share.replica !== replica)) {
+  /** Sets `entry.share` to the share partition and starts loading its state, or records why that is not possible. */
+  #attachSharePartition(entry: SessionEntry): void {
+    const replicaOrError = findLeaderReplica(this.#deps, this.#caller, entry)
+    // The share partition from an earlier request is outdated if it was closed, or if its replica can no longer be used.
+    if (entry.share !== undefined && (entry.share.isClosed || entry.share.replica !== replicaOrError)) {
       entry.share.detach()
       entry.share = undefined
     }
-    if (typeof replica !== 'string') entry.share ??= this.#deps.shares.attach(this.#caller.groupId, replica)
-    if (entry.share === undefined) this.#errors.set(entry, typeof replica === 'string' ? replica : 'NOT_LEADER_OR_FOLLOWER')
-    entry.share?.load()
+    if (typeof replicaOrError === 'string') {
+      this.#errors.set(entry, replicaOrError)
+      return
+    }
+    entry.share ??= this.#deps.shares.attach(this.#caller.groupId, replicaOrError)
+    if (entry.share === undefined) this.#errors.set(entry, 'NOT_LEADER_OR_FOLLOWER')
+    else entry.share.load()
   }
 
-  async #acquireOrWait(): Promise<(Acquired & { readonly isConfirmed: Promise<boolean> })[]> {
+  async #acquireOrWait(): Promise<AcquiredWithConfirmation[]> {
     const { clock, timers } = this.#deps
     const startMs = clock.monotonicMs()
-    for (;;) {
-      if (this.#session.isEnded) return []
+    while (!this.#session.isEnded) {
       this.#recordErrors()
-      const isLoading = this.#usableShares().some(share => share.isLoading)
-      const remainingMs = startMs + Math.max(this.#request.maxWaitMs, isLoading ? loadWaitMs : 0) - clock.monotonicMs()
-      const isLastAttempt = remainingMs <= 0 || this.#entries.length === 0 || (this.#errors.size > 0 && !isLoading)
-      const mayAcquire = isLastAttempt || this.#hasMinBytes()
-      const acquired = mayAcquire ? this.#acquire() : []
-      // Confirmation is requested in this turn of the event loop, so that it shares one write with the request's acknowledgements.
-      if (isLastAttempt || acquired.length > 0) return acquired.map(it => ({ ...it, isConfirmed: it.deliveries.confirm() }))
-      // Bytes are available but nothing was acquired, so only offsets without records were skipped. Let other work run before retrying.
-      if (mayAcquire && this.#hasMinBytes()) await new Promise<void>(resolve => timers.after(emptyAcquisitionPauseMs, resolve))
-      else await this.#waitForChange(remainingMs, isLoading)
+      const isLoading = this.#listUsableShares().some(share => share.isLoading)
+      const waitMsMax = Math.max(this.#request.maxWaitMs, isLoading ? loadWaitMs : 0)
+      const remainingMs = startMs + waitMsMax - clock.monotonicMs()
+      if (this.#mustRespondNow(remainingMs, isLoading)) return requestConfirmations(this.#acquire())
+      if (this.#hasMinBytes()) {
+        const acquired = this.#acquire()
+        if (acquired.length > 0) return requestConfirmations(acquired)
+        // Nothing was acquired, so only offsets without records were skipped. If more bytes remain, let other work run and then retry.
+        if (this.#hasMinBytes()) {
+          await new Promise<void>(resolve => timers.after(emptyAcquisitionPauseMs, resolve))
+          continue
+        }
+      }
+      await this.#waitForChange(remainingMs, isLoading)
     }
+    return []
+  }
+
+  /** An error is returned without waiting for records, unless another share partition is still loading its state. */
+  #mustRespondNow(remainingMs: number, isLoading: boolean): boolean {
+    const hasErrorToReturn = this.#errors.size > 0 && !isLoading
+    return remainingMs <= 0 || this.#entries.length === 0 || hasErrorToReturn
   }
 
   #waitForChange(timeoutMs: number, wasLoading: boolean): Promise<void> {
-    const shares = this.#usableShares()
+    const shares = this.#listUsableShares()
     const hasLoaded = () => wasLoading && !shares.some(({ isLoading }) => isLoading)
     const shouldWake = () =>
       this.#session.isEnded || hasLoaded() || shares.some(({ isClosed }) => isClosed) || this.#hasMinBytes()
@@ -111,24 +135,24 @@ export class ShareFetching {
     return waitForPartitions(shouldWake, wakeUpSources, Math.ceil(timeoutMs), this.#deps.timers)
   }
 
-  /** Leadership and permissions may end while a fetch waits. */
+  /** Checks the partitions again, because the broker can lose leadership, or the user a permission, while a fetch is waiting. */
   #recordErrors(): void {
     for (const entry of this.#entries) {
       const { share } = entry
       if (share === undefined) continue
-      const replica = ledReplica(this.#deps, this.#caller, entry)
+      const replicaOrError = findLeaderReplica(this.#deps, this.#caller, entry)
       const shareError = share.isClosed ? 'NOT_LEADER_OR_FOLLOWER' : share.loadError
-      const error = typeof replica === 'string' ? replica : shareError
+      const error = typeof replicaOrError === 'string' ? replicaOrError : shareError
       if (error !== undefined) this.#errors.set(entry, error)
     }
   }
 
   /** Leaves out the partitions with an error, because waiting for one of them would end at once, again and again. */
-  #usableShares(): SharePartition[] {
+  #listUsableShares(): SharePartition[] {
     return this.#entries.flatMap(entry => (this.#errors.has(entry) ? [] : (entry.share ?? [])))
   }
 
-  #deliveriesOf(entry: SessionEntry): Deliveries | undefined {
+  #findDeliveries(entry: SessionEntry): Deliveries | undefined {
     return this.#errors.has(entry) ? undefined : entry.share?.deliveries
   }
 
@@ -137,7 +161,7 @@ export class ShareFetching {
     if (maxRecords <= 0 || maxBytes <= 0) return false
     let missingBytes = Math.max(1, Math.min(minBytes, maxBytes))
     for (const entry of this.#entries) {
-      missingBytes -= this.#deliveriesOf(entry)?.bytesAvailable(missingBytes) ?? 0
+      missingBytes -= this.#findDeliveries(entry)?.bytesAvailable(missingBytes) ?? 0
       if (missingBytes <= 0) return true
     }
     return false
@@ -146,18 +170,29 @@ export class ShareFetching {
   #acquire(): Acquired[] {
     const { batchSize, maxBytes, maxRecords, shareAcquireMode } = this.#request
     const acquired: Acquired[] = []
-    let records = maxRecords
-    let bytes = Math.min(maxBytes, this.#deps.maxBytes)
+    let remainingRecords = maxRecords
+    let remainingBytes = Math.min(maxBytes, this.#deps.maxBytes)
     for (const entry of this.#entries) {
-      const deliveries = this.#deliveriesOf(entry)
-      if (deliveries === undefined || records <= 0 || bytes <= 0) continue
+      const deliveries = this.#findDeliveries(entry)
+      if (deliveries === undefined || remainingRecords <= 0 || remainingBytes <= 0) continue
+      // In record-limit mode, `max_records` is a strict limit. Otherwise whole batches may exceed it.
       const isStrict = shareAcquireMode === acquireModes.recordLimit
-      const wanted = { records, bytes, atLeastOneBatch: acquired.length === 0, isStrict, batchSize }
-      const acquisition = deliveries.acquire(this.#caller.memberId, wanted)
+      const limits = {
+        records: remainingRecords,
+        bytes: remainingBytes,
+        atLeastOneBatch: acquired.length === 0,
+        isStrict,
+        batchSize,
+      }
+      const acquisition = deliveries.acquire(this.#caller.memberId, limits)
       if (acquisition.recordCount > 0) acquired.push({ entry, deliveries, acquisition })
-      records -= acquisition.recordCount
-      bytes -= acquisition.sizeBytes
+      remainingRecords -= acquisition.recordCount
+      remainingBytes -= acquisition.sizeBytes
     }
     return acquired
   }
 }
+
+/** Must run in the same turn of the event loop as the acquisition, so that it can share a write with the request's acknowledgements. */
+const requestConfirmations = (acquired: readonly Acquired[]): AcquiredWithConfirmation[] =>
+  acquired.map(it => ({ ...it, isConfirmed: it.deliveries.confirm() }))

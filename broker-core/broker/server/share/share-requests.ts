@@ -69,7 +69,7 @@ export function callerOf(
 }
 
 /** The replica, if this broker leads it and the user may read it. Asked each time, because a session names a partition once. */
-export function ledReplica(
+export function findLeaderReplica(
   deps: ShareDeps,
   { context }: ShareCaller,
   { topicId, partition }: PartitionId,
@@ -109,7 +109,7 @@ function acknowledge(
   batches: readonly AcknowledgementBatch[],
   mayRenew: boolean,
 ): AcknowledgeResult | Promise<AcknowledgeResult> {
-  const replica = ledReplica(deps, caller, at)
+  const replica = findLeaderReplica(deps, caller, at)
   if (typeof replica === 'string') return { error: replica }
   const acknowledgements = acknowledgementsOf(batches, mayRenew)
   if (typeof acknowledgements === 'string') return { error: 'INVALID_REQUEST', message: acknowledgements }

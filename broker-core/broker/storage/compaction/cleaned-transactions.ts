@@ -25,7 +25,7 @@ export class CleanedTransactions {
   }
 
   /** True when the data batch belongs to an aborted transaction. */
-  takeBatch(bytes: Uint8Array, at: number): boolean {
+  trackDataBatch(bytes: Uint8Array, at: number): boolean {
     this.#beginUpTo(batchLastOffset(bytes, at))
     if (!batchIsTransactional(bytes, at)) return false
     const producerId = batchProducerId(bytes, at)
@@ -42,7 +42,7 @@ export class CleanedTransactions {
    * True when the transaction had no data, so that its marker may be removed. `undefined` stands for a control batch that is
    * already empty.
    */
-  takeMarker(marker: TransactionMarker | undefined): boolean {
+  trackMarker(marker: TransactionMarker | undefined): boolean {
     if (marker === undefined) return true
     this.#beginUpTo(marker.offset)
     if (!marker.isAbort) return !this.#withCommittedData.delete(marker.producerId)

@@ -1,6 +1,6 @@
 // One pass of log compaction, like Kafka's Cleaner. It first fills a map with the newest offset of each key in the dirty part of the
 // log, and then rewrites groups of segments without the obsolete records. Ids such as CLEAN-03 refer to docs/rules.
-// A batch's *delete horizon* is the time from which its tombstones or marker may be removed. It is stored as the base timestamp (KIP-534).
+
 import { joinBytes } from '../../../kafka/base/bytes/join-bytes.ts'
 import type { StorageEnv } from '../directory/log-directory-port.ts'
 import {
@@ -27,7 +27,7 @@ import { type Cleanable, groupSegments } from './cleanable.ts'
 import { CleanedTransactions } from './cleaned-transactions.ts'
 import { OffsetMap } from './offset-map.ts'
 
-/** `wait`: the run can only continue after background work has ended. */
+/** What a step yields: undefined if it can continue at once, or `wait` if it is waiting for background work such as a sync. */
 export type Pause = 'wait' | undefined
 
 export interface CompactionResult {
@@ -40,7 +40,7 @@ export interface CompactionResult {
   readonly recordsAfter: number
 }
 
-/** What a run reads of a log. */
+/** The parts of a log that compaction reads. */
 export interface CompactedLog {
   readonly segments: SegmentList
   readonly config: LogConfig
@@ -50,6 +50,7 @@ export interface CompactedLog {
 }
 
 interface CompactionLimits {
+  /** The offset range to compact. */
   readonly cleanable: Cleanable
   readonly mapBytesMax: number
 }
@@ -57,30 +58,34 @@ interface CompactionLimits {
 /** Why a record is removed. `marker`: it ends a transaction of which no data is left. */
 export type Removal = 'replaced' | 'tombstone' | 'aborted' | 'without-key' | 'marker'
 
-/** Takes what remains of a log, one new segment after the other. */
+/** Receives the records that compaction keeps. For each new segment, the calls are `begin`, any number of appends, and `finish`. */
 export interface CompactionOutput {
-  /** The log changed meanwhile: the run ends without a result. */
+  /** True once the log has changed during the run, for example by a truncation. The run then ends without a result. */
   readonly isStale: boolean
-  /** Called before anything else for every batch whose keys are read. There are `keys` different ones up to here. */
-  keysRead?(batch: Uint8Array, keys: number): void
+  /** For forecasts: called after the keys of a batch were added to the map, with the number of distinct keys so far. */
+  onKeysMapped?(batch: Uint8Array, keyCount: number): void
   begin(baseOffset: number): void
-  /** Whole batches. */
+  /** Appends whole batches to the new segment. */
   append(bytes: Uint8Array): void
-  /** Aborted transactions that still have data or their marker. */
+  /** Adds an aborted transaction that still has data or a marker to the new segment's transaction index. */
   appendAborted(transaction: AbortedTransaction): void
   /** The new segment is complete and takes the place of `group`, unless the log is stale. */
   finish(group: readonly Segment[]): Iterable<Pause>
   /**
-   * Called for every record, before `append`. `removal` is undefined if it stays, and `newestOffset` is that of its key, or -1.
+   * For forecasts: called for every record, before `append`. `removal` is undefined if the record is kept. `newestOffset` is the
+   * newest offset of the record's key, or -1 if that is unknown.
    */
-  judged?(record: RecordCursor, batch: Uint8Array, removal: Removal | undefined, newestOffset: number): void
+  onRecordChecked?(record: RecordCursor, batch: Uint8Array, removal: Removal | undefined, newestOffset: number): void
 }
 
-const writeBytes = 1024 * 1024
+const writeBufferBytes = 1024 * 1024
+const unknownOffset = -1
+
+const hasKey = (record: RecordCursor): boolean => record.keyLength >= 0
 
 /**
  * Decides what one pass over a log keeps (CLEAN-03 to CLEAN-08), in small steps: it yields after each batch. It writes nothing
- * itself, so a forecast can use it too. Returns undefined when there is nothing to compact, or when the log changed.
+ * itself, so a forecast can use it too.
  */
 export class CompactionRun {
   readonly #log: CompactedLog
@@ -92,10 +97,8 @@ export class CompactionRun {
   readonly #rules: FilterRules
   /** The batch that is being filtered. */
   #batch: Uint8Array = new Uint8Array(0)
-  /** Whether all records of that batch are removed. */
-  #dropsRecords = false
-  /** The newest offset of the key that was looked up last. */
-  #newestOffset = -1
+  /** Set if all records of the current batch are removed, whatever their keys. */
+  #batchRemoval: Removal | undefined
   #recordsBefore = 0
   #recordsAfter = 0
 
@@ -106,6 +109,7 @@ export class CompactionRun {
     this.#output = output
     this.#nowMs = env.clock.nowMs()
     const dirtyOffsetCount = cleanable.firstUncleanableOffset - cleanable.firstDirtyOffset
+    // Four random bytes, as one 32-bit number.
     const seed = env.random.bytes(4).reduce((value, byte) => (value << 8) | byte, 0)
     this.#map = new OffsetMap(mapBytesMax, dirtyOffsetCount, seed)
     this.#rules = {
@@ -116,9 +120,11 @@ export class CompactionRun {
     }
   }
 
+  /** Returns undefined if there is nothing to compact, or if the log has changed. */
   *run(): Generator<Pause, CompactionResult | undefined> {
     yield* this.#fillMap()
-    if (this.#output.isStale || this.#map.latestOffset < 0) return undefined
+    const hasMappedNothing = this.#map.latestOffset < 0
+    if (this.#output.isStale || hasMappedNothing) return undefined
     const endOffset = this.#map.latestOffset + 1
     const sources = this.#log.segments.all.filter(
       segment => segment.baseOffset < endOffset && segment.baseOffset < this.#cleanable.firstUncleanableOffset,
@@ -130,9 +136,9 @@ export class CompactionRun {
       this.#output.appendAborted(transaction),
     )
     let bytesAfter = 0
-    for (const group of groupSegments(sources.map(groupable), limits)) {
+    for (const group of groupSegments(sources.map(toGroupableSegment), limits)) {
       const cleanedBytes = yield* this.#cleanGroup(
-        group.map(one => one.segment),
+        group.map(({ segment }) => segment),
         transactions,
       )
       if (cleanedBytes === undefined) return undefined
@@ -160,7 +166,7 @@ export class CompactionRun {
       if (segment.baseOffset >= firstUncleanableOffset) return
       for (const batch of batchesOfSegment(segment, this.#env.crc32c)) {
         if (batchLastOffset(batch, 0) < firstDirtyOffset) continue
-        if (!this.#takeIntoMap(batch, transactions)) return
+        if (!this.#mapBatch(batch, transactions)) return
         yield undefined
         if (this.#output.isStale) return
       }
@@ -170,29 +176,36 @@ export class CompactionRun {
     }
   }
 
-  /** Returns false when the map has no room for the whole batch. */
-  #takeIntoMap(batch: Uint8Array, transactions: CleanedTransactions): boolean {
+  /** Returns false if the map has no room for all keys of the batch. */
+  #mapBatch(batch: Uint8Array, transactions: CleanedTransactions): boolean {
     if (batchIsControl(batch, 0)) {
-      transactions.takeMarker(transactionMarkerIn(batch, 0, this.#env.compression))
-    } else if (!transactions.takeBatch(batch, 0)) {
-      // `takeBatch` returns true for an aborted batch, whose keys must not replace any others.
-      const isFirst = this.#map.isEmpty
-      if (!isFirst && !this.#map.hasRoomFor(batchRecordCount(batch, 0))) return false
-      const records = openRecords(batch, 0, this.#env.compression)
-      const baseOffset = batchBaseOffset(batch, 0)
-      while (records.next()) {
-        const offset = baseOffset + records.offsetDelta
-        const { bytes, keyAt, keyLength } = records
-        if (offset < this.#cleanable.firstDirtyOffset || keyLength < 0) continue
-        // If the first batch has more keys than the map can hold, add what fits. The other keys stay unknown, and their records
-        // are kept.
-        if (!this.#map.put(bytes, keyAt, keyAt + keyLength, offset)) return false
-        // PROD-14: an offset delta may point beyond its batch, which would make the cleaner run forever.
-        this.#map.latestOffset = Math.min(offset, batchLastOffset(batch, 0))
-      }
-      this.#output.keysRead?.(batch, this.#map.count)
+      transactions.trackMarker(transactionMarkerIn(batch, 0, this.#env.compression))
+    } else {
+      // The keys of an aborted batch must not replace any others.
+      const isAborted = transactions.trackDataBatch(batch, 0)
+      if (!isAborted && !this.#mapKeys(batch)) return false
     }
     this.#map.latestOffset = Math.max(this.#map.latestOffset, batchLastOffset(batch, 0))
+    return true
+  }
+
+  /**
+   * Returns false if the keys don't all fit. A batch that might not fit is left for the next pass, unless it is the first one. Then
+   * as many keys as possible are added, so that compaction makes progress even if one batch has more keys than the map can hold.
+   */
+  #mapKeys(batch: Uint8Array): boolean {
+    if (!this.#map.isEmpty && !this.#map.hasRoomFor(batchRecordCount(batch, 0))) return false
+    const records = openRecords(batch, 0, this.#env.compression)
+    const baseOffset = batchBaseOffset(batch, 0)
+    while (records.next()) {
+      const offset = baseOffset + records.offsetDelta
+      const { bytes, keyAt, keyLength } = records
+      if (offset < this.#cleanable.firstDirtyOffset || !hasKey(records)) continue
+      if (!this.#map.put(bytes, keyAt, keyAt + keyLength, offset)) return false
+      // PROD-14: an offset delta may point beyond its batch, which would make the cleaner run forever.
+      this.#map.latestOffset = Math.min(offset, batchLastOffset(batch, 0))
+    }
+    this.#output.onKeysMapped?.(batch, this.#map.count)
     return true
   }
 
@@ -219,7 +232,7 @@ export class CompactionRun {
           pending.push(kept)
           pendingBytes += kept.length
         }
-        if (pendingBytes >= writeBytes) write()
+        if (pendingBytes >= writeBufferBytes) write()
         yield undefined
         if (output.isStale) return undefined
       }
@@ -229,59 +242,71 @@ export class CompactionRun {
     return output.isStale ? undefined : sizeBytes
   }
 
+  /** Returns the batch without its obsolete records, or undefined if the whole batch is removed. */
   #filter(batch: Uint8Array, transactions: CleanedTransactions): Uint8Array | undefined {
-    const isControl = batchIsControl(batch, 0)
-    const marker = isControl ? transactionMarkerIn(batch, 0, this.#env.compression) : undefined
-    // A control batch of another type than a transaction marker is always kept.
-    const isOtherControl = isControl && marker === undefined && batchRecordCount(batch, 0) > 0
-    const isMarkerOfEmptyTransaction = isControl && !isOtherControl && transactions.takeMarker(marker)
-    const isAborted = !isControl && transactions.takeBatch(batch, 0)
-    const isPastHorizon = batchHasDeleteHorizon(batch, 0) && batchBaseTimestamp(batch, 0) <= this.#nowMs
     this.#batch = batch
-    this.#dropsRecords = isAborted || (isMarkerOfEmptyTransaction && isPastHorizon)
-    const kept = filterBatch(batch, this.#rules, {
-      keepsEmpty: this.#mustKeepEmpty(batch),
-      isMarkerOfEmptyTransaction,
-    })
-    if (!isControl) {
-      this.#recordsBefore += batchRecordCount(batch, 0)
-      this.#recordsAfter += kept === undefined ? 0 : batchRecordCount(kept, 0)
-    }
+    return batchIsControl(batch, 0) ? this.#filterControlBatch(batch, transactions) : this.#filterDataBatch(batch, transactions)
+  }
+
+  #filterDataBatch(batch: Uint8Array, transactions: CleanedTransactions): Uint8Array | undefined {
+    const isAborted = transactions.trackDataBatch(batch, 0)
+    this.#batchRemoval = isAborted ? 'aborted' : undefined
+    const kept = filterBatch(batch, this.#rules, { keepsEmpty: this.#mustKeepEmpty(batch), isMarkerOfEmptyTransaction: false })
+    this.#recordsBefore += batchRecordCount(batch, 0)
+    this.#recordsAfter += kept === undefined ? 0 : batchRecordCount(kept, 0)
     return kept
+  }
+
+  /** A transaction marker is removed once its transaction has no data left and its delete horizon has passed. */
+  #filterControlBatch(batch: Uint8Array, transactions: CleanedTransactions): Uint8Array | undefined {
+    const marker = transactionMarkerIn(batch, 0, this.#env.compression)
+    // Control records other than transaction markers are always kept.
+    const hasOtherControlRecord = marker === undefined && batchRecordCount(batch, 0) > 0
+    const isMarkerOfEmptyTransaction = !hasOtherControlRecord && transactions.trackMarker(marker)
+    this.#batchRemoval = isMarkerOfEmptyTransaction && this.#isPastDeleteHorizon(batch) ? 'marker' : undefined
+    return filterBatch(batch, this.#rules, { keepsEmpty: this.#mustKeepEmpty(batch), isMarkerOfEmptyTransaction })
+  }
+
+  /** KIP-534: whether the batch's tombstones or marker may be removed now. That time is stored in the base timestamp field. */
+  #isPastDeleteHorizon(batch: Uint8Array): boolean {
+    return batchHasDeleteHorizon(batch, 0) && batchBaseTimestamp(batch, 0) <= this.#nowMs
   }
 
   /** CLEAN-06: the last batch below the high watermark, and the last one of each known producer, stay even without records. */
   #mustKeepEmpty(batch: Uint8Array): boolean {
     if (batchLastOffset(batch, 0) + 1 === this.#log.highWatermark) return true
-    const entry = this.#log.producerStates.get(batchProducerId(batch, 0))
-    if (entry === undefined) return false
-    const last = entry.batches[entry.batches.length - 1]
-    if (last !== undefined) return last.lastOffset === batchLastOffset(batch, 0)
-    return batchIsControl(batch, 0) && batchProducerEpoch(batch, 0) === entry.producerEpoch
+    const producer = this.#log.producerStates.get(batchProducerId(batch, 0))
+    if (producer === undefined) return false
+    const lastDataBatch = producer.batches[producer.batches.length - 1]
+    if (lastDataBatch !== undefined) return lastDataBatch.lastOffset === batchLastOffset(batch, 0)
+    // The producer has no data batch in its current epoch, so only a marker preserves that epoch.
+    return batchIsControl(batch, 0) && batchProducerEpoch(batch, 0) === producer.producerEpoch
   }
 
+  /** Decides about one record of the current batch, and reports the decision to the output. */
   #keeps(record: RecordCursor): boolean {
-    this.#newestOffset = -1
-    const removal = this.#findRemoval(record)
-    this.#output.judged?.(record, this.#batch, removal, this.#newestOffset)
+    const batch = this.#batch
+    const offset = batchBaseOffset(batch, 0) + record.offsetDelta
+    // Records beyond the mapped range are left for the next pass.
+    const isCompactedByKey = this.#batchRemoval === undefined && !batchIsControl(batch, 0) && offset <= this.#map.latestOffset
+    const newestOffset = isCompactedByKey ? this.#findNewestOffset(record) : unknownOffset
+    const removal = isCompactedByKey ? this.#findRemovalByKey(record, offset, newestOffset) : this.#batchRemoval
+    this.#output.onRecordChecked?.(record, batch, removal, newestOffset)
     return removal === undefined
   }
 
-  #findRemoval(record: RecordCursor): Removal | undefined {
-    const batch = this.#batch
-    const isControl = batchIsControl(batch, 0)
-    if (this.#dropsRecords) return isControl ? 'marker' : 'aborted'
-    if (isControl) return undefined
-    const offset = batchBaseOffset(batch, 0) + record.offsetDelta
-    if (offset > this.#map.latestOffset) return undefined
-    if (record.keyLength < 0) return 'without-key'
-    this.#newestOffset = this.#map.get(record.bytes, record.keyAt, record.keyAt + record.keyLength)
-    if (offset < this.#newestOffset) return 'replaced'
-    if (record.valueLength >= 0) return undefined
-    return batchHasDeleteHorizon(batch, 0) && this.#nowMs >= batchBaseTimestamp(batch, 0) ? 'tombstone' : undefined
+  #findNewestOffset(record: RecordCursor): number {
+    return hasKey(record) ? this.#map.get(record.bytes, record.keyAt, record.keyAt + record.keyLength) : unknownOffset
   }
 
-  /** Includes transactions whose marker is after `to`, perhaps in the active segment: their data is still aborted. */
+  #findRemovalByKey(record: RecordCursor, offset: number, newestOffset: number): Removal | undefined {
+    if (!hasKey(record)) return 'without-key'
+    if (offset < newestOffset) return 'replaced'
+    const isTombstone = record.valueLength < 0
+    return isTombstone && this.#isPastDeleteHorizon(this.#batch) ? 'tombstone' : undefined
+  }
+
+  /** Lists the aborted transactions in an offset range. Includes those whose marker is after `to`, perhaps in the active segment. */
   #listAborted(from: number, to: number) {
     const indexedSegments = this.#log.segments.from(from).filter(segment => segment.transactionIndex.exists)
     return abortedOverlapping(
@@ -292,7 +317,7 @@ export class CompactionRun {
   }
 }
 
-const groupable = (segment: Segment) => ({
+const toGroupableSegment = (segment: Segment) => ({
   segment,
   baseOffset: segment.baseOffset,
   sizeBytes: segment.sizeBytes,

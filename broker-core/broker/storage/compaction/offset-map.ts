@@ -1,30 +1,35 @@
-/**
- * The latest offset of each key in a fixed amount of memory (CLEAN-08). As in Kafka, keys are kept as 128-bit hashes; the seed is
- * random for each pass. Open addressing with linear probing, at most three quarters full.
- */
+// Maps each record key to its latest offset, in a fixed amount of memory, for log compaction (CLEAN-08 in docs/rules). As in Kafka,
+// only a 128-bit hash of each key is stored. The table uses open addressing with linear probing.
 
-/** A hash of four 32-bit words, and an 8-byte offset. */
+/** A hash consists of four 32-bit words. */
+const wordsPerHash = 4
+/** A 16-byte hash and an 8-byte offset. */
 const entryBytes = 24
+const emptySlot = -1
 const loadFactorMax = 0.75
+
+/** `hash128` writes its result here, so that nothing is allocated per key. */
+const lastHash = new Int32Array(wordsPerHash)
 
 export class OffsetMap {
   readonly #slotCount: number
   readonly #countMax: number
+  /** The key hash of each slot, as `wordsPerHash` consecutive words. */
   readonly #hashes: Int32Array
-  /** The offset in each slot, or -1 if the slot is empty. */
+  /** The offset of each slot, or `emptySlot`. */
   readonly #offsets: Float64Array
   readonly #seed: number
   #count = 0
-  /** All records up to this offset were added; later ones are unknown to the map. */
+  /** The last offset that the map covers, or -1 if it covers none. The caller updates it as it adds records. */
   latestOffset = -1
 
-  /** `keysMax`: the largest possible number of distinct keys, so that a smaller table may do. */
+  /** `keysMax` is the highest possible number of distinct keys. If they need less than `bytesMax`, less memory is allocated. */
   constructor(bytesMax: number, keysMax: number, seed: number) {
     const neededSlots = Math.ceil(keysMax / loadFactorMax) + 1
     this.#slotCount = Math.max(2, Math.min(Math.floor(bytesMax / entryBytes), neededSlots))
     this.#countMax = Math.max(1, Math.floor(this.#slotCount * loadFactorMax))
-    this.#hashes = new Int32Array(this.#slotCount * 4)
-    this.#offsets = new Float64Array(this.#slotCount).fill(-1)
+    this.#hashes = new Int32Array(this.#slotCount * wordsPerHash)
+    this.#offsets = new Float64Array(this.#slotCount).fill(emptySlot)
     this.#seed = seed
   }
 
@@ -40,19 +45,19 @@ export class OffsetMap {
     return this.#count === 0
   }
 
-  /** The offsets of a key must come in ascending order. Returns false when there is no room for a new key. */
+  /** Sets the offset of the key `bytes[from..to)`. Call it in offset order. Returns false if there is no room for a new key. */
   put(bytes: Uint8Array, from: number, to: number, offset: number): boolean {
     const slot = this.#findSlot(bytes, from, to)
-    if (this.#offsets[slot]! < 0) {
+    if (this.#isFree(slot)) {
       if (this.#count === this.#countMax) return false
       this.#count++
-      this.#hashes.set(lastHash, slot * 4)
+      this.#hashes.set(lastHash, slot * wordsPerHash)
     }
     this.#offsets[slot] = offset
     return true
   }
 
-  /** -1: the key is not in the map. */
+  /** Returns the latest offset of the key `bytes[from..to)`, or -1 if the key is not in the map. */
   get(bytes: Uint8Array, from: number, to: number): number {
     return this.#offsets[this.#findSlot(bytes, from, to)]!
   }
@@ -60,25 +65,22 @@ export class OffsetMap {
   /** Returns the slot of the key, or the empty slot where it would go. Leaves the key's hash in `lastHash`. */
   #findSlot(bytes: Uint8Array, from: number, to: number): number {
     hash128(bytes, from, to, this.#seed)
-    const hashes = this.#hashes
-    let slot = (lastHash[0]! >>> 0) % this.#slotCount
-    while (this.#offsets[slot]! >= 0) {
-      const at = slot * 4
-      if (
-        hashes[at] === lastHash[0] &&
-        hashes[at + 1] === lastHash[1] &&
-        hashes[at + 2] === lastHash[2] &&
-        hashes[at + 3] === lastHash[3]
-      )
-        break
-      slot = slot + 1 === this.#slotCount ? 0 : slot + 1
-    }
+    const unsignedHash = lastHash[0]! >>> 0
+    let slot = unsignedHash % this.#slotCount
+    while (!this.#isFree(slot) && !this.#hasHash(slot, lastHash)) slot = slot + 1 === this.#slotCount ? 0 : slot + 1
     return slot
   }
-}
 
-/** Result of the last `hash128`, so that nothing is allocated per key. */
-const lastHash = new Int32Array(4)
+  #isFree(slot: number): boolean {
+    return this.#offsets[slot]! < 0
+  }
+
+  #hasHash(slot: number, hash: Int32Array): boolean {
+    const hashes = this.#hashes
+    const at = slot * wordsPerHash
+    return hashes[at] === hash[0] && hashes[at + 1] === hash[1] && hashes[at + 2] === hash[2] && hashes[at + 3] === hash[3]
+  }
+}
 
 const rotate = (value: number, bits: number): number => (value << bits) | (value >>> (32 - bits))
 
@@ -96,13 +98,14 @@ const readWord = (bytes: Uint8Array, at: number, to: number): number =>
     ? bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
     : (at < to ? bytes[at]! : 0) | (at + 1 < to ? bytes[at + 1]! << 8 : 0) | (at + 2 < to ? bytes[at + 2]! << 16 : 0)
 
-/** MurmurHash3 x86, 128 bits. */
+/** MurmurHash3_x86_128, with the constants of the reference implementation. Writes the hash of `bytes[from..to)` to `lastHash`. */
 function hash128(bytes: Uint8Array, from: number, to: number, seed: number): void {
   let h1 = seed
   let h2 = seed
   let h3 = seed
   let h4 = seed
   for (let at = from; at < to; at += 16) {
+    // The reference code has a separate tail section. Here the last, partial block is padded with zeros and skips the second steps.
     const isFullBlock = at + 16 <= to
     h1 ^= Math.imul(rotate(Math.imul(readWord(bytes, at, to), 0x239b961b), 15), 0xab0e9789)
     if (isFullBlock) h1 = (Math.imul((rotate(h1, 19) + h2) | 0, 5) + 0x561ccd1b) | 0

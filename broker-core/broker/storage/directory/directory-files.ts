@@ -1,12 +1,12 @@
-import { type Disk, type DiskFile, DiskError, isBusy, isDiskFull, type LockWait, withLockWait } from '../../../kafka/env/disk.ts'
+import { type Disk, type DiskFile, DiskError, isDiskFull, type LockWait, withLockWait } from '../../../kafka/env/disk.ts'
 import { StorageFailure } from '../partition-log.ts'
 
 const utf8Encoder = new TextEncoder()
 const utf8Decoder = new TextDecoder('utf-8')
 
-/** Files kept open per log directory. Beyond it, the one that was unused for longest is closed. */
+/** How many files a log directory keeps open. Beyond that, the least recently used one is closed. */
 const openFilesMax = 2000
-/** Each background sync holds a descriptor, and Node's thread pool runs no more than these at once anyway. */
+/** Each background sync holds a file descriptor, and Node's thread pool has only four threads anyway. */
 const backgroundSyncsMax = 4
 const noWait: LockWait = { timeoutMs: 0 }
 /** Scratch files are written by compaction and by periodic checkpoints. Nothing depends on them until they are renamed. */
@@ -16,7 +16,7 @@ const scratchFilePattern = /\.(cleaned|next\.tmp)$/
  * All disk access of one log directory. It keeps a limited number of files open, so callers name files by path and may rename or
  * remove them at any time. The first disk error takes the whole directory offline, and from then on every call throws
  * StorageFailure (DISK-38 in docs/rules). There are two exceptions, which throw DiskError and leave the directory online:
- * - A file that another program has locked (`busy`), inside `toleratingLocks`.
+ * - A file that another program has locked (`busy`), as virus scanners do on Windows, inside `toleratingLocks`.
  * - A full disk (`no-space`), inside `toleratingFullDisk` or while a scratch file is written.
  */
 export class DirectoryFiles {
@@ -33,8 +33,7 @@ export class DirectoryFiles {
   readonly #waitingSyncs: (() => void)[] = []
   #toleratesLocks = false
   #toleratesFullDisk = false
-  /** Set by `closeAll`. */
-  #isReleased = false
+  #isClosed = false
   #failure: StorageFailure | undefined
 
   constructor(disk: Disk, root: string, onFailure: (failure: StorageFailure) => void, openMax = openFilesMax) {
@@ -79,7 +78,7 @@ export class DirectoryFiles {
     try {
       if (mustWait) {
         await new Promise<void>(resolve => this.#waitingSyncs.push(resolve))
-        if (this.#isReleased || !this.exists(path)) return
+        if (this.#isClosed || !this.exists(path)) return
       }
       await this.#syncWithOwnHandle(path, toleratesLocks)
     } finally {
@@ -155,7 +154,7 @@ export class DirectoryFiles {
   removeInBackground(path: string): void {
     this.#guard(() => this.#disk.removeInBackground(path)).catch((error: unknown) => {
       if (!(error instanceof DiskError)) throw error
-      if (!this.#isReleased) this.#goOffline(error)
+      if (!this.#isClosed) this.#goOffline(error)
     })
   }
 
@@ -178,7 +177,7 @@ export class DirectoryFiles {
     return bytes === undefined ? undefined : utf8Decoder.decode(bytes)
   }
 
-  /** After a crash the file has either the old or the new content: `.tmp`, fsync, rename, fsync of the directory. */
+  /** Replaces a file atomically and durably: writes and syncs a `.tmp` file, renames it, and syncs the directory. */
   replaceText(path: string, content: string): void {
     this.replaceTextIn(path, content)
     this.syncDirectory(path.slice(0, path.lastIndexOf('/')))
@@ -187,8 +186,7 @@ export class DirectoryFiles {
   /** Like `replaceText`, but durable only after the caller has synced the directory. */
   replaceTextIn(path: string, content: string): void {
     const temporary = `${path}.tmp`
-    const isDurable = true
-    this.writeWhole(temporary, utf8Encoder.encode(content), isDurable)
+    this.writeWhole(temporary, utf8Encoder.encode(content), { isDurable: true })
     this.rename(temporary, path)
   }
 
@@ -198,21 +196,20 @@ export class DirectoryFiles {
    */
   async replaceTextInBackground(path: string, content: string, isStillWanted: () => boolean): Promise<void> {
     const temporary = `${path}.next.tmp`
-    const isDurable = false
-    this.writeWhole(temporary, utf8Encoder.encode(content), isDurable)
+    this.writeWhole(temporary, utf8Encoder.encode(content), { isDurable: false })
     await this.syncInBackground(temporary)
     if (isStillWanted()) this.rename(temporary, path)
   }
 
-  /** Overwrites the file in place. With `durable`, it also syncs the file. */
-  writeWhole(path: string, content: Uint8Array, durable: boolean): void {
+  /** Overwrites the file in place. With `isDurable`, it also syncs the file. */
+  writeWhole(path: string, content: Uint8Array, { isDurable }: { readonly isDurable: boolean }): void {
     this.close(path)
     this.#guard(() => {
       const file = this.#disk.open(path, 'create')
       try {
         file.resize(content.length)
         file.writeAt([content], 0)
-        if (durable) file.sync()
+        if (isDurable) file.sync()
       } finally {
         file.close()
       }
@@ -233,11 +230,11 @@ export class DirectoryFiles {
 
   /** Closes all files for good. Background syncs that are still waiting are skipped, and failed background removals are ignored. */
   closeAll(): void {
-    this.#isReleased = true
+    this.#isClosed = true
     for (const path of [...this.#openFiles.keys()]) this.close(path)
   }
 
-  /** Takes the directory offline because of a corrupt checkpoint, or a postponed change that failed. */
+  /** Takes the directory offline for a problem that was found elsewhere, such as a corrupt checkpoint. */
   fail(reason: string | DiskError): StorageFailure {
     return this.#goOffline(typeof reason === 'string' ? new Error(reason) : reason)
   }
@@ -270,8 +267,8 @@ export class DirectoryFiles {
   }
 
   /**
-   * Work that must not stop halfway first opens the files that it needs, because nobody can lock a file that is open here. Skips
-   * missing files, and throws like `toleratingLocks`.
+   * Opens files in advance, for work that must not stop halfway: another program cannot lock a file that is already open here. Skips
+   * missing files. Throws DiskError `busy` if a file is locked.
    */
   openAll(paths: readonly string[]): void {
     this.toleratingLocks(() => {
@@ -282,10 +279,11 @@ export class DirectoryFiles {
   #getOpenFile(path: string): DiskFile {
     const openFile = this.#openFiles.get(path)
     if (openFile !== undefined) {
-      if (this.#openFiles.size < this.#openFilesMax) return openFile
-      // At the limit, the order of the map decides which file is closed next, so move this one to the end.
-      this.#openFiles.delete(path)
-      this.#openFiles.set(path, openFile)
+      // The order of the map decides which file is closed next. It only matters at the limit, so it is only updated then.
+      if (this.#openFiles.size >= this.#openFilesMax) {
+        this.#openFiles.delete(path)
+        this.#openFiles.set(path, openFile)
+      }
       return openFile
     }
     if (this.#openFiles.size >= this.#openFilesMax) this.#closeLeastRecentlyUsed()
@@ -312,13 +310,17 @@ export class DirectoryFiles {
   /** Takes the directory offline unless the error is tolerated. Returns the error to throw. */
   #handleError(error: unknown, toleratesLocks: boolean, writtenPath: string | undefined): unknown {
     if (!(error instanceof DiskError)) return error
-    const isRepeatable = writtenPath !== undefined && (this.#toleratesFullDisk || scratchFilePattern.test(writtenPath))
-    if (isRepeatable && isDiskFull(error)) return error
-    const { path } = error
-    const isToleratedLock = toleratesLocks && isBusy(error)
-    if (!isToleratedLock) return this.#goOffline(error)
-    this.onLocked?.(path)
-    return error
+    if (this.#mayFailOnFullDisk(writtenPath) && isDiskFull(error)) return error
+    if (toleratesLocks && error.kind === 'busy') {
+      this.onLocked?.(error.path)
+      return error
+    }
+    return this.#goOffline(error)
+  }
+
+  #mayFailOnFullDisk(writtenPath: string | undefined): boolean {
+    if (writtenPath === undefined) return false
+    return this.#toleratesFullDisk || scratchFilePattern.test(writtenPath)
   }
 
   #goOffline(cause: unknown): StorageFailure {

@@ -1,8 +1,7 @@
 // The steps of opening one log directory at startup: lock it, check `meta.properties`, consume the clean-shutdown marker, and
-// load its logs. A *future log* (`…-future`) is the copy that is built while a replica moves here from another directory. The
-// *journal* (`log-end-journal`) records offsets that logs have reached since the checkpoints were last written.
-// Example of a *loss*: a checkpoint has offset 500 for `orders-0`, but that directory is gone. Offsets 0 to 499 are then recorded
-// as missing, so that the empty replica is not mistaken for a complete one. Ids such as DISK-42 refer to docs/rules.
+// load its logs. Loading also detects lost partitions. For example, a checkpoint has offset 500 for `orders-0`, but that directory is
+// gone. Offsets 0 to 499 are then recorded as missing, so that the new, empty replica is not mistaken for a complete one.
+// Ids such as DISK-42 refer to docs/rules.
 
 import { uuidFromRandom, zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { type Disk, DiskError, type DiskLock, type ReadableDisk } from '../../../kafka/env/disk.ts'
@@ -96,7 +95,7 @@ export function identifyDirectory(files: DirectoryFiles, options: LogDirectoryOp
   return directoryId
 }
 
-/** Reads and removes the marker. Returns the broker epoch that it names, or undefined if the last shutdown was unclean. */
+/** Reads and removes the clean-shutdown marker. Returns the broker epoch in it, or undefined if the last shutdown was unclean. */
 export function takeCleanShutdownMarker(files: DirectoryFiles): number | undefined {
   const path = `${files.root}/${cleanShutdownName}`
   const text = files.readText(path)
@@ -107,9 +106,11 @@ export function takeCleanShutdownMarker(files: DirectoryFiles): number | undefin
 }
 
 interface FoundPartition {
+  /** The name of the partition's directory. */
   readonly name: string
   readonly topic: string
   readonly partition: number
+  /** A future log is the copy that is built while a replica moves here from another log directory. */
   readonly isFuture: boolean
 }
 
@@ -117,7 +118,9 @@ interface DirectoryBeingOpened {
   readonly options: LogDirectoryOptions
   readonly context: LogContext
   readonly checkpoints: DirectoryCheckpoints
+  /** Whether the last shutdown was clean. */
   readonly wasClean: boolean
+  /** Whether the file system is case-insensitive. */
   readonly ignoresCase: boolean
 }
 
@@ -129,56 +132,76 @@ export function loadLogs(opening: DirectoryBeingOpened, onLoaded: (log: Log, fou
   const { options, context } = opening
   noteMissingDirectories(opening)
   const partitions = findPartitions(context)
-  const scanSizes = partitions.map(foundPartition => ({
-    partition: foundPartition.name,
-    bytes: bytesToRecover(opening, foundPartition),
+  const jobs = partitions.map(foundPartition => ({
+    foundPartition,
+    toScan: { partition: foundPartition.name, bytes: bytesToRecover(opening, foundPartition) },
   }))
-  const report = new RecoveryReport(options.path, scanSizes, context.env.clock, options.onRecoveryProgress)
-  for (const [index, foundPartition] of partitions.entries()) {
-    onLoaded(loadPartition(opening, foundPartition, scanSizes[index]!, report), foundPartition)
-    report.finished(scanSizes[index]!)
+  const report = new RecoveryReport(
+    options.path,
+    jobs.map(job => job.toScan),
+    context.env.clock,
+    options.onRecoveryProgress,
+  )
+  for (const { foundPartition, toScan } of jobs) {
+    onLoaded(loadPartition(opening, foundPartition, toScan, report), foundPartition)
+    report.finished(toScan)
   }
-}
-
-/** DISK-42: returns the highest offset that the log is known to have reached. `found` gives the values that were read at startup. */
-function findExpectedEnd({ checkpoints, context }: DirectoryBeingOpened, name: string): number {
-  const { recoveryPoint = 0, highWatermark = 0 } = checkpoints.found(name)
-  return Math.max(recoveryPoint, highWatermark, context.journal.found.get(name) ?? 0)
 }
 
 /**
- * DISK-42: records a loss for each partition that the checkpoints or the journal list, but whose directory is gone. The metadata
- * decides later whether the partition still belongs to this broker.
+ * DISK-42: returns the highest offset that the log is known to have reached; 0 if nothing is known. The journal has offsets that logs
+ * reached after the checkpoints were last written.
+ */
+function findExpectedEnd({ checkpoints, context }: DirectoryBeingOpened, name: string): number {
+  const { recoveryPoint = 0, highWatermark = 0 } = checkpoints.offsetsAtStartup(name)
+  return Math.max(recoveryPoint, highWatermark, context.journal.offsetsAtStartup.get(name) ?? 0)
+}
+
+/**
+ * DISK-42: records all offsets as missing for each partition whose directory has disappeared. The metadata decides later whether the
+ * partition still belongs to this broker.
  */
 function noteMissingDirectories(opening: DirectoryBeingOpened): void {
   const { checkpoints, context, wasClean } = opening
-  const { files, journal, missingRecords } = context
-  // A `-stray` directory never explains a checkpoint entry. A `-delete` directory does after a crash, because the checkpoints may
-  // not have been rewritten since the deletion.
-  const isAccountedFor = (suffix: DirectorySuffix | undefined) => suffix !== '-stray' && (suffix !== '-delete' || !wasClean)
-  const existingDirectories = files.list(files.root).flatMap(name => parsePartitionDirectoryName(name) ?? [])
-  const accountedNames = new Set(
-    existingDirectories
-      .filter(({ suffix }) => isAccountedFor(suffix))
-      .map(({ topic, partition }) => partitionDirectoryName(topic, partition)),
-  )
-  // Case twins, such as `orders-0` and `Orders-0`, share a directory on a case-insensitive file system, which was renamed to `-stray`.
-  const caseTwins = checkpoints.findCaseTwins()
-  for (const name of new Set([...checkpoints.foundNames(), ...journal.found.keys()])) {
-    // The journal records a removed log as offset 0.
-    const wasRemoved = journal.found.get(name) === 0
-    const wasSetAsideAsTwin = opening.ignoresCase && caseTwins.has(name.toLowerCase())
-    if (accountedNames.has(name) || wasRemoved || wasSetAsideAsTwin) continue
+  for (const name of listVanishedPartitions(opening)) {
     const partition = parsePartitionDirectoryName(name)
     const expectedEnd = findExpectedEnd(opening, name)
     if (partition === undefined || expectedEnd === 0) continue
-    const expectedStart = Math.min(checkpoints.found(name).logStartOffset ?? 0, expectedEnd - 1)
-    // After a crash, the log may have been longer than the checkpoints say.
-    missingRecords.set(partition, [{ kind: wasClean ? 'end' : 'open-end', from: expectedStart, to: expectedEnd }])
+    // The range has at least one offset, so that the loss is recorded even if all records had been deleted.
+    const expectedStart = Math.min(checkpoints.offsetsAtStartup(name).logStartOffset ?? 0, expectedEnd - 1)
+    // After a crash, the log may have been longer than the checkpoints say, so the range has an open end.
+    context.missingRecords.set(partition, [{ kind: wasClean ? 'end' : 'open-end', from: expectedStart, to: expectedEnd }])
   }
 }
 
-/** Finds partition directories, and continues to remove deleted ones. */
+/** Returns the partitions that the checkpoints or the journal list, but that have no directory, although the broker did not remove it. */
+function listVanishedPartitions(opening: DirectoryBeingOpened): string[] {
+  const { checkpoints, context, ignoresCase } = opening
+  const journalOffsets = context.journal.offsetsAtStartup
+  const namesOnDisk = listPartitionsOnDisk(opening)
+  const collidingNames = checkpoints.findCaseCollisions()
+  const knownNames = new Set([...checkpoints.partitionsAtStartup(), ...journalOffsets.keys()])
+  return [...knownNames].filter(name => {
+    // The journal records a log that the broker has removed as offset 0.
+    const wasRemoved = journalOffsets.get(name) === 0
+    // If `orders-0` and `Orders-0` shared one directory, the broker has just renamed it to `-stray` (DISK-41).
+    const wasRenamedAfterCollision = ignoresCase && collidingNames.has(name.toLowerCase())
+    return !namesOnDisk.has(name) && !wasRemoved && !wasRenamedAfterCollision
+  })
+}
+
+/**
+ * Returns `<topic>-<partition>` for each current or future log. After a crash, `-delete` directories count too, because the checkpoints
+ * may not have been rewritten since the deletion.
+ */
+function listPartitionsOnDisk({ context: { files }, wasClean }: DirectoryBeingOpened): Set<string> {
+  const ignoredSuffixes: readonly (DirectorySuffix | undefined)[] = wasClean ? ['-stray', '-delete'] : ['-stray']
+  const directories = files.list(files.root).flatMap(name => parsePartitionDirectoryName(name) ?? [])
+  const countedDirectories = directories.filter(({ suffix }) => !ignoredSuffixes.includes(suffix))
+  return new Set(countedDirectories.map(({ topic, partition }) => partitionDirectoryName(topic, partition)))
+}
+
+/** Lists the current and future logs in the directory. Also schedules the removal of leftover `-delete` directories. */
 function findPartitions(context: LogContext): FoundPartition[] {
   const { files } = context
   const partitions = files.list(files.root).flatMap(name => {
@@ -187,7 +210,8 @@ function findPartitions(context: LogContext): FoundPartition[] {
     if (parsed.suffix === '-delete') context.removeLater(`${files.root}/${name}`, noDelayMs)
     const { topic, partition, suffix } = parsed
     const isFuture = suffix === '-future'
-    return suffix === undefined || isFuture ? [{ name, topic, partition, isFuture }] : []
+    const isCurrent = suffix === undefined
+    return isCurrent || isFuture ? [{ name, topic, partition, isFuture }] : []
   })
   const redundantFutureLogs = partitions.filter(candidate => candidate.isFuture && isRedundantFutureLog(candidate, partitions))
   for (const { name } of redundantFutureLogs) context.removeLater(`${files.root}/${name}`, noDelayMs)
@@ -210,7 +234,7 @@ function bytesToRecover(
   { name, topic, partition }: FoundPartition,
 ): number {
   if (wasClean) return 0
-  const recoveryPoint = checkpoints.found(partitionDirectoryName(topic, partition)).recoveryPoint ?? 0
+  const recoveryPoint = checkpoints.offsetsAtStartup(partitionDirectoryName(topic, partition)).recoveryPoint ?? 0
   return bytesToScan(context.files, `${options.path}/${name}`, recoveryPoint)
 }
 
@@ -228,7 +252,7 @@ function loadPartition(
   const name = partitionDirectoryName(topic, partition)
   const metadata = files.readText(`${directory}/${partitionMetadataName}`)
   const topicId = (metadata === undefined ? undefined : parsePartitionMetadata(metadata)) ?? zeroUuid
-  const spec = { topic, partition, topicId, config: options.configOf(topic), directory, ...checkpoints.found(name) }
+  const spec = { topic, partition, topicId, config: options.configOf(topic), directory, ...checkpoints.offsetsAtStartup(name) }
   // A future log is not checked for losses, because it can copy missing records from the current log.
   const expectedEndOffset = foundPartition.isFuture ? undefined : findExpectedEnd(opening, name)
   const startedMs = env.clock.monotonicMs()

@@ -1,6 +1,5 @@
-// The interface of one log directory. A *future log*, also called the copy, is built while a replica moves here from another
-// directory of the same broker. A *stray* is a log that is renamed and no longer used, but not deleted. *Postponed changes* are
-// renames, removals and writes that wait because another program has the file open. Ids such as DISK-38 refer to docs/rules.
+// The interface through which the rest of the broker uses one log directory: to create and delete logs, to move replicas between
+// directories, to run retention and compaction, and to shut down. Ids such as DISK-38 refer to docs/rules.
 
 import type { Clock, Random, Timers } from '../../../kafka/env/clock.ts'
 import type { Compression, Crc32c } from '../../../kafka/env/codec.ts'
@@ -29,10 +28,10 @@ export interface RecoveryProgress {
   readonly partition: string
 }
 
-/** What can be done to a log on request, instead of waiting until it is due. */
+/** The periodic tasks that a user can also trigger for one log. */
 export type MaintenanceTask = 'roll' | 'retention' | 'compaction'
 
-export interface LogFigures {
+export interface LogSummary {
   readonly segments: number
   readonly sizeBytes: number
   readonly logStartOffset: number
@@ -42,8 +41,8 @@ export interface LogFigures {
 export type MaintenanceResult =
   | {
       readonly ok: true
-      readonly before: LogFigures
-      readonly after: LogFigures
+      readonly before: LogSummary
+      readonly after: LogSummary
       readonly removedBytes: number
       /** The number of removed records: estimated from offsets for retention, and counted without transaction markers for compaction. */
       readonly removedRecords: number
@@ -65,7 +64,8 @@ export interface LogDirectoryOptions {
   /** Called once when an I/O error takes the directory offline (DISK-38). */
   onFailure?(failure: StorageFailure): void
   /**
-   * While it opens after an unclean stop: at the beginning, a few times a second, and at the end. Not called when nothing must be scanned.
+   * Called during log recovery after an unclean shutdown: at the beginning, a few times a second, and at the end. Not called if there
+   * is nothing to recover.
    */
   onRecoveryProgress?(progress: RecoveryProgress): void
 }
@@ -80,11 +80,11 @@ export interface LogDirectory {
   /** KIP-858. */
   readonly directoryId: string
   /**
-   * Broker epoch of the previous run if it stopped cleanly; -1 when its marker has none; undefined after an unclean stop
-   * (KIP-966), and whenever the directory may have lost records since (DISK-42).
+   * The broker epoch from the clean-shutdown marker (KIP-966), or -1 if the marker has none. Undefined after an unclean shutdown, and
+   * also if records may have been lost while the broker was stopped (DISK-42).
    */
   readonly previousBrokerEpoch: number | undefined
-  /** Whether its file system takes `orders` and `Orders` for the same name. */
+  /** Whether the file system is case-insensitive, so that `orders` and `Orders` are the same name. */
   readonly ignoresCase: boolean
   /** Defined once the directory is offline: its logs throw StorageFailure. */
   readonly failure: StorageFailure | undefined
@@ -92,7 +92,7 @@ export interface LogDirectory {
   readonly missingRecords: Pick<MissingRecords, 'all' | 'get' | 'set' | 'flush'>
   logs(): Iterable<PartitionLog>
   log(topic: string, partition: number): PartitionLog | undefined
-  /** Returns the existing log if it has that topic id. A log with another id becomes stray first. Throws DirectoryTaken. */
+  /** Returns the existing log with this topic id, or creates one. A log with another id is renamed to `…-stray`. Throws DirectoryTaken. */
   createLog(spec: {
     readonly topic: string
     readonly partition: number
@@ -101,27 +101,34 @@ export interface LogDirectory {
   }): PartitionLog
   /** Renames the log to `…-delete` at once; the files are removed after `file.delete.delay.ms`. Without a log, does nothing. */
   deleteLog(topic: string, partition: number): void
-  /** Renames to `…-stray` a log that was found on disk but is not assigned to this broker. Returns its new path. */
-  setStray(topic: string, partition: number): string | undefined
-  /** REPL-18: replicas that are being moved here from another directory of the broker, as `…-future`. */
+  /** Stops using a log but keeps its files, in a directory named `…-stray`. Returns that path, or undefined if there is no such log. */
+  renameToStray(topic: string, partition: number): string | undefined
+
+  // REPL-18: a replica moves here from another log directory by being copied to a future log, in a directory named `…-future`.
+  // The parameter `current` is the replica's log in the other directory.
+
   futures(): Iterable<PartitionLog>
   future(topic: string, partition: number): PartitionLog | undefined
-  /** Creates an empty copy, or opens the existing one of that topic id and removes what `current` does not have. Throws DirectoryTaken. */
+  /** Creates the future log, or reopens it and truncates any records that `current` does not have. Throws DirectoryTaken. */
   openFuture(current: PartitionLog, config: LogConfigInput): PartitionLog
-  /** Copies about `maxBytes`, and at least one batch. Returns the bytes copied; 0 when the copy has caught up. */
+  /** Copies about `maxBytes`, and at least one batch. Returns the bytes copied; 0 when the future log has caught up. */
   copyToFuture(current: PartitionLog, maxBytes: number): number
   /** Starts to sync copied records, so that `promoteFuture` has little to wait for. */
   flushFutureAhead(topic: string, partition: number): void
   /**
-   * Turns the copy into this directory's log of the partition, with its name durable when this returns. `current` still exists,
-   * and the caller deletes it. Without `current` the copy is all that is left, after a crash or the loss of a disk. Throws DirectoryTaken.
+   * Durably renames the future log, so that it becomes the partition's log. The caller then deletes `current`. It is omitted if the
+   * future log is all that is left after a crash or the loss of a disk. Throws DirectoryTaken.
    */
   promoteFuture(spec: { topic: string; partition: number; config: LogConfigInput; current?: PartitionLog }): PartitionLog
-  /** Gives up the move: the copy is renamed to `…-delete` and removed soon. Without a copy, does nothing. */
+  /** Renames the future log to `…-delete`, if there is one. Its files are removed soon after. */
   deleteFuture(topic: string, partition: number): void
+
   /** The directory of the metadata log, which does not belong to any topic. Created when missing. */
   readonly metadataLogPath: string
-  /** The disk for the metadata log. It is the one that the other logs use, on which postponed changes appear as done. */
+  /**
+   * The disk that all logs here use, including the metadata log. If another program has a file open, this disk postpones renaming,
+   * removing or writing that file, but behaves as if the change had already happened.
+   */
   readonly disk: Disk
   /** Starts the periodic work in steps of a few ms: checkpoints, flush intervals, retention, compaction, delayed deletion. */
   startMaintenance(intervals?: Partial<MaintenanceIntervals>): void
@@ -130,24 +137,24 @@ export interface LogDirectory {
    * StorageFailure, and when the directory is closed meanwhile.
    */
   maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult | undefined>
-  /** Runs one full round now, for tests. */
+  /** Applies retention to all logs now, for tests. */
   runRetention(): void
   /** Compacts everything that is due at once, however long it takes. Does nothing while another pass is running. */
   runCompaction(): void
   /**
-   * Prepares the files for being copied or hard-linked, which is safe only while this thread stays blocked. Throws
-   * StorageFailure, or DiskError `busy`.
+   * Prepares the files for a snapshot, which copies or hard-links them while this thread stays blocked. Throws StorageFailure, or
+   * DiskError `busy`.
    */
   readyForCopy(brokerEpoch: number): StopFiles
   /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */
   close(brokerEpoch: number, onProgress?: () => void): void
-  /** Like `close`, but also waits briefly for postponed changes, so that other programs find the files under their final names. */
-  settleAndClose(brokerEpoch: number, onProgress?: () => void): Promise<void>
+  /** Like `close`, but also waits briefly for the changes that `disk` has postponed, so that the files have their final names. */
+  closeAfterPendingFileChanges(brokerEpoch: number, onProgress?: () => void): Promise<void>
   /** Releases files and lock without the marker, like a crash. */
   abandon(): void
 }
 
-/** What a clean stop would write now, by path below the log directory. A copy of the directory that has them needs no recovery. */
+/** The files that a clean shutdown would write, by relative path. A copy of the log directory that includes them needs no recovery. */
 export type StopFiles = ReadonlyMap<string, string | Uint8Array>
 
 /** Kafka's broker properties, in milliseconds. */
@@ -171,7 +178,10 @@ export class LogDirectoryRefused extends Error {
   override readonly name = 'LogDirectoryRefused'
 }
 
-/** DISK-40: a log's directory exists already and is not its own. The log directory has logged this, and stays online. */
+/**
+ * DISK-40: a log cannot be created, because something else already has its directory name. The error has been logged, and the log
+ * directory stays online.
+ */
 export class DirectoryTaken extends Error {
   override readonly name = 'DirectoryTaken'
 }

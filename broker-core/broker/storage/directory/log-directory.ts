@@ -1,9 +1,6 @@
-// Implements one entry of `log.dirs`: it owns the lock, the checkpoints and the logs. log-directory-port.ts documents the methods.
-// - A *future log* is the copy that is built while a replica moves here from another directory.
-// - To *set aside* a log is to rename its directory to `…-delete` (removed later) or `…-stray` (kept for the user).
-// - *Case twins* are partitions such as `orders-0` and `Orders-0`, which collide on a case-insensitive file system.
-// - The *journal* records offsets that logs have reached since the last checkpoints, so that lost records can be detected.
-// - A *postponed change* waits because another program has the file open. Ids such as DISK-41 refer to docs/rules.
+// Implements one entry of `log.dirs`. It owns the directory's lock, checkpoints and logs, and the future logs of replicas that are
+// moving here from another directory. The constructor loads all logs, and recovers them after an unclean shutdown. `close` flushes
+// them and writes the clean-shutdown marker. log-directory-port.ts documents the public methods. Ids such as DISK-41 refer to docs/rules.
 
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { groupedBy } from '../../../kafka/base/grouped-by.ts'
@@ -15,7 +12,6 @@ import {
   partitionDirectoryName,
   suffixedDirectoryName,
   type DirectorySuffix,
-  segmentFileName,
 } from '../../../kafka/model/file-names.ts'
 import { Cleaner } from '../compaction/cleaner.ts'
 import { DelayedRemoval } from './delayed-removal.ts'
@@ -53,46 +49,23 @@ import { maintainNow } from './requested-maintenance.ts'
 import { deleteExpired } from '../retention-run.ts'
 import { TailBudget } from '../tail-cache.ts'
 import { runInSteps } from '../work-in-steps.ts'
-import { encodeEpochs } from './checkpoints.ts'
-import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
-
-/**
- * Prepares a directory for being copied with links while its broker is blocked. Completes the indexes, and returns the other files of a
- * clean stop instead of writing them, because that would take a sync for each file.
- */
-function prepareLogsForCopy(
-  logs: readonly Log[],
-  { files, env }: LogContext,
-  { checkpoints, brokerEpoch }: { readonly checkpoints: StopFiles; readonly brokerEpoch: number },
-): StopFiles {
-  const stopFiles = new Map(checkpoints)
-  for (const log of logs) {
-    if (log.segments.active.isActive) {
-      log.segments.active.open()
-      log.segments.active.seal()
-    }
-    if (log.logEndOffset === 0) continue
-    const folder = log.directory.slice(files.root.length + 1)
-    const producers = encodeProducerSnapshot(log.producerStates.entries(), env.crc32c)
-    stopFiles.set(`${folder}/${segmentFileName(log.logEndOffset, '.snapshot')}`, producers)
-    stopFiles.set(`${folder}/leader-epoch-checkpoint`, encodeEpochs(log.epochs.entries))
-  }
-  return stopFiles.set(cleanShutdownName, formatCleanShutdown(brokerEpoch))
-}
+import { prepareLogsForSnapshot } from './snapshot-preparation.ts'
+import type { TopicPartition } from '../../../kafka/model/ids.ts'
 
 /** The cache of recent batches can be small, because followers and live consumers are only moments behind. */
 const tailBytesMaxDefault = 2 * 1024 * 1024
 /** Room for about four million keys. Allocated only during a pass, and never more than the dirty part needs. */
 const cleanerMapBytesMaxDefault = 128 * 1024 * 1024
 const producerIdExpirationMsDefault = 86_400_000
-/** How long a shutdown waits for postponed changes. The whole shutdown must take less than 5 s. */
-const settleAtStopMs = 1_000
+/** How long a shutdown waits for the file changes that `PostponingDisk` has postponed. The whole shutdown must take less than 5 s. */
+const pendingChangesWaitMs = 1_000
 
 /** Opens one `log.dirs` entry and all logs in it. Throws LogDirectoryRefused or StorageFailure. */
 export function openLogDirectory(options: LogDirectoryOptions, env: StorageEnv): LogDirectory {
   const lock = lockDirectory(options.path, env)
   let disk: PostponingDisk | undefined
   try {
+    // While another program, such as a virus scanner, has a file open, this disk postpones changes to that file instead of failing.
     disk = new PostponingDisk(options.path, env, error => directory.fail(error))
     const directory: OpenLogDirectory = new OpenLogDirectory(options, env, disk, lock)
     return directory
@@ -141,25 +114,29 @@ class OpenLogDirectory implements LogDirectory {
     const wasClean = cleanShutdownEpoch !== undefined
     this.checkpoints = new DirectoryCheckpoints(this.#files, () => this.#logsAndFutures())
     this.missingRecords = new MissingRecords(this.#files, env.timers)
-    this.#context = this.#createContext(new LogEndJournal(this.#files, wasClean, () => this.checkpoints.writeAll()))
+    // The journal records how far logs have grown since the checkpoints were last written, so that lost records can be detected.
+    const journal = new LogEndJournal(this.#files, wasClean, () => this.checkpoints.writeAll())
+    this.#context = this.#createContext(journal)
     this.#cleaner = new Cleaner(this, this.#context, options.cleanerMapBytesMax ?? cleanerMapBytesMaxDefault)
     this.#futures = new FutureLogs({
       path: this.path,
       files: this.#files,
       context: this.#context,
-      uniqueHex: () => this.#uniqueHex(),
+      uniqueHex: () => this.#createRandomHex(),
       makePartitionDirectory: (directory, identity) => this.#makePartitionDirectory(directory, identity),
       writeCheckpoints: () => this.checkpoints.writeAll(),
-      discard: log => this.#removal.add(this.#rename(log, '-delete'), 0),
+      discard: log => this.#removal.add(this.#closeAndRename(log, '-delete'), 0),
     })
     this.metadataLogPath = `${this.path}/${metadataDirectoryName}`
     this.#files.makeDirectory(this.metadataLogPath)
-    if (this.ignoresCase) this.#setCaseTwinsAside()
-    const isIntact = this.#loadLogs(wasClean)
+    if (this.ignoresCase) this.#renameSharedDirectoriesToStray()
+    this.#loadLogs(wasClean)
+    const isIntact = !this.#hasUnreportedLosses() && this.checkpoints.hadLogEndFilesAtStartup
     // Without a previous epoch, the controller treats the start as unclean, which is right if records may be missing.
     this.previousBrokerEpoch = isIntact ? cleanShutdownEpoch : undefined
   }
 
+  /** Creates the services that all logs of this directory share. */
   #createContext(journal: LogEndJournal): LogContext {
     const options = this.#options
     return {
@@ -168,8 +145,7 @@ class OpenLogDirectory implements LogDirectory {
       tailBudget: new TailBudget(options.tailBytesMax ?? tailBytesMaxDefault),
       journal,
       missingRecords: this.missingRecords,
-      newStrayPath: ({ topic, partition }) =>
-        `${this.path}/${suffixedDirectoryName(topic, partition, this.#uniqueHex(), '-stray')}`,
+      newStrayPath: log => this.#createUniquePath(log, '-stray'),
       producerIdExpirationMs: () => options.producerIdExpirationMs?.() ?? producerIdExpirationMsDefault,
       removeLater: (path, delayMs) => this.#removal.add(path, delayMs),
       makeNamesDurable: () => this.#makeNamesDurable(),
@@ -183,8 +159,7 @@ class OpenLogDirectory implements LogDirectory {
     }
   }
 
-  /** Returns whether the checkpoints show that no records are missing. */
-  #loadLogs(wasClean: boolean): boolean {
+  #loadLogs(wasClean: boolean): void {
     const { checkpoints, missingRecords } = this
     try {
       const opening = { options: this.#options, context: this.#context, checkpoints, wasClean, ignoresCase: this.ignoresCase }
@@ -196,15 +171,18 @@ class OpenLogDirectory implements LogDirectory {
     } finally {
       missingRecords.stop()
     }
-    // A `reported-gap` is an old loss that no replica could repair, so it does not count again.
-    const hasLosses = missingRecords.all().some(({ ranges }) => ranges.some(range => range.kind !== 'reported-gap'))
-    if (!wasClean || hasLosses) {
-      // New records will be written where a log ends below its checkpoints, which must not claim that those are durable or committed.
+    if (!wasClean || this.#hasUnreportedLosses()) {
+      // A log may now end below its checkpointed offsets. Lower those, or the next records would count as already flushed and committed.
       checkpoints.writeRecoveryPoints()
-      if (checkpoints.hasFoundHighWatermarks) checkpoints.writeHighWatermarks()
+      if (checkpoints.hadHighWatermarksAtStartup) checkpoints.writeHighWatermarks()
     }
+    // After a clean shutdown, the checkpoints already have the exact log ends. Otherwise the journal starts with the recovered ones.
     this.#context.journal.reset(wasClean ? [] : [...this.#logs].map(([name, log]) => [name, log.logEndOffset]))
-    return !hasLosses && checkpoints.hasFoundLogEnds
+  }
+
+  /** A `reported-gap` is an old loss that no replica could repair, so it does not count again. */
+  #hasUnreportedLosses(): boolean {
+    return this.missingRecords.all().some(({ ranges }) => ranges.some(range => range.kind !== 'reported-gap'))
   }
 
   get failure(): StorageFailure | undefined {
@@ -232,7 +210,7 @@ class OpenLogDirectory implements LogDirectory {
       existingLog.reconfigure(spec.config)
       return existingLog
     }
-    if (existingLog !== undefined) this.setStray(spec.topic, spec.partition)
+    if (existingLog !== undefined) this.renameToStray(spec.topic, spec.partition)
     this.#requireFreeName(spec)
     const name = partitionDirectoryName(spec.topic, spec.partition)
     const directory = `${this.path}/${name}`
@@ -253,13 +231,13 @@ class OpenLogDirectory implements LogDirectory {
   deleteLog(topic: string, partition: number): void {
     const log = this.log(topic, partition)
     if (log === undefined) return
-    const path = this.#setAside(log, '-delete')
+    const path = this.#unregisterAndRename(log, '-delete')
     this.#removal.add(path, log.config.fileDeleteDelayMs)
   }
 
-  setStray(topic: string, partition: number): string | undefined {
+  renameToStray(topic: string, partition: number): string | undefined {
     const log = this.log(topic, partition)
-    return log === undefined ? undefined : this.#setAside(log, '-stray')
+    return log === undefined ? undefined : this.#unregisterAndRename(log, '-stray')
   }
 
   futures(): Iterable<Log> {
@@ -309,8 +287,8 @@ class OpenLogDirectory implements LogDirectory {
   readyForCopy(brokerEpoch: number): StopFiles {
     try {
       this.missingRecords.flush()
-      return prepareLogsForCopy([...this.#logsAndFutures()], this.#context, {
-        checkpoints: this.checkpoints.atStop(),
+      return prepareLogsForSnapshot([...this.#logsAndFutures()], this.#context, {
+        checkpoints: this.checkpoints.encodeForCleanShutdown(),
         brokerEpoch,
       })
     } finally {
@@ -327,17 +305,17 @@ class OpenLogDirectory implements LogDirectory {
     }
   }
 
-  async settleAndClose(brokerEpoch: number, onProgress?: () => void): Promise<void> {
+  async closeAfterPendingFileChanges(brokerEpoch: number, onProgress?: () => void): Promise<void> {
     if (this.#isClosed) return
     try {
       this.#stopCleanly(brokerEpoch, onProgress)
-      if (this.disk.hasPostponedChanges) await this.disk.settle(settleAtStopMs)
+      if (this.disk.hasPostponedChanges) await this.disk.settle(pendingChangesWaitMs)
     } finally {
       this.#release()
     }
   }
 
-  /** A postponed change has failed. */
+  /** Takes the directory offline, because a file change that the disk had postponed has failed. */
   fail(error: DiskError): void {
     this.#files.fail(error)
   }
@@ -348,6 +326,7 @@ class OpenLogDirectory implements LogDirectory {
     this.#release()
   }
 
+  /** Syncs this directory, so that new partition directories survive a power failure. */
   #makeNamesDurable(): void {
     if (!this.#hasUnsyncedDirectories) return
     this.#files.syncDirectory(this.path)
@@ -390,50 +369,41 @@ class OpenLogDirectory implements LogDirectory {
   }
 
   /** Removes a log from this directory's logs, and renames its directory. Returns the new path. */
-  #setAside(log: Log, suffix: DirectorySuffix): string {
+  #unregisterAndRename(log: Log, suffix: DirectorySuffix): string {
     this.#logs.delete(partitionDirectoryName(log.topic, log.partition))
     this.missingRecords.set(log, [])
-    return this.#rename(log, suffix)
+    return this.#closeAndRename(log, suffix)
   }
 
   /** Closes a log and renames its directory to a unique name with this suffix. Returns the new path. */
-  #rename(log: Log, suffix: DirectorySuffix): string {
+  #closeAndRename(log: Log, suffix: DirectorySuffix): string {
     const { topic, partition } = log
     log.abandon()
     if (log.logEndOffset > 0) this.#context.journal.noteRemoved(partitionDirectoryName(topic, partition))
-    const path = `${this.path}/${suffixedDirectoryName(topic, partition, this.#uniqueHex(), suffix)}`
+    const path = this.#createUniquePath(log, suffix)
     this.#files.renameDirectory(log.directory, path)
     this.#files.syncDirectory(this.path)
     return path
   }
 
-  #uniqueHex(): string {
+  /** For example, `orders-0.<32 hex digits>-delete`. */
+  #createUniquePath({ topic, partition }: TopicPartition, suffix: DirectorySuffix): string {
+    return `${this.path}/${suffixedDirectoryName(topic, partition, this.#createRandomHex(), suffix)}`
+  }
+
+  #createRandomHex(): string {
     return [...this.#env.random.bytes(16)].map(byte => byte.toString(16).padStart(2, '0')).join('')
   }
 
   /**
-   * DISK-41: renames directories to `-stray` that two case twins have both written to. Their batches overlap, so recovery would
-   * otherwise truncate everything after the first overlap.
+   * DISK-41: on a case-insensitive file system, partitions such as `orders-0` and `Orders-0` may both have written to one directory.
+   * Their batches overlap, so recovery would truncate everything after the first overlap. Such directories are renamed to `-stray`.
    */
-  #setCaseTwinsAside(): void {
-    const twins = this.checkpoints.findCaseTwins()
-    if (twins.size === 0) return
-    const partitionDirectories = this.#files.list(this.path).flatMap(name => parsePartitionDirectoryName(name) ?? [])
-    const activeDirectories = partitionDirectories.filter(({ suffix }) => suffix === undefined || suffix === '-future')
-    const byLowerCaseName = groupedBy(activeDirectories, ({ topic, partition }) =>
-      partitionDirectoryName(topic, partition).toLowerCase(),
-    )
-    const strayPaths = [...twins].flatMap(name => {
-      const directories = byLowerCaseName.get(name) ?? []
-      const [sharedDirectory] = directories
-      // The directory is not shared if a twin is a future log, because those have unique names.
-      if (sharedDirectory === undefined || sharedDirectory.suffix !== undefined || directories.length > 1) return []
-      const path = `${this.path}/${suffixedDirectoryName(sharedDirectory.topic, sharedDirectory.partition, this.#uniqueHex(), '-stray')}`
-      this.#files.renameDirectory(
-        `${this.path}/${partitionDirectoryName(sharedDirectory.topic, sharedDirectory.partition)}`,
-        path,
-      )
-      return [path]
+  #renameSharedDirectoriesToStray(): void {
+    const strayPaths = this.#listSharedDirectories().map(({ topic, partition }) => {
+      const strayPath = this.#createUniquePath({ topic, partition }, '-stray')
+      this.#files.renameDirectory(`${this.path}/${partitionDirectoryName(topic, partition)}`, strayPath)
+      return strayPath
     })
     if (strayPaths.length === 0) return
     this.#files.syncDirectory(this.path)
@@ -444,8 +414,25 @@ class OpenLogDirectory implements LogDirectory {
     })
   }
 
+  /** Finds the partitions that the checkpoints list in several spellings, but that have only one directory. */
+  #listSharedDirectories(): TopicPartition[] {
+    const collidingNames = this.checkpoints.findCaseCollisions()
+    if (collidingNames.size === 0) return []
+    const allDirectories = this.#files.list(this.path).flatMap(name => parsePartitionDirectoryName(name) ?? [])
+    const logDirectories = allDirectories.filter(({ suffix }) => suffix === undefined || suffix === '-future')
+    const byLowerCaseName = groupedBy(logDirectories, ({ topic, partition }) =>
+      partitionDirectoryName(topic, partition).toLowerCase(),
+    )
+    return [...collidingNames].flatMap(name => {
+      const directories = byLowerCaseName.get(name) ?? []
+      // The directory of a future log has a unique name, so it is never shared.
+      const isShared = directories.length === 1 && directories[0]?.suffix !== '-future'
+      return isShared ? directories : []
+    })
+  }
+
   /**
-   * DISK-40: throws DirectoryTaken if the partition's directory exists, perhaps in another case. The file system is asked,
+   * DISK-40: throws DirectoryTaken if the partition's directory exists, perhaps in another letter case. The file system is asked,
    * because only it knows which names it treats as equal.
    */
   #requireFreeName({ topic, partition }: Omit<PartitionIdentity, 'topicId'>): void {
@@ -458,8 +445,8 @@ class OpenLogDirectory implements LogDirectory {
   }
 
   #makePartitionDirectory(directory: string, { topic, partition, topicId }: PartitionIdentity): void {
-    // After a crash, entries of an earlier partition with this name would be taken for those of the new one.
-    if (this.checkpoints.lists(topic, partition)) this.checkpoints.writeAll()
+    // The checkpoints may still list a deleted partition of this name. After a crash, its offsets would be applied to the new log.
+    if (this.checkpoints.hasEntry(topic, partition)) this.checkpoints.writeAll()
     this.#files.makeDirectory(directory)
     this.#hasUnsyncedDirectories = true
     this.#writePartitionMetadata(directory, topicId)
@@ -467,8 +454,7 @@ class OpenLogDirectory implements LogDirectory {
 
   #writePartitionMetadata(directory: string, topicId: string): void {
     const bytes = new TextEncoder().encode(formatPartitionMetadata(topicId))
-    const isDurable = false
-    this.#files.writeWhole(`${directory}/${partitionMetadataName}`, bytes, isDurable)
+    this.#files.writeWhole(`${directory}/${partitionMetadataName}`, bytes, { isDurable: false })
   }
 
   *#logsAndFutures(): Generator<Log> {

@@ -1,11 +1,11 @@
-// Everything that removes records from a log: truncation, retention, and the replacement of segments after compaction. To *keep
-// records aside* is to move them to a `-stray` directory instead of deleting them. Example: a follower with high watermark 120
-// must truncate to 100. Offsets 100 to 119 were committed, so the removed records are kept aside, and an error is logged.
-// `log.generation` counts removals, so that a long-running reader can tell that it must start again. Ids such as DISK-44 refer to docs/rules.
+// Everything that removes records from a log: truncation, retention, and the replacement of segments after compaction. If a truncation
+// removes committed records, they are backed up in a `-stray` directory. For example, a follower with high watermark 120 must truncate
+// to 100. Offsets 100 to 119 were committed, so the removed records are backed up, and an error is logged.
+// Ids such as DISK-44 refer to docs/rules.
 
 import { isDiskFull } from '../../../kafka/env/disk.ts'
 import { cleanedSuffix, deletedSuffix, swapSuffix } from '../../../kafka/model/file-names.ts'
-import { KeptRecords } from '../recovery/kept-records.ts'
+import { TruncationBackup } from '../recovery/truncation-backup.ts'
 import type { LogContext } from '../log-context.ts'
 import { advanceLogStartOffset, assertOpen, type LogState } from '../log-state.ts'
 import { roll } from '../log-writing.ts'
@@ -15,36 +15,37 @@ import { deleteSegmentFiles, loadSegment, startSegment } from '../segments/segme
 import type { Segment } from '../segments/segment.ts'
 
 /**
- * Removes the records from `offset` on. DISK-44: committed records are kept aside and reported, unless the user has accepted
+ * Removes the records from `offset` on. DISK-44: committed records are backed up and reported, unless the user has accepted
  * their loss by enabling unclean elections. Throws DiskError `busy`, and changes nothing, if a file that it needs is locked.
  */
 export function truncateTo(log: LogState, offset: number): void {
   const committedRange = { from: Math.max(offset, log.logStartOffset), to: log.highWatermark }
-  // A future log (the copy in a move between directories) keeps nothing aside, because its source log has already done so.
-  const mustKeepAside =
-    committedRange.from < committedRange.to && !log.config.allowsUncleanElection && !log.directory.endsWith('-future')
-  if (!mustKeepAside) return removeFrom(log, offset)
-  const directory = truncateAndKeep(log, offset)
+  const removesCommittedRecords = committedRange.from < committedRange.to
+  // A future log is the copy in a move between log directories. It needs no backup, because its source log has already made one.
+  const isFutureLog = log.directory.endsWith('-future')
+  const needsBackup = removesCommittedRecords && !log.config.allowsUncleanElection && !isFutureLog
+  if (!needsBackup) return removeFrom(log, offset)
+  const directory = truncateWithBackup(log, offset)
   if (directory === undefined) return
   const { topic, partition } = log
   const offsets = describeRanges([{ kind: 'end', ...committedRange }])
   log.context.env.logger.write('error', 'log.committed-records-removed', { topic, partition, offsets, directory })
 }
 
-/** Like `truncateTo`, but always keeps the removed records aside. Returns their directory, or undefined if there were none. */
-export function truncateAndKeep(log: LogState, offset: number): string | undefined {
+/** Like `truncateTo`, but always backs up the removed records. Returns the backup directory, or undefined if there were none. */
+export function truncateWithBackup(log: LogState, offset: number): string | undefined {
   assertOpen(log)
   openFilesForReload(log, offset)
-  const keptRecords = new KeptRecords(log.context, log)
+  const backup = new TruncationBackup(log.context, log)
   const { first: firstSegment } = log.segments
   const containingSegment = log.segments.from(offset)[0] ?? firstSegment
   const isWholeLog = offset <= firstSegment.baseOffset
   const firstRemovedBatch = isWholeLog ? undefined : containingSegment.locate(offset)
   if (firstRemovedBatch !== undefined)
-    keptRecords.copyTail(containingSegment, firstRemovedBatch.position, firstRemovedBatch.baseOffset)
-  keptRecords.moveSegments(log.segments.all.filter(segment => isWholeLog || segment.baseOffset > offset).reverse())
+    backup.copyTail(containingSegment, firstRemovedBatch.position, firstRemovedBatch.baseOffset)
+  backup.moveSegments(log.segments.all.filter(segment => isWholeLog || segment.baseOffset > offset).reverse())
   removeFrom(log, offset)
-  return keptRecords.directory
+  return backup.directory
 }
 
 /** Opens the files from which the producer state is rebuilt after a truncation, so that a locked file fails before any change. */
@@ -55,7 +56,8 @@ function openFilesForReload(log: LogState, offset: number): void {
 function removeFrom(log: LogState, offset: number): void {
   assertOpen(log)
   if (offset >= log.logEndOffset) {
-    // Remove an epoch without records at the log end. The leader may have another one there, and would ask for this truncation again and again.
+    // There are no records to remove, but the epoch cache may end with an epoch that has no records. If that stayed, the leader would
+    // keep reporting a divergence, and this truncation would be repeated forever.
     log.epochs.truncateFromEnd(offset)
     return
   }
@@ -64,15 +66,18 @@ function removeFrom(log: LogState, offset: number): void {
     return
   }
   openFilesForReload(log, offset)
+  // A new generation tells long-running work, such as compaction, that the log has changed under it.
   log.generation++
   // The newest first, so that a crash leaves no gap in the middle.
   deleteSegments(log, log.segments.all.filter(segment => segment.baseOffset > offset).reverse())
   log.segments.active.truncateTo(offset)
   syncTruncation(log)
   log.segments.active.activate(log.config.segmentIndexBytes)
+  // The tail is the in-memory cache of the newest batches.
   log.tail.truncateTo(offset)
   // The log ends after its last batch, as it would after a restart. That can be below `offset` if compaction has left a gap.
   log.logEndOffset = log.segments.active.nextOffset()
+  // Such a gap can even put the log end below the log start offset. The log then starts again, empty, at its start offset.
   const hasOnlyDeletedRecordsLeft = log.logEndOffset < log.logStartOffset && offset >= log.logStartOffset
   if (hasOnlyDeletedRecordsLeft) {
     truncateFullyAndStartAt(log, log.logStartOffset)
@@ -83,6 +88,7 @@ function removeFrom(log: LogState, offset: number): void {
   log.snapshots.reload(log.producers, log.segments, range)
 }
 
+/** Removes all records, and continues with an empty log at `offset`. */
 export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   assertOpen(log)
   log.generation++
@@ -99,7 +105,7 @@ export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   log.copying.truncated(0)
   log.snapshots.removeAll()
   log.producers.clear()
-  storeLogStartInEpochs(log)
+  rewriteEpochCheckpoint(log)
 }
 
 /**
@@ -116,21 +122,22 @@ export function applyRetention(log: LogState, scope: 'due' | 'below-start'): num
     nowMs: log.context.env.clock.nowMs(),
   })
   if (count === 0) return 0
+  // A log always needs an active segment, so a new one is started before all others are deleted.
   if (count === log.segments.count) roll(log)
   const oldSegments = log.segments.all.slice(0, count)
   const bytes = oldSegments.reduce((sum, segment) => sum + segment.sizeBytes, 0)
   advanceLogStartOffset(log, Math.max(log.logStartOffset, log.segments.all[count]!.baseOffset))
   deleteSegments(log, oldSegments)
-  log.snapshots.removeStray(log.segments.baseOffsets)
-  storeLogStartInEpochs(log)
+  log.snapshots.removeObsolete(log.segments.baseOffsets)
+  rewriteEpochCheckpoint(log)
   return bytes
 }
 
 /**
- * Rewrites the epoch checkpoint, because epochs below the first segment would look like a lost segment (DISK-42). A full disk is
- * tolerated, so that retention can free it.
+ * Rewrites `leader-epoch-checkpoint` after the log start has moved. If it still began below the first segment, the next startup would
+ * report a lost segment (DISK-42). A full disk is tolerated, so that retention can still free space.
  */
-function storeLogStartInEpochs({ context, durability, logEndOffset }: LogState): void {
+function rewriteEpochCheckpoint({ context, durability, logEndOffset }: LogState): void {
   try {
     context.files.toleratingFullDisk(() => durability.writeEpochs(logEndOffset))
   } catch (error) {
@@ -143,17 +150,18 @@ function storeLogStartInEpochs({ context, durability, logEndOffset }: LogState):
  * segment inherits the modification time of the last old one (CLEAN-07).
  */
 export function replaceSegments(log: LogState, oldSegments: readonly Segment[], cleanedSegment: Segment): void {
+  const lastOldSegment = oldSegments[oldSegments.length - 1]!
   // Recovery treats a gap above the recovery point as lost records. Compaction creates gaps, so move the recovery point past them first.
-  const endOffset = log.segments.endOf(oldSegments[oldSegments.length - 1]!, log.logEndOffset)
+  const endOffset = log.segments.endOf(lastOldSegment, log.logEndOffset)
   if (log.durability.recoveryPoint < endOffset) log.durability.flush(log.logEndOffset)
   log.context.writeRecoveryPoints()
   for (const segment of [...oldSegments, cleanedSegment]) segment.close()
-  log.context.files.setModifiedMs(cleanedSegment.logPath, oldSegments[oldSegments.length - 1]!.lastModifiedMs)
+  log.context.files.setModifiedMs(cleanedSegment.logPath, lastOldSegment.lastModifiedMs)
   replaceSegmentFiles(log.context, log.directory, oldSegments, cleanedSegment, log.config.fileDeleteDelayMs)
   const replacement = loadSegment(log.context, log.directory, cleanedSegment.baseOffset, log.config)
   log.segments.replace(oldSegments, [replacement])
   log.tail.dropBelow(endOffset)
-  log.snapshots.removeStray(log.segments.baseOffsets)
+  log.snapshots.removeObsolete(log.segments.baseOffsets)
 }
 
 /** Makes a truncation durable. Otherwise removed records could reappear among newer ones after a power failure. */
@@ -179,7 +187,8 @@ function lowerOffsetsTo(log: LogState, offset: number): void {
     log.firstDirtyOffset = offset
     log.context.writeCleanerOffsets()
   }
-  if (log.durability.lowerTo(offset)) log.context.writeRecoveryPoints()
+  const wasRecoveryPointLowered = log.durability.lowerTo(offset)
+  if (wasRecoveryPointLowered) log.context.writeRecoveryPoints()
 }
 
 function deleteSegments(log: LogState, segments: readonly Segment[]): void {

@@ -1,3 +1,6 @@
+// Reads and writes Kafka's four offset checkpoint files of a log directory. Each has one offset per partition: the recovery point, the
+// log start offset, the high watermark, or the offset up to which the log is compacted.
+
 import { groupedBy } from '../../../kafka/base/grouped-by.ts'
 import { isDiskFull } from '../../../kafka/env/disk.ts'
 import { CorruptCheckpoint, decodePartitionOffsets, encodePartitionOffsets, type CheckpointEntry } from './checkpoints.ts'
@@ -20,10 +23,7 @@ export const restoredEpochsName = 'restored-epoch-checkpoint'
 /** `now`: durable when the call returns. `background`: the thread does not wait for the disk; used by periodic work. */
 export type CheckpointWrite = 'now' | 'background'
 
-/**
- * Kafka's four offset checkpoints of a log directory, for its current and future logs. Members with "found" in their name
- * describe the files as they were when the directory was opened. The `write…` methods store the logs' current offsets.
- */
+/** The checkpoints of one log directory. The `write…` methods store the current offsets of all its logs, including future logs. */
 export class DirectoryCheckpoints {
   readonly #logs: () => Iterable<Log>
   readonly #recoveryPoints: OffsetCheckpoint
@@ -45,40 +45,42 @@ export class DirectoryCheckpoints {
   }
 
   /** What the files said about `<topic>-<partition>` when the directory was opened. */
-  found(name: string): Record<'recoveryPoint' | 'logStartOffset' | 'highWatermark' | 'firstDirtyOffset', number | undefined> {
+  offsetsAtStartup(
+    name: string,
+  ): Record<'recoveryPoint' | 'logStartOffset' | 'highWatermark' | 'firstDirtyOffset', number | undefined> {
     return {
-      recoveryPoint: this.#recoveryPoints.offsets.get(name),
-      logStartOffset: this.#logStartOffsets.offsets.get(name),
-      highWatermark: this.#highWatermarks.offsets.get(name),
-      firstDirtyOffset: this.#cleanerOffsets.offsets.get(name),
+      recoveryPoint: this.#recoveryPoints.offsetsAtStartup.get(name),
+      logStartOffset: this.#logStartOffsets.offsetsAtStartup.get(name),
+      highWatermark: this.#highWatermarks.offsetsAtStartup.get(name),
+      firstDirtyOffset: this.#cleanerOffsets.offsetsAtStartup.get(name),
     }
   }
 
   /** The partitions that had a recovery point or a high watermark when the directory was opened, as `<topic>-<partition>`. */
-  foundNames(): Set<string> {
-    return new Set([...this.#recoveryPoints.offsets.keys(), ...this.#highWatermarks.offsets.keys()])
+  partitionsAtStartup(): Set<string> {
+    return new Set([...this.#recoveryPoints.offsetsAtStartup.keys(), ...this.#highWatermarks.offsetsAtStartup.keys()])
   }
 
-  get hasFoundHighWatermarks(): boolean {
-    return this.#highWatermarks.offsets.size > 0
+  get hadHighWatermarksAtStartup(): boolean {
+    return this.#highWatermarks.offsetsAtStartup.size > 0
   }
 
-  /**
-   * Whether recovery points and high watermarks were both found, as after a clean shutdown. Otherwise a shortened log might go unnoticed.
-   */
-  get hasFoundLogEnds(): boolean {
-    return this.#recoveryPoints.wasFound && this.#highWatermarks.wasFound
+  /** Whether the recovery point and high watermark files both existed. Without them, a log that lost its end might go unnoticed. */
+  get hadLogEndFilesAtStartup(): boolean {
+    return this.#recoveryPoints.existedAtStartup && this.#highWatermarks.existedAtStartup
   }
 
   /** Returns the lower-case names of partitions that one checkpoint lists in several spellings, such as `orders-0` and `Orders-0`. */
-  findCaseTwins(): Set<string> {
-    const groups = this.#all.flatMap(({ offsets }) => [...groupedBy(offsets.keys(), name => name.toLowerCase())])
+  findCaseCollisions(): Set<string> {
+    const groups = this.#all.flatMap(({ offsetsAtStartup }) => [
+      ...groupedBy(offsetsAtStartup.keys(), name => name.toLowerCase()),
+    ])
     return new Set(groups.filter(([, spellings]) => spellings.length > 1).map(([name]) => name))
   }
 
   /** Whether any of the checkpoints has an entry for this partition. */
-  lists(topic: string, partition: number): boolean {
-    return this.#all.some(checkpoint => checkpoint.lists(topic, partition))
+  hasEntry(topic: string, partition: number): boolean {
+    return this.#all.some(checkpoint => checkpoint.hasEntry(topic, partition))
   }
 
   writeAll(): void {
@@ -104,6 +106,7 @@ export class DirectoryCheckpoints {
     this.#hasLogStartMoved = true
   }
 
+  /** Writes the log start offsets if any of them has moved since the last call. */
   flushLogStartOffsets(): void {
     if (this.#hasLogStartMoved) this.writeLogStartOffsets()
     this.#hasLogStartMoved = false
@@ -123,8 +126,8 @@ export class DirectoryCheckpoints {
     )
   }
 
-  /** The files by name, as a clean stop would write them now. */
-  atStop(): ReadonlyMap<OffsetCheckpointName, string> {
+  /** Returns the content of each file as a clean shutdown would write it now. All records would be flushed then. */
+  encodeForCleanShutdown(): ReadonlyMap<OffsetCheckpointName, string> {
     const encode = (readOffset: (log: Log) => number | undefined) => encodePartitionOffsets(this.#collectOffsets(readOffset))
     return new Map([
       ['recovery-point-offset-checkpoint', encode(log => log.logEndOffset)],
@@ -134,9 +137,9 @@ export class DirectoryCheckpoints {
     ])
   }
 
-  /** The first leader epoch of a log after the local cluster was restored; undefined for a log that was not. */
+  /** Returns the log's first leader epoch after a snapshot of the local cluster was restored; undefined if it was never restored. */
   restoredEpoch({ topicId, partition }: { readonly topicId: string; readonly partition: number }): number | undefined {
-    return this.#restoredEpochs.offsets.get(`${topicId}-${partition}`)
+    return this.#restoredEpochs.offsetsAtStartup.get(`${topicId}-${partition}`)
   }
 
   stop(): void {
@@ -155,32 +158,33 @@ export class DirectoryCheckpoints {
 const findStartInsideSegment = (log: Log): number | undefined =>
   log.logStartOffset > log.segments.first.baseOffset ? log.logStartOffset : undefined
 
-/** One of the four checkpoints of a log directory, by `<topic>-<partition>`. Written only after a change. */
+/** One checkpoint file. It is only rewritten if its content has changed. */
 class OffsetCheckpoint {
   readonly #files: DirectoryFiles
   readonly #path: string
+  /** The file's current content; undefined if it does not exist. */
   #writtenText: string | undefined
-  /** The text that is being written to the disk. */
+  /** The content of a background write that is in progress. Clearing it cancels that write. */
   #pendingText: string | undefined
   /** A cache of the partitions in `#writtenText`, with the text that it was built from. */
   #listedCache: { readonly text: string | undefined; readonly names: ReadonlySet<string> } = { text: undefined, names: new Set() }
-  /** The entries that the file had when the directory was opened. Writes do not update them. */
-  readonly offsets: ReadonlyMap<string, number>
-  readonly wasFound: boolean
+  /** The offsets by `<topic>-<partition>`. Writes do not update them. */
+  readonly offsetsAtStartup: ReadonlyMap<string, number>
+  readonly existedAtStartup: boolean
 
   /** A corrupt file takes the directory offline (docs/rules/files.md). */
   constructor(files: DirectoryFiles, name: OffsetCheckpointName | typeof restoredEpochsName) {
     this.#files = files
     this.#path = `${files.root}/${name}`
     this.#writtenText = files.readText(this.#path)
-    this.wasFound = this.#writtenText !== undefined
-    this.offsets = this.#decode(this.#writtenText ?? '', name)
+    this.existedAtStartup = this.#writtenText !== undefined
+    this.offsetsAtStartup = this.#decode(this.#writtenText ?? '', name)
   }
 
   /** Whether the file, or the text being written to it, contains a partition of this name. */
-  lists(topic: string, partition: number): boolean {
+  hasEntry(topic: string, partition: number): boolean {
     if (this.#pendingText?.includes(`\n${topic} ${partition} `) === true) return true
-    // Must be fast, because thousands of partitions may be created at once.
+    // This is called for each new partition, and thousands may be created at once, so the file is parsed only once per write.
     if (this.#listedCache.text !== this.#writtenText)
       this.#listedCache = { text: this.#writtenText, names: listPartitionsIn(this.#writtenText ?? '') }
     return this.#listedCache.names.has(`${topic} ${partition}`)

@@ -3,17 +3,17 @@ import type { Cleaner } from '../compaction/cleaner.ts'
 import { mayBeCompacted } from '../compaction/compaction-pass.ts'
 import type { Pause } from '../compaction/compaction-run.ts'
 import type { Log } from '../log.ts'
-import type { StorageEnv, LogFigures, MaintenanceResult, MaintenanceTask } from './log-directory-port.ts'
+import type { StorageEnv, LogSummary, MaintenanceResult, MaintenanceTask } from './log-directory-port.ts'
 import { deleteExpired } from '../retention-run.ts'
 
-/** Longer than a follower waits for a response of its leader (replica.fetch.wait.max.ms). */
-const replicatedWithinMs = 1_000
+/** Longer than the default of `replica.fetch.wait.max.ms`, so that a follower gets at least one fetch response in this time. */
+const replicationWaitMs = 1_000
 
 type Removed = { readonly bytes: number; readonly records: number }
 type FailureReason = string
 const nothingRemoved: Removed = { bytes: 0, records: 0 }
 
-/** Does the task for one log in small steps, like the periodic work. Throws StorageFailure. */
+/** Runs the task for one log. Like the periodic work, it yields often, so that requests are served in between. Throws StorageFailure. */
 export function* maintainNow(
   log: Log,
   task: MaintenanceTask,
@@ -21,35 +21,39 @@ export function* maintainNow(
 ): Generator<Pause, MaintenanceResult> {
   if (task !== 'roll') yield* waitForReplication(log, env)
   const before = measureLog(log)
-  let outcome: Removed | FailureReason
-  if (task === 'roll') outcome = roll(log)
-  else if (task === 'retention') outcome = applyRetention(log, env)
-  else outcome = yield* compact(log, cleaner)
+  const outcome = yield* runTask(log, task, cleaner, env)
   if (typeof outcome === 'string') return { ok: false, reason: outcome }
   return { ok: true, before, after: measureLog(log), removedBytes: outcome.bytes, removedRecords: outcome.records }
 }
 
+function* runTask(log: Log, task: MaintenanceTask, cleaner: Cleaner, env: StorageEnv): Generator<Pause, Removed | FailureReason> {
+  switch (task) {
+    case 'roll':
+      log.roll()
+      return nothingRemoved
+    case 'retention':
+      return applyRetention(log, env)
+    case 'compaction':
+      return yield* compact(log, cleaner)
+  }
+}
+
 /**
- * Followers learn of the high watermark with the next response of their leader. Until then they would keep records that the leader
- * removes.
+ * Waits briefly until the high watermark reaches the log end, because only committed records are removed. A follower learns of the high
+ * watermark with its next fetch response. Without the wait, it would keep records that the leader removes.
  */
 function* waitForReplication(log: Log, { clock }: StorageEnv): Generator<Pause, void> {
   const { logEndOffset } = log
-  const untilMs = clock.monotonicMs() + replicatedWithinMs
+  const untilMs = clock.monotonicMs() + replicationWaitMs
   while (log.highWatermark < logEndOffset && clock.monotonicMs() < untilMs) yield 'wait'
 }
 
-const measureLog = ({ segments, sizeBytes, logStartOffset, logEndOffset }: Log): LogFigures => ({
+const measureLog = ({ segments, sizeBytes, logStartOffset, logEndOffset }: Log): LogSummary => ({
   segments: segments.count,
   sizeBytes,
   logStartOffset,
   logEndOffset,
 })
-
-function roll(log: Log): Removed {
-  log.roll()
-  return nothingRemoved
-}
 
 function applyRetention(log: Log, env: StorageEnv): Removed {
   const start = log.logStartOffset
@@ -57,16 +61,17 @@ function applyRetention(log: Log, env: StorageEnv): Removed {
   return { bytes, records: log.logStartOffset - start }
 }
 
-/** Returns the reason if it cannot be compacted. */
+/** Returns what was removed, or the reason why the log cannot be compacted. */
 function* compact(log: Log, cleaner: Cleaner): Generator<Pause, Removed | FailureReason> {
   if (!log.config.compact) return 'its cleanup.policy does not contain compact'
   if (!mayBeCompacted(log)) return 'it is being copied to another log directory'
-  // Without a result, the generation tells whether there was nothing to compact, or whether the pass was abandoned.
-  const { generation } = log
+  const generationBefore = log.generation
   const result = yield* cleaner.cleanNow(log)
   const problem = cleaner.whyUncleanable(log)
   if (problem !== undefined) return `its records cannot be compacted: ${problem}`
   if (result !== undefined)
     return { bytes: result.bytesBefore - result.bytesAfter, records: result.recordsBefore - result.recordsAfter }
-  return log.generation === generation ? nothingRemoved : 'segments were deleted during the pass: try again'
+  // There is no result if there was nothing to compact, or if the pass was abandoned. The generation increases when segments are removed.
+  const wasAbandoned = log.generation !== generationBefore
+  return wasAbandoned ? 'segments were deleted during the pass: try again' : nothingRemoved
 }

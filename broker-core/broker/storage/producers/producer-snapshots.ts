@@ -28,13 +28,13 @@ export class ProducerSnapshots {
   take(states: ProducerStates, offset: number): void {
     if (offset === this.#lastOffset) return
     const path = this.#path(offset)
-    this.#context.files.writeWhole(path, encodeProducerSnapshot(states.entries(), this.#context.env.crc32c), false)
+    this.#context.files.writeWhole(path, encodeProducerSnapshot(states.entries(), this.#context.env.crc32c), { isDurable: false })
     this.#lastOffset = offset
     this.#unsynced.push(path)
   }
 
   /** Also replaces an existing snapshot of this offset, which may be incomplete. */
-  takeAnew(states: ProducerStates, offset: number): void {
+  takeOrReplace(states: ProducerStates, offset: number): void {
     this.#lastOffset = -1
     this.take(states, offset)
   }
@@ -102,7 +102,7 @@ export class ProducerSnapshots {
   }
 
   /** DISK-24: removes snapshots that belong to no segment any more (retention, compaction), except the newest of all. */
-  removeStray(segmentBaseOffsets: readonly number[]): void {
+  removeObsolete(segmentBaseOffsets: readonly number[]): void {
     const kept = new Set(segmentBaseOffsets)
     for (const offset of this.offsets().slice(0, -1)) if (!kept.has(offset)) this.#context.files.remove(this.#path(offset))
   }

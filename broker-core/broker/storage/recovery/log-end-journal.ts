@@ -3,9 +3,11 @@ import type { DirectoryFiles } from '../directory/directory-files.ts'
 
 const logEndJournalName = 'log-end-journal'
 
+/** The first line is the format version. */
 const header = '0\n'
 /** The file is rewritten when its line count exceeds twice the number of logs plus this margin. */
 const spareLines = 1_000
+const removedLogOffset = 0
 const utf8 = new TextEncoder()
 
 /**
@@ -16,8 +18,8 @@ const utf8 = new TextEncoder()
  * after a crash, it has lost records. The last line for a log counts, and offset 0 means that the broker has removed the log.
  */
 export class LogEndJournal {
-  /** The entries that the previous run left. */
-  readonly found: ReadonlyMap<string, number>
+  /** The offsets that the previous run left, by `<topic>-<partition>`. */
+  readonly offsetsAtStartup: ReadonlyMap<string, number>
   readonly #files: DirectoryFiles
   readonly #path: string
   readonly #writeCheckpoints: () => void
@@ -25,25 +27,30 @@ export class LogEndJournal {
   #lineCount = 0
   #sizeBytes = 0
 
-  /** After a clean shutdown the checkpoints are exact, and a journal can only be left over from before. */
+  /** After a clean shutdown (`wasClean`), the checkpoints have the exact log ends, so any leftover journal is ignored. */
   constructor(files: DirectoryFiles, wasClean: boolean, writeCheckpoints: () => void) {
     this.#files = files
     this.#path = `${files.root}/${logEndJournalName}`
     this.#writeCheckpoints = writeCheckpoints
-    this.found = wasClean ? new Map() : decodeJournal(files.readText(this.#path) ?? '')
+    this.offsetsAtStartup = wasClean ? new Map() : decodeJournal(files.readText(this.#path) ?? '')
   }
 
-  /** Replaces all entries, and removes the file if there are none. This forgets removals, so write the checkpoints first. */
+  /**
+   * Replaces all entries, and removes the file if there are none. Write the checkpoints first: this drops the lines for removed logs,
+   * so outdated checkpoints would make those logs look lost.
+   */
   reset(endOffsets: Iterable<readonly [name: string, offset: number]>): void {
     this.#endOffsets = new Map([...endOffsets].filter(([, offset]) => offset > 0))
     this.#lineCount = this.#endOffsets.size
     const lines = [...this.#endOffsets].map(([name, offset]) => `${name} ${offset}\n`)
     const text = lines.length === 0 ? '' : header + lines.join('')
     this.#sizeBytes = utf8.encode(text).length
-    if (text !== '') return this.#files.replaceText(this.#path, text)
-    if (!this.#files.exists(this.#path)) return
-    this.#files.remove(this.#path)
-    this.#files.syncDirectory(this.#files.root)
+    if (text !== '') {
+      this.#files.replaceText(this.#path, text)
+    } else if (this.#files.exists(this.#path)) {
+      this.#files.remove(this.#path)
+      this.#files.syncDirectory(this.#files.root)
+    }
   }
 
   noteReached(name: string, offset: number): void {
@@ -61,7 +68,8 @@ export class LogEndJournal {
   /** Records that a log was removed. The checkpoints list it until they are next written, which would otherwise look like a loss. */
   noteRemoved(name: string): void {
     const hadEntry = this.#endOffsets.delete(name)
-    this.#append(name, 0, { isDurable: hadEntry })
+    // If the file has an earlier line for this log, the removal is synced, so that the earlier line cannot survive without it.
+    this.#append(name, removedLogOffset, { isDurable: hadEntry })
   }
 
   #append(name: string, offset: number, { isDurable }: { readonly isDurable: boolean }): void {
@@ -88,7 +96,7 @@ export class LogEndJournal {
   }
 }
 
-/** A loss of power can tear the lines that were not synced. Those are skipped. */
+/** Skips incomplete lines, which a power failure can leave behind. */
 function decodeJournal(text: string): Map<string, number> {
   const lines = text.startsWith(header) ? text.matchAll(/^(?<name>[\w.-]+) (?<offset>\d+)\n/gm) : []
   return new Map([...lines].map(({ groups }) => [groups?.['name'] ?? '', Number(groups?.['offset'])]))

@@ -1,23 +1,18 @@
 // Loads one partition's log from disk, like Kafka's LogLoader. The steps are:
 // 1. Clean up after an interrupted compaction or deletion (`.cleaned`, `.swap` and `.deleted` files).
-// 2. Rebuild broken indexes of the *flushed* segments: those below the recovery point, or all after a clean shutdown.
-// 3. Check every batch of the *unflushed* segments, and truncate the log at the first damage.
+// 2. Rebuild broken indexes of the flushed segments: those below the recovery point, or all after a clean shutdown.
+// 3. Check every batch of the unflushed segments, and truncate the log at the first damage.
 // 4. Record the offsets that the log once had and now lacks, and rebuild the producer state.
 // Example: the checkpoints prove that the log had reached offset 500, but batch 400 is corrupt. The log is truncated to 400, the
-// removed bytes are saved in a `-stray` directory, and the offsets from 400 on are recorded as missing. Ids such as DISK-31 refer to docs/rules.
+// removed bytes are saved in a `-stray` directory, and the offsets from 400 on are recorded as missing.
+// Ids such as DISK-31 refer to docs/rules.
 
-import {
-  cleanedSuffix,
-  deletedSuffix,
-  parseSegmentFileName,
-  segmentFileName,
-  swapSuffix,
-} from '../../../kafka/model/file-names.ts'
-import { batchBaseOffset, batchLastOffset, batchLeaderEpoch } from '../../../kafka/records/batch-header.ts'
+import { deletedSuffix, parseSegmentFileName, segmentFileName } from '../../../kafka/model/file-names.ts'
+import { batchBaseOffset, batchLeaderEpoch } from '../../../kafka/records/batch-header.ts'
 import { decodeEpochs } from '../directory/checkpoints.ts'
 import type { DirectoryFiles } from '../directory/directory-files.ts'
 import { EpochCache } from '../epoch-cache.ts'
-import { KeptRecords } from './kept-records.ts'
+import { TruncationBackup } from './truncation-backup.ts'
 import { parseLogConfig, type LogConfig } from '../log-config.ts'
 import type { LogContext } from '../log-context.ts'
 import { Log } from '../log.ts'
@@ -28,7 +23,7 @@ import { ProducerStates } from '../producers/producer-state.ts'
 import { recoverSegment } from './recovery.ts'
 import { deleteSegmentFiles, hasSoundIndexes, loadSegment, startSegment } from '../segments/segment-files.ts'
 import { SegmentList } from '../segments/segment-list.ts'
-import { scanBatchHeaders } from '../segments/segment-scan.ts'
+import { cleanUpLeftoverFiles, hasLeftoverFiles, logFileOffsets } from './segment-cleanup.ts'
 import { offsetRangeMax, type Segment } from '../segments/segment.ts'
 
 interface LogToLoad {
@@ -37,9 +32,9 @@ interface LogToLoad {
   readonly topicId: string
   readonly directory: string
   readonly config: LogConfigInput
-  /** DISK-32: after a clean shutdown, the segments are not scanned. */
+  /** Whether the last shutdown was clean. The segments are then not scanned (DISK-32). */
   readonly wasClean: boolean
-  /** It was just created, and nothing of it is durable yet. */
+  /** The log was just created, and nothing of it is durable yet. */
   readonly isNew: boolean
   /** The offsets from the checkpoints; undefined when they do not contain this partition. */
   readonly recoveryPoint: number | undefined
@@ -56,8 +51,9 @@ interface LogToLoad {
 export function loadLog(spec: LogToLoad, context: LogContext): Log {
   const config = parseLogConfig(spec.config)
   const names = context.files.list(spec.directory)
-  const needsCleanup = !isTidy(names)
-  if (needsCleanup) completeReplacements(context, spec.directory)
+  const needsCleanup = hasLeftoverFiles(names)
+  if (needsCleanup) cleanUpLeftoverFiles(context.files, spec.directory)
+  // Leftover files are evidence of what happened to missing segments. A directory that needed no cleanup has no such evidence.
   const namesBeforeCleanup = needsCleanup ? names : []
   const segments = new SegmentList()
   for (const offset of logFileOffsets(context.files, spec.directory)) {
@@ -75,6 +71,12 @@ export function bytesToScan(files: DirectoryFiles, directory: string, recoveryPo
   return paths.reduce((sum, path) => sum + files.sizeOf(path), 0)
 }
 
+interface LogOffsets {
+  readonly logStartOffset: number
+  readonly logEndOffset: number
+  readonly highWatermark: number
+}
+
 class LogLoader {
   readonly #spec: LogToLoad
   readonly #context: LogContext
@@ -83,7 +85,7 @@ class LogLoader {
   readonly #epochs: EpochCache
   readonly #producers = new ProducerStates()
   readonly #snapshots: ProducerSnapshots
-  readonly #keptRecords: KeptRecords
+  readonly #backup: TruncationBackup
 
   constructor(spec: LogToLoad, context: LogContext, config: LogConfig, segments: SegmentList) {
     this.#spec = spec
@@ -92,10 +94,9 @@ class LogLoader {
     this.#segments = segments
     this.#epochs = loadEpochs(context, spec.directory)
     this.#snapshots = new ProducerSnapshots(context, spec.directory)
-    this.#keptRecords = new KeptRecords(context, spec)
+    this.#backup = new TruncationBackup(context, spec)
   }
 
-  /** `namesBeforeCleanup` lists the directory as it was found, or is empty if there was nothing to clean up. */
   load(namesBeforeCleanup: readonly string[]): Log {
     const spec = this.#spec
     const firstEpochOffset = this.#epochs.entries[0]?.startOffset
@@ -103,28 +104,42 @@ class LogLoader {
     const flushedSegments = this.#segments.all.slice(0, this.#segments.count - unflushedSegments.length)
 
     this.#rebuildBrokenIndexes(flushedSegments)
-    if (firstEpochOffset === undefined) this.#rebuildEpochs(flushedSegments)
+    const hasEpochCheckpoint = firstEpochOffset !== undefined
+    if (!hasEpochCheckpoint) this.#rebuildEpochs(flushedSegments)
     const recoveredEndOffset = this.#recover(unflushedSegments)
 
-    const storedStartOffset = spec.logStartOffset ?? 0
-    if (this.#segments.count === 0) this.#addSegment(storedStartOffset)
-    let logEndOffset = recoveredEndOffset ?? this.#findEndOfFlushedLog()
-    this.#segments.active.findMaxTimestamp()
-    if (logEndOffset < storedStartOffset) logEndOffset = this.#restartAt(storedStartOffset)
-    const logStartOffset = Math.max(storedStartOffset, this.#segments.first.baseOffset)
+    const { logStartOffset, logEndOffset } = this.#resolveStartAndEnd(recoveredEndOffset)
     this.#noteMissingRecords({ logStartOffset, logEndOffset }, firstEpochOffset, namesBeforeCleanup)
 
     this.#epochs.truncateFromEnd(logEndOffset)
     this.#epochs.truncateFromStart(logStartOffset)
+    // The checkpointed high watermark may be outside the recovered log.
     const highWatermark = Math.max(Math.min(spec.highWatermark ?? 0, logEndOffset), logStartOffset)
-    const checkpointedWatermark = spec.highWatermark === undefined ? undefined : highWatermark
-    this.#snapshots.reload(this.#producers, this.#segments, {
-      logStartOffset,
-      logEndOffset,
-      highWatermark: checkpointedWatermark,
-    })
-    this.#snapshots.removeStray(this.#segments.baseOffsets)
-    const log = new Log(
+    const offsets = { logStartOffset, logEndOffset, highWatermark }
+    this.#rebuildProducerState(offsets)
+    return this.#createLog(offsets)
+  }
+
+  /** Determines the log's start and end offsets, and makes sure that it has an active segment. */
+  #resolveStartAndEnd(recoveredEndOffset: number | undefined): Omit<LogOffsets, 'highWatermark'> {
+    const checkpointedStart = this.#spec.logStartOffset ?? 0
+    if (this.#segments.count === 0) this.#addSegment(checkpointedStart)
+    let logEndOffset = recoveredEndOffset ?? this.#findEndOfFlushedLog()
+    this.#segments.active.reloadMaxTimestamp()
+    if (logEndOffset < checkpointedStart) logEndOffset = this.#restartAt(checkpointedStart)
+    return { logStartOffset: Math.max(checkpointedStart, this.#segments.first.baseOffset), logEndOffset }
+  }
+
+  #rebuildProducerState(offsets: LogOffsets): void {
+    const isHighWatermarkKnown = this.#spec.highWatermark !== undefined
+    const highWatermark = isHighWatermarkKnown ? offsets.highWatermark : undefined
+    this.#snapshots.reload(this.#producers, this.#segments, { ...offsets, highWatermark })
+    this.#snapshots.removeObsolete(this.#segments.baseOffsets)
+  }
+
+  #createLog({ logStartOffset, logEndOffset, highWatermark }: LogOffsets): Log {
+    const spec = this.#spec
+    return new Log(
       {
         topic: spec.topic,
         partition: spec.partition,
@@ -140,13 +155,12 @@ class LogLoader {
         highWatermark,
         recoveryPoint: spec.wasClean ? logEndOffset : Math.min(spec.recoveryPoint ?? 0, logEndOffset),
         firstDirtyOffset: spec.firstDirtyOffset,
-        // A clean stop syncs nothing of a log without records.
+        // Even a clean shutdown does not sync the directory of a log that has never had a record.
         isDirectoryDurable: spec.wasClean && logEndOffset > 0,
         isNew: spec.isNew || logEndOffset === 0,
       },
       this.#context,
     )
-    return log
   }
 
   /**
@@ -175,9 +189,11 @@ class LogLoader {
     // If the broker crashed while deleting segments, the epoch checkpoint may be outdated, and says nothing about the log start.
     const wasDeleting = !spec.wasClean && namesBeforeCleanup.some(name => name.endsWith(deletedSuffix))
     const storedStart = firstEpochOffset === undefined || wasDeleting ? offsets.logStartOffset : firstEpochOffset
+    // Leftover index files prove that a segment was lost only after a clean shutdown. A crash during a deletion can leave them too.
+    const segmentGaps = findSegmentGaps(this.#segments, spec.wasClean ? namesBeforeCleanup : [])
     const inspection: LogInspection = {
       ...offsets,
-      segmentGaps: findSegmentGaps(this.#segments, spec.wasClean ? namesBeforeCleanup : []),
+      segmentGaps,
       firstDirtyOffset: spec.firstDirtyOffset ?? 0,
       expected: { from: Math.max(storedStart, spec.logStartOffset ?? 0), to: spec.expectedEndOffset },
       isEndExact: spec.wasClean,
@@ -186,7 +202,10 @@ class LogLoader {
     missingRecords.set(spec, findMissingRanges(inspection, missingRecords.get(spec)))
   }
 
-  /** Without its epochs, a replica could not find where its log diverges from the leader's. Recovery adds those of later segments. */
+  /**
+   * Rebuilds a lost epoch cache from the batch headers, because a replica needs it to find where its log diverges from the leader's.
+   * `#recover` adds the epochs of the unflushed segments.
+   */
   #rebuildEpochs(flushedSegments: readonly Segment[]): void {
     for (const segment of flushedSegments) {
       segment.scanHeaders(0, (bytes, batchStart) => {
@@ -200,8 +219,8 @@ class LogLoader {
   #rebuildBrokenIndexes(flushedSegments: readonly Segment[]): void {
     for (const segment of flushedSegments) {
       if (hasSoundIndexes(segment, this.#context.files)) continue
-      const { isWhole, nextOffset } = this.#recoverSegment(segment, segment.baseOffset, 'indexes-only')
-      if (!isWhole) this.#logTruncation(nextOffset, { segmentsDropped: 0 })
+      const { isIntact, nextOffset } = this.#recoverSegment(segment, segment.baseOffset, 'indexes-only')
+      if (!isIntact) this.#logTruncation(nextOffset, { segmentsDropped: 0 })
     }
   }
 
@@ -224,7 +243,7 @@ class LogLoader {
         this.#spec.onProgress?.(doneBytes, totalBytes)
       })
       nextOffset = result.nextOffset
-      if (result.isWhole) continue
+      if (result.isIntact) continue
       // Make the truncation durable, so that the removed records cannot reappear after another power failure.
       this.#context.files.sync(segment.logPath)
       this.#dropSegmentsAfterDamage(unflushedSegments.slice(index + 1), nextOffset)
@@ -251,8 +270,8 @@ class LogLoader {
       producers: isRebuild ? this.#producersBefore(segment) : this.#producers,
       epochs: isRebuild ? undefined : this.#epochs,
       indexIntervalBytes: this.#config.indexIntervalBytes,
-      beforeCut: (position, cutOffset) => {
-        if (this.#wasStored(cutOffset)) this.#keptRecords.copyTail(segment, position, cutOffset)
+      beforeTruncation: (position, cutOffset) => {
+        if (this.#needsBackupFrom(cutOffset)) this.#backup.copyTail(segment, position, cutOffset)
       },
       ...(onProgress === undefined ? {} : { onProgress }),
     })
@@ -260,8 +279,8 @@ class LogLoader {
     return result
   }
 
-  /** DISK-44: whether the log is known to have passed this offset. If not, its bytes are from an append that a crash interrupted. */
-  #wasStored(offset: number): boolean {
+  /** DISK-44: records are backed up if the log is known to have had them. Later bytes are from an append that a crash interrupted. */
+  #needsBackupFrom(offset: number): boolean {
     return offset < (this.#spec.expectedEndOffset ?? 0)
   }
 
@@ -293,13 +312,13 @@ class LogLoader {
       partition,
       offset,
       segmentsDropped,
-      directory: this.#keptRecords.directory,
+      directory: this.#backup.directory,
     })
   }
 
   #dropSegmentsAfterDamage(segments: readonly Segment[], nextOffset: number): void {
     const newestFirst = segments.toReversed()
-    if (this.#wasStored(nextOffset)) this.#keptRecords.moveSegments(newestFirst)
+    if (this.#needsBackupFrom(nextOffset)) this.#backup.moveSegments(newestFirst)
     this.#logTruncation(nextOffset, { segmentsDropped: segments.length })
     this.#deleteSegments(newestFirst)
     this.#context.files.syncDirectory(this.#spec.directory)
@@ -314,91 +333,21 @@ class LogLoader {
 
 /**
  * Returns the gaps between segments. One that exceeds the offset range of an index is ignored, because the broker starts a new
- * segment after such a jump (DISK-36). `hasOrphans` means that an index file of a segment in the gap was still there.
+ * segment after such a jump (DISK-36). `hasOrphanedIndex` means that an index file of a segment in the gap was still there.
  */
 function findSegmentGaps({ all }: SegmentList, namesBeforeCleanup: readonly string[]): LogInspection['segmentGaps'] {
   const files = namesBeforeCleanup.flatMap(name => parseSegmentFileName(name) ?? [])
   const indexOffsets = files.filter(({ kind, suffix }) => kind === '.index' && suffix === '').map(file => file.offset)
   return all.slice(0, -1).flatMap((segment, index) => {
     const gap = { from: segment.nextOffset(), to: all[index + 1]!.baseOffset }
+    // Reading the segment's end has opened its files, which are not needed any more.
     segment.close()
     if (gap.from >= gap.to || gap.to - gap.from > offsetRangeMax) return []
-    return [{ ...gap, hasOrphans: indexOffsets.some(offset => offset >= gap.from && offset < gap.to) }]
+    return [{ ...gap, hasOrphanedIndex: indexOffsets.some(offset => offset >= gap.from && offset < gap.to) }]
   })
 }
 
 function loadEpochs(context: LogContext, directory: string): EpochCache {
   const text = context.files.readText(`${directory}/leader-epoch-checkpoint`)
   return new EpochCache(text === undefined ? [] : decodeEpochs(text))
-}
-
-/** The base offsets of the segments in a directory, in ascending order. */
-export function logFileOffsets(files: DirectoryFiles, directory: string): number[] {
-  return files
-    .list(directory)
-    .map(name => parseSegmentFileName(name))
-    .filter(file => file !== undefined && file.kind === '.log' && file.suffix === '')
-    .map(file => file!.offset)
-}
-
-/** True if there is nothing to complete or remove, which is nearly always so. */
-function isTidy(names: readonly string[]): boolean {
-  if (names.some(name => [deletedSuffix, cleanedSuffix, swapSuffix, '.tmp'].some(suffix => name.endsWith(suffix)))) return false
-  const files = names.flatMap(name => parseSegmentFileName(name) ?? [])
-  const logOffsets = new Set(files.filter(file => file.kind === '.log').map(file => file.offset))
-  return files.every(file => file.kind === '.snapshot' || logOffsets.has(file.offset))
-}
-
-/** DISK-30 (a) to (f): finishes or undoes an interrupted replacement of segments, and removes files that belong to none. */
-function completeReplacements(context: LogContext, directory: string): void {
-  const { files } = context
-  const path = (name: string) => `${directory}/${name}`
-  const listNamesEndingIn = (suffix: string) => files.list(directory).filter(name => name.endsWith(suffix))
-  for (const name of listNamesEndingIn(deletedSuffix)) files.remove(path(name))
-  for (const name of listNamesEndingIn('.tmp')) files.remove(path(name))
-  const cleanedOffsets = listNamesEndingIn(cleanedSuffix).map(
-    name => parseSegmentFileName(name)?.offset ?? Number.POSITIVE_INFINITY,
-  )
-  const smallestCleanedOffset = Math.min(Number.POSITIVE_INFINITY, ...cleanedOffsets)
-  // While a `.cleaned` file remains, the `.swap` files from its offset on belong to an incomplete replacement, which is undone.
-  for (const name of listNamesEndingIn(swapSuffix)) {
-    if ((parseSegmentFileName(name)?.offset ?? 0) >= smallestCleanedOffset) files.remove(path(name))
-  }
-  for (const name of listNamesEndingIn(cleanedSuffix)) files.remove(path(name))
-  replaceBySwap(context, directory, listNamesEndingIn(swapSuffix))
-  removeOrphans(context, directory)
-}
-
-/** Finishes a replacement: deletes the segments in the offset range of the `.swap` files, and gives those their final names. */
-function replaceBySwap(context: LogContext, directory: string, swapNames: readonly string[]): void {
-  const { files } = context
-  const swapLogs = swapNames.map(name => parseSegmentFileName(name)).filter(file => file?.kind === '.log')
-  const from = Math.min(Number.POSITIVE_INFINITY, ...swapLogs.map(file => file!.offset))
-  const to = Math.max(-1, ...swapLogs.map(file => findSwapEndOffset(context, directory, file!.offset)))
-  for (const name of files.list(directory)) {
-    const file = parseSegmentFileName(name)
-    if (file === undefined || file.suffix !== '' || file.kind === '.snapshot') continue
-    if (file.offset >= from && file.offset < to) files.remove(`${directory}/${name}`)
-  }
-  for (const name of swapNames) files.rename(`${directory}/${name}`, `${directory}/${name.slice(0, -swapSuffix.length)}`)
-}
-
-/** Returns the offset after the last batch of a `.swap` file. */
-function findSwapEndOffset(context: LogContext, directory: string, offset: number): number {
-  const path = `${directory}/${segmentFileName(offset, '.log')}${swapSuffix}`
-  let end = offset + 1
-  scanBatchHeaders(context.files, path, 0, context.files.sizeOf(path), (bytes, batchStart) => {
-    end = batchLastOffset(bytes, batchStart) + 1
-  })
-  return end
-}
-
-/** DISK-30 (f): removes index files without a log. */
-function removeOrphans(context: LogContext, directory: string): void {
-  const logOffsets = new Set(logFileOffsets(context.files, directory))
-  for (const name of context.files.list(directory)) {
-    const file = parseSegmentFileName(name)
-    if (file === undefined || file.kind === '.log' || file.kind === '.snapshot' || logOffsets.has(file.offset)) continue
-    context.files.remove(`${directory}/${name}`)
-  }
 }

@@ -10,8 +10,10 @@ interface OffsetRange {
 }
 
 /**
+ * The kinds of missing ranges, as they are stored on disk:
  * - `gap`: the first segment is missing, or one between two others.
- * - `possible-gap`: the same, unless the topic is compacted. Its configuration is not known yet when a log is loaded.
+ * - `possible-gap`: offsets are missing between two segments. That is normal in a compacted topic, but the topic's configuration is not
+ *   known yet when a log is loaded.
  * - `reported-gap`: a gap that no replica could fill. It is remembered so that it is reported only once.
  * - `end`: the log ended at `to`, and now ends earlier.
  * - `open-end`: the same, but the log may have been longer than `to`.
@@ -24,15 +26,15 @@ export interface MissingRange extends OffsetRange {
 
 export const isGap = ({ kind }: MissingRange): boolean => kind !== 'end' && kind !== 'open-end'
 
-/** For a log that is known to have lost whatever followed its present end, but not how much that was. */
+/** For a log that was lost together with its checkpoints, so that its former length is unknown. */
 export const unknownEnd: MissingRange = { kind: 'open-end', from: 0, to: 0 }
 
 /** What a log was found to hold, and what its checkpoints say that it held. */
 export interface LogInspection {
   readonly logStartOffset: number
   readonly logEndOffset: number
-  /** Between the end of a segment and the base offset of the next. `hasOrphans`: index files of the missing segment are left. */
-  readonly segmentGaps: readonly (OffsetRange & { readonly hasOrphans: boolean })[]
+  /** The ranges between the end of a segment and the start of the next. A leftover index file proves that a segment was there. */
+  readonly segmentGaps: readonly (OffsetRange & { readonly hasOrphanedIndex: boolean })[]
   /** The log has been compacted below this offset, so gaps there are normal. */
   readonly firstDirtyOffset: number
   /** The offsets that the log should have, according to its checkpoints. */
@@ -50,6 +52,7 @@ export function findMissingRanges(inspection: LogInspection, earlierRanges: read
   ]
 }
 
+/** The start is missing if the log begins later than expected, or if it already did so at an earlier startup. */
 function findMissingStart({ expected, logStartOffset }: LogInspection, earlierRanges: readonly MissingRange[]): MissingRange[] {
   const earlierStartGaps = earlierRanges.filter(range => range.kind === 'gap' && range.to <= logStartOffset)
   const from = Math.min(expected.from, ...earlierStartGaps.map(range => range.from))
@@ -57,18 +60,21 @@ function findMissingStart({ expected, logStartOffset }: LogInspection, earlierRa
 }
 
 function findGaps(inspection: LogInspection, earlierRanges: readonly MissingRange[]): MissingRange[] {
-  return inspection.segmentGaps.flatMap(({ from, to, hasOrphans }): MissingRange[] => {
+  return inspection.segmentGaps.flatMap(({ from, to, hasOrphanedIndex }): MissingRange[] => {
     if (to <= inspection.logStartOffset) return []
     const range = { from: Math.max(from, inspection.logStartOffset), to }
+    // A gap that is already known keeps its kind, so that a reported one is not reported again.
     const earlierGap = earlierRanges.find(
       earlierRange => isGap(earlierRange) && earlierRange.to === to && earlierRange.from <= range.from,
     )
     if (earlierGap !== undefined) return [{ ...range, kind: earlierGap.kind }]
-    if (hasOrphans) return [{ ...range, kind: 'gap' }]
-    return from >= inspection.firstDirtyOffset ? [{ ...range, kind: 'possible-gap' }] : []
+    if (hasOrphanedIndex) return [{ ...range, kind: 'gap' }]
+    const isInCompactedPart = from < inspection.firstDirtyOffset
+    return isInCompactedPart ? [] : [{ ...range, kind: 'possible-gap' }]
   })
 }
 
+/** Merges a newly detected loss at the end of the log with the unresolved ones from earlier startups, into at most one range. */
 function findMissingEnd(inspection: LogInspection, earlierRanges: readonly MissingRange[]): MissingRange[] {
   const from = inspection.logEndOffset
   const detectedRange: MissingRange = { kind: inspection.isEndExact ? 'end' : 'open-end', from, to: inspection.expected.to }
@@ -88,6 +94,6 @@ export function describeRanges(ranges: readonly MissingRange[]): string {
     if (kind === 'open-end') return `from ${from} on`
     return to - from === 1 ? `${from}` : `${from} to ${to - 1}`
   })
-  const isOneOffset = parts.length === 1 && !parts[0]?.includes(' ')
+  const isOneOffset = ranges.length === 1 && ranges.every(({ kind, from, to }) => kind !== 'open-end' && to - from === 1)
   return `${isOneOffset ? 'offset' : 'offsets'} ${parts.join(' and ')}`
 }

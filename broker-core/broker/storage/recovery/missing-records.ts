@@ -13,15 +13,16 @@ export interface PartitionLoss extends TopicPartition {
 }
 
 /**
- * DISK-42: the records that the logs of one directory have lost. A loss stays in `missing-records-checkpoint` until the records are
- * fetched again or reported as gone, because the checkpoints that revealed it are soon overwritten.
+ * Remembers which offsets the logs of one directory have lost (DISK-42 in docs/rules). A loss is detected at startup, when a log is
+ * shorter than its offset checkpoints say. Those are soon overwritten, so the loss is stored in `missing-records-checkpoint` until the
+ * records have been fetched again or reported as lost.
  */
 export class MissingRecords {
   readonly #files: DirectoryFiles
   readonly #timers: Timers
   readonly #path: string
   readonly #losses = new Map<string, PartitionLoss>()
-  #isChanged = false
+  #hasUnwrittenChanges = false
   #cancelWrite: CancelTimer | undefined
 
   constructor(files: DirectoryFiles, timers: Timers) {
@@ -54,19 +55,19 @@ export class MissingRecords {
     const name = partitionDirectoryName(topic, partition)
     if (ranges.length === 0) this.#losses.delete(name)
     else this.#losses.set(name, { topic, partition, ranges })
-    this.#isChanged = true
+    this.#hasUnwrittenChanges = true
     this.#cancelWrite ??= this.#timers.after(0, () => this.#flushUnlessOffline())
   }
 
   flush(): void {
     this.stop()
-    if (!this.#isChanged) return
+    if (!this.#hasUnwrittenChanges) return
     if (this.#losses.size > 0) this.#files.replaceText(this.#path, encodeLosses(this.all()))
     else if (this.#files.exists(this.#path)) this.#removeFile()
-    this.#isChanged = false
+    this.#hasUnwrittenChanges = false
   }
 
-  /** Cancels a write that is due: another process may own the directory from now on. */
+  /** Cancels the scheduled write. This is required before the directory is unlocked, because another process may then own it. */
   stop(): void {
     this.#cancelWrite?.()
     this.#cancelWrite = undefined

@@ -1,3 +1,6 @@
+// Recovers one segment after an unclean shutdown (DISK-31 in docs/rules). It reads the file in large blocks, validates every batch, and
+// rebuilds the indexes, the leader epochs and the producer state from the valid ones. The file is truncated at the first invalid batch.
+
 import type { Compression, Crc32c } from '../../../kafka/env/codec.ts'
 import {
   batchBaseOffset,
@@ -27,74 +30,92 @@ interface RecoveryTargets {
   readonly epochs: EpochCache | undefined
   readonly indexIntervalBytes: number
   onProgress?(bytes: number): void
-  /** The bytes from `position` on are about to be removed. */
-  beforeCut(position: number, nextOffset: number): void
+  /** Called before the bytes from `position` on are removed. */
+  beforeTruncation(position: number, nextOffset: number): void
 }
 
-/**
- * Checks every batch of the segment, including its CRC, and rebuilds indexes, epochs and producers (DISK-31 in docs/rules). At
- * the first invalid batch it truncates the segment, and `isWhole` is false. `nextOffset` is the lowest offset that the segment
- * may start with, and in the result the offset after its last valid batch.
- */
-export function recoverSegment(
-  segment: Segment,
-  nextOffset: number,
-  targets: RecoveryTargets,
-): { isWhole: boolean; nextOffset: number } {
+interface SegmentRecovery {
+  /** False if the segment had to be truncated. */
+  readonly isIntact: boolean
+  /** The offset after the last valid batch. */
+  readonly nextOffset: number
+}
+
+/** The valid batches at the start of a file or block. */
+interface ValidPrefix {
+  readonly sizeBytes: number
+  readonly nextOffset: number
+}
+
+/** `firstOffsetMin` is the lowest offset at which the segment's first batch may start. */
+export function recoverSegment(segment: Segment, firstOffsetMin: number, targets: RecoveryTargets): SegmentRecovery {
   const fileBytes = targets.files.sizeOf(segment.logPath)
-  segment.forgetContent()
-  let expectedOffset = Math.max(nextOffset, segment.baseOffset)
+  segment.resetForRecovery()
+  const { sizeBytes, nextOffset } = replayFile(segment, fileBytes, Math.max(firstOffsetMin, segment.baseOffset), targets)
+  const isIntact = sizeBytes === fileBytes
+  if (!isIntact) {
+    targets.beforeTruncation(sizeBytes, nextOffset)
+    segment.truncateAtPosition(sizeBytes, nextOffset)
+  }
+  return { isIntact, nextOffset }
+}
+
+/** Each block is read from the end of the last valid batch, so a batch that is cut off by a block's end is read again with the next. */
+function replayFile(segment: Segment, fileBytes: number, firstOffsetMin: number, targets: RecoveryTargets): ValidPrefix {
+  let nextOffset = firstOffsetMin
   let position = 0
-  let block = new Uint8Array(Math.min(blockBytesMin, fileBytes))
+  let buffer = new Uint8Array(Math.min(blockBytesMin, fileBytes))
   while (position < fileBytes) {
-    const readBytes = targets.files.read(
-      segment.logPath,
-      block.subarray(0, Math.min(block.length, fileBytes - position)),
-      position,
-    )
-    const blockResult = replayValidBatches(segment, block.subarray(0, readBytes), expectedOffset, targets)
-    expectedOffset = blockResult.nextOffset
-    position += blockResult.bytes
-    targets.onProgress?.(blockResult.bytes)
-    if (blockResult.isBroken) break
-    if (blockResult.bytes > 0) continue
-    // The block held no complete batch. Read it again with a larger block if that is the only reason.
-    const batchBytes = readFirstBatchSize(block.subarray(0, readBytes))
-    if (batchBytes <= block.length || batchBytes > fileBytes - position) break
-    block = new Uint8Array(batchBytes)
+    const remainingBytes = fileBytes - position
+    const readBytes = targets.files.read(segment.logPath, buffer.subarray(0, Math.min(buffer.length, remainingBytes)), position)
+    const block = buffer.subarray(0, readBytes)
+    const valid = replayBlock(segment, block, nextOffset, targets)
+    nextOffset = valid.nextOffset
+    position += valid.sizeBytes
+    targets.onProgress?.(valid.sizeBytes)
+    if (valid.endsAtInvalidBatch) break
+    if (valid.sizeBytes === 0) {
+      // The block has no complete batch. Either the batch is larger than the buffer, or the file ends in the middle of it.
+      const batchBytes = readFirstBatchSize(block)
+      const needsLargerBuffer = batchBytes > buffer.length && batchBytes <= remainingBytes
+      if (!needsLargerBuffer) break
+      buffer = new Uint8Array(batchBytes)
+    }
   }
-  const isWhole = position === fileBytes
-  if (!isWhole) {
-    targets.beforeCut(position, expectedOffset)
-    segment.cutTo(position, expectedOffset)
-  }
-  return { isWhole, nextOffset: expectedOffset }
+  return { sizeBytes: position, nextOffset }
 }
 
 /** Returns 0 if the bytes end before the batch's length field does. */
 const readFirstBatchSize = (bytes: Uint8Array): number => (bytes.length < batchOverheadBytes ? 0 : batchSizeBytes(bytes, 0))
 
 /** Adds the complete batches in `bytes` to the segment's indexes, the epochs and the producers, up to the first invalid one. */
-function replayValidBatches(segment: Segment, bytes: Uint8Array, nextOffset: number, targets: RecoveryTargets) {
+function replayBlock(
+  segment: Segment,
+  bytes: Uint8Array,
+  nextOffset: number,
+  targets: RecoveryTargets,
+): ValidPrefix & { readonly endsAtInvalidBatch: boolean } {
   let expectedOffset = nextOffset
-  let at = 0
-  for (let end = batchEnd(bytes, 0); end !== -1; at = end, end = batchEnd(bytes, at)) {
-    if (!isValidBatch(segment, bytes, at, expectedOffset, targets.crc32c))
-      return { bytes: at, nextOffset: expectedOffset, isBroken: true }
-    segment.noteBatch(bytes, at, targets.indexIntervalBytes)
-    const epoch = batchLeaderEpoch(bytes, at)
-    if (epoch >= 0) targets.epochs?.assign(epoch, batchBaseOffset(bytes, at))
-    const abortedTransaction = noteProducerOf(targets.producers, bytes, at, targets.compression)
+  let batchStart = 0
+  // `batchEnd` returns -1 if no complete batch starts at this position.
+  for (let end = batchEnd(bytes, batchStart); end !== -1; end = batchEnd(bytes, batchStart)) {
+    if (!isValidBatch(segment, bytes, batchStart, expectedOffset, targets.crc32c))
+      return { sizeBytes: batchStart, nextOffset: expectedOffset, endsAtInvalidBatch: true }
+    segment.indexBatch(bytes, batchStart, targets.indexIntervalBytes)
+    const epoch = batchLeaderEpoch(bytes, batchStart)
+    if (epoch >= 0) targets.epochs?.assign(epoch, batchBaseOffset(bytes, batchStart))
+    const abortedTransaction = noteProducerOf(targets.producers, bytes, batchStart, targets.compression)
     if (abortedTransaction !== undefined) segment.transactionIndex.append(abortedTransaction)
-    expectedOffset = batchLastOffset(bytes, at) + 1
+    expectedOffset = batchLastOffset(bytes, batchStart) + 1
+    batchStart = end
   }
-  return { bytes: at, nextOffset: expectedOffset, isBroken: false }
+  return { sizeBytes: batchStart, nextOffset: expectedOffset, endsAtInvalidBatch: false }
 }
 
-function isValidBatch(segment: Segment, bytes: Uint8Array, at: number, nextOffset: number, crc32c: Crc32c): boolean {
-  if (batchMagic(bytes, at) !== currentMagic) return false
-  const baseOffset = batchBaseOffset(bytes, at)
-  const lastOffset = batchLastOffset(bytes, at)
+function isValidBatch(segment: Segment, bytes: Uint8Array, batchStart: number, nextOffset: number, crc32c: Crc32c): boolean {
+  if (batchMagic(bytes, batchStart) !== currentMagic) return false
+  const baseOffset = batchBaseOffset(bytes, batchStart)
+  const lastOffset = batchLastOffset(bytes, batchStart)
   if (baseOffset < nextOffset || lastOffset < baseOffset || !segment.canHold(lastOffset)) return false
-  return batchCrcIsValid(bytes, at, crc32c)
+  return batchCrcIsValid(bytes, batchStart, crc32c)
 }

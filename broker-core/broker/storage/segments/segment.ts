@@ -1,5 +1,5 @@
-// One segment of a partition's log. In this file, `position` is a byte position in the `.log` file, and `at` is the start of a
-// batch within a buffer. A visitor of `scanHeaders` returns false to stop the scan. Ids such as DISK-36 refer to docs/rules.
+// One segment of a partition's log: a `.log` file with its offset, time and transaction indexes, in Kafka's formats.
+// Ids such as DISK-36 refer to docs/rules.
 
 import { segmentFileName, type SegmentFileKind } from '../../../kafka/model/file-names.ts'
 import { batchBaseOffset, batchLastOffset, batchMaxTimestamp, batchSizeBytes } from '../../../kafka/records/batch-header.ts'
@@ -24,12 +24,12 @@ interface SegmentLocation {
 }
 
 interface BatchLocation {
+  /** The byte position in the `.log` file. */
   readonly position: number
   readonly sizeBytes: number
   readonly baseOffset: number
 }
 
-/** One `.log` file with its indexes. It only appends at the end, and knows no other segments. */
 export class Segment {
   readonly baseOffset: number
   readonly logPath: string
@@ -48,7 +48,7 @@ export class Segment {
   #maxTimestampMs: number
   #offsetOfMaxTimestamp: number
   #firstBatchTimestampMs: number | undefined
-  /** Where the last reads ended: each sequential reader continues at one of them without a look-up. */
+  /** Where the most recent reads ended. A consumer's next fetch usually starts there, and then needs no index lookup. */
   #readEnds: { readonly offset: number; readonly position: number }[] = []
 
   constructor(
@@ -91,7 +91,7 @@ export class Segment {
   get sizeBytes(): number {
     return this.#sizeBytes
   }
-  /** Whether its indexes have room for appends. A loaded segment is activated by its first append, so an unused one needs no sealing. */
+  /** True from `activate` until `seal`, while the index files are preallocated. A loaded segment is activated by its first append. */
   get isActive(): boolean {
     return this.#isActive
   }
@@ -115,15 +115,18 @@ export class Segment {
   append(bytes: Uint8Array, indexIntervalBytes: number, nowMs: number): void {
     this.#files.write(this.logPath, [bytes], this.#sizeBytes)
     this.lastModifiedMs = nowMs
-    for (let at = 0, end = batchEnd(bytes, 0); end !== -1; at = end, end = batchEnd(bytes, at)) {
-      this.noteBatch(bytes, at, indexIntervalBytes)
+    let batchStart = 0
+    // `batchEnd` returns -1 when no further batch follows.
+    for (let end = batchEnd(bytes, batchStart); end !== -1; end = batchEnd(bytes, batchStart)) {
+      this.indexBatch(bytes, batchStart, indexIntervalBytes)
+      batchStart = end
     }
   }
 
   /** Adds a batch that is already at the end of the file to the size and the indexes (DISK-10, DISK-15). */
-  noteBatch(bytes: Uint8Array, at: number, indexIntervalBytes: number): void {
-    const lastOffset = batchLastOffset(bytes, at)
-    const maxTimestampMs = batchMaxTimestamp(bytes, at)
+  indexBatch(bytes: Uint8Array, batchStart: number, indexIntervalBytes: number): void {
+    const lastOffset = batchLastOffset(bytes, batchStart)
+    const maxTimestampMs = batchMaxTimestamp(bytes, batchStart)
     if (maxTimestampMs > this.#maxTimestampMs) {
       this.#maxTimestampMs = maxTimestampMs
       this.#offsetOfMaxTimestamp = lastOffset
@@ -134,7 +137,7 @@ export class Segment {
       this.timeIndex.append(this.#maxTimestampMs, this.#offsetOfMaxTimestamp)
       this.#bytesSinceIndexEntry = 0
     }
-    const size = batchSizeBytes(bytes, at)
+    const size = batchSizeBytes(bytes, batchStart)
     this.#sizeBytes += size
     this.#bytesSinceIndexEntry += size
   }
@@ -150,30 +153,34 @@ export class Segment {
   /** Largest timestamp of the first batch; -1 without timestamps, undefined for an empty segment. */
   firstBatchTimestampMs(): number | undefined {
     if (this.#firstBatchTimestampMs === undefined && this.#sizeBytes > 0) {
-      this.scanHeaders(0, (bytes, at) => {
-        this.#firstBatchTimestampMs = batchMaxTimestamp(bytes, at)
+      this.scanHeaders(0, (bytes, batchStart) => {
+        this.#firstBatchTimestampMs = batchMaxTimestamp(bytes, batchStart)
         return false
       })
     }
     return this.#firstBatchTimestampMs
   }
 
-  scanHeaders(from: number, visit: (bytes: Uint8Array, at: number, position: number) => boolean | void): number {
+  /**
+   * Calls `visit` for each batch from the file position `from` on, until it returns false. The batch's header is in `bytes` at
+   * `batchStart`, and in the file at `position`. Returns the file position at which the scan stopped.
+   */
+  scanHeaders(from: number, visit: (bytes: Uint8Array, batchStart: number, position: number) => boolean | void): number {
     return scanBatchHeaders(this.#files, this.logPath, from, this.#sizeBytes, visit)
   }
 
   /** The first batch whose last offset is >= `offset`; undefined after the end. */
   locate(offset: number): BatchLocation | undefined {
     let batchLocation: BatchLocation | undefined
-    this.scanHeaders(this.offsetIndex.positionBefore(offset), (bytes, at, position) => {
-      if (batchLastOffset(bytes, at) < offset) return true
-      batchLocation = { position, sizeBytes: batchSizeBytes(bytes, at), baseOffset: batchBaseOffset(bytes, at) }
+    this.scanHeaders(this.offsetIndex.positionBefore(offset), (bytes, batchStart, position) => {
+      if (batchLastOffset(bytes, batchStart) < offset) return true
+      batchLocation = { position, sizeBytes: batchSizeBytes(bytes, batchStart), baseOffset: batchBaseOffset(bytes, batchStart) }
       return false
     })
     return batchLocation
   }
 
-  /** Position at which a read from `offset` begins. No look-up is needed where a recent read ended. Undefined after the end. */
+  /** Returns the file position at which a read from `offset` begins, or undefined if the segment ends before that offset. */
   readStart(offset: number): number | undefined {
     const readEnd = this.#readEnds.findLast(end => end.offset === offset)
     if (readEnd === undefined) return this.locate(offset)?.position
@@ -195,8 +202,8 @@ export class Segment {
   /** The offset after the last batch. */
   nextOffset(): number {
     let endOffset = this.offsetIndex.file.count === 0 ? this.baseOffset : this.offsetIndex.lastOffset() + 1
-    this.scanHeaders(this.offsetIndex.lastPosition(), (bytes, at) => {
-      endOffset = batchLastOffset(bytes, at) + 1
+    this.scanHeaders(this.offsetIndex.lastPosition(), (bytes, batchStart) => {
+      endOffset = batchLastOffset(bytes, batchStart) + 1
     })
     return endOffset
   }
@@ -205,12 +212,12 @@ export class Segment {
   truncateTo(offset: number): number | undefined {
     const firstRemovedBatch = this.locate(offset)
     if (firstRemovedBatch === undefined) return undefined
-    this.cutTo(firstRemovedBatch.position, firstRemovedBatch.baseOffset)
+    this.truncateAtPosition(firstRemovedBatch.position, firstRemovedBatch.baseOffset)
     return firstRemovedBatch.baseOffset
   }
 
   /** Removes everything from `position` on. `nextOffset` is the offset after the last batch that stays. */
-  cutTo(position: number, nextOffset: number): void {
+  truncateAtPosition(position: number, nextOffset: number): void {
     this.offsetIndex.truncateTo(nextOffset)
     this.timeIndex.truncateTo(nextOffset)
     this.transactionIndex.truncateTo(nextOffset)
@@ -219,23 +226,23 @@ export class Segment {
     this.#readEnds = []
     this.#bytesSinceIndexEntry = 0
     if (position === 0) this.#firstBatchTimestampMs = undefined
-    this.findMaxTimestamp()
+    this.reloadMaxTimestamp()
   }
 
-  /** Called after loading or truncating an active segment: batches after the last time index entry may have a larger timestamp. */
-  findMaxTimestamp(): void {
+  /** Recomputes the largest timestamp. It is in the last time index entry, unless a later batch has a larger one, so those are scanned. */
+  reloadMaxTimestamp(): void {
     this.#maxTimestampMs = this.timeIndex.lastTimestampMs
     this.#offsetOfMaxTimestamp = this.timeIndex.lastOffset()
     const from = this.timeIndex.file.count === 0 ? 0 : this.offsetIndex.positionBefore(this.#offsetOfMaxTimestamp)
-    this.scanHeaders(from, (bytes, at) => {
-      if (batchMaxTimestamp(bytes, at) <= this.#maxTimestampMs) return
-      this.#maxTimestampMs = batchMaxTimestamp(bytes, at)
-      this.#offsetOfMaxTimestamp = batchLastOffset(bytes, at)
+    this.scanHeaders(from, (bytes, batchStart) => {
+      if (batchMaxTimestamp(bytes, batchStart) <= this.#maxTimestampMs) return
+      this.#maxTimestampMs = batchMaxTimestamp(bytes, batchStart)
+      this.#offsetOfMaxTimestamp = batchLastOffset(bytes, batchStart)
     })
   }
 
-  /** For recovery: forgets the content. `noteBatch` then adds the batches again, and `cutTo` removes the rest. */
-  forgetContent(): void {
+  /** Empties the indexes and resets the size, but leaves the `.log` file unchanged. Recovery then calls `indexBatch` for each batch. */
+  resetForRecovery(): void {
     this.offsetIndex.truncateTo(this.baseOffset)
     this.timeIndex.truncateTo(this.baseOffset)
     this.offsetIndex.file.truncate(0)
@@ -281,7 +288,7 @@ export class Segment {
   /** Makes everything appended so far durable. */
   sync(): void {
     this.#files.sync(this.logPath)
-    // An index that is too long after a loss of power would be found invalid and rebuilt; an empty one has nothing to lose.
+    // An empty index needs no sync: if it is invalid after a power failure, it is simply rebuilt.
     if (this.offsetIndex.file.count > 0) this.offsetIndex.file.sync()
     if (this.timeIndex.file.count > 0) this.timeIndex.file.sync()
     this.transactionIndex.sync()
@@ -298,6 +305,7 @@ export class Segment {
     this.#files.openAll(this.filePaths)
   }
 
+  /** Closes the files. They are opened again when they are next used. */
   close(): void {
     for (const path of this.filePaths) this.#files.close(path)
   }

@@ -1,11 +1,13 @@
+// Reads the primitive types of Kafka's wire protocol: big-endian integers, varints, strings, UUIDs and raw bytes.
+
 import { uuidText } from './uuid.ts'
 import { WireFormatError } from './wire-format-error.ts'
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
 
 /**
- * Names of topics, groups and clients come again in every request, so the short ones read last are cached, each in the slot of its
- * hash. That saves building a string, and hashing it for each look-up in a map.
+ * Every request repeats the same topic, group and client names, so short strings are cached in a table that is indexed by a one-byte
+ * hash. Reusing a string saves creating it, and also lets V8 reuse its hash when it is looked up in a Map.
  */
 const CACHED_TEXT_BYTES_MAX = 64
 const cachedTexts: string[] = Array.from({ length: 256 }, () => '')
@@ -49,6 +51,7 @@ export class Reader {
   }
 
   int8(): number {
+    // Shifting a byte to the top of 32 bits and back extends its sign.
     return ((this.bytes[this.advance(1)] as number) << 24) >> 24
   }
 
@@ -76,13 +79,13 @@ export class Reader {
     )
   }
 
-  /** Refuses a value that a number cannot hold exactly. */
+  /** Throws for a value that a JavaScript number cannot hold exactly. */
   int64(): number {
     const high = this.int32()
     const low = this.int32() >>> 0
-    // 0x200000 in the high half is 2^53.
-    if (high > 0x1fffff || high < -0x200000 || (high === -0x200000 && low === 0)) this.fail('int64 beyond 2^53')
-    return high * 0x1_0000_0000 + low
+    const value = high * 2 ** 32 + low
+    if (value > Number.MAX_SAFE_INTEGER || value < Number.MIN_SAFE_INTEGER) this.fail('int64 beyond 2^53')
+    return value
   }
 
   /** All 64 bits. */
@@ -104,7 +107,7 @@ export class Reader {
     return new DataView(this.bytes.buffer, this.bytes.byteOffset + at, 8).getFloat64(0)
   }
 
-  /** 0 to 2^32 - 1, in at most five bytes. */
+  /** Reads up to five bytes. Each has seven bits of the value, lowest first, and its top bit (0x80) is set if another byte follows. */
   unsignedVarint(): number {
     const first = this.uint8()
     if (first < 0x80) return first
@@ -115,24 +118,24 @@ export class Reader {
       value |= (next & 0x7f) << shift
     }
     const last = this.uint8()
+    // Only four of the 32 bits are left for the fifth byte.
     if (last > 0x0f) this.fail('varint beyond 32 bits')
     return (value | (last << 28)) >>> 0
   }
 
-  /** Zig-zag, 32 bits. */
+  /** A signed 32-bit varint in zig-zag encoding, where 0, 1, 2, 3 stand for 0, -1, 1, -2. */
   varint(): number {
-    const raw = this.unsignedVarint()
-    return (raw >>> 1) ^ -(raw & 1)
+    return decodeZigZag(this.unsignedVarint())
   }
 
-  /** Zig-zag, 64 bits, refused beyond 2^53. */
+  /** A signed 64-bit varint in zig-zag encoding. Throws for a value beyond 2^53. */
   varlong(): number {
     // `low` has the first 28 bits. The others go into `high` by multiplication, because bit operators work on only 32 bits.
     let low = 0
     for (let shift = 0; shift < 28; shift += 7) {
       const next = this.uint8()
       low |= (next & 0x7f) << shift
-      if (next < 0x80) return (low >>> 1) ^ -(low & 1)
+      if (next < 0x80) return decodeZigZag(low)
     }
     let high = 0
     for (let scale = 1; scale < 2 ** 42; scale *= 128) {
@@ -143,14 +146,14 @@ export class Reader {
     return this.fail('varlong beyond 64 bits')
   }
 
-  /** Undoes the zig-zag encoding. The lowest bit is the sign, which leaves 27 bits in `low`; 0x8000000 is 2^27. */
+  /** Undoes the zig-zag encoding. The lowest bit is the sign, which leaves 27 bits of the magnitude in `low`. */
   private signedFromHalves(high: number, low: number): number {
-    const magnitude = high * 0x8000000 + (low >>> 1)
+    const magnitude = high * 2 ** 27 + (low >>> 1)
     if (magnitude > Number.MAX_SAFE_INTEGER) this.fail('varlong beyond 2^53')
     return (low & 1) === 1 ? -magnitude - 1 : magnitude
   }
 
-  /** UTF-8 of `length` bytes; what is not UTF-8 becomes U+FFFD, as in Kafka. */
+  /** Decodes `length` bytes of UTF-8. Invalid sequences become U+FFFD, as in Kafka. */
   text(length: number): string {
     const start = this.advance(length)
     const bytes = this.bytes
@@ -171,7 +174,7 @@ export class Reader {
 
   /** Checks an array of `count` elements of at least `elementBytesMin` each, and throws before anything is allocated. */
   checkCount(count: number, elementBytesMin: number): void {
-    if (count > this.remaining() / (elementBytesMin > 1 ? elementBytesMin : 1)) {
+    if (count > this.remaining() / Math.max(elementBytesMin, 1)) {
       this.fail(`${count} elements claimed, ${this.remaining()} bytes left`)
     }
     this.elementsLeft -= count
@@ -183,6 +186,8 @@ export class Reader {
   }
 }
 
+const decodeZigZag = (encoded: number): number => (encoded >>> 1) ^ -(encoded & 1)
+
 /** Decodes a short string, through the cache if it is ASCII. */
 function decodeShortText(bytes: Uint8Array, start: number, length: number): string {
   let hash = length
@@ -191,15 +196,19 @@ function decodeShortText(bytes: Uint8Array, start: number, length: number): stri
     hash = (hash * 31 + (bytes[i] as number)) & 0xff
     allBits |= bytes[i] as number
   }
-  if (allBits > 0x7f) return utf8.decode(bytes.subarray(start, start + length))
+  const isAscii = allBits <= 0x7f
+  if (!isAscii) return utf8.decode(bytes.subarray(start, start + length))
   const cached = cachedTexts[hash] as string
-  let equalCount = 0
-  if (cached.length === length)
-    while (equalCount < length && cached.charCodeAt(equalCount) === bytes[start + equalCount]) equalCount++
-  if (cached.length === length && equalCount === length) return cached
+  if (equalsAsciiBytes(cached, bytes, start, length)) return cached
   const codes: number[] = []
   for (let i = start; i < start + length; i++) codes.push(bytes[i] as number)
   const text = String.fromCharCode(...codes)
   cachedTexts[hash] = text
   return text
+}
+
+function equalsAsciiBytes(text: string, bytes: Uint8Array, start: number, length: number): boolean {
+  if (text.length !== length) return false
+  for (let i = 0; i < length; i++) if (text.charCodeAt(i) !== bytes[start + i]) return false
+  return true
 }

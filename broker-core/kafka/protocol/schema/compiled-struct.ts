@@ -1,16 +1,21 @@
+// Generates JavaScript functions that read and write one version of a protocol struct, field by field and without a loop over the schema.
+// That is much faster, because a generic loop forces V8 to look up every property by name. The generated code calls the `Reader` `from`,
+// the `Writer` `to`, and the struct `value`. Only field names from our own schemas become source text, never anything from a peer.
+
 import type { Reader } from '../../base/bytes/reader.ts'
 import type { Writer } from '../../base/bytes/writer.ts'
 import type { Layout } from './wire.ts'
 
-/** One version of a struct. Rare cases, such as tagged fields that are present, are left to its functions. */
+/** One version of a struct. The generated code calls these callbacks for the rare cases, such as tagged fields that are present. */
 interface StructVersion<T> {
   /** Every field with its default, in the order of the schema. */
-  readonly zero: Readonly<Record<string, unknown>>
+  readonly defaults: Readonly<Record<string, unknown>>
   /** The fields that are not tagged, in wire order. A layout reads and writes one type. */
-  readonly plain: readonly { readonly name: string; readonly layout: Layout<unknown> }[]
-  /** Fields that this version lacks. `refuseLoss` throws if one of them has a value. */
-  readonly missing: readonly string[]
-  refuseLoss(value: T): void
+  readonly untagged: readonly { readonly name: string; readonly layout: Layout<unknown> }[]
+  /** The fields that this version does not have. */
+  readonly absent: readonly string[]
+  /** Throws if one of the absent fields has a value other than its default, which writing would lose. */
+  checkAbsentFields(value: T): void
   /** Undefined if the version is not flexible. */
   readonly tagged: TaggedSection<T> | undefined
 }
@@ -27,9 +32,6 @@ interface TaggedSection<T> {
 type AddConstant = (value: unknown) => string
 
 /**
- * Generates straight code for one version of a struct. A loop over the fields of all structs would force V8 to look up every property
- * by name. Only the field names of our schemas become source text, never anything from a peer.
- *
  * For a struct with one int32 field, `read` is roughly: `const f0 = from.int32(); const value = { "id": f0 }; return value`.
  *
  * Returns undefined where the runtime forbids generated code (`--disallow-code-generation-from-strings`).
@@ -48,36 +50,43 @@ export function compiledStruct<T>(struct: StructVersion<T>): Pick<Layout<T>, 're
   }
 }
 
-/** All versions build the same literal, so that handlers see one shape. */
-function generateRead<T>({ zero, plain, tagged }: StructVersion<T>, addConstant: AddConstant): string {
-  const reads = plain.map(({ layout }, index) => generateFieldRead(layout, `f${index}`, addConstant))
-  const entries = Object.keys(zero).map(name => {
-    const index = plain.findIndex(it => it.name === name)
-    return `${JSON.stringify(name)}: ${index < 0 ? addConstant(zero[name]) : `f${index}`}`
+/** Reads each field into a variable, and then creates the struct. All versions list the same properties, so V8 sees one object shape. */
+function generateRead<T>({ defaults, untagged, tagged }: StructVersion<T>, addConstant: AddConstant): string {
+  const reads = untagged.map(({ layout }, index) => generateFieldRead(layout, `f${index}`, addConstant))
+  const entries = Object.keys(defaults).map(name => {
+    const index = untagged.findIndex(it => it.name === name)
+    const isOnWire = index >= 0
+    const source = isOnWire ? `f${index}` : addConstant(defaults[name])
+    return `${JSON.stringify(name)}: ${source}`
   })
   const readTags = tagged && `const tags = from.unsignedVarint(); if (tags > 0) ${addConstant(tagged.read)}(from, tags, value)`
   return [...reads, `const value = { ${entries.join(', ')} }`, readTags ?? '', 'return value'].join(';\n')
 }
 
-/** Only the layout of an array has `elements`. */
+/** An array field gets its own loop. A negative count means that the array is null. */
 function generateFieldRead(layout: Layout<unknown>, variable: string, addConstant: AddConstant): string {
   const { elements } = layout
-  if (elements === undefined) return `const ${variable} = ${generateValueRead(layout, addConstant)}`
+  const isArray = elements !== undefined
+  if (!isArray) return `const ${variable} = ${generateValueRead(layout, addConstant)}`
   const count = `${variable}Count`
   return `const ${count} = ${addConstant(elements.readCount)}(from), ${variable} = ${count} < 0 ? null : [];
     for (let i = 0; i < ${count}; i++) ${variable}.push(${generateValueRead(elements.layout, addConstant)})`
 }
 
-/** A primitive has a `method` of the reader, which is called directly. */
+/** The layout of a primitive names a Reader method, such as `int32`, which is called directly. Other types go through their layout. */
 const generateValueRead = (layout: Layout<unknown>, addConstant: AddConstant): string =>
   layout.method === undefined ? `${addConstant(layout)}.read(from)` : `from.${layout.method}()`
 
-function generateWrite<T>({ zero, plain, missing, refuseLoss, tagged }: StructVersion<T>, addConstant: AddConstant): string {
+/** Checks the absent fields, writes the untagged ones, and then writes the tagged ones. Without any, it writes just their count of 0. */
+function generateWrite<T>(
+  { defaults, untagged, absent, checkAbsentFields, tagged }: StructVersion<T>,
+  addConstant: AddConstant,
+): string {
   const generateDefaultChecks = (names: readonly string[]) =>
-    names.map(name => generateDefaultCheck(generateAccess('value', name), zero[name], addConstant))
-  const lines = plain.map(({ name, layout }) => generateFieldWrite(layout, generateAccess('value', name), addConstant))
-  if (missing.length > 0)
-    lines.unshift(`if (!(${generateDefaultChecks(missing).join(' && ')})) ${addConstant(refuseLoss)}(value)`)
+    names.map(name => generateDefaultCheck(generateAccess('value', name), defaults[name], addConstant))
+  const lines = untagged.map(({ name, layout }) => generateFieldWrite(layout, generateAccess('value', name), addConstant))
+  if (absent.length > 0)
+    lines.unshift(`if (!(${generateDefaultChecks(absent).join(' && ')})) ${addConstant(checkAbsentFields)}(value)`)
   if (tagged !== undefined) {
     const checks = [...generateDefaultChecks(tagged.names), `value[${addConstant(tagged.unknownKey)}] === undefined`]
     const hasNoTags = checks.join(' && ')
@@ -88,7 +97,8 @@ function generateWrite<T>({ zero, plain, missing, refuseLoss, tagged }: StructVe
 
 function generateFieldWrite(layout: Layout<unknown>, value: string, addConstant: AddConstant): string {
   const { elements } = layout
-  if (elements === undefined) return generateValueWrite(layout, value, addConstant)
+  const isArray = elements !== undefined
+  if (!isArray) return generateValueWrite(layout, value, addConstant)
   return `{ const items = ${value}; ${addConstant(elements.writeCount)}(to, items);
     if (items !== null) for (let i = 0; i < items.length; i++) ${generateValueWrite(elements.layout, 'items[i]', addConstant)} }`
 }
@@ -96,7 +106,7 @@ function generateFieldWrite(layout: Layout<unknown>, value: string, addConstant:
 const generateValueWrite = (layout: Layout<unknown>, value: string, addConstant: AddConstant): string =>
   layout.method === undefined ? `${addConstant(layout)}.write(to, ${value})` : `to.${layout.method}(${value})`
 
-/** Returns code that is true only if the value is missing or equals its default. If it is false, the slow path compares in full. */
+/** Returns code that is true only if the value is undefined or equals its default. If it is false, a callback makes a deep comparison. */
 function generateDefaultCheck(value: string, defaultValue: unknown, addConstant: AddConstant): string {
   const cases = [`${value} === ${addConstant(defaultValue)}`, `${value} === undefined`]
   if (Array.isArray(defaultValue) && defaultValue.length === 0) cases.push(`${value}?.length === 0`)

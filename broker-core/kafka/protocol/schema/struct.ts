@@ -1,12 +1,12 @@
+// Defines the structs of Kafka's protocol. `struct({ id: int32, name: field(string, { since: 2 }) })` returns a codec, which describes the
+// struct in all versions. `codec.layout(wire)` returns the functions that read and write one version. They are generated code where
+// possible (compiled-struct.ts), and otherwise a loop over the fields. Ids such as WIRE-04 refer to docs/rules.
+
 import type { Reader } from '../../base/bytes/reader.ts'
 import { FieldNotInVersion, WireFormatError } from '../../base/bytes/wire-format-error.ts'
 import { Writer } from '../../base/bytes/writer.ts'
 import { compiledStruct } from './compiled-struct.ts'
 import type { AnyCodec, Codec, Layout, NullableCodec, Wire } from './wire.ts'
-
-// Defines the structs of Kafka's protocol. A *codec* describes a type in all versions, and its `zero` is the type's default value.
-// A *layout* reads and writes the type in one version, which the `wire` specifies. A struct's layout is compiled if possible, and otherwise
-// interpreted field by field. *Plain* fields are those that are not tagged. Ids such as WIRE-04 refer to docs/rules.
 
 /** In which versions and in which form a field is on the wire. */
 interface FieldOptions<T> {
@@ -14,10 +14,11 @@ interface FieldOptions<T> {
   readonly since?: number
   /** Last version with the field. */
   readonly until?: number
-  /** The value for readers when the field is missing. A tagged field with this value is not written. */
+  /** The value that is decoded when the field is not on the wire. A tagged field with this value is not written. */
   readonly default?: T
-  /** Number among the tagged fields; since `tagSince`, or always. */
+  /** Makes this a tagged field with this tag. */
   readonly tag?: number
+  /** First version in which the field is tagged. In earlier versions it is an ordinary field. */
   readonly tagSince?: number
   /** The field may be dropped silently when writing a version without it. Other fields must have their default then. */
   readonly ignorable?: boolean
@@ -31,10 +32,12 @@ interface Field<T> extends FieldOptions<T> {
 /** A codec alone stands for a field in all versions. */
 export type Fields = Readonly<Record<string, AnyCodec | Field<unknown>>>
 
+/** The type of a struct's values, inferred from its fields. */
 type Shape<F extends Fields> = {
   readonly [K in keyof F]: F[K] extends Codec<infer T> ? T : F[K] extends Field<infer T> ? T : never
 }
 
+/** Declares a field with options. Unless they give a default, it is `codec.zero`, the default value of the type. */
 export function field<T>(codec: Codec<T>, options: FieldOptions<NoInfer<T>> = {}): Field<T> {
   return { default: codec.zero, ...options, codec }
 }
@@ -67,14 +70,9 @@ export interface StructCodec<T> extends NullableCodec<T> {
 export function struct<F extends Fields>(declared: F): StructCodec<Shape<F>> {
   const fields: Record<string, Field<unknown>> = {}
   for (const [name, given] of Object.entries(declared)) fields[name] = 'codec' in given ? given : field(given)
+  // The struct's default value, with the default of every field.
   const zero: Value = Object.fromEntries(Object.entries(fields).map(([name, it]) => [name, it.default]))
-  const layouts: (Layout<Value> | undefined)[] = []
-  const layout = (wire: Wire): Layout<Value> => {
-    // Each version has four cache slots: flexible or not, and interpreted or compiled.
-    const index = wire.version * 4 + (wire.flexible ? 1 : 0) + (wire.isInterpreted === true ? 2 : 0)
-    layouts[index] ??= structLayout(createPlan(fields, wire), zero, wire)
-    return layouts[index]
-  }
+  const layout = cacheLayouts(wire => structLayout(selectVersionFields(fields, wire), zero, wire))
   const names = Object.keys(fields)
   const codecs = Object.values(fields).map(it => it.codec)
   const equals = (value: Value, fallback: Value): boolean => {
@@ -85,7 +83,7 @@ export function struct<F extends Fields>(declared: F): StructCodec<Shape<F>> {
     }
     return true
   }
-  // Outside, the value has its inferred type; inside, fields are looked up by name.
+  // This file handles struct values as untyped records. The cast gives callers the type that is inferred from the fields.
   return {
     fields,
     zero,
@@ -95,6 +93,19 @@ export function struct<F extends Fields>(declared: F): StructCodec<Shape<F>> {
   } as unknown as StructCodec<Shape<F>>
 }
 
+/** Returns a function that creates each layout only once. */
+function cacheLayouts(createLayout: (wire: Wire) => Layout<Value>): (wire: Wire) => Layout<Value> {
+  // Each array is indexed by version.
+  const createCache = () => ({ flexible: [] as Layout<Value>[], classic: [] as Layout<Value>[] })
+  const compiled = createCache()
+  const interpreted = createCache()
+  return wire => {
+    const cache = wire.isInterpreted === true ? interpreted : compiled
+    const byVersion = wire.flexible ? cache.flexible : cache.classic
+    return (byVersion[wire.version] ??= createLayout(wire))
+  }
+}
+
 interface TaggedField {
   readonly name: string
   readonly tag: number
@@ -102,20 +113,21 @@ interface TaggedField {
   readonly field: Field<unknown>
 }
 
-/** A struct in one version. */
-interface Plan {
+/** The fields of a struct in one version. */
+interface VersionFields {
   readonly flexible: boolean
+  /** The fields that are not tagged, in wire order. */
   readonly plain: readonly { readonly name: string; readonly layout: Layout<unknown> }[]
-  /** Ascending. */
+  /** In ascending order of their tags. */
   readonly tagged: readonly TaggedField[]
   /** Fields that this version does not have and that must not be lost silently. */
   readonly missing: readonly { readonly name: string; readonly field: Field<unknown> }[]
   readonly version: number
 }
 
-function createPlan(fields: Readonly<Record<string, Field<unknown>>>, wire: Wire): Plan {
+function selectVersionFields(fields: Readonly<Record<string, Field<unknown>>>, wire: Wire): VersionFields {
   const { version, flexible } = wire
-  const all = Object.entries(fields).map(([name, it]) => ({ name, field: it, form: findForm(it, version) }))
+  const all = Object.entries(fields).map(([name, it]) => ({ name, field: it, form: findEncoding(it, version) }))
   const plain = all.filter(it => it.form === 'plain')
   const tagged = all
     .filter(it => it.form === 'tagged')
@@ -130,52 +142,59 @@ function createPlan(fields: Readonly<Record<string, Field<unknown>>>, wire: Wire
   }
 }
 
-function findForm(options: FieldOptions<unknown>, version: number): 'absent' | 'plain' | 'tagged' {
+function findEncoding(options: FieldOptions<unknown>, version: number): 'absent' | 'plain' | 'tagged' {
   if (version < (options.since ?? 0) || version > (options.until ?? Number.POSITIVE_INFINITY)) return 'absent'
   return options.tag !== undefined && version >= (options.tagSince ?? 0) ? 'tagged' : 'plain'
 }
 
-function structLayout(plan: Plan, zero: Value, wire: Wire): Layout<Value> {
-  const sizeBytesMin = plan.plain.reduce((sum, it) => sum + it.layout.sizeBytesMin, plan.flexible ? 1 : 0)
-  const { read, write } =
-    (wire.isInterpreted === true ? undefined : compileAccessors(plan, zero)) ?? createInterpretedAccessors(plan, zero)
-  return { sizeBytesMin, read, write, parts: { plain: plan.plain, tagged: plan.flexible ? plan.tagged : undefined } }
+function structLayout(versionFields: VersionFields, zero: Value, wire: Wire): Layout<Value> {
+  const tagCountBytes = versionFields.flexible ? 1 : 0
+  const sizeBytesMin = versionFields.plain.reduce((sum, it) => sum + it.layout.sizeBytesMin, tagCountBytes)
+  // Compiling gives undefined if the runtime forbids generated code.
+  const compiledAccessors = wire.isInterpreted === true ? undefined : compileAccessors(versionFields, zero)
+  const { read, write } = compiledAccessors ?? createInterpretedAccessors(versionFields, zero)
+  return {
+    sizeBytesMin,
+    read,
+    write,
+    parts: { plain: versionFields.plain, tagged: versionFields.flexible ? versionFields.tagged : undefined },
+  }
 }
 
-function compileAccessors(plan: Plan, zero: Value): Pick<Layout<Value>, 'read' | 'write'> | undefined {
+function compileAccessors(versionFields: VersionFields, zero: Value): Pick<Layout<Value>, 'read' | 'write'> | undefined {
   return compiledStruct<Value>({
-    zero,
-    plain: plan.plain,
-    missing: plan.missing.map(it => it.name),
-    refuseLoss: value => refuseLoss(plan, value),
-    tagged: plan.flexible
+    defaults: zero,
+    untagged: versionFields.plain,
+    absent: versionFields.missing.map(it => it.name),
+    checkAbsentFields: value => checkAbsentFields(versionFields, value),
+    tagged: versionFields.flexible
       ? {
-          names: plan.tagged.map(it => it.name),
+          names: versionFields.tagged.map(it => it.name),
           unknownKey: unknownTags,
-          read: (from, count, value) => readTagged(from, count, plan, value),
-          write: (to, value) => writeTagged(to, plan, value),
+          read: (from, count, value) => readTagged(from, count, versionFields, value),
+          write: (to, value) => writeTagged(to, versionFields, value),
         }
       : undefined,
   })
 }
 
-function createInterpretedAccessors(plan: Plan, zero: Value): Pick<Layout<Value>, 'read' | 'write'> {
+function createInterpretedAccessors(versionFields: VersionFields, zero: Value): Pick<Layout<Value>, 'read' | 'write'> {
   return {
     read(from) {
       const value: Value = { ...zero }
-      for (const { name, layout } of plan.plain) value[name] = layout.read(from)
-      if (plan.flexible) readTagged(from, from.unsignedVarint(), plan, value)
+      for (const { name, layout } of versionFields.plain) value[name] = layout.read(from)
+      if (versionFields.flexible) readTagged(from, from.unsignedVarint(), versionFields, value)
       return value
     },
     write(to, value) {
-      refuseLoss(plan, value)
-      for (const { name, layout } of plan.plain) layout.write(to, value[name])
-      if (plan.flexible) writeTagged(to, plan, value)
+      checkAbsentFields(versionFields, value)
+      for (const { name, layout } of versionFields.plain) layout.write(to, value[name])
+      if (versionFields.flexible) writeTagged(to, versionFields, value)
     },
   }
 }
 
-/** An int8 before the fields: -1 null, 1 present (WIRE-06). */
+/** A nullable struct starts with an int8, which is -1 for null and 1 if the fields follow (WIRE-06). */
 function nullableStructLayout(layout: Layout<Value>): Layout<Value | null> {
   return {
     sizeBytesMin: 1,
@@ -211,7 +230,7 @@ function nullableTaggedLayout<T>(layout: Layout<T>): Layout<T | null> {
   }
 }
 
-function readTagged(from: Reader, count: number, plan: Plan, value: Value): void {
+function readTagged(from: Reader, count: number, versionFields: VersionFields, value: Value): void {
   // Each tagged field takes at least two bytes: its tag and its size.
   from.checkCount(count, 2)
   let unknown: UnknownTag[] | undefined
@@ -220,7 +239,7 @@ function readTagged(from: Reader, count: number, plan: Plan, value: Value): void
     if (tag <= previous) from.fail(`tag ${tag} after ${previous}`)
     previous = tag
     const size = from.unsignedVarint()
-    const known = plan.tagged.find(it => it.tag === tag)
+    const known = versionFields.tagged.find(it => it.tag === tag)
     if (known !== undefined) value[known.name] = readSized(from, size, known.layout)
     else (unknown ??= []).push({ tag, bytes: from.view(size) })
   }
@@ -236,8 +255,8 @@ function readSized(from: Reader, size: number, layout: Layout<unknown>): unknown
   return value
 }
 
-function writeTagged(to: Writer, plan: Plan, value: Value): void {
-  const payloads = encodeTaggedFields(plan, value)
+function writeTagged(to: Writer, versionFields: VersionFields, value: Value): void {
+  const payloads = encodeTaggedFields(versionFields, value)
   if (payloads === undefined) return to.unsignedVarint(0)
   to.unsignedVarint(payloads.length)
   for (const { tag, chunks, sizeBytes } of payloads) {
@@ -253,13 +272,15 @@ interface TaggedPayload {
   readonly sizeBytes: number
 }
 
-function encodeTaggedFields(plan: Plan, value: Value): TaggedPayload[] | undefined {
+/** Encodes the tagged fields that differ from their defaults. Returns undefined instead of allocating an empty array. */
+function encodeTaggedFields(versionFields: VersionFields, value: Value): TaggedPayload[] | undefined {
   let payloads: TaggedPayload[] | undefined
-  for (const { name, tag, layout, field: definition } of plan.tagged) {
+  for (const { name, tag, layout, field: definition } of versionFields.tagged) {
     if (value[name] === undefined || definition.codec.equals(value[name], definition.default)) continue
     const payload = new Writer()
     layout.write(payload, value[name])
-    ;(payloads ??= []).push({ tag, sizeBytes: payload.sizeBytes(), chunks: payload.finish() })
+    payloads ??= []
+    payloads.push({ tag, sizeBytes: payload.sizeBytes(), chunks: payload.finish() })
   }
   const unknown = value[unknownTags]
   if (unknown === undefined) return payloads
@@ -268,10 +289,10 @@ function encodeTaggedFields(plan: Plan, value: Value): TaggedPayload[] | undefin
 }
 
 /** Throws if a field that this version lacks has a value other than its default. */
-function refuseLoss(plan: Plan, value: Value): void {
-  for (const { name, field: definition } of plan.missing) {
+function checkAbsentFields(versionFields: VersionFields, value: Value): void {
+  for (const { name, field: definition } of versionFields.missing) {
     const given = value[name]
     if (given === undefined || definition.codec.equals(given, definition.default)) continue
-    throw new FieldNotInVersion(name, plan.version, definition.since)
+    throw new FieldNotInVersion(name, versionFields.version, definition.since)
   }
 }

@@ -66,7 +66,7 @@ function world(unopened: readonly string[] = [], env = testStorage(), otherPaths
     bug,
     throttle: new MoveThrottle(layers, clock.monotonicMs),
     configOf: () => ({}),
-    directoryOnRecord: () => others.at(-1)?.directoryId,
+    directoryIdInMetadata: () => others.at(-1)?.directoryId,
   })
   const assignment = new ReplicaAssignment({
     nodeId: 1,
@@ -155,9 +155,9 @@ describe('the replicas of a broker follow the metadata', () => {
     const elsewhere = { directories: ['AAAAAAAAAAAAAAAAAAAAzA', idB, idB] }
     apply([topicOf('a', idA, [led(0, elsewhere), led(1, { directories: [directory.directoryId, idB, idB] }), led(2)])])
     expect([...directory.logs()].map(log => log.partition).sort((a, b) => a - b)).toEqual([1, 2])
-    expect([0, 1, 2].map(partition => replicas.isOutOfReach(idA, partition))).toEqual([true, false, false])
+    expect([0, 1, 2].map(partition => replicas.isUnopenable(idA, partition))).toEqual([true, false, false])
     apply([topicOf('a', idA, [partitionOf(0, { ...elsewhere, leader: 2, replicas: [2, 3], partitionEpoch: 10 })])])
-    expect(replicas.isOutOfReach(idA, 0)).toBe(false)
+    expect(replicas.isUnopenable(idA, 0)).toBe(false)
     expect(chosen).toEqual([])
   })
 
@@ -302,7 +302,7 @@ describe('topics whose names differ only in case', () => {
     expect(listProblems(broker)).toEqual(problems)
     broker.apply([upper], { changedTopicIds: new Set() })
     expect(readValues(broker, 'Orders')).toEqual([])
-    expect(broker.replicas.isOutOfReach(idB, 0)).toBe(false)
+    expect(broker.replicas.isUnopenable(idB, 0)).toBe(false)
   })
 
   it('META-06: Orders starts empty after orders was deleted, also while the broker was down', () => {
@@ -315,7 +315,7 @@ describe('topics whose names differ only in case', () => {
 
   it.each([idA, idB])('DISK-41: stored twins are offline, and retention skips their directory (topic id %s)', topicId => {
     const broker = startOnOldLog(topicId, [topicOf('orders', idA, [led(0), led(1)]), upper])
-    expect([idA, idB].map(id => broker.replicas.isOutOfReach(id, 0))).toEqual([true, true])
+    expect([idA, idB].map(id => broker.replicas.isUnopenable(id, 0))).toEqual([true, true])
     expect(broker.replicas.get('orders', 1)?.isLeader).toBe(true)
     expect(listProblems(broker)).toEqual(['error log.names-collide'])
     broker.env.advance(30 * 86_400_000)
@@ -394,7 +394,7 @@ describe('topics whose names differ only in case', () => {
   it('DISK-40: a log is not created in a directory that is not its own', () => {
     const broker = world([], createStorage())
     broker.apply([topicOf('__Cluster_Metadata', idB, [led(0)]), lower])
-    expect(broker.replicas.isOutOfReach(idB, 0)).toBe(true)
+    expect(broker.replicas.isUnopenable(idB, 0)).toBe(true)
     expect(broker.env.disk.list(broker.directory.metadataLogPath)).toEqual([])
     expect([readValues(broker, 'orders'), listProblems(broker)]).toEqual([[], ['error log.directory-taken']])
   })

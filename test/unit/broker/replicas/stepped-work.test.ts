@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { SteppedWork } from '../../../../broker-core/broker/replicas/stepped-work.ts'
 
 /** Each step takes as long as it says; what is due soon runs when the test says so. */
-function ground(stretchMs = 10) {
+function ground(timeSliceMs = 10) {
   const done: string[] = []
   const bugs: unknown[] = []
   let nowMs = 0
@@ -16,7 +16,7 @@ function ground(stretchMs = 10) {
         return () => (soon = soon.filter(one => one !== callback))
       },
     },
-    stretchMs,
+    timeSliceMs,
     bug: error => bugs.push(error),
   })
   function* job(name: string, steps: readonly number[]): Generator<void> {

@@ -246,7 +246,7 @@ describe('a leader', () => {
     replica.assign(assignmentOf())
     write(replica, 'a')
     const still = (brokerId: number, fetchOffset: number, replicaEpoch = brokers.get(brokerId) ?? -1) =>
-      replica.followerIsStillThere(brokerId, { fetchOffset, logStartOffset: 0 }, { replicaEpoch, nowMs: env.clock.monotonicMs() })
+      replica.tryRecordIdleFetch(brokerId, { fetchOffset, logStartOffset: 0 }, { replicaEpoch, nowMs: env.clock.monotonicMs() })
     expect(still(2, 1), 'never seen before').toBe(false)
     followerAt(world, 2, 1)
     followerAt(world, 3, 1)

@@ -20,7 +20,7 @@ function ground(config: Record<string, string> = {}) {
   const unexpected = () => {
     throw new Error('no transaction is asked about')
   }
-  const gate: TransactionGate = { isOpen: unexpected, enter: unexpected, shut: unexpected }
+  const gate: TransactionGate = { isVerified: unexpected, verify: unexpected, invalidate: unexpected }
   const handler = produceHandler({ replicas, image: () => image, timers: world.env.timers, gate })
   const ask = (more: { acks?: number; version?: number; partition?: number; timeoutMs?: number; batch?: Uint8Array } = {}) => {
     const batch = more.batch ?? batchOf('a')

@@ -293,7 +293,7 @@ describe('from the first to the last request of a transaction', () => {
           return Promise.resolve('NONE')
         },
       },
-      gate: { shut: (topic, partition, producerId) => heard.push(`shut ${topic}-${partition} ${producerId}`) },
+      gate: { invalidate: (topic, partition, producerId) => heard.push(`shut ${topic}-${partition} ${producerId}`) },
       writeMarker: (topic, partition, { committed: isCommit }) => {
         heard.push(`marker ${topic}-${partition} ${isCommit}`)
         return Promise.resolve(partition === 1 ? 'NOT_LEADER_OR_FOLLOWER' : 'NONE')

@@ -145,7 +145,7 @@ describe('a replica that moves between directories', () => {
     log.advanceLogStartOffset(1)
     log.beginLeaderEpoch(6)
     target.openFuture(log, config)
-    expect(both.views()[1]?.replicas).toMatchObject([{ isFuture: true, offsetLag: 23 }])
+    expect(both.describe()[1]?.replicas).toMatchObject([{ isFuture: true, offsetLag: 23 }])
     while (target.copyToFuture(log, 500) > 0);
     const before = stateOf(log)
     const moved = target.promoteFuture({ topic: 't', partition: 0, config, current: log })

@@ -119,7 +119,7 @@ describe('DISK-39: files that another program has open', () => {
     await nextTurn()
     append(log, [{}])
     env.disk.hold('data/recovery-point-offset-checkpoint', 200)
-    const closed = directory.settleAndClose(2)
+    const closed = directory.closeAfterPendingFileChanges(2)
     for (let round = 0; round < 50; round++) {
       await nextTurn()
       env.advance(20)

@@ -91,7 +91,7 @@ describe('DISK-42: missing records', () => {
       end(env, directory, next)
     }
     const settled = reopen(env)
-    settled.log.settleMissing()
+    settled.log.resolveMissingRanges()
     end(env, settled.directory, 'stop')
     const last = reopen(env)
     expect([describeMissing(last.log), last.directory.previousBrokerEpoch]).toEqual(['nothing', 7])
@@ -140,7 +140,7 @@ describe('DISK-42: missing records', () => {
     lose(env, /t-0\/0+\./)
     const { directory, log } = reopen(env)
     expect(describeMissing(log)).toBe('offsets 0 to 9')
-    log.settleMissing()
+    log.resolveMissingRanges()
     env.advance(1)
     end(env, directory, 'kill')
     expect(describeMissing(reopen(env).log)).toBe('nothing')

@@ -8,8 +8,9 @@ import { pemBlocks } from './pem-text.ts'
 import { openedKey } from './private-key.ts'
 import { subjectText } from './subject.ts'
 
-interface Found {
+interface CertificatesAndKeys {
   readonly certificates: readonly X509Certificate[]
+  /** Decrypted private keys, as PEM. */
   readonly keys: readonly string[]
 }
 
@@ -42,11 +43,11 @@ const jceksMagic = 0xcececece
 /** DER, PKCS7 and PKCS12 all start with an ASN.1 sequence. */
 const asn1SequenceByte = 0x30
 
-async function readContents(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<Found> {
+async function readContents(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<CertificatesAndKeys> {
   const magic = bytes.length < 4 ? 0 : bytes.readUInt32BE(0)
   if (magic === jksMagic) return await fromJks(bytes, password, keyPassword)
   if (magic === jceksMagic) throw new KeyStoreProblem('JCEKS key stores are not supported', conversionHint)
-  if (bytes[0] === asn1SequenceByte) return fromDer(bytes) ?? (await fromContainer(bytes, password, keyPassword))
+  if (bytes[0] === asn1SequenceByte) return fromDer(bytes) ?? (await fromOtherAsn1(bytes, password, keyPassword))
   const text = decodeText(bytes)
   if (text.includes('-----BEGIN')) return await fromPem(text, keyPassword ?? password)
   // A whole store may be encoded in Base64, as in a Kubernetes secret.
@@ -59,20 +60,28 @@ async function readContents(bytes: Buffer, password: string | null, keyPassword:
 const sha1Bytes = 20
 const conversionHint = 'Convert it with: keytool -importkeystore -srckeystore OLD -destkeystore NEW.p12 -deststoretype PKCS12'
 
-/** Decodes PEM text, which PowerShell writes in UTF-16, with or without a byte order mark. Binary data has no PEM blocks. */
+/** PEM files are usually UTF-8, but PowerShell writes them in UTF-16. */
 function decodeText(bytes: Buffer): string {
-  const isLittleEndian = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[1] === 0 && bytes[0] !== 0)
-  const isBigEndian = (bytes[0] === 0xfe && bytes[1] === 0xff) || (bytes[0] === 0 && bytes[1] !== 0)
-  if (isLittleEndian) return new TextDecoder('utf-16le').decode(bytes)
-  return new TextDecoder(isBigEndian ? 'utf-16be' : 'utf-8').decode(bytes)
+  return new TextDecoder(detectEncoding(bytes)).decode(bytes)
 }
 
-async function fromPem(text: string, password: string | null): Promise<Found> {
+function detectEncoding([first, second]: Buffer): string {
+  if (first === 0xff && second === 0xfe) return 'utf-16le'
+  if (first === 0xfe && second === 0xff) return 'utf-16be'
+  // Without a byte order mark, UTF-16 is recognized by the zero byte of its first ASCII character.
+  if (first !== 0 && second === 0) return 'utf-16le'
+  if (first === 0 && second !== 0) return 'utf-16be'
+  return 'utf-8'
+}
+
+async function fromPem(text: string, password: string | null): Promise<CertificatesAndKeys> {
   const blocks = pemBlocks(text)
   const certificates = blocks.filter(it => it.label.endsWith('CERTIFICATE')).map(it => parseCertificate(it.text))
   const keys = blocks.filter(it => it.label.endsWith('PRIVATE KEY')).map(it => openedKey(it.text, password))
-  for (const { text: block } of blocks.filter(it => it.label === 'PKCS7'))
-    certificates.push(...pkcs7Certificates(await asn1Parts(Buffer.from(block.replace(/-----.*-----/g, ''), 'base64'))))
+  for (const block of blocks.filter(it => it.label === 'PKCS7')) {
+    const base64 = block.text.replace(/-----.*-----/g, '')
+    certificates.push(...pkcs7Certificates(await parseAsn1Sequence(Buffer.from(base64, 'base64'))))
+  }
   return { certificates, keys: await Promise.all(keys) }
 }
 
@@ -84,7 +93,8 @@ function parseCertificate(source: string | Buffer): X509Certificate {
   }
 }
 
-function fromDer(bytes: Buffer): Found | undefined {
+/** Returns undefined unless the bytes are a single certificate. */
+function fromDer(bytes: Buffer): CertificatesAndKeys | undefined {
   try {
     return { certificates: [new X509Certificate(bytes)], keys: [] }
   } catch {
@@ -93,55 +103,58 @@ function fromDer(bytes: Buffer): Found | undefined {
 }
 
 /** An element of ASN.1, as far as it is needed to tell the kinds of files apart. */
-interface Asn1Part {
+interface Asn1Element {
   readonly tag: number
   readonly der: () => Buffer
-  readonly parts: () => readonly Asn1Part[]
+  readonly children: () => readonly Asn1Element[]
 }
 
-const tags = { integer: 0x02, octets: 0x04, objectId: 0x06, sequence: 0x10, firstOptional: 0x80 } as const
+/** ASN.1 tags. `contextSpecific0` is written `[0]` in the specifications. */
+const tags = { integer: 0x02, octets: 0x04, objectId: 0x06, sequence: 0x10, contextSpecific0: 0x80 } as const
 
 /** The elements of the outermost sequence; none if the bytes are damaged. */
-async function asn1Parts(bytes: Buffer): Promise<readonly Asn1Part[]> {
+async function parseAsn1Sequence(bytes: Buffer): Promise<readonly Asn1Element[]> {
   const { asn1 } = (await import('node-forge')).default
-  const partsOf = ({ value }: ReturnType<typeof asn1.fromDer>): Asn1Part[] =>
+  const listChildren = ({ value }: ReturnType<typeof asn1.fromDer>): Asn1Element[] =>
     (typeof value === 'string' ? [] : value).map(node => ({
       tag: node.tagClass | node.type,
       der: () => Buffer.from(asn1.toDer(node).getBytes(), 'binary'),
-      parts: () => partsOf(node),
+      children: () => listChildren(node),
     }))
   try {
-    return partsOf(asn1.fromDer(bytes.toString('binary')))
+    return listChildren(asn1.fromDer(bytes.toString('binary')))
   } catch {
     return []
   }
 }
 
-/** The PEM labels of private keys, by the tags with which they begin. */
-const keyLabels = [
-  ['PRIVATE KEY', [tags.integer, tags.sequence, tags.octets]],
-  ['ENCRYPTED PRIVATE KEY', [tags.sequence, tags.octets]],
-  ['RSA PRIVATE KEY', [tags.integer, tags.integer, tags.integer]],
-  ['EC PRIVATE KEY', [tags.integer, tags.octets]],
-] as const
+/** Each format of private key can be recognized by the tags of its first elements. */
+const keyFormats = [
+  { pemLabel: 'PRIVATE KEY', leadingTags: [tags.integer, tags.sequence, tags.octets] },
+  { pemLabel: 'ENCRYPTED PRIVATE KEY', leadingTags: [tags.sequence, tags.octets] },
+  { pemLabel: 'RSA PRIVATE KEY', leadingTags: [tags.integer, tags.integer, tags.integer] },
+  { pemLabel: 'EC PRIVATE KEY', leadingTags: [tags.integer, tags.octets] },
+]
 
 /** A binary file that is not a single certificate: PKCS7, a private key, or PKCS12. */
-async function fromContainer(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<Found> {
-  const parts = await asn1Parts(bytes)
-  if (parts[0]?.tag === tags.objectId) return { certificates: pkcs7Certificates(parts), keys: [] }
-  const label = keyLabels.find(([, leadingTags]) => leadingTags.every((tag, at) => parts[at]?.tag === tag))?.[0]
+async function fromOtherAsn1(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<CertificatesAndKeys> {
+  const children = await parseAsn1Sequence(bytes)
+  const isPkcs7 = children[0]?.tag === tags.objectId
+  if (isPkcs7) return { certificates: pkcs7Certificates(children), keys: [] }
+  const label = keyFormats.find(({ leadingTags }) => leadingTags.every((tag, index) => children[index]?.tag === tag))?.pemLabel
   if (label === undefined) return await fromPkcs12(bytes, password)
+  // The key is wrapped as PEM, so that the same code can decrypt it.
   return await fromPem(`-----BEGIN ${label}-----\n${bytes.toString('base64')}\n-----END ${label}-----`, keyPassword ?? password)
 }
 
-/** The certificates are the first optional field of the signed data (RFC 2315, section 9.1). */
-function pkcs7Certificates([, content]: readonly Asn1Part[]): X509Certificate[] {
-  const signedData = content?.parts()[0]?.parts() ?? []
-  const certificates = signedData.find(({ tag }) => tag === tags.firstOptional)?.parts() ?? []
+/** PKCS7 is a content type and the content, which wraps the signed data. Its field `[0]` has the certificates (RFC 2315, section 9.1). */
+function pkcs7Certificates([_contentType, content]: readonly Asn1Element[]): X509Certificate[] {
+  const signedData = content?.children()[0]?.children() ?? []
+  const certificates = signedData.find(({ tag }) => tag === tags.contextSpecific0)?.children() ?? []
   return certificates.map(it => parseCertificate(it.der()))
 }
 
-async function fromJks(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<Found> {
+async function fromJks(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<CertificatesAndKeys> {
   const { default: jks } = await import('jks-js')
   let entries: ReturnType<typeof jks.toPem>
   try {
@@ -166,7 +179,7 @@ function withEmptyPasswordChecksum(bytes: Buffer): Buffer {
 }
 
 /** Supports AES, and also RC2 and 3DES, which OpenSSL no longer reads. */
-async function fromPkcs12(bytes: Buffer, password: string | null): Promise<Found> {
+async function fromPkcs12(bytes: Buffer, password: string | null): Promise<CertificatesAndKeys> {
   const { default: forge } = await import('node-forge')
   const { asn1, pki, pkcs12 } = forge
   type Node = ReturnType<typeof asn1.fromDer>
@@ -180,10 +193,11 @@ async function fromPkcs12(bytes: Buffer, password: string | null): Promise<Found
       throw new KeyStoreProblem(`this PKCS12 key store cannot be read: ${message}`, conversionHint)
     throw new KeyStoreProblem(password ? 'wrong password for the key store' : 'the key store is protected: enter its password')
   }
+  // PKCS12 calls its entries bags. node-forge only parses RSA certificates and keys, and leaves all others as raw `asn1`.
   const bags = store.safeContents.flatMap(contents => contents.safeBags)
   const certificates = bags
     .filter(bag => bag.type === pki.oids['certBag'])
-    .map(bag => parseCertificate(derOf(bag.cert === undefined || bag.cert === null ? bag.asn1 : pki.certificateToAsn1(bag.cert))))
+    .map(bag => parseCertificate(derOf(bag.cert ? pki.certificateToAsn1(bag.cert) : bag.asn1)))
   const keys = bags
     .filter(bag => bag.type === pki.oids['pkcs8ShroudedKeyBag'] || bag.type === pki.oids['keyBag'])
     .map(bag => (bag.key ? pki.wrapRsaPrivateKey(pki.privateKeyToAsn1(bag.key)) : bag.asn1))
@@ -192,35 +206,43 @@ async function fromPkcs12(bytes: Buffer, password: string | null): Promise<Found
 }
 
 /**
- * The checksum takes the password as UTF-16, but AES takes it as UTF-8, and node-forge uses one string for both. So if the checksum is
- * right and decrypting fails, the store is opened again without the checksum, which is its third element.
+ * Works around a node-forge problem with non-ASCII passwords. The store's MAC needs the password as UTF-16 and AES needs it as UTF-8,
+ * but node-forge uses one string for both. So if the MAC is correct and decryption fails, this retries with UTF-8 and without the MAC.
  */
 function openPkcs12(pkcs12: typeof Forge.pkcs12, store: Forge.asn1.Asn1, password: string): Forge.pkcs12.Pkcs12Pfx {
+  const isStrict = false
   try {
-    return pkcs12.pkcs12FromAsn1(store, false, password)
+    return pkcs12.pkcs12FromAsn1(store, isStrict, password)
   } catch (error) {
     const asUtf8 = Buffer.from(password).toString('binary')
-    if (asUtf8 === password || /MAC/.test((error as Error).message)) throw error
-    return pkcs12.pkcs12FromAsn1({ ...store, value: store.value.slice(0, 2) }, false, asUtf8)
+    const isAscii = asUtf8 === password
+    const isMacWrong = /MAC/.test((error as Error).message)
+    if (isAscii || isMacWrong) throw error
+    // A store consists of a version, the content and the MAC.
+    const storeWithoutMac = { ...store, value: store.value.slice(0, 2) }
+    return pkcs12.pkcs12FromAsn1(storeWithoutMac, isStrict, asUtf8)
   }
 }
 
 /** Finds the first key that has a certificate, and builds that certificate's chain. All other certificates count as trusted. */
-function toStoreContents({ certificates, keys }: Found): StoreContents {
+function toStoreContents({ certificates, keys }: CertificatesAndKeys): StoreContents {
   for (const keyPem of keys) {
     const leafCertificate = certificates.find(it => it.checkPrivateKey(createPrivateKey(keyPem)))
     if (leafCertificate === undefined) continue
-    const chain = [leafCertificate]
-    for (
-      let next = findIssuer(leafCertificate, certificates);
-      next !== undefined && !chain.includes(next);
-      next = findIssuer(next, certificates)
-    )
-      chain.push(next)
+    const chain = buildChain(leafCertificate, certificates)
     return { keyPem, chain: chain.map(String), trusted: certificates.filter(it => !chain.includes(it)).map(String) }
   }
   return { keyPem: keys[0] ?? null, chain: [], trusted: certificates.map(String) }
 }
 
-const findIssuer = (one: X509Certificate, all: readonly X509Certificate[]): X509Certificate | undefined =>
-  all.find(it => it !== one && one.checkIssued(it))
+/** Returns the certificate and its issuers, as far as they are among `certificates`. */
+function buildChain(leaf: X509Certificate, certificates: readonly X509Certificate[]): X509Certificate[] {
+  const findIssuer = (subject: X509Certificate) => certificates.find(it => it !== subject && subject.checkIssued(it))
+  const chain = [leaf]
+  let issuer = findIssuer(leaf)
+  while (issuer !== undefined && !chain.includes(issuer)) {
+    chain.push(issuer)
+    issuer = findIssuer(issuer)
+  }
+  return chain
+}

@@ -19,6 +19,8 @@ const zstdDefaultLevel = 3
  * Kafka's four codecs, with a limit on the decompressed size. gzip and snappy are limited exactly. The decoders of lz4 and zstd
  * accept no limit, so an upper bound is computed from the block headers before memory is allocated. That bound counts the last
  * block as full. Therefore it may exceed the limit by one block, and the real size is checked after decompression.
+ *
+ * `lz4` and `snappy` are functions that load their codec on first use.
  */
 export function createCompression({ lz4, snappy }: Codecs, zstd: Zstd): Compression {
   const decompressors: Record<CompressionName, (bytes: Uint8Array, maxBytes: number) => Uint8Array> = {
@@ -62,12 +64,13 @@ export function createCompression({ lz4, snappy }: Codecs, zstd: Zstd): Compress
 
 export const nodeCompression: Compression = createCompression(fastestCodecs, builtInZstd() ?? packagedZstd())
 
-/** Each chunk of output from a background gunzip costs a turn of the event loop, so most batches should fit into one. */
+/** Each output chunk of a background gunzip costs a turn of the event loop, so the chunks are large enough for most batches. */
 const gzipChunkBytes = 262_144
 
 /**
- * Decompresses lz4 or gzip in Node's thread pool. Gives undefined if that is not possible or fails, and the caller then uses
- * `decompress`. It is not part of `nodeCompression`, because simulations use that too, and must not wait for real threads.
+ * Decompresses lz4 or gzip in Node's thread pool. Returns or resolves to undefined if that is not possible or fails, and the caller
+ * then falls back to `decompress`. This is not part of `nodeCompression`, because the simulation tests use that and must not depend on
+ * real threads.
  */
 export const tryInBackground: NonNullable<Compression['tryInBackground']> = (codec, bytes, maxBytes) => {
   if (codec !== 'lz4' && codec !== 'gzip') return undefined

@@ -37,15 +37,18 @@ function lockByOpening(path: string, platform: NodeJS.Platform): DiskLock | unde
 function lockBySocket(path: string): DiskLock | undefined {
   const fd = withDiskErrors(path, () => openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644))
   let servers: readonly (Server | undefined)[] = []
-  // The file stays open. If it were deleted meanwhile, another directory's lock file could otherwise get its inode, and seem locked.
+  // The file stays open until the lock is released, which keeps its inode in use even if someone deletes the file. Otherwise a new lock
+  // file in another directory could get the same inode, and would appear to be locked.
   const release = once(() => {
     for (const server of servers) server?.close()
     closeSync(fd)
   })
   try {
     const { dev, ino } = fstatSync(fd, { bigint: true })
+    // A socket name that starts with a zero byte is in the abstract namespace.
     servers = socketNames(`\0brokerbench-lock-${dev}-${ino}`).map(bindAbstract)
-    if (servers.includes(undefined)) {
+    const isHeldByOther = servers.includes(undefined)
+    if (isHeldByOther) {
       release()
       return undefined
     }
@@ -61,9 +64,9 @@ function lockBySocket(path: string): DiskLock | undefined {
 const socketNameBytes = 108
 
 /**
- * Node 20 pads an abstract socket name with zeros, but Node 22 does not, so the same name means different sockets to them. To
- * exclude each other, all versions bind the padded name. Node 22 and later also bind the short name, because earlier releases of
- * this app hold only that one when they run on those versions.
+ * Returns the socket names to bind. Node 20 pads an abstract name with zeros, but Node 22 does not. So that the lock works between
+ * processes on different Node versions, the padded name is always bound. On Node 22 and later, the unpadded name is bound too, because
+ * that is the only name that older releases of this app use there.
  */
 function socketNames(name: string): string[] {
   const paddedName = name.padEnd(socketNameBytes, '\0')

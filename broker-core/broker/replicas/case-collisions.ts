@@ -6,7 +6,7 @@ import type { PartitionIdentity } from '../storage/directory/future-logs.ts'
 import type { LogDirectory } from '../storage/directory/log-directory-port.ts'
 import type { LogDirectories } from './log-directories.ts'
 
-interface CaseTwinsOptions {
+interface CaseCollisionsOptions {
   readonly nodeId: number
   readonly directories: LogDirectories
   readonly logger: Logger
@@ -19,14 +19,14 @@ const keepEverything = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'rete
  * DISK-41: keeps replicas offline whose directory would also be that of a topic whose name differs only in case. Such topics come
  * from an earlier release, a copied data directory, or a controller whose file system tells them apart.
  */
-export class CaseTwins {
-  readonly #options: CaseTwinsOptions
+export class CaseCollisions {
+  readonly #options: CaseCollisionsOptions
   /** By directory name. Bounded by the number of replicas of this broker. */
   readonly #blocked = new Map<string, PartitionIdentity>()
   /** Ids of the topics that an error has named. */
   readonly #reported = new Set<string>()
 
-  constructor(options: CaseTwinsOptions) {
+  constructor(options: CaseCollisionsOptions) {
     this.#options = options
   }
 
@@ -92,7 +92,7 @@ export class CaseTwins {
   #setAside({ topic, topicId, partition }: PartitionIdentity, mayKeepLog: boolean): string[] {
     return this.#options.directories.online.flatMap(directory => {
       const isKept = mayKeepLog && directory.log(topic, partition)?.topicId === topicId
-      return isKept ? [] : (directory.setStray(topic, partition) ?? [])
+      return isKept ? [] : (directory.renameToStray(topic, partition) ?? [])
     })
   }
 }

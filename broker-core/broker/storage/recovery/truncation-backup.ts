@@ -7,10 +7,10 @@ import type { Segment } from '../segments/segment.ts'
 const copyBlockBytes = 1024 * 1024
 
 /**
- * DISK-44: saves committed records that are about to be truncated in a `-stray` directory, which no broker deletes. The records are
- * durable there when a method returns.
+ * Backs up committed records before they are truncated (DISK-44 in docs/rules). The backup is a `-stray` partition directory, which no
+ * broker deletes. The records are durable there when a method returns.
  */
-export class KeptRecords {
+export class TruncationBackup {
   readonly #context: LogContext
   readonly #log: TopicPartition & { readonly directory: string }
   #directory: string | undefined
@@ -20,7 +20,7 @@ export class KeptRecords {
     this.#log = log
   }
 
-  /** Undefined until there was something to keep. */
+  /** The backup directory; undefined as long as nothing has been saved. */
   get directory(): string | undefined {
     return this.#directory
   }
@@ -54,14 +54,15 @@ export class KeptRecords {
     files.syncDirectory(directory)
   }
 
+  /** Creates the backup directory on first use, with a copy of the log's `partition.metadata`. */
   #makeDirectory(): string {
     if (this.#directory !== undefined) return this.#directory
     const { files } = this.#context
     const directory = this.#context.newStrayPath(this.#log)
     files.makeDirectory(directory)
     const partitionMetadata = files.readAll(`${this.#log.directory}/${partitionMetadataName}`)
-    const isDurable = false
-    if (partitionMetadata !== undefined) files.writeWhole(`${directory}/${partitionMetadataName}`, partitionMetadata, isDurable)
+    if (partitionMetadata !== undefined)
+      files.writeWhole(`${directory}/${partitionMetadataName}`, partitionMetadata, { isDurable: false })
     files.syncDirectory(files.root)
     this.#directory = directory
     return directory
