@@ -1,8 +1,8 @@
-// Implements `KafkaClient`, whose methods are documented in kafka-client.ts. A request takes these steps: the router turns its
-// destination (such as "the leader of orders-0") into an address, the pool provides a connection, a version is negotiated, and
-// the *write guard* admits it. The write guard rejects changes on a read-only connection, and is told the outcome of all others
-// through `endWrite`.
-
+// Implements `KafkaClient`, whose methods are documented in kafka-client.ts. A request takes these steps:
+// 1. The router turns its destination, such as "the leader of orders-0", into an address.
+// 2. The pool provides a connection to that address, and a version of the API is chosen.
+// 3. If the request changes the cluster, the write guard has to admit it. This is what enforces read-only connections.
+// 4. The request is sent, and the write guard is told the outcome of a change.
 import { type Endpoint, isSameEndpoint } from '../kafka/env/network.ts'
 import { type Api, oldestRequestVersion } from '../kafka/protocol/api.ts'
 import { findCoordinator } from '../kafka/protocol/messages/10-find-coordinator.ts'
@@ -33,29 +33,6 @@ import { unsupportedApi } from './unsupported-api.ts'
 import { type Warn, warnings } from './warnings.ts'
 import { findResponseError, listResources } from './write-guard.ts'
 
-/** Returns the highest version within the limits that client and broker share. Throws UNSUPPORTED_VERSION. */
-function chooseVersion(
-  connection: Pick<OutboundConnection, 'negotiatedVersion' | 'apiRanges'>,
-  api: Api,
-  bounds: { readonly versionMin?: number | undefined; readonly versionMax?: number | undefined },
-  context: ErrorContext,
-): number {
-  const [oldestKnown, newestKnown] = api.versions
-  // The newest version of some APIs is not final yet, but test builds of brokers advertise it anyway.
-  const newestStable = api.latestVersionUnstable === true ? newestKnown - 1 : newestKnown
-  // If the only version of an API is unstable, a caller can still select it with `versionMax`.
-  const newestAllowed = Math.max(newestStable, oldestKnown)
-  const version = connection.negotiatedVersion(api, Math.min(bounds.versionMax ?? newestStable, newestAllowed))
-  if (version !== undefined && version >= (bounds.versionMin ?? 0)) return version
-  const brokerRange = connection.apiRanges.byKey.get(api.key)
-  if (brokerRange === undefined) throw unsupportedApi(api.name, 0, context)
-  const [brokerMin, brokerMax] = brokerRange
-  const neededVersion = Math.max(bounds.versionMin ?? 0, oldestRequestVersion(api))
-  if (brokerMax < neededVersion) throw unsupportedApi(api.name, neededVersion, context)
-  const detail = `this broker supports only versions ${brokerMin} to ${brokerMax} of ${api.name}, which are too new for this request`
-  throw new KafkaClientError('UNSUPPORTED_VERSION', context, detail)
-}
-
 /**
  * Connects to a cluster and reads its brokers. Rejects with KafkaClientError if no bootstrap address responds within
  * `apiTimeoutMs`, and immediately for errors that waiting cannot fix (authentication, not a Kafka broker). Rejects with TypeError
@@ -77,7 +54,7 @@ export function createClient(options: ClientOptions, env: ClientEnv): KafkaClien
   return new Client(options, env)
 }
 
-/** Older versions cannot prevent that a metadata request creates the topic. */
+/** Before this version, a Metadata request cannot turn off the automatic creation of topics. */
 const metadataVersionMin = 4
 
 class Client implements KafkaClient {
@@ -95,8 +72,9 @@ class Client implements KafkaClient {
     this.env = env
     this.warn = warnings(this.settings.logger, this.settings.clientId, env.clock)
     this.#pool = new BrokerPool(this.settings, env, {
+      // The addresses now lead to a different cluster, for example a recreated one.
       onReplaced: () => {
-        this.#metadata.forgetAll()
+        this.#metadata.markAllStale()
         this.#coordinators.forgetAll()
       },
     })
@@ -162,7 +140,7 @@ class Client implements KafkaClient {
         return await orCancelled(use(endpoint), signal)
       } catch (error) {
         if (!isFirstAttempt || !isOtherCluster(error)) throw error
-        this.#metadata.forgetAll()
+        this.#metadata.markAllStale()
         await orCancelled(this.#metadata.refresh([]), signal)
       }
     }
@@ -196,8 +174,11 @@ class Client implements KafkaClient {
     )
     const brokerRange = connection.apiRanges.byKey.get(api.key)
     if (brokerRange === undefined) return undefined
-    const commonRange = [Math.max(brokerRange[0], oldestRequestVersion(api)), Math.min(brokerRange[1], api.versions[1])] as const
-    return commonRange[0] <= commonRange[1] ? commonRange : undefined
+    const [brokerMin, brokerMax] = brokerRange
+    const [, clientMax] = api.versions
+    const min = Math.max(brokerMin, oldestRequestVersion(api))
+    const max = Math.min(brokerMax, clientMax)
+    return min <= max ? [min, max] : undefined
   }
 
   closeConnections(connectionName: string): void {
@@ -219,7 +200,8 @@ class Client implements KafkaClient {
       this.#prepareRequest(api, body, endpoint, toErrorContext(destination), options),
     )
     call.connection.send(api, call.version, call.request)
-    call.endWrite?.(undefined)
+    // There is no response, and so no error to report.
+    call.reportToWriteGuard?.(undefined)
   }
 
   async #request<Req, Res>(
@@ -229,7 +211,7 @@ class Client implements KafkaClient {
     destinationContext: ErrorContext,
     options: SendOptions,
   ): Promise<Res> {
-    const { connection, version, request, context, endWrite } = await this.#prepareRequest(
+    const { connection, version, request, context, reportToWriteGuard } = await this.#prepareRequest(
       api,
       body,
       endpoint,
@@ -242,11 +224,11 @@ class Client implements KafkaClient {
     const waitsWhileReceiving = options.waitsWhileReceiving ?? (options.timeoutMs === undefined && isReadRequest(api, request))
     try {
       const response = (await connection.call(api, version, request, { timeoutMs, onBytes, waitsWhileReceiving })) as Res
-      this.#pool.answered(endpoint, options.connectionName ?? sharedConnection, readThrottleTime(response))
-      endWrite?.(findResponseError(response))
+      this.#pool.noteResponse(endpoint, options.connectionName ?? sharedConnection, readThrottleTime(response))
+      reportToWriteGuard?.(findResponseError(response))
       return response
     } catch (error) {
-      endWrite?.({ message: 'no response: the change may have been made', kafkaError: null })
+      reportToWriteGuard?.({ message: 'no response: the change may have been made', kafkaError: null })
       throw this.#isClosed ? new KafkaClientError('CLOSED') : asClientError(error, context)
     }
   }
@@ -264,10 +246,10 @@ class Client implements KafkaClient {
     const version = chooseVersion(connection, api, options, context)
     // Requests are plain objects, so a function can only be one that creates the request.
     const request = typeof body === 'function' ? (body as (version: number) => Req)(version) : body
-    const endWrite = isReadRequest(api, request)
+    const reportToWriteGuard = isReadRequest(api, request)
       ? undefined
       : this.settings.writeGuard.admit({ operation: api.name, listResources: () => listResources(request) })
-    return { connection, version, context, endWrite, request: request as Parameters<OutboundConnection['call']>[2] }
+    return { connection, version, context, reportToWriteGuard, request: request as Parameters<OutboundConnection['call']>[2] }
   }
 
   async #getConnection(endpoint: Endpoint, connectionName: string, context: ErrorContext): Promise<OutboundConnection> {
@@ -282,16 +264,14 @@ class Client implements KafkaClient {
 
   noteFailure(error: KafkaClientError): void {
     this.warn(error)
-    const { topic, group } = error.context
-    if (topic !== undefined) this.#metadata.forgetTopic(topic)
-    if (group !== undefined && isAboutCoordinator(error)) this.#coordinators.forget('group', group)
-    if (error.context.transactionalId !== undefined && isAboutCoordinator(error)) {
-      this.#coordinators.forget('transaction', error.context.transactionalId)
-    }
+    const { topic, group, transactionalId } = error.context
+    if (topic !== undefined) this.#metadata.markTopicStale(topic)
+    if (group !== undefined && mayHaveNewCoordinator(error)) this.#coordinators.forget('group', group)
+    if (transactionalId !== undefined && mayHaveNewCoordinator(error)) this.#coordinators.forget('transaction', transactionalId)
     // The broker may be down, so refresh the list of brokers before the next attempt chooses one.
-    if (error.code === 'CONNECTION_FAILED' || error.code === 'NETWORK_EXCEPTION') this.#metadata.forgetBrokers()
+    if (error.code === 'CONNECTION_FAILED' || error.code === 'NETWORK_EXCEPTION') this.#metadata.markBrokersStale()
     // With ZooKeeper, brokers do not forward requests, so the new controller has to be looked up.
-    if (error.code === 'NOT_CONTROLLER') this.#metadata.forgetBrokers()
+    if (error.code === 'NOT_CONTROLLER') this.#metadata.markBrokersStale()
   }
 
   #describeBroker(endpoint: Endpoint): string {
@@ -302,17 +282,48 @@ class Client implements KafkaClient {
   }
 }
 
+/** Returns the highest version within the bounds that client and broker share. Throws UNSUPPORTED_VERSION. */
+function chooseVersion(
+  connection: OutboundConnection,
+  api: Api,
+  { versionMin = 0, versionMax }: SendOptions,
+  context: ErrorContext,
+): number {
+  const version = connection.negotiatedVersion(api, findNewestAllowedVersion(api, versionMax))
+  if (version !== undefined && version >= versionMin) return version
+  throw explainVersionMismatch(connection, api, versionMin, context)
+}
+
+function findNewestAllowedVersion(api: Api, versionMax: number | undefined): number {
+  const [oldestKnown, newestKnown] = api.versions
+  // The newest version of some APIs is not final yet, but test builds of brokers advertise it anyway.
+  const newestStable = api.latestVersionUnstable === true ? newestKnown - 1 : newestKnown
+  if (versionMax === undefined) return newestStable
+  // If the only version of an API is unstable, a caller can still select it with `versionMax`.
+  return Math.min(versionMax, Math.max(newestStable, oldestKnown))
+}
+
+function explainVersionMismatch(connection: OutboundConnection, api: Api, versionMin: number, context: ErrorContext) {
+  const brokerRange = connection.apiRanges.byKey.get(api.key)
+  if (brokerRange === undefined) return unsupportedApi(api.name, 0, context)
+  const [brokerMin, brokerMax] = brokerRange
+  const neededVersion = Math.max(versionMin, oldestRequestVersion(api))
+  if (brokerMax < neededVersion) return unsupportedApi(api.name, neededVersion, context)
+  const detail = `this broker supports only versions ${brokerMin} to ${brokerMax} of ${api.name}, which are too new for this request`
+  return new KafkaClientError('UNSUPPORTED_VERSION', context, detail)
+}
+
 function toErrorContext(destination: Destination): ErrorContext {
   if (destination.to === 'leader') return { topic: destination.topic, partition: destination.partition }
   return destination.to === 'coordinator' ? coordinatorContext(destination.of, destination.key) : {}
 }
 
-/** Returns 0 for the few responses without a throttle time (WIRE-14 in docs/rules). */
+/** Returns 0 for the few responses without a throttle time. */
 function readThrottleTime(response: unknown): number {
   return (response as { readonly throttleTimeMs?: number }).throttleTimeMs ?? 0
 }
 
-function isAboutCoordinator(error: KafkaClientError): boolean {
+function mayHaveNewCoordinator(error: KafkaClientError): boolean {
   return ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE', 'NETWORK_EXCEPTION', 'CONNECTION_FAILED', 'REQUEST_TIMED_OUT'].includes(
     error.code,
   )

@@ -21,7 +21,7 @@ export type CoordinatorType = 'group' | 'transaction' | 'share'
 
 export interface SendOptions {
   /**
-   * The name of a separate connection, because a long poll delays all later requests on its connection (WIRE-07). Default: the
+   * The name of a separate connection, because a long poll delays all later requests on its connection. Default: the
    * shared connection.
    */
   readonly connectionName?: string
@@ -32,14 +32,14 @@ export interface SendOptions {
   readonly versionMax?: number
   readonly onBytes?: OnBytes
   /**
-   * Repeats the timeout for as long as responses keep arriving, so that a large one can cross a slow link. Default: true for a
+   * Extends the timeout while data keeps arriving, so that a large response can cross a slow link. Default: true for a
    * read-only request without `timeoutMs`.
    */
   readonly waitsWhileReceiving?: boolean
 }
 
 export interface TopicOptions extends RetryOptions {
-  /** Replaces the client's setting. A topic that an error has shown to be stale is always requested again. */
+  /** Overrides the client's setting. Metadata that an error has shown to be stale is refreshed regardless of its age. */
   readonly metadataMaxAgeMs?: number
 }
 
@@ -104,7 +104,7 @@ export interface KafkaClient {
   noteFailure(error: KafkaClientError): void
   /** Passes an error to the logger, if it is worth a warning and the first of its kind. */
   readonly warn: Warn
-  /** Returns the broker that is the coordinator, with a request if it is not known. */
+  /** Returns the coordinator's broker id. Sends FindCoordinator if it is not cached. */
   coordinator(of: CoordinatorType, key: string, options?: SendOptions): Promise<number>
   /** Returns the versions of an API that a broker supports; undefined if it does not support the API. Connects if necessary. */
   versionsOf(api: Api, destination: Destination): Promise<readonly [min: number, max: number] | undefined>

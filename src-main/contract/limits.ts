@@ -8,7 +8,7 @@ export const headersShownMax = 8
 export const detailCharsMax = 262_144
 /** The number of notices for the user that are kept. */
 export const noticesMax = 200
-/** The number of payload fields shown as columns, as stated in the list of limits in the settings. */
+/** The number of payload fields that can be shown as columns. The Settings page displays this limit. */
 export const fieldsMax = 16
 /** The length of a payload field's value in a column. */
 export const fieldCharsMax = 200
@@ -49,13 +49,13 @@ export const savedNameCharsMax = 80
 /** The length of a draft, which is the serialized content of the Produce form. A larger draft is not stored. */
 export const draftCharsMax = 262_144
 
-/** The prefix of the practice cluster's connection id. Connections whose id starts with `opened` are never saved. */
+/** The prefix of the connection id of the temporary practice cluster. Like every id that starts with `opened`, it is never saved. */
 export const practiceConnectionPrefix = 'opened-practice-'
 
 /** The UI reports which groups and topics are on screen. It sends at most this many names of each kind. */
 export const shownNamesMax = 500
 
-/** A group's page lists all partitions up to this number. Above it, the page is abridged to those with the highest lag. */
+/** A consumer group's page lists all of its partitions, unless it has more than this. */
 export const wholePartitionsMax = 2_000
-/** How many partitions an abridged page of a group lists. */
+/** For such a large group, the page lists only this many partitions, those with the highest lag. */
 export const abridgedPartitionsMax = 500

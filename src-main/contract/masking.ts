@@ -1,7 +1,5 @@
 // The schemas of the masking options. Masking replaces private values with pseudonyms while records are written to a slice (an extract of a
 // cluster) or copied to another topic. Example: `{ rules: [{ field: 'value.customer.email', as: 'email' }] }` masks that field.
-// - Fields in the same domain are joined: equal values get equal pseudonyms, so an order's `customerId` still matches its customer's key.
-// - A property name in JSON can itself be data, like `ada` in `{"visits": {"ada": 3}}`. Such names are masked too, while field names stay.
 import { z } from 'zod'
 import { tryParsePath } from '../shared/fields/field-path.ts'
 import { topicName } from './calls/common.ts'
@@ -29,6 +27,7 @@ const field = z
   .overwrite(normalizeHeaderPath)
   .refine(isField, 'must look like key, value.customer.email or header.user-id')
 
+/** The properties with which a rule selects its field. */
 const fieldOfTopic = {
   /** Null means every topic. */
   topic: topicName.nullable().default(null),
@@ -44,7 +43,10 @@ export const maskRule = z.strictObject({
   /** The kind of pseudonym. If null, the kind is chosen from the name of the field. */
   as: z.enum(pseudonymKinds).nullable().default(null),
   isOptional: fieldOfTopic.isOptional,
-  /** Fields with the same domain are joined: equal values get equal pseudonyms, also in different runs. */
+  /**
+   * A name shared by related fields. Equal values in the same domain get equal pseudonyms, also in different runs, so that an order's
+   * `customerId` still matches the key of its customer.
+   */
   domain: z.string().min(1).max(200).optional(),
 })
 
@@ -53,13 +55,16 @@ export const keepRule = z.strictObject(fieldOfTopic)
 
 const rulesMax = 1_000
 
-/** The property names in a topic's schemaless JSON that the user has confirmed to be field names, not data. */
+/**
+ * A JSON property name can itself be private data, like `ada` in `{"visits": {"ada": 3}}`. This lists the names in a topic's schemaless
+ * JSON that the user has confirmed to be ordinary field names, like `visits`.
+ */
 const confirmedNames = z.strictObject({ topic: fieldOfTopic.topic, keep: z.array(z.string().max(1_000)).max(100_000).readonly() })
 
 /** What to mask. A rules file has the same properties. */
 export const maskingRules = z
   .strictObject({
-    /** Set if the rules come from a rules file of version 1, in which all fields with the same kind of pseudonym are joined. */
+    /** Set for a rules file of version 1, in which all fields with the same kind of pseudonym share one domain. */
     version: z.literal(1).optional(),
     /** Masks every key, value field and header value. */
     anonymize: z.boolean().optional(),
@@ -93,13 +98,13 @@ export const masking = maskingRules
 
 const pathOrDomain = z.string().max(50_000)
 
-/** What a masked copy decided before it started writing. A resumed run must decide the same. */
+/** The decisions that a masked copy made before it started writing. They are saved, so that a resumed copy masks in the same way. */
 export const maskingState = z.object({
-  /** For each joined field, a pair of its default domain and its shared domain: `['orders:value.customerid', 'customers:key']`. */
+  /** Fields that use another field's domain, as pairs of [own domain, domain used]: `['orders:value.customerid', 'customers:key']`. */
   joins: z.array(z.tuple([pathOrDomain, pathOrDomain])).max(100_000),
-  /** The paths of the JSON objects whose property names are data. Only later builds of release 0.2.0 filled this list. */
+  /** The paths of the JSON objects whose property names are data. Now always empty, but still read from copies that 0.2.0 began. */
   maps: z.array(pathOrDomain).max(100_000),
-  /** The paths of the JSON property names that are kept although no schema, rule or user confirmed them. Later builds of 0.2.0 omit it. */
+  /** The paths of the JSON property names that were guessed to be field names, and are kept. May be missing in copies that 0.2.0 began. */
   fields: z.array(pathOrDomain).max(200_000).optional(),
   /** The domains whose values are hexadecimal. 0.3.0 and earlier releases stored neither this nor the options below. */
   hexDomains: z.array(pathOrDomain).max(100_000).optional(),

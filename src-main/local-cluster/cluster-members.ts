@@ -1,5 +1,5 @@
-// Adds, removes and empties the brokers of the local cluster. The `shape` is the cluster's whole configuration: ports, properties
-// and security. Voters are the original nodes, which are both brokers and KRaft controllers. Added brokers are brokers only.
+// Adds, removes and empties the brokers of the local cluster, and keeps the cluster's configuration (`ClusterShape`) up to date.
+// The original nodes are both brokers and KRaft voters. Nodes that are added later are brokers only.
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
@@ -44,14 +44,15 @@ export interface MembersOptions {
 export interface ClusterMembers {
   readonly shape: ClusterShape
   all(): LocalBroker[]
-  /** Changes the server properties (`chosen`) or the security settings, effective from each broker's next start. */
+  /** Changes the user's server properties (`chosen`), the security settings or the injected fault. Restarts no broker. */
   reshape(change: Pick<ClusterShape, 'chosen' | 'security' | 'fault'>): void
   /** Running brokers whose properties have changed since they were started. */
   brokersToRestart(): number[]
   /** Throws a FailureError with the code NOT_FOUND. */
   broker(brokerId: number): LocalBroker
   /**
-   * Adds a broker to the cluster and resolves when it accepts requests. A broker that fails to start stays in the list, with the reason.
+   * Adds a broker to the cluster and resolves when it accepts requests. A null id selects the lowest free one. A broker that fails to
+   * start stays in the list, with the reason.
    */
   add(brokerId: number | null): Promise<LocalBrokerView>
   /** Removes a stopped broker and its files from the cluster. Voters cannot be removed. */
@@ -65,12 +66,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
   let { shape } = options
   const makeBroker = createBrokerFactory(options, () => shape, onChange)
   const brokers = new Map(membersOf(shape).map(({ brokerId }) => [brokerId, makeBroker(brokerId)]))
-  let lastChange: Promise<unknown> = Promise.resolve()
-  const serialize = <T>(action: () => Promise<T>): Promise<T> => {
-    const result = lastChange.then(action)
-    lastChange = result.catch(() => undefined)
-    return result
-  }
+  const runExclusively = createChangeQueue()
   const requireBroker = (brokerId: number): LocalBroker => {
     const broker = brokers.get(brokerId)
     if (broker === undefined)
@@ -84,11 +80,14 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, {}) }
   }
   async function registerBroker(requestedId: number | null): Promise<LocalBroker> {
-    // `shape.ports` has one port for each voter, in order of id from 1.
-    const runningVoters = shape.ports.filter((_, index) => requireBroker(index + 1).view.state === 'running')
-    const hasMajority = runningVoters.length * 2 > shape.ports.length
+    const voters = [...brokers.values()].filter(({ view }) => view.isVoter)
+    const runningVoters = voters.filter(({ view }) => view.state === 'running')
+    const hasMajority = runningVoters.length > voters.length / 2
     if (!hasMajority)
-      throw refusal('a broker can only be added while a majority of the controllers is running', 'Start the cluster first.')
+      throw createRefusedError(
+        'a broker can only be added while a majority of the controllers is running',
+        'Start the cluster first.',
+      )
     const brokerId = newBrokerId(shape, files, requestedId)
     const added = [...shape.added, { brokerId, port: await freePort(shape) }]
     await setAdded(added.sort((a, b) => a.brokerId - b.brokerId))
@@ -107,16 +106,17 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     brokersToRestart: () => [...brokers].flatMap(([brokerId, broker]) => (broker.needsRestart() ? brokerId : [])),
     broker: requireBroker,
     async add(requestedId) {
-      const broker = await serialize(() => registerBroker(requestedId))
+      const broker = await runExclusively(() => registerBroker(requestedId))
       await broker.start().catch((error: Error) => {
-        throw refusal(`broker ${broker.view.brokerId} did not start: ${broker.view.failure ?? error.message}`)
+        throw createRefusedError(`broker ${broker.view.brokerId} did not start: ${broker.view.failure ?? error.message}`)
       })
       return broker.view
     },
     remove: brokerId =>
-      serialize(async () => {
+      runExclusively(async () => {
         refuseUnlessStopped(requireBroker(brokerId))
-        if (isVoter(shape, brokerId)) throw refusal(`broker ${brokerId} is a controller of the cluster and cannot be removed`)
+        if (isVoter(shape, brokerId))
+          throw createRefusedError(`broker ${brokerId} is a controller of the cluster and cannot be removed`)
         await cancelRestart(requireBroker(brokerId))
         await setAdded(shape.added.filter(broker => broker.brokerId !== brokerId))
         brokers.delete(brokerId)
@@ -124,11 +124,21 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
         await files.remove(brokerId, 'all')
       }),
     empty: brokerId =>
-      serialize(async () => {
+      runExclusively(async () => {
         refuseUnlessStopped(requireBroker(brokerId))
         await cancelRestart(requireBroker(brokerId))
         await files.remove(brokerId, isVoter(shape, brokerId) ? 'replicas' : 'all')
       }),
+  }
+}
+
+/** Returns a function that runs one change at a time. A change also runs if the previous one has failed. */
+function createChangeQueue() {
+  let lastChange: Promise<unknown> = Promise.resolve()
+  return <T>(action: () => Promise<T>): Promise<T> => {
+    const result = lastChange.then(action)
+    lastChange = result.catch(() => undefined)
+    return result
   }
 }
 
@@ -146,7 +156,7 @@ function createBrokerFactory(options: MembersOptions, shapeNow: () => ClusterSha
 }
 
 function refuseUnlessStopped({ view: { brokerId, state } }: LocalBroker): void {
-  if (state !== 'stopped' && state !== 'failed') throw refusal(`broker ${brokerId} is ${state}`)
+  if (state !== 'stopped' && state !== 'failed') throw createRefusedError(`broker ${brokerId} is ${state}`)
 }
 
 /**
@@ -175,18 +185,18 @@ function newBroker(options: MembersOptions, shapeNow: () => ClusterShape, broker
 /** An id whose folder already exists is never used, so that leftover files stay untouched. */
 function newBrokerId(shape: ClusterShape, files: BrokerFiles, requestedId: number | null): number {
   const members = membersOf(shape)
-  if (members.length >= brokersMax) throw refusal(`a local cluster can have at most ${brokersMax} brokers`)
+  if (members.length >= brokersMax) throw createRefusedError(`a local cluster can have at most ${brokersMax} brokers`)
   if (requestedId === null) return freeBrokerId(shape, files.has)
-  if (members.some(member => member.brokerId === requestedId)) throw refusal(`broker ${requestedId} already exists`)
+  if (members.some(member => member.brokerId === requestedId)) throw createRefusedError(`broker ${requestedId} already exists`)
   if (files.has(requestedId))
-    throw refusal(
+    throw createRefusedError(
       `the data directory still holds files of an earlier broker ${requestedId}`,
       'Delete them, or choose another id.',
     )
   return requestedId
 }
 
-function refusal(message: string, hint?: string): FailureError {
+function createRefusedError(message: string, hint?: string): FailureError {
   return new FailureError({ code: 'REFUSED', message, ...(hint === undefined ? {} : { hint }) })
 }
 
@@ -209,8 +219,8 @@ export function brokerFiles(dataDirectory: string): BrokerFiles {
     async remove(brokerId, what) {
       const path = brokerDirectory(dataDirectory, brokerId)
       if (what === 'all') return await removePath(path, { recursive: true })
-      // In sorted order, the clean-shutdown marker is removed early. If the removal is then interrupted, the controller still sees
-      // that this broker may have lost data.
+      // Sorting puts the clean-shutdown marker, whose name starts with a dot, before the partitions. If the removal is interrupted,
+      // the missing marker tells the controller that this broker may have lost data.
       const names = (await readdir(path)).filter(name => !quorumFiles.has(name)).sort()
       for (const name of names) await removePath(join(path, name), { recursive: true })
     },

@@ -1,5 +1,5 @@
-// The "shape" of the local cluster is its whole configuration. This file derives addresses and each node's `server.properties`
-// from it. Example: with ports [9092, 9093, 9094] and one added broker, nodes 1 to 3 are brokers and KRaft voters, and node 4 is only a broker.
+// Defines the configuration of the local cluster, `ClusterShape`, and derives the addresses and each node's `server.properties` from it.
+// Example: with ports [9092, 9093, 9094] and one added broker, nodes 1 to 3 are brokers and KRaft voters, and node 4 is only a broker.
 import { type HostedNodes, hostedNodesProperty } from '../../broker-core/broker/peers/hosted-nodes.ts'
 import type { ClusterSecurity } from './security/cluster-security.ts'
 import { type HostFault, securedBindHost, securedProperties } from './security/secured-properties.ts'
@@ -24,11 +24,11 @@ export interface ClusterShape {
   /** In order of id. */
   readonly added: readonly AddedBroker[]
   readonly dataDirectory: string
-  /** Server properties from the settings, the same for every broker. `overrides` take precedence. */
+  /** Server properties that the user has chosen in the app's settings, the same for every broker. `overrides` take precedence. */
   readonly chosen?: Readonly<Record<string, string>>
   /** Undefined for a cluster that has only plaintext listeners. */
   readonly security?: ClusterSecurity
-  /** Set while a security fault is active. */
+  /** Set while the user has injected a security failure, such as an expired certificate. */
   readonly fault?: HostFault | undefined
   /** Kafka's server properties given on the command line; the same for every broker. */
   readonly overrides: Readonly<Record<string, string>>
@@ -118,7 +118,7 @@ function quorumProperty({ controllerPorts, host, voterDirectoryIds }: ClusterSha
     : ['controller.quorum.bootstrap.servers', controllerPorts.map(port => `${host}:${port}`).join(',')]
 }
 
-/** Kafka's defaults for internal topics need three brokers. */
+/** Lowers the replication settings for a cluster with fewer than three brokers, which Kafka's defaults for internal topics need. */
 export function replicationProperties(voters: number): [name: string, value: string][] {
   const replicationFactor = String(Math.min(3, voters))
   return [
@@ -133,31 +133,35 @@ export function replicationProperties(voters: number): [name: string, value: str
 
 /** The `server.properties` of one node. */
 export function nodeProperties(shape: ClusterShape, nodeId: number): Map<string, string> {
-  const { host, ports, controllerPorts } = shape
+  const { host, ports, controllerPorts, security } = shape
   const isController = isVoter(shape, nodeId)
-  const plainListener = `PLAINTEXT://${host}:${membersOf(shape).find(member => member.brokerId === nodeId)?.port}`
-  const securedPort = shape.security?.ports[nodeId]
-  const formatListeners = (securedHost: string) =>
-    securedPort === undefined
-      ? plainListener
-      : `${plainListener},${shape.security?.listener.protocol}://${securedHost}:${securedPort}`
-  const boundListeners = formatListeners(shape.security === undefined ? host : securedBindHost(shape.security, host))
+  const brokerListeners = formatBrokerListeners(shape, nodeId, security === undefined ? host : securedBindHost(security, host))
   const directory = brokerDirectory(shape.dataDirectory, nodeId)
   // Later entries override earlier ones.
   return new Map([
-    // With this, `log.dirs` is taken as one path, even if it contains commas.
+    // If `log.dirs` equals `metadata.log.dir`, Brokerbench's brokers take it as one path, even if it contains commas.
     ['metadata.log.dir', directory],
     ...replicationProperties(ports.length),
-    ...(shape.security === undefined ? [] : securedProperties(shape.security, shape.fault)),
+    ...(security === undefined ? [] : securedProperties(security, shape.fault)),
     ...Object.entries(shape.chosen ?? {}),
     ...Object.entries(shape.overrides),
     ['node.id', String(nodeId)],
     ['cluster.id', shape.clusterId],
     ['process.roles', isController ? 'broker,controller' : 'broker'],
-    ['listeners', isController ? `${boundListeners},CONTROLLER://${host}:${controllerPorts[nodeId - 1]}` : boundListeners],
-    ['advertised.listeners', formatListeners(host)],
+    ['listeners', isController ? `${brokerListeners},CONTROLLER://${host}:${controllerPorts[nodeId - 1]}` : brokerListeners],
+    ['advertised.listeners', formatBrokerListeners(shape, nodeId, host)],
     ['controller.listener.names', 'CONTROLLER'],
     quorumProperty(shape),
     ['log.dirs', directory],
   ])
+}
+
+/** Formats a node's plaintext listener, followed by its secured one on `securedHost` if it has one. */
+function formatBrokerListeners(shape: ClusterShape, nodeId: number, securedHost: string): string {
+  const { host, security } = shape
+  const plainPort = membersOf(shape).find(member => member.brokerId === nodeId)?.port
+  const plainListener = `PLAINTEXT://${host}:${plainPort}`
+  const securedPort = security?.ports[nodeId]
+  if (security === undefined || securedPort === undefined) return plainListener
+  return `${plainListener},${security.listener.protocol}://${securedHost}:${securedPort}`
 }

@@ -1,6 +1,8 @@
-// Opens the local cluster: locks its data directory, finishes an interrupted reset or restore, chooses ports, and formats the voters.
-// The "shape" is the cluster's whole configuration. Voters are its original nodes, which are both brokers and KRaft controllers;
-// "added" brokers are brokers only. `directory.file` is what the last run saved about the cluster, and `directory.remember` updates it.
+// Opens the local cluster, so that it can be started:
+// 1. Locks the data directory, and finishes an interrupted reset or restore.
+// 2. Works out the cluster's configuration (`ClusterShape`): ports, security and server properties. The ports are saved for the next run.
+// 3. Formats the KRaft voters, if the directory is new.
+// 4. Creates the `ClusterHost`, which starts and stops the brokers.
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -58,6 +60,7 @@ class ClusterRefusal extends Error {
 
 export interface LocalClusterOptions {
   readonly dataDirectory: string
+  /** The number of brokers that the user has asked for, if any. */
   readonly brokers: number | undefined
   /** The first client port. 0 means any free ports. Undefined prefers those of the last run. */
   readonly port: number | undefined
@@ -73,6 +76,7 @@ export interface LocalClusterEnv {
   readonly prepare?: (brokers: number) => void
   /** For tests. Defaults to the real file system. */
   readonly volume?: Volume | undefined
+  /** Locks a data directory. Returns undefined if another process has the lock. */
   readonly lock: (path: string) => DataDirectoryLock | undefined
   readonly notice: (level: 'info' | 'warning', title: string, detail: string) => void
   readonly onEvent: (brokerId: number, event: BrokerEvent) => void
@@ -99,16 +103,17 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
     directory.release()
   }
   try {
+    // Deletes what interrupted snapshot operations have left behind.
     await removeLeftovers(directory.path)
     if (directory.file.isResetting) await finishReset(directory, env)
-    const securingParts: SecuringParts = {
+    const securityEnv: SecuringParts = {
       directory,
       isFree: reservations.reserve,
       nowMs: env.nowMs,
       warn: problem => env.notice('warning', 'Data directory', problem),
     }
     const unsecuredShape = await decideShape(request, directory, reservations, env)
-    const shape = withCheckedProperties(await withSecurity(unsecuredShape, request, securingParts), env)
+    const shape = withCheckedProperties(await withSecurity(unsecuredShape, request, securityEnv), env)
     reservations.keepOnly(listPorts(shape))
     directory.remember({ ports: [...shape.ports], controllerPorts: [...shape.controllerPorts], added: [...shape.added] })
     if (!directory.file.isFormatted) formatVoters(shape, directory)
@@ -126,7 +131,7 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
       files: brokerFiles(shape.dataDirectory),
       remember: added => directory.remember({ added: [...added] }),
       freePort: shape => choosePortForNewBroker(shape, reservations.reserve),
-      secure: (shape, change) => secureDirectory(shape, change, securingParts),
+      secure: (shape, change) => secureDirectory(shape, change, securityEnv),
       createUsers,
       renew: shape => resetShape(shape, directory),
       snapshotStore: () => openSnapshotStore(directory, reservations.reserve, env),
@@ -148,22 +153,34 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
   }
 }
 
+/** Locks the data directory and reads its `cluster.json`, which is then available as `file`, and is updated with `remember`. */
+async function openDirectory(request: LocalClusterOptions, env: LocalClusterEnv) {
+  try {
+    const onProblem = (problem: string) => env.notice('warning', 'Data directory', problem)
+    await finishEarlierRestore(request.dataDirectory, env.lock, onProblem)
+    return openDataDirectory(request.dataDirectory, { brokers: request.brokers }, env.lock, onProblem)
+  } catch (error) {
+    throw error instanceof DataDirectoryError ? new ClusterRefusal(error.message) : error
+  }
+}
+
 async function openSnapshotStore(directory: DataDirectory, isFree: IsPortFree, { nowMs, volume = realVolume }: LocalClusterEnv) {
   const { SnapshotStore } = await import('./snapshots/snapshot-store.ts')
   return new SnapshotStore(directory, nowMs, volume, isFree)
 }
 
 /**
- * Returns the callback that a broker calls before it changes feature levels, or undefined if the directory's format already
- * allows all levels. It upgrades the format first, so that a crash cannot leave new levels in a directory that older releases accept.
+ * Older releases of Brokerbench accept a data directory in the first format, but cannot handle newer feature levels. So before a broker
+ * changes to such levels, it calls the returned function, which upgrades the format. Undefined if the format is already upgraded.
  */
-function createFormatGuard(directory: DataDirectory): Parameters<RunBroker>[3] {
+function createFormatGuard(directory: DataDirectory): ((levels: ReadonlyMap<string, number>) => void) | undefined {
   if (directory.file.version !== firstFormat) return undefined
   return levels => {
     if (!fitFirstFormat(levels)) directory.remember(formatForNewLevels(directory.file))
   }
 }
 
+/** Chooses and reserves the ports of all nodes, and combines them with the saved settings. */
 async function decideShape(
   request: LocalClusterOptions,
   directory: DataDirectory,
@@ -172,17 +189,17 @@ async function decideShape(
 ): Promise<ClusterShape> {
   const { clusterId, brokers: voterCount, ports: lastPorts, voterDirectoryIds } = directory.file
   const { overrides, dataDirectory } = request
-  const hasUserChosenPort = request.port !== 0 && request.port !== undefined
+  const wantsAnyPorts = request.port === 0
+  const hasUserChosenPort = request.port !== undefined && !wantsAnyPorts
+  // A port that the user has chosen is accepted even if it is taken on IPv6.
   const isFree = hasUserChosenPort ? reserveChosen : reserve
   const clientPorts = await decideClientPorts(request, lastPorts, voterCount, isFree, env)
   const added = await decideAddedBrokers(request, directory, clientPorts, reserve, env)
   const takenPorts = [...clientPorts, ...added.map(broker => broker.port)]
   const isAvailable: IsPortFree = async (address, port) => !takenPorts.includes(port) && (await isFree(address, port))
-  const controllerPorts =
-    request.port === 0
-      ? await anyFreePorts(host, voterCount, isAvailable)
-      : await decideControllerPorts(directory.file.controllerPorts, clientPorts, isAvailable)
-  const savedProperties = directory.file.properties
+  const controllerPorts = wantsAnyPorts
+    ? await anyFreePorts(host, voterCount, isAvailable)
+    : await decideControllerPorts(directory.file.controllerPorts, clientPorts, isAvailable)
   return {
     clusterId,
     host,
@@ -191,16 +208,58 @@ async function decideShape(
     voterDirectoryIds,
     added,
     dataDirectory,
-    // `chosen` holds the broker properties that the user has saved.
-    chosen: savedProperties,
+    // The server properties that the user has chosen in the settings.
+    chosen: directory.file.properties,
     overrides,
   }
 }
 
-/** Once secured, a cluster stays secured. */
-async function withSecurity(shape: ClusterShape, request: LocalClusterOptions, parts: SecuringParts): Promise<ClusterShape> {
-  if (request.security === undefined && !hasSecuredFormat(parts.directory.file)) return shape
-  return { ...shape, security: await secureDirectory(shape, request.security ?? {}, parts) }
+async function decideClientPorts(
+  request: LocalClusterOptions,
+  lastPorts: readonly number[],
+  count: number,
+  isFree: IsPortFree,
+  env: LocalClusterEnv,
+) {
+  const choice = await chooseClientPorts({ host, count, port: request.port, remembered: lastPorts }, isFree)
+  if (!choice.ok)
+    throw new ClusterRefusal(
+      `port ${choice.taken.join(', ')} on ${host} is already in use: stop the other program, or choose another port with --port`,
+    )
+  if (choice.movedFrom.length > 0)
+    env.notice(
+      'warning',
+      'Ports moved',
+      `port ${choice.movedFrom.join(', ')} is in use by another program, so the brokers listen on ${choice.ports.join(', ')}`,
+    )
+  return choice.ports
+}
+
+/** The brokers that were added in earlier runs, plus new ones until there are as many as `--brokers` asks for. */
+async function decideAddedBrokers(
+  request: LocalClusterOptions,
+  { file }: DataDirectory,
+  clientPorts: readonly number[],
+  isFree: IsPortFree,
+  env: LocalClusterEnv,
+): Promise<AddedBroker[]> {
+  const files = brokerFiles(request.dataDirectory)
+  const voterCount = file.brokers
+  const plannedBrokers: { brokerId: number; port: number | undefined }[] = [...file.added]
+  while (voterCount + plannedBrokers.length < (request.brokers ?? 0)) {
+    const isTaken = (id: number) => plannedBrokers.some(({ brokerId }) => brokerId === id) || files.has(id)
+    plannedBrokers.push({ brokerId: freeBrokerId({ ports: clientPorts, added: [] }, isTaken), port: undefined })
+  }
+  const lastPorts = plannedBrokers.map(broker => broker.port)
+  const newPorts = await chooseAddedPorts(host, clientPorts, lastPorts, isFree)
+  const added: AddedBroker[] = []
+  for (const [index, { brokerId, port: lastPort }] of plannedBrokers.entries()) {
+    const port = newPorts[index] as number
+    if (lastPort !== undefined && lastPort !== port)
+      env.notice('warning', 'Ports moved', `port ${lastPort} is in use, so broker ${brokerId} listens on ${port}`)
+    added.push({ brokerId, port })
+  }
+  return added.sort((a, b) => a.brokerId - b.brokerId)
 }
 
 /** Prefers the controller ports of the last run, if all of them are free. */
@@ -209,6 +268,12 @@ async function decideControllerPorts(lastPorts: readonly number[], clientPorts: 
   const areFree = await Promise.all(lastPorts.map(port => isAvailable(host, port)))
   if (lastPorts.length === count && areFree.every(Boolean)) return lastPorts
   return await chooseControllerPorts(host, count, isAvailable, clientPorts[0] as number)
+}
+
+/** Once secured, a cluster stays secured. */
+async function withSecurity(shape: ClusterShape, request: LocalClusterOptions, parts: SecuringParts): Promise<ClusterShape> {
+  if (request.security === undefined && !hasSecuredFormat(parts.directory.file)) return shape
+  return { ...shape, security: await secureDirectory(shape, request.security ?? {}, parts) }
 }
 
 async function finishReset(directory: DataDirectory, env: LocalClusterEnv): Promise<void> {
@@ -267,68 +332,12 @@ async function choosePortForNewBroker(shape: ClusterShape, isFree: IsPortFree): 
   return newPort as number
 }
 
-/** The brokers that were added earlier, plus new ones until there are as many as `--brokers` asks for. */
-async function decideAddedBrokers(
-  request: LocalClusterOptions,
-  { file }: DataDirectory,
-  clientPorts: readonly number[],
-  isFree: IsPortFree,
-  env: LocalClusterEnv,
-): Promise<AddedBroker[]> {
-  const files = brokerFiles(request.dataDirectory)
-  const plannedBrokers: { brokerId: number; port: number | undefined }[] = [...file.added]
-  while (file.brokers + plannedBrokers.length < (request.brokers ?? 0)) {
-    const isTaken = (id: number) => plannedBrokers.some(({ brokerId }) => brokerId === id) || files.has(id)
-    plannedBrokers.push({ brokerId: freeBrokerId({ ports: clientPorts, added: [] }, isTaken), port: undefined })
-  }
-  const lastPorts = plannedBrokers.map(broker => broker.port)
-  const newPorts = await chooseAddedPorts(host, clientPorts, lastPorts, isFree)
-  const added = plannedBrokers.map(({ brokerId }, index) => ({ brokerId, port: newPorts[index] as number }))
-  for (const [index, { brokerId, port }] of added.entries()) {
-    const lastPort = plannedBrokers[index]?.port
-    if (lastPort !== undefined && lastPort !== port)
-      env.notice('warning', 'Ports moved', `port ${lastPort} is in use, so broker ${brokerId} listens on ${port}`)
-  }
-  return added.sort((a, b) => a.brokerId - b.brokerId)
-}
-
 function withCheckedProperties(shape: ClusterShape, env: LocalClusterEnv): ClusterShape {
   try {
     return withStartableProperties(shape, (title, detail) => env.notice('warning', title, detail))
   } catch (error) {
     throw new ClusterRefusal((error as Error).message, { cause: error })
   }
-}
-
-async function openDirectory(request: LocalClusterOptions, env: LocalClusterEnv) {
-  try {
-    const onProblem = (problem: string) => env.notice('warning', 'Data directory', problem)
-    await finishEarlierRestore(request.dataDirectory, env.lock, onProblem)
-    return openDataDirectory(request.dataDirectory, { brokers: request.brokers }, env.lock, onProblem)
-  } catch (error) {
-    throw error instanceof DataDirectoryError ? new ClusterRefusal(error.message) : error
-  }
-}
-
-async function decideClientPorts(
-  request: LocalClusterOptions,
-  lastPorts: readonly number[],
-  count: number,
-  isFree: IsPortFree,
-  env: LocalClusterEnv,
-) {
-  const choice = await chooseClientPorts({ host, count, port: request.port, remembered: lastPorts }, isFree)
-  if (!choice.ok)
-    throw new ClusterRefusal(
-      `port ${choice.taken.join(', ')} on ${host} is already in use: stop the other program, or choose another port with --port`,
-    )
-  if (choice.movedFrom.length > 0)
-    env.notice(
-      'warning',
-      'Ports moved',
-      `port ${choice.movedFrom.join(', ')} is in use by another program, so the brokers listen on ${choice.ports.join(', ')}`,
-    )
-  return choice.ports
 }
 
 /**

@@ -1,3 +1,5 @@
+// Chooses the ports of the local cluster's brokers and controllers. The ports of the last run are preferred, so that clients can keep
+// their configuration. Chosen ports are also reserved, so that another Brokerbench on this machine does not take them.
 import { randomInt } from 'node:crypto'
 import { createSocket, type Socket } from 'node:dgram'
 import { connect, createServer } from 'node:net'
@@ -58,10 +60,13 @@ export async function anyFreePorts(host: string, count: number, isFree: IsPortFr
   return await nextFreePorts(host, randomInt(anyPorts.from, anyPorts.to), count, isFree)
 }
 
-/** The number of ports at which the search for controller ports can start. It is a prime, so that 9092 and 19092 get different ones. */
-const controllerStarts = 907
-/** The distance between those ports, which leaves room for the controllers of a cluster. */
-const usualControllerCount = 3
+/**
+ * The number of positions at which the search for controller ports can start.
+ * A prime, so that client ports 9092 and 19092 get different ones.
+ */
+const searchPositions = 907
+/** The distance between two positions, which leaves room for the three controllers of a usual cluster. */
+const portsPerPosition = 3
 
 /**
  * Chooses controller ports: any free ones will do, since only brokers use them. Where the search starts depends on the first
@@ -73,7 +78,7 @@ export async function chooseControllerPorts(
   isFree: IsPortFree,
   clientPort: number,
 ): Promise<readonly number[]> {
-  const searchStart = firstControllerPort + (clientPort % controllerStarts) * usualControllerCount
+  const searchStart = firstControllerPort + (clientPort % searchPositions) * portsPerPosition
   return await nextFreePorts(host, searchStart, count, isFree)
 }
 
@@ -127,7 +132,7 @@ export const isPortFree: IsPortFree = async (host, port) => (await isPortUsable(
 export interface PortReservations {
   /** Like `isPortFree`, but also reserves the port, and fails if another cluster has reserved it. */
   readonly reserve: IsPortFree
-  /** The same with `isPortUsable`, for a port that the user chose. */
+  /** Like `reserve`, for a port that the user chose. That port does not have to be free on `::1`. */
   readonly reserveChosen: IsPortFree
   /** Releases all ports except these. */
   readonly keepOnly: (ports: readonly number[]) => void
@@ -180,7 +185,8 @@ function acceptsConnections(host: string, port: number): Promise<boolean> {
     }
     socket.once('connect', () => done(true))
     socket.once('error', () => done(false))
-    // A timeout counts as a port in use. It is deferred, because a busy process may see it before a result that has already arrived.
+    // A timeout counts as a port in use. A busy process may run the timer before it handles a result that has already arrived, so
+    // `setImmediate` lets that result win.
     socket.once('timeout', () => setImmediate(() => done(true)))
   })
 }

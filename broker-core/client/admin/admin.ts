@@ -69,6 +69,7 @@ export class KafkaAdmin {
   /** Returns the sorted names of all topics except internal ones. */
   async listTopics(): Promise<readonly string[]> {
     const topics = await listTopics(this.#client)
+    // Throws if the cluster advertises a localhost address that belongs to another cluster, which metadata alone would not reveal.
     await checkLocalBrokers(this.#client)
     return topics.flatMap(topic => (topic.isInternal ? [] : [topic.name]))
   }
@@ -116,7 +117,9 @@ export class KafkaAdmin {
 
   async #listAllGroups(): Promise<readonly ListedGroup[]> {
     const { groups, silentBrokers } = await listGroups(this.#client)
-    if (silentBrokers[0] !== undefined) throw silentBrokers[0].error
+    // Each broker lists only the groups that it coordinates, so the list is incomplete if one of them has not responded.
+    const [silentBroker] = silentBrokers
+    if (silentBroker !== undefined) throw silentBroker.error
     return groups
   }
 
@@ -157,10 +160,11 @@ export class KafkaAdmin {
 
   /** Deletes share groups without members, including their offsets. */
   async deleteShareGroups(groupIds: readonly string[]): Promise<void> {
-    // The request is the same for all types, and would delete a consumer group too.
-    const found = await Promise.allSettled(groupIds.map(groupId => this.describeShareGroup(groupId)))
-    await this.deleteConsumerGroups(found.flatMap(it => (it.status === 'fulfilled' ? [it.value.groupId] : [])))
-    for (const it of found) if (it.status === 'rejected') throw it.reason
+    // DeleteGroups deletes a group of any type, so first check that each id belongs to a share group.
+    const checks = await Promise.allSettled(groupIds.map(groupId => this.describeShareGroup(groupId)))
+    const shareGroupIds = checks.filter(it => it.status === 'fulfilled').map(it => it.value.groupId)
+    await this.deleteConsumerGroups(shareGroupIds)
+    for (const check of checks) if (check.status === 'rejected') throw check.reason
   }
 
   async listShareGroupOffsets(groupId: string): Promise<readonly SharePartitionOffset[]> {
@@ -172,7 +176,7 @@ export class KafkaAdmin {
     }))
   }
 
-  /** Moves the start of a share group without members. All records from there on are delivered, also those that were done. */
+  /** Sets the start offsets of a share group without members. All records from there on are delivered, even those already acknowledged. */
   alterShareGroupOffsets(groupId: string, offsets: readonly PartitionOffset[]): Promise<void> {
     return alterShareOffsets(this.#client, groupId, offsets)
   }
@@ -183,7 +187,7 @@ export class KafkaAdmin {
     throwFirstError(outcomes.map(it => ({ ...it, context: { topic: it.topic, group: groupId } })))
   }
 
-  /** `at` is the start, the end, or the time of the first record to find (at that time or later). */
+  /** Returns each partition's start or end offset, or the offset of its first record at or after a timestamp. */
   async listOffsets(
     partitions: readonly TopicPartition[],
     at: 'earliest' | 'latest' | { readonly timestamp: number },

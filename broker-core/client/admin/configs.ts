@@ -1,3 +1,4 @@
+// Reads and changes the configs of topics, brokers and groups, with DescribeConfigs and IncrementalAlterConfigs.
 import { groupedBy } from '../../kafka/base/grouped-by.ts'
 import { describeConfigs as describeConfigsApi } from '../../kafka/protocol/messages/32-describe-configs.ts'
 import { incrementalAlterConfigs } from '../../kafka/protocol/messages/44-incremental-alter-configs.ts'
@@ -10,7 +11,7 @@ import { controllerCall, signalOf } from './controller-call.ts'
 
 export interface ConfigResource {
   readonly type: keyof typeof resourceTypes
-  /** The name of the topic, group or subscription, or the broker id. Empty for the default of all brokers. */
+  /** The name of the topic, group or client metrics subscription, or the broker id. Empty for the default of all brokers. */
   readonly name: string
 }
 
@@ -63,8 +64,7 @@ interface DescribeOptions extends RetryOptions {
 /** The response takes about 3 kB per topic, and a broker must write all of it within the time of one request. */
 const resourcesPerRequest = 500
 const firstVersionWithDocumentation = 3
-/** Stands for the broker id of resources that every broker can describe. */
-const anyBroker = ''
+const unknownServerError = -1
 
 /** Sends the resources of a broker to that broker, and all others to any broker. Returns one result per resource. */
 export async function describeConfigs(
@@ -72,12 +72,13 @@ export async function describeConfigs(
   resources: readonly ConfigResource[],
   options: DescribeOptions = {},
 ): Promise<readonly DescribedConfigs[]> {
-  const byBroker = groupedBy(resources, resource => (belongsToOneBroker(resource) ? resource.name : anyBroker))
+  const byBroker = groupedBy(resources, findBrokerId)
   const requests = [...byBroker].map(async ([brokerId, brokerResources]) => {
+    const destination: Destination = brokerId === null ? { to: 'any' } : { to: 'broker', nodeId: Number(brokerId) }
     const describedResources: DescribedConfigs[] = []
     for (let start = 0; start < brokerResources.length; start += resourcesPerRequest) {
       const batch = brokerResources.slice(start, start + resourcesPerRequest)
-      describedResources.push(...(await describeAt(client, toDestination(brokerId), batch, options)))
+      describedResources.push(...(await describeAt(client, destination, batch, options)))
     }
     return describedResources
   })
@@ -87,8 +88,9 @@ export async function describeConfigs(
 const belongsToOneBroker = ({ type, name }: ConfigResource): boolean =>
   (type === 'broker' && name !== '') || type === 'brokerLogger'
 
-const toDestination = (brokerId: string): Destination =>
-  brokerId === anyBroker ? { to: 'any' } : { to: 'broker', nodeId: Number(brokerId) }
+/** Returns the id of the broker that has to describe the resource, or null if any broker can. */
+const findBrokerId = (resource: ConfigResource): string | null =>
+  belongsToOneBroker(resource) && resource.name !== '' ? resource.name : null
 
 async function describeAt(
   client: KafkaClient,
@@ -144,7 +146,7 @@ function findResourceType(code: number): ConfigResource['type'] {
 
 const operations = { set: 0, remove: 1, append: 2, subtract: 3 } as const
 
-/** `remove` restores the value of the next source. `append` and `subtract` change lists. */
+/** `remove` deletes the override, so that the inherited value applies again. `append` and `subtract` add and remove list items. */
 export interface ConfigChange {
   readonly name: string
   readonly operation: keyof typeof operations
@@ -164,14 +166,15 @@ export async function alterConfigs(
     resources: [{ resourceType: resourceTypes[resource.type], resourceName: resource.name, configs }],
     validateOnly: options.validateOnly ?? false,
   }
+  const listErrorCodes = ({ responses }: ResponseOf<typeof incrementalAlterConfigs>) => responses.map(it => it.errorCode)
   const reply = belongsToOneBroker(resource)
     ? await client.retry(
         () => client.send(incrementalAlterConfigs, body, { to: 'broker', nodeId: Number(resource.name) }, signalOf(options)),
         options,
       )
-    : await controllerCall(client, incrementalAlterConfigs, body, it => it.responses.map(response => response.errorCode), options)
+    : await controllerCall(client, incrementalAlterConfigs, body, listErrorCodes, options)
   const result = reply.responses[0]
-  return outcomeOf(result?.errorCode ?? -1, result?.errorMessage)
+  return outcomeOf(result?.errorCode ?? unknownServerError, result?.errorMessage)
 }
 
 /** Reads the configuration of one topic. Throws if that fails. */

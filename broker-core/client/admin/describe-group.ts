@@ -12,6 +12,7 @@ import { listInputTopics } from '../../kafka/protocol/streams-group-parts.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { KafkaClientError, throwOnError } from '../client-error.ts'
 import type { Destination, KafkaClient, RetryOptions } from '../kafka-client.ts'
+import type { ClusterMetadata } from '../metadata/cluster-metadata.ts'
 import { signalOf } from './controller-call.ts'
 import type { GroupType, ListedGroup } from './groups.ts'
 import { findRestoringTasks, partitionsOfTasks, streamsGroupOf } from './streams-group.ts'
@@ -48,6 +49,9 @@ export interface GroupDescription {
   readonly coordinatorId: number
 }
 
+/** The errors with which a broker rejects a request for a group of another type, or for a type that it does not support. */
+const wrongTypeErrors: ReadonlySet<string> = new Set(['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION', 'INVALID_REQUEST'])
+
 /**
  * Describes a group of any type. If the broker reports that the type is wrong, the next one is tried. Throws GROUP_ID_NOT_FOUND
  * or GROUP_AUTHORIZATION_FAILED. Older brokers describe a missing classic group as `Dead`.
@@ -57,17 +61,8 @@ export async function describeGroup(
   groupId: string,
   options: RetryOptions & { readonly type?: GroupType } = {},
 ): Promise<GroupDescription> {
-  const describersByType = {
-    consumer: describeConsumer,
-    classic: describeClassic,
-    share: describeShare,
-    streams: describeStreams,
-  }
-  const { type = 'unknown' } = options
-  const expectedDescriber = type === 'unknown' ? [] : [describersByType[type]]
-  const describers = new Set([...expectedDescriber, ...Object.values(describersByType)])
   let failure: unknown
-  for (const describe of describers) {
+  for (const describe of listDescribers(options.type)) {
     try {
       return await client.retry(() => describe(client, groupId, options), options)
     } catch (error) {
@@ -79,6 +74,20 @@ export async function describeGroup(
     }
   }
   throw failure
+}
+
+/** Returns the function for each group type, starting with the expected type. */
+function listDescribers(expectedType: GroupType = 'unknown'): readonly Describe[] {
+  const describersByType = {
+    consumer: describeConsumer,
+    classic: describeClassic,
+    share: describeShare,
+    streams: describeStreams,
+  }
+  const describers = Object.values(describersByType)
+  if (expectedType === 'unknown') return describers
+  const expectedDescriber = describersByType[expectedType]
+  return [expectedDescriber, ...describers.filter(it => it !== expectedDescriber)]
 }
 
 /**
@@ -109,8 +118,6 @@ export async function describeListedGroups(
   return new Map(described.map(group => [group.groupId, group]))
 }
 
-const wrongTypeErrors: ReadonlySet<string> = new Set(['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION', 'INVALID_REQUEST'])
-
 /** The error code for a response that lacks the requested group. */
 const unknownServerError = -1
 
@@ -140,18 +147,11 @@ const describeStreams: Describe = async (client, groupId, options) => {
   const inputsBySubtopology = (group.topology?.subtopologies ?? []).map(listInputTopics)
   const subscribedTopics = [...new Set(inputsBySubtopology.flat())]
   // A subtopology has as many tasks as its largest input topic has partitions. With inputs of 6 and 3 partitions, task 5 reads
-  // only the first topic. So for subtopologies with several inputs, the partition counts are needed to leave out partitions that do not exist.
+  // only the first topic. So if a subtopology has several inputs, their metadata is needed to leave out nonexistent partitions.
   const topicsInMultiInputTasks = new Set(inputsBySubtopology.filter(it => it.length > 1).flat())
-  const cluster =
-    topicsInMultiInputTasks.size > 0 && group.members.length > 0
-      ? await client.refresh([...topicsInMultiInputTasks], options)
-      : undefined
-  const exists = ({ topic, partition }: TopicPartition): boolean => {
-    if (!topicsInMultiInputTasks.has(topic)) return true
-    const partitionCount = cluster?.topics.get(topic)?.partitions.length ?? 0
-    const isCountUnknown = partitionCount === 0
-    return isCountUnknown || partition < partitionCount
-  }
+  const needsMetadata = topicsInMultiInputTasks.size > 0 && group.members.length > 0
+  const cluster = needsMetadata ? await client.refresh([...topicsInMultiInputTasks], options) : undefined
+  const exists = (it: TopicPartition) => !topicsInMultiInputTasks.has(it.topic) || mayExist(it, cluster)
   const members = group.members.map(({ memberId, instanceId, clientId, rackId, memberEpoch, ...member }) => ({
     memberId,
     instanceId,
@@ -165,16 +165,23 @@ const describeStreams: Describe = async (client, groupId, options) => {
     targetAssignment: partitionsOfTasks(group, member.targetAssignment).filter(exists),
     restoring: partitionsOfTasks(group, findRestoringTasks(member)).filter(exists),
   }))
-  const typeFields = { type: 'streams', protocolType: 'streams', assignor: group.assignorName ?? '' } as const
   return {
     groupId,
-    ...typeFields,
+    type: 'streams',
+    protocolType: 'streams',
+    assignor: group.assignorName ?? '',
     state,
     groupEpoch,
     assignmentEpoch,
     members,
     coordinatorId: await client.coordinator('group', groupId),
   }
+}
+
+/** False only if the topic's partition count is known, and too low for this partition. */
+function mayExist({ topic, partition }: TopicPartition, cluster: ClusterMetadata | undefined): boolean {
+  const knownPartitions = cluster?.topics.get(topic)?.partitions ?? []
+  return knownPartitions.length === 0 || partition < knownPartitions.length
 }
 
 type ConsumerOrShareGroup =

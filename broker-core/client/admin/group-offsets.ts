@@ -1,3 +1,4 @@
+// Reads, sets and deletes the committed offsets of consumer groups, with OffsetFetch, OffsetCommit and OffsetDelete.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { errorName, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
@@ -31,6 +32,8 @@ const firstVersionWithAllTopics = 2
 const firstVersionWithRequireStable = 7
 /** The first version that supports several groups in one request. */
 const firstVersionWithGroups = 8
+/** The fields of an OffsetFetch request that does not come from a member of the group. */
+const asNonMember = { memberId: null, memberEpoch: -1 } as const
 
 /** Reads the committed offsets of a group, for the given partitions or for all that have one. Changes nothing. */
 export async function committedOffsets(
@@ -85,7 +88,7 @@ export async function requestOffsetsAt(
     ...(options.timeoutMs === undefined ? {} : { timeoutMs: options.timeoutMs }),
   }
   const topics = toRequestedTopics(options.partitions)
-  const groups = groupIds.map(groupId => ({ groupId, memberId: null, memberEpoch: -1, topics }))
+  const groups = groupIds.map(groupId => ({ groupId, ...asNonMember, topics }))
   const body = { ...offsetFetch.request.zero, groups }
   const reply = await client.send(offsetFetch, body, { to: 'broker', nodeId: coordinatorId }, sendOptions)
   const toResult = ({ groupId: group, errorCode, topics }: FetchReply['groups'][number]) =>
@@ -93,6 +96,7 @@ export async function requestOffsetsAt(
   return new Map(reply.groups.map(group => [group.groupId, toResult(group)]))
 }
 
+/** Returns the `topics` field of OffsetFetch, in which null requests all committed offsets. */
 function toRequestedTopics(partitions: readonly TopicPartition[] | undefined) {
   if (partitions === undefined) return null
   return groupByTopic(partitions).map(([name, topicPartitions]) => ({
@@ -113,7 +117,7 @@ function buildFetchRequest(
     requireStable: version >= firstVersionWithRequireStable && (options.requireStable ?? false),
   }
   if (version < firstVersionWithGroups) return { ...body, groupId, topics }
-  return { ...body, groups: [{ groupId, memberId: null, memberEpoch: -1, topics }] }
+  return { ...body, groups: [{ groupId, ...asNonMember, topics }] }
 }
 
 type FetchReply = ResponseOf<typeof offsetFetch>
@@ -161,13 +165,15 @@ export async function alterGroupOffsets(
   offsets: readonly OffsetToStore[],
   options: CommitOptions = {},
 ): Promise<readonly (TopicPartition & Outcome)[]> {
-  if (options.member !== undefined || offsets.length <= offsetsPerCommit) return commitOffsets(client, groupId, offsets, options)
+  const needsSplitting = options.member === undefined && offsets.length > offsetsPerCommit
+  if (!needsSplitting) return commitOffsets(client, groupId, offsets, options)
   const outcomes: (readonly (TopicPartition & Outcome)[])[] = []
   for (let start = 0; start < offsets.length; start += offsetsPerCommit) {
     try {
       outcomes.push(await commitOffsets(client, groupId, offsets.slice(start, start + offsetsPerCommit), options))
     } catch (error) {
-      if (start === 0 || !(error instanceof KafkaClientError)) throw error
+      const isFirstRequest = start === 0
+      if (isFirstRequest || !(error instanceof KafkaClientError)) throw error
       const failure = { error: 'UNKNOWN_SERVER_ERROR', message: error.message } as const
       outcomes.push(offsets.slice(start).map(({ topic, partition }) => ({ topic, partition, ...failure })))
       break

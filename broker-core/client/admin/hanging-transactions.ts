@@ -60,34 +60,42 @@ export function hangingAmong(
 
 const partitionsPerRequest = 1_000
 
-/** Sends batches to the known leaders. A partition that is missing from their responses is requested alone, with retries. */
+/** Queries the leaders in batches first. A partition that is missing from their responses is then requested alone, with retries. */
 async function listOpenTransactions(
   client: KafkaClient,
   partitions: readonly TopicPartition[],
   options: RetryOptions,
 ): Promise<readonly OpenTransaction[]> {
-  const { topics } = client.cluster()
-  const producersByPartition = new Map<string, readonly ActiveProducer[]>()
-  const byLeader = groupedBy(partitions, it => topics.get(it.topic)?.partitions[it.partition]?.leaderId ?? -1)
-  const readLeader = async ([nodeId, ledPartitions]: [number, TopicPartition[]]) => {
-    for (let start = 0; start < ledPartitions.length; start += partitionsPerRequest) {
-      const batch = ledPartitions.slice(start, start + partitionsPerRequest)
-      // A timeout of 0 means a single attempt. The loop below retries the partitions that are still missing.
-      const responses = await describeProducersOn(client, nodeId, batch, { ...options, timeoutMs: 0 }).catch(() => [])
-      for (const { topic, partition, producers } of responses)
-        producersByPartition.set(partitionName(topic, partition), producers)
-    }
-  }
-  await Promise.all([...byLeader].filter(([nodeId]) => nodeId >= 0).map(readLeader))
+  const producersByPartition = await describeProducersInBatches(client, partitions, options)
   const openTransactions: OpenTransaction[] = []
   for (const partition of partitions) {
     const producers =
       producersByPartition.get(partitionName(partition.topic, partition.partition)) ??
       (await describeProducers(client, partition, options))
-    for (const producer of producers)
-      if (producer.transactionStartOffset >= 0) openTransactions.push({ ...producer, ...partition })
+    for (const producer of producers.filter(hasOpenTransaction)) openTransactions.push({ ...producer, ...partition })
   }
   return openTransactions
+}
+
+const hasOpenTransaction = ({ transactionStartOffset }: ActiveProducer): boolean => transactionStartOffset >= 0
+
+/** Returns the active producers by partition name. Leaves out partitions without a known leader, and those whose request fails. */
+async function describeProducersInBatches(client: KafkaClient, partitions: readonly TopicPartition[], options: RetryOptions) {
+  const { topics } = client.cluster()
+  const singleAttempt = { ...options, timeoutMs: 0 }
+  const producersByPartition = new Map<string, readonly ActiveProducer[]>()
+  const queryLeader = async (leaderId: number | undefined, ledPartitions: readonly TopicPartition[]) => {
+    if (leaderId === undefined || leaderId < 0) return
+    for (let start = 0; start < ledPartitions.length; start += partitionsPerRequest) {
+      const batch = ledPartitions.slice(start, start + partitionsPerRequest)
+      const responses = await describeProducersOn(client, leaderId, batch, singleAttempt).catch(() => [])
+      for (const { topic, partition, producers } of responses)
+        producersByPartition.set(partitionName(topic, partition), producers)
+    }
+  }
+  const byLeader = groupedBy(partitions, it => topics.get(it.topic)?.partitions[it.partition]?.leaderId)
+  await Promise.all([...byLeader].map(([leaderId, ledPartitions]) => queryLeader(leaderId, ledPartitions)))
+  return producersByPartition
 }
 
 /** Undefined if the transactional id has expired since it was listed. */

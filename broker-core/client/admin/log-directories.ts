@@ -29,15 +29,16 @@ interface LogDirOptions extends RetryOptions {
   readonly partitions?: readonly TopicPartition[]
 }
 
-/** Describes the log directories of brokers and their replicas. Default: all running brokers. Leaves out brokers that cannot be reached. */
+/** Describes log directories and their replicas, by default on all running brokers. Leaves out brokers that fail, unless all do. */
 export async function describeLogDirectories(
   client: KafkaClient,
   options: LogDirOptions = {},
 ): Promise<readonly DescribedLogDir[]> {
   const brokerIds = options.brokerIds ?? [...client.cluster().brokers.keys()]
   const results = await Promise.allSettled(brokerIds.map(brokerId => describeAtBroker(client, brokerId, options)))
-  const [firstFailure] = results.filter(it => it.status === 'rejected')
-  if (firstFailure !== undefined && results.every(it => it.status === 'rejected')) throw firstFailure.reason
+  const firstFailure = results.find(it => it.status === 'rejected')
+  const hasAnyResponse = results.some(it => it.status === 'fulfilled')
+  if (firstFailure !== undefined && !hasAnyResponse) throw firstFailure.reason
   return results.flatMap(it => (it.status === 'fulfilled' ? it.value : []))
 }
 

@@ -53,14 +53,11 @@ async function readBatches(
   options: OffsetFetchOptions,
   results: Map<string, OffsetsOrError>,
 ): Promise<void> {
-  const batchSize = Math.min(
-    groupsPerRequestMax,
-    Math.ceil(entriesPerRequest / (options.partitions?.length ?? assumedPartitionsPerGroup)),
-  )
+  const entriesPerGroup = options.partitions?.length ?? assumedPartitionsPerGroup
+  const batchSize = Math.min(groupsPerRequestMax, Math.ceil(entriesPerRequest / entriesPerGroup))
   for (let start = 0; start < groupIds.length; start += batchSize) {
-    const batch = await requestOffsetsAt(client, coordinatorId, groupIds.slice(start, start + batchSize), options).catch(
-      toClientError,
-    )
+    const batchIds = groupIds.slice(start, start + batchSize)
+    const batch = await requestOffsetsAt(client, coordinatorId, batchIds, options).catch(toClientError)
     if (batch instanceof KafkaClientError) return
     for (const [groupId, result] of batch) {
       if (!(result instanceof KafkaClientError)) results.set(groupId, result.filter(isCommitted))
@@ -94,8 +91,9 @@ async function readOneByOne(
 async function readGroup(client: KafkaClient, { groupId, type }: LocatedGroup, options: OffsetFetchOptions) {
   if (type !== 'share') return (await committedOffsets(client, groupId, options)).filter(isCommitted)
   const requestedNames = options.partitions && new Set(options.partitions.map(toPartitionName))
+  const isRequested = (it: TopicPartition) => requestedNames === undefined || requestedNames.has(toPartitionName(it))
   return (await shareOffsets(client, groupId, options))
-    .filter(it => it.startOffset >= 0 && (requestedNames?.has(toPartitionName(it)) ?? true))
+    .filter(it => it.startOffset >= 0 && isRequested(it))
     .map(
       ({ topic, partition, startOffset, leaderEpoch }): CommittedOffset => ({
         topic,
@@ -112,6 +110,7 @@ const toPartitionName = ({ topic, partition }: TopicPartition): string => partit
 
 const isCommitted = ({ error, offset }: CommittedOffset): boolean => error === 'NONE' && offset >= 0
 
+/** For `catch`: turns a KafkaClientError into a result, and rethrows any other error. */
 function toClientError(error: unknown): KafkaClientError {
   if (error instanceof KafkaClientError) return error
   throw error

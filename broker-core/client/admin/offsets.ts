@@ -1,10 +1,9 @@
-// ListOffsets for many partitions at once. The work is done in *rounds*. A round sends the unanswered queries to their leaders,
-// and sorts the outcomes into `answers` (an offset or a permanent error) and `failures` (retriable errors). Rounds are repeated
-// until no failure is left, or until the timeout. Example: of 100 partitions, one has no leader. The first round answers 99, and
-// later rounds request only the last one, which gets LEADER_NOT_AVAILABLE if the time runs out.
-
+// Sends ListOffsets for many partitions at once, to all of their leaders in parallel. Partitions that fail with a retriable error are
+// requested again until the timeout. Example: of 100 partitions, one has no leader. The first attempt gets 99 offsets, and the retries
+// request only the last one, whose result is LEADER_NOT_AVAILABLE if the time runs out.
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
+import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { listOffsets as listOffsetsApi } from '../../kafka/protocol/messages/02-list-offsets.ts'
 import { type ClientErrorCode, KafkaClientError, ofLeader } from '../client-error.ts'
 import type { KafkaClient, TopicOptions } from '../kafka-client.ts'
@@ -31,13 +30,17 @@ export interface OffsetAnswer extends OffsetQuery {
   readonly error: ClientErrorCode
 }
 
+/** ListOffsets uses negative timestamps to request these offsets. */
 const specialTimes = { latest: -1, earliest: -2, maxTimestamp: -3, earliestLocal: -4 } as const
+const tieredStorageTimes = { latestTiered: -5, earliestPendingUpload: -6 } as const
 
-/**
- * The first ListOffsets version for each special timestamp. Older brokers would treat it as a time before 1970, and return the
- * first offset. -5 and -6 belong to tiered storage.
- */
-const versionsBySpecialTime: Readonly<Record<number, number>> = { [-3]: 7, [-4]: 8, [-5]: 9, [-6]: 11 }
+/** The first ListOffsets version for each special timestamp. Older brokers would treat it as a time before 1970. */
+const versionsBySpecialTime: Readonly<Record<number, number>> = {
+  [specialTimes.maxTimestamp]: 7,
+  [specialTimes.earliestLocal]: 8,
+  [tieredStorageTimes.latestTiered]: 9,
+  [tieredStorageTimes.earliestPendingUpload]: 11,
+}
 
 const toTimestamp = (at: OffsetSpec): number => (typeof at === 'string' ? specialTimes[at] : at.timestampMs)
 
@@ -53,14 +56,14 @@ export async function listOffsets(
 ): Promise<readonly OffsetAnswer[]> {
   const answers = new Map<OffsetQuery, OffsetAnswer>()
   const failures = new Map<OffsetQuery, KafkaClientError>()
-  const runRound = async (): Promise<void> => {
+  const attempt = async (): Promise<void> => {
     failures.clear()
-    const openQueries = queries.filter(it => !answers.has(it))
-    await queryLeaders(client, openQueries, { answers, failures }, options)
+    const unansweredQueries = queries.filter(it => !answers.has(it))
+    await queryLeaders(client, unansweredQueries, { answers, failures }, options)
     const [failure] = failures.values()
     if (failure !== undefined) throw failure
   }
-  await client.retry(runRound, options).catch((error: unknown) => {
+  await client.retry(attempt, options).catch((error: unknown) => {
     // When the retries are used up, the failures of single partitions become their results.
     if (!(error instanceof KafkaClientError) || error.code === 'INCONSISTENT_CLUSTER_ID' || failures.size === 0) throw error
   })
@@ -69,7 +72,7 @@ export async function listOffsets(
 
 export type ListOffsetsOptions = TopicOptions & {
   readonly isolation?: IsolationLevel
-  /** Makes `latest` the end of the leader's log instead of the high watermark (LO-06). */
+  /** Makes `latest` the end of the leader's log instead of the high watermark. */
   readonly includesUnreplicated?: boolean
 }
 
@@ -88,20 +91,22 @@ const toErrorAnswer = ({ topic, partition, at }: OffsetQuery, error: ClientError
   error,
 })
 
-/** The outcomes so far. The functions below add to these maps. */
-interface Round {
+/** The outcomes of the queries so far. The functions below add to these maps. */
+interface Outcomes {
+  /** The final results: an offset or a permanent error. */
   readonly answers: Map<OffsetQuery, OffsetAnswer>
+  /** The retriable errors of the current attempt. */
   readonly failures: Map<OffsetQuery, KafkaClientError>
 }
 
 /** Records an error for queries of one topic. They share one Error object, because creating 100,000 of them takes seconds. */
-function recordError(client: KafkaClient, round: Round, queries: readonly OffsetQuery[], code: ClientErrorCode): void {
+function recordError(client: KafkaClient, outcomes: Outcomes, queries: readonly OffsetQuery[], code: ClientErrorCode): void {
   const [{ topic, partition }] = queries as [OffsetQuery]
   const failure = new KafkaClientError(code, { topic, partition })
   if (failure.retriable) client.noteFailure(failure)
   for (const query of queries)
-    if (failure.retriable) round.failures.set(query, failure)
-    else round.answers.set(query, toErrorAnswer(query, code))
+    if (failure.retriable) outcomes.failures.set(query, failure)
+    else outcomes.answers.set(query, toErrorAnswer(query, code))
 }
 
 /** Contains the leader's epoch, so that a broker that is no longer the leader refuses instead of answering with old offsets. */
@@ -113,37 +118,39 @@ interface QueryWithEpoch extends TopicPartition {
 async function queryLeaders(
   client: KafkaClient,
   queries: readonly OffsetQuery[],
-  round: Round,
+  outcomes: Outcomes,
   options: ListOffsetsOptions,
 ): Promise<void> {
   const lookups = groupByTopic(queries).map(async ([topic, topicQueries]) => ({
     topicQueries,
-    leaders: await findLeaders(client, topic, options),
+    metadata: await lookUpTopic(client, topic, options),
   }))
   const byLeader = new Map<number, QueryWithEpoch[]>()
-  for (const { topicQueries, leaders } of await Promise.all(lookups)) {
+  for (const { topicQueries, metadata } of await Promise.all(lookups)) {
     for (const query of topicQueries) {
-      // A string is the error code of the whole topic.
-      if (typeof leaders === 'string') {
-        round.answers.set(query, toErrorAnswer(query, leaders))
+      if ('topicError' in metadata) {
+        outcomes.answers.set(query, toErrorAnswer(query, metadata.topicError))
         continue
       }
-      const leader = leaders[query.partition]
-      if (leader === undefined) {
-        recordError(client, round, [query], 'UNKNOWN_TOPIC_OR_PARTITION')
-      } else if (leader.leaderId < 0) {
-        recordError(client, round, [query], leader.error === 'NONE' ? 'LEADER_NOT_AVAILABLE' : leader.error)
-      } else {
-        const leaderQueries = byLeader.get(leader.leaderId) ?? []
-        leaderQueries.push({ topic: query.topic, partition: query.partition, query, currentLeaderEpoch: leader.leaderEpoch })
-        byLeader.set(leader.leaderId, leaderQueries)
+      const partition = metadata.partitions[query.partition]
+      if (partition === undefined || partition.leaderId < 0) {
+        recordError(client, outcomes, [query], explainMissingLeader(partition))
+        continue
       }
+      const leaderQueries = byLeader.get(partition.leaderId) ?? []
+      leaderQueries.push({ topic: query.topic, partition: query.partition, query, currentLeaderEpoch: partition.leaderEpoch })
+      byLeader.set(partition.leaderId, leaderQueries)
     }
   }
   const requests = [...byLeader].flatMap(([nodeId, leaderQueries]) =>
     splitRepeatedPartitions(leaderQueries).map(batch => ({ nodeId, batch })),
   )
-  await Promise.all(requests.map(({ nodeId, batch }) => queryLeader(client, nodeId, batch, round, options)))
+  await Promise.all(requests.map(({ nodeId, batch }) => queryLeader(client, nodeId, batch, outcomes, options)))
+}
+
+function explainMissingLeader(partition: PartitionMetadata | undefined): ClientErrorCode {
+  if (partition === undefined) return 'UNKNOWN_TOPIC_OR_PARTITION'
+  return partition.error === 'NONE' ? 'LEADER_NOT_AVAILABLE' : partition.error
 }
 
 /**
@@ -162,17 +169,17 @@ function splitRepeatedPartitions(queries: readonly QueryWithEpoch[]): readonly (
   return batches
 }
 
-/** Returns the partitions with their leaders, or the error of the topic if it does not go away. */
-async function findLeaders(
+/** Returns the topic's partitions with their leaders, or the topic's error if retries did not help. */
+async function lookUpTopic(
   client: KafkaClient,
   topic: string,
   options: TopicOptions,
-): Promise<readonly PartitionMetadata[] | ClientErrorCode> {
+): Promise<{ readonly partitions: readonly PartitionMetadata[] } | { readonly topicError: ClientErrorCode }> {
   try {
     const topicMetadata = await client.topic(topic, options)
-    return topicMetadata.partitions
+    return { partitions: topicMetadata.partitions }
   } catch (error) {
-    if (error instanceof KafkaClientError && error.context.topic === topic) return error.code
+    if (error instanceof KafkaClientError && error.context.topic === topic) return { topicError: error.code }
     throw error
   }
 }
@@ -181,7 +188,7 @@ async function queryLeader(
   client: KafkaClient,
   nodeId: number,
   leaderQueries: readonly QueryWithEpoch[],
-  round: Round,
+  outcomes: Outcomes,
   options: ListOffsetsOptions,
 ): Promise<void> {
   const queries = leaderQueries.map(it => it.query)
@@ -202,32 +209,36 @@ async function queryLeader(
   try {
     const sendOptions = { versionMin: findVersionNeeded(queries), ...signalOf(options) }
     const reply = await client.send(listOffsetsApi, body, { to: 'broker', nodeId }, sendOptions)
-    const resultsByPartition = new Map(
-      reply.topics.flatMap(topic => topic.partitions.map(it => [`${it.partitionIndex} ${topic.name}`, it])),
-    )
-    for (const query of queries) {
-      const result = resultsByPartition.get(`${query.partition} ${query.topic}`)
-      if (result === undefined || result.errorCode !== 0)
-        recordError(client, round, [query], errorName(result?.errorCode ?? unknownServerErrorCode))
-      else {
-        const { offset, timestamp, leaderEpoch } = result
-        // The fields are copied one by one, because `...query` is too slow for thousands of partitions.
-        round.answers.set(query, {
-          topic: query.topic,
-          partition: query.partition,
-          at: query.at,
-          offset,
-          timestampMs: timestamp,
-          leaderEpoch,
-          error: 'NONE',
-        })
-      }
-    }
+    recordResponse(client, outcomes, queries, reply)
   } catch (error) {
-    if (!(error instanceof KafkaClientError) || ['CANCELLED', 'CLOSED', 'INCONSISTENT_CLUSTER_ID'].includes(error.code))
-      throw error
+    if (!(error instanceof KafkaClientError) || affectsAllQueries(error)) throw error
     // `ofLeader` reports a broker that has left the cluster as LEADER_NOT_AVAILABLE.
-    for (const [, topicQueries] of groupByTopic(queries)) recordError(client, round, topicQueries, ofLeader(error).code)
+    for (const [, topicQueries] of groupByTopic(queries)) recordError(client, outcomes, topicQueries, ofLeader(error).code)
+  }
+}
+
+const affectsAllQueries = ({ code }: KafkaClientError): boolean =>
+  ['CANCELLED', 'CLOSED', 'INCONSISTENT_CLUSTER_ID'].includes(code)
+
+function recordResponse(
+  client: KafkaClient,
+  outcomes: Outcomes,
+  queries: readonly OffsetQuery[],
+  response: ResponseOf<typeof listOffsetsApi>,
+): void {
+  const resultsByPartition = new Map(
+    response.topics.flatMap(topic => topic.partitions.map(it => [`${it.partitionIndex} ${topic.name}`, it])),
+  )
+  for (const query of queries) {
+    const { topic, partition, at } = query
+    const result = resultsByPartition.get(`${partition} ${topic}`)
+    if (result === undefined || result.errorCode !== 0) {
+      recordError(client, outcomes, [query], errorName(result?.errorCode ?? unknownServerErrorCode))
+      continue
+    }
+    const { offset, timestamp: timestampMs, leaderEpoch } = result
+    // The fields are copied one by one, because `...query` is too slow for thousands of partitions.
+    outcomes.answers.set(query, { topic, partition, at, offset, timestampMs, leaderEpoch, error: 'NONE' })
   }
 }
 

@@ -1,3 +1,4 @@
+// The admin calls for transactions (KIP-664): list and describe them, list the active producers of a partition, and abort a transaction.
 import { groupValues } from '../../kafka/base/grouped-by.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
@@ -14,6 +15,8 @@ import { groupByTopic } from './group-by-topic.ts'
 
 /** The error code for a response that lacks the requested entry. */
 const unknownServerError = -1
+/** Turns off the duration filter of ListTransactions. */
+const anyDuration = -1
 
 export interface ListedTransaction {
   readonly transactionalId: string
@@ -26,7 +29,7 @@ export interface ListedTransaction {
 interface TransactionFilter {
   readonly states?: readonly string[]
   readonly producerIds?: readonly number[]
-  /** Only transactions that began longer ago. Brokers before Kafka 3.8 ignore this (KIP-994). */
+  /** Lists only transactions that have been open for longer than this. Brokers before Kafka 3.8 ignore this (KIP-994). */
   readonly openMs?: number
 }
 
@@ -40,7 +43,7 @@ export async function listTransactions(
     ...listTransactionsApi.request.zero,
     stateFilters: options.states ?? [],
     producerIdFilters: options.producerIds ?? [],
-    durationFilter: version >= 1 ? (options.openMs ?? -1) : -1,
+    durationFilter: version >= 1 ? (options.openMs ?? anyDuration) : anyDuration,
   })
   const requests = [...brokers.keys()].map(coordinatorId =>
     client.retry(async () => {
@@ -61,7 +64,7 @@ export interface TransactionDescription {
   readonly transactionalId: string
   readonly state: string
   readonly timeoutMs: number
-  /** Time by the clock of the coordinator, also of the last transaction after its end; -1 if there was none. */
+  /** When the current or most recent transaction began, by the coordinator's clock; -1 if there has been none. */
   readonly startTimestampMs: number
   readonly producerId: number
   readonly producerEpoch: number
@@ -226,6 +229,7 @@ export async function abortHangingTransaction(
     // False means ABORT.
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [partition] }],
+    // The epoch is -1 if no coordinator has written a marker for this producer yet.
     coordinatorEpoch: Math.max(producer.coordinatorEpoch, 0),
     transactionVersion: 0,
   }
@@ -237,6 +241,7 @@ export async function abortHangingTransaction(
       signalOf(options),
     )
     const code = response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? unknownServerError
-    throwOnError(code, { api: writeTxnMarkers.name, topic, partition }, code === unknownServerError ? errorName(code) : undefined)
+    const detail = code === unknownServerError ? errorName(code) : undefined
+    throwOnError(code, { api: writeTxnMarkers.name, topic, partition }, detail)
   }, options)
 }

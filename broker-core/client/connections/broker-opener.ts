@@ -5,13 +5,12 @@ import { type ConnectionOptions, openConnection, type OutboundConnection } from 
 import type { ClientEnv, ClientOptions } from '../client-options.ts'
 
 /**
- * The versions to try in turn for a connection's first request, ApiVersions.
- * Azure Event Hubs closes the connection if it does not know the version of ApiVersions,
- * while other brokers answer with the version that they support.
+ * Every connection begins with an ApiVersions request, and these are its versions to try in turn. Most brokers respond to an unknown
+ * version with the one that they support, but Azure Event Hubs just closes the connection.
  */
-const firstVersions = [newestFirstVersion, 3, 0]
+const versionsToTry = [newestFirstVersion, 3, 0]
 
-/** A broker that is shutting down closes the connection, too. Therefore the newest version is tried again after this time. */
+/** A fallback to an older version expires after this time, because the broker may only have been shutting down. */
 const retryNewestAfterMs = 600_000
 
 type OpenerOptions = Omit<ConnectionOptions, 'tls' | 'sasl'> & {
@@ -24,20 +23,21 @@ export function brokerOpener(
   { tls, sasl, ...commonOptions }: OpenerOptions,
   env: ClientEnv,
 ): (endpoint: Endpoint) => Promise<OutboundConnection> {
-  let accepted = { version: newestFirstVersion, untilMs: Number.POSITIVE_INFINITY }
+  let fallback: { readonly version: number; readonly untilMs: number } | undefined
+  const chooseHighestVersion = (): number => {
+    const nowMs = env.clock.monotonicMs()
+    return fallback !== undefined && nowMs <= fallback.untilMs ? fallback.version : newestFirstVersion
+  }
   return async endpoint => {
     const credentials = typeof sasl === 'function' ? sasl() : sasl
-    const optionsWithSasl = credentials === undefined ? commonOptions : { ...commonOptions, sasl: credentials }
-    const options =
-      tls === undefined ? optionsWithSasl : { ...optionsWithSasl, tls: typeof tls === 'function' ? await tls() : tls }
-    if (env.clock.monotonicMs() > accepted.untilMs) accepted = { version: newestFirstVersion, untilMs: Number.POSITIVE_INFINITY }
-    const highestVersion = accepted.version
+    const tlsOptions = typeof tls === 'function' ? await tls() : tls
+    const options = { ...commonOptions, ...(credentials && { sasl: credentials }), ...(tlsOptions && { tls: tlsOptions }) }
+    const highestVersion = chooseHighestVersion()
     let firstError: unknown
-    for (const firstVersion of firstVersions.filter(version => version <= highestVersion)) {
+    for (const version of versionsToTry.filter(it => it <= highestVersion)) {
       try {
-        const connection = await openConnection(endpoint, { ...options, firstVersion }, env)
-        if (firstVersion < highestVersion)
-          accepted = { version: firstVersion, untilMs: env.clock.monotonicMs() + retryNewestAfterMs }
+        const connection = await openConnection(endpoint, { ...options, firstVersion: version }, env)
+        if (version < highestVersion) fallback = { version, untilMs: env.clock.monotonicMs() + retryNewestAfterMs }
         return connection
       } catch (error) {
         if (!(error instanceof ClosedAtFirstRequest)) throw error

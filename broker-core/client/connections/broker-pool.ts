@@ -1,7 +1,6 @@
-// The connections of one client. Each broker has one *shared* connection for ordinary requests, and may have *named* ones for
-// requests that would block it, such as long polls. A *slot* is one connection, including the time while it is being opened. A
-// broker is *silent* if it has not responded to a metadata request that another broker, asked later, has already answered.
-
+// Holds the connections of one client. Each broker has one shared connection for ordinary requests. A request that would block it, such
+// as a long poll, asks for a separate connection by name. The pool also tracks which brokers are failing, slow or busy, so that requests
+// which any broker can serve go to another one.
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import type { Endpoint } from '../../kafka/env/network.ts'
 import type { OutboundConnection } from '../../kafka/wire/outbound-connection.ts'
@@ -20,14 +19,16 @@ export const sharedConnection = 'general'
  */
 const connectionsMax = 256
 
-/** How long other brokers are preferred after a failed attempt to connect, and after a silence. */
+/** How long other brokers are preferred after a failed attempt to connect. */
 const avoidFailedMs = 5_000
-const avoidSilentMs = 30_000
+/** How long other brokers are preferred to one that has left a metadata request unanswered. */
+const avoidUnresponsiveMs = 30_000
 
 /** The longest throttle time that is respected. */
 const throttleMaxMs = 60_000
 
-interface Slot {
+/** A connection that is open or being opened. */
+interface PoolEntry {
   readonly key: string
   readonly name: string
   readonly opening: Promise<OutboundConnection>
@@ -38,18 +39,18 @@ interface Slot {
   sendAfterMs: number
 }
 
-const toSlotKey = (endpoint: Endpoint, name: string): string => `${addressOf(endpoint)}/${name}`
+const toEntryKey = (endpoint: Endpoint, name: string): string => `${addressOf(endpoint)}/${name}`
 
 /** Connections by address and name. They are opened when they are needed and closed after a long time without use. */
 export class BrokerPool {
   readonly #settings: ClientSettings
   readonly #env: ClientEnv
   readonly #clusterGuard: ClusterGuard
-  readonly #slots = new Map<string, Slot>()
+  readonly #entries = new Map<string, PoolEntry>()
   /** The time of the last failed attempt to connect, by address. */
-  readonly #failures = new Map<string, number>()
-  /** When a broker was found to be silent, by address. Its next response removes it. */
-  readonly #silences = new Map<string, number>()
+  readonly #failedAtMs = new Map<string, number>()
+  /** When a broker was found to be unresponsive, by address. Its next response removes the entry. */
+  readonly #unresponsiveAtMs = new Map<string, number>()
   /** The requests that are waiting for a shared connection or for a response on it, by address. */
   readonly #pendingCounts = new Map<string, number>()
   #isClosed = false
@@ -64,7 +65,7 @@ export class BrokerPool {
       clock: env.clock,
       open: brokerOpener(options, env),
       onReplaced: () => {
-        for (const slot of this.#slots.values()) if (slot.connection !== undefined) this.#closeSlot(slot)
+        for (const entry of this.#entries.values()) if (entry.connection !== undefined) this.#closeEntry(entry)
         cluster.onReplaced()
       },
     })
@@ -75,8 +76,8 @@ export class BrokerPool {
   }
 
   /** Rejects with INCONSISTENT_CLUSTER_ID if one of these addresses led to another cluster before, and still does. */
-  async checkRefused(brokers: readonly Endpoint[]): Promise<void> {
-    for (const broker of brokers.filter(it => this.#clusterGuard.hasRefused(it))) {
+  async recheckWrongClusterAddresses(brokers: readonly Endpoint[]): Promise<void> {
+    for (const broker of brokers.filter(it => this.#clusterGuard.ledToOtherCluster(it))) {
       await this.connection(broker, sharedConnection, {}).catch((error: unknown) => {
         if (isOtherCluster(error)) throw error
       })
@@ -87,31 +88,34 @@ export class BrokerPool {
   async connection(endpoint: Endpoint, name: string, context: ErrorContext): Promise<OutboundConnection> {
     if (this.#isClosed) throw new KafkaClientError('CLOSED')
     const grantedName = this.#grantName(endpoint, name)
-    const slot = this.#findOrOpen(endpoint, grantedName)
-    slot.usedAtMs = this.#env.clock.monotonicMs()
+    const entry = this.#findOrOpen(endpoint, grantedName)
+    entry.usedAtMs = this.#env.clock.monotonicMs()
     try {
-      const connection = await slot.opening
-      this.#failures.delete(addressOf(endpoint))
-      await this.#waitForThrottle(slot)
+      const connection = await entry.opening
+      this.#failedAtMs.delete(addressOf(endpoint))
+      await this.#waitForThrottle(entry)
       // A connection that was opened after `close` would never be closed.
       if (this.#isClosed) throw new KafkaClientError('CLOSED')
       if (connection.isOpen()) return connection
-      this.#removeSlot(slot)
+      this.#removeEntry(entry)
       // The connection broke while it was idle. Opening a new one is not a retry, because nothing was sent yet. Another call may
       // have started that already.
       return await this.#findOrOpen(endpoint, grantedName).opening
     } catch (error) {
       if (this.#isClosed) throw new KafkaClientError('CLOSED')
-      this.#failures.set(addressOf(endpoint), this.#env.clock.monotonicMs())
+      this.#failedAtMs.set(addressOf(endpoint), this.#env.clock.monotonicMs())
       throw asClientError(error, context)
     }
   }
 
-  /** True for some seconds after a failed attempt to connect or a silence, so that other brokers are tried first. */
+  /** True for some seconds after a broker was unreachable or unresponsive, so that other brokers are tried first. */
   failedRecently(endpoint: Endpoint): boolean {
-    const measureAgeMs = (times: ReadonlyMap<string, number>) =>
-      this.#env.clock.monotonicMs() - (times.get(addressOf(endpoint)) ?? Number.NEGATIVE_INFINITY)
-    return measureAgeMs(this.#failures) < avoidFailedMs || measureAgeMs(this.#silences) < avoidSilentMs
+    const isWithin = (periodMs: number, atMs: number | undefined) =>
+      atMs !== undefined && this.#env.clock.monotonicMs() - atMs < periodMs
+    const address = addressOf(endpoint)
+    return (
+      isWithin(avoidFailedMs, this.#failedAtMs.get(address)) || isWithin(avoidUnresponsiveMs, this.#unresponsiveAtMs.get(address))
+    )
   }
 
   countPending(endpoint: Endpoint): number {
@@ -131,87 +135,88 @@ export class BrokerPool {
     }
   }
 
-  noteSilent(endpoint: Endpoint): void {
-    this.#silences.set(addressOf(endpoint), this.#env.clock.monotonicMs())
+  /** Called for a broker that has not responded to a metadata request, although another broker that was asked later has. */
+  noteUnresponsive(endpoint: Endpoint): void {
+    this.#unresponsiveAtMs.set(addressOf(endpoint), this.#env.clock.monotonicMs())
   }
 
   /**
-   * Called after each response. A long poll counts as use until its end. If the broker throttles this client, nothing is sent for
-   * that time (KIP-219).
+   * Called after each response. Restarts the connection's idle time, so that a long poll does not count as idling. If the broker
+   * throttles this client, nothing is sent for that time (KIP-219).
    */
-  answered(endpoint: Endpoint, name: string, throttleTimeMs: number): void {
-    if (this.#silences.size > 0) this.#silences.delete(addressOf(endpoint))
-    const slot = this.#slots.get(toSlotKey(endpoint, this.#grantName(endpoint, name)))
-    if (slot === undefined) return
-    slot.usedAtMs = this.#env.clock.monotonicMs()
+  noteResponse(endpoint: Endpoint, name: string, throttleTimeMs: number): void {
+    if (this.#unresponsiveAtMs.size > 0) this.#unresponsiveAtMs.delete(addressOf(endpoint))
+    const entry = this.#entries.get(toEntryKey(endpoint, this.#grantName(endpoint, name)))
+    if (entry === undefined) return
+    entry.usedAtMs = this.#env.clock.monotonicMs()
     if (throttleTimeMs <= 0) return
-    slot.sendAfterMs = slot.usedAtMs + Math.min(throttleTimeMs, throttleMaxMs)
+    entry.sendAfterMs = entry.usedAtMs + Math.min(throttleTimeMs, throttleMaxMs)
     this.#settings.onThrottle(throttleTimeMs)
   }
 
   /** The client waits before sending, because the broker would not read the request earlier, while its timeout would already be running. */
-  async #waitForThrottle(slot: Slot): Promise<void> {
-    const waitMs = slot.sendAfterMs - this.#env.clock.monotonicMs()
+  async #waitForThrottle(entry: PoolEntry): Promise<void> {
+    const waitMs = entry.sendAfterMs - this.#env.clock.monotonicMs()
     if (waitMs > 0) await pause(this.#env.timers, waitMs)
   }
 
   closeNamed(name: string): void {
-    for (const slot of this.#slots.values()) if (slot.name === name) this.#closeSlot(slot)
+    for (const entry of this.#entries.values()) if (entry.name === name) this.#closeEntry(entry)
   }
 
   /** The number of connections, including those that are being opened. For tests and diagnostics. */
   size(): number {
-    return this.#slots.size
+    return this.#entries.size
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
     this.#cancelIdleCheck?.()
-    const slots = [...this.#slots.values()]
-    for (const slot of slots) this.#closeSlot(slot)
-    await Promise.all(slots.map(slot => slot.opening.then(it => it.closed).catch(() => undefined)))
+    const entries = [...this.#entries.values()]
+    for (const entry of entries) this.#closeEntry(entry)
+    await Promise.all(entries.map(entry => entry.opening.then(it => it.closed).catch(() => undefined)))
   }
 
   /** Returns the requested name, or that of the shared connection if the limit allows no further connection. */
   #grantName(endpoint: Endpoint, name: string): string {
-    return this.#slots.size < connectionsMax || this.#slots.has(toSlotKey(endpoint, name)) ? name : sharedConnection
+    return this.#entries.size < connectionsMax || this.#entries.has(toEntryKey(endpoint, name)) ? name : sharedConnection
   }
 
-  #findOrOpen(endpoint: Endpoint, name: string): Slot {
-    const key = toSlotKey(endpoint, name)
-    return this.#slots.get(key) ?? this.#open(key, endpoint, name)
+  #findOrOpen(endpoint: Endpoint, name: string): PoolEntry {
+    const key = toEntryKey(endpoint, name)
+    return this.#entries.get(key) ?? this.#open(key, endpoint, name)
   }
 
-  #open(key: string, endpoint: Endpoint, name: string): Slot {
+  #open(key: string, endpoint: Endpoint, name: string): PoolEntry {
     const opening = this.#clusterGuard.connect(endpoint)
-    const slot: Slot = { key, name, opening, usedAtMs: this.#env.clock.monotonicMs(), sendAfterMs: 0 }
-    this.#slots.set(key, slot)
+    const entry: PoolEntry = { key, name, opening, usedAtMs: this.#env.clock.monotonicMs(), sendAfterMs: 0 }
+    this.#entries.set(key, entry)
     opening.then(
       connection => {
-        slot.connection = connection
-        return connection.closed.then(() => this.#removeSlot(slot))
+        entry.connection = connection
+        return connection.closed.then(() => this.#removeEntry(entry))
       },
-      () => this.#removeSlot(slot),
+      () => this.#removeEntry(entry),
     )
     this.#scheduleIdleCheck()
-    return slot
+    return entry
   }
 
-  #removeSlot(slot: Slot): void {
-    if (this.#slots.get(slot.key) === slot) this.#slots.delete(slot.key)
+  #removeEntry(entry: PoolEntry): void {
+    if (this.#entries.get(entry.key) === entry) this.#entries.delete(entry.key)
   }
 
-  #closeSlot(slot: Slot): void {
-    this.#removeSlot(slot)
-    slot.opening.then(connection => connection.close()).catch(() => undefined)
+  #closeEntry(entry: PoolEntry): void {
+    this.#removeEntry(entry)
+    entry.opening.then(connection => connection.close()).catch(() => undefined)
   }
 
   #scheduleIdleCheck(): void {
     this.#cancelIdleCheck ??= this.#env.timers.after(this.#settings.idleConnectionMs / 2, () => {
       this.#cancelIdleCheck = undefined
       const idleCutoffMs = this.#env.clock.monotonicMs() - this.#settings.idleConnectionMs
-      for (const slot of this.#slots.values()) if (slot.usedAtMs < idleCutoffMs) this.#closeSlot(slot)
-      if (this.#slots.size > 0) this.#scheduleIdleCheck()
+      for (const entry of this.#entries.values()) if (entry.usedAtMs < idleCutoffMs) this.#closeEntry(entry)
+      if (this.#entries.size > 0) this.#scheduleIdleCheck()
     })
   }
 }

@@ -1,10 +1,8 @@
-// Keeps a client from talking to the wrong cluster, by checking the cluster id of every new connection. The *pin* holds the
-// expected id, and is shared by all clients of a saved connection. A wrong id is a *mismatch*, of which there are two kinds:
-// - A *replacement*: a bootstrap address now leads to another cluster, for example because the cluster was recreated.
-// - Any other: one address leads elsewhere, as when a remote broker advertises localhost:9092 and a local cluster listens there.
-// In both cases the connection is closed with INCONSISTENT_CLUSTER_ID. `givenBy` lists the bootstrap addresses that have reported
-// the expected id.
-
+// Keeps a client from talking to the wrong cluster. Every new connection is checked against the expected cluster id, which
+// `settings.pin` stores for all clients of a saved connection. If the id differs, the connection is closed with INCONSISTENT_CLUSTER_ID.
+// The error distinguishes two causes:
+// - The whole cluster was replaced, for example recreated, so that a bootstrap address now reports another id.
+// - Only one address leads elsewhere, as when a remote broker advertises localhost:9092 and a local cluster is listening there.
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import type { Clock } from '../../kafka/env/clock.ts'
 import { type Endpoint, isSameEndpoint } from '../../kafka/env/network.ts'
@@ -23,16 +21,16 @@ import { clusterIdOf } from './cluster-id.ts'
 export interface ClusterGuardPorts {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly open: (endpoint: Endpoint) => Promise<OutboundConnection>
-  /** The pin has moved the client to another cluster, so what it knows about the old one is out of date. */
+  /** Called when the client switches to a newly pinned cluster id, so that it can drop its state of the old cluster. */
   readonly onReplaced: () => void
 }
 
 type GuardSettings = Pick<ClientSettings, 'bootstrap' | 'pin' | 'sasl'>
 
-/** For this long, an address of another cluster is refused without a new connection to it. */
-const refusalValidMs = 1_000
-/** The number of remembered refusals. The oldest is dropped first. */
-const refusalsMax = 1_000
+/** For this long, an address that led to another cluster fails with the same error, without a new connection. */
+const recheckAfterMs = 1_000
+/** The number of addresses whose error is remembered. The oldest is dropped first. */
+const mismatchErrorsMax = 1_000
 
 export const addressOf = ({ host, port }: Endpoint): string => `${host}:${port}`
 
@@ -51,7 +49,7 @@ export class ClusterGuard {
   readonly #settings: GuardSettings
   readonly #ports: ClusterGuardPorts
   /** The latest mismatch error for each address. */
-  readonly #refusals = new Map<string, { readonly error: KafkaClientError; readonly atMs: number }>()
+  readonly #mismatchErrors = new Map<string, { readonly error: KafkaClientError; readonly atMs: number }>()
   #cluster: ClusterIdentity | undefined
 
   constructor(settings: GuardSettings, ports: ClusterGuardPorts) {
@@ -65,39 +63,43 @@ export class ClusterGuard {
   }
 
   /** Whether another cluster answered at the last attempt to connect to this address. */
-  hasRefused(endpoint: Endpoint): boolean {
-    return this.#refusals.has(addressOf(endpoint))
+  ledToOtherCluster(endpoint: Endpoint): boolean {
+    return this.#mismatchErrors.has(addressOf(endpoint))
   }
 
   /** Rejects with INCONSISTENT_CLUSTER_ID if another cluster answers, and with the errors of `open`. */
   async connect(endpoint: Endpoint): Promise<OutboundConnection> {
-    this.#followPin()
-    const refusal = this.#refusals.get(addressOf(endpoint))
-    if (refusal !== undefined && this.#ports.clock.monotonicMs() - refusal.atMs < refusalValidMs) throw refusal.error
+    this.#adoptPinnedId()
+    const address = addressOf(endpoint)
+    const lastMismatch = this.#mismatchErrors.get(address)
+    if (lastMismatch !== undefined && this.#ports.clock.monotonicMs() - lastMismatch.atMs < recheckAfterMs)
+      throw lastMismatch.error
     let connection: OutboundConnection | undefined
     try {
       this.#checkEarlierMismatches(endpoint)
       connection = await this.#ports.open(endpoint)
       this.#checkClusterId(endpoint, await clusterIdOf(connection))
-      this.#refusals.delete(addressOf(endpoint))
+      this.#mismatchErrors.delete(address)
       return connection
     } catch (error) {
       connection?.close()
-      if (!isOtherCluster(error)) this.#refusals.delete(addressOf(endpoint))
-      else setNewest(this.#refusals, addressOf(endpoint), { error, atMs: this.#ports.clock.monotonicMs() }, refusalsMax)
+      if (isOtherCluster(error))
+        setNewest(this.#mismatchErrors, address, { error, atMs: this.#ports.clock.monotonicMs() }, mismatchErrorsMax)
+      else this.#mismatchErrors.delete(address)
       throw error
     }
   }
 
-  /** Takes the expected cluster id from the pin before the first connection. Later changes are adopted only with `pin.movesClients`. */
-  #followPin(): void {
+  /** Takes the expected cluster id from the pin. Once the client has a cluster, it switches to a new id only if the pin allows that. */
+  #adoptPinnedId(): void {
     const { pin } = this.#settings
     const previousCluster = this.#cluster
-    if (previousCluster !== undefined && pin.movesClients !== true) return
+    const maySwitchCluster = pin.movesClients === true
+    if (previousCluster !== undefined && !maySwitchCluster) return
     const id = pin.expectedId()
     if (id === undefined || id === previousCluster?.id) return
     this.#cluster = { id, givenBy: [] }
-    this.#refusals.clear()
+    this.#mismatchErrors.clear()
     if (previousCluster !== undefined) this.#ports.onReplaced()
   }
 
@@ -109,20 +111,23 @@ export class ClusterGuard {
     if (mismatch !== undefined) throw this.#toError(mismatch, this.#cluster)
   }
 
-  /** Throws unless `id` is that of the client's cluster. Remembers the bootstrap addresses that have reported it. */
+  /** Throws unless `id` is the expected cluster id. Remembers the bootstrap addresses that have reported it. */
   #checkClusterId(endpoint: Endpoint, id: ClusterId): void {
     const { pin, bootstrap, sasl } = this.#settings
+    // The first connection pins its cluster id, unless another client has pinned one already.
     this.#cluster ??= { id: pin.learn(id), givenBy: [] }
     const cluster = this.#cluster
+    // The bootstrap addresses that have reported the expected id so far.
+    const confirmedAddresses = cluster.givenBy
     const isBootstrap = bootstrap.some(it => isSameEndpoint(it, endpoint))
-    const hasReportedExpectedId = cluster.givenBy.some(it => isSameEndpoint(it, endpoint))
+    const hasReportedExpectedId = confirmedAddresses.some(it => isSameEndpoint(it, endpoint))
     if (cluster.id === id) {
       if (isBootstrap && !hasReportedExpectedId)
-        this.#cluster = { id, givenBy: [...cluster.givenBy, { host: endpoint.host, port: endpoint.port }] }
+        this.#cluster = { id, givenBy: [...confirmedAddresses, { host: endpoint.host, port: endpoint.port }] }
       return
     }
     // The cluster was replaced if this address used to lead to it, or if no bootstrap address has led to the expected one yet.
-    const isReplacement = hasReportedExpectedId || (isBootstrap && cluster.givenBy.length === 0)
+    const isReplacement = hasReportedExpectedId || (isBootstrap && confirmedAddresses.length === 0)
     const mismatch = { address: addressOf(endpoint), expectedId: cluster.id, foundId: id, isReplacement }
     if (sasl !== undefined) pin.mismatches?.add(mismatch)
     throw this.#toError(mismatch, cluster)
@@ -142,11 +147,11 @@ function createOtherClusterError(
   expectedCluster: ClusterIdentity,
   isBootstrap: boolean,
 ): KafkaClientError {
-  const [bootstrapEndpoint] = expectedCluster.givenBy
+  const [confirmedBootstrap] = expectedCluster.givenBy
   const expectation =
-    bootstrapEndpoint === undefined
+    confirmedBootstrap === undefined
       ? `this connection is to ${describeClusterId(expectedCluster.id)}`
-      : `the bootstrap address ${addressOf(bootstrapEndpoint)} belongs to ${describeClusterId(expectedCluster.id)}`
+      : `the bootstrap address ${addressOf(confirmedBootstrap)} belongs to ${describeClusterId(expectedCluster.id)}`
   const advice = isBootstrap
     ? 'Check that the bootstrap addresses and advertised.listeners name only brokers of one cluster.'
     : 'Set advertised.listeners to addresses at which this computer reaches the brokers of that cluster.'

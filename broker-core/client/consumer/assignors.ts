@@ -1,3 +1,5 @@
+// The partition assignors of the classic group protocol: range, roundrobin, sticky and cooperative-sticky. The group's leader runs one of
+// them during each rebalance.
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 
 /** What a member of a classic group tells the others about itself. */
@@ -29,14 +31,18 @@ export interface Assignor {
 
 export type AssignorName = 'range' | 'roundrobin' | 'sticky' | 'cooperative-sticky'
 
+/** Static members come first, and both kinds are sorted by id, as in Java's assignors. */
 function sortMembers(members: readonly MemberSubscription[]): readonly MemberSubscription[] {
-  // Static members come first, and both kinds are sorted by id, as in Java's assignors.
-  const toSortKey = ({ instanceId, memberId }: MemberSubscription): string =>
-    instanceId === null ? `1${memberId}` : `0${instanceId}`
-  return [...members].sort((a, b) => {
-    if (toSortKey(a) === toSortKey(b)) return 0
-    return toSortKey(a) < toSortKey(b) ? -1 : 1
-  })
+  const staticMembers = members.filter(it => it.instanceId !== null)
+  const dynamicMembers = members.filter(it => it.instanceId === null)
+  return [...staticMembers.sort(compareIds), ...dynamicMembers.sort(compareIds)]
+}
+
+function compareIds(a: MemberSubscription, b: MemberSubscription): number {
+  const idOfA = a.instanceId ?? a.memberId
+  const idOfB = b.instanceId ?? b.memberId
+  if (idOfA === idOfB) return 0
+  return idOfA < idOfB ? -1 : 1
 }
 
 const range: Assignor = {
@@ -49,7 +55,9 @@ const range: Assignor = {
       const subscribed = sortedMembers.filter(it => it.topics.includes(topic))
       let nextPartition = 0
       subscribed.forEach((member, index) => {
-        const share = Math.floor(count / subscribed.length) + (index < count % subscribed.length ? 1 : 0)
+        // If the partitions cannot be divided evenly, the first members get one more.
+        const getsExtraPartition = index < count % subscribed.length
+        const share = Math.floor(count / subscribed.length) + (getsExtraPartition ? 1 : 0)
         for (let i = 0; i < share; i++) assignment.get(member.memberId)?.push({ topic, partition: nextPartition++ })
       })
     }
@@ -64,12 +72,13 @@ const roundrobin: Assignor = {
     const assignment = emptyAssignment(members)
     const sortedMembers = sortMembers(members)
     let turn = 0
+    const nextMember = () => sortedMembers[turn++ % sortedMembers.length] as MemberSubscription
     for (const topicPartition of allPartitions(partitionCounts)) {
-      const hasSubscriber = sortedMembers.some(it => it.topics.includes(topicPartition.topic))
-      if (!hasSubscriber) continue
-      while (!sortedMembers[turn % sortedMembers.length]?.topics.includes(topicPartition.topic)) turn++
-      assignment.get(sortedMembers[turn % sortedMembers.length]?.memberId ?? '')?.push(topicPartition)
-      turn++
+      const isSubscribed = (member: MemberSubscription) => member.topics.includes(topicPartition.topic)
+      if (!sortedMembers.some(isSubscribed)) continue
+      let member = nextMember()
+      while (!isSubscribed(member)) member = nextMember()
+      assignment.get(member.memberId)?.push(topicPartition)
     }
     return assignment
   },
@@ -99,11 +108,9 @@ function resolveOwners(
   const contested = new Set<string>()
   for (const member of members) {
     for (const topicPartition of member.owned) {
-      if (
-        !member.topics.includes(topicPartition.topic) ||
-        topicPartition.partition >= (partitionCounts.get(topicPartition.topic) ?? 0)
-      )
-        continue
+      const { topic, partition } = topicPartition
+      const exists = partition < (partitionCounts.get(topic) ?? 0)
+      if (!exists || !member.topics.includes(topic)) continue
       const key = toPartitionKey(topicPartition)
       const rivalClaim = claims.get(key)
       if (rivalClaim !== undefined && rivalClaim.generation === member.generation) contested.add(key)
@@ -158,8 +165,7 @@ const countAssigned = (assignment: ReadonlyMap<string, readonly TopicPartition[]
 /** Moves single partitions from members with more to members with at least two fewer, until there is no such pair. */
 function balance(sortedMembers: readonly MemberSubscription[], assignment: Map<string, TopicPartition[]>): void {
   for (;;) {
-    const mostLoadedFirst = [...sortedMembers].sort((a, b) => countAssigned(assignment, b) - countAssigned(assignment, a))
-    const move = mostLoadedFirst.flatMap(from => findMove(from, mostLoadedFirst, assignment))[0]
+    const move = findMove(sortedMembers, assignment)
     if (move === undefined) return
     const source = assignment.get(move.from) ?? []
     source.splice(source.indexOf(move.topicPartition), 1)
@@ -167,18 +173,18 @@ function balance(sortedMembers: readonly MemberSubscription[], assignment: Map<s
   }
 }
 
-/** Returns a move from this member to the least loaded one that can take one of its partitions, or an empty list. */
-function findMove(
-  from: MemberSubscription,
-  mostLoadedFirst: readonly MemberSubscription[],
-  assignment: Map<string, TopicPartition[]>,
-) {
-  for (const to of [...mostLoadedFirst].reverse()) {
-    if (countAssigned(assignment, from) - countAssigned(assignment, to) < 2) return []
-    const topicPartition = assignment.get(from.memberId)?.findLast(it => to.topics.includes(it.topic))
-    if (topicPartition !== undefined) return [{ from: from.memberId, to: to.memberId, topicPartition }]
+/** Finds a partition to move, preferably from the most loaded member to the least loaded one. Undefined if the load is balanced. */
+function findMove(sortedMembers: readonly MemberSubscription[], assignment: Assignment) {
+  const mostLoadedFirst = [...sortedMembers].sort((a, b) => countAssigned(assignment, b) - countAssigned(assignment, a))
+  const leastLoadedFirst = [...mostLoadedFirst].reverse()
+  for (const from of mostLoadedFirst) {
+    for (const to of leastLoadedFirst) {
+      if (countAssigned(assignment, from) - countAssigned(assignment, to) < 2) break
+      const topicPartition = assignment.get(from.memberId)?.findLast(it => to.topics.includes(it.topic))
+      if (topicPartition !== undefined) return { from: from.memberId, to: to.memberId, topicPartition }
+    }
   }
-  return []
+  return undefined
 }
 
 const sticky: Assignor = { name: 'sticky', isCooperative: false, assign: assignSticky }
@@ -193,9 +199,10 @@ const cooperativeSticky: Assignor = {
     )
     for (const [memberId, partitions] of assignment) {
       // Partitions that another member still owns are assigned in the next rebalance, after it has given them up.
-      const assignable = partitions.filter(
-        topicPartition => (owners.get(toPartitionKey(topicPartition)) ?? memberId) === memberId,
-      )
+      const assignable = partitions.filter(topicPartition => {
+        const owner = owners.get(toPartitionKey(topicPartition))
+        return owner === undefined || owner === memberId
+      })
       assignment.set(memberId, assignable)
     }
     return assignment

@@ -28,7 +28,10 @@ export interface PartitionMetadata {
   readonly error: KafkaErrorName
 }
 
-/** Whether the partition is on another broker. This occurs when the app opens a single broker's log directory as if it were a cluster. */
+/**
+ * The app can open a single broker's log directory as if it were a cluster. This is true for the partitions that were stored on that
+ * cluster's other brokers, and are therefore not available.
+ */
 export const isElsewhere = ({ leaderId, error }: PartitionMetadata): boolean => leaderId < 0 && error === 'REPLICA_NOT_AVAILABLE'
 
 export interface TopicMetadata {
@@ -89,9 +92,8 @@ export function withReply(
 type Topics = ClusterMetadata['topics']
 
 function mergeTopics(cachedTopics: Topics, repliedTopics: Topics, requestedTopics: readonly string[] | null): Topics {
-  const hasRemoved = (requestedTopics ?? [...cachedTopics.keys()]).some(
-    name => cachedTopics.has(name) && !repliedTopics.has(name),
-  )
+  const expectedNames = requestedTopics ?? [...cachedTopics.keys()]
+  const hasRemoved = expectedNames.some(name => cachedTopics.has(name) && !repliedTopics.has(name))
   const hasChanged = [...repliedTopics.values()].some(topic => cachedTopics.get(topic.name) !== topic)
   if (!hasRemoved && !hasChanged) return cachedTopics
   if (requestedTopics === null) return repliedTopics
@@ -122,37 +124,42 @@ function createIdInterner(): InternIds {
   }
 }
 
+/** Returns the cached topic itself if nothing has changed. */
 function mergeTopic(cachedTopic: TopicMetadata | undefined, topic: ReplyTopic, internIds: InternIds): TopicMetadata {
+  // A different id means that the topic was recreated, so nothing that is cached applies to it.
   const previousTopic = cachedTopic?.topicId === topic.topicId ? cachedTopic : undefined
-  const partitions = topic.partitions.map((repliedPartition): PartitionMetadata => {
+  const partitions = topic.partitions.map(repliedPartition => {
     const previousPartition = previousTopic?.partitions[repliedPartition.partitionIndex]
-    // An outdated broker may name an older leader than the known one. The higher epoch of the same topic wins (KIP-320).
-    const isOutdated =
-      previousPartition !== undefined &&
-      previousPartition.leaderEpoch > repliedPartition.leaderEpoch &&
-      topic.topicId !== zeroUuid
-    if (previousPartition !== undefined && (isOutdated || isSamePartition(previousPartition, repliedPartition)))
-      return previousPartition
-    return {
-      partition: repliedPartition.partitionIndex,
-      leaderId: repliedPartition.leaderId,
-      leaderEpoch: repliedPartition.leaderEpoch,
-      replicas: internIds(repliedPartition.replicaNodes),
-      isr: internIds(repliedPartition.isrNodes),
-      offlineReplicas: internIds(repliedPartition.offlineReplicas),
-      error: errorName(repliedPartition.errorCode),
-    }
+    if (previousPartition === undefined) return toPartitionMetadata(repliedPartition, internIds)
+    const keepsPrevious =
+      isOutdated(repliedPartition, previousPartition, topic) || isSamePartition(previousPartition, repliedPartition)
+    return keepsPrevious ? previousPartition : toPartitionMetadata(repliedPartition, internIds)
   })
   partitions.sort((a, b) => a.partition - b.partition)
   const error = errorName(topic.errorCode)
-  if (
-    previousTopic?.error === error &&
-    previousTopic.isInternal === topic.isInternal &&
-    haveSameItems(previousTopic.partitions, partitions)
-  )
-    return previousTopic
-  return { name: topic.name ?? '', topicId: topic.topicId, isInternal: topic.isInternal, error, partitions }
+  const mergedTopic = { name: topic.name ?? '', topicId: topic.topicId, isInternal: topic.isInternal, error, partitions }
+  return previousTopic !== undefined && isSameTopic(previousTopic, mergedTopic) ? previousTopic : mergedTopic
 }
+
+const toPartitionMetadata = (repliedPartition: ReplyPartition, internIds: InternIds): PartitionMetadata => ({
+  partition: repliedPartition.partitionIndex,
+  leaderId: repliedPartition.leaderId,
+  leaderEpoch: repliedPartition.leaderEpoch,
+  replicas: internIds(repliedPartition.replicaNodes),
+  isr: internIds(repliedPartition.isrNodes),
+  offlineReplicas: internIds(repliedPartition.offlineReplicas),
+  error: errorName(repliedPartition.errorCode),
+})
+
+/**
+ * A lagging broker may report an older leader epoch than the cached one (KIP-320). Without topic ids, a lower epoch proves nothing,
+ * because the topic may have been recreated.
+ */
+const isOutdated = (repliedPartition: ReplyPartition, cachedPartition: PartitionMetadata, { topicId }: ReplyTopic): boolean =>
+  topicId !== zeroUuid && repliedPartition.leaderEpoch < cachedPartition.leaderEpoch
+
+const isSameTopic = (left: TopicMetadata, right: TopicMetadata): boolean =>
+  left.error === right.error && left.isInternal === right.isInternal && haveSameItems(left.partitions, right.partitions)
 
 const isSamePartition = (cachedPartition: PartitionMetadata, repliedPartition: ReplyPartition): boolean =>
   cachedPartition.leaderId === repliedPartition.leaderId &&
@@ -176,13 +183,9 @@ export function withLeader(
 ): ClusterMetadata {
   const topic = cluster.topics.get(topicPartition.topic)
   const previousPartition = topic?.partitions[topicPartition.partition]
-  if (
-    topic === undefined ||
-    previousPartition === undefined ||
-    previousPartition.leaderEpoch >= leader.leaderEpoch ||
-    leader.leaderId < 0
-  )
-    return cluster
+  if (topic === undefined || previousPartition === undefined) return cluster
+  const isNewerLeader = leader.leaderId >= 0 && leader.leaderEpoch > previousPartition.leaderEpoch
+  if (!isNewerLeader) return cluster
   const brokers = new Map(cluster.brokers)
   for (const node of nodes) brokers.set(node.nodeId, node)
   if (!brokers.has(leader.leaderId)) return cluster

@@ -5,12 +5,12 @@
 import type { Timers } from '../../kafka/env/clock.ts'
 
 export interface HedgedRequest<Source, Reply> {
-  /** Resolves with undefined if the next source is to be tried. A rejection ends the search. */
+  /** Resolves with undefined if this source has failed and the next one should be tried. A rejection fails the whole request. */
   readonly send: (source: Source) => Promise<Reply | undefined>
   /** After this time the request is also sent to the next source. With undefined, the next one waits until this one has failed. */
   readonly hedgeAfterMs: (source: Source) => number | undefined
-  /** Whether a response has been arriving since the last call. The next source then waits, or it would compete for the link. */
-  readonly isArriving: () => boolean
+  /** Whether any bytes have arrived since the last check. If so, hedging is postponed, to avoid competing for bandwidth. */
+  readonly hasReceivedSinceLastCheck: () => boolean
   /** Called for each source that is still silent when a later one has responded. */
   readonly onOvertaken: (source: Source) => void
   readonly timers: Timers
@@ -19,10 +19,11 @@ export interface HedgedRequest<Source, Reply> {
 /** Tries the sources in order, without waiting long for a slow one. Returns the first response, or undefined if all of them fail. */
 export function sendHedged<Source, Reply>(
   sources: readonly Source[],
-  { send, hedgeAfterMs, isArriving, onOvertaken, timers }: HedgedRequest<Source, Reply>,
+  { send, hedgeAfterMs, hasReceivedSinceLastCheck, onOvertaken, timers }: HedgedRequest<Source, Reply>,
 ): Promise<Reply | undefined> {
   return new Promise((resolve, reject) => {
     const untriedSources = [...sources]
+    // In the order in which their requests were sent.
     const inFlight: Source[] = []
     let cancelTimer: (() => void) | undefined
     const stop = () => {
@@ -31,17 +32,19 @@ export function sendHedged<Source, Reply>(
       inFlight.length = 0
     }
     function onReply(source: Source, reply: Reply | undefined): void {
-      const index = inFlight.indexOf(source)
-      // The search has already ended.
-      if (index < 0) return
-      inFlight.splice(index, 1)
-      if (reply === undefined) return tryNext()
-      for (const slowerSource of inFlight.slice(0, index)) onOvertaken(slowerSource)
+      const hasEnded = !inFlight.includes(source)
+      if (hasEnded) return
+      const position = inFlight.indexOf(source)
+      const earlierSources = inFlight.slice(0, position)
+      inFlight.splice(position, 1)
+      const hasFailed = reply === undefined
+      if (hasFailed) return tryNext()
+      for (const slowerSource of earlierSources) onOvertaken(slowerSource)
       stop()
       resolve(reply)
     }
     function tryNextAfter(waitMs: number): void {
-      cancelTimer = timers.after(waitMs, () => (isArriving() ? tryNextAfter(waitMs) : tryNext()))
+      cancelTimer = timers.after(waitMs, () => (hasReceivedSinceLastCheck() ? tryNextAfter(waitMs) : tryNext()))
     }
     function tryNext(): void {
       cancelTimer?.()

@@ -1,3 +1,5 @@
+// Decodes large Metadata responses without blocking the thread. The client sends its requests with `deferringMetadata`, which returns a
+// large response as undecoded bytes in a `LargeReply`. That is then decoded in slices, with pauses for other work in between.
 import type { Reader } from '../../kafka/base/bytes/reader.ts'
 import type { Timers } from '../../kafka/env/clock.ts'
 import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -48,6 +50,7 @@ export class LargeReply {
   }
 }
 
+/** A layout is the codec of a message for one API version. This one reads small responses as usual, and wraps large ones. */
 function deferIfLarge(wire: Wire): Layout<Reply | LargeReply> {
   const layout = metadata.response.layout(wire)
   return {

@@ -1,6 +1,5 @@
-// Caches the client's cluster metadata, and refreshes it. A refresh is *hedged*: if a broker is slow, the request also goes to
-// the next one, and the first response wins. The `forget…` methods only mark data as stale; it stays readable until it is replaced.
-
+// Caches the client's cluster metadata, and refreshes it. If a broker is slow to respond to a refresh, the request is hedged: it also goes
+// to the next broker, and the first response wins. Metadata that is marked as stale stays readable until a refresh replaces it.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
@@ -12,7 +11,7 @@ import { KafkaClientError } from '../client-error.ts'
 import type { ClientSettings } from '../client-options.ts'
 import type { SendOptions } from '../kafka-client.ts'
 import type { BrokerPool } from '../connections/broker-pool.ts'
-import { isOtherCluster, replacementOf } from '../connections/cluster-guard.ts'
+import { addressOf, isOtherCluster, replacementOf } from '../connections/cluster-guard.ts'
 import { type BrokerNode, type ClusterMetadata, noMetadata, RepliedTopics, withLeader, withReply } from './cluster-metadata.ts'
 import { sendHedged } from './hedged-request.ts'
 import { LargeReply, largeReplyBytes } from './large-reply.ts'
@@ -26,7 +25,7 @@ type SendRequest = (
   options: SendOptions,
 ) => Promise<MetadataResponse | LargeReply>
 
-type Pool = Pick<BrokerPool, 'failedRecently' | 'checkRefused' | 'noteSilent'>
+type Pool = Pick<BrokerPool, 'failedRecently' | 'recheckWrongClusterAddresses' | 'noteUnresponsive'>
 
 /** A request is also sent to the next broker after this time, plus twice the duration of the last request. */
 const hedgeDelayMs = 500
@@ -40,8 +39,8 @@ export class MetadataCache {
   readonly #pool: Pool
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #timers: Timers
-  /** The duration of the last request for all topics, and of the last one for selected topics. */
-  readonly #lastDurationMs = { all: 0, some: 0 }
+  /** The duration of the last request of each kind. */
+  readonly #lastDurationMs = { allTopics: 0, selectedTopics: 0 }
   readonly #listeners = new Set<(cluster: ClusterMetadata) => void>()
   readonly #runningRefreshes = new Map<string, Promise<ClusterMetadata>>()
   readonly #topicRefreshedAtMs = new Map<string, number>()
@@ -85,19 +84,30 @@ export class MetadataCache {
    * for example, can be granted at any moment.
    */
   topicAgeMs(name: string): number {
-    const atMs = this.#cluster.topics.get(name)?.error === 'NONE' ? this.#topicRefreshedAtMs.get(name) : undefined
-    return atMs === undefined ? Number.POSITIVE_INFINITY : this.#clock.monotonicMs() - atMs
+    const isUsable = this.#cluster.topics.get(name)?.error === 'NONE'
+    const refreshedAtMs = this.#topicRefreshedAtMs.get(name)
+    if (!isUsable || refreshedAtMs === undefined) return Number.POSITIVE_INFINITY
+    return this.#clock.monotonicMs() - refreshedAtMs
   }
 
-  /** Marks the topic as stale, so that it is requested again when it is needed. */
-  forgetTopic(name: string): void {
+  /** The topic is requested again the next time that it is needed. */
+  markTopicStale(name: string): void {
     this.#topicRefreshedAtMs.delete(name)
   }
 
-  /** Marks all topics and brokers as stale. */
-  forgetAll(): void {
+  markAllStale(): void {
     this.#topicRefreshedAtMs.clear()
-    this.forgetBrokers()
+    this.markBrokersStale()
+  }
+
+  /** Marks the list of brokers as stale, because one of them cannot be reached. */
+  markBrokersStale(): void {
+    this.#brokersAreStale = true
+  }
+
+  /** True until the next refresh if no broker is known or one of them cannot be reached. */
+  brokersAreStale(): boolean {
+    return this.#brokersAreStale
   }
 
   watch(listener: (cluster: ClusterMetadata) => void): () => void {
@@ -151,7 +161,7 @@ export class MetadataCache {
     const response = await this.#decode(await this.#requestFromAnyBroker(body), repliedTopics)
     // Reject the whole response if it advertises an address that is known to lead to another cluster. Otherwise only the requests
     // to that one broker would fail.
-    await this.#pool.checkRefused(response.brokers)
+    await this.#pool.recheckWrongClusterAddresses(response.brokers)
     this.#update(response, topics, repliedTopics)
     return this.#cluster
   }
@@ -172,33 +182,35 @@ export class MetadataCache {
    * that broker may have moved.
    */
   async #requestFromAnyBroker(body: RequestOf<typeof metadata>): Promise<MetadataResponse | LargeReply> {
-    let failure: unknown = new KafkaClientError('CONNECTION_FAILED')
-    const scope = body.topics === null ? 'all' : 'some'
-    const baseDelayMs = scope === 'all' && this.#allTopicsBytes > largeReplyBytes ? largeHedgeDelayMs : hedgeDelayMs
+    let failure = new KafkaClientError('CONNECTION_FAILED')
+    const scope = body.topics === null ? 'allTopics' : 'selectedTopics'
+    const baseDelayMs = this.#expectsLargeResponse(body) ? largeHedgeDelayMs : hedgeDelayMs
     let hasReceivedData = false
     const firstResult = await sendHedged(this.#listCandidates(), {
       send: endpoint =>
         this.#sendAndMeasure(endpoint, body, () => (hasReceivedData = true)).catch((error: unknown) => {
           if (!(error instanceof KafkaClientError) || isSameAtEveryBroker(error)) throw error
-          // Keep the most helpful error: "the cluster was replaced" before "another cluster" before the latest other error.
-          if (!isOtherCluster(failure) || replacementOf(error) !== undefined) failure = error
+          failure = chooseMoreHelpfulError(failure, error)
           return undefined
         }),
       // Hedge only when several brokers are known. The very first response decides which cluster the client belongs to, so the
       // bootstrap addresses are tried strictly in order.
       hedgeAfterMs: () => (this.#cluster.brokers.size > 1 ? baseDelayMs + 2 * this.#lastDurationMs[scope] : undefined),
-      // Whether any bytes have arrived since the previous call.
-      isArriving: () => {
+      hasReceivedSinceLastCheck: () => {
         const hadReceivedData = hasReceivedData
         hasReceivedData = false
         return hadReceivedData
       },
-      onOvertaken: endpoint => this.#pool.noteSilent(endpoint),
+      onOvertaken: endpoint => this.#pool.noteUnresponsive(endpoint),
       timers: this.#timers,
     })
     if (firstResult === undefined) throw failure
     this.#lastDurationMs[scope] = firstResult.tookMs
     return firstResult.response
+  }
+
+  #expectsLargeResponse({ topics }: RequestOf<typeof metadata>): boolean {
+    return topics === null && this.#allTopicsBytes > largeReplyBytes
   }
 
   /** Returns the response and its duration, or undefined if the broker tells the client to go back to its bootstrap addresses. */
@@ -208,7 +220,7 @@ export class MetadataCache {
     let responseBytes = 0
     const response = await this.#send(endpoint, body, {
       // A large response gets a separate connection, so that it does not delay other responses.
-      ...(isForAllTopics && this.#allTopicsBytes > largeReplyBytes && { connectionName: 'all topics' }),
+      ...(this.#expectsLargeResponse(body) && { connectionName: 'all topics' }),
       waitsWhileReceiving: true,
       onBytes: (bytes, direction) => {
         this.#transferredBytes += bytes
@@ -222,36 +234,25 @@ export class MetadataCache {
     return { response, tookMs: this.#clock.monotonicMs() - sentAtMs }
   }
 
-  /** Marks the list of brokers as stale, because one of them cannot be reached. */
-  forgetBrokers(): void {
-    this.#brokersAreStale = true
-  }
-
-  /** True until the next refresh if no broker is known or one of them cannot be reached. */
-  brokersAreStale(): boolean {
-    return this.#brokersAreStale
-  }
-
   /**
    * Returns the addresses to try. The known brokers come first, in rotating order to spread the load. The bootstrap addresses
    * follow, because the whole cluster may have moved (KIP-899). Addresses that have failed recently are moved to the end.
    */
   #listCandidates(): readonly Endpoint[] {
-    const knownBrokers = [...this.#cluster.brokers.values()]
-    const firstIndex = knownBrokers.length === 0 ? 0 : this.#rotationCount % knownBrokers.length
-    if (knownBrokers.length > 0) this.#rotationCount += 1
-    const endpoints = [...knownBrokers.slice(firstIndex), ...knownBrokers.slice(0, firstIndex), ...this.#settings.bootstrap]
-    const seenAddresses = new Set<string>()
-    const distinctEndpoints: Endpoint[] = []
-    for (const endpoint of endpoints) {
-      const address = `${endpoint.host}:${endpoint.port}`
-      if (!seenAddresses.has(address)) distinctEndpoints.push(endpoint)
-      seenAddresses.add(address)
-    }
+    const distinctEndpoints = removeDuplicates([...this.#rotateBrokers(), ...this.#settings.bootstrap])
     return [
       ...distinctEndpoints.filter(it => !this.#pool.failedRecently(it)),
       ...distinctEndpoints.filter(it => this.#pool.failedRecently(it)),
     ]
+  }
+
+  /** Returns the known brokers, starting with a different one at each call. */
+  #rotateBrokers(): readonly BrokerNode[] {
+    const brokers = [...this.#cluster.brokers.values()]
+    if (brokers.length === 0) return []
+    const firstIndex = this.#rotationCount % brokers.length
+    this.#rotationCount += 1
+    return [...brokers.slice(firstIndex), ...brokers.slice(0, firstIndex)]
   }
 
   #update(response: MetadataResponse, topics: readonly string[] | null, repliedTopics: RepliedTopics): void {
@@ -275,4 +276,16 @@ export class MetadataCache {
 /** True if another broker would return the same error. */
 function isSameAtEveryBroker(error: KafkaClientError): boolean {
   return ['CLOSED', 'CANCELLED', 'INVALID_CONFIG', 'SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_VERSION'].includes(error.code)
+}
+
+/** "The cluster was replaced" explains most, followed by "this address belongs to another cluster". Otherwise the later error wins. */
+function chooseMoreHelpfulError(earlierError: KafkaClientError, laterError: KafkaClientError): KafkaClientError {
+  if (replacementOf(laterError) !== undefined) return laterError
+  return isOtherCluster(earlierError) ? earlierError : laterError
+}
+
+function removeDuplicates(endpoints: readonly Endpoint[]): readonly Endpoint[] {
+  const byAddress = new Map<string, Endpoint>()
+  for (const endpoint of endpoints) if (!byAddress.has(addressOf(endpoint))) byAddress.set(addressOf(endpoint), endpoint)
+  return [...byAddress.values()]
 }

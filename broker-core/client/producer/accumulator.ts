@@ -11,9 +11,11 @@ export interface AccumulatorLimits {
 }
 
 export interface AccumulatorResult {
+  /** The batch that the record was appended to. */
   readonly batch: ProducerBatch
   /** The previous batch, if the record did not fit into it. It can now be sent. */
   readonly full: ProducerBatch | undefined
+  /** Whether `batch` was created for this record. */
   readonly isNew: boolean
 }
 
@@ -21,13 +23,13 @@ export interface AccumulatorResult {
 export class Accumulator {
   readonly #limits: AccumulatorLimits
   readonly #topics = new Map<string, PartitionBatches[]>()
-  readonly #busy = new Set<PartitionBatches>()
+  readonly #activePartitions = new Set<PartitionBatches>()
   readonly #pool = new BatchMemoryPool()
   #heldBytes = 0
   /** Batches are numbered in the order of their creation. */
   #lastBatchNumber = 0
-  /** Each flush waits for the batches up to the number `upTo`. */
-  #flushes: { readonly upTo: number; readonly done: () => void }[] = []
+  /** Each flush waits only for the batches that existed when it began. */
+  #flushes: { readonly lastBatchNumber: number; readonly done: () => void }[] = []
 
   constructor(limits: AccumulatorLimits) {
     this.#limits = limits
@@ -43,78 +45,86 @@ export class Accumulator {
   }
 
   append(topic: string, partition: number, appended: Appended, clock: Pick<Clock, 'monotonicMs'>): AccumulatorResult {
-    const batches = this.#partition(topic, partition)
+    const batches = this.#getOrCreatePartition(topic, partition)
     this.#heldBytes += appended.bytes
-    const batchWithRoom = batches.openBatch(appended.bytes, this.#limits.batchSize)
+    const batchWithRoom = batches.findBatchWithRoom(appended.bytes, this.#limits.batchSize)
     if (batchWithRoom !== undefined) {
       batchWithRoom.append(appended)
       return { batch: batchWithRoom, full: undefined, isNew: false }
     }
-    this.#busy.add(batches)
+    this.#activePartitions.add(batches)
     this.#lastBatchNumber += 1
-    const { opened, full } = batches.open(appended, this.#lastBatchNumber, clock.monotonicMs())
+    const { opened, full } = batches.startBatch(appended, this.#lastBatchNumber, clock.monotonicMs())
     return { batch: opened, full, isNew: true }
   }
 
-  #partition(topic: string, partition: number): PartitionBatches {
+  #getOrCreatePartition(topic: string, partition: number): PartitionBatches {
     let partitions = this.#topics.get(topic)
-    if (partitions === undefined) this.#topics.set(topic, (partitions = []))
-    return (partitions[partition] ??= new PartitionBatches(topic, partition, this.#limits.isIdempotent, this.#pool))
+    if (partitions === undefined) {
+      partitions = []
+      this.#topics.set(topic, partitions)
+    }
+    partitions[partition] ??= new PartitionBatches(topic, partition, this.#limits.isIdempotent, this.#pool)
+    return partitions[partition]
   }
 
-  /** Partitions with waiting or sent batches. */
-  *busy(): Generator<PartitionBatches> {
-    for (const batches of this.#busy) {
-      if (batches.isIdle()) this.#busy.delete(batches)
+  /** Yields the partitions that have waiting or in-flight batches. */
+  *activePartitions(): Generator<PartitionBatches> {
+    for (const batches of this.#activePartitions) {
+      if (batches.isIdle()) this.#activePartitions.delete(batches)
       else yield batches
     }
   }
 
-  oldestWaitingMs(): number {
+  /** When the oldest waiting batch of any partition was created. Infinity if there is none. */
+  waitingSinceMs(): number {
     let oldestMs = Number.POSITIVE_INFINITY
-    for (const partition of this.busy()) oldestMs = Math.min(oldestMs, partition.waitingSinceMs())
+    for (const partition of this.activePartitions()) oldestMs = Math.min(oldestMs, partition.waitingSinceMs())
     return oldestMs
   }
 
   hasWaiting(): boolean {
-    for (const partition of this.busy()) if (partition.waitingCount() > 0) return true
+    for (const partition of this.activePartitions()) if (partition.waitingCount() > 0) return true
     return false
   }
 
+  /** The earliest time at which a batch can be sent. Infinity if there is none. */
   dueAtMs(conditions: SendConditions): number {
     let dueAtMs = Number.POSITIVE_INFINITY
-    for (const partition of this.busy()) dueAtMs = Math.min(dueAtMs, partition.dueAtMs(conditions))
+    for (const partition of this.activePartitions()) dueAtMs = Math.min(dueAtMs, partition.dueAtMs(conditions))
     return dueAtMs
   }
 
   isIdle(): boolean {
-    return this.busy().next().done === true
+    const [activePartition] = this.activePartitions()
+    return activePartition === undefined
   }
 
-  /** Calls `done` from `endFlushes`, when all batches that exist now are settled: acknowledged or failed. */
+  /** Begins a flush. `done` is called once all batches that exist now have been acknowledged or have failed. */
   flush(done: () => void): void {
-    this.#flushes.push({ upTo: this.#lastBatchNumber, done })
+    this.#flushes.push({ lastBatchNumber: this.#lastBatchNumber, done })
   }
 
   isFlushing(): boolean {
     return this.#flushes.length > 0
   }
 
-  endFlushes(): void {
-    this.#flushes = this.#flushes.filter(({ upTo, done }) => {
-      const isFinished = this.#isSettledUpTo(upTo)
+  /** The sender calls this whenever batches have been acknowledged or have failed. */
+  completeFinishedFlushes(): void {
+    this.#flushes = this.#flushes.filter(({ lastBatchNumber, done }) => {
+      const isFinished = this.#isSettledUpTo(lastBatchNumber)
       if (isFinished) done()
       return !isFinished
     })
   }
 
-  /** Whether all batches up to this number are settled. */
+  /** Whether all batches up to this number have been acknowledged or have failed. */
   #isSettledUpTo(number: number): boolean {
-    for (const partition of this.busy()) if (partition.oldestNumber() <= number) return false
+    for (const partition of this.activePartitions()) if (partition.oldestBatchNumber() <= number) return false
     return true
   }
 
-  /** The number of waiting batches of each partition of a topic. A partition is `stuck` if one is from before `stuckBeforeMs`. */
+  /** Returns the number of waiting batches in each partition, or `stuck` if one has been waiting since before `stuckBeforeMs`. */
   queueLengths(topic: string, partitionCount: number, stuckBeforeMs: number): QueueLengths {
     const partitions = this.#topics.get(topic) ?? []
     return Array.from({ length: partitionCount }, (_, index) => {
@@ -124,7 +134,7 @@ export class Accumulator {
     })
   }
 
-  /** Stops counting a settled batch against `bufferMemory`. */
+  /** Stops counting an acknowledged or failed batch against `bufferMemory`. */
   release(batch: ProducerBatch): void {
     this.#heldBytes -= batch.heldBytes
   }

@@ -1,6 +1,6 @@
-// An "identity" is a producer id with its epoch. A batch's "stamp" is the identity and the base sequence that it is sent with. Its `number`
-// is not a sequence number: it only gives the order in which the batches were opened.
-import type { Identity } from './producer-identity.ts'
+// The producer's queue for one partition. A batch waits here until it is due, is stamped with the producer id, the epoch and its base
+// sequence when the sender takes it, and is then in flight until the broker responds. A batch that has to be retried returns to the queue.
+import type { Identity as ProducerIdAndEpoch } from './producer-identity.ts'
 import { BatchBuilder } from './batch-builder.ts'
 import type { BatchMemoryPool } from './buffer-pool.ts'
 import { type Appended, numberAfter, ProducerBatch } from './producer-batch.ts'
@@ -8,8 +8,6 @@ import { type Appended, numberAfter, ProducerBatch } from './producer-batch.ts'
 const epochMax = 32_767
 /** Spare room for a batch that becomes a little larger than the previous one. */
 const spareBytes = 256
-/** An identity without a next epoch. */
-const exhaustedIdentity: Identity = { producerId: -1, producerEpoch: epochMax }
 
 /** What decides whether a batch can be sent now. */
 export interface SendConditions {
@@ -17,8 +15,8 @@ export interface SendConditions {
   readonly lingerMs: number
   /** True if batches must not wait for more records, because of a flush or because memory is needed. */
   readonly isUrgent: boolean
-  /** True if a request leaves for the leader anyway, so that waiting would save nothing. */
-  readonly isAlongside?: boolean
+  /** True if a request is being sent to the leader anyway, so that the batch can join it instead of lingering. */
+  readonly canJoinRequest?: boolean
 }
 
 /**
@@ -34,14 +32,15 @@ export class PartitionBatches {
   #waiting: ProducerBatch[] = []
   #inFlight: ProducerBatch[] = []
   #inFlightBrokerId = -1
-  /** The size of the last batch. */
+  /** The size of the last batch that was sent. */
   #lastBytes = 0
-  #identity: Identity | undefined
+  /** The producer id and epoch that the current sequence numbers belong to. */
+  #idAndEpoch: ProducerIdAndEpoch | undefined
   #nextSequence = 0
   /** True once the broker has the first batch of this sequence. From then on, it refuses gaps. */
-  #isKnownToBroker = false
-  /** True if the broker misses the sequence numbers of a failed batch, so that the sequence has to restart. */
-  #hasGap = false
+  #isSequenceKnownToBroker = false
+  /** True if the broker never got the sequence numbers of a failed batch, so that the sequence has to restart. */
+  #hasSequenceGap = false
 
   constructor(topic: string, partition: number, isIdempotent: boolean, pool: BatchMemoryPool) {
     this.topic = topic
@@ -64,76 +63,79 @@ export class PartitionBatches {
   }
 
   /** The last batch, if it has enough room. */
-  openBatch(bytes: number, batchSize: number): ProducerBatch | undefined {
+  findBatchWithRoom(bytes: number, batchSize: number): ProducerBatch | undefined {
     const last = this.#waiting.at(-1)
     return last?.hasRoomFor(bytes, batchSize) === true ? last : undefined
   }
 
-  /** Starts a batch with its first record. Closes and returns the previous one. */
-  open(
+  /** Starts a batch with its first record, and closes the previous one as full. `batchNumber` orders batches by their creation. */
+  startBatch(
     first: Appended,
-    number: number,
+    batchNumber: number,
     nowMs: number,
   ): { readonly opened: ProducerBatch; readonly full: ProducerBatch | undefined } {
     const last = this.#waiting.at(-1)
-    const full = last?.closedFor === undefined ? last : undefined
+    const isLastStillOpen = last !== undefined && last.closedFor === undefined
+    const full = isLastStillOpen ? last : undefined
     if (full !== undefined) full.closedFor = 'full'
-    const builder = new BatchBuilder(this.#pool.take((full?.builder.sizeBytes() ?? this.#lastBytes) + spareBytes))
-    const opened = new ProducerBatch({ topic: this.topic, partition: this.partition, number, createdAtMs: nowMs }, builder)
+    const expectedBytes = full?.builder.sizeBytes() ?? this.#lastBytes
+    const builder = new BatchBuilder(this.#pool.take(expectedBytes + spareBytes))
+    const opened = new ProducerBatch(
+      { topic: this.topic, partition: this.partition, number: batchNumber, createdAtMs: nowMs },
+      builder,
+    )
     opened.append(first)
     this.#waiting.push(opened)
     return { opened, full }
   }
 
   /** The time when the first batch can be sent. Infinity while others have to be acknowledged first. */
-  dueAtMs({ lingerMs, isUrgent, isAlongside = false }: Omit<SendConditions, 'nowMs'>): number {
+  dueAtMs({ lingerMs, isUrgent, canJoinRequest = false }: Omit<SendConditions, 'nowMs'>): number {
     const first = this.#waiting[0]
     if (first === undefined || !this.#maySendNext(first)) return Number.POSITIVE_INFINITY
-    const isReady = isUrgent || isAlongside || this.#waiting.length > 1 || first.closedFor !== undefined
+    const isReady = isUrgent || canJoinRequest || this.#waiting.length > 1 || first.closedFor !== undefined
     return Math.max(first.notBeforeMs, isReady ? 0 : first.createdAtMs + lingerMs)
   }
 
   /** Whether the batch may be sent while earlier ones are in flight. */
   #maySendNext(first: ProducerBatch): boolean {
-    if (this.#inFlight.length === 0) return true
-    if (!this.#isIdempotent) return true
-    return !this.#hasGap && this.#isKnownToBroker && first.attempts === 0
+    if (this.#inFlight.length === 0 || !this.#isIdempotent) return true
+    const isRetry = first.attempts > 0
+    return !isRetry && !this.#hasSequenceGap && this.#isSequenceKnownToBroker
   }
 
-  /**
-   * Returns the first batch, with sequence numbers, if it can be sent to this broker now. `identity` is the current one of the
-   * producer.
-   */
-  take(brokerId: number, identity: Identity, conditions: SendConditions): ProducerBatch | undefined {
+  /** Returns the first batch, stamped with its sequence numbers, if it can be sent to this broker now. */
+  take(brokerId: number, idAndEpoch: ProducerIdAndEpoch, conditions: SendConditions): ProducerBatch | undefined {
     const first = this.#waiting[0]
     if (first === undefined || this.dueAtMs(conditions) > conditions.nowMs) return undefined
     // The previous leader may still accept the batches that are in flight to it.
     if (this.#isIdempotent && this.#inFlight.length > 0 && this.#inFlightBrokerId !== brokerId) return undefined
-    if (this.#hasGap) this.#restartSequence()
+    if (this.#hasSequenceGap) this.#restartSequence()
     this.#waiting.shift()
     first.closedFor ??= chooseCloseReason(conditions)
-    this.#stamp(first, identity)
+    this.#stamp(first, idAndEpoch)
     this.#lastBytes = first.builder.sizeBytes()
     this.#inFlight.push(first)
     this.#inFlightBrokerId = brokerId
     return first
   }
 
-  #stamp(batch: ProducerBatch, identity: Identity): void {
+  /** A retried batch keeps its stamp, so that the broker can recognize a duplicate. */
+  #stamp(batch: ProducerBatch, idAndEpoch: ProducerIdAndEpoch): void {
     if (batch.stamp !== undefined) return
     if (!this.#isIdempotent) {
-      batch.stamp = { ...identity, baseSequence: -1 }
+      batch.stamp = { ...idAndEpoch, baseSequence: -1 }
       return
     }
-    if (this.#inFlight.length === 0 && isNewer(identity, this.#identity)) this.#startSequence(identity)
-    batch.stamp = { ...(this.#identity ?? identity), baseSequence: this.#nextSequence }
+    if (this.#inFlight.length === 0 && isNewer(idAndEpoch, this.#idAndEpoch)) this.#startSequence(idAndEpoch)
+    batch.stamp = { ...(this.#idAndEpoch ?? idAndEpoch), baseSequence: this.#nextSequence }
     this.#nextSequence = numberAfter(this.#nextSequence, batch.builder.recordCount)
   }
 
-  #startSequence(identity: Identity): void {
-    this.#identity = identity
+  #startSequence(idAndEpoch: ProducerIdAndEpoch): void {
+    this.#idAndEpoch = idAndEpoch
     this.#nextSequence = 0
-    this.#isKnownToBroker = false
+    this.#isSequenceKnownToBroker = false
   }
 
   /**
@@ -141,16 +143,17 @@ export class PartitionBatches {
    * the one before them.
    */
   #restartSequence(): void {
-    this.#hasGap = false
-    const { producerId, producerEpoch } = this.#identity ?? exhaustedIdentity
-    if (producerEpoch < epochMax) this.#startSequence({ producerId, producerEpoch: producerEpoch + 1 })
-    else this.#identity = undefined
+    this.#hasSequenceGap = false
+    const nextEpoch = withNextEpoch(this.#idAndEpoch)
+    // If the epochs are used up, the sequence restarts when the next batch is stamped with the producer's new id.
+    if (nextEpoch === undefined) this.#idAndEpoch = undefined
+    else this.#startSequence(nextEpoch)
     for (const batch of this.#waiting) clearStamp(batch)
   }
 
   succeeded(batch: ProducerBatch): void {
     this.#removeInFlight(batch)
-    this.#isKnownToBroker = true
+    this.#isSequenceKnownToBroker = true
   }
 
   /** Puts a batch back in its old position, to send it again. */
@@ -159,6 +162,7 @@ export class PartitionBatches {
     this.#insert(batch)
   }
 
+  /** Splits a batch that was too large, and queues both halves in its old position. */
   putBackHalves(batch: ProducerBatch): void {
     this.#removeInFlight(batch)
     const [first, second] = batch.split()
@@ -166,7 +170,7 @@ export class PartitionBatches {
     this.#insert(first)
   }
 
-  /** Removes a batch that has failed. The broker may now miss its sequence numbers and will report that. */
+  /** Removes a batch that has failed. This may leave a gap in the sequence numbers, which the broker reports for the next batch. */
   discard(batch: ProducerBatch): void {
     this.#removeInFlight(batch)
   }
@@ -192,16 +196,16 @@ export class PartitionBatches {
   }
 
   /**
-   * Called when the broker misses sequence numbers of failed records. The sequence restarts from 0 in the next epoch, once no
+   * Called when the broker reports a gap that failed records have left. The sequence restarts from 0 in the next epoch, once no
    * batch is in flight. Returns false if there is no next epoch, so that the producer needs a new id.
    */
   renumber(): boolean {
-    this.#hasGap = true
-    return (this.#identity?.producerEpoch ?? epochMax) < epochMax
+    this.#hasSequenceGap = true
+    return withNextEpoch(this.#idAndEpoch) !== undefined
   }
 
   /** The number of the oldest batch that is waiting or in flight; Infinity if there is none. */
-  oldestNumber(): number {
+  oldestBatchNumber(): number {
     return Math.min(this.#waiting[0]?.number ?? Number.POSITIVE_INFINITY, this.#inFlight[0]?.number ?? Number.POSITIVE_INFINITY)
   }
 
@@ -218,12 +222,18 @@ export class PartitionBatches {
   }
 }
 
-const isNewer = (identity: Identity, known: Identity | undefined): boolean =>
-  known === undefined || identity.producerId !== known.producerId || identity.producerEpoch > known.producerEpoch
+/** Undefined if there is no producer id, or if its epochs are used up. */
+function withNextEpoch(current: ProducerIdAndEpoch | undefined): ProducerIdAndEpoch | undefined {
+  if (current === undefined || current.producerEpoch >= epochMax) return undefined
+  return { producerId: current.producerId, producerEpoch: current.producerEpoch + 1 }
+}
 
-function chooseCloseReason({ isUrgent, isAlongside }: SendConditions): 'flush' | 'alongside' | 'linger' {
+const isNewer = (idAndEpoch: ProducerIdAndEpoch, known: ProducerIdAndEpoch | undefined): boolean =>
+  known === undefined || idAndEpoch.producerId !== known.producerId || idAndEpoch.producerEpoch > known.producerEpoch
+
+function chooseCloseReason({ isUrgent, canJoinRequest }: SendConditions): 'flush' | 'alongside' | 'linger' {
   if (isUrgent) return 'flush'
-  return isAlongside === true ? 'alongside' : 'linger'
+  return canJoinRequest === true ? 'alongside' : 'linger'
 }
 
 function clearStamp(batch: ProducerBatch): void {

@@ -88,7 +88,7 @@ export class ProducerIdentity {
    * Called when records of a transaction have failed, so that their sequence numbers may be missing. Since version 2, the end of
    * the transaction brings a new epoch. Before, the producer has to request it.
    */
-  missesRecords(): void {
+  noteSequenceGap(): void {
     if (this.#settings.transactionalId !== null && this.#transactionVersion === 1) this.renew()
   }
 

@@ -120,7 +120,9 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   }
 
   #accept(given: RecordToSend<K, V>, callback: DeliveryCallback): void {
-    const refusal = this.#isClosed ? new KafkaClientError('CLOSED', {}, 'The producer is closed.') : this.#rules.allow()
+    const refusal = this.#isClosed
+      ? new KafkaClientError('CLOSED', {}, 'The producer is closed.')
+      : this.#rules.findReasonNotToSend()
     if (refusal !== undefined) return callback(refusal, undefined)
     let record: ProducerRecord<K, V>
     let encoded: EncodedRecord

@@ -1,5 +1,8 @@
-// The producer's send loop. Its identity is its producer id and epoch, and a batch's stamp is that identity with its base sequence.
-// The rules decide what may be sent, as in a transaction. A batch is settled once its attempt has ended.
+// The producer's send loop. Each time it wakes up, it:
+// 1. fails the batches that have exceeded `delivery.timeout.ms`, or that may no longer be sent, as after a failed transaction;
+// 2. requests a producer id and epoch (the `identity`), if it has none;
+// 3. sends the batches that are due to their leaders, and sets a timer for the next one.
+// After a response, each batch is acknowledged, retried, split or failed.
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
@@ -16,62 +19,10 @@ import type { SendRules } from './send-rules.ts'
 import type { SenderSettings } from './sender-settings.ts'
 import type { TransactionSender } from './transactions.ts'
 
-const identifyBatch = ({ topic, partition, number }: ProducerBatch) => ({ topic, partition, batch: number })
-
-const batchClosed = (batch: ProducerBatch): ProducerEvent => ({
-  type: 'batchClosed',
-  ...identifyBatch(batch),
-  reason: batch.closedFor ?? 'full',
-  records: batch.builder.recordCount,
-  bytes: batch.builder.sizeBytes(),
-})
-
-const requestSent = (request: number, brokerId: number, batches: readonly ProducerBatch[]): ProducerEvent => ({
-  type: 'requestSent',
-  request,
-  brokerId,
-  batches: batches.map(batch => ({
-    ...identifyBatch(batch),
-    records: batch.builder.recordCount,
-    bytes: batch.encoded?.length ?? 0,
-    baseSequence: batch.stamp?.baseSequence ?? -1,
-  })),
-})
-
-type AfterFailure =
-  | 'retry'
-  | 'split'
-  /** The broker expects other sequence numbers from this producer. */
-  | 'renumber'
-  | 'give up'
-
-const sequenceErrors: ReadonlySet<string> = new Set([
-  'OUT_OF_ORDER_SEQUENCE_NUMBER',
-  'UNKNOWN_PRODUCER_ID',
-  'INVALID_PRODUCER_EPOCH',
-])
-
-/** Decides what to do with a batch that was refused or got no response. */
-function decideAfterFailure(error: KafkaClientError, recordCount: number): AfterFailure {
-  if (error.code === 'MESSAGE_TOO_LARGE' && recordCount > 1) return 'split'
-  if (error.retriable) return 'retry'
-  return sequenceErrors.has(error.code) ? 'renumber' : 'give up'
-}
-
-/** The error for a batch that has waited too long. */
-function createTimeoutError({ topic, partition, lastError }: ProducerBatch, deliveryTimeoutMs: number): KafkaClientError {
-  const reason = lastError === undefined ? 'it could not be sent' : `the last attempt ended with ${lastError.code}`
-  const detail = `not acknowledged within ${deliveryTimeoutMs} ms (delivery.timeout.ms): ${reason}`
-  return new KafkaClientError('REQUEST_TIMED_OUT', { topic, partition }, detail, lastError)
-}
-
-const asKafkaError = (error: unknown): KafkaClientError =>
-  error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error)
-
 interface BatchesForBroker {
   readonly brokerId: number
   readonly batches: Map<ProducerBatch, PartitionBatches>
-  /** A request has at most one batch of each. */
+  /** A request has at most one batch of each partition. */
   readonly partitions: Set<PartitionBatches>
   bytes: number
 }
@@ -82,6 +33,7 @@ export class Sender implements TransactionSender {
   readonly #settings: SenderSettings
   readonly #accumulator: Accumulator
   readonly #identity: ProducerIdentity
+  /** Can stop the sending, for example because the transaction has failed. */
   readonly #rules: SendRules
   readonly #events: Observers<ProducerEvent>
   readonly #leaders: TopicLeaders
@@ -147,15 +99,15 @@ export class Sender implements TransactionSender {
 
   #drop(isDropped: (batch: ProducerBatch) => boolean, findReason: (batch: ProducerBatch) => KafkaClientError): void {
     let hasDropped = false
-    for (const partition of this.#accumulator.busy()) {
+    for (const partition of this.#accumulator.activePartitions()) {
       for (const batch of partition.removeWaiting(isDropped)) {
         hasDropped = true
-        // A stamped batch leaves a gap in the sequence numbers.
-        if (batch.stamp !== undefined) this.#identity.missesRecords()
+        // A batch that has been sent before is stamped with sequence numbers, which will now be missing.
+        if (batch.stamp !== undefined) this.#identity.noteSequenceGap()
         this.#fail(batch, findReason(batch))
       }
     }
-    if (hasDropped) this.#afterSettling()
+    if (hasDropped) this.#wakeWaiters()
   }
 
   /** Like `#drop`, but also reports each failure to the rules. */
@@ -174,22 +126,21 @@ export class Sender implements TransactionSender {
   #run(): void {
     const nowMs = this.#client.env.clock.monotonicMs()
     const { deliveryTimeoutMs } = this.#settings
-    if (this.#accumulator.oldestWaitingMs() <= nowMs - deliveryTimeoutMs) {
+    if (this.#accumulator.waitingSinceMs() <= nowMs - deliveryTimeoutMs) {
       this.#failWaiting(
         batch => nowMs - batch.createdAtMs >= deliveryTimeoutMs,
         batch => createTimeoutError(batch, deliveryTimeoutMs),
       )
     }
-    // `allow` returns undefined if batches may be sent.
-    const reasonNotToSend = this.#rules.allow()
+    const reasonNotToSend = this.#rules.findReasonNotToSend()
     if (reasonNotToSend !== undefined) this.dropWaiting(reasonNotToSend)
     const identity = this.#identity.ifKnown()
     if (identity === undefined) {
       if (this.#accumulator.hasWaiting()) void this.#requestIdentity()
     } else {
-      while (this.#sendDue(identity, nowMs)) {
-        // Each iteration takes one batch from every partition that has one.
-      }
+      // Each call sends at most one batch per partition.
+      let hasSent = true
+      while (hasSent) hasSent = this.#sendDue(identity, nowMs)
       this.#wakeWhenDue(nowMs)
     }
   }
@@ -213,19 +164,23 @@ export class Sender implements TransactionSender {
     return { nowMs, lingerMs: this.#settings.lingerMs, isUrgent: this.#accumulator.isFlushing() || this.needsRoom() }
   }
 
-  /** Like Java's producer: once a batch is due, its request also takes the first batch of the broker's other partitions. */
+  /**
+   * Returns whether anything was sent. As in Java's producer, once a batch is due, its request also takes the first batch of the
+   * broker's other partitions.
+   */
   #sendDue(identity: Identity, nowMs: number): boolean {
     const byBroker = new Map<number, BatchesForBroker>()
     const conditions = this.#conditions(nowMs)
-    for (const partition of this.#accumulator.busy()) this.#addBatch(byBroker, partition, identity, conditions)
+    for (const partition of this.#accumulator.activePartitions()) this.#addBatch(byBroker, partition, identity, conditions)
     if (byBroker.size === 0) return false
     // The second pass adds batches that are not due yet to the requests that are sent anyway.
-    const alongside = { ...conditions, isAlongside: true }
-    for (const partition of this.#accumulator.busy()) this.#addBatch(byBroker, partition, identity, alongside)
+    const joiningConditions = { ...conditions, canJoinRequest: true }
+    for (const partition of this.#accumulator.activePartitions()) this.#addBatch(byBroker, partition, identity, joiningConditions)
     for (const brokerBatches of byBroker.values()) void this.#send(brokerBatches)
     return true
   }
 
+  /** Adds the partition's next batch to the request for its leader, if the batch is due and the limits allow it. */
   #addBatch(
     byBroker: Map<number, BatchesForBroker>,
     partition: PartitionBatches,
@@ -236,9 +191,9 @@ export class Sender implements TransactionSender {
     const brokerId = this.#leaders.leaderOf(partition.topic, partition.partition, conditions.nowMs)
     if (brokerId === undefined || (this.#inFlight.get(brokerId) ?? 0) >= this.#settings.inFlightMax) return
     let brokerBatches = byBroker.get(brokerId)
-    if (brokerBatches === undefined && conditions.isAlongside) return
-    if (brokerBatches?.partitions.has(partition)) return
-    if (brokerBatches !== undefined && brokerBatches.bytes + partition.nextBytes() > this.#settings.requestBytesMax) return
+    // The second pass only fills existing requests.
+    if (brokerBatches === undefined && conditions.canJoinRequest) return
+    if (brokerBatches !== undefined && !this.#hasRoomFor(partition, brokerBatches)) return
     const batch = partition.take(brokerId, identity, conditions)
     if (batch === undefined) return
     // Full batches were already reported when they were closed.
@@ -252,18 +207,25 @@ export class Sender implements TransactionSender {
     brokerBatches.bytes += batch.builder.sizeBytes()
   }
 
-  /** Running requests wake the sender when they are answered. */
+  #hasRoomFor(partition: PartitionBatches, request: BatchesForBroker): boolean {
+    return !request.partitions.has(partition) && request.bytes + partition.nextBytes() <= this.#settings.requestBytesMax
+  }
+
   #wakeWhenDue(nowMs: number): void {
     const dueAtMs = this.#accumulator.dueAtMs(this.#conditions(nowMs))
-    if (dueAtMs !== Number.POSITIVE_INFINITY) this.wakeIn(dueAtMs > nowMs ? dueAtMs - nowMs : retryAfterMs)
+    // No batch is waiting, or all are waiting for a response, which wakes the sender anyway.
+    if (dueAtMs === Number.POSITIVE_INFINITY) return
+    // A batch that is already due could not be sent, for example because its leader is unknown.
+    const isBlocked = dueAtMs <= nowMs
+    this.wakeIn(isBlocked ? retryAfterMs : dueAtMs - nowMs)
   }
 
   async #send({ brokerId, batches }: BatchesForBroker): Promise<void> {
     const request = ++this.#requestCount
     this.#inFlight.set(brokerId, (this.#inFlight.get(brokerId) ?? 0) + 1)
     const batchList = [...batches.keys()]
-    const settle = (batch: ProducerBatch, result: BatchResult): void =>
-      this.#settle(batches.get(batch) as PartitionBatches, batch, result)
+    const onResult = (batch: ProducerBatch, result: BatchResult): void =>
+      this.#handleResult(batches.get(batch) as PartitionBatches, batch, result)
     try {
       await this.#rules.prepare(batchList)
       for (const batch of batchList) {
@@ -271,26 +233,18 @@ export class Sender implements TransactionSender {
       }
       this.#events.emit?.(requestSent(request, brokerId, batchList))
       const target = { settings: this.#settings, nodeId: brokerId, transactionVersion: this.#identity.transactionVersion() }
-      await sendProduceRequest(this.#client, target, batchList, settle)
+      await sendProduceRequest(this.#client, target, batchList, onResult)
       this.#events.emit?.({ type: 'requestAnswered', request, brokerId })
     } catch (error) {
       const failure = asKafkaError(error)
-      for (const [batch, partition] of batches) if (partition.isInFlight(batch)) settle(batch, { error: failure })
+      for (const [batch, partition] of batches) if (partition.isInFlight(batch)) onResult(batch, { error: failure })
     }
     this.#inFlight.set(brokerId, (this.#inFlight.get(brokerId) ?? 1) - 1)
-    this.#afterSettling()
+    this.#wakeWaiters()
   }
 
-  #settle(partition: PartitionBatches, batch: ProducerBatch, result: BatchResult): void {
-    if (!('error' in result)) {
-      partition.succeeded(batch)
-      this.#accumulator.release(batch)
-      this.#events.emit?.({ type: 'batchAcknowledged', ...identifyBatch(batch), baseOffset: result.baseOffset })
-      batch.succeed(result.baseOffset, result.appendTimeMs)
-      // The buffer is not reused with acks=0 or after a retry, because a connection may still be sending it.
-      if (this.#settings.acks !== 0 && batch.attempts === 0) this.#accumulator.reuse(batch)
-      return
-    }
+  #handleResult(partition: PartitionBatches, batch: ProducerBatch, result: BatchResult): void {
+    if (!('error' in result)) return this.#acknowledge(partition, batch, result.baseOffset, result.appendTimeMs)
     const { error } = result
     batch.lastError = error
     switch (decideAfterFailure(error, batch.builder.recordCount)) {
@@ -299,17 +253,27 @@ export class Sender implements TransactionSender {
       case 'renumber':
         return this.#renumber(partition, batch, error)
       case 'retry':
+        // If the response has named the new leader, there is nothing to wait for.
         if (result.hasNewLeader === true) return this.#retry(partition, batch, error, 0)
-        this.#leaders.markStale(batch.topic)
-        return this.#retry(
-          partition,
-          batch,
-          error,
-          backoffMs(batch.attempts + 1, this.#client.env.random, this.#settings.backoff),
-        )
+        return this.#retryAfterBackoff(partition, batch, error)
       case 'give up':
         return this.#giveUp(partition, batch, error)
     }
+  }
+
+  #acknowledge(partition: PartitionBatches, batch: ProducerBatch, baseOffset: number, appendTimeMs: number): void {
+    partition.succeeded(batch)
+    this.#accumulator.release(batch)
+    this.#events.emit?.({ type: 'batchAcknowledged', ...identifyBatch(batch), baseOffset })
+    batch.succeed(baseOffset, appendTimeMs)
+    // The buffer is not reused with acks=0 or after a retry, because a connection may still be sending it.
+    if (this.#settings.acks !== 0 && batch.attempts === 0) this.#accumulator.reuse(batch)
+  }
+
+  #retryAfterBackoff(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError): void {
+    this.#leaders.markStale(batch.topic)
+    const pauseMs = backoffMs(batch.attempts + 1, this.#client.env.random, this.#settings.backoff)
+    this.#retry(partition, batch, error, pauseMs)
   }
 
   #renumber(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError): void {
@@ -324,7 +288,7 @@ export class Sender implements TransactionSender {
   }
 
   #retry(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError, pauseMs: number): void {
-    const mustGiveUp = batch.attempts >= this.#settings.retries || this.#rules.allow() !== undefined
+    const mustGiveUp = batch.attempts >= this.#settings.retries || this.#rules.findReasonNotToSend() !== undefined
     if (mustGiveUp) return this.#giveUp(partition, batch, error)
     batch.attempts++
     batch.notBeforeMs = this.#client.env.clock.monotonicMs() + pauseMs
@@ -334,11 +298,12 @@ export class Sender implements TransactionSender {
 
   #giveUp(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError): void {
     partition.discard(batch)
-    this.#identity.missesRecords()
+    this.#identity.noteSequenceGap()
     this.#rules.failed(error)
     this.#fail(batch, error)
   }
 
+  /** Called when a topic's metadata cannot be fetched. Its batches keep waiting after a retriable error, unless the topic is missing. */
   #failTopic(topic: string, error: KafkaClientError): void {
     if (error.retriable && error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') return
     this.#failWaiting(
@@ -353,9 +318,62 @@ export class Sender implements TransactionSender {
     batch.fail(error)
   }
 
-  #afterSettling(): void {
+  /** Called after a response or a failure, which may have freed memory, completed a flush, or unblocked further batches. */
+  #wakeWaiters(): void {
     this.onRelease()
-    this.#accumulator.endFlushes()
+    this.#accumulator.completeFinishedFlushes()
     if (!this.#accumulator.isIdle()) this.wakeIn(0)
   }
 }
+
+type AfterFailure =
+  | 'retry'
+  | 'split'
+  /** The broker expects other sequence numbers from this producer. */
+  | 'renumber'
+  | 'give up'
+
+const sequenceErrors: ReadonlySet<string> = new Set([
+  'OUT_OF_ORDER_SEQUENCE_NUMBER',
+  'UNKNOWN_PRODUCER_ID',
+  'INVALID_PRODUCER_EPOCH',
+])
+
+/** Decides what to do with a batch that was refused or got no response. */
+function decideAfterFailure(error: KafkaClientError, recordCount: number): AfterFailure {
+  if (error.code === 'MESSAGE_TOO_LARGE' && recordCount > 1) return 'split'
+  if (error.retriable) return 'retry'
+  return sequenceErrors.has(error.code) ? 'renumber' : 'give up'
+}
+
+/** The error for a batch that has waited too long. */
+function createTimeoutError({ topic, partition, lastError }: ProducerBatch, deliveryTimeoutMs: number): KafkaClientError {
+  const reason = lastError === undefined ? 'it could not be sent' : `the last attempt ended with ${lastError.code}`
+  const detail = `not acknowledged within ${deliveryTimeoutMs} ms (delivery.timeout.ms): ${reason}`
+  return new KafkaClientError('REQUEST_TIMED_OUT', { topic, partition }, detail, lastError)
+}
+
+const asKafkaError = (error: unknown): KafkaClientError =>
+  error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error)
+
+const identifyBatch = ({ topic, partition, number }: ProducerBatch) => ({ topic, partition, batch: number })
+
+const batchClosed = (batch: ProducerBatch): ProducerEvent => ({
+  type: 'batchClosed',
+  ...identifyBatch(batch),
+  reason: batch.closedFor ?? 'full',
+  records: batch.builder.recordCount,
+  bytes: batch.builder.sizeBytes(),
+})
+
+const requestSent = (request: number, brokerId: number, batches: readonly ProducerBatch[]): ProducerEvent => ({
+  type: 'requestSent',
+  request,
+  brokerId,
+  batches: batches.map(batch => ({
+    ...identifyBatch(batch),
+    records: batch.builder.recordCount,
+    bytes: batch.encoded?.length ?? 0,
+    baseSequence: batch.stamp?.baseSequence ?? -1,
+  })),
+})

@@ -58,7 +58,7 @@ export class Transactions<Sender extends TransactionSender> {
     this.rules = {
       // A transaction with missing records can only be aborted.
       mayRenumber: false,
-      allow: () => (this.#state === 'open' ? undefined : this.#refusal()),
+      findReasonNotToSend: () => (this.#state === 'open' ? undefined : this.#refusal()),
       prepare: partitions => this.#addPartitions(partitions),
       failed: error => this.#fail(error),
     }

@@ -1,7 +1,7 @@
 import { KafkaClientError } from '../client-error.ts'
 import { type ClientOptions, parseBootstrap } from '../client-options.ts'
 import type { Logger } from '../warnings.ts'
-import { made, type PropertyRule, type Rules, textProperty, type Values, wholeNumber } from './read-properties.ts'
+import { objectProperty, type PropertyRule, type Rules, textProperty, type Values, wholeNumber } from './read-properties.ts'
 
 /** Properties of every client of the library. */
 export interface ClientProperties {
@@ -50,7 +50,7 @@ export const clientRules: Rules<ClientProperties> = {
   'socket.connection.setup.timeout.ms': wholeNumber(10_000, 1),
   'retry.backoff.ms': wholeNumber(100),
   'retry.backoff.max.ms': wholeNumber(1_000),
-  logger: made<Logger | null>(null, isLogger, 'an object with a method `warn`, or null'),
+  logger: objectProperty<Logger | null>(null, isLogger, 'an object with a method `warn`, or null'),
 }
 
 /** Socket and metrics properties of the Java client, which have no effect here. */

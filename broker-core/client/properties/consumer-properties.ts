@@ -8,7 +8,7 @@ import { type ClientProperties, clientRules, propertiesWithoutEffect } from './c
 import {
   booleanProperty,
   isFunction,
-  made,
+  objectProperty,
   oneOf,
   readProperties,
   type PropertyRule,
@@ -101,7 +101,7 @@ export function consumerRules<K, V>(): Rules<ConsumerProperties<K, V>> {
   const isDeserializer = (given: unknown): given is Deserializer<never> => isFunction(given)
   // Without a deserializer, keys and values are bytes, as their types say.
   const bytes = deserializers.bytes as unknown as Deserializer<never>
-  const deserializer = made(bytes, isDeserializer, 'a function, such as deserializers.string')
+  const deserializer = objectProperty(bytes, isDeserializer, 'a function, such as deserializers.string')
   return {
     ...clientRules,
     'group.id': textOrNull,

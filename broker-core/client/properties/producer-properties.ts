@@ -8,7 +8,7 @@ import { type ClientProperties, clientRules, propertiesWithoutEffect } from './c
 import {
   booleanProperty,
   isFunction,
-  made,
+  objectProperty,
   oneOf,
   readProperties,
   type PropertyRule,
@@ -76,7 +76,7 @@ const acks: PropertyRule<-1 | 0 | 1> = {
 
 export function producerRules<K, V>(): Rules<ProducerProperties<K, V>> {
   const isSerializer = (given: unknown): given is Serializer<unknown> => isFunction(given)
-  const serializer = made<Serializer<unknown>>(defaultSerializer, isSerializer, 'a function, such as serializers.json')
+  const serializer = objectProperty<Serializer<unknown>>(defaultSerializer, isSerializer, 'a function, such as serializers.json')
   const isPartitioner = (given: unknown): given is Partitioner<K, V> | null => given === null || isFunction(given)
   const isList = (given: unknown): given is readonly ProducerInterceptor<K, V>[] => Array.isArray(given)
   return {
@@ -99,11 +99,15 @@ export function producerRules<K, V>(): Rules<ProducerProperties<K, V>> {
     'enable.idempotence': booleanProperty(true),
     'transactional.id': textOrNull,
     'transaction.timeout.ms': wholeNumber(60_000),
-    'partitioner.class': made<Partitioner<K, V> | null>(null, isPartitioner, 'a function, such as partitioners.roundRobin()'),
+    'partitioner.class': objectProperty<Partitioner<K, V> | null>(
+      null,
+      isPartitioner,
+      'a function, such as partitioners.roundRobin()',
+    ),
     'partitioner.adaptive.partitioning.enable': booleanProperty(true),
     'partitioner.availability.timeout.ms': wholeNumber(0),
     'partitioner.ignore.keys': booleanProperty(false),
-    'interceptor.classes': made<readonly ProducerInterceptor<K, V>[]>([], isList, 'a list of interceptors'),
+    'interceptor.classes': objectProperty<readonly ProducerInterceptor<K, V>[]>([], isList, 'a list of interceptors'),
   }
 }
 

@@ -1,11 +1,14 @@
+// Validates the properties that a user passes to a client, such as `linger.ms`, and fills in the defaults. Each property has a rule, which
+// is built with one of the functions at the end of this file.
 import { KafkaClientError } from '../client-error.ts'
 import { securityNames } from './security-names.ts'
 import { closestName } from '../../kafka/base/closest-name.ts'
 
-/** How a property is validated. `read` returns its value, or a description of valid values. */
+/** How a property is validated. */
 export interface PropertyRule<T> {
+  /** The default value. */
   readonly fallback: T
-  /** The value, or what is expected: in words, or as the names to choose from. */
+  /** Returns the parsed value. For invalid input, it returns a description of what is `expected`, or the allowed `names`. */
   read(given: unknown): { readonly value: T } | { readonly expected: string } | { readonly names: readonly string[] }
 }
 
@@ -42,7 +45,7 @@ function readValue(name: string, rule: PropertyRule<unknown>, given: unknown): u
   if (given === undefined) return rule.fallback
   const result = rule.read(given)
   if ('value' in result) return result.value
-  // Kafka's own sentence, which its commands print as well.
+  // This is the exact message of the Java client and of Kafka's command-line tools.
   if ('names' in result)
     throw createConfigError(`Invalid value ${given} for configuration ${name}: String must be one of: ${result.names.join(', ')}`)
   throw createConfigError(`${name} must be ${result.expected}, not ${formatValue(given)}.`)
@@ -95,7 +98,7 @@ export const textOrNull: PropertyRule<string | null> = {
 }
 
 /** For functions and objects, which only a program can pass. `expected` describes them. */
-export function made<T>(fallback: T, isValid: (given: unknown) => given is T, expected: string): PropertyRule<T> {
+export function objectProperty<T>(fallback: T, isValid: (given: unknown) => given is T, expected: string): PropertyRule<T> {
   return { fallback, read: given => (isValid(given) ? { value: given } : { expected }) }
 }
 

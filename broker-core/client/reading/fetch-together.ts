@@ -1,12 +1,12 @@
+// Combines single-partition fetches of one topic that start at the same time into a few Fetch requests per leader. That is faster, because
+// a broker handles the requests of a connection one after the other. Whenever combining does not work out, the caller is told to send a
+// request of its own.
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import type { CancelSignal } from '../cancel.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, type FetchPosition, fetchPartitions } from './fetch-partitions.ts'
 
-/**
- * Fetches committed records of one partition from its leader. Undefined if the caller has to send a request of its own, which also reports any
- * error.
- */
+/** Fetches committed records of one partition. Resolves with undefined if the caller has to send its own request. Never rejects. */
 export type FetchTogether = (
   leaderId: number,
   position: FetchPosition,
@@ -18,39 +18,53 @@ interface PendingFetch {
   readonly resolve: (fetched: FetchedPartition | undefined) => void
 }
 
-/** A broker returns a batch beyond the size limit only for the first partition of a request. So a few partitions are faster one by one. */
+/**
+ * Fewer partitions are faster one by one. A broker returns a batch that exceeds the size limit only for the first partition of a request,
+ * so the others may have to be fetched again.
+ */
 const partitionsMin = 8
 const responseBytesMax = 8_388_608
 
-/** Joins the fetches from one topic that begin at the same time into few requests, since a broker answers those of a connection one after the other. */
+type FetchesByLeader = Map<number, PendingFetch[]>
+
 export function fetchTogether(client: KafkaClient): FetchTogether {
-  const pendingBySignal = new Map<CancelSignal | undefined, Map<number, PendingFetch[]>>()
-  const sendAll = async (signal: CancelSignal | undefined, byLeader: ReadonlyMap<number, readonly PendingFetch[]>) => {
+  // Only fetches with the same cancel signal can share a request.
+  const pendingBySignal = new Map<CancelSignal | undefined, FetchesByLeader>()
+
+  function startCollecting(signal: CancelSignal | undefined): FetchesByLeader {
+    const byLeader: FetchesByLeader = new Map()
+    pendingBySignal.set(signal, byLeader)
+    void sendCollected(signal, byLeader)
+    return byLeader
+  }
+
+  async function sendCollected(signal: CancelSignal | undefined, byLeader: FetchesByLeader): Promise<void> {
     // Callers that began together take the same steps, so all of them have added their fetch after one microtask.
     await Promise.resolve()
     pendingBySignal.delete(signal)
     for (const [leaderId, fetches] of byLeader)
       for (const requestFetches of splitIntoRequests(fetches)) void send(client, leaderId, requestFetches, signal)
   }
+
   return (leaderId, position, signal) =>
     new Promise(resolve => {
-      const byLeader = pendingBySignal.get(signal) ?? new Map<number, PendingFetch[]>()
-      // The first fetch schedules the requests.
-      if (byLeader.size === 0) void sendAll(signal, byLeader)
-      pendingBySignal.set(signal, byLeader)
+      const byLeader = pendingBySignal.get(signal) ?? startCollecting(signal)
       const fetches = byLeader.get(leaderId) ?? []
-      byLeader.set(leaderId, fetches)
       fetches.push({ position, resolve })
+      byLeader.set(leaderId, fetches)
     })
 }
 
-/** A request has a partition only once, and room for the limits of all its partitions. */
+/** A request may contain each partition only once, and the size limits of its partitions must fit into one response. */
 function splitIntoRequests(fetches: readonly PendingFetch[]): (readonly PendingFetch[])[] {
   const requests: { readonly partitions: Map<number, PendingFetch>; bytes: number }[] = []
   for (const pendingFetch of fetches) {
     const { partition, bytesMax } = pendingFetch.position
     let request = requests.find(it => !it.partitions.has(partition) && it.bytes + bytesMax <= responseBytesMax)
-    if (request === undefined) requests.push((request = { partitions: new Map(), bytes: 0 }))
+    if (request === undefined) {
+      request = { partitions: new Map(), bytes: 0 }
+      requests.push(request)
+    }
     request.partitions.set(partition, pendingFetch)
     request.bytes += bytesMax
   }
@@ -81,5 +95,9 @@ async function send(
 }
 
 /** Whether a request for this partition alone would have returned the same: at least one whole batch, or nothing at the end. */
-const isComplete = ({ error, records, lastStableOffset }: FetchedPartition, { offset }: FetchPosition): boolean =>
-  error === 'NONE' && (records.length === 0 ? offset >= lastStableOffset : batchEnd(records, 0) !== -1)
+function isComplete({ error, records, lastStableOffset }: FetchedPartition, { offset }: FetchPosition): boolean {
+  if (error !== 'NONE') return false
+  if (records.length === 0) return offset >= lastStableOffset
+  // `batchEnd` returns -1 if the first batch is cut off.
+  return batchEnd(records, 0) !== -1
+}

@@ -1,11 +1,21 @@
-// Reads offset ranges of a topic, with one loop of Fetch requests for each leader. Each partition of a response becomes a *step*: the
-// batches for the caller, if any, and the offset up to which the range is then done. *Spare* batches were received for an adjacent
-// range, and are kept so that they are not fetched twice.
+// Reads offset ranges of a topic's partitions, and passes their batches to the caller in chunks:
+// 1. The unfinished ranges are grouped by leader, and each leader gets its own loop of Fetch requests (`readLeader`).
+// 2. Each response advances the ranges. The next request is sent at once, while the caller is still processing the chunks.
+// 3. A partition that is damaged, or that continues after the last stable offset, is fetched on its own, which is slower.
+// 4. If a leader fails, the metadata is refreshed, and the remaining ranges start again at step 1.
 import { type IsolationLevel, offsetRanges } from '../admin/offsets.ts'
 import { type CancelSignal, pause, throwIfCancelled } from '../cancel.ts'
 import { isCurable, KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, fetchPartitions } from './fetch-partitions.ts'
+import {
+  type BatchSizes,
+  chooseFetchBytes,
+  getSharedSizes,
+  noteSizes,
+  partitionBytesMax,
+  responseBytesMax,
+} from './fetch-size.ts'
 import { type AnswerBatch, isDamaged, readAnswer } from './fetched-batch.ts'
 import { isOtherTopic, type KnownTopic, type PartitionAnswer, topicRecreated, readPartition } from './read-partition.ts'
 import type { SpareBatches } from './spare-batches.ts'
@@ -19,7 +29,7 @@ export interface ReadRange {
   next: number
   /** All records before this offset have been processed by `onChunk`. */
   done: number
-  /** Shared by adjacent ranges of the partition that are read one after the other. */
+  /** Keeps batches that reach into an adjacent range, which shares this object, so that they are not fetched twice. */
   readonly spare?: SpareBatches
 }
 
@@ -50,9 +60,6 @@ export interface RangeReading {
   readonly idleTimeoutMs?: number
 }
 
-const partitionBytesMin = 16_384
-const partitionBytesMax = 1_048_576
-const responseBytesMax = 8_388_608
 const waitMs = 100
 const backoffMs = 250
 const idleTimeoutDefaultMs = 30_000
@@ -67,7 +74,7 @@ export async function readRanges(reading: RangeReading): Promise<void> {
   const { client, topic, signal, ranges, idleTimeoutMs = idleTimeoutDefaultMs } = reading
   const { clock, timers } = client.env
   const state: ReadingState = {
-    isEnded: false,
+    isStoppedByCaller: false,
     progressAtMs: clock.monotonicMs(),
     sizes: getSharedSizes(reading.known),
   }
@@ -75,9 +82,8 @@ export async function readRanges(reading: RangeReading): Promise<void> {
   let accessError: Error | undefined
   try {
     for (const range of ranges) {
-      const startsWithSpareBatches = Boolean(range.spare?.from(range.next).length)
-      if (startsWithSpareBatches)
-        await processStep(advance(reading, range, { batches: [], bytes: 0, startOffset: 0 }), reading, state)
+      // Batches that were received for an adjacent range are delivered first, without a request.
+      if (startsWithSpareBatches(range)) await processStep(advance(reading, range, emptyResponse), reading, state)
     }
     while (ranges.some(isUnfinished)) {
       throwIfCancelled(signal)
@@ -85,7 +91,7 @@ export async function readRanges(reading: RangeReading): Promise<void> {
       const failures = await Promise.all(
         [...leaders].map(([nodeId, leaderRanges]) => readLeader({ ...reading, ranges: leaderRanges }, nodeId, state, isStalled)),
       )
-      if (state.isEnded || !ranges.some(isUnfinished)) return
+      if (state.isStoppedByCaller || !ranges.some(isUnfinished)) return
       // Retrying does not help with an error that an operator has to fix, such as a missing permission.
       accessError = failures.find(it => it instanceof KafkaClientError && isCurable(it))
       if (accessError !== undefined) throw accessError
@@ -94,15 +100,21 @@ export async function readRanges(reading: RangeReading): Promise<void> {
       await client.refresh([topic], { signal, timeoutMs: idleTimeoutMs })
     }
   } finally {
-    // Responses may still be on their way. Otherwise the connections are kept, because a search reads many ranges, one after the other.
-    // After an access error every leader has responded, and the readings of other topics still need the connections.
-    if (accessError === undefined && (state.isEnded || ranges.some(isUnfinished))) client.closeConnections(scanConnectionName)
+    // The connections are normally kept for the next read. They are closed if this one ends early, with responses still on their way.
+    // An access error is no such case, because it is thrown only after every leader has responded.
+    const hasEndedEarly = state.isStoppedByCaller || ranges.some(isUnfinished)
+    if (hasEndedEarly && accessError === undefined) client.closeConnections(scanConnectionName)
   }
 }
 
 const isUnfinished = ({ next, to }: ReadRange): boolean => next < to
 
-function createStallError(topic: string, [first]: readonly ReadRange[]): KafkaClientError {
+const startsWithSpareBatches = ({ spare, next }: ReadRange): boolean => spare !== undefined && spare.from(next).length > 0
+
+const emptyResponse = { batches: [], bytes: 0, startOffset: 0 }
+
+function createStallError(topic: string, leaderless: readonly ReadRange[]): KafkaClientError {
+  const [first] = leaderless
   if (first === undefined) return new KafkaClientError('TIMED_OUT', { topic })
   return new KafkaClientError('LEADER_NOT_AVAILABLE', { topic, partition: first.partition })
 }
@@ -121,65 +133,9 @@ async function groupByLeader({ client, topic, signal, known }: RangeReading, ran
 }
 
 interface ReadingState {
-  isEnded: boolean
+  isStoppedByCaller: boolean
   progressAtMs: number
-  readonly sizes: Sizes
-}
-
-/** The totals of the batches received so far. */
-interface Sizes {
-  bytes: number
-  offsets: number
-  batches: number
-  batchBytesMax: number
-}
-
-/** Readings that belong together, such as the rounds of a search, share what they have learned about the topic's batches. */
-const sizesByTopic = new WeakMap<KnownTopic, Sizes>()
-
-function getSharedSizes(known: KnownTopic): Sizes {
-  const sizes = sizesByTopic.get(known) ?? { bytes: 0, offsets: 0, batches: 0, batchBytesMax: 0 }
-  sizesByTopic.set(known, sizes)
-  return sizes
-}
-
-function noteSizes(sizes: Sizes, steps: readonly Step[]): void {
-  for (const batch of steps.flatMap(({ chunk }) => chunk?.batches ?? [])) {
-    if (isDamaged(batch)) continue
-    sizes.bytes += batch.bytes.length
-    sizes.batches += 1
-    sizes.offsets += batch.header.lastOffsetDelta + 1
-    sizes.batchBytesMax = Math.max(sizes.batchBytesMax, batch.bytes.length)
-  }
-}
-
-/** The estimate until a batch has been received. */
-const initialBytesPerOffset = 1_024
-
-/**
- * Apache Kafka fills a partition's share of a response to the last byte, and the batch that it cuts off there is fetched again. So a
- * share has room for this many batches.
- */
-const batchesAtOnce = 16
-
-/** A request cannot name the end of a range, so its size limit keeps the broker from sending much more than is left of it. */
-function chooseFetchBytes(range: ReadRange, sizes: Sizes): number {
-  const { next, to, spare } = range
-  const { batchBytesMax } = sizes
-  const offsetsLeft = Math.min(to, spare?.firstAfter(next) ?? to) - next
-  const expected = spare?.estimateBytesBefore(range) ?? estimateBytes(offsetsLeft, sizes)
-  // A batch that is cut off by a few bytes is received twice.
-  const margin = Math.min(expected / 10, batchBytesMax)
-  const bytesMax = Math.min(responseBytesMax, Math.max(partitionBytesMax, batchesAtOnce * batchBytesMax))
-  return Math.min(bytesMax, Math.max(partitionBytesMin, Math.ceil(expected + margin)))
-}
-
-/** Estimates the bytes of this many offsets, rounded up to whole batches of the average size. */
-function estimateBytes(offsetCount: number, { bytes, offsets, batches, batchBytesMax }: Sizes): number {
-  if (batches === 0) return offsetCount * initialBytesPerOffset
-  const batchCount = Math.ceil((offsetCount * batches) / offsets)
-  const averageBatchBytes = bytes / batches
-  return Math.max(batchBytesMax, batchCount * averageBatchBytes)
+  readonly sizes: BatchSizes
 }
 
 /** Reads the partitions that one broker leads, until they are finished. Returns the error that stopped it earlier, if any. */
@@ -197,18 +153,22 @@ async function readLeader(
   )
   try {
     let pending = requestNext()
-    while (pending !== undefined && !state.isEnded) {
-      const answers = await pending
-      const steps = await toSteps(reading, answers, unstableRanges)
-      noteSizes(state.sizes, steps)
-      const failed = answers.find(it => !stepErrors.has(it.error))
+    while (pending !== undefined && !state.isStoppedByCaller) {
+      const fetchedPartitions = await pending
+      const steps = await toSteps(reading, fetchedPartitions, unstableRanges)
+      noteSizes(
+        state.sizes,
+        steps.flatMap(({ chunk }) => chunk?.batches ?? []),
+      )
+      const failed = fetchedPartitions.find(it => !recoverableErrors.has(it.error))
       pending = failed === undefined ? requestNext() : undefined
       for (const step of steps) await processStep(step, reading, state)
       if (failed !== undefined) return new KafkaClientError(failed.error, { api: 'Fetch', topic, partition: failed.partition })
-      // Only a throttled response lacks partitions.
-      if (isStalled()) return new KafkaClientError(answers.length === 0 ? 'THROTTLING_QUOTA_EXCEEDED' : 'TIMED_OUT', { topic })
+      // Only a throttled response has no partitions.
+      const wasThrottled = fetchedPartitions.length === 0
+      if (isStalled()) return new KafkaClientError(wasThrottled ? 'THROTTLING_QUOTA_EXCEEDED' : 'TIMED_OUT', { topic })
     }
-    for (const range of unstableRanges) await readAlone(reading, range, state)
+    for (const range of unstableRanges) await fetchAloneToEnd(reading, range, state)
     return undefined
   } catch (error) {
     throwIfCancelled(signal)
@@ -217,19 +177,25 @@ async function readLeader(
   }
 }
 
-/** The partition errors that result in a step. Any other error stops reading from the leader. */
-const stepErrors: ReadonlySet<string> = new Set(['NONE', 'OFFSET_OUT_OF_RANGE', 'CORRUPT_MESSAGE'])
+/** The partition errors that `toSteps` can handle. Any other error stops reading from the leader. */
+const recoverableErrors: ReadonlySet<string> = new Set(['NONE', 'OFFSET_OUT_OF_RANGE', 'CORRUPT_MESSAGE'])
 
 /** Returns a function that sends the next request, or undefined if nothing is left. */
-function createRequester(reading: RangeReading, nodeId: number, sizes: Sizes, listRangesToFetch: () => readonly ReadRange[]) {
+function createRequester(
+  reading: RangeReading,
+  nodeId: number,
+  sizes: BatchSizes,
+  listRangesToFetch: () => readonly ReadRange[],
+) {
   let turn = 0
   return (): Promise<readonly FetchedPartition[]> | undefined => {
     const rangesToFetch = listRangesToFetch()
     if (rangesToFetch.length === 0) return undefined
     turn += 1
     // The order rotates, so that the first partitions do not fill every response.
-    const positions = rangesToFetch.map((_, index) => {
-      const range = rangesToFetch[(index + turn) % rangesToFetch.length] as ReadRange
+    const firstIndex = turn % rangesToFetch.length
+    const rotatedRanges = [...rangesToFetch.slice(firstIndex), ...rangesToFetch.slice(0, firstIndex)]
+    const positions = rotatedRanges.map(range => {
       return { topic: reading.topic, partition: range.partition, offset: range.next, bytesMax: chooseFetchBytes(range, sizes) }
     })
     // Only read_committed responses contain the aborted transactions. Records after the last stable offset are read afterwards.
@@ -240,25 +206,27 @@ function createRequester(reading: RangeReading, nodeId: number, sizes: Sizes, li
       connectionName: scanConnectionName,
       signal: reading.signal,
     } as const
-    const answer = fetchPartitions(reading.client, nodeId, positions, options)
+    const response = fetchPartitions(reading.client, nodeId, positions, options)
     // The response is awaited later. Until then, an error must not count as an unhandled rejection.
-    answer.catch(() => undefined)
-    return answer
+    response.catch(() => undefined)
+    return response
   }
 }
 
+/** How far one response has advanced a range. */
 interface Step {
   readonly range: ReadRange
+  /** The batches for the caller. Undefined if offsets were only skipped. */
   readonly chunk: FetchedChunk | undefined
   /** The value of `done` after the chunk has been processed. */
   readonly done: number
 }
 
 async function processStep({ range, chunk, done }: Step, reading: RangeReading, state: ReadingState): Promise<void> {
-  if (state.isEnded) return
+  if (state.isStoppedByCaller) return
   if (chunk !== undefined) {
     if (!(await reading.onChunk(chunk))) {
-      state.isEnded = true
+      state.isStoppedByCaller = true
       return
     }
     state.progressAtMs = reading.client.env.clock.monotonicMs()
@@ -266,33 +234,47 @@ async function processStep({ range, chunk, done }: Step, reading: RangeReading, 
   range.done = done
 }
 
+/** Advances the ranges by one Fetch response. Adds those that continue after the last stable offset to `unstableRanges`. */
 async function toSteps(
   reading: RangeReading,
-  answers: readonly FetchedPartition[],
+  fetchedPartitions: readonly FetchedPartition[],
   unstableRanges: Set<ReadRange>,
 ): Promise<readonly Step[]> {
   const steps: Step[] = []
-  const isAllEmpty = answers.every(({ records }) => records.length === 0)
+  const isAllEmpty = fetchedPartitions.every(({ records }) => records.length === 0)
   const ranges = new Map(reading.ranges.map(range => [range.partition, range]))
-  for (const answer of answers) {
-    const range = ranges.get(answer.partition)
-    if (range === undefined || (answer.error !== 'NONE' && answer.error !== 'CORRUPT_MESSAGE')) continue
-    const { batches, unclear: damagedStart } = readAnswer(answer, range.next, reading.client.env)
-    if (damagedStart !== undefined || answer.error !== 'NONE') steps.push(await stepAlone(reading, range))
-    else if (batches.length > 0)
-      steps.push(advance(reading, range, { batches, bytes: answer.records.length, startOffset: answer.logStartOffset }))
-    else if (range.next < answer.lastStableOffset) {
+  for (const fetched of fetchedPartitions) {
+    const range = ranges.get(fetched.partition)
+    if (range === undefined || (fetched.error !== 'NONE' && fetched.error !== 'CORRUPT_MESSAGE')) continue
+    const { batches, unclear: damagedStart } = readAnswer(fetched, range.next, reading.client.env)
+    const startsWithDamage = damagedStart !== undefined || fetched.error === 'CORRUPT_MESSAGE'
+    const hasStableRecordsLeft = range.next < fetched.lastStableOffset
+    const needsUnstableRecords = reading.isolation === 'read_uncommitted' && range.next < fetched.highWatermark
+    if (startsWithDamage) {
+      steps.push(await fetchAloneOnce(reading, range))
+    } else if (batches.length > 0) {
+      steps.push(advance(reading, range, { batches, bytes: fetched.records.length, startOffset: fetched.logStartOffset }))
+    } else if (hasStableRecordsLeft) {
       // Other partitions may have filled the response. If it is completely empty, this partition has to be read separately.
-      if (isAllEmpty) steps.push(await stepAlone(reading, range))
-    } else if (reading.isolation === 'read_uncommitted' && range.next < answer.highWatermark) unstableRanges.add(range)
-    else steps.push(skipTo(reading, range, range.to))
+      if (isAllEmpty) steps.push(await fetchAloneOnce(reading, range))
+    } else if (needsUnstableRecords) {
+      unstableRanges.add(range)
+    } else {
+      // The readable part of the log ends before the range does.
+      steps.push(skipTo(reading, range, range.to))
+    }
   }
-  const outOfRange = answers.filter(answer => answer.error === 'OFFSET_OUT_OF_RANGE')
+  const outOfRange = fetchedPartitions.filter(fetched => fetched.error === 'OFFSET_OUT_OF_RANGE')
   if (outOfRange.length > 0) steps.push(...(await adjustToLog(reading, outOfRange)))
   return steps
 }
 
 const getFirstOffset = (batch: AnswerBatch): number => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset)
+
+function findOffsetAfter(batches: readonly AnswerBatch[]): number | undefined {
+  const lastBatch = batches.at(-1)
+  return lastBatch === undefined ? undefined : lastBatch.lastOffset + 1
+}
 
 /** Moves the range forward by the received batches, and by the spare ones that follow them. */
 function advance(
@@ -302,15 +284,15 @@ function advance(
 ): Step {
   const { batches: received, bytes, startOffset } = response
   const { partition, to, next: from, spare } = range
-  const offsetAfterReceived = (received.at(-1)?.lastOffset ?? from - 1) + 1
+  const offsetAfterReceived = findOffsetAfter(received) ?? from
   const batches = spare === undefined ? received : [...received, ...spare.from(offsetAfterReceived)]
   spare?.keep(received, range)
   const [first] = batches
   const firstOffset = first === undefined ? to : getFirstOffset(first)
-  // A hole after the start of the log comes from compaction, and hides no current record.
+  // Only offsets before the start of the log count as deleted. A gap after it comes from compaction.
   const deletedTo = Math.min(startOffset, firstOffset, to)
   if (from < deletedTo) reading.onDeleted?.(partition, from, deletedTo)
-  range.next = Math.min((batches.at(-1)?.lastOffset ?? to) + 1, to)
+  range.next = Math.min(findOffsetAfter(batches) ?? to, to)
   return { range, chunk: { partition, from, to, batches, bytes }, done: range.next }
 }
 
@@ -323,7 +305,7 @@ function skipTo({ onDeleted }: RangeReading, range: ReadRange, to: number): Step
 }
 
 /** Reads once from a single partition. This needs more requests, but skips damage and also reads after the last stable offset. */
-async function stepAlone(reading: RangeReading, range: ReadRange): Promise<Step> {
+async function fetchAloneOnce(reading: RangeReading, range: ReadRange): Promise<Step> {
   const { client, topic, isolation, known, signal, idleTimeoutMs: timeoutMs = idleTimeoutDefaultMs } = reading
   const request = { topic, partition: range.partition, offset: range.next, isolation, bytesMax: partitionBytesMax }
   const response = await readPartition(client, { ...request, known, signal, timeoutMs })
@@ -331,8 +313,8 @@ async function stepAlone(reading: RangeReading, range: ReadRange): Promise<Step>
   return skipTo(reading, range, range.next < response.startOffset ? response.startOffset : range.to)
 }
 
-async function readAlone(reading: RangeReading, range: ReadRange, state: ReadingState): Promise<void> {
-  while (isUnfinished(range) && !state.isEnded) await processStep(await stepAlone(reading, range), reading, state)
+async function fetchAloneToEnd(reading: RangeReading, range: ReadRange, state: ReadingState): Promise<void> {
+  while (isUnfinished(range) && !state.isStoppedByCaller) await processStep(await fetchAloneOnce(reading, range), reading, state)
 }
 
 /** Adjusts the range after records were deleted or the log was truncated, because the error does not contain the new range. */
@@ -344,6 +326,8 @@ async function adjustToLog(reading: RangeReading, outOfRange: readonly FetchedPa
   return affectedRanges.map((range, index): Step => {
     const { startOffset = 0, endOffset = 0 } = bounds[index] ?? {}
     if (range.next < startOffset) return skipTo(reading, range, startOffset)
-    return skipTo(reading, range, range.next > endOffset ? range.to : range.next)
+    const wasTruncated = range.next > endOffset
+    // If the offset is within the log after all, nothing is skipped, and the request is repeated.
+    return skipTo(reading, range, wasTruncated ? range.to : range.next)
   })
 }

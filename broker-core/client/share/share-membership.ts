@@ -35,7 +35,7 @@ const createUnsupportedError = (): KafkaClientError =>
     'This cluster has no share groups. They need Brokerbench or Apache Kafka 4.1 or later, with the feature share.version at 1 or higher: see kafka-features describe.',
   )
 
-/** Throws UNSUPPORTED_VERSION if the brokers lack share groups. It avoids FindCoordinator, which would create a topic. */
+/** Throws UNSUPPORTED_VERSION if the brokers lack share groups. Checks ApiVersions, because FindCoordinator would create a topic. */
 export async function expectShareGroups(client: KafkaClient): Promise<void> {
   if ((await client.retry(() => client.versionsOf(shareGroupHeartbeat, { to: 'any' }))) === undefined)
     throw createUnsupportedError()
@@ -59,16 +59,22 @@ export class ShareMembership {
     let quickHeartbeatsLeft = quickHeartbeatsMax
     for (;;) {
       const response = await this.#client.retry(() => this.#heartbeat(signal), { timeoutMs: Number.POSITIVE_INFINITY, signal })
-      const mustRejoin = response === undefined
-      this.#epoch = mustRejoin ? joinEpoch : response.memberEpoch
-      // A member that must rejoin has lost its partitions, so it reports an empty assignment. A null assignment means no change.
-      if (mustRejoin || response.assignment !== null) {
-        const partitions = await this.#resolveTopicNames(response?.assignment?.topicPartitions ?? [], signal)
+      if (response === undefined) {
+        // The member was removed from the group. It has lost its partitions, and joins again with the next heartbeat.
+        this.#epoch = joinEpoch
+        onAssigned([])
+        await pause(this.#client.env.timers, quickHeartbeatIntervalMs, signal)
+        continue
+      }
+      this.#epoch = response.memberEpoch
+      // A null assignment means no change.
+      if (response.assignment !== null) {
+        const partitions = await this.#resolveTopicNames(response.assignment.topicPartitions, signal)
         if (partitions.length > 0) quickHeartbeatsLeft = 0
         onAssigned(partitions)
       }
-      const intervalMs = mustRejoin || quickHeartbeatsLeft > 0 ? quickHeartbeatIntervalMs : response.heartbeatIntervalMs
-      if (!mustRejoin && quickHeartbeatsLeft > 0) quickHeartbeatsLeft -= 1
+      const intervalMs = quickHeartbeatsLeft > 0 ? quickHeartbeatIntervalMs : response.heartbeatIntervalMs
+      if (quickHeartbeatsLeft > 0) quickHeartbeatsLeft -= 1
       await pause(this.#client.env.timers, intervalMs, signal)
     }
   }
@@ -101,7 +107,10 @@ export class ShareMembership {
   ): Promise<readonly SharePartition[]> {
     const { topics } = this.#subscription
     const findTopic = (id: string) => topics.map(name => this.#client.cluster().topics.get(name)).find(it => it?.topicId === id)
-    const hasUnknownPartition = assigned.some(it => Math.max(...it.partitions) >= (findTopic(it.topicId)?.partitions.length ?? 0))
+    const hasUnknownPartition = assigned.some(({ topicId, partitions }) => {
+      const knownCount = findTopic(topicId)?.partitions.length ?? 0
+      return partitions.some(partition => partition >= knownCount)
+    })
     if (hasUnknownPartition) await this.#client.refresh(topics, { timeoutMs: Number.POSITIVE_INFINITY, signal })
     return assigned.flatMap(({ topicId, partitions }) => {
       const topic = findTopic(topicId)?.name

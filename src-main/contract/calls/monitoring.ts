@@ -7,16 +7,16 @@ import { call, onAbridgedGroup, onConnection, onTopic, stream, offset, partition
 import type { ApplicationMap, RecordClients } from '../views/applications.ts'
 import type { ObservedClientView, RequestFields, RequestsUpdate } from '../views/requests.ts'
 
-/** The map is a list of uses. A use is one application producing to, or consuming from, one topic. */
+/** Filters the map of applications. Each entry of the map says that one application produces to, or consumes from, one topic. */
 const applicationMap = onConnection.extend({
   topic: topicName.optional(),
-  /** Only the uses whose application or topic contains this text. */
+  /** Only the entries whose application or topic contains this text. */
   search: z.string().max(1_000).optional(),
-  /** The maximum number of uses that are known only from committed offsets. The groups with the highest lag are kept. */
+  /** Limits the entries that come from committed offsets instead of observed requests. The groups with the highest lag are kept. */
   usesMax: z.number().int().min(0).optional(),
 })
 
-/** The requests of clients. Available for the local cluster, and for a connection whose proxy is running. */
+/** Shows the Kafka requests of clients. Works for the local cluster, and for clients that reach another cluster through the app's proxy. */
 export const requestsCalls = {
   /** All clients that the brokers remember, the connected ones first. */
   'wire.clients': stream<readonly ObservedClientView[]>()(onConnection, { writes: false }),
@@ -47,8 +47,8 @@ export const applicationsCalls = {
 
 export const findingsCalls = {
   /**
-   * Updates once a second. A finding disappears when its cause does. `groupFindingsMax` limits the number of findings about groups; if it
-   * is set, each item contains only the findings that have changed.
+   * Sends the current findings once a second. A finding disappears when its cause does. For large clusters, `groupFindingsMax` limits the
+   * number of findings about groups, and also makes each update contain only the findings that have changed.
    */
   'findings.watch': stream<DiagnosisUpdate>()(onConnection.extend({ groupFindingsMax: z.number().int().min(0).optional() }), {
     writes: false,

@@ -1,9 +1,6 @@
-// The calls that read and produce records, with the schemas of their inputs. The calls are listed at the end, in `recordsCalls`. Terms:
-// - A part is the key, the value or one header value of a record.
-// - A decoder turns the bytes of a part into text, and an encoding turns text into bytes.
-// - An envelope is what a serializer adds to a part, and its framing is the layout. For example, the framing `confluent` puts a zero byte
-//   and a 4-byte schema id before the payload.
-// - A session pages through one topic: `records.open` returns its id and start offsets, which `records.page` takes.
+// The calls that browse, inspect and produce records. The schemas of their inputs come first, and the calls are listed at the end, in
+// `recordsCalls`. To browse a topic, the UI opens a session with `records.open`, and then reads it page by page with `records.page`.
+// Keys, values and header values are shown as text through a decoder, and typed text is turned into bytes by an encoding.
 import { z } from 'zod'
 import { columnPathCharsMax, columnsMax } from '../../shared/fields/column-path.ts'
 import { decodersInMenu, isValidChain } from '../decoders.ts'
@@ -29,6 +26,7 @@ const int32Max = 2_147_483_647
 const uint32Max = 4_294_967_295
 const mebibyte = 1_048_576
 
+/** A built-in decoder. `auto` detects the format. */
 const decoderName = z.enum(['auto', ...decodersInMenu])
 
 /** Selects a schema from the user's schema folder, by the name that `schemas.watch` reports: `schema:shop.Payment`. */
@@ -75,6 +73,7 @@ export const start = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('time'), timestampMs }),
 ])
 
+/** Opens a session for paging through one topic. */
 const openRecords = onTopic.extend({
   /** Null means all partitions. */
   partitions: z.array(partition).min(1).max(10_000).nullable(),
@@ -98,10 +97,10 @@ const sessionId = z.string().min(1).max(64)
 
 export const pageOfRecords = z.object({
   session: sessionId,
-  /** One offset for each partition of the session: the session's `anchor`, or the `start` or `end` of an earlier page. */
+  /** Where the page begins, as one offset per partition: the start offsets that `records.open` returned, or an edge of an earlier page. */
   from: z.array(offset).min(1).max(10_000).readonly(),
   direction: z.enum(['forward', 'backward']),
-  /** The maximum number of rows. There are fewer if the previews reach `bytesMax`, but at least one. */
+  /** The maximum number of rows. There are fewer if their text reaches `bytesMax`, but at least one. */
   count: z.number().int().min(1).max(1_000).default(200),
   bytesMax: z
     .number()
@@ -123,7 +122,7 @@ const recordDetail = z.object({
   fields,
 })
 
-/** A header is selected by its index. */
+/** Selects a part of a record: its key, its value, or the value of the header with this index. */
 const part = z.union([z.enum(['key', 'value']), z.object({ header: z.number().int().min(0).max(100_000) })])
 
 /** A chunk of one part of a record. */
@@ -155,8 +154,12 @@ const protobufMessage = z.object({
 
 const schemaVersion = z.number().int().min(1).max(int32Max)
 
-/** The envelope of a key or value. Its fields are documented in the interface `Envelope`. */
+/**
+ * What a serializer adds to a key or value so that consumers can find its schema. For example, Confluent's puts a zero byte and a 4-byte
+ * schema id before the payload. The interface `Envelope` documents the fields in full.
+ */
 export const partEnvelope = z.object({
+  /** The wire format, such as `confluent` or `glue`. */
   framing: z.enum(framings),
   format: z.enum(['AVRO', 'PROTOBUF', 'JSON']).optional(),
   id: z
@@ -169,8 +172,10 @@ export const partEnvelope = z.object({
   compression: z.literal('zlib').optional(),
   subject: z.string().max(10_000).optional(),
   version: z.number().int().optional(),
+  /** The name of the schema, if it comes from a file instead of a registry. */
   localSchema: z.string().max(1_000).optional(),
   message: protobufMessage.optional(),
+  /** How the record says which Protobuf message type it contains. */
   messageNaming: z.enum(messageNamings).optional(),
   headers: z
     .array(z.object({ name: z.string().max(100), text: z.string().max(10_000) }))
@@ -191,8 +196,11 @@ export const partEncodings = [
   'uuid',
   'msgpack',
   'cbor',
+  /** Serialized with a schema from the user's schema folder. */
   'schema',
+  /** Serialized with a schema from the schema registry. */
   'registry',
+  /** Serialized by code that the user wrote. */
   'custom',
   ...otherEncodings,
 ] as const
@@ -255,7 +263,8 @@ const produceMany = produceOne.omit({ timestampMs: true, fillPlaceholders: true 
     .max(2)
     .default([]),
   /**
-   * Creates one record for each line that is not empty. `{{line}}` is the text of the line. An absolute path, or a name in the exports folder.
+   * An absolute path, or the name of a file in the exports folder. One record is created for each line that is not empty, and the
+   * placeholder `{{line}}` is the text of that line.
    */
   file: z.string().min(1).max(4_096).nullable().default(null),
   /** Sends all records in one transaction. `ask` leaves it open until `records.endProduce`. Cancelling aborts it. */
@@ -295,10 +304,14 @@ const previewTemplate = z.object({
   seed: z.number().int().min(0).max(uint32Max).nullable().default(null),
 })
 
-/** `name` says which part is generated, and `typed` selects its schema. */
-const previewGenerated = previewTemplate
-  .omit({ text: true })
-  .extend({ ...onTopic.shape, name: z.enum(['key', 'value']), typed: partText })
+/** Generates example keys or values from a schema, without sending anything. */
+const previewGenerated = previewTemplate.omit({ text: true }).extend({
+  ...onTopic.shape,
+  /** Which of the two is generated. */
+  name: z.enum(['key', 'value']),
+  /** The key or value as the user has entered it in the form, which selects the schema. */
+  typed: partText,
+})
 
 export const recordsCalls = {
   /**
@@ -316,7 +329,7 @@ export const recordsCalls = {
   /** The innermost field at a position of the text, or around some bytes. */
   'records.field': call<FieldLookup>()(recordField, { writes: false }),
   'records.produce': call<Produced>()(produceOne, { writes: true }),
-  /** Whether a record fits the topic's recent records and its subjects. Nothing is written. */
+  /** Checks whether a record has the same format as the topic's recent records, and matches its schemas. Nothing is written. */
   'records.checkWrite': call<WriteVerdict>()(checkWrite, { writes: false }),
   /**
    * The partition that `records.produce` would choose for a key. Null if there is no key, or if a schema or format must encode it first.

@@ -1,6 +1,5 @@
-// The calls for what a user saves under a name in a YAML file, which a team may share. There are three kinds of entries: a record is a
-// template to produce, a view is a state of the Messages page (topic, range, query, columns), and a search is a view with only a query.
-// A draft is the unsent content of a topic's Produce form.
+// The calls for saving records to produce, and views of the Messages page, under a name. They are stored in a YAML file, which a team may
+// share. The last two calls store the unsent content of a topic's Produce form as a draft.
 import { z } from 'zod'
 import { draftCharsMax, savedNameCharsMax } from '../limits.ts'
 import { call, noInput, onTopic, partition, stream, topicName } from './common.ts'
@@ -9,20 +8,20 @@ import { viewColumns, viewOrder } from './view-layout.ts'
 
 const name = z.string().trim().min(1).max(savedNameCharsMax)
 
-/** Everything that `records.produce` needs, except for the connection and the time. */
+/** A record to produce later. It has everything that `records.produce` needs, except for the connection and the timestamp. */
 const savedRecord = produceOne.omit({ connection: true, timestampMs: true }).extend({ name, fillPlaceholders: z.boolean() })
 export type SavedRecord = z.output<typeof savedRecord>
 
 const query = z.string().max(100_000)
 
-/** A view that has only a query. Releases up to 0.3.0 support no other views. */
+/** A saved query. It is the simplest kind of view, and the only one that releases up to 0.3.0 support. */
 const savedSearch = z.object({ name, query: query.min(1), caseSensitive: z.boolean() })
 export type SavedSearch = z.output<typeof savedSearch>
 
 /** Kept as typed, so that a relative time such as `-1h` stays relative. */
 const time = z.string().min(1).max(100).nullable().default(null)
 
-/** What the Messages page shows. Without `from`, `until` and `offset`, it starts at the newest record. */
+/** A saved state of the Messages page. Without `from`, `until` and `offset`, it starts at the newest record. */
 export const savedView = z.object({
   name,
   /** If null, the view applies to whichever topic is open, and changes only the settings that the view specifies. */
@@ -36,7 +35,7 @@ export const savedView = z.object({
   isolation: z.enum(['read-committed', 'read-uncommitted']).default('read-committed'),
   query: query.default(''),
   caseSensitive: z.boolean().default(false),
-  /** Null leaves the columns to the user. */
+  /** Null keeps the columns that the user has chosen. */
   columns: viewColumns.nullable().default(null),
   /** Null means by time: newest first without a range, otherwise oldest first. */
   order: viewOrder.nullable().default(null),
@@ -45,18 +44,18 @@ export const savedView = z.object({
 })
 export type SavedView = z.output<typeof savedView>
 
-/** Text in an entry that YAML may have read differently from what its author meant. */
+/** Warns that YAML may have parsed a hand-written value differently from what its author meant. */
 export interface SavedWarning {
   readonly list: 'records' | 'views'
   readonly name: string
-  /** Starts with the line number. */
+  /** The message starts with the line number. */
   readonly message: string
 }
 
 export interface SavedEntries {
   readonly records: readonly SavedRecord[]
   readonly searches: readonly SavedSearch[]
-  /** Includes the searches. */
+  /** All views, including those that are also listed in `searches`. */
   readonly views: readonly SavedView[]
   readonly warnings: readonly SavedWarning[]
 }
@@ -77,7 +76,7 @@ const createChangeSchema = <Entry extends z.ZodType>(entry: Entry) =>
   z.object({ before: entry.nullable(), after: entry.nullable() })
 
 const changeSearch = createChangeSchema(savedSearch).extend({
-  /** Changes the default file even if another is selected. The searches of earlier releases are private, and must not be shared. */
+  /** Changes the default file even if a shared one is selected, so that searches saved by earlier releases stay private. */
   inDefaultFile: z.boolean().default(false),
 })
 

@@ -26,8 +26,8 @@ const exportRecords = onTopic.extend({
   untilMs: timestampMs.nullable().default(null),
   filter: filter.nullable().default(null),
   /**
-   * Exports only the newest record of each selected key, like the table of keys in the UI. `at` is the point in the topic's history to
-   * export, and `since` is an earlier point to compare it with. `start` and `untilMs` are then ignored.
+   * Exports the latest record of each selected key, as compaction would leave it, instead of a range. `start` and `untilMs` are then
+   * ignored. `at` is the point in the topic's history to export, and `since` is an earlier point to compare it with.
    */
   keys: keyChoice.extend({ at: moment.default({ kind: 'now' }), since: moment.nullable().default(null) }).optional(),
   format,
@@ -92,11 +92,7 @@ export const importReading = z.object({
 const wholeNumber = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
 const partitionList = z.array(partition).min(1).max(10_000).readonly()
 
-/**
- * The checkpoint of an import, from its last progress item. Passing it as `continueFrom` resumes the import. A run is one attempt.
- * Example: the first run wrote 100 records to a partition. The second sent 50 more, but failed after 30 were acknowledged. The partition
- * then has `records: 130` and `unsureAfter: 30`, and the next run checks how many of the other 20 were written.
- */
+/** The checkpoint of an import, which its progress updates report. Passing it as `continueFrom` resumes an interrupted import. */
 export const importPosition = z.object({
   /** The cluster that was written to. Missing in the checkpoints of earlier releases. */
   clusterId: z.string().max(1_000).nullable().optional(),
@@ -109,11 +105,14 @@ export const importPosition = z.object({
     .array(
       z.object({
         partition,
-        /** The number of acknowledged records in this partition, over all runs. */
+        /** The number of acknowledged records in this partition, over all attempts. */
         records: wholeNumber,
-        /** The checksum of those records. */
+        /** A checksum of the acknowledged records. */
         sum: wholeNumber,
-        /** The number of records that were acknowledged in the last run, if more may have been written. Null if `records` is exact. */
+        /**
+         * Null if `records` is exact. Otherwise the last attempt failed with records in flight, and this is the number that it had got
+         * acknowledged. For example, if it sent 50 and this is 30, the next attempt checks how many of the other 20 were written.
+         */
         unsureAfter: wholeNumber.nullable(),
         /** The last acknowledged record. If it is gone when the import resumes, the log has been rolled back. */
         last: z.object({ offset: wholeNumber, producerId: wholeNumber }).optional(),
@@ -130,11 +129,11 @@ const importedFile = onTopic.extend({
   /** Writes each record to its original partition. If false, records are partitioned by key. */
   keepPartition: z.boolean().default(true),
   keepTimestamp: z.boolean().default(true),
-  /** Default: detected from the file, which is rejected if it is ambiguous. */
+  /** How to parse the file. By default, this is detected, and an ambiguous file is rejected. */
   reading: importReading.optional(),
   /**
-   * Serializes keys and values that the file has as text: as their exported `keyEnvelope` and `valueEnvelope` describe, or else like the
-   * existing records of the target topic. Default: false.
+   * Serializes the file's text keys and values, for example to Avro. The format comes from `keyEnvelope` and `valueEnvelope` if the
+   * export has included them, and otherwise from the existing records of the target topic. Default: false.
    */
   encode: z.boolean().optional(),
 })

@@ -19,7 +19,7 @@ export interface ClusterOverview {
   readonly topicCount: number
   readonly internalTopicCount: number
   readonly partitionCount: number
-  /** What could not be read, as text. The rest is still valid. */
+  /** A description of each piece of data that could not be fetched. The other fields are still valid. */
   readonly missing: readonly string[]
 }
 
@@ -32,10 +32,10 @@ export interface BrokerView {
   readonly up: boolean
   readonly isController: boolean
   readonly leaderCount: number
-  /** The partitions it leads that have no other in-sync replica to take over. */
+  /** The number of partitions that it leads and that have no other in-sync replica to take over. */
   readonly soleLeaderCount?: number
   readonly replicaCount: number
-  /** In-sync replicas out of replicaCount. */
+  /** How many of its replicas are in sync. */
   readonly inSyncCount: number
   /** The size of all replicas (DescribeLogDirs); null if the broker did not respond, or has not been polled yet. */
   readonly logBytes: number | null
@@ -48,6 +48,7 @@ export interface BrokerView {
   readonly software: string | null
 }
 
+/** The number of partitions in each unhealthy state. */
 export interface ClusterHealth {
   readonly underReplicated: number
   readonly underMinIsr: number
@@ -56,6 +57,7 @@ export interface ClusterHealth {
   readonly notPreferred: number
 }
 
+/** The KRaft metadata quorum. */
 export interface QuorumView {
   readonly leaderId: number
   readonly leaderEpoch: number
@@ -100,7 +102,7 @@ export interface FeatureLevel {
 /** A large cluster's groups and topics are sampled in turns, so their figures have different ages. */
 export interface SamplingProgress {
   readonly groups: number
-  /** The groups whose lag has not been read yet. */
+  /** The number of groups whose lag has not been polled yet. */
   readonly unreadGroups: number
   /** When the oldest lag of a group was read; null if there is none. */
   readonly lagAsOfMs: number | null
@@ -140,7 +142,7 @@ export interface ClusterStatus {
 
 /** A broker is enforcing a quota on one of the app's clients. */
 export interface QuotaWait {
-  /** Until the client may send its next request, which may be throttled again. */
+  /** The time until the client may send its next request, which may be throttled again. */
   readonly remainingMs: number
 }
 
@@ -238,6 +240,7 @@ export interface ConnectionHealth {
 export interface ClusterFigures extends Pick<ClusterStatus, 'brokersUp' | 'brokersTotal' | 'health'> {
   /** Without internal topics. */
   readonly topicCount: number
+  /** A short status, such as `2 of 3 brokers`. */
   readonly brief: ClusterBrief
   /** The sampler's figures. Null until the user has opened a page of this cluster. */
   readonly sampled: {

@@ -1,3 +1,5 @@
+// The responses of the calls for dead-letter topics. A scan reads such a topic and groups its records by the cause of their failure, which
+// their headers describe. A replay then sends the selected records back to be processed again.
 import type { DamageSummary, FieldHint, QueryExplanation } from './search.ts'
 import type { Coverage } from '../coverage.ts'
 
@@ -33,6 +35,7 @@ export interface DeadLetterRow {
   readonly partition: number
   readonly offset: number
   readonly atMs: number
+  /** The id of its `DeadLetterCause`. */
   readonly cause: string
   readonly origin: DeadLetterOrigin
   /** The key and value, truncated. */
@@ -46,6 +49,7 @@ export interface DeadLetterRow {
 export interface DeadLetterChunk {
   readonly causes: readonly DeadLetterCause[]
   readonly letters: readonly DeadLetterRow[]
+  /** The scan's progress is `offsetsDone / offsetsTotal`. */
   readonly offsetsDone: number
   readonly offsetsTotal: number
   /** Only set in the last chunk. */
@@ -58,24 +62,29 @@ export interface DeadLetterScanEnd {
   readonly damaged: DamageSummary | null
   /** Lists the partitions that are currently unreadable. */
   readonly unreadable: string | null
+  /** The records that the scan has missed, and why. */
   readonly coverage: Coverage
+  /** How the search query was understood. */
   readonly explanation: QueryExplanation
   readonly fieldHints?: readonly FieldHint[]
-  /** The number of offsets before the scanned range. Pass `older` as `before` to scan them. */
+  /** The number of older offsets that were not scanned. */
   readonly olderOffsets: number
+  /** To scan those too, pass these positions as the option `before` of the next scan. */
   readonly older: readonly { readonly partition: number; readonly offset: number }[]
 }
 
 export interface DeadLetterDetail {
   readonly message: string
+  /** The stack trace. */
   readonly trace: string | null
+  /** Further details from the headers, such as a connector's task and stage. */
   readonly facts: readonly (readonly [name: string, text: string])[]
   /**
    * The state of the record that failed. `same`: it has the same key and value as the dead letter. `there`: it exists, but differs.
    * `gone`: it was deleted, or its offset now holds another record.
    */
   readonly original: 'same' | 'there' | 'gone' | 'unknown'
-  /** Which record a replay sends. Null if the dead letter lacks the payload and the original cannot be read. */
+  /** Whether a replay sends the dead letter or the original. Null if the dead letter lacks the payload and the original is unreadable. */
   readonly sends: 'letter' | 'original' | null
   /** The names of the headers that a replay strips. */
   readonly errorHeaders: readonly string[]
@@ -87,6 +96,7 @@ export type ReplayState = 'sent' | 'perhaps'
 export interface ReplayedRecords {
   readonly state: ReplayState
   readonly atMs: number
+  /** The topic that they were sent to. */
   readonly to: string
   /** The ids of the dead letters. */
   readonly letters: readonly string[]
@@ -113,17 +123,19 @@ export type LeftOut =
   /** The original topic is the dead-letter topic itself. */
   | 'same-topic'
 
+/** What a replay would do, for the user to confirm. */
 export interface ReplayPlan {
   /** How many dead letters go to each topic. */
   readonly targets: readonly { readonly topic: string; readonly letters: number }[]
+  /** The number of dead letters that are skipped, by reason. */
   readonly leftOut: Readonly<Partial<Record<LeftOut, number>>>
   /** The number of share-group dead letters whose original, and therefore its headers, no longer exists. */
   readonly withoutHeaders: number
   /** For each target that could not be fully checked for duplicates, the reason. */
   readonly unchecked: readonly string[]
-  /** Missing if the first records fit their targets. */
+  /** Warnings that the records do not match the format of their target topic. Only the first records are checked. Absent if none. */
   readonly warnings?: readonly string[]
-  /** The format of the target, if the option `encode` would resolve a warning. */
+  /** The target topic's format, such as Avro, if converting the records with the option `encode` would resolve a warning. */
   readonly encodeAs?: string
 }
 

@@ -22,7 +22,7 @@ export interface Finding {
   readonly sentence: string
   /** The details: numbers, consequences and, for a risk, the harmless explanation. */
   readonly evidence: string
-  /** How to fix it, including the settings in `lines`. */
+  /** How to fix it, in prose. It also mentions the settings that `lines` offers for copying. */
   readonly cure: string
   /** The fix as configuration to copy, one entry for each affected client library that is known. */
   readonly lines: readonly FixSnippet[]
@@ -62,7 +62,7 @@ interface FixSnippet {
 export interface Cost {
   readonly unit: 'requests/s' | 'commits/s' | 'connections/s' | 'bytes/s'
   readonly now: number
-  /** Null if the observations don't allow an estimate. */
+  /** The expected cost after the fix. Null if the observations don't allow an estimate. */
   readonly cured: number | null
 }
 
@@ -72,7 +72,7 @@ export type Subject =
   | { readonly kind: 'topic'; readonly topic: string }
   | { readonly kind: 'group'; readonly group: string; readonly records?: readonly PartitionPosition[] }
   | { readonly kind: 'connector'; readonly connector: string }
-  /** Identified by their client keys. */
+  /** `keys` are the ids by which the Requests page identifies these clients. */
   | { readonly kind: 'clients'; readonly keys: readonly string[]; readonly records?: readonly PartitionPosition[] }
 
 export interface PartitionPosition {
@@ -96,7 +96,7 @@ export interface Verdict {
 export interface ClusterBrief {
   readonly tone: 'good' | 'warn' | 'bad'
   readonly text: string
-  /** Set if the cluster lists no topics, so that nothing is known about replicas. */
+  /** Set if the cluster shows this user no topics, so that nothing is known about replicas. */
   readonly seesNothing?: true
 }
 
@@ -105,7 +105,7 @@ export interface Diagnosis {
   readonly asOfMs: number
   /** Most severe first, and causes before their effects. */
   readonly findings: readonly Finding[]
-  /** The number of findings, from the start of the list, that prevent a healthy verdict. */
+  /** The number of problems and risks, not counting advice. They come first in `findings`. With 0, the cluster counts as healthy. */
   readonly alarmCount: number
   /** The number of findings that are only advice on how clients are configured or used. They come last in `findings`. */
   readonly adviceCount: number

@@ -18,20 +18,21 @@ export interface GroupSummary {
   readonly lag: Lag
   /** @deprecated Does not tell a lower bound from an exact lag. */
   readonly totalLag: number | null
-  /** The partitions of its topics that have records but no committed offset. Absent if there are none. */
+  /** The number of partitions of its topics that have records but no committed offset. Absent if there are none. */
   readonly uncommittedPartitions?: number
+  /** The partition with the highest lag. */
   readonly worstLag: { readonly topic: string; readonly partition: number; readonly lag: number } | null
   /** Records per second. Positive if the group is falling behind; null while unknown. */
   readonly lagGrowthPerSecond: number | null
   /** The estimated age of the oldest unread record, in the partitions whose lag is known; null while unknown. */
   readonly lagMs: number | null
-  /** At the current rates; null if unknown or if it will never catch up. */
+  /** The time until the lag reaches 0 at the current rates; null if unknown or if it will never catch up. */
   readonly secondsToCatchUp: number | null
   /** How fast the committed offsets advance, including commits from non-members; null while unknown. */
   readonly committedPerSecond?: number | null
   /** Null if no committed offset is past the end of its partition. */
   readonly pastEnd?: PastEnd | null
-  /** Unread records that retention has removed, and that the lag therefore does not count. */
+  /** The number of unread records that retention has removed, and that the lag therefore does not count. */
   readonly removed?: number
 }
 
@@ -50,10 +51,9 @@ export interface PastEnd {
 }
 
 export interface ListedGroup extends GroupSummary {
-  /**
-   * The trend, `trendPerSecond` and `secondsToCatchUp` match the group's diagnosis, whereas `lagGrowthPerSecond` only covers a few seconds.
-   */
+  /** The trend that the group's diagnosis reports. It is steadier than `lagGrowthPerSecond`, which covers only a few seconds. */
   readonly trend: LagTrend
+  /** The rate of that trend, in records per second. In a listed group, `secondsToCatchUp` also follows the diagnosis. */
   readonly trendPerSecond: number | null
   /** When its lag was read; null if it has not been read yet. */
   readonly asOfMs: number | null
@@ -89,6 +89,7 @@ export type GroupChange = Omit<WatchedGroup, 'topics'> & Partial<Pick<WatchedGro
 /** One item of the stream `groups.watch`, with the changes since the previous item. The changes of one poll may span several items. */
 export interface GroupListPart extends Omit<GroupList, 'groups'> {
   readonly changed: readonly GroupChange[]
+  /** The ids of the groups that are no longer listed. */
   readonly removed: readonly string[]
   /** True for the last item of a poll. */
   readonly isWhole: boolean
@@ -112,9 +113,9 @@ export interface GroupDetail {
   /** Set for a Kafka Streams application, on either protocol. */
   readonly hasTopology?: true
   /**
-   * Set for a very large group, whose details are abridged: `partitions`, the summary's topics and the members' assignments then cover only
-   * the partitions with the highest lag. This field has the counts for the whole group.
-   * In abridged details, `asOfMs` is 0 until the group has been read, and `summary.memberCount` is null until its members have been read.
+   * Set for a very large group, with the counts for the whole group. The other fields are then abridged:
+   * - `partitions`, the summary's topics and the members' assignments cover only the partitions with the highest lag.
+   * - `asOfMs` is 0 until the group has been polled, and `summary.memberCount` is null until its members have been.
    */
   readonly abridged?: { readonly partitions: number; readonly committedPartitions: number; readonly committedTopics: number }
   /** What could not be read, as text. */
@@ -165,8 +166,9 @@ export interface LagSample {
   readonly totalLag: number | null
   readonly lagMs: number | null
   readonly committedPerSecond: number | null
+  /** The produce rate of the group's partitions. */
   readonly appendedPerSecond: number | null
-  /** In the order of `LagHistory.partitions`; null where it is unknown. */
+  /** The lag of each partition, in the order of `LagHistory.partitions`; null where it is unknown. */
   readonly lags: readonly (number | null)[]
   /** Set after a gap: the group was not sampled between this time and `atMs`. */
   readonly gapSinceMs?: number
@@ -239,7 +241,7 @@ export interface RebalanceEvent {
   readonly sinceMs: number | null
   /** One sentence: `client-2 left (3 → 2 members)`. */
   readonly reason: string
-  /** How long the rebalance was observed; null if it was too short for that. */
+  /** How long the group was seen rebalancing; null if the rebalance began and ended between two polls. */
   readonly unsettledMs: number | null
   readonly membersBefore: number | null
   readonly membersAfter: number | null

@@ -15,8 +15,9 @@ export type RestartState = 'pending' | 'cancelled' | 'abandoned'
 /** The state of the local cluster, known directly and not through the Kafka protocol. */
 export interface LocalClusterView {
   readonly state: 'stopped' | 'starting' | 'running' | 'stopping' | 'failed'
+  /** The bootstrap address of the plaintext listener. */
   readonly bootstrap: string
-  /** The bootstrap address of the secured listener. Only set while the plaintext listener is closed to applications. */
+  /** The same address as `secured`, but only set while applications must use it, because the plaintext listener is closed to them. */
   readonly onlySecured?: string
   /** The address of the listener with TLS and SASL, once the cluster is secured. */
   readonly secured?: string
@@ -68,8 +69,9 @@ export interface RefusalView extends PermissionView {
   readonly isDenied: boolean
 }
 
+/** What the brokers have recorded about the authentications and permissions of clients. */
 export interface LocalPermissions {
-  /** Users in learning mode, who are temporarily allowed everything. */
+  /** The users who are temporarily allowed everything, so that the permissions they need can be recorded. */
   readonly learning: readonly string[]
   /** False if the brokers' limit on recorded permissions was reached. */
   readonly isComplete: boolean
@@ -77,7 +79,7 @@ export interface LocalPermissions {
   readonly used: readonly PermissionView[]
   /** The minimal set of permissions with which the same requests succeed. */
   readonly smallest: readonly PermissionView[]
-  /** The newest first. */
+  /** The denied operations, newest first. */
   readonly refused: readonly RefusalView[]
   /** Applications that have authenticated or been rejected since the last fault was injected. */
   readonly clients: readonly ClientView[]
@@ -124,7 +126,7 @@ export interface InjectedFaultView {
 
 export interface LocalProperties {
   readonly properties: readonly ServerPropertyView[]
-  /** Running brokers that were started with other values. They use the new ones after a restart. */
+  /** The ids of the running brokers that need a restart, because they were started with different values. */
   readonly runningWithOthers: readonly number[]
 }
 

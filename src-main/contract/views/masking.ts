@@ -1,7 +1,5 @@
 // What the user reviews before masking a topic, which replaces private values with pseudonyms. A proposal lists the fields of sampled
 // records and says which look private. A preview shows sampled records before and after masking.
-// The comments refer to these masking options: a rule masks one field, `anonymize` masks all fields, and `keepSafe` exempts values that
-// look harmless, such as a `status` of `PAID`.
 export const pseudonymKinds = ['id', 'name', 'email', 'address', 'phone', 'number', 'date', 'text'] as const
 export type PseudonymKind = (typeof pseudonymKinds)[number]
 
@@ -10,7 +8,7 @@ export const unmaskableChoices = ['skip', 'placeholder'] as const
 /** Whether timestamps are kept or shifted into the past. */
 export const timeChoices = ['keep', 'shift'] as const
 
-/** The values of one field that `keepSafe` guesses to be safe. */
+/** The values of one field that look harmless, such as a `status` of `PAID`. The option `keepSafe` leaves them unmasked. */
 export interface SafeValues {
   readonly field: string
   readonly values: readonly string[]
@@ -40,8 +38,9 @@ export interface SampledField {
 }
 
 /**
- * Property names in schemaless JSON that masking treats alike. A name can itself be private: in `{"visits": {"ada": 3}}`, `visits` is a
- * field name, but `ada` is data. Names that occur in a schema, in a rule or in the list that the user has confirmed are in no group.
+ * In schemaless JSON, a property name can itself be private: in `{"visits": {"ada": 3}}`, `visits` is a field name, but `ada` is data.
+ * Masking has to guess which is which, and this lists names for which it made the same guess. Names that need no guess are not listed:
+ * those in a schema or a masking rule, and those that the user has confirmed.
  */
 export interface NameGroup {
   /**
@@ -64,9 +63,9 @@ export interface MaskProposal {
   readonly records: number
   /** In the order of the records: key, value, headers. */
   readonly fields: readonly SampledField[]
-  /** What `anonymize` would do with the names in a sample of the whole topic. */
+  /** Which JSON property names the option `anonymize`, which masks all fields, would replace. Based on a sample of the whole topic. */
   readonly names: readonly NameGroup[]
-  /** What `keepSafe` would keep in that sample. */
+  /** The values in that sample that the option `keepSafe` would leave unmasked. */
   readonly safeValues: readonly SafeValues[]
   /** Sampled records whose key, value or header could not be decoded. They cannot be masked if a rule applies to that part. */
   readonly unread: readonly LeftOutRecords[]

@@ -7,7 +7,7 @@ import type { Coverage } from '../coverage.ts'
 import type { PartitionPosition, Verdict } from './findings.ts'
 import type { RecordRow } from './records.ts'
 
-/** What happened to one record. Every statement follows from evidence; what the evidence does not decide is unknown. */
+/** What happened to one record. Nothing is guessed: whatever was not observed is reported as unknown. */
 export interface RecordHistory {
   readonly asOfMs: number
   readonly topic: string
@@ -50,7 +50,7 @@ export interface HistoryHeadline extends Omit<Verdict, 'finding'> {
   readonly fix: { readonly text: string; readonly setting: string | null } | null
 }
 
-/** What can be known on this connection. */
+/** Where the evidence comes from, which limits what the history can tell. */
 export interface HistoryBasis {
   /**
    * - `requests`: the local brokers report the requests of all clients
@@ -74,10 +74,11 @@ export type RecordOutcome =
   | 'aborted'
   /** The offset holds a transaction marker, which no application receives. */
   | 'marker'
-  /** A broker responded to the newest record with this key with an error, and that record is not in the log. */
+  /** The latest attempt to produce a record with this key got an error from the broker, so the record is not in the log. */
   | 'rejected'
   /**
-   * A leader had the record, but a later leader's log does not. The evidence is the produce response, or the `leaderEpoch` in the request.
+   * A leader had the record, but a later leader's log does not. This is known from an observed Produce response, or because the caller
+   * gave the record's `leaderEpoch`.
    */
   | 'lost'
   /** The offset is between the start and the end of the log, but compaction has removed its record. */
@@ -86,7 +87,7 @@ export type RecordOutcome =
   | 'deleted'
   /** Nothing that was searched matches, or the offset is at or after the high watermark. */
   | 'not-found'
-  /** The record is damaged, a partition could not be searched, or the evidence does not decide. */
+  /** The record is damaged, a partition could not be searched, or the evidence is inconclusive. */
   | 'unknown'
 
 export interface GroupHistory {
@@ -130,11 +131,11 @@ export interface DeliveryCount {
   readonly atMost: number | null
 }
 
-/** What happened to the record in one group. An outcome implies nothing beyond its comment: see `deliveries` and `committedOffset` too. */
+/** What happened to the record in one group. For example, `delivered` does not say whether it was committed: see `committedOffset`. */
 export type GroupOutcome =
-  /** `deliveries.atLeast` is 1. */
+  /** One delivery was observed. */
   | 'delivered'
-  /** `deliveries.atLeast` is 2 or more. */
+  /** Two or more deliveries were observed. */
   | 'redelivered'
   /** A record in a dead-letter topic names this record as its origin, and this group as its consumer. */
   | 'dead-lettered'
@@ -144,7 +145,7 @@ export type GroupOutcome =
   | 'pending'
   /** The group's commit is overdue, and this is the first record that it receives when it resumes. */
   | 'stuck-on'
-  /** The group's commit is overdue, and it resumes before the record. */
+  /** The group's commit is overdue, and it is stuck at an earlier record. */
   | 'stuck-before'
   /** The group had no committed offset and began to fetch after the record, and no delivery is known. */
   | 'started-after'
@@ -152,7 +153,7 @@ export type GroupOutcome =
   | 'reset-past'
   /** The record was deleted while the committed offset was not past it, and no delivery is known. */
   | 'deleted-unread'
-  /** The group has committed or is fetching past the record, which was never delivered, for another reason such as a seek or compaction. */
+  /** The group has moved past the record without receiving it, for a reason not listed above, such as a seek or compaction. */
   | 'skipped'
   /** The record was aborted and the group's consumers use read_committed, or it is a marker. */
   | 'filtered'
@@ -172,11 +173,11 @@ export type HistoryEventKind =
   | 'rejected'
   /** A record at this offset was lost. Unless the record's outcome is `lost` too, it was an earlier record at the same offset. */
   | 'lost'
-  /** Compaction removed the record. If the request gave the key, the event links to a newer record with that key. */
+  /** Compaction removed the record. If the user selected it by key, the event links to a newer record with that key. */
   | 'compacted'
   | 'deleted'
   // Events of a group.
-  /** Counts towards `deliveries.atLeast`. */
+  /** A fetch response brought the record to a consumer. Counts towards `deliveries.atLeast`. */
   | 'delivered'
   /** Counts only towards `deliveries.atMost`: the response may not have arrived, or may have gone to a consumer outside the group. */
   | 'possibly-delivered'

@@ -1,7 +1,5 @@
-// The responses of the calls that browse, inspect and produce records. A *part* is a key, a value or a header value, and a *decoder* turns
-// its bytes into text. To browse a topic, a client opens a *session* with `records.open` and reads *pages* of rows with `records.page`.
-// Each page lies between two *cuts*, which have one offset per partition. For example, in a session on partitions 0 and 1, the page from
-// the cut [10, 40] to the cut [12, 41] has offsets 10 and 11 of partition 0, and offset 40 of partition 1.
+// The responses of the calls that browse, inspect and produce records. To browse a topic, the UI opens a session with `records.open`, and
+// reads pages of rows with `records.page`. Keys, values and header values are shown as text, which a decoder (JSON, Avro, …) produces.
 import type { DecoderInMenu, DecoderName, StreamsLayout } from '../decoders.ts'
 import type { TypedField } from '../../shared/fields/value-types.ts'
 import type { SubjectVersion } from './registry.ts'
@@ -19,10 +17,11 @@ export interface Preview {
   /** Why this decoder: `starts with {`, `16 bytes, UUID version 4`, `chosen for this topic`. */
   readonly reason: string
   readonly sizeBytes: number
-  /** Applies to all keys, or all values, of the topic, and not just to this one. */
+  /** Advice on the choice of decoder. It applies to all keys, or all values, of the topic, and not just to this one. */
   readonly hint?: FormatHint
   /** Set for a key that Kafka Streams has extended, for example with a window. `text` shows the same times, in UTC. */
   readonly streamsKey?: StreamsKeyView
+  /** Set if the bytes do not have the topic's format. */
   readonly poison?: Poison
 }
 
@@ -45,7 +44,9 @@ export interface StreamsKeyView {
   readonly startMs: number
   /** Missing for a time window of unknown size. */
   readonly endMs?: number
+  /** The sequence number that window and join stores add to keep duplicates apart. */
   readonly sequence?: number
+  /** The side of an outer join. */
   readonly side?: 'left' | 'right'
 }
 
@@ -90,7 +91,7 @@ export interface RecordRow {
    * most `fieldCharsMax` characters. Numbers keep the notation that they have in the record.
    */
   readonly fields: readonly (string | null)[]
-  /** Null unless the request has set `batchFacts`. */
+  /** The metadata of the record's batch. Null unless the request has asked for it with `batchFacts`. */
   readonly batch: RowBatch | null
   /** Set if the row represents unreadable records, starting at `offset`. `value` contains the reason. */
   readonly damage?: DamagedRecords
@@ -120,8 +121,9 @@ export interface RowBatch {
 }
 
 /**
- * A position in several partitions at once: the next offset of each, in the order of `RecordSession.partitions`. Each page begins at the
- * cut where the previous one ended, so that no record is lost or repeated in either direction.
+ * A position in several partitions at once: the next offset of each, in the order of `RecordSession.partitions`. Each page begins where
+ * the previous one ended, so that no record is lost or repeated. For example, on partitions 0 and 1, the page from [10, 40] to [12, 41]
+ * has offsets 10 and 11 of partition 0, and offset 40 of partition 1.
  */
 export type Cut = readonly number[]
 
@@ -138,7 +140,7 @@ export interface RecordSession {
    * requested offset.
    */
   readonly note: string | null
-  /** The parsed start time. */
+  /** The timestamp at which reading starts, if the session was opened at a time. */
   readonly startedAtMs: number | null
   /** An upper bound on the number of records, for the scroll bar: the sum of end minus start offsets. The topic may grow later. */
   readonly recordsAtMost: number
@@ -162,9 +164,9 @@ export interface SessionPartition {
  */
 export interface RecordPage {
   readonly rows: readonly RecordRow[]
-  /** The cut before the first row. Read `backward` from here for earlier records. */
+  /** The offsets before the first row. Read `backward` from here for earlier records. */
   readonly start: Cut
-  /** The cut after the last row. Read `forward` from here for later records. */
+  /** The offsets after the last row. Read `forward` from here for later records. */
   readonly end: Cut
   /** True if there are no earlier records. */
   readonly atStart: boolean
@@ -174,7 +176,7 @@ export interface RecordPage {
   readonly endOffsets: Cut
   /** Descriptions of the partitions that could not be read. */
   readonly missing: readonly string[]
-  /** What the session currently cannot read, and what the rows of this page lack. */
+  /** The records that are left out or could not be decoded, and why. */
   readonly coverage: Coverage
   /** The number of partitions that have records but did not get a row on this page. The next page in this direction starts with them. */
   readonly partitionsToCome?: number
@@ -304,7 +306,7 @@ export interface TextChunk {
 /** The options with which `records.produce` encodes the text of a key or value. */
 export type PartEncoding = Omit<NonNullable<z.output<typeof produceOne>['key']>, 'text'>
 
-/** Says that a key or value does not fit the topic. */
+/** Says that a key or value does not match the topic's format, for example plain text in a topic of Avro records. */
 export interface WriteWarning {
   readonly part: 'key' | 'value'
   /** The warning, as a complete sentence. */
@@ -326,7 +328,7 @@ export interface Produced {
   readonly offset: number
   readonly timestampMs: number
   readonly latencyMs: number
-  /** Missing if the record fits the topic. */
+  /** How the record differs from the topic's format. Missing if it matches. */
   readonly warnings?: readonly string[]
 }
 
@@ -350,7 +352,7 @@ export interface ProduceProgress {
   /** The last acknowledged record. */
   readonly last: { readonly partition: number; readonly offset: number } | null
   readonly outcome: 'committed' | 'aborted' | null
-  /** Missing if the first record fits the topic. */
+  /** How the first record differs from the topic's format. Missing if it matches. */
   readonly warnings?: readonly string[]
   readonly tookMs: number
 }

@@ -1,7 +1,8 @@
-// The responses of the calls that search records. A *trace* looks for one text, such as a trace id, in all topics. A *scan* filters a
-// range of one topic, and its matching records are *hits*. A *tail* (the live view) delivers new records as they arrive. All three are
-// streams of *items*. A filter may be written as a *query*, whose conditions are its *terms*: a query for paid orders with a total above
-// 100 has two terms. An item's `coverage` says which records were left out, and why.
+// The updates that the three kinds of search stream to their caller:
+// - `trace.follow` looks for one text, such as a trace id, in all topics.
+// - `records.scan` filters a range of one topic.
+// - `records.tail`, the live view, delivers new records as they arrive.
+// In all of them, `coverage` says which records could not be searched, and why.
 import type { Cut, RecordRow } from './records.ts'
 import type { TraceSpan } from '../../shared/fields/trace-headers.ts'
 import type { Coverage } from '../coverage.ts'
@@ -10,7 +11,7 @@ import type { Coverage } from '../coverage.ts'
 export type TraceItem =
   | { readonly kind: 'started'; readonly topics: number }
   | { readonly kind: 'found'; readonly records: readonly TracedRecord[] }
-  /** The number of records searched so far. */
+  /** Progress in one topic: `records` is the number searched so far. */
   | { readonly kind: 'reading'; readonly topic: string; readonly records: number }
   /** The topic is finished. `problem` explains why parts of it could not be read. */
   | {
@@ -28,9 +29,11 @@ export type TraceItem =
 export interface TracedRecord {
   readonly topic: string
   readonly row: RecordRow
+  /** The tracing span that the record's headers name, if any. */
   readonly span: TraceSpan | null
 }
 
+/** Why a scan has ended. */
 export type ScanEnd =
   /** Every record of the range was read. */
   | 'range-done'
@@ -40,7 +43,7 @@ export type ScanEnd =
   | 'filter-failed'
   | 'cluster-failed'
 
-/** An item of `records.scan`. Progress is sent at least four times a second, and hits as soon as they are found, in reading order. */
+/** An item of `records.scan`. Progress is sent at least four times a second, and matching records (hits) as soon as they are found. */
 export type ScanItem =
   | { readonly kind: 'hits'; readonly rows: readonly RecordRow[] }
   | ScanProgress
@@ -77,12 +80,12 @@ export interface Explained {
 
 /** How a query was understood, and what was probably not intended. Empty without a query. */
 export interface QueryExplanation {
-  /** In the order in which they appear in the query. */
+  /** The query's conditions, in order. */
   readonly terms: readonly TermShare[]
   readonly hints: readonly QueryHint[]
 }
 
-/** One term of a query, with the fraction of the records that it matches. */
+/** One condition (term) of a query, with the fraction of the records that it matches. */
 export interface TermShare {
   /** `before` and `after` are the operators and parentheses around the term, such as `and not (` and `)`. */
   readonly before: string
@@ -107,7 +110,7 @@ export interface QueryHint {
   readonly subject: string
   /** Whole sentences, which include the correction. */
   readonly message: string
-  /** The beginning of `message`. Unlike the rest, it quotes no values from the records. */
+  /** The beginning of `message`, without the part that quotes values from records. */
   readonly summary: string
   readonly fix: QueryFix | null
   /** Set if the hint only explains an empty result, and the term may well be right. */
@@ -119,8 +122,9 @@ export interface QueryHint {
 export interface QueryFix {
   /** The corrected term. */
   readonly label: string
-  /** The whole query, before and after the correction. */
+  /** The whole query as the user wrote it. */
   readonly query: string
+  /** The whole query with the correction. */
   readonly corrected: string
 }
 
@@ -162,10 +166,11 @@ interface ScanRange extends OffsetRange {
 
 /** An item of `records.tail`. */
 export type TailItem =
+  /** The live view has started. `from` has the first offset to read in each of `partitions`. */
   | { readonly kind: 'ready'; readonly partitions: readonly number[]; readonly from: Cut }
   | {
       readonly kind: 'rows'
-      /** The newest of the records that `seen` counts. */
+      /** The new records. If there are too many to show, only the newest of them. */
       readonly rows: readonly RecordRow[]
       /** The number of new records since the previous item. It is 0 if the item only updates other fields, such as `settled`. */
       readonly seen: number
@@ -184,6 +189,7 @@ export type TailItem =
     }
   | { readonly kind: 'failure'; readonly message: string; readonly retriable: boolean }
 
+/** A record whose transaction has ended, with the outcome. */
 export type SettledRecord = Pick<RecordRow, 'partition' | 'offset' | 'transaction'>
 
 /** A topic's traffic over time. It is computed with ListOffsets requests, so it counts offsets and not records. */

@@ -1,10 +1,6 @@
-// The responses of the calls about topics. Most figures come from the *sampler*, which polls the cluster in the background. In a *large
-// cluster*, each poll covers only some of the topics and groups, so a row has its own `asOfMs`.
-//
-// A list that stays up to date is streamed in *rounds*: the first round has all rows, and later ones only the changes. A long round is
-// split into *parts*. For example, a round of three parts has `isWhole` false, false and true.
-//
-// A field named `missing` describes the data that could not be fetched, with the reason: `offsets (…)`, `sizes (…)`.
+// The responses of the calls about topics. Most figures come from the sampler, which polls the cluster in the background. In a large
+// cluster, each poll covers only some of the topics and groups, so a row has its own `asOfMs`.
+// In all responses, `missing` describes the data that could not be fetched, with the reason: `offsets (…)`, `sizes (…)`.
 import type { Failure } from '../failure.ts'
 import type { Lag } from '../lag.ts'
 
@@ -66,12 +62,12 @@ export interface TopicList {
   readonly missing: readonly string[]
 }
 
-/** The changes to the topic list since the previous part. */
+/** One message of the topic list. The first update has all rows, and later ones the changes. A large update takes several messages. */
 export interface TopicListPart {
   readonly asOfMs: number
   readonly changed: readonly TopicSummary[]
   readonly removed: readonly string[]
-  /** True in the last part of a round. If false, more parts follow immediately. */
+  /** True in the last message of an update. If false, more follow immediately. */
   readonly isWhole: boolean
   readonly missing: readonly string[]
   /** Why this poll failed. The list is then from an earlier poll. */
@@ -166,12 +162,12 @@ export interface MissingGroups {
   readonly incomplete?: string
 }
 
-/** One part of a streamed list: the changes since the previous part. */
+/** One message of a streamed list. The first update has all rows, and later ones the changes. A large update takes several messages. */
 export interface ListChanges<Row> extends MissingGroups {
   readonly asOfMs: number
   readonly changed: readonly Row[]
   readonly removed: readonly string[]
-  /** True in the last part of a round. If false, more parts follow immediately. */
+  /** True in the last message of an update. If false, more follow immediately. */
   readonly isWhole: boolean
 }
 
@@ -235,7 +231,7 @@ export interface TopicLag {
 }
 
 export interface TopicLagsPart extends ListChanges<TopicLag> {
-  /** Only in the last part of a round. In a large cluster, it has only the topics on screen. */
+  /** Only in the last message of an update. In a large cluster, it has only the topics on screen. */
   readonly rates?: TopicRates
 }
 

@@ -5,23 +5,26 @@ import type { BrokerEvent } from './broker-runner.ts'
 import { refusalReason } from '../security/secured-properties.ts'
 
 type BrokerNotice = Pick<Notice, 'level' | 'detail'>
+type Fields = BrokerEvent['fields']
 
-/**
- * Converts a broker's warning or error to a notice. Returns undefined for routine events, and for a failure to start, which the caller
- * that started the broker reports.
- */
+/** Converts a broker's warning or error to a notice. Returns undefined for routine events, and for failures that are reported elsewhere. */
 export function toBrokerNotice({ event, level, fields }: BrokerEvent, isStarting: boolean): BrokerNotice | undefined {
-  // Only a bug has a stack trace. A bug gets a notice even during the start.
-  const isOrdinaryStartFailure = isStarting && event === 'broker.failed' && fields['stack'] === undefined
-  if (isOrdinaryStartFailure) return undefined
-  if (isStarting && event === 'log-directory.offline' && fields['kind'] === 'no-space')
-    return { level: 'error', detail: `did not start, because ${describeFullDisk(fields)}` }
+  if (event === 'broker.failed' && isReportedElsewhere(fields, isStarting)) return undefined
+  const isDiskFull = event === 'log-directory.offline' && fields['kind'] === 'no-space'
+  if (isStarting && isDiskFull) return { level: 'error', detail: `did not start, because ${describeFullDisk(fields)}` }
   if (event === 'broker.recovering') return { level: 'info', detail: String(fields['detail']) }
   if (event === 'broker.restarted') return { level: 'info', detail: 'is running again' }
   if (level !== 'warn' && level !== 'error') return undefined
-  // The event before this one, log-directory.offline, has already given the reason.
-  if (event === 'broker.failed' && fields['kind'] === 'StorageFailure') return undefined
   return { level: level === 'error' ? 'error' : 'warning', detail: brokerEventText({ event, level, fields }) }
+}
+
+/** Whether the user learns about a broker's failure without a notice for it. */
+function isReportedElsewhere({ kind, stack }: Fields, isStarting: boolean): boolean {
+  // The preceding event, log-directory.offline, has already given the reason.
+  if (kind === 'StorageFailure') return true
+  // Whoever started the broker reports a failed start. A bug, which is the only failure with a stack trace, gets a notice anyway.
+  const isBug = stack !== undefined
+  return isStarting && !isBug
 }
 
 /** True for a rejection that was reported before, or that an injected fault caused. It appears in the timeline, but not as a notice. */
@@ -43,8 +46,19 @@ export function noticeCause({ event, fields: { clientId } }: BrokerEvent): Notic
   return finding === undefined ? undefined : { finding, ...(clientId ? { clientId: String(clientId) } : {}) }
 }
 
-type Fields = BrokerEvent['fields']
+/** Returns the message for an event. An event without one is printed as its name and its fields. */
+export function brokerEventText({ event, fields }: BrokerEvent): string {
+  const formatMessage = messagesByEvent[event]
+  if (formatMessage !== undefined)
+    return formatMessage('error' in fields ? { ...fields, error: stripErrorClass(fields['error']) } : fields)
+  const details = Object.entries(fields).filter(([, value]) => value !== undefined)
+  return [event, ...details.map(([name, value]) => `${name}=${value}`)].join(' ')
+}
 
+/** Strips class names, which mean nothing to a user, from the start of an error message. */
+const stripErrorClass = (error: unknown): string => String(error).replace(/^(?:[A-Z][a-z]\w*: )+/, '')
+
+/** In events without a `topic`, the field `partition` is already the full name, such as `orders-3`. */
 const formatPartition = ({ topic, partition }: Fields): string => (topic === undefined ? `${partition}` : `${topic}-${partition}`)
 
 const describeFullDisk = ({ directory }: Fields): string => `the disk with ${directory} is full: free some space`
@@ -139,15 +153,4 @@ const messagesByEvent: Readonly<Record<string, (fields: Fields) => string>> = {
   'topic.creation-failed': ({ topic, error }) => `could not create the topic ${topic}: ${error}`,
   'transaction.markers-fenced': fields =>
     `could not end the transaction of ${fields['transactionalId']} in ${formatPartition(fields)}: a newer producer or coordinator has taken over`,
-}
-
-/** Strips class names, which mean nothing to a user, from the start of an error message. */
-const stripErrorClass = (error: unknown): string => String(error).replace(/^(?:[A-Z][a-z]\w*: )+/, '')
-
-export function brokerEventText({ event, fields }: BrokerEvent): string {
-  const formatMessage = messagesByEvent[event]
-  if (formatMessage !== undefined)
-    return formatMessage({ ...fields, ...('error' in fields ? { error: stripErrorClass(fields['error']) } : {}) })
-  const details = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
-  return [event, ...details].join(' ')
 }

@@ -1,6 +1,5 @@
 // Restarts a local broker automatically after a transient failure, such as a full disk, with exponential backoff (1 s, 2 s, … 30 s).
-// The restart state is `pending` while attempts continue, `cancelled` if the user or an injected fault keeps the broker down, and
-// `abandoned` if the failure is not transient or the attempts are used up. It is undefined if no restart is in question.
+// It gives up after ten attempts in a row, and never restarts a broker that the user or an injected fault has taken down.
 import { statfsSync } from 'node:fs'
 import type { CancelTimer, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
@@ -32,11 +31,13 @@ type RestartDecision =
 
 /** Restarts only after a transient cause. Otherwise a restart would hide a bug, or bring a broker with an unmounted disk back empty. */
 function decideRestart({ cause, ranForMs, attempts }: BrokerOutage): RestartDecision {
-  if (cause === 'fault') return { restart: 'cancelled' }
-  // A failed attempt to restart is always repeated, because the other voters may still be down.
+  const isInjectedFault = cause === 'fault'
+  if (isInjectedFault) return { restart: 'cancelled' }
+  const isTransient = cause !== undefined
   const hasFailedWhileRunning = ranForMs !== undefined
-  if (cause === undefined && hasFailedWhileRunning) return { restart: 'abandoned' }
-  const wasStable = (ranForMs ?? 0) >= stableMs
+  // A failure during a restart is retried whatever its cause, because the other voters may simply still be down.
+  if (hasFailedWhileRunning && !isTransient) return { restart: 'abandoned' }
+  const wasStable = hasFailedWhileRunning && ranForMs >= stableMs
   const recentAttempts = wasStable ? 0 : attempts
   if (recentAttempts >= attemptsMax) return { restart: 'abandoned' }
   return {
@@ -50,7 +51,9 @@ function decideRestart({ cause, ranForMs, attempts }: BrokerOutage): RestartDeci
 /** Whether so many voters have failed for good that the cluster cannot work again until somebody starts them. */
 export function hasFailedForGood(brokers: readonly Pick<LocalBrokerView, 'isVoter' | 'restart'>[]): boolean {
   const voters = brokers.filter(broker => broker.isVoter)
-  return voters.filter(voter => voter.restart === 'abandoned').length * 2 >= voters.length
+  const remainingVoters = voters.filter(voter => voter.restart !== 'abandoned')
+  const hasMajority = remainingVoters.length > voters.length / 2
+  return !hasMajority
 }
 
 export interface RestartEnv {
@@ -81,6 +84,7 @@ interface RestarterOptions {
 export class BrokerRestarter {
   readonly #options: RestarterOptions
   readonly #start: () => Promise<void>
+  /** `pending` while attempts continue, `cancelled` if the broker is down on purpose, `abandoned` after giving up. Otherwise undefined. */
   #state: RestartState | undefined
   #runningSinceMs: number | undefined
   #attempts = 0
@@ -112,7 +116,8 @@ export class BrokerRestarter {
   /** Called when the user stops or kills the broker, so that it stays down even if it fails meanwhile or a restart is pending. */
   cancel(): void {
     this.#cancelTimer()
-    if (this.#state === 'pending' || this.#runningSinceMs !== undefined) this.#state = 'cancelled'
+    const isRunning = this.#runningSinceMs !== undefined
+    if (isRunning || this.#state === 'pending') this.#state = 'cancelled'
     this.#runningSinceMs = undefined
   }
 
@@ -126,14 +131,15 @@ export class BrokerRestarter {
     const { nowMs, onEvent } = this.#options
     const ranForMs = this.#runningSinceMs === undefined ? undefined : nowMs() - this.#runningSinceMs
     this.#runningSinceMs = undefined
-    const isFailedFirstStart = ranForMs === undefined && this.#state !== 'pending'
-    if (isFailedFirstStart) return
+    const wasRunning = ranForMs !== undefined
+    const wasRestarting = this.#state === 'pending'
+    if (!wasRunning && !wasRestarting) return
     const decision = decideRestart({ cause, ranForMs, attempts: this.#attempts })
     this.#state = decision.restart
     if (decision.restart === 'abandoned' && this.#attempts >= attemptsMax)
       onEvent({ level: 'error', event: 'broker.restart-abandoned', fields: { attempts: this.#attempts } })
     if (decision.restart !== 'pending') return
-    if (ranForMs !== undefined) onEvent({ level: 'warn', event: 'broker.restart-pending', fields: { cause } })
+    if (wasRunning) onEvent({ level: 'warn', event: 'broker.restart-pending', fields: { cause } })
     this.#attempts = decision.attempt
     this.#startAfter(decision.delayMs, decision.spaceWaitMs)
   }
@@ -142,7 +148,8 @@ export class BrokerRestarter {
   #startAfter(delayMs: number, spaceWaitMs: number): void {
     const { timers, freeBytes } = this.#options.restartEnv
     this.#cancelTimer = timers.after(delayMs, () => {
-      const isFull = (freeBytes() ?? freeBytesMin) < freeBytesMin
+      const availableBytes = freeBytes()
+      const isFull = availableBytes !== undefined && availableBytes < freeBytesMin
       if (isFull && spaceWaitMs > 0) return this.#startAfter(spaceCheckMs, spaceWaitMs - spaceCheckMs)
       // The error can be ignored here, because a failed start is also reported to `onFailed`.
       this.#start().catch(() => undefined)

@@ -5,26 +5,29 @@ import type { TrafficQuery } from '../../../broker-core/traffic/traffic.ts'
 import type { Remote } from '../../base/process/thread-rpc.ts'
 import type { FaultCalls, HoldCalls } from './broker-blocking.ts'
 
-/** What the host can call on a broker. While the broker is paused, these calls wait. */
+/** What the host can call on a broker. These calls wait while an injected fault pauses the broker. */
 export interface BrokerCalls
   extends Pick<
     RunningBroker,
     'changeSecurity' | 'continueOffsets' | 'permissions' | 'place' | 'recordsInFlight' | 'releaseLostClients' | 'settings'
   > {
-  /** Rolls, cleans up or compacts one replica now. This can take minutes. */
+  /** Rolls a segment, applies retention or compacts the log of one replica now. This can take minutes. */
   maintain(request: MaintenanceRequest): Promise<MaintenanceResult>
-  /** Returns undefined while the broker is starting. */
+  /** Queries what the broker has recorded about its clients' requests. Returns undefined while the broker is starting. */
   queryTraffic(query: TrafficQuery): unknown
 }
 
 /**
  * A started broker as the host sees it. It runs in its own thread or, in tests, in the current one. A call is rejected if the broker exits
- * before it has responded.
+ * before it has responded. `HoldCalls` block the broker while a snapshot copies its files, and `FaultCalls` inject failures.
  */
 export interface BrokerHandle extends Remote<BrokerCalls & HoldCalls & FaultCalls> {
   /** Resolves when the broker is ready, with the metadata offset that it has reached. Rejects if it exits before that. */
   readonly ready: Promise<number>
-  /** A starting broker delays client requests until this has been called and its metadata has reached the offset, for at most 10 s. */
+  /**
+   * Lets a starting broker serve clients, as soon as its metadata has reached this offset. Until then it delays their requests, for
+   * at most 10 s.
+   */
   admitClients(metadataOffset: number): void
   /** Resolves when the broker has exited. Never rejects. */
   readonly ended: Promise<BrokerExit>
@@ -35,7 +38,7 @@ export interface BrokerHandle extends Remote<BrokerCalls & HoldCalls & FaultCall
   stop(withinMs: number, how: { readonly handsOver: boolean }): Promise<void>
   /** Terminates the broker immediately, as a crash would. */
   kill(): Promise<void>
-  /** Measures the delay of the broker's event loop. Undefined if it is more than a second. */
+  /** Measures the delay of the broker's event loop with a ping. Undefined if there is no response within a second. */
   delayMs(): Promise<number | undefined>
 }
 

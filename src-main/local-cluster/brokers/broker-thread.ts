@@ -1,5 +1,6 @@
-// Runs each local broker in a worker thread. This file is the host's side: it starts the thread, forwards calls to it, and
-// watches for its exit. The thread's side is `broker-worker.ts`. Both talk through RPC: `call` waits for a result, and `notify` doesn't.
+// Runs each local broker in a worker thread. This file is the side of the host, which is the thread that manages the cluster. It starts
+// the worker, forwards calls to it, and watches for its exit. The worker's side is `broker-worker.ts`. Both talk through RPC: `call` waits
+// for a result, and `notify` doesn't.
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import type { RecoveryProgress } from '../../../broker-core/broker/cluster/broker.ts'
 import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/codecs/fallback-warning.ts'
@@ -18,17 +19,17 @@ import type { InternalConnections } from '../security/internal-connections.ts'
 
 export interface BrokerStart {
   readonly properties: ReadonlyMap<string, string>
-  /** Whether the broker must call `beforeLevels` on the host. */
-  readonly announcesLevels: boolean
-  /** The shared memory of `InternalConnections`. Only test clusters have it. */
+  /** Whether the broker must ask the host before it changes feature levels, such as `metadata.version`. */
+  readonly asksBeforeChangingLevels: boolean
+  /** Shared memory in which the brokers of a test cluster register their connections to each other. Undefined for other clusters. */
   readonly internalConnections: SharedArrayBuffer | undefined
 }
 
 /** The methods of a broker's thread, implemented in `broker-worker.ts`. */
 export interface BrokerThreadMethods extends BrokerCalls {
-  /** Called once, before any other method. */
+  /** Called once, before any other method. Injected faults arrive on `faultPort`, and requests to block for a snapshot on `holdPort`. */
   start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void>
-  /** Exits the thread. `handsOver` is false when all brokers stop together. */
+  /** Exits the thread. With `handsOver`, other brokers take over its partitions first, which is pointless if all of them stop. */
   stop(handsOver: boolean): Promise<void>
   admitClients(metadataOffset: number): void
   ping(): true
@@ -42,9 +43,10 @@ export interface BrokerHostMethods {
   recovering(progress: RecoveryProgress): void
   /** The broker waits for this call before it changes feature levels, and leaves them unchanged if it throws. */
   beforeLevels(levels: ReadonlyMap<string, number>): void
-  /** The last call before the thread exits: the broker could not start, or has failed. Only a bug has a stack trace. */
+  /** The last call before the thread exits: the broker could not start, or has failed. */
   failed(error: {
     readonly message: string
+    /** Empty unless the failure is a bug. */
     readonly stack: string
     readonly isPortInUse: boolean
     readonly cause: FailureCause | undefined
@@ -79,6 +81,7 @@ export function brokersInThreads(
     // A larger heap helps busy brokers. A test cluster doesn't get one, because it starts often and is rarely busy.
     const isTestCluster = internalConnections !== undefined
     if (!isTestCluster) raiseHeapFloor()
+    // Lets all threads share one flag, so that the warning about a missing native codec is printed only once.
     shareFallbackWarning()
     return new Worker(entryPath, { name: 'broker' })
   }
@@ -87,7 +90,11 @@ export function brokersInThreads(
       const worker = takePrepared(preparedWorkers) ?? newThread()
       const { threadId } = worker
       worker.once('exit', () => internalConnections?.forgetThread(threadId))
-      const start = { properties, announcesLevels: beforeLevels !== undefined, internalConnections: internalConnections?.memory }
+      const start = {
+        properties,
+        asksBeforeChangingLevels: beforeLevels !== undefined,
+        internalConnections: internalConnections?.memory,
+      }
       return startInThread(worker, start, superviseThread(worker, timers, onEvent, onRecovery, beforeLevels))
     },
     prepare(count) {
@@ -124,16 +131,16 @@ interface Supervisor extends Pick<BrokerHandle, 'ready' | 'ended' | 'kill'> {
 function superviseThread(
   worker: Worker,
   timers: Timers,
-  onEvent: Parameters<RunBroker>[1],
-  onRecovery: Parameters<RunBroker>[2],
-  beforeLevels: Parameters<RunBroker>[3] = () => undefined,
+  onEvent: BrokerHostMethods['log'],
+  onRecovery: BrokerHostMethods['recovering'],
+  beforeLevels: BrokerHostMethods['beforeLevels'] = () => undefined,
 ): Supervisor {
   let failure: string | undefined
   let failureCause: FailureCause | undefined
-  let startError: Error | undefined
+  let portInUseError: Error | undefined
   let isExitExpected = false
   let hasLoggedFailure = false
-  // The timeouts of the calls to `awaitExit`.
+  // One timer for each call of `awaitExit`, so the list is empty until the broker is asked to stop.
   const exitTimers: { restart(): void }[] = []
   const ready = deferred<number>()
   // Avoids an unhandled rejection: `ended` reports the failure as well.
@@ -157,10 +164,11 @@ function superviseThread(
     },
     failed({ message, stack, isPortInUse, cause }) {
       failureCause = cause
-      if (isPortInUse) startError = refused(message, undefined, 'PORT_UNAVAILABLE')
-      // Without a stack trace, there is nothing to add to what the broker has logged.
-      if (hasLoggedFailure && stack === '') failure = message
-      else reportFailure(message, stack)
+      if (isPortInUse) portInUseError = refused(message, undefined, 'PORT_UNAVAILABLE')
+      // A failure that the broker has logged itself is reported again only for a bug, to add the stack trace.
+      const isBug = stack !== ''
+      if (isBug || !hasLoggedFailure) reportFailure(message, stack)
+      else failure = message
     },
   })
   worker.on('error', error => {
@@ -169,7 +177,7 @@ function superviseThread(
   const ended = new Promise<BrokerExit>(resolve => {
     worker.once('exit', code => {
       if (!isExitExpected) failure ??= `its thread ended unexpectedly (exit code ${code})`
-      ready.reject(new Error(failure ?? 'stopped before it was ready', { cause: startError }))
+      ready.reject(new Error(failure ?? 'stopped before it was ready', { cause: portInUseError }))
       resolve({ failure, cause: failureCause })
     })
   })

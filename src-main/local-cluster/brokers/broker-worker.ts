@@ -1,7 +1,5 @@
-// The code of a broker's thread. It serves the calls of the host, which is the thread that manages the local cluster.
-// The thread exits when the host stops it, when the broker fails, and on the first uncaught error.
-// A "fault" is an injected failure, such as a pause or a slow disk. A "hold" blocks the thread while its files are copied for a
-// snapshot. Both arrive on their own message ports, which the thread can poll while it is blocked.
+// The code of a broker's worker thread. It starts the broker, and serves the calls of the host, which is the thread that manages the local
+// cluster. The thread exits when the host stops it, when the broker fails, and on the first uncaught error.
 import { type MessagePort, parentPort } from 'node:worker_threads'
 import { type RunningBroker, startBroker } from '../../../broker-core/broker/cluster/broker.ts'
 import { brokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
@@ -42,9 +40,10 @@ const logger: Logger = {
   },
 }
 
+/** Undefined until the broker has opened its directories and ports. Until then, most calls return an empty result. */
 let broker: RunningBroker | undefined
-/** Pending while the broker opens its directories and ports. */
-let opening: Promise<RunningBroker> | undefined
+/** Resolves with `broker`, for calls that have to wait for it. */
+let startingBroker: Promise<RunningBroker> | undefined
 let isStopping = false
 /** Resolves with a metadata offset when the host allows the broker to serve clients. Until then, their requests are delayed. */
 const clusterReady = deferred<number>()
@@ -55,46 +54,60 @@ const methods: BrokerThreadMethods = {
   maintain,
   admitClients: clusterReady.resolve,
   ping: () => true,
-  changeSecurity: async change => await (await opening)?.changeSecurity(change),
+  changeSecurity: async change => await (await startingBroker)?.changeSecurity(change),
   continueOffsets: offsets => broker?.continueOffsets(offsets),
   permissions: learning => broker?.permissions(learning),
+  // Imports batches at their original offsets.
   place: batches => broker?.place(batches) ?? 'NOT_LEADER_OR_FOLLOWER',
   queryTraffic: query => broker && runTrafficQuery(broker.traffic, query),
   recordsInFlight: query => broker?.recordsInFlight(query) ?? [],
   releaseLostClients: async () => (await broker?.releaseLostClients()) ?? [],
   settings: async replacement => await broker?.settings(replacement),
 }
+// Only `changeSecurity` reports its errors to the host. An error in any other method is a bug, and crashes the thread.
 serveRpc(parentPort, methods, { mayFail: ['changeSecurity'] })
 
+/**
+ * `faultPort` receives injected faults, such as a pause or a slow disk. `holdPort` receives requests to block while a snapshot copies the
+ * broker's files. They are separate from the main port, so that the thread can poll them even while it is blocked.
+ */
 async function start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void> {
-  const { properties, announcesLevels, internalConnections } = options
+  const { properties, asksBeforeChangingLevels, internalConnections } = options
   const isTestCluster = internalConnections !== undefined
   if (isTestCluster) skipDiskSyncs()
   else trimHeapRegularly()
   try {
     // The host has already shown the warnings about these properties, once for all brokers.
     const config = brokerConfig(properties, () => undefined)
-    const servePendingHold = serveHolds(holdPort, () => broker?.readyForCopy() ?? new Map())
-    const env = nodeEnv({ logger, timers: sharedTimers })
-    // In a test cluster, the brokers recognise each other's connections, so that a test's ACLs and limits don't apply to them.
-    const network = isTestCluster ? new InternalConnections(internalConnections).wrap(env.network) : env.network
-    const { faults, ready: allowPauses } = serveFaults(faultPort, { ...env, network }, servePendingHold)
+    // A snapshot must also work while a fault pauses the broker, so the pause keeps serving these requests.
+    const serveSnapshotRequest = serveHolds(holdPort, () => broker?.readyForCopy() ?? new Map())
+    const { faults, ready: allowPauses } = serveFaults(faultPort, createEnv(internalConnections), serveSnapshotRequest)
     const observer: Parameters<typeof startBroker>[2] = {
       onRecovery: progress => host.notify('recovering', progress),
-      beforeLevels: announcesLevels ? levels => host.call('beforeLevels', levels) : undefined,
+      beforeLevels: asksBeforeChangingLevels ? levels => host.call('beforeLevels', levels) : undefined,
       clusterReady: clusterReady.promise,
     }
-    opening = startBroker(config, faults.env, observer, faults.requests)
-    broker = await opening
+    startingBroker = startBroker(config, faults.env, observer, faults.requests)
+    broker = await startingBroker
+    // A late tick shows the broker that it was not running, for example because the computer slept.
     setInterval(() => broker?.traffic.tick(), tickIntervalMs).unref()
+    // `stop` was called before there was a broker to stop.
     if (isStopping) return await broker.stop()
     void broker.failed.then(error => exitWithFailure(error))
     await broker.ready
     host.notify('ready', broker.metadataOffset())
+    // Pausing earlier would leave the host waiting for `ready` forever.
     allowPauses()
   } catch (error) {
     if (!isStopping) exitWithFailure(error)
   }
+}
+
+/** In a test cluster, the brokers recognise each other's connections, so that a test's ACLs and limits don't apply to them. */
+function createEnv(internalConnections: BrokerStart['internalConnections']) {
+  const env = nodeEnv({ logger, timers: sharedTimers })
+  if (internalConnections === undefined) return env
+  return { ...env, network: new InternalConnections(internalConnections).wrap(env.network) }
 }
 
 /** A disk failure is returned as the result. Any other error is a bug and crashes the thread. */

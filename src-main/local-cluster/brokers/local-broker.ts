@@ -1,6 +1,5 @@
-// One broker of the local cluster, across all its starts and stops: its state machine, its automatic restarts, and calls to it.
-// The `view` is the broker's status as the UI shows it. A `BrokerHandle` is the connection to one run of the broker. It exists
-// from the start until the exit, so it also exists while the broker is starting or stopping.
+// One broker of the local cluster, across all its starts and stops. This file keeps its state machine and its status for the UI (`view`),
+// restarts it after transient failures, and forwards calls to the broker's thread while there is one.
 import type { SecurityChange } from '../../../broker-core/broker/cluster/security-change.ts'
 import type { BrokerFault } from '../../../broker-core/broker/security/broker-security.ts'
 import type { PermissionReport } from '../../../broker-core/broker/security/usage.ts'
@@ -40,7 +39,7 @@ export interface LocalBroker {
   needsRestart(): boolean
   /** Measures the broker's event loop delay, and stores it in `view`. */
   measureDelay(): Promise<void>
-  /** Rolls, cleans up or compacts one replica now. Throws FailureError if the broker is not running, or exits during the call. */
+  /** Runs a segment roll, retention or compaction on one replica now. Throws FailureError if the broker is not running, or exits. */
   maintain(request: MaintenanceRequest): Promise<MaintenanceResult>
   /** Removes group members whose connection has closed. Returns the transactional ids of connected producers; none if not running. */
   releaseLostClients(): Promise<readonly string[]>
@@ -53,7 +52,7 @@ export interface LocalBroker {
    * active controller, is down, or exits during the call.
    */
   settings(replacement?: ClusterSettings): Promise<SettingsResult | undefined>
-  /** Blocks the broker until the latch opens, so that its files can be copied. Returns the files that a clean stop would add. */
+  /** Blocks the broker until the latch opens, so that a snapshot can copy its files. Returns the files that a clean shutdown would add. */
   hold(latch: Latch): Promise<StopFiles>
   /**
    * Reports which permissions users have needed. The users in `learning` may do everything from now on. Undefined if the broker
@@ -64,7 +63,9 @@ export interface LocalBroker {
   changeSecurity(how: Pick<SecurityChange, 'forgetsRefusals' | 'disconnects'>): Promise<void>
 }
 
-export const hasEnded = ({ view }: LocalBroker): boolean => view.state === 'stopped' || view.state === 'failed'
+const isDown = ({ state }: LocalBrokerView): boolean => state === 'stopped' || state === 'failed'
+
+export const hasEnded = ({ view }: LocalBroker): boolean => isDown(view)
 
 export interface LocalBrokerOptions {
   readonly brokerId: number
@@ -73,7 +74,7 @@ export interface LocalBrokerOptions {
   readonly isVoter: boolean
   /** The properties for its next start. */
   readonly properties: () => ReadonlyMap<string, string>
-  /** The active security fault, if any. */
+  /** The security failure that the user has injected, such as a changed password, if any. */
   readonly fault: () => BrokerFault | undefined
   readonly run: RunBroker
   readonly onChange: () => void
@@ -82,6 +83,7 @@ export interface LocalBrokerOptions {
   readonly restartEnv: RestartEnv
 }
 
+const notRunningFields = { startedAtMs: null, eventLoopDelayMs: null, recovery: null }
 const stoppedViewFields = { startedAtMs: null, failure: null, eventLoopDelayMs: null, recovery: null, uncleanable: [] }
 
 /** Holds a broker's view, and checks its state transitions. */
@@ -104,6 +106,7 @@ function createStatusHolder({ brokerId, host, port, isVoter, onChange }: LocalBr
 export function localBroker(options: LocalBrokerOptions): LocalBroker {
   const restarter = new BrokerRestarter(options, start)
   const { view, updateSilently, updateAndNotify, moveToState } = createStatusHolder(options, restarter)
+  // The connection to the broker's thread. It exists from the start until the exit, so also while starting or stopping.
   let handle: BrokerHandle | undefined
   let appliedProperties: ReadonlyMap<string, string> = new Map()
 
@@ -122,16 +125,16 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     if (failure === undefined) restarter.onStopped()
     else restarter.onFailed(cause)
     const reason = cause === 'disk-full' ? 'the disk is full' : (failure ?? null)
-    const exitFields = { startedAtMs: null, eventLoopDelayMs: null, recovery: null, failure: reason }
-    moveToState(failure === undefined ? 'stopped' : 'failed', exitFields)
+    moveToState(failure === undefined ? 'stopped' : 'failed', { ...notRunningFields, failure: reason })
   }
   const changeSecurity: LocalBroker['changeSecurity'] = async how => {
+    // Only the security properties can change without a restart. All others keep the values that the broker was started with.
     const properties = withSecurityOf(options.properties(), appliedProperties)
     const isApplied = await tryChangeSecurity(handle, view, { ...how, properties, fault: options.fault() })
     if (isApplied) appliedProperties = properties
   }
   async function start(): Promise<void> {
-    refuseUnless(view().state === 'stopped' || view().state === 'failed', view(), 'started')
+    if (!isDown(view())) throw createStateError(view(), 'started')
     restarter.onStarting()
     moveToState('starting', { failure: null, wasKilled: false, startedAtMs: options.nowMs(), uncleanable: [] })
     const { onEvent, onRecovery } = createRunCallbacks(options, view, updateAndNotify)
@@ -154,7 +157,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     start,
     stop: (withinMs, how = { handsOver: true }) => terminate(currentHandle => currentHandle.stop(withinMs, how)),
     async kill() {
-      refuseUnless(handle !== undefined || view().restart === 'pending', view(), 'killed')
+      if (handle === undefined && view().restart !== 'pending') throw createStateError(view(), 'killed')
       updateSilently({ wasKilled: true })
       await terminate(currentHandle => currentHandle.kill())
     },
@@ -173,7 +176,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
   }
 }
 
-/** Calls `run`, and reports an exception as an exit. `run` throws if the start is rejected before there is a thread that could exit. */
+/** If `run` throws, there is no thread whose exit could report the failure, so this calls `onExit` itself. */
 function launch(run: () => BrokerHandle, onExit: (exit: BrokerExit) => void): BrokerHandle {
   try {
     return run()
@@ -193,23 +196,20 @@ const callsWhileRunning = (
 })
 
 /** The calls that also reach a broker while it is starting or stopping. */
-const callsInAnyState = (handle: () => BrokerHandle | undefined): Pick<LocalBroker, 'hold' | 'place' | 'settings'> => ({
-  hold: async latch => (await handle()?.hold(latch)) ?? new Map(),
-  place: async placed =>
-    (await handle()
-      ?.place(placed)
-      .catch(() => undefined)) ?? 'BROKER_NOT_AVAILABLE',
-  settings: async replacement =>
-    await handle()
-      ?.settings(replacement)
-      .catch(() => undefined),
-})
-
-function refuseUnless(allowed: boolean, { brokerId, state }: LocalBrokerView, verb: string): void {
-  if (!allowed) throw new FailureError({ code: 'REFUSED', message: `broker ${brokerId} is ${state} and cannot be ${verb}` })
+function callsInAnyState(handle: () => BrokerHandle | undefined): Pick<LocalBroker, 'hold' | 'place' | 'settings'> {
+  // A call is rejected if the broker exits before it responds.
+  const ignoreExit = <T>(call: Promise<T> | undefined) => call?.catch(() => undefined)
+  return {
+    hold: async latch => (await handle()?.hold(latch)) ?? new Map(),
+    place: async placed => (await ignoreExit(handle()?.place(placed))) ?? 'BROKER_NOT_AVAILABLE',
+    settings: async replacement => await ignoreExit(handle()?.settings(replacement)),
+  }
 }
 
-/** Returns false if the broker is down, or if the call fails while the broker is not in the state `running`. */
+const createStateError = ({ brokerId, state }: LocalBrokerView, action: 'started' | 'killed'): FailureError =>
+  new FailureError({ code: 'REFUSED', message: `broker ${brokerId} is ${state} and cannot be ${action}` })
+
+/** Returns whether the change was applied. Only a running broker's error is thrown: any other broker gets the change at its next start. */
 async function tryChangeSecurity(handle: BrokerHandle | undefined, view: () => LocalBrokerView, change: SecurityChange) {
   try {
     await handle?.changeSecurity(change)

@@ -12,8 +12,9 @@ interface StartBarrier {
 }
 
 export function startBarrier(run: RunBroker): StartBarrier {
-  /** The brokers that are ready but hold their clients, each with the metadata offset at which it became ready. */
+  /** The brokers that are ready but still delay client requests, each with the metadata offset at which it became ready. */
   const readyBrokers = new Map<BrokerHandle, number>()
+  /** The number of running calls of `during`. The barrier opens when the last one ends. */
   let pendingCount = 0
 
   async function during(work: () => Promise<void>): Promise<void> {
@@ -25,7 +26,7 @@ export function startBarrier(run: RunBroker): StartBarrier {
       if (pendingCount === 0) admitClients()
     }
   }
-  async function holdWhenReady(handle: BrokerHandle): Promise<void> {
+  async function recordWhenReady(handle: BrokerHandle): Promise<void> {
     const offset = await handle.ready
     readyBrokers.set(handle, offset)
   }
@@ -40,7 +41,7 @@ export function startBarrier(run: RunBroker): StartBarrier {
     run(...args) {
       const handle = run(...args)
       // Whoever started the broker reports its failure.
-      during(() => holdWhenReady(handle)).catch(() => undefined)
+      during(() => recordWhenReady(handle)).catch(() => undefined)
       return handle
     },
   }

@@ -45,7 +45,7 @@ interface BrokerFiles {
   /** Undefined if the metadata log is missing or incomplete. */
   readonly logEnd: OffsetAndEpoch | undefined
   /** The broker epoch of its last run, if that ended with a clean shutdown. */
-  readonly cleanEpoch: number | undefined
+  readonly cleanShutdownEpoch: number | undefined
 }
 
 const env: ReadingEnv = { disk: nodeDisk, crc32c, compression: nodeCompression }
@@ -65,31 +65,45 @@ export function repairBrokerDirectory(cluster: Cluster, brokerId: number): strin
   const isNewCluster = newestBroker?.logEnd.endOffset === 0 && !hasDynamicVoters(cluster)
   if (startingBroker === undefined || newestBroker === undefined || isNewCluster) return undefined
   const isFormatted = startingBroker.names.includes('meta.properties')
+  // A broker that is not a voter may simply start with an empty directory.
   if (!isFormatted) return isVoter(cluster, brokerId) ? recreateVoter(cluster, startingBroker, newestBroker) : undefined
   if (startingBroker.logEnd === undefined) {
     copyMetadataLog(cluster, newestBroker, startingBroker)
     return `its metadata log was missing or incomplete, and was copied from broker ${newestBroker.brokerId}`
   }
   if (isAtLeast(startingBroker.logEnd, newestBroker.logEnd)) return undefined
-  // This broker's log is shorter than the newest one. That is normal, unless it is an old copy or could win an election.
-  const isRolledBack = isFromEarlierRun(
-    { ...startingBroker, logEnd: startingBroker.logEnd },
-    findLastUnfencedEpoch(newestBroker.path, brokerId, env),
-  )
-  if (isRolledBack) markAsIncomplete(startingBroker, listReplicas(readStoredMetadata(newestBroker.path, env).image, brokerId))
-  if (isRolledBack || canOutvote(cluster, brokers, newestBroker)) copyMetadataLog(cluster, newestBroker, startingBroker)
-  return isRolledBack
-    ? `${startingBroker.path} is older than the broker’s last run, as if it had been restored from a backup`
-    : undefined
+  return repairLaggingBroker(cluster, brokers, { ...startingBroker, logEnd: startingBroker.logEnd }, newestBroker)
+}
+
+/**
+ * A metadata log that lags behind the newest one is normal, and the broker catches up by itself. It is replaced only if the directory is
+ * an old copy, or if the lagging voters could elect a leader without the newest records. Returns a warning for an old copy.
+ */
+function repairLaggingBroker(
+  cluster: Cluster,
+  brokers: readonly BrokerFiles[],
+  laggingBroker: BrokerWithLog,
+  newestBroker: BrokerWithLog,
+): string | undefined {
+  const lastBrokerEpoch = findLastUnfencedEpoch(newestBroker.path, laggingBroker.brokerId, env)
+  if (isFromEarlierRun(laggingBroker, lastBrokerEpoch)) {
+    const { image } = readStoredMetadata(newestBroker.path, env)
+    markAsIncomplete(laggingBroker, listReplicas(image, laggingBroker.brokerId))
+    copyMetadataLog(cluster, newestBroker, laggingBroker)
+    return `${laggingBroker.path} is older than the broker’s last run, as if it had been restored from a backup`
+  }
+  if (canOutvote(cluster, brokers, newestBroker)) copyMetadataLog(cluster, newestBroker, laggingBroker)
+  return undefined
 }
 
 function inspectDirectory({ dataDirectory }: Cluster, brokerId: number): BrokerFiles {
   const path = brokerDirectory(dataDirectory, brokerId)
+  // This view includes the renames and deletions that the broker had to postpone.
   const disk = readSettled(path, nodeDisk)
   const names = disk.exists(path) ? disk.list(path) : []
   const marker = names.includes(cleanShutdownName) ? readWhole(`${path}/${cleanShutdownName}`, disk) : undefined
-  const cleanEpoch = marker && parseCleanShutdown(new TextDecoder().decode(marker))
-  return { brokerId, path, disk, names, logEnd: findStoredLogEnd(`${path}/${metadataDirectoryName}`, disk), cleanEpoch }
+  const cleanShutdownEpoch = marker && parseCleanShutdown(new TextDecoder().decode(marker))
+  return { brokerId, path, disk, names, logEnd: findStoredLogEnd(`${path}/${metadataDirectoryName}`, disk), cleanShutdownEpoch }
 }
 
 /** Compares the logs by Raft's election rule, so the newest one has every committed record that any of them has. */
@@ -103,17 +117,22 @@ function findNewestLog(brokers: readonly BrokerFiles[]): BrokerWithLog | undefin
   return newestBroker
 }
 
+/** Whether the directories show that the cluster once had metadata that none of the remaining logs contains. */
 function isMetadataLost(cluster: Cluster, brokers: readonly BrokerFiles[], newestBroker: BrokerWithLog | undefined): boolean {
+  // Dynamic voters get their first metadata when they are formatted, so one of them must have a log.
   if (newestBroker === undefined && hasDynamicVoters(cluster)) return true
   const endOffset = newestBroker?.logEnd.endOffset ?? 0
-  // A broker epoch is the offset of the broker's registration.
-  const lacksRegistration = brokers.some(({ cleanEpoch = -1 }) => cleanEpoch >= endOffset)
+  // A broker epoch is the offset of the broker's registration record, so the log must reach beyond it.
+  const lacksRegistration = brokers.some(
+    ({ cleanShutdownEpoch }) => cleanShutdownEpoch !== undefined && cleanShutdownEpoch >= endOffset,
+  )
   const hasPartitions = brokers.some(({ names }) => names.some(isLivePartition))
   return lacksRegistration || (endOffset === 0 && hasPartitions)
 }
 
 const hasDynamicVoters = ({ voterDirectoryIds = [] }: Cluster): boolean => voterDirectoryIds.length > 0
 
+/** False for the metadata log, and for directories with a suffix such as `-delete`. */
 function isLivePartition(name: string): boolean {
   const parsed = name === metadataDirectoryName ? undefined : parsePartitionDirectoryName(name)
   return parsed !== undefined && parsed.suffix === undefined
@@ -154,12 +173,14 @@ function recreateVoter(cluster: Cluster, startingBroker: BrokerFiles, newestBrok
     : `${startingBroker.path}/meta.properties was missing, and was created again`
 }
 
-/**
- * A broker epoch is the offset of the broker's registration, and a broker is unfenced only after it has stored that record. So a log that
- * ends before it is from an earlier run, unless the clean-shutdown marker shows that only the log was cut short.
- */
-const isFromEarlierRun = ({ logEnd, cleanEpoch = -1 }: BrokerWithLog, lastBrokerEpoch: number): boolean =>
-  lastBrokerEpoch >= logEnd.endOffset && cleanEpoch < lastBrokerEpoch
+/** Whether the directory is a copy from before the broker's last run, which had the epoch `lastBrokerEpoch`. */
+function isFromEarlierRun({ logEnd, cleanShutdownEpoch }: BrokerWithLog, lastBrokerEpoch: number): boolean {
+  // The epoch is the offset of the broker's registration record, which the broker must have stored before it was unfenced.
+  const lacksLastRegistration = logEnd.endOffset <= lastBrokerEpoch
+  // A clean-shutdown marker of that run proves that the directory is current, and that only its log was cut short.
+  const hasMarkerOfLastRun = cleanShutdownEpoch !== undefined && cleanShutdownEpoch >= lastBrokerEpoch
+  return lacksLastRegistration && !hasMarkerOfLastRun
+}
 
 /** Whether the voters that lack the newest records could elect one of themselves. */
 function canOutvote(cluster: Cluster, brokers: readonly BrokerFiles[], newestBroker: BrokerWithLog): boolean {
@@ -173,7 +194,7 @@ const listReplicas = (image: MetadataImage, brokerId: number): TopicPartition[] 
     partitions.filter(({ replicas }) => replicas.includes(brokerId)).map(({ partition }) => ({ topic: name, partition })),
   )
 
-/** Writes the replicas to the broker's missing-records file. The broker then treats them as having lost records (rule DISK-42). */
+/** Writes the replicas to the broker's missing-records file. The broker then treats them as having lost records. */
 function markAsIncomplete({ path }: BrokerFiles, partitions: readonly TopicPartition[]): void {
   if (partitions.length === 0) return
   const text = encodeLosses(partitions.map(partition => ({ ...partition, ranges: [unknownEnd] })))

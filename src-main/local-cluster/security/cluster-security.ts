@@ -13,6 +13,7 @@ import { dayMs } from '../../shared/time/time-units.ts'
 
 const port = z.number().int().min(1).max(65_535)
 const user = z.object({ name: z.string().min(1), password: z.string().min(1) })
+/** The schema of security.json. Its fields are described at `ClusterSecurity`. */
 export const securityFile = z.object({
   version: z.literal(1),
   /** By broker id. */
@@ -24,7 +25,7 @@ export const securityFile = z.object({
   own: user.optional(),
   tokenKey: z.string().min(1).optional(),
   isPlainClosed: z.boolean().optional(),
-  /** Missing in files of earlier releases, where having `names` must not expose a port to the network without consent. */
+  /** Missing in files of earlier releases. That counts as false, so that an upgrade never opens a port to the network. */
   isReachable: z.boolean().optional(),
 })
 export type SecurityFile = z.output<typeof securityFile>
@@ -74,7 +75,7 @@ export interface SecurityRequest {
   /** Names by which clients reach the brokers, in addition to localhost. */
   readonly names?: readonly string[]
   readonly isPlainClosed?: boolean
-  /** Only when a test cluster starts. */
+  /** The protocol and SASL mechanism. Only a test cluster sets them, when it starts. */
   readonly listener?: ListenerOptions | undefined
   /** A user with a new password. The client files are updated if it is the administrator or the application user. */
   readonly user?: ClusterUser
@@ -115,15 +116,16 @@ export async function prepareSecurity(context: SecurityContext, request: Securit
 
 /** Returns the saved settings with the request applied. Missing users and secrets are generated. */
 function applyChange(saved: SavedSecurity | undefined, request: SecurityRequest) {
+  const addedNames = request.names ?? []
   const withNewPassword = (currentUser: ClusterUser) => (request.user?.name === currentUser.name ? request.user : currentUser)
   return {
-    names: [...new Set([...loopbackNames, ...(saved?.names ?? []), ...(request.names ?? [])])],
+    names: [...new Set([...loopbackNames, ...(saved?.names ?? []), ...addedNames])],
     administrator: withNewPassword(saved?.administrator ?? newUser('admin')),
     application: withNewPassword(saved?.application ?? newUser('app')),
     own: saved?.own ?? newUser('brokerbench'),
     tokenKey: saved?.tokenKey ?? newSecret(),
     isPlainClosed: request.isPlainClosed ?? saved?.isPlainClosed ?? false,
-    isReachable: saved?.isReachable === true || (request.names ?? []).some(name => !isLoopbackName(name)),
+    isReachable: saved?.isReachable === true || addedNames.some(name => !isLoopbackName(name)),
   }
 }
 
@@ -133,7 +135,8 @@ async function prepareCertificates({ dataDirectory, nowMs, saved }: SecurityCont
   const savedAuthority = readKeyAndCertificate(toAuthorityPath(dataDirectory))
   const authority = savedAuthority ?? (await newAuthority(nowMs))
   // Names are only ever added, so the same number means the same names.
-  const isCertificateCurrent = savedAuthority !== undefined && names.length === saved?.names.length
+  const hasSameNames = names.length === saved?.names.length
+  const isCertificateCurrent = savedAuthority !== undefined && hasSameNames
   const savedCertificate = isCertificateCurrent ? readKeyAndCertificate(keyStore) : undefined
   if (savedCertificate === undefined || expiresSoon(savedCertificate, nowMs))
     writeKeyAndCertificate(keyStore, await newServerCertificate(authority, names, nowMs))
@@ -141,7 +144,7 @@ async function prepareCertificates({ dataDirectory, nowMs, saved }: SecurityCont
   return { authority, keyStore }
 }
 
-/** Writes a certificate that is signed by the cluster's CA but that clients must reject, and returns its path. */
+/** For testing applications: writes a certificate that the cluster's CA has signed but that clients must reject. Returns its path. */
 export async function writeFaultyCertificate(
   dataDirectory: string,
   {

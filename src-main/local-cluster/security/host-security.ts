@@ -1,10 +1,8 @@
-// Manages the security of the local cluster while it is running. It applies changed settings and injected security faults (a bad
-// certificate, a changed password, a denied permission) to all brokers, and merges the brokers' reports about authentication and
-// permissions. `members().shape` is the cluster's configuration, and `reshape` changes it.
+// Changes the security of the local cluster while it is running. Each change first updates the cluster's configuration
+// (`members().reshape`), and is then applied to all brokers. Besides settings, this covers the faults that a user injects to test an
+// application: a bad certificate, a changed password or a denied permission.
 import type { SecurityChange } from '../../../broker-core/broker/cluster/security-change.ts'
-import { mergeByKey } from '../../../broker-core/kafka/base/grouped-by.ts'
-import type { AccessActivity, ClientAccess, ClientRefusal } from '../../../broker-core/traffic/authentications.ts'
-import type { PermissionReport, RefusedPermission, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
+import type { PermissionReport } from '../../../broker-core/broker/security/usage.ts'
 import { operationNames, resourceNames } from '../../../broker-core/kafka/model/acls.ts'
 import { deniedPermission, type Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
@@ -13,7 +11,10 @@ import type { ClusterMembers, MembersOptions } from '../cluster-members.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
 import type { LocalBroker } from '../brokers/local-broker.ts'
 import { writeFaultyCertificate, type ClusterSecurity, type SecurityRequest } from './cluster-security.ts'
+import { mergeReports } from './merge-reports.ts'
 import type { HostFault } from './secured-properties.ts'
+
+export { mergeAccess } from './merge-reports.ts'
 
 export interface SecurityActions extends Pick<MembersOptions, 'secure' | 'nowMs'> {
   /** Creates users that a secured cluster does not have yet. */
@@ -24,6 +25,7 @@ export interface SecurityActions extends Pick<MembersOptions, 'secure' | 'nowMs'
 }
 
 type ChangeOptions = Parameters<LocalBroker['changeSecurity']>[0]
+/** A fault with the time at which it began and, once it is over, ended. */
 export type InjectedFault = Omit<InjectedFaultView, 'mishap'> & { readonly fault: Fault }
 
 /** TLS, users and permissions of the local cluster. No change restarts a broker. Calls to `secure` must not overlap. */
@@ -72,6 +74,7 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
       const newFault = { fault, sinceMs: options.nowMs(), untilMs: null }
       lastFault = newFault
       const hostFault = await toHostFault(fault, members().shape, newFault.sinceMs)
+      // Another call may have changed `lastFault` during the await.
       const hasEndedOrBeenReplaced = lastFault !== newFault
       if (hasEndedOrBeenReplaced) return
       members().reshape({ fault: hostFault })
@@ -87,7 +90,7 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
     async permissions(learning) {
       const reports = await Promise.all(brokers().map(broker => broker.permissions(learning)))
       return mergeReports(
-        reports.flatMap(report => report ?? []),
+        reports.filter(report => report !== undefined),
         options.nowMs(),
       )
     },
@@ -106,6 +109,7 @@ function createChangeQueue(): (broker: LocalBroker, changeOptions: ChangeOptions
   }
 }
 
+/** Translates a fault into what the brokers need to simulate it. For a certificate fault, this writes the faulty certificate. */
 async function toHostFault(fault: Fault, { dataDirectory, security }: ClusterShape, nowMs: number): Promise<HostFault> {
   if (fault.password !== undefined) return { changedPassword: fault.user ?? '' }
   if (fault.certificate !== undefined)
@@ -116,6 +120,7 @@ async function toHostFault(fault: Fault, { dataDirectory, security }: ClusterSha
   return {
     removedPermission: {
       ...names,
+      // The position of a name in these lists is its code in Kafka's protocol.
       operation: operationNames.indexOf(operation),
       resourceType: resourceNames.indexOf(resourceType),
     },
@@ -126,104 +131,8 @@ async function toHostFault(fault: Fault, { dataDirectory, security }: ClusterSha
  * A faulty certificate or password affects only new connections, so the open ones are closed to show the effect now. A denied
  * permission (`deny`) applies to open connections too.
  */
-const selectDisconnects = ({ deny, user }: Fault, { security }: ClusterShape): SecurityChange['disconnects'] =>
-  deny === undefined && security !== undefined
-    ? { listener: security.listener.protocol, principal: user && `User:${user}` }
-    : undefined
-
-const keepFirst = <T>(first: T): T => first
-
-/** Each broker knows only the requests that it has served, so their reports are merged. */
-const mergeReports = (reports: readonly PermissionReport[], nowMs: number): PermissionReport => ({
-  learning: [...new Set(reports.flatMap(({ learning }) => learning))],
-  isComplete: reports.every(({ isComplete }) => isComplete),
-  used: mergeByKey(
-    reports.flatMap(({ used }) => used),
-    permissionKey,
-    keepFirst,
-  ),
-  refused: mergeByKey<RefusedPermission>(
-    reports.flatMap(({ refused }) => refused),
-    one => `${permissionKey(one)} ${one.host}`,
-    mergeRefusals,
-  ),
-  ...mergeAccess(reports, nowMs),
-  connected: reports.flatMap(({ connected = [] }) => connected),
-})
-
-/** Merges what each broker has seen of its clients' authentications into one row per client. */
-export function mergeAccess(brokers: readonly AccessActivity[], nowMs: number): AccessActivity {
-  const combined = {
-    clients: brokers.flatMap(it => it.clients),
-    abandoned: brokers.flatMap(it => it.abandoned),
-    reached: brokers.flatMap(it => it.reached),
-  }
-  return {
-    ...combined,
-    clients: mergeByKey([...combined.clients, ...handshakeRefusals(combined, nowMs)], clientKey, mergeClientAccess),
-  }
-}
-
-const permissionKey = ({ operation, principal, resource, resourceType }: UsedPermission): string =>
-  JSON.stringify([principal, resourceType, resource, operation])
-
-/** Identifies a client. Clients that were rejected before they sent a client id or user are told apart by the reason. */
-const clientKey = ({ clientId, host, refusal, user }: ClientAccess): string =>
-  JSON.stringify([host, clientId, user, clientId === '' && user === '' ? refusal?.reason : ''])
-
-/** The later of two refusals, with the sum of their counts. */
-const mergeRefusals = <T extends Pick<ClientRefusal, 'count' | 'firstMs' | 'lastMs'>>(one: T, other: T): T => ({
-  ...(one.lastMs > other.lastMs ? one : other),
-  count: one.count + other.count,
-  firstMs: Math.min(one.firstMs, other.firstMs),
-})
-
-const mergeClientAccess = (one: ClientAccess, other: ClientAccess): ClientAccess => ({
-  ...one,
-  connections: one.connections + other.connections,
-  lastSignInMs: Math.max(one.lastSignInMs ?? 0, other.lastSignInMs ?? 0) || null,
-  // When the client first authenticated again after a fault, on any broker.
-  backAtMs: one.backAtMs && other.backAtMs ? Math.min(one.backAtMs, other.backAtMs) : (one.backAtMs ?? other.backAtMs),
-  refusal: one.refusal && other.refusal ? mergeRefusals(one.refusal, other.refusal) : (one.refusal ?? other.refusal),
-})
-
-/** A healthy client that drops its spare connections authenticates on the remaining one within this time. */
-const authenticatesWithinMs = 2_000
-/** A client that keeps failing makes this many attempts within `attemptsWithinMs`. */
-const attemptsMin = 3
-const attemptsWithinMs = 10_000
-
-/**
- * Returns the abandoned TLS handshakes that probably mean that a client rejected the certificate, as rows of rejected clients.
- * Node clients just close the connection when they distrust a certificate, but healthy clients close spare connections too. So a
- * handshake counts only if no client from its address got past TLS (`reached`) on any broker at about the same time.
- * If one got past TLS later, only a series of attempts counts, because several applications on one machine share their address.
- * Example: a handshake is abandoned at 12:00:00. It is ignored if that address authenticates at 12:00:01, and counts if it never does.
- */
-export function handshakeRefusals({ abandoned, clients, reached }: AccessActivity, nowMs: number): ClientAccess[] {
-  const hasPassedTls = (host: string, fromMs: number, untilMs: number) => {
-    // An entry without a host may be from any address.
-    const hasPassedHandshake = reached.some(it => (it.host ?? host) === host && it.lastMs >= fromMs && it.firstMs <= untilMs)
-    const isInPeriod = (atMs: number | null) => atMs !== null && atMs >= fromMs && atMs <= untilMs
-    return hasPassedHandshake || clients.some(it => it.host === host && isInPeriod(it.lastSignInMs))
-  }
-  const unexplainedHandshakes = abandoned.filter(({ host, firstMs }) => {
-    const mayStillAuthenticate = nowMs - firstMs < authenticatesWithinMs
-    return !mayStillAuthenticate && !hasPassedTls(host, firstMs - authenticatesWithinMs, firstMs + 2 * authenticatesWithinMs)
-  })
-  const countAttempts = ({ host, firstMs }: (typeof abandoned)[number]) => {
-    const series = unexplainedHandshakes.filter(it => it.host === host && Math.abs(it.firstMs - firstMs) < attemptsWithinMs)
-    return series.reduce((sum, it) => sum + it.count, 0)
-  }
-  return unexplainedHandshakes
-    .filter(it => !hasPassedTls(it.host, it.firstMs, nowMs) || countAttempts(it) >= attemptsMin)
-    .map(({ host, ...handshakeFields }) => ({
-      host,
-      clientId: '',
-      user: '',
-      connections: 0,
-      lastSignInMs: null,
-      backAtMs: null,
-      refusal: { step: 'sign-in', ...handshakeFields },
-    }))
+function selectDisconnects({ deny, user }: Fault, { security }: ClusterShape): SecurityChange['disconnects'] {
+  if (deny !== undefined || security === undefined) return undefined
+  // Without a principal, all connections of the listener are closed.
+  return { listener: security.listener.protocol, principal: user && `User:${user}` }
 }

@@ -1,6 +1,6 @@
-// Builds the server properties of a secured local cluster. It has three listeners: PLAINTEXT and CONTROLLER, which Brokerbench
-// uses itself, and the secured one (by default SASL_SSL) for applications. With `isPlainClosed`, the first two require SASL as
-// well, and accept only `security.own`, which is Brokerbench's own user.
+// Builds the server properties of a secured local cluster. It has three listeners: PLAINTEXT and CONTROLLER, which Brokerbench uses
+// itself, and the secured one (by default SASL_SSL) for applications. The user can close the plaintext listener to applications. The
+// first two then keep their names, but require SASL and accept only Brokerbench's own user.
 import type { BrokerFault } from '../../../broker-core/broker/security/broker-security.ts'
 import type { ClusterUser } from './client-files.ts'
 import type { ClusterSecurity, SecurityFile } from './cluster-security.ts'
@@ -16,7 +16,7 @@ const scramMechanisms = 'SCRAM-SHA-512,SCRAM-SHA-256'
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 export const listLocalListeners = ({ protocol }: ListenerOptions): string[] => [plainListener, protocol, controllerListener]
 
-/** A security fault, which applies to all brokers. */
+/** A security failure that the user has injected to test an application. It applies to all brokers. */
 export interface HostFault extends BrokerFault {
   /** The path of a certificate that the brokers present instead of their own. */
   readonly keyStore?: string
@@ -92,7 +92,7 @@ function restrictToOwnUser({ own }: ClusterSecurity): Properties {
 export const plainLogin = ({ name, password }: ClusterUser): string =>
   `org.apache.kafka.common.security.plain.PlainLoginModule required username="${name}" password="${password}" user_${name}="${password}";`
 
-/** Rewords why a client was rejected. Brokers advise it to authenticate, but applications cannot do that on the plaintext listener. */
+/** Replaces the broker's advice to authenticate on the closed plaintext listener, because applications have no user there. */
 export const refusalReason = (listener: string, reason: string): string =>
   listener === plainListener && reason === authenticationSkipped ? 'it uses the plain address, which is closed' : reason
 
@@ -104,6 +104,7 @@ export function localSaslCredentials(
   return { mechanism: 'PLAIN', username: security.own.name, password: security.own.password }
 }
 
+/** Matches `listeners`, and names that start with one of these prefixes and a dot, such as `ssl.keystore.type`. */
 const securityPropertyPattern =
   /^(listeners$|(advertised|listener|inter\.broker\.listener|ssl|sasl|delegation|authorizer|super)\.)/
 

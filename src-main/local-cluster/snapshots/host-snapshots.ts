@@ -8,7 +8,7 @@ import type { RestoredSnapshot, SnapshotView } from '../../contract/views/snapsh
 import type { ReplaceBrokers, ReplacementHost } from '../brokers/broker-replacement.ts'
 import type { LocalBroker } from '../brokers/local-broker.ts'
 import { type Latch, newLatch, openLatch } from '../brokers/broker-blocking.ts'
-import type { SnapshotStore, StagedRestore, WhileHeld } from './snapshot-store.ts'
+import type { SnapshotStore, StagedRestore, WhileBrokersBlocked } from './snapshot-store.ts'
 import { diskFullFailure } from '../../base/files/file-errors.ts'
 import { FileLockedError } from '../../base/files/file-operations.ts'
 
@@ -102,7 +102,7 @@ async function stageAndApply(name: string, store: SnapshotStore, host: Replaceme
 }
 
 const holdBrokers =
-  (brokers: SnapshotParts['brokers']): WhileHeld =>
+  (brokers: SnapshotParts['brokers']): WhileBrokersBlocked =>
   async copy => {
     const latch = newLatch()
     try {

@@ -1,3 +1,5 @@
+// Copies the brokers' files into or out of a snapshot, quickly and with little disk space. `brokerFilesIn` lists the files and decides
+// which of them are safe to share through a hard link, such as closed segments. `copyFiles` then links those, and copies the rest.
 import {
   constants,
   copyFileSync,
@@ -21,7 +23,7 @@ import { formatBytes } from '../../shared/text/numbers.ts'
 export interface BrokerFile {
   /** Such as `broker-1/orders-0/00000000000000000000.log`. */
   readonly path: string
-  /** The same, unless the broker had to postpone a rename. */
+  /** Where the file is on disk. This differs from `path` only if the broker had to postpone a rename, as for a locked file. */
   readonly storedPath: string
   readonly bytes: number
   /** Whether a hard link is safe: brokers will not write to the file again, or will copy it first. */
@@ -46,9 +48,14 @@ export const realVolume: Volume = {
 const copiedBytesMax = 262_144
 /** Brokers stop when their disk is full, so a snapshot always leaves this much space free. */
 const spareBytes = 8_388_608
+/** Each copied file may take up to one disk block more than its size. */
 const blockBytes = 4_096
 
-const isTemporaryFile = (name: string): boolean => /^\.lock$|\.(deleted|cleaned|tmp|part)$|\.[0-9a-f]{32}-delete$/.test(name)
+const temporarySuffix = /\.(deleted|cleaned|tmp|part)$/
+const deletedPartitionSuffix = /\.[0-9a-f]{32}-delete$/
+
+const isTemporaryFile = (name: string): boolean =>
+  name === '.lock' || temporarySuffix.test(name) || deletedPartitionSuffix.test(name)
 
 export const brokerFoldersIn = (folder: string): string[] => readdirSync(folder).filter(name => /^broker-\d+$/.test(name))
 
@@ -58,13 +65,14 @@ export const brokerFoldersIn = (folder: string): string[] => readdirSync(folder)
  */
 export function brokerFilesIn(folder: string, hasFinalizedIndexes: (broker: string) => boolean = () => false): BrokerFile[] {
   return brokerFoldersIn(folder).flatMap(broker => {
+    // This view shows the directory as it will be once the broker's postponed renames and deletions are done.
     const view = readSettled(`${folder}/${broker}`, nodeDisk)
     const names = view.list(`${folder}/${broker}`)
     const areIndexesFinal = hasFinalizedIndexes(broker) || names.includes(cleanShutdownName)
     return names.flatMap(name => {
       const path = `${broker}/${name}`
       if (isTemporaryFile(name)) return []
-      if (view.isDirectory(`${folder}/${path}`)) return logFiles(view, folder, path, areIndexesFinal)
+      if (view.isDirectory(`${folder}/${path}`)) return listLogFiles(view, folder, path, areIndexesFinal)
       return [{ ...locateFile(view, folder, path), isLinkable: false }]
     })
   })
@@ -75,21 +83,29 @@ function locateFile(view: SettledView, folder: string, path: string): Omit<Broke
   return { path, storedPath: location.slice(folder.length + 1), bytes: statSync(location).size }
 }
 
-function logFiles(view: SettledView, folder: string, log: string, areIndexesFinal: boolean): BrokerFile[] {
-  const names = view.list(`${folder}/${log}`).filter(name => !isTemporaryFile(name))
-  const locate = (name: string) => locateFile(view, folder, `${log}/${name}`)
-  const active = baseOffsetsIn(names, '.log').at(-1)
-  const isActiveLarge = active !== undefined && locate(segmentFileName(active, '.log')).bytes > copiedBytesMax
-  // The metadata log is small, and keeps its files open.
-  const isMetadata = log.endsWith(`/${metadataDirectoryName}`)
-  return names.flatMap(name => {
+/** Lists the files of one partition. `logPath` is relative to `folder`, such as `broker-1/orders-0`. */
+function listLogFiles(view: SettledView, folder: string, logPath: string, areIndexesFinal: boolean): BrokerFile[] {
+  const names = view.list(`${folder}/${logPath}`).filter(name => !isTemporaryFile(name))
+  const locate = (name: string) => locateFile(view, folder, `${logPath}/${name}`)
+  const activeOffset = baseOffsetsIn(names, '.log').at(-1)
+  const isActiveLarge = activeOffset !== undefined && locate(segmentFileName(activeOffset, '.log')).bytes > copiedBytesMax
+  const isMetadataLog = logPath.endsWith(`/${metadataDirectoryName}`)
+
+  function isActiveIndex(name: string): boolean {
     const file = parseSegmentFileName(name)
-    // After a crash these indexes are megabytes of zeros, and recovery rebuilds them.
-    if (!areIndexesFinal && file?.offset === active && (file?.kind === '.index' || file?.kind === '.timeindex')) return []
-    const isLogOrIndex = file !== undefined && file.kind !== '.snapshot'
-    const isInSmallActiveSegment = file?.offset === active && !isActiveLarge
-    return [{ ...locate(name), isLinkable: isLogOrIndex && !isMetadata && !isInSmallActiveSegment }]
-  })
+    if (file === undefined || file.offset !== activeOffset) return false
+    return file.kind === '.index' || file.kind === '.timeindex'
+  }
+  function isLinkable(name: string): boolean {
+    // The metadata log is always copied, because it is small and keeps its files open.
+    if (isMetadataLog) return false
+    const file = parseSegmentFileName(name)
+    if (file === undefined || file.kind === '.snapshot') return false
+    return file.offset !== activeOffset || isActiveLarge
+  }
+  // After a crash, the indexes of the active segment are megabytes of zeros. They are left out, and recovery rebuilds them.
+  const neededNames = areIndexesFinal ? names : names.filter(name => !isActiveIndex(name))
+  return neededNames.map(name => ({ ...locate(name), isLinkable: isLinkable(name) }))
 }
 
 /** Throws FailureError unless `bytes` more fit on the disk of `folder`. */
@@ -124,12 +140,13 @@ export function copyFiles(files: readonly BrokerFile[], from: string, to: string
   for (const { path, storedPath } of filesToCopy) copy(join(from, storedPath), join(to, path))
 }
 
+/** Tests with a temporary file whether the file system supports hard links. */
 function canLink(folder: string, volume: Volume): boolean {
   const one = join(folder, 'one.tmp')
   const other = join(folder, 'other.tmp')
   writeFileSync(one, '')
   const isPossible = tryLink(one, other, volume)
-  // This must not wait, because the brokers may be held.
+  // Don't wait for a locked file, because all brokers may be blocked until the copy is done.
   for (const path of [one, other]) discardPathSync(path, { waitMs: 0 })
   return isPossible
 }

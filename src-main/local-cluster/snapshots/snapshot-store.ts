@@ -1,7 +1,6 @@
 // Saves and restores snapshots of the local cluster. A snapshot is a folder with a copy of all brokers' files and a description.
 // A restore has two steps: `stage` copies the snapshot's files aside while the brokers are running, and the function that it
 // returns swaps them in once the brokers have stopped. The replaced files become an automatic snapshot, such as "Before restore 3".
-// The "shape" is the cluster's configuration, and `directory.file` is the part of it that is stored in the data directory.
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
@@ -27,10 +26,10 @@ const snapshotsMax = 200
 const automaticMax = 5
 
 /**
- * Blocks all brokers, so that none is writing, and calls `copy`. Its argument has, for each broker's folder, the files that a
- * clean stop would have added. They exist only in memory.
+ * Blocks all brokers, so that none is writing, and calls `copy`. Each blocked broker provides the files that it would write at a clean
+ * shutdown, so that the snapshot needs no recovery. They are passed in memory, as `stopFiles`, by the name of the broker's folder.
  */
-export type WhileHeld = (copy: (stopFiles: ReadonlyMap<string, StopFiles>) => void) => Promise<void>
+export type WhileBrokersBlocked = (copy: (stopFiles: ReadonlyMap<string, StopFiles>) => void) => Promise<void>
 
 /**
  * Applies a restore whose files are ready, and returns the new shape and the name of the automatic snapshot. The brokers must be stopped.
@@ -40,6 +39,7 @@ export type StagedRestore = (onReplaced: () => void) => Promise<{ readonly shape
 
 /** The snapshots in a data directory. Callers make one change at a time. */
 export class SnapshotStore {
+  /** Its `file` is the content of `cluster.json`, the stored part of the cluster's configuration. */
   readonly #directory: DataDirectory
   readonly #path: string
   readonly #nowMs: () => number
@@ -68,7 +68,7 @@ export class SnapshotStore {
     await this.#removals
   }
 
-  async save(requestedName: string, replacesExisting: boolean, whileHeld: WhileHeld): Promise<SnapshotView> {
+  async save(requestedName: string, replacesExisting: boolean, whileBrokersBlocked: WhileBrokersBlocked): Promise<SnapshotView> {
     const replacedName = replacesExisting ? validateSnapshotName(requestedName) : undefined
     const name = this.#requireFreeName(requestedName, replacedName)
     const snapshots = savedSnapshots(this.#path)
@@ -79,13 +79,10 @@ export class SnapshotStore {
     const unfinishedFolder = `${folder}.unfinished`
     try {
       // Brokers write a little before they are blocked, so the disk must not be full. The size of the copy is checked later.
-      const copiedBytes = 0
-      requireSpace(this.#path, copiedBytes, this.#volume)
-      await whileHeld(stopFiles => this.#copyBrokerFiles(brokersFolderOf(unfinishedFolder), stopFiles))
-      await this.#writeDescriptionFiles(unfinishedFolder, brokerFilesIn(brokersFolderOf(unfinishedFolder)), {
-        name,
-        isAutomatic: false,
-      })
+      requireSpace(this.#path, 0, this.#volume)
+      const brokersFolder = brokersFolderOf(unfinishedFolder)
+      await whileBrokersBlocked(stopFiles => this.#copyBrokerFiles(brokersFolder, stopFiles))
+      await this.#writeDescriptionFiles(unfinishedFolder, brokerFilesIn(brokersFolder), { name, isAutomatic: false })
       await renamePath(unfinishedFolder, folder)
     } catch (error) {
       await discardPath(unfinishedFolder, { recursive: true })
@@ -119,16 +116,12 @@ export class SnapshotStore {
     const { brokers: voterCount, ...cluster } = descriptionOf(snapshot).cluster
     const paths = restorePaths(this.#path)
     await removePath(paths.folder, { recursive: true })
-    copyFiles(
-      this.#listRestorableFiles(snapshot.folder, name, voterCount),
-      brokersFolderOf(snapshot.folder),
-      paths.incoming,
-      this.#volume,
-    )
-    const restoredFile = {
+    const files = this.#listRestorableFiles(snapshot.folder, name, voterCount)
+    copyFiles(files, brokersFolderOf(snapshot.folder), paths.incoming, this.#volume)
+    const restoredClusterFile = {
       ...this.#directory.file,
       ...cluster,
-      added: await addedWithPorts(cluster.added, shape, this.#isPortFree),
+      added: await assignPortsToAddedBrokers(cluster.added, shape, this.#isPortFree),
     }
     const users = shape.security === undefined ? [] : [shape.security.administrator.name, shape.security.application.name]
     const automaticName = this.#nextAutomaticName()
@@ -136,21 +129,23 @@ export class SnapshotStore {
       // Leader epochs, producer ids and the passwords of these users must not be rolled back, so their current values are carried over.
       await forwardMetadata(paths.incoming, this.#path, users)
       await this.#writeDescriptionFiles(paths.replaced, brokerFilesIn(this.#path), { name: automaticName, isAutomatic: true })
-      await swapBrokers(this.#path, this.#directory.file, restoredFile, onReplaced)
-      this.#directory.adopt(restoredFile)
+      await swapBrokers(this.#path, this.#directory.file, restoredClusterFile, onReplaced)
+      // The swap has rewritten `cluster.json`, so update the cached content.
+      this.#directory.adopt(restoredClusterFile)
       await this.#discardOldestAutomatic(automaticName)
-      // The shape calls the broker properties that the user has set `chosen`.
-      const { clusterId, voterDirectoryIds, added, properties: chosen } = restoredFile
-      return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen }, replaced: automaticName }
+      const { clusterId, voterDirectoryIds, added, properties } = restoredClusterFile
+      return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen: properties }, replaced: automaticName }
     }
   }
 
   /** Leaves `automaticMax` automatic snapshots. If one is locked by another program, the next restore removes it. */
   async #discardOldestAutomatic(newName: string): Promise<void> {
-    const newestFirst = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== newName)
-    for (const { folder } of newestFirst.slice(automaticMax - 1)) await this.#discardSnapshot(folder).catch(() => undefined)
+    // The list is sorted newest first. The new snapshot is always kept, and counts towards the limit.
+    const otherSnapshots = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== newName)
+    for (const { folder } of otherSnapshots.slice(automaticMax - 1)) await this.#discardSnapshot(folder).catch(() => undefined)
   }
 
+  /** Deletes the files that `stage` has prepared. */
   async unstage(): Promise<void> {
     await discardPath(restorePaths(this.#path).folder, { recursive: true })
   }
@@ -160,7 +155,7 @@ export class SnapshotStore {
       if (voterCount !== this.#directory.file.brokers)
         throw new Error(`it has ${voterCount} controllers, but this cluster has ${this.#directory.file.brokers}`)
       const files = verifySnapshotFiles(folder, this.#volume)
-      // Throws for feature levels of a newer release.
+      // Called only for its check: it throws if the snapshot has feature levels that need a newer release.
       brokersFitFirstFormat(brokersFolderOf(folder))
       return files
     } catch (error) {
@@ -169,6 +164,7 @@ export class SnapshotStore {
   }
 
   #copyBrokerFiles(to: string, stopFiles: ReadonlyMap<string, StopFiles>): void {
+    // A broker that has provided its shutdown files has also finalized its indexes.
     const hasStopFiles = (broker: string) => (stopFiles.get(broker)?.size ?? 0) > 0
     const files = brokerFilesIn(this.#path, hasStopFiles)
     const inMemory = new Map<string, string | Uint8Array>()
@@ -224,15 +220,16 @@ export class SnapshotStore {
  * Assigns ports to the brokers that had been added to the snapshot's cluster. A broker that still exists keeps its current port.
  * One that was removed since gets its old port, if that is free.
  */
-async function addedWithPorts(snapshotBrokers: ClusterShape['added'], shape: ClusterShape, isPortFree: IsPortFree) {
+async function assignPortsToAddedBrokers(snapshotBrokers: ClusterShape['added'], shape: ClusterShape, isPortFree: IsPortFree) {
   const findCurrentPort = (id: number) => shape.added.find(({ brokerId }) => brokerId === id)?.port
   const returningBrokers = snapshotBrokers.filter(({ brokerId }) => findCurrentPort(brokerId) === undefined)
   const takenPorts = [...shape.ports, ...shape.added.map(({ port }) => port), ...Object.values(shape.security?.ports ?? {})]
   const isFree = async (host: string, port: number) => !shape.controllerPorts.includes(port) && (await isPortFree(host, port))
   const oldPorts = returningBrokers.map(({ port }) => port)
   const ports = await chooseAddedPorts(shape.host, takenPorts, oldPorts, isFree)
-  return snapshotBrokers.map(it => ({
-    brokerId: it.brokerId,
-    port: findCurrentPort(it.brokerId) ?? (ports[returningBrokers.indexOf(it)] as number),
+  const newPortsById = new Map(returningBrokers.map(({ brokerId }, index) => [brokerId, ports[index]]))
+  return snapshotBrokers.map(({ brokerId }) => ({
+    brokerId,
+    port: findCurrentPort(brokerId) ?? (newPortsById.get(brokerId) as number),
   }))
 }

@@ -49,6 +49,16 @@ export function javaSettings({
 
 const quoteForJaas = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`
 
+function javaSaslSettings(security: ConnectionSecurity, password: string): SnippetSetting[] {
+  const { mechanism, username, kerberos } = security
+  if (mechanism === 'GSSAPI') return javaKerberosSettings(kerberos ?? defaultKerberosSettings)
+  if (mechanism === 'AWS_MSK_IAM') return javaAwsSettings(security)
+  if (mechanism === 'OAUTHBEARER') return javaOauthSettings(security, password)
+  const loginModule = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule'
+  const credentials = `username=${quoteForJaas(username ?? '')} password=${quoteForJaas(password)}`
+  return [['sasl.jaas.config', `${securityPackage}.${loginModule} required ${credentials};`]]
+}
+
 function javaKerberosSettings({ serviceName, principal, keytab, ticketCache }: KerberosSettings): SnippetSetting[] {
   const options = [
     keytab === null ? 'useTicketCache=true' : `useKeyTab=true storeKey=true keyTab=${quoteForJaas(keytab)}`,
@@ -61,28 +71,18 @@ function javaKerberosSettings({ serviceName, principal, keytab, ticketCache }: K
   ]
 }
 
-const librdkafkaKerberosSettings = ({ serviceName, principal, keytab }: KerberosSettings): SnippetSetting[] => [
-  ['sasl.kerberos.service.name', serviceName],
-  ...(keytab === null ? [] : [['sasl.kerberos.keytab', keytab] as const]),
-  ...(principal === null ? [] : [['sasl.kerberos.principal', principal] as const]),
-]
+function javaAwsSettings({ aws }: ConnectionSecurity): SnippetSetting[] {
+  const profile = aws?.credentials === 'profile' && aws.profile !== null ? ` awsProfileName=${quoteForJaas(aws.profile)}` : ''
+  return [
+    ['sasl.jaas.config', `software.amazon.msk.auth.iam.IAMLoginModule required${profile};`],
+    ['sasl.client.callback.handler.class', 'software.amazon.msk.auth.iam.IAMClientCallbackHandler'],
+  ]
+}
 
-function javaSaslSettings({ mechanism, username, oauth, aws, kerberos }: ConnectionSecurity, password: string): SnippetSetting[] {
-  if (mechanism === 'GSSAPI') return javaKerberosSettings(kerberos ?? defaultKerberosSettings)
-  if (mechanism === 'AWS_MSK_IAM') {
-    const profile = aws?.credentials === 'profile' && aws.profile !== null ? ` awsProfileName=${quoteForJaas(aws.profile)}` : ''
-    return [
-      ['sasl.jaas.config', `software.amazon.msk.auth.iam.IAMLoginModule required${profile};`],
-      ['sasl.client.callback.handler.class', 'software.amazon.msk.auth.iam.IAMClientCallbackHandler'],
-    ]
-  }
-  const user = quoteForJaas(username ?? '')
-  if (mechanism !== 'OAUTHBEARER') {
-    const module = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule'
-    return [['sasl.jaas.config', `${securityPackage}.${module} required username=${user} password=${quoteForJaas(password)};`]]
-  }
+/** With OAuth, the connection's user name is the client id, and its password is the client secret. */
+function javaOauthSettings({ username, oauth }: ConnectionSecurity, clientSecret: string): SnippetSetting[] {
   const options = [
-    `clientId=${user} clientSecret=${quoteForJaas(password)}`,
+    `clientId=${quoteForJaas(username ?? '')} clientSecret=${quoteForJaas(clientSecret)}`,
     ...(oauth?.scope ? [`scope=${quoteForJaas(oauth.scope)}`] : []),
     ...Object.entries(oauth?.extensions ?? {}).map(([name, value]) => `extension_${name}=${quoteForJaas(value)}`),
   ]
@@ -131,6 +131,12 @@ function librdkafkaSaslSettings(
     ...(extensions.length === 0 ? [] : [['sasl.oauthbearer.extensions', extensions.join(',')] as const]),
   ]
 }
+
+const librdkafkaKerberosSettings = ({ serviceName, principal, keytab }: KerberosSettings): SnippetSetting[] => [
+  ['sasl.kerberos.service.name', serviceName],
+  ...(keytab === null ? [] : [['sasl.kerberos.keytab', keytab] as const]),
+  ...(principal === null ? [] : [['sasl.kerberos.principal', principal] as const]),
+]
 
 /** Whether the snippets can request tokens themselves, which they do only with a client secret. */
 export const requestsToken = ({ oauth }: ConnectionSecurity): boolean =>

@@ -12,7 +12,7 @@ import { cordonedDirectoriesProperty } from '../../../broker-core/kafka/model/co
 import { topicConfigProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
 
 export interface KafkaExportOptions {
-  /** The published port of the first broker. If undefined, the brokers keep their current ports. */
+  /** The port at which Docker publishes the first broker. If undefined, the brokers keep their current ports. */
   readonly port: number | undefined
   readonly overrides: Readonly<Record<string, string>>
 }
@@ -57,14 +57,18 @@ function planNodes(
   { voters }: StoredMetadata,
   firstPort: number | undefined,
 ): KafkaNode[] {
-  if ((firstPort ?? 0) + members.length - 1 > 65_535)
+  if (firstPort !== undefined && firstPort + members.length - 1 > 65_535)
     throw new Error(`--port ${firstPort} leaves no room for ${members.length} brokers`)
-  // Without a stored voter set, the quorum is static, and consists of the nodes 1 to `file.brokers`.
-  return members.map(({ brokerId, port }, index) => ({
-    nodeId: brokerId,
-    isVoter: voters?.has(brokerId) ?? brokerId <= file.brokers,
-    publishedPort: firstPort === undefined ? (security?.ports[brokerId] ?? port) : firstPort + index,
-  }))
+  // Without a stored voter set, the quorum is static, and consists of the cluster's original nodes, which are numbered from 1.
+  const originalNodeCount = file.brokers
+  return members.map(({ brokerId, port: plaintextPort }, index) => {
+    const currentPort = security?.ports[brokerId] ?? plaintextPort
+    return {
+      nodeId: brokerId,
+      isVoter: voters === undefined ? brokerId <= originalNodeCount : voters.has(brokerId),
+      publishedPort: firstPort === undefined ? currentPort : firstPort + index,
+    }
+  })
 }
 
 function assertComplete({ members }: SourceCluster, { image, voters }: StoredMetadata): void {
@@ -81,7 +85,10 @@ function assertComplete({ members }: SourceCluster, { image, voters }: StoredMet
 /** The id of PLAINTEXT in Kafka's `SecurityProtocol`. */
 const plaintextProtocolId = 0
 
-/** `serve --override` can also secure a cluster. Its properties are not stored, but the metadata shows that it was used. */
+/**
+ * A cluster can also be secured by hand, with `serve --override`. Those properties are not stored, so the export would silently drop the
+ * security. This detects such a cluster by the ACLs and listeners in its metadata, and throws.
+ */
 function assertSecurityIsKept({ security }: SourceCluster, { accessControlEntries, brokers }: MetadataImage): void {
   const endpoints = [...brokers.values()].flatMap(broker => broker.endpoints)
   const wasOpen = accessControlEntries.size === 0 && endpoints.every(it => it.securityProtocol === plaintextProtocolId)
@@ -139,9 +146,7 @@ const filterServerProperties = (properties: Readonly<Record<string, string>>, ad
 function filterDynamicConfigs(configs: MetadataImage['configs'], addNote: AddNote): MetadataImage['configs'] {
   const kept = new Map(configs)
   for (const [key, settings] of configs) {
-    // A key is `TYPE:NAME`, with the numeric resource type, such as `2:orders`. `parseInt` stops at the colon.
-    const type = Number.parseInt(key, 10)
-    const name = key.slice(key.indexOf(':') + 1)
+    const { type, name } = parseConfigKey(key)
     if (type === resourceTypes.topic) kept.set(key, dropInvalid(findTopicProblem, settings, `topic ${name}`, addNote))
     if (type === resourceTypes.broker)
       kept.set(key, dropInvalid(findDynamicBrokerProblem, settings, name === '' ? 'all brokers' : `broker ${name}`, addNote))
@@ -149,7 +154,13 @@ function filterDynamicConfigs(configs: MetadataImage['configs'], addNote: AddNot
   return kept
 }
 
-/** Starts over after dropping a setting, because another one may have depended on it. */
+/** A key has the numeric resource type and the name, such as `2:orders`. The name is empty for the default of all brokers. */
+function parseConfigKey(key: string): { readonly type: number; readonly name: string } {
+  const colonIndex = key.indexOf(':')
+  return { type: Number(key.slice(0, colonIndex)), name: key.slice(colonIndex + 1) }
+}
+
+/** Drops invalid settings, with a note for each. Starts over after each one, because another setting may have depended on it. */
 function dropInvalid(findProblem: FindProblem, settings: Settings, owner: string, addNote: AddNote): Settings {
   for (const [name, value] of settings) {
     const problem = findProblem(name, value, settings)

@@ -41,6 +41,7 @@ export const writeExport = (job: ExportJob, env: Env): Promise<ExportPlan> =>
         signal: job.signal,
         except: [metadataDirectoryName, '.lock'],
       })
+      // Every node gets the same metadata, rewritten for its new addresses, instead of a copy of its own log.
       writeMetadata(join(dataFolder, metadataDirectoryName), plan.metadata, env)
     }
     await writeSettings(job, plan, env)
@@ -94,7 +95,7 @@ const unfinishedName = 'UNFINISHED'
 
 /** Throws an Error unless an export may be written to `folder`. Changes nothing. */
 export async function checkFolder(folder: string, dataDirectory: string): Promise<void> {
-  if (join(resolveRealPath(folder), sep).startsWith(join(resolveRealPath(dataDirectory), sep)))
+  if (isInside(folder, dataDirectory))
     throw new Error(`${folder} is inside the data directory: choose a folder outside ${dataDirectory}`)
   if (!existsSync(folder)) return
   if (!(await stat(folder)).isDirectory()) throw new Error(`${folder} is a file: choose a new or empty folder`)
@@ -103,6 +104,10 @@ export async function checkFolder(folder: string, dataDirectory: string): Promis
   if (names.length > 0) throw new Error(`${folder} is not empty: choose a new or empty folder`)
 }
 
+/** The trailing separators keep `/data-2` from counting as inside `/data`. */
+const isInside = (path: string, parent: string): boolean =>
+  join(resolveRealPath(path), sep).startsWith(join(resolveRealPath(parent), sep))
+
 /** Resolves the links in a path whose last parts need not exist yet. */
 const resolveRealPath = (path: string): string =>
   existsSync(path) || dirname(path) === path ? realpathSync.native(path) : join(resolveRealPath(dirname(path)), basename(path))
@@ -110,6 +115,7 @@ const resolveRealPath = (path: string): string =>
 /** Lets `fill` write into a folder that `checkFolder` has accepted. If that fails, the folder is restored to its previous state. */
 export async function fillFolder<T>(folder: string, fill: () => Promise<T>): Promise<T> {
   const markerPath = join(folder, unfinishedName)
+  // The outermost folder that `mkdir` had to create, if any.
   let createdFolder: string | undefined
   let ownsMarker = false
   try {
@@ -122,6 +128,7 @@ export async function fillFolder<T>(folder: string, fill: () => Promise<T>): Pro
     return result
   } catch (error) {
     if (ownsMarker) await emptyFolder(folder)
+    // A remaining marker belongs to another export, or marks files that could not be deleted. The folder then has to stay.
     if (createdFolder !== undefined && !existsSync(markerPath)) await discardPath(createdFolder, { recursive: true })
     const diskFull = diskFullFailure(error, `nothing was exported to ${folder}`, 'Free some space, or choose another disk.')
     throw diskFull ?? new Error(`nothing was exported: ${messageOf(error)}`, { cause: error })

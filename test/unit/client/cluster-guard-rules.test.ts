@@ -77,7 +77,7 @@ describe('ClusterGuard', () => {
     Object.assign(clusterIds, { advertised: clusterId })
     time.nowMs += elapsedMs
     expect(await connect('advertised')).toBe(expected)
-    expect(guard.hasRefused(toEndpoint('advertised'))).toBe(isRejected)
+    expect(guard.ledToOtherCluster(toEndpoint('advertised'))).toBe(isRejected)
   })
 
   it.each([

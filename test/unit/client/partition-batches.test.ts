@@ -12,7 +12,7 @@ const lingerMs = 5
 function withBatches(count: number, isIdempotent = true) {
   const accumulator = new Accumulator({ batchSize: 1, bufferMemory: 10_000, isIdempotent })
   for (let number = 0; number < count; number++) append(accumulator, String(number), 0)
-  const partition = accumulator.busy().next().value as PartitionBatches
+  const partition = accumulator.activePartitions().next().value as PartitionBatches
   const take = (identity = who, brokerId = 1) => partition.take(brokerId, identity, { nowMs: 100, lingerMs, isUrgent: false })
   return { accumulator, partition, take }
 }
@@ -28,7 +28,7 @@ describe('the accumulator', () => {
   it('fills a batch up to batch.size, and releases one that is full or old enough', () => {
     const accumulator = new Accumulator({ batchSize: 200, bufferMemory: 10_000, isIdempotent: true })
     const first = append(accumulator, 'a', 10)
-    const partition = accumulator.busy().next().value as PartitionBatches
+    const partition = accumulator.activePartitions().next().value as PartitionBatches
     expect(partition.dueAtMs({ lingerMs, isUrgent: false })).toBe(15)
     expect(partition.dueAtMs({ lingerMs, isUrgent: true })).toBe(0)
     let added = append(accumulator, 'b', 11)

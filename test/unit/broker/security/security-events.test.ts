@@ -3,7 +3,7 @@ import { securityLog } from '../../../../broker-core/broker/security/security-ev
 import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { closedDuringHandshake } from '../../../../broker-core/kafka/env/network.ts'
 import { Traffic } from '../../../../broker-core/traffic/traffic.ts'
-import { handshakeRefusals } from '../../../../src-main/local-cluster/security/host-security.ts'
+import { handshakeRefusals } from '../../../../src-main/local-cluster/security/merge-reports.ts'
 import { isExpectedRejection, toBrokerNotice } from '../../../../src-main/local-cluster/brokers/broker-notice.ts'
 
 function log() {
