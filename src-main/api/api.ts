@@ -1,6 +1,6 @@
-// Connects the *contract* (the app's API, whose operations have names such as `topics.list`) to its handlers. A *transport* is a way of
-// calling it: the UI, the CLI, MCP or HTTP. The first call of `topics.list` loads the handlers for the prefix `topics`, and with them the
-// *workbench*: the shared settings, connections, Kafka clients and monitors.
+// The entry point of the app's API, which the UI, the CLI, MCP and HTTP all call. Its operations have names such as `topics.list`, and are
+// declared in `contract/`. To keep the start fast, the handlers for a prefix such as `topics` are imported on their first call, and so
+// are the services that they share (`workbench.ts`). Every operation that writes passes through `guardWrite`.
 import {
   type Dispatcher,
   type Handlers,
@@ -9,6 +9,7 @@ import {
   type AnyHandler,
   type WriteOperation,
 } from '../base/calls/handlers.ts'
+import type { ClusterReplaced } from '../base/cluster-replaced.ts'
 import { refused } from '../base/failures.ts'
 import { once, oncePer } from '../base/once.ts'
 import type { Transport } from '../contract/calls/common.ts'
@@ -24,7 +25,10 @@ export interface ControlApi {
   dispatcher(transport: Transport): Dispatcher
   /** Starts sampling metrics now, so that charts begin with the cluster and not with the first window. */
   startMonitoring(): Promise<void>
-  /** Forgets the findings about clients. `emptiedGroups` kept running while their records were deleted, which is not their fault. */
+  /**
+   * Clears the findings about clients after a test cluster was reset. `emptiedGroups` are the groups that kept running while the reset
+   * deleted their records, so they must not be blamed for its effects.
+   */
   resetFindings(emptiedGroups: readonly string[]): Promise<void>
   attachTestCluster(testCluster: TestClusterHooks): void
   /** Undefined if no operation has needed the workbench yet. It may still be loading. */
@@ -34,11 +38,119 @@ export interface ControlApi {
 /** What a cluster of the test library adds to the API. */
 interface TestClusterHooks {
   readonly handlers: HandlersOf<'testCluster'>
-  /** Each runs after a call that writes has succeeded, before the caller gets the response. */
+  /** Hooks by call name. A hook runs after that call has written successfully, before the caller gets the response. */
   readonly after: { readonly [Name in CallName]?: Hook }
 }
 
 type Hook = () => void | Promise<void>
+
+export function openApi(options: ApiOptions): ControlApi {
+  const context = createApiContext(options)
+  let testCluster: TestClusterHooks | undefined
+  options.host?.onReplaced(event => discardReplacedCluster(context, event))
+  return {
+    dispatcher: transport =>
+      lazyDispatcher(transport, {
+        loadHandlers(name) {
+          context.state.hasUi ||= transport === 'ui'
+          const prefix = name.slice(0, name.indexOf('.')) as Prefix
+          return prefix === 'testCluster' ? (testCluster?.handlers ?? {}) : loaders[prefix](context)
+        },
+        holdConnection: connection => context.leases.hold(connection, transport),
+        guardWrite: write => guardWrite(context, write, testCluster?.after[write.name as CallName]),
+      }),
+    async startMonitoring() {
+      context.state.hasUi = true
+      await context.workbench()
+    },
+    async resetFindings(emptiedGroups) {
+      context.state.emptiedGroups = new Set(emptiedGroups)
+      // `clusters.forget` discards the connection's findings, but also its charts, so it is skipped while a UI is open.
+      const workbench = context.state.hasUi ? undefined : await context.workbench.started
+      await Promise.all([workbench?.clusters.forget('local'), options.host?.traffic.forget()])
+    },
+    attachTestCluster(hooks) {
+      testCluster = hooks
+    },
+    get workbench() {
+      return context.workbench.started
+    },
+  }
+}
+
+/**
+ * Discards what is known about the local cluster after its data was replaced, for example by a reset. This is synchronous, because a window
+ * may start monitoring the new cluster at any moment.
+ */
+function discardReplacedCluster(context: ApiContext, event: ClusterReplaced): void {
+  context.state.emptiedGroups = new Set()
+  // This stops the old cluster's monitor. It must come first, because a monitor writes its history when it stops.
+  context.state.onReplaced?.(event)
+  // The history is removed even without a workbench, because the files may be from an earlier run with a UI.
+  removeLocalHistory(context.dataDirectory, context.reportProblem)
+}
+
+/**
+ * Rejects a write if its connection is read-only. Otherwise, returns a wrapper for its handler, which adds one entry to the audit log
+ * for the whole operation and then runs `afterWrite`.
+ */
+async function guardWrite(context: ApiContext, write: WriteOperation, afterWrite: Hook | undefined) {
+  const { auditHandler, isAudited } = await import('./audit-handler.ts')
+  const auditLog = isAudited(write) ? await context.auditLog() : undefined
+  // The local cluster is always writable, so the workbench need not be opened for it.
+  const workbench = write.connection === 'local' ? undefined : await context.workbench()
+  // `writable` throws for a read-only connection.
+  const connectionName = workbench?.connections.writable(write.connection).name ?? 'Local'
+  const beginOperation = () => workbench?.writeGuards.beginOperation(write.connection) ?? (() => undefined)
+  const nowMs = () => context.clock.nowMs()
+  const withAudit = (handler: AnyHandler) =>
+    auditLog === undefined ? handler : auditHandler(handler, write, { log: auditLog, connectionName, nowMs, beginOperation })
+  return (handler: AnyHandler) => withHook(withAudit(handler), afterWrite)
+}
+
+function withHook(handler: AnyHandler, hook: Hook | undefined): AnyHandler {
+  if (hook === undefined) return handler
+  return async (input, context) => {
+    const result = await handler(input, context)
+    await hook()
+    return result
+  }
+}
+
+function createApiContext(options: ApiOptions): ApiContext {
+  /** The description of the change to the local cluster that is in progress. */
+  let runningChange: string | undefined
+  const { clock, timers } = options.env ?? { clock: nodeClock, timers: nodeTimers }
+  const context: ApiContext = {
+    ...options,
+    clock,
+    timers,
+    leases: new PollingLeases(() => clock.monotonicMs()),
+    state: { hasUi: false, emptiedGroups: new Set() },
+    reportProblem: problem => options.notices.add('warning', 'Settings', problem),
+    workbench: once(async () => (await import('./workbench.ts')).openWorkbench(context)),
+    auditLog: once(async () => {
+      const { openAuditLog } = await import('../connections/audit-log.ts')
+      return openAuditLog(options.dataDirectory, context.reportProblem)
+    }),
+    requireHost() {
+      if (options.host !== undefined) return options.host
+      throw refused('Brokerbench was started without a local cluster', 'Use “brokerbench serve” or “npm start” to get one.')
+    },
+    async runExclusively(description, change) {
+      if (runningChange !== undefined) throw refused(`${runningChange}: wait until this has finished`)
+      runningChange = description
+      try {
+        return await change()
+      } finally {
+        runningChange = undefined
+      }
+    },
+  }
+  return context
+}
+
+/** The part of an operation's name before the dot. */
 type Prefix<Name = keyof Handlers> = Name extends `${infer First}.${string}` ? First : never
 type Loader<HandlerGroup> = (context: ApiContext) => Promise<HandlerGroup>
 
@@ -115,108 +227,4 @@ const loaders: { readonly [P in Exclude<Prefix, 'testCluster'>]: Loader<Handlers
   transactions: withWorkbench(async () => (await import('./handlers/transaction-handlers.ts')).transactionHandlers),
   transfer: loadRecordHandlers,
   wire: loadMonitoringHandlers,
-}
-
-export function openApi(options: ApiOptions): ControlApi {
-  const context = createApiContext(options)
-  let testCluster: TestClusterHooks | undefined
-  options.host?.onReplaced(event => {
-    context.state.emptiedGroups = new Set()
-    // The local cluster's data has been replaced, for example by a reset. The old monitor writes its history when it stops, so it is stopped
-    // before the history is removed. Both happen synchronously, because a window may start a new monitor at any moment.
-    context.state.onReplaced?.(event)
-    // The history is removed even without a workbench, because the files may be from an earlier run with a UI.
-    removeLocalHistory(context.dataDirectory, context.reportProblem)
-  })
-  return {
-    dispatcher: transport =>
-      lazyDispatcher(transport, {
-        loadHandlers(name) {
-          context.state.hasUi ||= transport === 'ui'
-          const prefix = name.slice(0, name.indexOf('.')) as Prefix
-          return prefix === 'testCluster' ? (testCluster?.handlers ?? {}) : loaders[prefix](context)
-        },
-        holdConnection: connection => context.leases.hold(connection, transport),
-        guardWrite: write => guardWrite(context, write, testCluster?.after[write.name as CallName]),
-      }),
-    async startMonitoring() {
-      context.state.hasUi = true
-      await context.workbench()
-    },
-    async resetFindings(emptiedGroups) {
-      context.state.emptiedGroups = new Set(emptiedGroups)
-      // Forgetting the connection would also clear the charts, so that is skipped while a UI is open.
-      const workbench = context.state.hasUi ? undefined : await context.workbench.started
-      await Promise.all([workbench?.clusters.forget('local'), options.host?.traffic.forget()])
-    },
-    attachTestCluster(hooks) {
-      testCluster = hooks
-    },
-    get workbench() {
-      return context.workbench.started
-    },
-  }
-}
-
-function withHook(handler: AnyHandler, hook: Hook | undefined): AnyHandler {
-  if (hook === undefined) return handler
-  return async (input, context) => {
-    const result = await handler(input, context)
-    await hook()
-    return result
-  }
-}
-
-/**
- * Gives an operation one audit entry for all its requests. On a read-only connection, it is rejected before it starts; the clients'
- * guard would reject its first write in any case.
- */
-async function guardWrite(context: ApiContext, write: WriteOperation, hook: Hook | undefined) {
-  const { auditHandler, isAudited } = await import('./audit-handler.ts')
-  const auditLog = isAudited(write) ? await context.auditLog() : undefined
-  const workbench = write.connection === 'local' ? undefined : await context.workbench()
-  const connectionName = workbench?.connections.writable(write.connection).name ?? 'Local'
-  const beginOperation = () => workbench?.writeGuards.beginOperation(write.connection) ?? (() => undefined)
-  return (handler: AnyHandler) => {
-    if (auditLog === undefined) return withHook(handler, hook)
-    const auditedHandler = auditHandler(handler, write, {
-      log: auditLog,
-      connectionName,
-      nowMs: () => context.clock.nowMs(),
-      beginOperation,
-    })
-    return withHook(auditedHandler, hook)
-  }
-}
-
-function createApiContext(options: ApiOptions): ApiContext {
-  let runningChange: string | undefined
-  const { clock, timers } = options.env ?? { clock: nodeClock, timers: nodeTimers }
-  const context: ApiContext = {
-    ...options,
-    clock,
-    timers,
-    leases: new PollingLeases(() => clock.monotonicMs()),
-    state: { hasUi: false, emptiedGroups: new Set() },
-    reportProblem: problem => options.notices.add('warning', 'Settings', problem),
-    workbench: once(async () => (await import('./workbench.ts')).openWorkbench(context)),
-    auditLog: once(async () => {
-      const { openAuditLog } = await import('../connections/audit-log.ts')
-      return openAuditLog(options.dataDirectory, context.reportProblem)
-    }),
-    requireHost() {
-      if (options.host !== undefined) return options.host
-      throw refused('Brokerbench was started without a local cluster', 'Use “brokerbench serve” or “npm start” to get one.')
-    },
-    async runExclusively(description, change) {
-      if (runningChange !== undefined) throw refused(`${runningChange}: wait until this has finished`)
-      runningChange = description
-      try {
-        return await change()
-      } finally {
-        runningChange = undefined
-      }
-    },
-  }
-  return context
 }

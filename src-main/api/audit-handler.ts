@@ -1,3 +1,5 @@
+// Records write operations in the audit log: what was changed, on which connection, and whether it succeeded. `auditHandler` wraps the
+// handler of an operation, and the table at the end has the wording for each operation.
 import type { ParsedOf, CallName, StreamName } from '../contract/contract.ts'
 import type { Failure } from '../contract/failure.ts'
 import { plural } from '../shared/text/numbers.ts'
@@ -11,7 +13,7 @@ interface AuditOptions {
   readonly log: Pick<AuditLog, 'add'>
   readonly connectionName: string
   readonly nowMs: () => number
-  /** Tells the connection's guard that this entry covers its writes, until the returned function is called. */
+  /** Stops the connection's write guard from logging each Kafka request separately, until the returned function is called. */
   readonly beginOperation: () => () => void
 }
 
@@ -69,20 +71,21 @@ export function auditHandler(handler: AnyHandler, write: WriteOperation, options
 /** Says what the write changes. Undefined if it changes nothing, in which case it is not logged. */
 function describeTarget({ name, input }: WriteOperation): string | undefined {
   const describe = targetDescribers[name]
-  if (describe === null) return undefined
   return describe === undefined ? name : describe(input as never)
 }
 
 /** A response about several resources has a result for each. If one of them was rejected, the whole call counts as failed. */
 function findPartialFailure(result: unknown): Problem | undefined {
-  const rows: unknown = Array.isArray(result) ? result : (result as { readonly rows?: unknown } | null)?.rows
+  const rows = Array.isArray(result) ? result : readProperty(result, 'rows')
   if (!Array.isArray(rows)) return undefined
-  const errors = rows.map(row => (row as { readonly error?: unknown } | null)?.error).filter(error => typeof error === 'string')
+  const errors = rows.map(row => readProperty(row, 'error')).filter(error => typeof error === 'string')
   const [firstError] = errors
   return firstError === undefined ? undefined : { message: `${errors.length} of ${rows.length} failed`, kafkaError: firstError }
 }
 
-type TargetDescribers = { readonly [N in CallName | StreamName]?: ((input: ParsedOf<N>) => string | undefined) | null }
+const readProperty = (value: unknown, name: string): unknown => (value as Record<string, unknown> | null | undefined)?.[name]
+
+type TargetDescribers = { readonly [N in CallName | StreamName]?: (input: ParsedOf<N>) => string | undefined }
 
 const formatPartitions = (list: readonly { readonly topic: string; readonly partition: number }[]): string =>
   formatList([...new Set(list.map(it => `${it.topic}-${it.partition}`))])
@@ -97,14 +100,14 @@ const formatAcls = (acls: ParsedOf<'access.changeRules'>['add']): string =>
     ),
   )
 
-/**
- * Describes what each write changes. Returning undefined means that this input changes nothing, and null marks operations that need
- * write permission but never change anything. A write that is not listed here is logged under its name.
- */
+/** For operations that need write permission, but never change anything. */
+const changesNothing = () => undefined
+
+/** Describes what each write changes, or returns undefined if it changes nothing. A write that is not listed is logged under its name. */
 const targetDescribers: TargetDescribers = {
-  'access.tokenSecret': null,
-  'connect.validate': null,
-  'transfer.previewCopy': null,
+  'access.tokenSecret': changesNothing,
+  'connect.validate': changesNothing,
+  'transfer.previewCopy': changesNothing,
   'topics.create': input => `topic ${input.topic}, ${input.partitions} partitions`,
   'topics.delete': input => `topics ${formatList(input.topics)}`,
   'topics.addPartitions': input => (input.validateOnly ? undefined : `topic ${input.topic}: ${input.total} partitions`),

@@ -1,6 +1,5 @@
-// The *workbench* is the set of services that the API's handlers share. A *connection* is a cluster or log directory that the app can show,
-// such as `local` for the built-in cluster, which `host` runs. A connection that is in use has a *monitor*, whose sampler polls the cluster.
-// The *practice* connection belongs to a second, temporary cluster in this app.
+// Creates the `Workbench`: the services that the API's handlers share. `openWorkbench` loads the settings and connections, sets up a Kafka
+// client for each connection, and sets up the monitors, which poll the clusters that are in use and store their lag history and timeline.
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
 import { createHash } from 'node:crypto'
@@ -28,7 +27,7 @@ import { openSettings } from '../settings/settings.ts'
 import { connectionPins } from '../connections/connection-pins.ts'
 import { connectionTunnels, type ConnectionTunnels } from '../connections/tunnels/connection-tunnels.ts'
 import { openClusters } from '../connections/clusters.ts'
-import { createConnectionMonitors, type ConnectionMonitors } from '../sampling/connection-monitor.ts'
+import { createConnectionMonitors, type ConnectionMonitor, type ConnectionMonitors } from '../sampling/connection-monitor.ts'
 import { rebalanceLeadersAfterStart } from '../admin/brokers/preferred-leaders.ts'
 import { openLagStore } from '../sampling/lag-history/lag-store.ts'
 import { createYielder } from '../base/scheduling/async.ts'
@@ -63,7 +62,7 @@ export interface ApiOptions {
   readonly chooseFolder?: (() => Promise<string | null>) | undefined
   /** The memory of the whole app. Default: that of this process. */
   readonly memoryBytes?: (() => number) | undefined
-  /** The time and the network of the workbench and its clients, which then use no tunnels. Default: the real ones. */
+  /** Replaces the real clock and network of the workbench and its clients. Tunnels are then not used. */
   readonly env?: ClientEnv | undefined
 }
 
@@ -74,7 +73,7 @@ export interface ApiContext extends ApiOptions, Time {
     hasUi: boolean
     /** The groups that were running during the last reset of a test cluster. */
     emptiedGroups: ReadonlySet<string>
-    /** Set by the workbench, which passes the event on to its services. */
+    /** Called when the local cluster's data has been replaced, for example by a reset. Unset until the workbench is open. */
     onReplaced?: (event: ClusterReplaced) => void
   }
   /** Tracks which connections are in use, and therefore have to be polled. */
@@ -89,9 +88,10 @@ export interface ApiContext extends ApiOptions, Time {
 }
 
 /** The services that handlers share: settings, connections, their clients and their monitors. */
-export interface Workbench extends ApiContext, ReturnType<typeof openClients> {
+export interface Workbench extends ApiContext, Clients {
   readonly timelines: Timelines
   readonly monitors: ConnectionMonitors
+  /** The replication throttles that the app has set for reassignments. */
   readonly throttles: ReturnType<typeof createReplicationThrottles>
   readonly nowMs: () => number
   /** Calls `close` when the workbench closes, or immediately if it is already closed. */
@@ -105,7 +105,7 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
   const { host, dataDirectory, reportProblem } = context
   const clients = openClients(context, await openDirectoryEnv(context.open))
   const { connections, tunnels, clusters } = clients
-  const { timelines, monitors } = watchClusters(context, clients)
+  const { timelines, monitors } = createMonitoring(context, clients)
   const throttleStore = openThrottleStore(join(dataDirectory, 'replication-throttles.json'), reportProblem)
   const throttles = createReplicationThrottles({ client: clusters.client, memory: throttleStore })
   const closers: (() => unknown)[] = []
@@ -115,7 +115,7 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
   context.state.onReplaced = event => {
     connections.localMoved(context.requireHost().bootstrap)
     void clusters.replace(localConnection, event)
-    // A window may have started the new monitor while the brokers were still starting.
+    // Poll as soon as the new brokers are running, because a window may have triggered the first poll too early.
     void event.started.then(() => {
       if (!isClosed) monitors.of(localConnection).sampler.sampleNow()
     })
@@ -133,7 +133,7 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
     },
     async close(): Promise<void> {
       isClosed = true
-      clients.stopFollowing()
+      clients.stopWatchingFiles()
       throttles.stop()
       for (const service of [timelines, monitors, tunnels]) service.close()
       await Promise.all(closers.splice(0).map(close => close()))
@@ -142,12 +142,63 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
   }
 }
 
+type Clients = ReturnType<typeof openClients>
+
+/** Opens the settings, the connections that are saved in them, and the Kafka clients of those connections (`clusters`). */
+function openClients(context: ApiContext, directoryEnv: ClientEnv | undefined) {
+  const { host, dataDirectory, open: openTarget, reportProblem } = context
+  const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, nameTabStore(openTarget))
+  const localAddresses = { localBootstrap: host?.bootstrap, localRegistry: context.registryUrl }
+  const connections = openConnections({ settings, store: context.secrets, opened: openTarget, ...localAddresses })
+  const securityOf = createSecurityLookup(connections, host)
+  const tunnels = connectionTunnels(connections)
+  const storedClusterIds = openClusterIds(dataDirectory, reportProblem)
+  // Each connection is pinned to a cluster id, so that it cannot reach another cluster at the same address unnoticed.
+  const pins = connectionPins({ connections, stored: storedClusterIds, localClusterId: () => host?.shape.clusterId })
+  const writeGuards = createWriteGuards(connections, { add: entry => void context.auditLog().then(log => log.add(entry)) })
+  const clusters = openClusters(
+    connections,
+    createClientEnvLookup(context.env, directoryEnv, tunnels),
+    securityOf,
+    pins,
+    writeGuards.get,
+  )
+  clusters.onClosed(tunnels.refresh)
+  // Another instance of the app may edit a connection, or accept a new cluster id for it.
+  const stopWatchingSettings = settings.follow(() => {
+    for (const changedConnection of connections.refresh()) void clusters.forget(changedConnection)
+  })
+  const stopWatchingClusterIds = storedClusterIds.watch(clusters.adoptAccepted)
+  const stopWatchingFiles = () => {
+    stopWatchingSettings()
+    stopWatchingClusterIds()
+  }
+  const decoders = openDecoderFiles(join(dataDirectory, decoderFilesName), reportProblem)
+  // The practice cluster is a second, temporary cluster that the app runs for learning.
+  const practice = createPracticeConnection(connections, clusters)
+  /** The brokers of a connection, if they run in this app, so that their files and requests can be read. */
+  const hostOf = (connection: string) => (connection === localConnection ? host : practice.hostOf(connection))
+  return {
+    practice,
+    hostOf,
+    settings,
+    decoders,
+    connections,
+    securityOf,
+    tunnels,
+    pins,
+    writeGuards,
+    clusters,
+    stopWatchingFiles,
+  }
+}
+
 const throttleFile = z.record(
   z.string().max(64),
   z.object({ topics: z.array(z.string().max(249)).max(10_000), brokers: z.array(z.number().int().min(0)).max(10_000) }),
 )
 
-/** Stores the throttles of all connections, because a forgotten one would slow replication down forever. */
+/** Saves replication throttles to a file, so that the app can still remove them after a restart. Otherwise they would stay forever. */
 function openThrottleStore(path: string, reportProblem: (problem: string) => void): ThrottleStore {
   let resources: ThrottledResources = readJsonFile(path, throttleFile, {}, reportProblem)
   return {
@@ -159,21 +210,23 @@ function openThrottleStore(path: string, reportProblem: (problem: string) => voi
   }
 }
 
-/** Samples the clusters that are in use, and stores their lag history and timeline. */
-function watchClusters(
-  { host, dataDirectory, open: openTarget, state, leases, clock, timers, reportProblem }: ApiContext,
-  { clusters, connections, practice }: ReturnType<typeof openClients>,
+/** Sets up the monitors, which poll the clusters that are in use, and the timelines, which record their events. */
+function createMonitoring(
+  context: ApiContext,
+  clients: Clients,
 ): { readonly timelines: Timelines; readonly monitors: ConnectionMonitors } {
+  const { host, dataDirectory, open: openTarget, state, leases, clock, timers, reportProblem } = context
+  const { clusters, connections, practice } = clients
   const nowMs = () => clock.nowMs()
-  const folderOf = (folderName: string, connection: string) => {
-    // The history of a practice cluster is deleted with its temporary directory.
+  const findHistoryFolder = (folderName: string, connection: string) => {
+    // A practice cluster keeps its history in its temporary directory, so that both are deleted together.
     const practiceDirectory = practice.hostOf(connection)?.shape.dataDirectory
     return practiceDirectory === undefined
       ? join(dataDirectory, folderName, historyName(connections.get(connection)))
       : join(practiceDirectory, folderName, connection)
   }
   const timelines = createTimelines({
-    folderOf: connection => folderOf('timeline', connection),
+    folderOf: connection => findHistoryFolder('timeline', connection),
     hostOf: connection => (connection === localConnection ? host : undefined),
     metadataLogOf: metadataDirectory(undefined, openTarget),
     nowMs,
@@ -185,7 +238,7 @@ function watchClusters(
     clock,
     timers,
     lagStoreOf: connection =>
-      openLagStore({ folder: folderOf('lag-history', connection), nowMs, reportProblem, pause: createYielder() }),
+      openLagStore({ folder: findHistoryFolder('lag-history', connection), nowMs, reportProblem, pause: createYielder() }),
     isStopped: connection => connection === localConnection && isStopped(host),
     hasFaults: connection => connection === localConnection && hasActiveFaults(host),
     connections,
@@ -193,12 +246,17 @@ function watchClusters(
     onBegin(connection, monitor) {
       timelines.begin(connection, monitor)
       if (connection !== localConnection || host === undefined) return
-      const stopWatchingFaults = host.faults.watch(monitor.sampler.sampleNow)
-      monitor.sampler.stopped.addEventListener('abort', stopWatchingFaults)
+      pollWhenFaultsChange(host, monitor)
       if (state.hasUi) void rebalanceLeadersAfterStart(host, monitor)
     },
   })
   return { timelines, monitors }
+}
+
+/** Makes the effect of an injected fault visible without waiting for the next poll. */
+function pollWhenFaultsChange(host: ClusterHost, { sampler }: ConnectionMonitor): void {
+  const stopWatchingFaults = host.faults.watch(sampler.sampleNow)
+  sampler.stopped.addEventListener('abort', stopWatchingFaults)
 }
 
 const hasActiveFaults = (host: ClusterHost | undefined): boolean => host?.faults.list().some(it => it.ended === null) === true
@@ -208,48 +266,19 @@ const isStopped = (host: ClusterHost | undefined): boolean => {
   return state === 'stopping' || state === 'stopped'
 }
 
-/** A connection that was opened on the command line has no permanent id, so its history is stored under a hash of its address or path. */
+/**
+ * Returns the name under which a connection's history is stored. That is its id, except for a connection that was opened on the command
+ * line: it has no permanent id, so a hash of its address or path is used.
+ */
 export function historyName({ id, kind, name, bootstrap }: Pick<ConnectionView, 'id' | 'kind' | 'name' | 'bootstrap'>): string {
   const address = kind === 'directory' ? name : bootstrap.join(',')
   return id.startsWith(openedConnection) ? createHash('sha256').update(address).digest('hex').slice(0, 16) : id
 }
 
-/** Opens the settings, the connections in them and their clients. All three pick up changes that other running instances save. */
-function openClients(context: ApiContext, directoryEnv: ClientEnv | undefined) {
-  const { host, dataDirectory, open: openTarget, reportProblem } = context
-  const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, nameTabStore(openTarget))
-  const localAddresses = { localBootstrap: host?.bootstrap, localRegistry: context.registryUrl }
-  const connections = openConnections({ settings, store: context.secrets, opened: openTarget, ...localAddresses })
-  const securityOf = createSecurityLookup(connections, host)
-  const tunnels = connectionTunnels(connections)
-  const storedClusterIds = openClusterIds(dataDirectory, reportProblem)
-  // A pin is the cluster id that a connection must stay on.
-  const pins = connectionPins({ connections, stored: storedClusterIds, localClusterId: () => host?.shape.clusterId })
-  const writeGuards = createWriteGuards(connections, { add: entry => void context.auditLog().then(log => log.add(entry)) })
-  const clusters = openClusters(
-    connections,
-    createClientEnvLookup(context.env, directoryEnv, tunnels),
-    securityOf,
-    pins,
-    writeGuards.get,
-  )
-  clusters.onClosed(tunnels.refresh)
-  const stopFollowingSettings = settings.follow(() => {
-    for (const id of connections.refresh()) void clusters.forget(id)
-  })
-  const stopFollowingIds = storedClusterIds.watch(clusters.adoptAccepted)
-  const stopFollowing = () => {
-    stopFollowingSettings()
-    stopFollowingIds()
-  }
-  const decoders = openDecoderFiles(join(dataDirectory, decoderFilesName), reportProblem)
-  const practice = createPracticeConnection(connections, clusters)
-  /** The brokers of a connection, if they run in this app, so that their files and requests can be read. */
-  const hostOf = (connection: string) => (connection === localConnection ? host : practice.hostOf(connection))
-  return { practice, hostOf, settings, decoders, connections, securityOf, tunnels, pins, writeGuards, clusters, stopFollowing }
-}
-
-/** A log directory is read through a simulated network, whose code includes the coordinators. Throws LogDirectoryError. */
+/**
+ * A log directory is read with an ordinary Kafka client, through a simulated network that responds from the files. That code is large, so
+ * it is imported on demand. Throws LogDirectoryError.
+ */
 async function openDirectoryEnv(openTarget: OpenTarget | undefined): Promise<ClientEnv | undefined> {
   if (openTarget?.kind !== 'directory') return undefined
   const { createDirectoryNetwork } = await import('../log-files/directory-network.ts')
@@ -270,7 +299,7 @@ function createClientEnvLookup(
   }
 }
 
-/** Instances of the app that show different targets store their tabs separately. */
+/** Returns the key under which the UI's open tabs are saved. It depends on what the app was started with, so that each has its own tabs. */
 function nameTabStore(openTarget: OpenTarget | undefined): string {
   if (openTarget === undefined) return 'cluster'
   return openTarget.kind === 'directory' ? `folder ${resolve(openTarget.path)}` : 'other clusters'

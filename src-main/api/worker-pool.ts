@@ -1,3 +1,5 @@
+// Sets up the worker processes that decode records. Short calls share one process, and each long job, such as a scan or an export, gets a
+// dedicated one. Workers connect to Kafka themselves, so this file also collects the settings that they need for a connection.
 import { join, isAbsolute, normalize } from 'node:path'
 import { tmpdir } from 'node:os'
 import { pinSnapshot } from '../../broker-core/kafka/wire/cluster-pin.ts'
@@ -17,15 +19,11 @@ import type { CallContext, Handlers } from '../base/calls/handlers.ts'
 import type { CallName, ParsedOf } from '../contract/contract.ts'
 import { cachedRegistries } from '../connections/registry/cached-registries.ts'
 import { ScanCache } from '../records/reading/scan-cache.ts'
-import { crashingValues } from './workers/decode-guard.ts'
+import { createCrashingValues } from './workers/decode-guard.ts'
 import { createDedicatedWorkers, toFilterError } from './workers/dedicated-worker.ts'
-import { sharedWorker } from './workers/shared-worker.ts'
+import { createSharedWorker } from './workers/shared-worker.ts'
 import { startNodeWorker, workerStore } from './workers/worker-process.ts'
 
-/**
- * The worker processes that decode records. `worker` is the one that all short calls share, and `workers` gives each long job, such as a
- * scan or an export, a process of its own. A worker has its own Kafka clients, which it creates from a `RecordSource`.
- */
 export const getWorkerPool = oncePer((workbench: Workbench) => {
   const { mainFolder, startWorker = startNodeWorker, dataDirectory, notices, settings } = workbench
   const schemaFolder = openSchemaFolder(Date.now, (file, problem) =>
@@ -33,26 +31,25 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
   )
   void schemaFolder.use(settings.preferences().schemaFolder)
   const processStore = workerStore(join(mainFolder, 'worker.js'), startWorker, workbench.timers)
-  const workerParts = {
+  const workerOptions = {
     workers: processStore,
-    // Remembers the values whose decoding has crashed a worker.
-    crashing: crashingValues(tmpdir()),
+    crashingValues: createCrashingValues(tmpdir()),
     sourceOf: createSourceLookup(workbench, schemaFolder),
     pinOf: workbench.pins.of,
     onThrottle: (connection: string, throttleTimeMs: number) => workbench.clusters.quotaWaits.add(connection, throttleTimeMs),
     untilReplaced: workbench.clusters.untilReplaced,
   }
-  const worker = sharedWorker(workerParts)
+  const sharedWorker = createSharedWorker(workerOptions)
   const scanCache = new ScanCache()
   workbench.clusters.onClosed(connection => scanCache.clear(connection))
   workbench.onClose(() => {
-    for (const service of [worker, processStore, schemaFolder]) service.close()
+    for (const service of [sharedWorker, processStore, schemaFolder]) service.close()
   })
   return {
     schemaFolder,
-    workerParts,
-    worker,
-    workers: createDedicatedWorkers(workerParts),
+    workerOptions,
+    sharedWorker,
+    dedicatedWorkers: createDedicatedWorkers(workerOptions),
     scanCache,
     /** Returns the options for a worker that scans a topic for this caller. */
     scanOptions: ({ connection, topic }: ParsedOf<'records.cacheScans'>, { signal, caller }: CallContext) => ({
@@ -60,12 +57,12 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
       leaseCache: () => scanCache.lease({ callerId: caller.id, connection, topic }),
     }),
     /** Returns the full path of a file that the user named. Throws BAD_INPUT. */
-    pathOf: (path: string) => resolveUserPath(path, join(dataDirectory, 'exports')),
+    resolvePath: (path: string) => resolveUserPath(path, join(dataDirectory, 'exports')),
     /** Returns handlers that only forward their call to the shared worker. */
-    forward<Name extends CallName>(names: readonly Name[]) {
+    forwardToSharedWorker<Name extends CallName>(names: readonly Name[]) {
       const entries = names.map(name => [
         name,
-        (input: ParsedOf<Name>, context: CallContext) => worker.call(name, input, context),
+        (input: ParsedOf<Name>, context: CallContext) => sharedWorker.call(name, input, context),
       ])
       return Object.fromEntries(entries) as Pick<Handlers, Name>
     },
@@ -103,14 +100,18 @@ function createSourceLookup(workbench: Workbench, schemaFolder: SchemaFolder): (
     const { glue } = connections.get(connection)
     return glue ? glueAddress(glue, workbench.securityOf(connection)) : null
   }
+  // A log directory can only be opened on the command line.
+  const findLogDirectory = (connection: string) =>
+    connection === openedConnection && openTarget?.kind === 'directory' ? openTarget.path : null
   return connection => ({
     name: connections.get(connection).name,
     edition: editionOf(connection),
     bootstrap: connections.get(connection).bootstrap.join(','),
+    // The cluster id that the connection must stay on.
     pin: pinSnapshot(workbench.pins.of(connection)),
     security: workbench.securityOf(connection),
     route: workbench.tunnels.of(connection),
-    directory: connection === openedConnection && openTarget?.kind === 'directory' ? openTarget.path : null,
+    directory: findLogDirectory(connection),
     localData: workbench.hostOf(connection)?.shape.dataDirectory ?? null,
     isWritable: workbench.writeGuards.mayWorkersWrite(connection),
     registry: findUnguardedRegistryAddress(workbench, connection),
@@ -119,21 +120,23 @@ function createSourceLookup(workbench: Workbench, schemaFolder: SchemaFolder): (
     maskingSecretFile: maskingSecretFile(workbench.dataDirectory),
     schemasEdition: schemaFolder.view.value.asOfMs,
     decoders: workbench.decoders.list.value,
+    // The folder that records which dead-letter records were replayed.
     sentLetters: join(workbench.dataDirectory, 'dead-letters'),
     timeZone: resolveTimeZone(settings),
   })
 }
 
-/** Returns null if the connection has no schema registry. Throws NOT_FOUND. */
+/** Returns the schema registry with the guard that enforces read-only connections, or null if there is none. Throws NOT_FOUND. */
 export function findRegistryAddress(workbench: Workbench, id: string): HttpAddress | null {
   const address = findUnguardedRegistryAddress(workbench, id)
   return address && { ...address, writeGuard: workbench.writeGuards.get(id) }
 }
 
+/** Workers get this address, and add a write guard of their own. */
 function findUnguardedRegistryAddress({ connections, tunnels, host }: Workbench, id: string): HttpAddress | null {
   const { registry, security } = connections.get(id)
   const address = registryAddress(registry, security, connections.secrets(id), tunnels.of(id))
-  // The local registry requires credentials while the plaintext listener requires authentication, and ignores them otherwise.
+  // A secured local cluster has a user for the app itself. Its registry ignores credentials that it doesn't need, so they are always sent.
   const appUser = id === localConnection ? host?.shape.security?.own : undefined
   return address === null || appUser === undefined ? address : { ...address, username: appUser.name, password: appUser.password }
 }
@@ -149,6 +152,7 @@ function createEditionLookup(clusters: Clusters, host: Workbench['host']): (conn
   const editionOf = (connection: string) => editions.get(connection) ?? 0
   const incrementEdition = (connection: string) => void editions.set(connection, editionOf(connection) + 1)
   clusters.onClosed(incrementEdition)
+  // The app's credentials for the local cluster change when its plaintext listener starts or stops requiring authentication.
   let wasAuthenticationRequired = false
   return connection => {
     const isAuthenticationRequired = host?.shape.security?.isPlainClosed === true

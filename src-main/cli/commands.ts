@@ -1,3 +1,4 @@
+// The table of all CLI commands: Kafka's tools, Brokerbench's own commands, and placeholders for the Kafka tools that are not supported.
 import { ownCommands } from '../setup/flags.mjs'
 import { dataOption } from './connection/default-cluster.ts'
 import { command, type Command, sharedOptions } from './shell/command.ts'
@@ -44,17 +45,17 @@ const kafkaCommands = {
   'run-class': async () => (await import('./kafka/run-class.ts')).runClass,
 }
 
-interface TableRow {
+interface CommandEntry {
   /** The name, followed by the positional arguments. */
   readonly usage: string
   /** One line for the overview. */
   readonly summary: string
-  /** Missing for a command with its own entry point, whose flags are in `flags.mjs`. */
+  /** Missing for the rows from `ownCommands`, such as `serve`. Those run as separate programs, and are only listed here for the help. */
   readonly load?: () => Promise<Command>
 }
 
 /** Our own commands, grouped by task. The help, the completions and the reference are generated from this table. */
-export const commandsByTask: Readonly<Record<string, Readonly<Record<string, TableRow>>>> = {
+export const commandsByTask: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
   'Run a cluster': {
     serve: ownCommands.serve,
     open: ownCommands.open,
@@ -148,12 +149,12 @@ export const commandsByTask: Readonly<Record<string, Readonly<Record<string, Tab
   },
 }
 
-const ownCommandRows = Object.values(commandsByTask).flatMap(rows => Object.entries(rows))
+const ownCommandEntries = Object.values(commandsByTask).flatMap(commandsOfTask => Object.entries(commandsOfTask))
 const ownCommandLoaders = Object.fromEntries(
-  ownCommandRows.flatMap(([name, { load }]) => (load === undefined ? [] : [[name, load] as const])),
+  ownCommandEntries.flatMap(([name, { load }]) => (load === undefined ? [] : [[name, load] as const])),
 )
 
-export const findUsage = (name: string): string | undefined => ownCommandRows.find(([rowName]) => rowName === name)?.[1].usage
+export const findUsage = (name: string): string | undefined => new Map(ownCommandEntries).get(name)?.usage
 
 /** A placeholder for an unsupported Kafka tool. Scripts that call it get an explanation instead of "command not found". */
 const createUnsupportedCommand = (name: string, reason: string) =>
@@ -161,7 +162,8 @@ const createUnsupportedCommand = (name: string, reason: string) =>
     summary: `Not available here: ${reason}.`,
     options: {},
     isLocal: true,
-    takesWords: true,
+    takesRawArguments: true,
+    // One example, without arguments.
     examples: [''],
     async run() {
       throw new CommandFailure(`${name} is not available: ${reason}`)
@@ -187,11 +189,14 @@ const unsupportedCommands = Object.fromEntries(
 
 export const commandNames: Readonly<Record<'kafka' | 'ours' | 'absent', readonly string[]>> = {
   kafka: Object.keys(kafkaCommands),
-  ours: ownCommandRows.map(([name]) => name),
+  ours: ownCommandEntries.map(([name]) => name),
   absent: Object.keys(unsupportedCommands),
 }
 
-/** Our own commands use the running app when they get no address. Kafka's commands require one, as in Kafka. */
+/**
+ * Whether a command falls back to the running app's cluster when it gets no address. Our own commands do, unless they need no cluster at
+ * all (`isLocal`). Kafka's commands require an address, as in Kafka.
+ */
 export const findsRunningApp = (name: string, command: Command): boolean =>
   Object.hasOwn(ownCommandLoaders, name) && command.isLocal !== true
 

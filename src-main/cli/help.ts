@@ -1,3 +1,4 @@
+// Formats the CLI's help: the overview of all commands, and the help of a single command.
 import { closest } from '../../broker-core/kafka/base/closest-name.ts'
 import {
   commandHelp,
@@ -13,20 +14,24 @@ import type { Command } from './shell/command.ts'
 import { UsageFailure } from './shell/failure.ts'
 import type { Option } from './shell/options.ts'
 
+/** Whether the CLI is running from the npm package or from the desktop app. */
 type Program = 'package' | 'desktop'
 
-/** Describes any command in one form, and loads only that command. Undefined if there is none with this name. */
+/** Returns a command's usage, examples and flags, for the help and for completion. Undefined if there is no such command. */
 export async function describeCommand(name: string): Promise<OwnCommand | undefined> {
   const load = Object.hasOwn(commands, name) ? commands[name] : undefined
-  if (load === undefined) return Object.entries(ownCommands).find(([ownName]) => ownName === name)?.[1]
-  return toDescription(name, await load())
+  if (load !== undefined) return toDescription(name, await load())
+  // The commands that run as separate programs, such as `serve`, already have a description.
+  return new Map<string, OwnCommand>(Object.entries(ownCommands)).get(name)
 }
 
 function toDescription(name: string, command: Command): OwnCommand {
-  const { summary, actions, isLocal = false } = command
-  const addressExample = isLocal || findsRunningApp(name, command) ? '' : '--bootstrap-server localhost:9092 '
-  // The command's own options are listed first.
-  const options = isLocal ? command.options : { ...command.options, ...listOptions(name, command) }
+  const { summary, actions } = command
+  const needsCluster = command.isLocal !== true
+  const needsAddress = needsCluster && !findsRunningApp(name, command)
+  const addressExample = needsAddress ? '--bootstrap-server localhost:9092 ' : ''
+  // `listOptions` includes the command's own options too. Spreading them first lists them before the shared ones.
+  const options = needsCluster ? { ...command.options, ...listOptions(name, command) } : command.options
   return {
     usage: findUsage(name) ?? (actions === undefined ? name : `${name} ACTION`),
     summary,

@@ -2,18 +2,24 @@ import { openManual } from '../base/process/open-manual.ts'
 import { formatAppHelp } from './help.ts'
 
 /**
- * Handles `brokerbench help` and `brokerbench help manual [TOPIC]`, and returns their output. Only a terminal gets a browser: a script gets
- * the overview, or the URL.
+ * Handles `brokerbench help` and `brokerbench help manual [TOPIC]`, and returns their output. `words` are the arguments after `help`.
+ * In a terminal, both also open the manual in a browser. A script only gets the overview or the manual's URL.
  */
 export async function openRequestedManual(
   program: 'package' | 'desktop',
   mainFolder: string,
-  [subcommand, topic]: readonly string[],
+  words: readonly string[],
   isTerminal: boolean,
 ): Promise<string> {
-  if (subcommand !== undefined) return `${await openManual(mainFolder, topic, isTerminal)}\n`
+  const [manualWord, topic] = words
+  const opensBrowser = isTerminal
+  const isManualRequested = manualWord !== undefined
+  if (isManualRequested) {
+    const pageUrl = await openManual(mainFolder, topic, opensBrowser)
+    return `${pageUrl}\n`
+  }
   const overview = formatAppHelp(program)
-  if (!isTerminal) return overview
-  const indexUrl = await openManual(mainFolder, undefined, isTerminal)
+  if (!opensBrowser) return overview
+  const indexUrl = await openManual(mainFolder, undefined, opensBrowser)
   return `${overview}\nThe manual: ${indexUrl}\n`
 }

@@ -1,3 +1,5 @@
+// Runs one CLI command: loads it, parses its arguments, and gives it a context with which it connects to clusters. Afterwards, it closes
+// the command's clients and tunnels, and turns any error into a message and an exit status.
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { allowWrites, type WriteGuard } from '../../broker-core/client/write-guard.ts'
@@ -54,8 +56,8 @@ async function runLoadedCommand(
   resources: OpenResources,
 ) {
   const options = listOptions(name, command)
-  const parsesArguments = command.takesWords !== true
-  // If the arguments belong to another command line, `--help` is meant for this command only as the first one.
+  const parsesArguments = command.takesRawArguments !== true
+  // A command such as `run-class` passes its arguments on, so `--help` is only meant for it if it comes first.
   const helpCandidates = parsesArguments ? words : words.slice(0, 1)
   if (helpCandidates.some(word => word === '--help' || word === '-h')) {
     const { formatCommandHelp } = await import('./help.ts')
@@ -67,46 +69,56 @@ async function runLoadedCommand(
     return 0
   }
   const parsed = parseArguments(parsesArguments ? words : [], options, { ...removedOptions, ...command.removedOptions })
-  const { given } = parsed
-  const io = applyDataOption(processIo, given, command)
-  const usesLocalCluster = findsRunningApp(name, command) && !hasAddress(given)
+  const io = applyDataOption(processIo, parsed.given, command)
+  const guards = createCommandGuards(io)
+  const usesLocalCluster = findsRunningApp(name, command) && !hasAddress(parsed.given)
+  const context = createContext(name, { ...parsed, words, io, usesLocalCluster, loadWriteGuard: guards.load }, resources)
+  const exitStatus = command.run(context)
+  if (command.isServer === true) return (await exitStatus) ?? 0
+  // Like Kafka's tools, many commands print a failed write and then continue, or exit with 0. A write to a read-only connection must end
+  // the command with an error anyway, so that rejection races against the command.
+  return (await Promise.race([guards.rejected, exitStatus])) ?? 0
+}
+
+/** Adds the methods with which a command opens clients and tunnels. */
+function createContext(
+  commandName: string,
+  baseContext: Omit<CommandContext<Options>, 'route' | 'connect'>,
+  resources: OpenResources,
+): CommandContext<Options> {
+  const { given, io, usesLocalCluster } = baseContext
   const tunnels = commandTunnels(io)
   resources.tunnels = tunnels
+  // Remembers the cluster id at each address, so that all clients of the command stay on the same cluster.
   const clusterPins = new Map<string, ClusterPin>()
-  const guards = createCommandGuards(io)
-  const context: CommandContext<Options> = {
-    ...parsed,
-    words,
-    io,
-    usesLocalCluster,
-    route: (saved = given.connection) => tunnels.of(saved),
-    loadWriteGuard: guards.load,
+  return {
+    ...baseContext,
+    route: (connectionName = given.connection) => tunnels.of(connectionName),
     async connect(overrides = {}) {
       // A second cluster, such as the target of a copy, never falls back to the local one.
       const isSecondCluster = 'bootstrap' in overrides || 'saved' in overrides || 'configFile' in overrides
-      const isLocal = usesLocalCluster && !isSecondCluster
-      if (isLocal) await (await import('./connection/running-cluster.ts')).requireLocalCluster(io)
+      const connectsToLocalCluster = usesLocalCluster && !isSecondCluster
+      if (connectsToLocalCluster) {
+        const { requireLocalCluster } = await import('./connection/running-cluster.ts')
+        await requireLocalCluster(io)
+      }
       const choice: ConnectionChoice = {
         bootstrap: given['bootstrap-server'],
         configFile: given['command-config'],
-        saved: isLocal ? 'local' : given.connection,
-        clientId: `brokerbench-${name}`,
+        // The name of a connection that was saved in the app.
+        saved: connectsToLocalCluster ? 'local' : given.connection,
+        clientId: `brokerbench-${commandName}`,
         topics: [],
         properties: {},
         tunnels,
         pins: clusterPins,
         ...overrides,
       }
-      const client = await connect(choice, await guards.load(choice.saved), io)
+      const client = await connect(choice, await baseContext.loadWriteGuard(choice.saved), io)
       resources.clients.push(client)
       return client
     },
   }
-  const running = command.run(context)
-  if (command.isServer === true) return (await running) ?? 0
-  // Like Kafka's tools, many commands print a failed write and then continue, or exit with 0. A write that a guard has rejected
-  // must end the command with an error anyway, so the rejection races against the command.
-  return (await Promise.race([guards.rejected, running])) ?? 0
 }
 
 /**
@@ -118,10 +130,12 @@ function createCommandGuards(io: CommandIo) {
   const rejected = new Promise<never>((_, fail) => {
     reject = fail
   })
+  // Prevents an unhandled rejection if nobody awaits the promise.
   rejected.catch(() => undefined)
-  async function load(saved: string | undefined): Promise<WriteGuard> {
-    if (saved === undefined) return allowWrites
-    const guard = (await import('./connection/saved-guard.ts')).createSavedGuard(saved, io)
+  async function load(connectionName: string | undefined): Promise<WriteGuard> {
+    if (connectionName === undefined) return allowWrites
+    const { createSavedGuard } = await import('./connection/saved-guard.ts')
+    const guard = createSavedGuard(connectionName, io)
     return {
       ...guard,
       admit(write) {
@@ -147,16 +161,13 @@ const removedOptions = {
 /** Prints the error to standard error, and returns the exit status. */
 function reportFailure(name: string, command: Command, error: unknown, io: CommandIo): number {
   const { errorPrefix: prefix = '', errorStatus = 1, usageStatus = 1 } = command
+  // The reader of the output has had enough, as with `| head`.
   if (error instanceof OutputClosed) return 0
   if (error instanceof UsageFailure) {
     io.printError(`${error.message} (brokerbench ${name} --help)`)
     return error.status ?? usageStatus
   }
-  if (error instanceof KafkaClientError)
-    for (const line of [`${prefix}${oneLine(describeClientError(error))}`, ...permissionNotes(error.code, error.context)])
-      io.printError(line)
-  else if (error instanceof CommandFailure || error instanceof FailureError) io.printError(`${prefix}${oneLine(error.message)}`)
-  else io.printError(`${name}: internal error: ${oneLine(error instanceof Error ? error.message : String(error))}`)
+  for (const line of formatError(name, prefix, error)) io.printError(line)
   // Scripts parse the error output, so only a terminal gets this line.
   const manualCommand = io.isTerminal ? findManualCommand(error) : undefined
   if (manualCommand !== undefined) io.printError(`See: ${manualCommand}`)
@@ -165,6 +176,14 @@ function reportFailure(name: string, command: Command, error: unknown, io: Comma
   return error.status ?? errorStatus
 }
 
+function formatError(commandName: string, prefix: string, error: unknown): string[] {
+  if (error instanceof KafkaClientError)
+    return [`${prefix}${oneLine(describeClientError(error))}`, ...permissionNotes(error.code, error.context)]
+  if (error instanceof CommandFailure || error instanceof FailureError) return [`${prefix}${oneLine(error.message)}`]
+  return [`${commandName}: internal error: ${oneLine(error instanceof Error ? error.message : String(error))}`]
+}
+
+/** Returns the command that opens the manual at this error, if the manual covers it. */
 function findManualCommand(error: unknown): string | undefined {
   if (error instanceof FailureError) return formatFailureCommand(error.failure)
   const isUnreachable = error instanceof ConnectFailure || (error instanceof KafkaClientError && unreachableCodes.has(error.code))

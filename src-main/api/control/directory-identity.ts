@@ -1,3 +1,4 @@
+// Lets the control server check that a CLI command means its data directory, and not a copy of it that has the same `running.json`.
 import { realpathSync, statSync } from 'node:fs'
 
 /** Tells a directory from its copies, whichever path leads to it. */
@@ -23,8 +24,7 @@ export function readDirectoryIdentity(path: string): DirectoryIdentity | undefin
  */
 export function isSameDirectory(path: string, { fileId, realPath }: Partial<Record<keyof DirectoryIdentity, unknown>>): boolean {
   const actualIdentity = readDirectoryIdentity(path)
-  return (
-    actualIdentity !== undefined &&
-    (actualIdentity.realPath === realPath || (actualIdentity.fileId !== undefined && actualIdentity.fileId === fileId))
-  )
+  if (actualIdentity === undefined) return false
+  const hasSameFileId = actualIdentity.fileId !== undefined && actualIdentity.fileId === fileId
+  return hasSameFileId || actualIdentity.realPath === realPath
 }

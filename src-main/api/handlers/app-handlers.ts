@@ -30,7 +30,7 @@ export function appHandlers(
   workbench: Workbench,
 ): HandlersOf<'app' | 'settings' | 'schemas' | 'connections' | 'decoders' | 'marks' | 'drafts'> {
   const { notices, settings, connections, clusters } = workbench
-  const { schemaFolder, worker } = getWorkerPool(workbench)
+  const { schemaFolder, sharedWorker } = getWorkerPool(workbench)
   const info = describeApp(workbench)
   const marks = openTopicMarks(join(workbench.dataDirectory, 'topic-notes.json'), settings, workbench.reportProblem)
   // Opened on demand, so that an unreadable file affects only the drafts.
@@ -40,12 +40,12 @@ export function appHandlers(
   // The name under which the data of a connection's cluster is stored.
   const getClusterName = (id: string) => historyName(connections.get(id))
   return {
-    ...decoderHandlers(workbench.decoders, worker),
-    ...markHandlers(marks, getClusterName),
+    ...decoderHandlers(workbench.decoders, sharedWorker),
+    ...favouriteAndNoteHandlers(marks, getClusterName),
     ...draftHandlers(() => drafts(workbench), getClusterName),
     'app.info': () => Promise.resolve(info),
     'app.prepareWorker'() {
-      worker.prepare()
+      sharedWorker.prepare()
       return Promise.resolve(null)
     },
     'app.notices': (_input, { signal }) => notices.read(signal),
@@ -65,11 +65,10 @@ export function appHandlers(
       connections.add(profile, (await withDecryptedKey(secrets)) ?? null, isKept),
     async 'connections.update'({ connection, secrets, ...patch }) {
       const view = connections.update(connection, omitUndefined(patch), await withDecryptedKey(secrets))
-      // A change to how the brokers are reached takes effect at the next call.
-      const affectsClient =
-        changesCredentials(secrets) ||
-        [patch.bootstrap, patch.route, patch.security, patch.registry, patch.glue].some(it => it !== undefined)
-      if (affectsClient) await clusters.forget(connection)
+      const clientSettings = [patch.bootstrap, patch.route, patch.security, patch.registry, patch.glue]
+      const needsNewClient = changesClientSecrets(secrets) || clientSettings.some(it => it !== undefined)
+      // Closes the connection's client. The next call creates one with the new settings.
+      if (needsNewClient) await clusters.forget(connection)
       return view
     },
     async 'connections.remove'({ connection }) {
@@ -79,23 +78,35 @@ export function appHandlers(
       return null
     },
     'connections.acceptCluster': ({ connection, clusterId }) => clusters.accept(connection, clusterId).then(() => null),
-    ...pastedHandlers,
+    ...connectionImportHandlers,
     async *'connections.audit'({ connection }, { signal }) {
       yield* (await workbench.auditLog()).read(connection, signal)
     },
     async 'connections.test'(input, { signal }) {
+      // The connection is null if it has not been saved yet.
       if (input.connection !== null) await clusters.retry(input.connection)
-      return await testAll(input, connections, signal)
+      return await testAllServices(input, connections, signal)
     },
   }
 }
 
+/** Kafka Connect's secrets don't count: the Kafka client doesn't use them, and replacing it would stop the charts and the sample shop. */
+function changesClientSecrets(secretsPatch: object | null | undefined): boolean {
+  const removesAllSecrets = secretsPatch === null
+  return removesAllSecrets || Object.keys(secretsPatch ?? {}).some(name => !name.startsWith('connect'))
+}
+
+/** Leaves out the practice cluster, a temporary second cluster that the app runs for learning. */
 async function* watchWithoutPractice({ list }: Connections, signal: AbortSignal) {
   for await (const all of list.read(signal)) yield all.filter(it => it.kind !== 'practice')
 }
 
 /** Tests the brokers, the registries and Kafka Connect. The test opens its own tunnel, because its settings may not be saved yet. */
-async function testAll(input: Parameters<Handlers['connections.test']>[0], connections: Connections, signal: AbortSignal) {
+async function testAllServices(
+  input: Parameters<Handlers['connections.test']>[0],
+  connections: Connections,
+  signal: AbortSignal,
+) {
   const { bootstrap, security, secrets, connection, registry, connect, glue } = input
   const savedSecrets = connection === null ? noSecrets : connections.secrets(connection)
   const allSecrets = mergeSecrets(savedSecrets, (await withDecryptedKey(secrets)) ?? undefined)
@@ -120,17 +131,20 @@ async function testAll(input: Parameters<Handlers['connections.test']>[0], conne
 
 function describeApp({ host, dataDirectory, version, door, runtime, startedAtMs, connections }: Workbench): AppInfo {
   const all = connections.list.value
-  const first = all.find(it => it.id === localConnection || it.id === openedConnection) ?? all.find(it => it.kind !== 'practice')
+  // The app was started either with its local cluster, or with a cluster or log directory that the command line names.
+  const startupConnection = all.find(it => it.id === localConnection || it.id === openedConnection)
+  const firstConnection = startupConnection ?? all.find(it => it.kind !== 'practice')
   return {
     name: 'Brokerbench',
     version,
+    // Whether the UI is in the desktop app or in a browser.
     door,
     runtime,
     startedAtMs,
     platform: process.platform,
     dataDirectory: host === undefined ? null : dataDirectory,
     hasLocalCluster: host !== undefined,
-    firstConnection: first?.id ?? null,
+    firstConnection: firstConnection?.id ?? null,
   }
 }
 
@@ -148,8 +162,8 @@ type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> }
 const omitUndefined = <T extends object>(patch: T): Defined<T> =>
   Object.fromEntries(Object.entries(patch).filter(([, value]) => value !== undefined)) as Defined<T>
 
-/** Handlers that read settings of other clients and key stores. Nothing is stored. */
-const pastedHandlers: Pick<Handlers, 'connections.readSettings' | 'connections.readKeyStore'> = {
+/** Handlers that fill in the connection form from a pasted client configuration or a key store. Nothing is saved. */
+const connectionImportHandlers: Pick<Handlers, 'connections.readSettings' | 'connections.readKeyStore'> = {
   async 'connections.readSettings'({ text, cluster }) {
     const { readConnection } = await import('../../connections/pasted/read-connection.ts')
     return await readConnection(text, readLocalFile, cluster)
@@ -160,7 +174,7 @@ const pastedHandlers: Pick<Handlers, 'connections.readSettings' | 'connections.r
   },
 }
 
-/** Reports the first error, because it belongs to the password that the user typed. */
+/** Tries each password. If none works, throws the error of the first one, which is the one that the user typed. */
 async function openWithAnyPassword(bytes: Buffer, passwords: readonly string[]): Promise<StoreContents> {
   let failure: unknown
   for (const password of passwords.length === 0 ? [null] : passwords) {
@@ -190,14 +204,13 @@ function toKeyStoreView({ trusted, chain, keyPem }: StoreContents): KeyStoreCont
 const readCommonName = (pem: string): string =>
   /^CN=(.+)$/m.exec(new X509Certificate(pem).subject)?.[1] ?? 'a certificate without a name'
 
-/** Ignores the secrets of Kafka Connect, because replacing the Kafka client would stop the charts and the sample shop. Null removes all secrets. */
-const changesCredentials = (secrets: object | null | undefined): boolean =>
-  secrets === null || Object.keys(secrets ?? {}).some(name => !name.startsWith('connect'))
-
 const isPractice = (connection: string): boolean => connection.startsWith(practiceConnectionPrefix)
 
-/** Favourites and notes. They are stored locally, so they also work on read-only connections. `getClusterName` throws NOT_FOUND. */
-function markHandlers(
+/**
+ * The user's favourite topics and notes on topics. They are stored locally, so they also work on read-only connections. `getClusterName`
+ * throws NOT_FOUND.
+ */
+function favouriteAndNoteHandlers(
   store: TopicMarkStore,
   getClusterName: (connection: string) => string,
 ): Pick<Handlers, 'marks.watch' | 'marks.set'> {
@@ -220,6 +233,7 @@ function markHandlers(
   }
 }
 
+/** The unsent content of each topic's produce form. */
 function draftHandlers(drafts: () => ProduceDrafts, getClusterName: (connection: string) => string): HandlersOf<'drafts'> {
   return {
     'drafts.read': ({ connection, topic }) => Promise.resolve(drafts().read(getClusterName(connection), topic)),

@@ -1,7 +1,6 @@
-// Handlers for the `cluster.*` and `topics.*` operations. Most of them use the connection's *monitor*, which has its Kafka client, a cache
-// of topic configs and sizes (`facts`), and the *sampler*, which polls the cluster in the background. In a large cluster
-// (`budget.isLimited`), each poll covers only some topics and groups, and `sampler.show` names those that are on screen and come first.
-// `sampler.now` holds the result of the latest poll, and `monitor.polling` is the client for background requests.
+// Handlers for the `cluster.*` and `topics.*` operations. Those that show live data use the connection's monitor, whose sampler polls the
+// cluster in the background. A poll of a large cluster covers only some topics and groups, so handlers tell the sampler which ones are on
+// screen (`sampler.show`), and it polls those first.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterStatus, RateSample } from '../../contract/views/cluster.ts'
 import { knownRecords } from '../../contract/lag.ts'
@@ -46,10 +45,8 @@ import { countReplicas } from '../../sampling/topics/replica-counts.ts'
 import { mayBeLarge } from '../../sampling/topics/topic-details-cache.ts'
 import type { Workbench } from '../workbench.ts'
 
-/** A changed topic is fetched again later, because a broker may learn of the change late, or an older response may overwrite it. */
-const recheckDelaysMs = [1_000, 3_000, 10_000]
 /** How long a single call waits for the sampler to read every group. */
-const readTimeoutMs = 5_000
+const allGroupsTimeoutMs = 5_000
 const firstPollTimeoutMs = 5_000
 const shownConsumersMax = 50
 
@@ -57,27 +54,29 @@ export function clusterHandlers(workbench: Workbench): HandlersOf<'cluster' | 't
   const { clusters, connections, monitors, nowMs, memoryBytes = () => process.memoryUsage.rss() } = workbench
   return {
     async 'cluster.overview'({ connection }, { signal }) {
-      const { polling: client, facts: topicDetails } = monitors.of(connection)
-      return await fetchClusterOverview({ connection: connections.get(connection), client, facts: topicDetails, nowMs, signal })
+      const { polling: pollingClient, facts: topicDetailsCache } = monitors.of(connection)
+      const sources = { connection: connections.get(connection), client: pollingClient, facts: topicDetailsCache }
+      return await fetchClusterOverview({ ...sources, nowMs, signal })
     },
     'cluster.features': ({ connection }, { signal }) =>
       fetchClusterFeatures({ client: monitors.of(connection).client, nowMs, signal }),
+    // Example code with which the user's own clients can connect.
     'cluster.snippets'({ connection }) {
       const { bootstrap, kind, security } = connections.get(connection)
-      const shape = kind === 'local' ? workbench.host?.shape : undefined
-      const isAuthenticationRequired = shape?.security?.isPlainClosed === true
-      if (isAuthenticationRequired) return Promise.resolve(clientSnippets(securedTarget(shape)))
+      const localSetup = kind === 'local' ? workbench.host?.shape : undefined
+      const isAuthenticationRequired = localSetup?.security?.isPlainClosed === true
+      if (isAuthenticationRequired) return Promise.resolve(clientSnippets(securedTarget(localSetup)))
       return Promise.resolve(clientSnippets({ bootstrap: bootstrap.join(','), security }))
     },
     'cluster.status': ({ connection }, { signal }) =>
-      untilClosed(monitors.of(connection), signal, (monitor, streamSignal) =>
+      watchUntilClosed(monitors.of(connection), signal, (monitor, streamSignal) =>
         watchStatus(connection, monitor, memoryBytes, streamSignal),
       ),
     'cluster.show': async ({ connection, ...names }) => showListed(monitors.of(connection), names),
     'cluster.quotaWait': ({ connection }, { signal }) => clusters.quotaWaits.watch(connections.get(connection).id, signal),
-    'cluster.rates': ({ connection }, { signal }) => untilClosed(monitors.of(connection), signal, watchRates),
+    'cluster.rates': ({ connection }, { signal }) => watchUntilClosed(monitors.of(connection), signal, watchRates),
     'cluster.events': ({ connection }, { signal }) =>
-      untilClosed(monitors.of(connection), signal, (monitor, streamSignal) =>
+      watchUntilClosed(monitors.of(connection), signal, (monitor, streamSignal) =>
         snapshotThenUpdates(monitor.sampler.events, streamSignal),
       ),
     async 'topics.list'({ connection, includeInternal }, { signal }) {
@@ -85,13 +84,14 @@ export function clusterHandlers(workbench: Workbench): HandlersOf<'cluster' | 't
       return { asOfMs: nowMs(), ...list }
     },
     'topics.names': async ({ connection }, { signal }) => await fetchTopicNames(clusters.client(connection), signal),
-    'topics.watch': ({ connection }, { signal }) => untilClosed(monitors.of(connection), signal, watchTopics),
+    'topics.watch': ({ connection }, { signal }) => watchUntilClosed(monitors.of(connection), signal, watchTopics),
     ...consumerHandlers(workbench),
     'topics.planLayout': (request, { signal }) => planLayout(clusters.client(request.connection), request, signal),
     'topics.detail'({ connection, topic }, { signal }) {
       const monitor = monitors.find(connection)
       monitor?.sampler.show({ topics: [topic] })
-      return fetchTopicDetail(monitor?.polling ?? clusters.client(connection), topic, { nowMs, signal })
+      const client = monitor?.polling ?? clusters.client(connection)
+      return fetchTopicDetail(client, topic, { nowMs, signal })
     },
     'topics.create': (request, { signal }) =>
       request.validateOnly
@@ -132,21 +132,27 @@ async function changeTopics<T>(
   topics: readonly string[],
   change: (client: KafkaClient) => Promise<T>,
 ): Promise<T> {
-  const { client, sampler, facts: topicDetails } = monitor
+  const { client, sampler, facts: topicDetailsCache } = monitor
   const result = await change(client)
-  // The polls of a large cluster rarely fetch the metadata of all topics, so that of the changed topics is requested here.
-  if (sampler.budget.isLimited || mayBeLarge(client.cluster().topics)) {
-    const refresh = () => client.refresh(topics, { signal: sampler.stopped, timeoutMs: 3_000 }).catch(() => undefined)
-    await refresh()
-    const recheck = () => {
-      if (!sampler.stopped.aborted) void refresh()
-    }
-    for (const delayMs of recheckDelaysMs) client.env.timers.after(delayMs, recheck, inBackground)
-  }
+  // The polls of a large cluster rarely fetch the metadata of all topics, so they could miss the change for a long time.
+  const isLargeCluster = sampler.budget.isLimited || mayBeLarge(client.cluster().topics)
+  if (isLargeCluster) await refreshTopicMetadata(monitor, topics)
   sampler.show({ topics, isListed: true })
-  topicDetails.expire()
+  topicDetailsCache.expire()
   sampler.sampleNow()
   return result
+}
+
+const recheckDelaysMs = [1_000, 3_000, 10_000]
+
+/** Refreshes now and a few times later, because a broker may learn of a change late, or an older response may overwrite the new one. */
+async function refreshTopicMetadata({ client, sampler }: ConnectionMonitor, topics: readonly string[]): Promise<void> {
+  const refresh = () => client.refresh(topics, { signal: sampler.stopped, timeoutMs: 3_000 }).catch(() => undefined)
+  await refresh()
+  const recheck = () => {
+    if (!sampler.stopped.aborted) void refresh()
+  }
+  for (const delayMs of recheckDelaysMs) client.env.timers.after(delayMs, recheck, inBackground)
 }
 
 /** Returns the groups and their lag from the latest poll. Waits for the first poll if necessary. */
@@ -172,27 +178,27 @@ function consumerHandlers({ monitors }: Workbench): ConsumerHandlers {
   return {
     async 'topics.lags'({ connection }) {
       const { sampler, client } = monitors.of(connection)
-      await sampler.untilRead(readTimeoutMs)
+      await sampler.untilRead(allGroupsTimeoutMs)
       const sampleInfo = { asOfMs: sampler.now.value.asOfMs, ...describeMissingGroups(sampler) }
-      // A new index reports all topics as changed.
+      // `update` returns the topics whose lag has changed, which for a new index are all of them.
       const { changed: topicLags } = await new TopicLagIndex().update(selectConsumers(sampler), createTimeSlicer(client.env))
       return { ...sampleInfo, topics: topicLags, rates: sampler.topicRates() }
     },
     'topics.watchLags': ({ connection }, { signal }) =>
-      untilClosed(monitors.of(connection), signal, ({ sampler, client }, streamSignal) =>
+      watchUntilClosed(monitors.of(connection), signal, ({ sampler, client }, streamSignal) =>
         watchTopicLags(sampler, client.env, streamSignal),
       ),
     async 'topics.consumers'({ connection, topic }) {
       const monitor = monitors.of(connection)
       const { sampler } = monitor
-      await sampler.untilRead(readTimeoutMs)
+      await sampler.untilRead(allGroupsTimeoutMs)
       const sampleInfo = { asOfMs: sampler.now.value.asOfMs, ...describeMissingGroups(sampler) }
       const groups = await listTopicConsumers(topic, selectConsumers(sampler, topic), createTimeSlicer(monitor.client.env))
       showConsumers(monitor, topic, groups)
       return { topic, ...sampleInfo, groups }
     },
     'topics.watchConsumers': ({ connection, topic }, { signal }) =>
-      untilClosed(monitors.of(connection), signal, ({ sampler, client }, streamSignal) =>
+      watchUntilClosed(monitors.of(connection), signal, ({ sampler, client }, streamSignal) =>
         watchTopicConsumers(sampler, topic, client.env, streamSignal),
       ),
     'topics.checkConsumers': ({ connection, topics }, { signal }) => checkConsumers(monitors.of(connection), topics, signal),
@@ -200,7 +206,7 @@ function consumerHandlers({ monitors }: Workbench): ConsumerHandlers {
 }
 
 /** Ends a stream when its connection is removed or changed. The UI then opens it again. */
-function untilClosed<T>(
+function watchUntilClosed<T>(
   monitor: ConnectionMonitor,
   signal: AbortSignal,
   watch: (monitor: ConnectionMonitor, signal: AbortSignal) => AsyncGenerator<T, void>,
@@ -214,11 +220,12 @@ async function* watchStatus(
   memoryBytes: () => number,
   signal: AbortSignal,
 ): AsyncGenerator<ClusterStatus, void> {
+  // A broker that is down is missing from the metadata, so the total counts every broker that was ever listed or had replicas.
   const seenBrokerIds = new Set<number>()
   for await (const sample of monitor.sampler.now.read(signal)) {
     const { cluster, failure, asOfMs, progress } = sample
-    // There are no values before the first poll.
-    if (asOfMs === 0 && failure === null) continue
+    const isBeforeFirstPoll = asOfMs === 0 && failure === null
+    if (isBeforeFirstPoll) continue
     for (const brokerId of cluster.brokers.keys()) seenBrokerIds.add(brokerId)
     for (const brokerId of countReplicas(cluster.topics).brokers.keys()) seenBrokerIds.add(brokerId)
     yield {
@@ -241,6 +248,7 @@ async function* watchStatus(
   }
 }
 
+/** Yields the rate samples so far as one item, and then each new sample. */
 async function* watchRates(monitor: ConnectionMonitor, signal: AbortSignal): AsyncGenerator<readonly RateSample[], void> {
   const pastSamples = monitor.sampler.rates.items
   yield pastSamples

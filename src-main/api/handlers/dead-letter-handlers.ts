@@ -9,7 +9,7 @@ const jobsMax = 8
 
 export function deadLetterHandlers(workbench: Workbench): HandlersOf<'deadLetters'> {
   const { clusters } = workbench
-  const { workers, worker, forward } = getWorkerPool(workbench)
+  const { dedicatedWorkers, sharedWorker, forwardToSharedWorker } = getWorkerPool(workbench)
   const enter = limitConcurrency(jobsMax, `${jobsMax} dead-letter topics are already being read or replayed`)
   /** Running replays, keyed only by topic name, because two connections may lead to the same cluster. */
   const runs = new Map<string, { readonly signal: AbortSignal; readonly ended: Promise<void> }>()
@@ -23,23 +23,23 @@ export function deadLetterHandlers(workbench: Workbench): HandlersOf<'deadLetter
     return enter()
   }
   return {
-    ...forward(['deadLetters.probe', 'deadLetters.detail']),
+    ...forwardToSharedWorker(['deadLetters.probe', 'deadLetters.detail']),
     async *'deadLetters.read'(request, { signal }) {
       const leave = enter()
       try {
-        yield* workers.stream('deadLetters.read', () => request, { signal })
+        yield* dedicatedWorkers.stream('deadLetters.read', () => request, { signal })
       } finally {
         leave()
       }
     },
     async 'deadLetters.sent'(request, context) {
       await settled(request.topic)
-      return await worker.call('deadLetters.sent', request, context)
+      return await sharedWorker.call('deadLetters.sent', request, context)
     },
     async 'deadLetters.plan'(request, { signal }) {
       await settled(request.topic)
       const leave = enterIdle(request.topic)
-      return await workers.call('deadLetters.plan', request, signal).finally(leave)
+      return await dedicatedWorkers.call('deadLetters.plan', request, signal).finally(leave)
     },
     async *'deadLetters.send'(request, context) {
       const signal = AbortSignal.any([context.signal, clusters.whileWritable(request.connection)])
@@ -47,7 +47,7 @@ export function deadLetterHandlers(workbench: Workbench): HandlersOf<'deadLetter
       const end = deferred<void>()
       runs.set(request.topic, { signal, ended: end.promise })
       try {
-        yield* workers.stream('deadLetters.send', () => request, { signal, writes: true })
+        yield* dedicatedWorkers.stream('deadLetters.send', () => request, { signal, writes: true })
       } catch (error) {
         throw toWriteError(error, 'the replay')
       } finally {

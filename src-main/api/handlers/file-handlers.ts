@@ -46,7 +46,7 @@ export function fileHandlers(workbench: Workbench): HandlersOf<'storage' | 'meta
   return {
     ...metadataHandlers(metadataOf),
     ...storageHandlers({ ...workbench, filesOf }),
-    ...forecastHandlers({ ...workbench, filesOf, metadataOf, workers: getWorkerPool(workbench).workers }),
+    ...forecastHandlers({ ...workbench, filesOf, metadataOf, workers: getWorkerPool(workbench).dedicatedWorkers }),
     ...directoryHandlers(knownDirectories(host, open), workbench.nowMs),
   }
 }

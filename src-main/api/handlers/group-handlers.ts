@@ -28,6 +28,7 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
   })
   const pollGroupSoon = (connection: string, group: string) => {
     const sampler = monitors.find(connection)?.sampler
+    // `show` marks the group as being on screen, which makes the next poll include it.
     sampler?.show({ groups: [group] })
     sampler?.sampleNow()
   }
@@ -42,7 +43,7 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
     'groups.topology'({ connection, group }, { signal }) {
       return loadTopology(workbench, connection, group, signal)
     },
-    ...shareHandlers(workbench),
+    ...shareGroupHandlers(workbench),
     ...lagHandlers(workbench),
     'groups.planReset': (request, { signal }) => planReset(clusters.client(request.connection), request, { nowMs, signal }),
     async 'groups.applyReset'(request, { signal }) {
@@ -70,15 +71,19 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
   }
 }
 
+/** Returns the topology of a Kafka Streams application. */
 function loadTopology(workbench: Workbench, connection: string, group: string, signal: AbortSignal): Promise<StreamsTopology> {
   const monitor = workbench.monitors.of(connection)
   monitor.sampler.show({ groups: [group] })
-  const traffic = (workbench.hostOf(connection) ?? getProxies(workbench).of(connection))?.traffic
-  const members = getDiagnoses(workbench)(connection).lastOfGroup(group)?.members ?? []
+  // The application's requests help to infer the topology. They are visible if they go to local brokers or through a proxy.
+  const brokersOrProxy = workbench.hostOf(connection) ?? getProxies(workbench).of(connection)
+  const traffic = brokersOrProxy?.traffic
+  const lastDiagnosis = getDiagnoses(workbench)(connection).lastOfGroup(group)
+  const commitIntervalsMs = lastDiagnosis?.members.map(it => it.commitsEveryMs ?? 0) ?? []
   return fetchTopology(group, {
     monitor,
     observe: async () => traffic && observeStreamsApplication(await traffic.activity('all'), group),
-    commitIntervalMs: Math.max(0, ...members.map(it => it.commitsEveryMs ?? 0)),
+    commitIntervalMs: Math.max(0, ...commitIntervalsMs),
     signal,
   })
 }
@@ -93,24 +98,29 @@ async function readDetail(
   options: Pick<GroupSources, 'nowMs' | 'signal'>,
 ): Promise<GroupDetail> {
   const { sampler, lagStore } = monitor
-  // In a large cluster, these requests use a separate broker connection, named `pages`, so that they don't queue behind others.
-  const client = sampler.budget.isLimited ? withConnection(monitor.client, 'pages') : monitor.client
+  const isLargeCluster = sampler.budget.isLimited
+  // In a large cluster, the UI's requests use a separate broker connection, so that they don't queue behind others.
+  const client = isLargeCluster ? withConnection(monitor.client, 'pages') : monitor.client
   sampler.show({ groups: [group] })
-  if (isAbridged) await waitForFirstSample(monitor, group)
-  const sampledDetail = isAbridged ? await describeLargeGroup(monitor, group) : undefined
-  if (sampledDetail !== undefined) return sampledDetail
+  if (isAbridged) {
+    await waitForFirstSample(monitor, group)
+    const detailFromLastPoll = await describeLargeGroup(monitor, group)
+    if (detailFromLastPoll !== undefined) return detailFromLastPoll
+  }
   const stalls = lagStore.currentWaits(group)
   const findHistory = (topic: string) => sampler.topic(topic)?.history
   const detail = await fetchGroupDetail(group, { ...options, client, lagTracker: sampler.group(group), findHistory, stalls })
-  return isAbridged && detail.partitions.length > wholePartitionsMax ? abridgeDetail(detail) : detail
+  const hasTooManyPartitions = detail.partitions.length > wholePartitionsMax
+  return isAbridged && hasTooManyPartitions ? abridgeDetail(detail) : detail
 }
 
-function shareHandlers({
+function shareGroupHandlers({
   clusters,
   hostOf,
   nowMs,
 }: Workbench): Pick<Handlers, 'groups.inFlight' | 'groups.settings' | 'groups.changeSetting'> {
   return {
+    // The records that members have acquired but not yet acknowledged. Only brokers that run in this app can report them.
     async 'groups.inFlight'({ connection, group }) {
       const host = hostOf(connection)
       if (host === undefined) return null

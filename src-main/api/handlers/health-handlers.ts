@@ -1,10 +1,11 @@
+// Streams the health of each cluster for the list of connections: whether it is reachable, its brokers and topics, its rate and its lag.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { emitted } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { Failure } from '../../contract/failure.ts'
-import type { ClusterFigures, ConnectionHealth } from '../../contract/views/cluster.ts'
+import type { ClusterFigures, ConnectionHealth, RateSample } from '../../contract/views/cluster.ts'
 import { knownRecords } from '../../contract/lag.ts'
 import { listedBrief } from '../../monitoring/diagnosis/cluster/brief.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
@@ -34,8 +35,8 @@ interface HealthSources {
 }
 
 /**
- * Polls each cluster independently, with one Metadata request, so that a slow cluster delays no other. Rates and lag are only added if a
- * page has already started the sampler, which sends many more requests.
+ * Polls each cluster independently, with one Metadata request, so that a slow cluster delays no other. Rates and lag need many more
+ * requests, so they are only included for a cluster that the app is already sampling, because the user has opened it.
  */
 export function healthHandlers(sources: HealthSources): Pick<Handlers, 'health.watch'> {
   return {
@@ -50,7 +51,7 @@ export function healthHandlers(sources: HealthSources): Pick<Handlers, 'health.w
 
 type HealthItem = readonly ConnectionHealth[]
 
-/** Keeps only the newest health of each connection. */
+/** If the UI reads more slowly than the polls report, it gets only the newest health of each connection. */
 function mergeUnreadItems(unreadItem: HealthItem, newItem: HealthItem): HealthItem {
   const byConnection = new Map([...unreadItem, ...newItem].map(it => [it.connection, it]))
   return [...byConnection.values()]
@@ -81,15 +82,16 @@ async function checkHealth(
     const monitor = monitors.find(connection)
     const figures = computeFigures(cluster, monitor)
     const localClusterView = connection === localConnection ? host?.view.value : undefined
+    const diagnosis = monitor === undefined ? undefined : await findingsOf(connection).now()
     // The brief is the short summary of the cluster's state in the list of connections.
-    const brief = listedBrief({ figures, local: localClusterView, diagnosis: monitor && (await findingsOf(connection).now()) })
+    const brief = listedBrief({ figures, local: localClusterView, diagnosis })
     return { connection, failure: null, figures: { ...figures, brief } }
   } catch (error) {
     return { connection, failure: toShortFailure(error), figures: null }
   }
 }
 
-/** The failure as the list of connections shows it: a timeout does not name the request. */
+/** Shortens the message of a timeout, because the list of connections need not say which request has timed out. */
 function toShortFailure(error: unknown): Failure {
   const underlyingError = error instanceof KafkaClientError && error.cause instanceof KafkaClientError ? error.cause : error
   const isTimeout = underlyingError instanceof KafkaClientError && underlyingError.code === 'TIMED_OUT'
@@ -101,33 +103,46 @@ function computeFigures(
   monitor: ConnectionMonitor | undefined,
 ): Omit<ClusterFigures, 'brief'> {
   const counts = countReplicas(topics)
+  // Only a connection that is being monitored has cached topic configs.
+  const topicConfigs = monitor?.facts ?? { config: () => undefined }
+  const hasBeenPolled = monitor !== undefined && monitor.sampler.now.value.asOfMs !== 0
   return {
     brokersUp: brokers.size,
+    // A broker that is down is missing from the metadata, but still has replicas.
     brokersTotal: new Set([...brokers.keys(), ...counts.brokers.keys()]).size,
     topicCount: counts.topicCount,
-    health: computeClusterHealth(topics, monitor?.facts ?? { config: () => undefined }),
-    sampled: monitor === undefined || monitor.sampler.now.value.asOfMs === 0 ? null : summarizeSamples(monitor),
+    health: computeClusterHealth(topics, topicConfigs),
+    sampled: hasBeenPolled ? summarizeSamples(monitor) : null,
   }
 }
 
 function summarizeSamples({ sampler }: ConnectionMonitor): ClusterFigures['sampled'] {
-  const { groups, recordsInPerSecond } = sampler.now.value
-  // A group without lag scores 0, which leaves it out. Any other scores at least 1, even if the age of its lag is unknown.
-  const [slowestGroup] = takeHighest(groups, 1, ({ group }) => {
-    const lagSample = sampler.group(group)?.now
-    const hasLag = lagSample !== undefined && (knownRecords(lagSample.lag) ?? 0) > 0
-    return hasLag ? 1 + (lagSample.lagMs ?? 0) : 0
-  })
-  const samples = sampler.rates.items
-  const rates = Array.from({ length: Math.ceil(samples.length / samplesPerPoint) }, (_, point) => {
-    const samplesOfPoint = samples.slice(point * samplesPerPoint, (point + 1) * samplesPerPoint)
-    // Each sample has one rate per broker. A point is the average of the cluster's total rate.
-    const sum = samplesOfPoint.flatMap(({ brokers }) => brokers).reduce((total, broker) => total + broker.recordsInPerSecond, 0)
-    return { atMs: samplesOfPoint.at(-1)?.atMs ?? 0, perSecond: sum / samplesOfPoint.length }
-  })
+  const slowestGroup = findGroupWithOldestLag(sampler)
   return {
-    recordsInPerSecond,
-    rates,
+    recordsInPerSecond: sampler.now.value.recordsInPerSecond,
+    rates: toChartPoints(sampler.rates.items),
     slowest: slowestGroup === undefined ? null : summarizeGroup(slowestGroup, sampler.group(slowestGroup.group)),
   }
+}
+
+/** Returns undefined if no group has lag. */
+function findGroupWithOldestLag(sampler: ConnectionMonitor['sampler']) {
+  const laggingGroups = sampler.now.value.groups.filter(({ group }) => {
+    const lagSample = sampler.group(group)?.now
+    return lagSample !== undefined && (knownRecords(lagSample.lag) ?? 0) > 0
+  })
+  const [oldest] = takeHighest(laggingGroups, 1, ({ group }) => sampler.group(group)?.now.lagMs ?? 0)
+  // `takeHighest` finds nothing if the age of every lag is zero or unknown.
+  return oldest ?? laggingGroups[0]
+}
+
+/** Each sample has one rate per broker. A point is the cluster's total rate, averaged over several samples. */
+function toChartPoints(samples: readonly RateSample[]) {
+  const points: { atMs: number; perSecond: number }[] = []
+  for (let start = 0; start < samples.length; start += samplesPerPoint) {
+    const samplesOfPoint = samples.slice(start, start + samplesPerPoint)
+    const sum = samplesOfPoint.flatMap(({ brokers }) => brokers).reduce((total, broker) => total + broker.recordsInPerSecond, 0)
+    points.push({ atMs: samplesOfPoint.at(-1)?.atMs ?? 0, perSecond: sum / samplesOfPoint.length })
+  }
+  return points
 }

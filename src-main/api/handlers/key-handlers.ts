@@ -20,7 +20,7 @@ const tablesMax = 4
  * table's id. For as long as that stream is open, `keys.page` returns rows of the table.
  */
 export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
-  const { workers, scanOptions } = getWorkerPool(workbench)
+  const { dedicatedWorkers, scanOptions } = getWorkerPool(workbench)
   /** In least recently used order. */
   const tables = new Map<string, OpenTable>()
   return {
@@ -37,7 +37,8 @@ export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
         onWorker: table.setWorker,
       }
       try {
-        for await (const progress of workers.stream('keys.read', () => request, options)) {
+        for await (const progress of dedicatedWorkers.stream('keys.read', () => request, options)) {
+          // A replacement worker builds the table under a new id of its own, so the caller gets an id that never changes.
           table.markReady(progress.table)
           yield { ...progress, table: id }
         }
@@ -67,9 +68,9 @@ interface OpenTable {
   readonly signal: AbortSignal
   /** Called with the first worker, and with each replacement. */
   readonly setWorker: (worker: WorkerPort) => void
-  /** Called when the worker is ready, with the name that the table has there. */
-  markReady(name: string): void
-  /** If the worker is lost, its replacement serves the page. */
+  /** Called when the worker is ready, with its own id for the table. */
+  markReady(idInWorker: string): void
+  /** If the worker crashes, its replacement serves the page. */
   page(request: ParsedOf<'keys.page'>, signal: AbortSignal): Promise<OutputOf<'keys.page'>>
   close(reason: Error): void
 }
@@ -77,7 +78,8 @@ interface OpenTable {
 function openTable(): OpenTable {
   const closeController = new AbortController()
   let worker: WorkerPort | undefined
-  let readyWorker = deferred<{ readonly worker: WorkerPort; readonly name: string }>()
+  /** Page requests wait for this. It is replaced by a pending one whenever the worker is replaced. */
+  let readyWorker = deferred<{ readonly worker: WorkerPort; readonly idInWorker: string }>()
   const whenClosed = new Promise<never>((_resolve, reject) =>
     closeController.signal.addEventListener('abort', () => reject(cancelled(closeController.signal)), { once: true }),
   )
@@ -89,19 +91,20 @@ function openTable(): OpenTable {
       worker = newWorker
       readyWorker = deferred()
     },
-    markReady(name) {
-      if (worker !== undefined) readyWorker.resolve({ worker, name })
+    markReady(idInWorker) {
+      if (worker !== undefined) readyWorker.resolve({ worker, idInWorker })
     },
     async page(request, signal) {
       for (;;) {
         const awaitedWorker = readyWorker
-        const { worker: port, name } = await Promise.race([awaitedWorker.promise, whenClosed])
+        const { worker: port, idInWorker } = await Promise.race([awaitedWorker.promise, whenClosed])
         try {
-          return valueOf(await port.call('keys.page', { ...request, table: name }, signal))
+          return valueOf(await port.call('keys.page', { ...request, table: idInWorker }, signal))
         } catch (error) {
           if (!(error instanceof WorkerLost)) throw error
-          // Wait for the replacement, unless `setWorker` has already announced it.
-          if (readyWorker === awaitedWorker) readyWorker = deferred()
+          // The next attempt must wait for a new worker, instead of calling the crashed one again.
+          const isAlreadyReplaced = readyWorker !== awaitedWorker
+          if (!isAlreadyReplaced) readyWorker = deferred()
         }
       }
     },

@@ -42,6 +42,7 @@ export function monitoringHandlers(workbench: Workbench): HandlersOf<'applicatio
 function applicationHandlers(workbench: Workbench): HandlersOf<'applications'> {
   return {
     'applications.map': request => loadApplicationMap(workbench, request),
+    // Which client has produced a record, and which groups have committed past it.
     async 'applications.ofRecord'({ connection, ...record }) {
       // Each broker responds with the client that produced the record (its `author`), or with null.
       const producerQuery = getTraffic(workbench, connection)?.query<'author'>({ name: 'author', args: [record] })
@@ -60,8 +61,10 @@ function applicationHandlers(workbench: Workbench): HandlersOf<'applications'> {
   }
 }
 
+/** Undefined unless the connection's brokers run in this app. */
 const getTraffic = ({ hostOf }: Workbench, connection: string) => hostOf(connection)?.traffic
 
+/** Lists the producers and consumers of one topic, or else of all topics except internal ones. */
 export async function loadApplicationMap(workbench: Workbench, request: ParsedOf<'applications.map'>): Promise<ApplicationMap> {
   const { connection, topic } = request
   const monitor = workbench.monitors.of(connection)
@@ -86,6 +89,7 @@ export async function loadApplicationMap(workbench: Workbench, request: ParsedOf
   return {
     asOfMs,
     watchedSinceMs: traffic?.all.sinceMs ?? null,
+    // True if the brokers have dropped the activity of some clients.
     hasForgotten: (traffic?.all.forgotten ?? 0) > 0,
     lacksGroups: groupsFailure !== null,
     ...(progress !== null && progress.unreadGroups > 0 && { unreadGroups: progress.unreadGroups }),
@@ -100,19 +104,20 @@ async function loadClientActivity(traffic: ClusterHost['traffic'] | undefined): 
   return { all, recent }
 }
 
+/** Handlers for the live list of the Kafka requests that clients send. */
 function requestsHandlers(timers: Timers, trafficOf: (connection: string) => HostTraffic | undefined): HandlersOf<'wire'> {
-  const monitors = new WeakMap<HostTraffic, RequestMonitor>()
+  const requestMonitors = new WeakMap<HostTraffic, RequestMonitor>()
   // Ids are unique across clusters, because the UI fetches the fields of a request by its id alone.
   let lastRequestId = 0
   const monitorFor = (connection: string): RequestMonitor => {
     const traffic = trafficOf(connection)
     if (traffic === undefined)
       throw refused('Only the local cluster can show the requests of its clients.', 'For another one, start its proxy.')
-    const monitor = monitors.get(traffic) ?? new RequestMonitor(traffic, () => ++lastRequestId, timers)
-    monitors.set(traffic, monitor)
+    const monitor = requestMonitors.get(traffic) ?? new RequestMonitor(traffic, () => ++lastRequestId, timers)
+    requestMonitors.set(traffic, monitor)
     return monitor
   }
-  /** By caller id. A buffer keeps the requests that were sent to a window, so that `wire.fields` can return their fields later. */
+  /** By caller id. A buffer keeps the Kafka requests that a window has listed, so that `wire.fields` can return their fields later. */
   const buffers = new Map<string, RequestBuffer>()
   const bufferFor = (caller: Caller): RequestBuffer => {
     const existingBuffer = buffers.get(caller.id)
@@ -132,7 +137,7 @@ function requestsHandlers(timers: Timers, trafficOf: (connection: string) => Hos
 
 function timelineHandlers({ monitors, timelines }: Workbench): HandlersOf<'timeline'> {
   const openTimeline = (connection: string): { readonly timeline: TimelineView; readonly stopped: AbortSignal } => {
-    // The first use of a connection starts its timeline.
+    // `monitors.of` must come first: it starts monitoring the connection, which creates its timeline.
     const { stopped } = monitors.of(connection).sampler
     const timeline = timelines.of(connection)
     if (timeline === undefined) throw notFound(`nothing is recorded for the connection ${connection}`)

@@ -18,15 +18,17 @@ import type { TraceItem } from '../../contract/views/search.ts'
 import type { Clusters } from '../../connections/clusters.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 
-/** Records are only decoded in worker processes. The handlers that run there are in `api/workers`. */
+/**
+ * Handlers for reading, searching and producing records. Decoding can crash a process, so most of them pass the work to a worker process:
+ * short calls to a shared one, and long jobs to a dedicated one. The handlers that run there are in `api/workers`.
+ */
 export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'transfer' | 'masking' | 'trace'> {
   const { clusters } = workbench
-  const { worker: sharedWorker, workers: dedicatedWorkers, forward, pathOf } = getWorkerPool(workbench)
+  const { sharedWorker, dedicatedWorkers, forwardToSharedWorker, resolvePath } = getWorkerPool(workbench)
   const filesOf = replicaFiles(workbench.host, workbench.open)
   const search = searchHandlers(workbench)
   return {
-    // `forward` passes these calls unchanged to the shared worker, which serves all short calls.
-    ...forward([
+    ...forwardToSharedWorker([
       'records.open',
       'records.page',
       'records.close',
@@ -35,14 +37,14 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'tr
       'records.text',
       'records.field',
     ]),
-    ...forward([
+    ...forwardToSharedWorker([
       'records.topicSchemas',
       'records.inferSchemas',
       'records.usualTypes',
       'records.sample',
       'records.previewGenerated',
     ]),
-    ...forward(['masking.propose', 'masking.preview']),
+    ...forwardToSharedWorker(['masking.propose', 'masking.preview']),
     ...produceHandlers(workbench),
     ...search,
     ...recordHistoryHandlers(workbench, search['records.scan']),
@@ -51,21 +53,22 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'tr
     'records.location': (request, { signal }) =>
       locateRecord(clusters.client(request.connection), request, { files: filesOf(request.connection), signal }),
     async 'records.produce'(request, context) {
-      // Decoding a bad value can crash the worker, and a write must not be retried after a crash. So the read-only check runs first: it is
-      // retried until the worker skips such values. Its errors are ignored, because the write repeats the check and reports them.
+      // Before a write, the worker checks the new record against those in the topic, and decoding a bad one can crash it. A write must
+      // not be retried, so the check first runs on its own, where it is retried until the worker has learned to skip the bad values.
+      // Its errors are ignored here, because the write repeats the check and reports them.
       await sharedWorker.call('records.checkWrite', { ...request, file: null }, context).catch(() => undefined)
       context.signal.throwIfAborted()
       return await sharedWorker.callOnce('records.produce', request, context)
     },
     'records.checkWrite': async (request, context) =>
-      await sharedWorker.call('records.checkWrite', { ...request, file: request.file && pathOf(request.file) }, context),
+      await sharedWorker.call('records.checkWrite', { ...request, file: request.file && resolvePath(request.file) }, context),
     'records.partitionOfKey': (request, { signal }) => findKeyPartition(clusters.client(request.connection), request, signal),
   }
 }
 
 const tracesMax = 4
 
-/** Each trace searches all topics in its own worker process. */
+/** A trace searches many topics for related records. Each trace has its own worker process. */
 function traceHandlers(clusters: Clusters, dedicatedWorkers: DedicatedWorkers): Pick<Handlers, 'trace.follow'> {
   const acquireSlot = limitConcurrency(tracesMax, `${tracesMax} searches across topics are already running`)
   return {
@@ -89,9 +92,8 @@ async function* streamTrace(
   signal: AbortSignal,
 ): AsyncGenerator<TraceItem, void> {
   const remainingTopics = new Set(request.topics)
-  for await (const item of dedicatedWorkers.stream('trace.follow', () => ({ ...request, topics: [...remainingTopics] }), {
-    signal,
-  })) {
+  const getRemainingRequest = () => ({ ...request, topics: [...remainingTopics] })
+  for await (const item of dedicatedWorkers.stream('trace.follow', getRemainingRequest, { signal })) {
     // A `read` item means that the topic has been searched.
     if (item.kind === 'read') remainingTopics.delete(item.topic)
     yield item
@@ -108,18 +110,19 @@ type ProduceHandlers = Pick<Handlers, 'records.produceMany' | 'records.endProduc
 
 const runsMax = 16
 
-/** Handlers that send many records. Each run has its own worker process. */
+/** Handlers that send many records. Each such producer run has its own worker process. */
 function produceHandlers(workbench: Workbench): ProduceHandlers {
   const { clusters, nowMs } = workbench
-  const { workers: dedicatedWorkers, pathOf } = getWorkerPool(workbench)
+  const { dedicatedWorkers, resolvePath } = getWorkerPool(workbench)
   const workersByRun = new Map<string, WorkerPort>()
   const acquireSlot = limitConcurrency(runsMax, `${runsMax} producer runs are already active`)
   return {
     async *'records.produceMany'(request, { signal }) {
       const runSignal = AbortSignal.any([signal, clusters.whileWritable(request.connection)])
-      const input = { ...request, file: request.file === null ? null : pathOf(request.file) }
+      const input = { ...request, file: request.file === null ? null : resolvePath(request.file) }
       let worker: WorkerPort | undefined
-      let runId = ''
+      // The worker chooses the id, and sends it with its progress.
+      let runId: string | undefined
       const releaseSlot = acquireSlot()
       try {
         const onWorker = (port: WorkerPort) => {
@@ -135,7 +138,7 @@ function produceHandlers(workbench: Workbench): ProduceHandlers {
         throw toWriteError(error, 'the run')
       } finally {
         releaseSlot()
-        workersByRun.delete(runId)
+        if (runId !== undefined) workersByRun.delete(runId)
       }
     },
     // Commits or aborts the open transaction of a run.

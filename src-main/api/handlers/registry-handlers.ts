@@ -19,7 +19,7 @@ export function registryHandlers(workbench: Workbench): HandlersOf<'registry'> {
   const registries = getRegistries(workbench)
   const clientOf = (connection: string) => registries.get(connection).client
   return {
-    ...getWorkerPool(workbench).forward([
+    ...getWorkerPool(workbench).forwardToSharedWorker([
       'registry.fit',
       'registry.uses',
       'registry.outline',

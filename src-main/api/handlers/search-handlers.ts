@@ -28,8 +28,8 @@ import type { WorkerPort } from '../workers/worker-link.ts'
 type SearchHandlers = HandlersOf<'transfer'> &
   Pick<Handlers, `records.${'scan' | 'cacheScans' | 'stats' | 'compare' | 'testFilter' | 'tail' | 'histogram'}`>
 
-/** The number of stream items that may be buffered (`credits`) if a slow UI should get the newest item instead of a backlog. */
-const oneItemAtATime = 1
+/** Stream options with which a slow UI gets the newest item instead of a backlog. */
+const oneItemAtATime = { bufferedItemsMax: 1 }
 
 /**
  * Handlers for searching and transferring records. Each job that decodes records or runs a filter gets its own worker process. The
@@ -37,7 +37,7 @@ const oneItemAtATime = 1
  */
 export function searchHandlers(workbench: Workbench): SearchHandlers {
   const { connections, monitors } = workbench
-  const { workers, pathOf, scanOptions } = getWorkerPool(workbench)
+  const { dedicatedWorkers: workers, resolvePath, scanOptions } = getWorkerPool(workbench)
   const files = openUiFiles(workbench.dataDirectory)
   const acquireJobSlot = limitConcurrency(jobsMax, `${jobsMax} searches, imports, exports and copies are already running`)
   const acquireTailSlot = limitConcurrency(tailsMax, `${tailsMax} live views are already open`)
@@ -47,53 +47,51 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     'records.scan': (request, context) =>
       streamWithinLimit(acquireJobSlot, () => streamScan(workers, request, scanOptions(request, context))),
     'records.cacheScans': (request, context) => holdScanCache(workbench, request, context),
-    // Each item is complete in itself, so a worker that replaces a crashed one simply starts over.
+    // Each item has all the statistics so far, so after a crash the next worker can simply start over with the same request.
     'records.stats': (request, context) =>
       streamWithinLimit(acquireJobSlot, () =>
-        workers.stream('records.stats', () => request, { ...scanOptions(request, context), credits: oneItemAtATime }),
+        workers.stream('records.stats', () => request, { ...scanOptions(request, context), ...oneItemAtATime }),
       ),
     'records.compare': (request, { signal }) =>
-      streamWithinLimit(acquireJobSlot, () =>
-        workers.stream('records.compare', () => request, { signal, credits: oneItemAtATime }),
-      ),
+      streamWithinLimit(acquireJobSlot, () => workers.stream('records.compare', () => request, { signal, ...oneItemAtATime })),
     async 'records.testFilter'(request, { signal }) {
-      if (request.filter.kind === 'javascript') checkExpression(request.filter.expression)
+      validateFilter(request.filter)
       return await callWithinLimit(acquireJobSlot, () => workers.call('records.testFilter', request, signal))
     },
     'records.tail': (request, { signal }) => streamWithinLimit(acquireTailSlot, () => streamTail(workers, request, signal)),
     async 'records.histogram'(request, { signal }) {
-      // The histogram reports the transaction markers that it finds to `noteMarker`. Leaders forget transactions after a day, but their
-      // markers still take up offsets, which makes the topic's record count inexact.
-      const { facts: topicDetails, histogramClient } = monitors.of(request.connection)
-      const histogram = await computeHistogram(histogramClient, request, signal, topicDetails.noteMarker, histograms)
-      // A scan is likely to follow.
+      const { facts: topicDetailsCache, histogramClient } = monitors.of(request.connection)
+      // Transaction markers take up offsets, so a topic that has any cannot show an exact record count. The cache is told about them.
+      const onTransactionMarker = topicDetailsCache.noteMarker
+      const histogram = await computeHistogram(histogramClient, request, signal, onTransactionMarker, histograms)
+      // A scan is likely to follow, so its worker is started now.
       workers.prepare()
       return histogram
     },
     async *'transfer.export'(request, { signal }) {
-      if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
-      const path = pathOf(request.path)
+      validateFilter(request.filter)
+      const path = resolvePath(request.path)
       const runExport = () => workers.stream('transfer.export', () => ({ ...request, path }), { signal })
       yield* streamWithinLimit(acquireJobSlot, () => withUnfinishedFile(path, runExport))
     },
     'transfer.upload': chunk => files.upload(chunk),
-    'transfer.download': chunk => files.download({ ...chunk, path: pathOf(chunk.path) }),
+    'transfer.download': chunk => files.download({ ...chunk, path: resolvePath(chunk.path) }),
     async 'transfer.preview'(request, { signal }) {
-      const input = { ...request, path: pathOf(request.path) }
+      const input = { ...request, path: resolvePath(request.path) }
       return await callWithinLimit(acquireJobSlot, () => workers.call('transfer.preview', input, signal))
     },
     async *'transfer.import'(request, { signal }) {
-      const input = { ...request, path: pathOf(request.path) }
+      const input = { ...request, path: resolvePath(request.path) }
       const options = { signal: AbortSignal.any([signal, connections.whileWritable(request.connection)]), writes: true }
       const runImport = () => workers.stream('transfer.import', () => input, options)
       yield* streamWithinLimit(acquireJobSlot, runImport, error => toWriteError(error, 'the import'))
     },
     async 'transfer.previewCopy'(request, { signal }) {
-      if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
+      validateFilter(request.filter)
       return await callWithinLimit(acquireJobSlot, () => workers.call('transfer.previewCopy', request, signal))
     },
     async *'transfer.copy'(request, { signal }) {
-      if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
+      validateFilter(request.filter)
       yield* streamWithinLimit(
         acquireJobSlot,
         () => copies.run(request, signal),
@@ -102,6 +100,11 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     },
     'transfer.stopCopy': ({ run }, { signal }) => copies.stop(run, signal),
   }
+}
+
+/** Rejects an invalid JavaScript filter before a worker is started for it. */
+function validateFilter(filter: ParsedOf<'records.scan'>['filter'] | null | undefined): void {
+  if (filter?.kind === 'javascript') checkExpression(filter.expression)
 }
 
 /** Runs a call that counts against a limit of concurrent jobs. */
@@ -141,7 +144,7 @@ async function* streamScan(
   request: ParsedOf<'records.scan'>,
   options: WorkerRunOptions,
 ): AsyncGenerator<ScanItem, void> {
-  if (request.filter.kind === 'javascript') checkExpression(request.filter.expression)
+  validateFilter(request.filter)
   const scan = createResumableScan(request)
   try {
     for await (const item of workers.stream('records.scan', scan.nextRequest, options)) {
@@ -150,6 +153,7 @@ async function* streamScan(
     }
   } catch (error) {
     if (!(error instanceof WorkerLost)) throw error
+    // Crashes that a bad value has caused were already retried, so this one is due to the user's filter.
     yield endScan(scan.progress(), 'filter-failed', describeFilterCrash(error))
   }
 }
@@ -159,47 +163,46 @@ async function* streamTail(
   request: ParsedOf<'records.tail'>,
   signal: AbortSignal,
 ): AsyncGenerator<TailItem, void> {
-  if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
+  validateFilter(request.filter)
   const tail = createResumableTail(request.from)
-  // One item at a time, so that a slow UI sees the newest records instead of a backlog.
-  const items = workers.stream('records.tail', () => ({ ...request, from: tail.from() }), { signal, credits: oneItemAtATime })
+  const items = workers.stream('records.tail', () => ({ ...request, from: tail.from() }), { signal, ...oneItemAtATime })
   for await (const item of items) {
     const unsentItem = tail.take(item)
     if (unsentItem !== undefined) yield unsentItem
   }
 }
 
-/** Runs each copy in its own worker, and tracks the workers so that a copy can be stopped. */
+/** Runs each copy in its own worker, and tracks the workers by the copy's id (`run`), so that a copy can be stopped. */
 function trackCopies(connections: Pick<Connections, 'whileWritable'>, workers: DedicatedWorkers) {
   const workersByRun = new Map<string, WorkerPort>()
-  const stop = async (run: string, signal: AbortSignal): Promise<null> => {
-    const worker = workersByRun.get(run)
+  const stop = async (runId: string, signal: AbortSignal): Promise<null> => {
+    const worker = workersByRun.get(runId)
     if (worker === undefined) throw notFound('this copy is not running')
-    await worker.call('transfer.stopCopy', { run }, signal)
+    await worker.call('transfer.stopCopy', { run: runId }, signal)
     return null
   }
   return {
     stop,
     async *run(request: ParsedOf<'transfer.copy'>, signal: AbortSignal): AsyncGenerator<CopyProgress, void> {
-      const { run = randomUUID() } = request
-      if (workersByRun.has(run)) throw refused(`a copy named ${run} is already running`)
+      const { run: runId = randomUUID() } = request
+      if (workersByRun.has(runId)) throw refused(`a copy named ${runId} is already running`)
       // This signal aborts when the target connection becomes read-only.
       const untilReadOnly = connections.whileWritable(request.to.connection)
       // A copy whose target becomes read-only is stopped and not cancelled, so that it can be continued.
-      const onReadOnly = () => void stop(run, signal).catch(() => undefined)
+      const onReadOnly = () => void stop(runId, signal).catch(() => undefined)
       untilReadOnly.addEventListener('abort', onReadOnly)
       try {
-        const options = { signal, writes: true, onWorker: (worker: WorkerPort) => void workersByRun.set(run, worker) }
+        const options = { signal, writes: true, onWorker: (worker: WorkerPort) => void workersByRun.set(runId, worker) }
         let isDone = false
-        for await (const progress of workers.stream('transfer.copy', () => ({ ...request, run }), options)) {
+        for await (const progress of workers.stream('transfer.copy', () => ({ ...request, run: runId }), options)) {
           isDone = progress.done
           yield progress
         }
-        // The code is REFUSED, because READ_ONLY would imply that nothing was written.
+        // The usual READ_ONLY error would imply that nothing was written, so this is reported as REFUSED.
         if (untilReadOnly.aborted && !isDone) throw refused(`the copy was stopped: ${cancelled(untilReadOnly).message}`)
       } finally {
         untilReadOnly.removeEventListener('abort', onReadOnly)
-        workersByRun.delete(run)
+        workersByRun.delete(runId)
       }
     },
   }

@@ -28,7 +28,7 @@ type Names = ParsedOf<'slices.open'>['names']
 /** A dedicated worker reads each slice into a file or folder. The main process then imports it. */
 export function sliceHandlers(workbench: Workbench): HandlersOf<'slices'> {
   const { host } = workbench
-  const { pathOf } = getWorkerPool(workbench)
+  const { resolvePath } = getWorkerPool(workbench)
   const enter = limitConcurrency(jobsMax, `${jobsMax} slices are already being taken`)
   const limited = <Item>(items: () => AsyncIterable<Item>) => streamWithinLimit(enter, items, describeWorkerCrash)
   const findExisting = async (names: readonly string[]) =>
@@ -43,11 +43,11 @@ export function sliceHandlers(workbench: Workbench): HandlersOf<'slices'> {
     async *'slices.take'(request, { signal }) {
       const { target } = request
       if (target.kind === 'local') return yield* limited(() => takeIntoCluster(workbench, request, target.names, signal))
-      const path = pathOf(target.path)
+      const path = resolvePath(target.path)
       yield* limited(() => withUnfinishedFile(path, () => read(workbench, { ...request, target: { ...target, path } }, signal)))
     },
     async 'slices.inspect'(request) {
-      const path = pathOf(request.path)
+      const path = resolvePath(request.path)
       const slice = await openBundle(path)
       await slice.close()
       const summary = summarizeSlice(slice.contents)
@@ -59,7 +59,7 @@ export function sliceHandlers(workbench: Workbench): HandlersOf<'slices'> {
       }
     },
     'slices.open': ({ path, names }, { signal }) =>
-      limited(() => runImport(workbench, () => openBundle(pathOf(path)), { names, signal, before: noProgress })),
+      limited(() => runImport(workbench, () => openBundle(resolvePath(path)), { names, signal, before: noProgress })),
   }
 }
 
@@ -75,11 +75,11 @@ function localTarget(workbench: Workbench): ImportTarget {
 /** Workers read a snapshot like an opened directory, under the name of a connection that only they know. */
 function createReader(workbench: Workbench, { connection, snapshot }: Pick<TakeRequest, 'connection' | 'snapshot'>) {
   const { host } = workbench
-  const { workerParts } = getWorkerPool(workbench)
-  if (snapshot === null) return { workers: createDedicatedWorkers(workerParts), connection }
+  const { workerOptions } = getWorkerPool(workbench)
+  if (snapshot === null) return { workers: createDedicatedWorkers(workerOptions), connection }
   if (host === undefined || connection !== localConnection) throw badInput('only the local cluster has snapshots')
   const source = {
-    ...workerParts.sourceOf(connection),
+    ...workerOptions.sourceOf(connection),
     name: `snapshot ${snapshot}`,
     directory: snapshotFolder(host.shape.dataDirectory, snapshot),
     bootstrap: `${directoryEndpoint.host}:${directoryEndpoint.port}`,
@@ -90,7 +90,10 @@ function createReader(workbench: Workbench, { connection, snapshot }: Pick<TakeR
     // A worker may be reused after the name has been given to another snapshot.
     edition: Date.now(),
   }
-  return { workers: createDedicatedWorkers({ ...workerParts, sourceOf: () => source, pinOf: undefined }), connection: 'snapshot' }
+  return {
+    workers: createDedicatedWorkers({ ...workerOptions, sourceOf: () => source, pinOf: undefined }),
+    connection: 'snapshot',
+  }
 }
 
 function read(workbench: Workbench, request: TakeRequest, signal: AbortSignal): AsyncIterable<SliceProgress> {

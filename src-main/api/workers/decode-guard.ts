@@ -28,7 +28,7 @@ export interface CrashingValues {
   discard(guard: DecodeGuard): void
 }
 
-export function crashingValues(folder: string): CrashingValues {
+export function createCrashingValues(folder: string): CrashingValues {
   const known = new Set<string>()
   let notes = 0
   const discard = ({ notePath }: DecodeGuard) => {

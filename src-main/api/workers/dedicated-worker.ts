@@ -1,6 +1,8 @@
-// Gives each long job, such as a scan or an export, a worker process of its own. One execution of a job in a worker is a *run*.
-// Decoding a hostile value can crash or hang a worker (`WorkerLost`). The job is then retried with a *guard*, which makes the next worker
-// note each value before decoding it. If that worker crashes too, its last note identifies the value, and the third worker skips it.
+// Runs each long job, such as a scan or an export, in a worker process of its own. Decoding a bad value can crash or hang a worker, which
+// throws `WorkerLost`. A job that only reads then recovers like this:
+// 1. A second worker continues the job, and writes down each value before it decodes it. A `DecodeGuard` tells it to.
+// 2. If that worker crashes too, the last value that it wrote down is the bad one.
+// 3. A third worker continues, with a guard that tells it to skip that value.
 import { badInput, cancelled, refused } from '../../base/failures.ts'
 import type { CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
 import { valueOf } from '../../contract/encoded-json.ts'
@@ -18,21 +20,21 @@ const finishTimeoutMs = 10_000
 
 export interface WorkerRunOptions {
   readonly signal: AbortSignal
-  /** Whether the run writes to a cluster. It is then not retried after a crash, because some records may already have been written. */
+  /** Whether the job writes to a cluster. It is then not retried after a crash, because some records may already have been written. */
   readonly writes?: boolean
-  /** Called with each worker that executes the run, so that follow-up calls can reach that worker. */
+  /** Called with each worker that executes the job, so that follow-up calls can reach that worker. */
   readonly onWorker?: (port: WorkerPort) => void
-  /** How many stream items may be buffered. */
-  readonly credits?: number
-  /** Returns the cache of the page that the run belongs to, if it has one. */
+  /** How many stream items the worker may send before the caller has read them. */
+  readonly bufferedItemsMax?: number
+  /** Returns the cache of records that earlier scans of the same topic have fetched, if there is one. */
   readonly leaseCache?: () => CacheLease | undefined
 }
 
-/** Runs a call or stream in a dedicated worker process. After a crash it is retried, without decoding the value that caused the crash. */
+/** Runs a call or stream in a dedicated worker process. */
 export interface DedicatedWorkers {
   /**
-   * `getRemainingInput` returns the input for the remaining work. Throws WorkerLost if no value caused the crash, which leaves the user's
-   * filter as the cause.
+   * `getRemainingInput` is called for each attempt, so that a retry can leave out the work that is done. Throws WorkerLost if workers
+   * crash while they are not decoding a value, which means that the user's filter is the cause.
    */
   stream<N extends StreamName>(
     name: N,
@@ -46,31 +48,31 @@ export interface DedicatedWorkers {
 
 export interface DedicatedWorkerOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'> {
   readonly workers: WorkerStore
-  readonly crashing: CrashingValues
-  /** Throws NOT_FOUND. */
+  readonly crashingValues: CrashingValues
+  /** Returns the settings with which a worker connects to a cluster. Throws NOT_FOUND. */
   readonly sourceOf: (connection: string) => RecordSource
-  /** Aborts when the cluster of a connection is replaced, which ends all runs on it. */
+  /** Aborts when the cluster of a connection is replaced, for example by a reset, which ends all jobs on it. */
   readonly untilReplaced?: (connection: string) => AbortSignal
   readonly limits?: WatchLimits
 }
 
 export function createDedicatedWorkers(workerOptions: DedicatedWorkerOptions): DedicatedWorkers {
-  const { crashing: crashingValues, workers } = workerOptions
+  const { crashingValues, workers } = workerOptions
   return {
     stream(name, getRemainingInput, options) {
-      const run = (guard: DecodeGuard) => {
+      const runAttempt = (guard: DecodeGuard) => {
         const input = getRemainingInput()
         return withWorker(workerOptions, { ...options, input, guard }, (port, signal) => port.stream(name, input, signal))
       }
-      return options.writes === true ? run(noGuard) : retryAfterCrash(crashingValues, run)
+      return options.writes === true ? runAttempt(noGuard) : retryAfterCrash(crashingValues, runAttempt)
     },
     async call(name, input, signal) {
-      const run = (guard: DecodeGuard) =>
+      const runAttempt = (guard: DecodeGuard) =>
         withWorker(workerOptions, { signal, input, guard }, async function* (port, runSignal) {
           yield valueOf(await port.call(name, input, runSignal))
         })
       // The call is wrapped as a stream with one item, so that it shares the retry logic.
-      for await (const result of retryAfterCrash(crashingValues, run)) return result
+      for await (const result of retryAfterCrash(crashingValues, runAttempt)) return result
       throw new Error(`${name} exited without a response`)
     },
     prepare: () => workers.prepare(),
@@ -80,18 +82,18 @@ export function createDedicatedWorkers(workerOptions: DedicatedWorkerOptions): D
 /** Retries after a crash, for as long as each crash reveals a new bad value. */
 async function* retryAfterCrash<Item>(
   crashingValues: CrashingValues,
-  run: (guard: DecodeGuard) => AsyncIterable<Item>,
+  runAttempt: (guard: DecodeGuard) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void> {
   let hasCrashed = false
   for (;;) {
     const guard = crashingValues.guard(hasCrashed)
     try {
-      yield* run(guard)
+      yield* runAttempt(guard)
       return
     } catch (error) {
       if (!(error instanceof WorkerLost)) throw error
       const hasFoundBadValue = crashingValues.learn(guard)
-      // Only a replacement worker records which value it is decoding, so the first crash is always retried.
+      // The first worker does not write down its values, so the first crash reveals nothing and is always retried.
       if (hasCrashed && !hasFoundBadValue) throw error
       hasCrashed = true
     } finally {
@@ -105,15 +107,15 @@ interface WorkerRun extends WorkerRunOptions {
   readonly guard: DecodeGuard
 }
 
-/** Borrows a worker for one run. It is reused afterwards, unless it is still busy or has run the user's JavaScript. */
+/** Borrows a worker for one attempt at a job. It is reused afterwards, unless it is still busy or has run the user's JavaScript. */
 async function* withWorker<Item>(
   { workers, sourceOf, pinOf, onThrottle, limits, untilReplaced }: DedicatedWorkerOptions,
-  { guard, input, credits, onWorker, leaseCache, signal }: WorkerRun,
+  { guard, input, bufferedItemsMax, onWorker, leaseCache, signal }: WorkerRun,
   run: (port: WorkerPort, signal: AbortSignal) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void> {
   const worker = workers.take()
   const { timers } = workers
-  const lease = leaseCache?.()
+  const cacheLease = leaseCache?.()
   const link = workerLink(worker, {
     timers,
     guard,
@@ -121,13 +123,13 @@ async function* withWorker<Item>(
     pinOf,
     onThrottle,
     limits: limits ?? limitsFor(input),
-    credits,
-    cache: lease?.access,
+    bufferedItemsMax,
+    cache: cacheLease?.access,
   })
   const port = link.port('run')
   onWorker?.(port)
   const clusterReplaced = AbortSignal.any(listCallConnections(input).flatMap(connection => untilReplaced?.(connection) ?? []))
-  // A cancelled producer would still retry its last batches, and write them to the new cluster.
+  // Cancelling the job is not enough: a producer would still retry its last batches, and write them to the new cluster.
   const kill = () => void worker.end()
   clusterReplaced.addEventListener('abort', kill)
   try {
@@ -136,10 +138,10 @@ async function* withWorker<Item>(
     throw clusterReplaced.aborted ? cancelled(clusterReplaced) : error
   } finally {
     clusterReplaced.removeEventListener('abort', kill)
-    const isReusable = !clusterReplaced.aborted && !runsUserJavaScript(input) && (await link.idle(finishTimeoutMs))
+    const isReusable = !clusterReplaced.aborted && !runsUserJavaScript(input) && (await link.waitUntilIdle(finishTimeoutMs))
     link.closePort('run')
-    link.leave()
-    lease?.release()
+    link.detach()
+    cacheLease?.release()
     if (isReusable) workers.giveBack(worker)
     else {
       await worker.end()
@@ -151,6 +153,7 @@ async function* withWorker<Item>(
 /** The user's JavaScript may never return, or may leave something running. */
 const runsUserJavaScript = (input: unknown): boolean => listFilters(input).some(({ kind }) => kind === 'javascript')
 
+/** Returns the record filters of a job's input. Any job that has filters has them in the same field as `records.stats`. */
 function listFilters(input: unknown) {
   const { filter } = input as Partial<Pick<ParsedOf<'records.stats'>, 'filter'>>
   if (filter === undefined || filter === null) return []
@@ -161,12 +164,13 @@ const mayNeverReturn = (filter: ReturnType<typeof listFilters>[number]): boolean
   filter.kind === 'query' ? hasRegex(parseQuery(filter.text).root) : filter.kind === 'javascript' || filter.kind === 'regex'
 
 /**
- * A user's filter may never return, so it times out quickly. Everything else is our own code, which only appears stuck on a busy machine.
+ * Returns the timeouts after which a worker counts as stuck. They are fixed if the user's filter may never return. Otherwise only our own
+ * code runs, so they grow with the load of the machine.
  */
 export const limitsFor = (input: unknown): WatchLimits =>
   listFilters(input).some(mayNeverReturn) ? fixedLimits : loadScaledLimits
 
-/** Limits the number of concurrent runs. The returned function acquires a slot, and returns a function that releases it. */
+/** Limits the number of concurrent jobs. The returned function acquires a slot, and returns a function that releases it. */
 export function limitConcurrency(max: number, limitMessage: string): () => () => void {
   let running = 0
   return () => {

@@ -8,56 +8,71 @@ import { DecodeError } from '../../formats/decoders/decoder.ts'
 import { type Decoding, type DecodingChoice, type Part, newDecoding } from '../../formats/decoders/decoding.ts'
 import type { DecodeGuard } from './decode-guard.ts'
 
-/** The note while no value is being decoded. */
-const emptyNote = ''
+const skippedCheck = { unknown: 'decoding this value took too much time or memory' }
 const skippedReason = 'decoding this value took too much time or memory: showing its bytes'
-const skippedCheck = { result: { unknown: 'decoding this value took too much time or memory' } }
 
-/**
- * Skips values that have crashed a worker before, and, if `guard` asks for it, notes which value is being decoded. Without either, returns the
- * plain decoding.
- */
+/** Creates a decoding that skips the values that have crashed a worker, and notes each value before decoding it if `guard` says so. */
 export function guardedDecoding(choice: DecodingChoice, guard: DecodeGuard): Decoding {
-  if (guard.known.length === 0 && guard.notePath === null) return newDecoding(choice)
-  const crashingValueIds = new Set(guard.known)
-  const writeNote = guard.notePath === null ? () => undefined : openNoteFile(guard.notePath)
-  /** Returns undefined for a value that must not be decoded. */
-  function runGuarded<T>(
-    [part, bytes]: readonly [Part, Uint8Array, ...unknown[]],
-    work: () => T,
-    decoder = part === 'header' ? 'auto' : choice[part],
-  ): { readonly result: T } | undefined {
-    const valueId = identifyValue(`${choice.topic} ${part} ${decoder}`, bytes)
-    if (crashingValueIds.has(valueId)) return undefined
-    writeNote(valueId)
-    try {
-      return { result: work() }
-    } finally {
-      writeNote(emptyNote)
+  const needsNoPrecautions = guard.known.length === 0 && guard.notePath === null
+  if (needsNoPrecautions) return newDecoding(choice)
+  const runGuarded = createGuardedRunner(choice, guard)
+  /** Wraps a method of the decoding. For a value that has crashed a worker, it returns the result of `whenSkipped` instead. */
+  function guardMethod<P extends Part, Rest extends unknown[], Result>(
+    method: (part: P, bytes: Uint8Array, ...rest: Rest) => Result,
+    whenSkipped: (bytes: Uint8Array) => NoInfer<Result>,
+  ) {
+    return (part: P, bytes: Uint8Array, ...rest: Rest): Result => {
+      const outcome = runGuarded(part, bytes, () => method(part, bytes, ...rest))
+      return outcome === 'skipped' ? whenSkipped(bytes) : outcome.result
     }
   }
-  function runGuardedOrThrow<T>(input: readonly [Part, Uint8Array, ...unknown[]], work: () => T): T {
-    const outcome = runGuarded(input, work)
-    if (outcome === undefined) throw new DecodeError(skippedReason)
-    return outcome.result
-  }
-  const canSample = (part: Part, bytes: Uint8Array) => runGuarded([part, bytes], () => detectDecoder(bytes), 'auto') !== undefined
+  // Sampling a topic's format decodes values too.
+  const canSample = (part: Part, bytes: Uint8Array) => runGuarded(part, bytes, () => detectDecoder(bytes), 'auto') !== 'skipped'
+  // `isPlain` turns off the fast paths, which would bypass the methods below.
   const decoding = newDecoding({ ...choice, canSample, isPlain: true })
   return {
     ...decoding,
-    // `input` starts with the part (key, value or header) and its bytes. The fallback after `??` is for a skipped value.
-    preview: (...input) =>
-      runGuarded(input, () => decoding.preview(...input))?.result ?? { ...decodePreview(input[1], 'hex'), reason: skippedReason },
-    whole: (...input) =>
-      runGuarded(input, () => decoding.whole(...input))?.result ?? { ...decodePart(input[1], 'hex'), reason: skippedReason },
-    text: (...input) => runGuardedOrThrow(input, () => decoding.text(...input)),
-    checkFormat: (...input) => (runGuarded(input, () => decoding.checkFormat(...input)) ?? skippedCheck).result,
-    classify: (...input) => runGuarded(input, () => decoding.classify(...input))?.result ?? { kind: 'other' },
-    listKeyForms: (bytes, context) => runGuardedOrThrow(['key', bytes], () => decoding.listKeyForms(bytes, context)),
-    spans: (...input) => runGuardedOrThrow(input, () => decoding.spans(...input)),
-    compact: (...input) => runGuardedOrThrow(input, () => decoding.compact(...input)),
-    isBinary: (...input) => runGuarded(input, () => decoding.isBinary(...input))?.result ?? true,
-    isUnreadable: (...input) => runGuarded(input, () => decoding.isUnreadable(...input))?.result ?? true,
+    preview: guardMethod(decoding.preview.bind(decoding), bytes => ({ ...decodePreview(bytes, 'hex'), reason: skippedReason })),
+    whole: guardMethod(decoding.whole.bind(decoding), bytes => ({ ...decodePart(bytes, 'hex'), reason: skippedReason })),
+    text: guardMethod(decoding.text.bind(decoding), throwSkipped),
+    checkFormat: guardMethod(decoding.checkFormat.bind(decoding), () => skippedCheck),
+    classify: guardMethod(decoding.classify.bind(decoding), () => ({ kind: 'other' })),
+    listKeyForms(bytes, context) {
+      const outcome = runGuarded('key', bytes, () => decoding.listKeyForms(bytes, context))
+      return outcome === 'skipped' ? throwSkipped() : outcome.result
+    },
+    spans: guardMethod(decoding.spans.bind(decoding), throwSkipped),
+    compact: guardMethod(decoding.compact.bind(decoding), throwSkipped),
+    isBinary: guardMethod(decoding.isBinary.bind(decoding), () => true),
+    isUnreadable: guardMethod(decoding.isUnreadable.bind(decoding), () => true),
+  }
+}
+
+function throwSkipped(): never {
+  throw new DecodeError(skippedReason)
+}
+
+/** The note while no value is being decoded. */
+const emptyNote = ''
+
+/** Returns a function that calls `decode` while the value's id is in the note file, unless that value has crashed a worker before. */
+function createGuardedRunner(choice: DecodingChoice, guard: DecodeGuard) {
+  const crashingValueIds = new Set(guard.known)
+  const writeNote = guard.notePath === null ? () => undefined : openNoteFile(guard.notePath)
+  return <Result>(
+    part: Part,
+    bytes: Uint8Array,
+    decode: () => Result,
+    decoder = part === 'header' ? 'auto' : choice[part],
+  ): { readonly result: Result } | 'skipped' => {
+    const valueId = identifyValue(`${choice.topic} ${part} ${decoder}`, bytes)
+    if (crashingValueIds.has(valueId)) return 'skipped'
+    writeNote(valueId)
+    try {
+      return { result: decode() }
+    } finally {
+      writeNote(emptyNote)
+    }
   }
 }
 

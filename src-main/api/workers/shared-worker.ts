@@ -1,6 +1,6 @@
-// One worker process for the short record calls of all callers. A worker is *lost* when it crashes or hangs, usually while decoding a bad
-// value. Its successor then gets a *guard* that makes it note each value before decoding it. If the successor is lost too, the last note
-// identifies the value, and later workers skip it.
+// Runs the short record calls of all callers in one worker process, which starts on the first call and ends when it is idle.
+// Decoding a bad value can crash or hang the worker, which throws `WorkerLost`. The call is then retried in a new worker, which writes down
+// each value before it decodes it. If that worker crashes too, the last value is the bad one, and later workers skip it.
 import type { CallContext, Caller } from '../../base/calls/handlers.ts'
 import { refused } from '../../base/failures.ts'
 import type { CallName, ParsedOf } from '../../contract/contract.ts'
@@ -13,10 +13,10 @@ import { loadScaledLimits, WorkerLost, type WatchLimits } from './worker-watch.t
 import type { CancelTimer, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { repeatEvery } from '../../base/scheduling/time.ts'
 
-/** While a list of records is open, the user may scroll on at any moment, so the worker is kept for this many idle periods. */
+/** While a list of records is open, the user may scroll on at any moment, so the worker may be idle this many times longer. */
 const idlePeriodsWithSessions = 5
 /** How many workers one call may crash before it fails, if no single value caused the crashes. */
-const lossesMax = 2
+const unexplainedCrashesMax = 2
 
 /** One worker process that serves the short record calls of all callers. */
 export interface SharedWorker {
@@ -31,37 +31,48 @@ export interface SharedWorker {
 
 export interface SharedOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'> {
   readonly workers: WorkerStore
-  readonly crashing: CrashingValues
-  /** Throws NOT_FOUND. */
+  readonly crashingValues: CrashingValues
+  /** Returns the settings with which a worker connects to a cluster. Throws NOT_FOUND. */
   readonly sourceOf: (connection: string) => RecordSource
   readonly limits?: WatchLimits
 }
 
-/** Starts a worker on the first call, and ends it when it is idle. Its successor gets its connections and reopens its sessions. */
-export function sharedWorker(options: SharedOptions): SharedWorker {
-  const { workers, crashing: crashingValues, sourceOf, pinOf, onThrottle, limits = loadScaledLimits } = options
+export function createSharedWorker(options: SharedOptions): SharedWorker {
+  const { workers, crashingValues, sourceOf, pinOf, onThrottle, limits = loadScaledLimits } = options
   const { timers } = workers
+  // These two outlive a worker, so that its replacement can continue where it stopped.
   const usedConnections = new Set<string>()
-  /** The request of each list of records that is open in the UI, so that a successor can reopen it. */
+  /** The request of each list of records that is open in the UI, by session id. */
   const openSessions = new Map<string, unknown>()
   let currentWorker: { readonly link: WorkerLink; end(): void } | undefined
   let hasLostWorker = false
-  const registeredCallers = new WeakSet<Caller>()
   const startWorker = () => {
     const worker = workers.take()
+    // Writing down each value is slow, so workers only do it once one has crashed.
     const guard = crashingValues.guard(hasLostWorker)
     const endWorker = () => {
-      link.leave()
+      link.detach()
       return worker.end()
     }
     const onLost = (error: WorkerLost) => {
-      if (currentWorker?.link === link) currentWorker = undefined
+      const isCurrentWorker = currentWorker?.link === link
+      if (isCurrentWorker) currentWorker = undefined
       hasLostWorker = true
       void endWorker()
       const hasFoundBadValue = crashingValues.learn(guard)
       return new SharedWorkerLost(error, hasFoundBadValue)
     }
-    const linkOptions = { timers, guard, sourceOf, pinOf, onThrottle, usedConnections, memory: openSessions, limits, onLost }
+    const linkOptions = {
+      timers,
+      guard,
+      sourceOf,
+      pinOf,
+      onThrottle,
+      usedConnections,
+      survivingValues: openSessions,
+      limits,
+      onLost,
+    }
     const link: WorkerLink = workerLink(worker, linkOptions)
     return { link, end: () => void endWorker().then(() => crashingValues.discard(guard)) }
   }
@@ -71,29 +82,23 @@ export function sharedWorker(options: SharedOptions): SharedWorker {
     currentWorker = undefined
   }
   const idleTimer = createIdleTimer(timers, idlePeriods => {
+    const idlePeriodsMax = openSessions.size === 0 ? 1 : idlePeriodsWithSessions
     if (currentWorker?.link.isBusy() === true) idleTimer.restart()
-    else if (openSessions.size === 0 || idlePeriods >= idlePeriodsWithSessions) close()
+    else if (idlePeriods >= idlePeriodsMax) close()
   })
+  const knownCallers = new WeakSet<Caller>()
+  const closePortOnDisconnect = (caller: Caller) => {
+    if (!knownCallers.has(caller)) caller.onClose(() => currentWorker?.link.closePort(caller.id))
+    knownCallers.add(caller)
+  }
   const callWorker: SharedWorker['callOnce'] = async (name, input, { caller, signal }) => {
     idleTimer.restart()
     currentWorker ??= startWorker()
-    if (!registeredCallers.has(caller)) caller.onClose(() => currentWorker?.link.closePort(caller.id))
-    registeredCallers.add(caller)
+    closePortOnDisconnect(caller)
     return await currentWorker.link.port(caller.id).call(name, input, signal)
   }
   return {
-    async call(name, input, context) {
-      for (let unexplainedLosses = 0; ; ) {
-        try {
-          return await callWorker(name, input, context)
-        } catch (error) {
-          if (!(error instanceof SharedWorkerLost)) throw error
-          if (!error.hasFoundBadValue) unexplainedLosses += 1
-          if (unexplainedLosses >= lossesMax)
-            throw refused(`reading these records took too much time or memory: ${error.message}`)
-        }
-      }
-    },
+    call: (name, input, context) => retryAfterCrash(() => callWorker(name, input, context)),
     async callOnce(name, input, context) {
       try {
         return await callWorker(name, input, context)
@@ -103,6 +108,21 @@ export function sharedWorker(options: SharedOptions): SharedWorker {
     },
     prepare: () => (currentWorker === undefined ? workers.prepare() : idleTimer.restart()),
     close,
+  }
+}
+
+/** A crash that reveals a bad value is always retried, because the next worker skips that value. Other crashes are limited. */
+async function retryAfterCrash<Result>(call: () => Promise<Result>): Promise<Result> {
+  let unexplainedCrashes = 0
+  for (;;) {
+    try {
+      return await call()
+    } catch (error) {
+      if (!(error instanceof SharedWorkerLost)) throw error
+      if (!error.hasFoundBadValue) unexplainedCrashes += 1
+      if (unexplainedCrashes >= unexplainedCrashesMax)
+        throw refused(`reading these records took too much time or memory: ${error.message}`)
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 // The worker's handlers for moving records: produce, import, export, copy, slices and the replay of dead-letter records.
-// A *source* is a connection as the worker sees it. `sources.open` returns its shared client, and `sources.run` gives a long job its own.
-// Streams use `emitted(signal, work, newest)`: it yields what `work` emits, and replaces an unread progress report by the newest one.
+// Short calls use the connection's shared Kafka client, from `sources.open`. A long job gets its own client from `sources.run`, and
+// `emitted(signal, work, newest)` turns its progress reports into a stream, in which a newer report replaces an unread one.
 import { setMaxListeners } from 'node:events'
 import { basename, isAbsolute } from 'node:path'
 import { emitted, newest } from '../../base/calls/emitted.ts'
@@ -39,6 +39,7 @@ import { autoDecoders, createRequestDecoding, newSeed, scanClientId, openSource,
 export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
   const runs = createProduceRuns({ nowMs: Date.now, pathOf: path => path })
+  /** The check compares new records with the format and the schemas that the topic already uses. */
   const openWriteCheck = ({ connection, topic }: { readonly connection: string; readonly topic: string }, source: OpenSource) =>
     WriteCheck.open({ ...describeWriteSide(context, connection, source), topic })
   return {
@@ -54,6 +55,7 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
       sources.run(request.connection, scanClientId, async function* (source) {
         yield* runs.start(source.client, request, signal, await openWriteCheck(request, source))
       }),
+    // Commits or aborts the open transaction of a `records.produceMany` run.
     async 'records.endProduce'(request) {
       runs.end(request)
       return await Promise.resolve(null)
@@ -66,11 +68,14 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
           signal,
           async (emit, runSignal) => {
             const exportJob = { ...jobInput, signal: runSignal, emit }
-            await (keys === undefined ? exportRecords(exportJob) : exportKeys(exportJob, keys, newSeed()))
+            // With `keys`, the topic's table of keys is exported instead of its records.
+            if (keys === undefined) await exportRecords(exportJob)
+            else await exportKeys(exportJob, keys, newSeed())
           },
           newest,
         )
       }),
+    // The preview of an import.
     async 'transfer.preview'(request, { signal }) {
       const source = await sources.open(request.connection)
       const { client, schemas } = source
@@ -96,31 +101,12 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
 
 /** Handlers for copying records. The main process checks whether the target is writable. */
 export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
-  const { sources } = context
+  /** By the id of the copy, which its request has in `run`. */
   const stopControllers = new Map<string | undefined, AbortController>()
-  /** Runs `work` with dedicated clients for both connections. It gets a function that prepares the copy, including its masking. */
-  const withBothClients = <Item>(
-    request: ParsedOf<'transfer.copy'>,
-    work: (
-      openCopy: (signal: AbortSignal, options?: { readonly isPreview: boolean }) => Promise<CopyContext>,
-    ) => AsyncIterable<Item>,
-  ) => {
-    const describeSide = (source: OpenSource, connection: string) => describeWriteSide(context, connection, source)
-    return sources.run(request.connection, scanClientId, source =>
-      sources.run(request.to.connection, scanClientId, target => {
-        const decoding = createRequestDecoding(context, request, source.schemas)
-        const sides = { source: describeSide(source, request.connection), target: describeSide(target, request.to.connection) }
-        const secret = () => loadSourceSecret(context, request.connection)
-        return work((signal, { isPreview } = { isPreview: false }) =>
-          withMasking({ ...sides, request, decoding, signal }, source.schemas, { secret, isPreview }),
-        )
-      }),
-    )
-  }
   return {
     async 'transfer.previewCopy'(request, { signal }) {
-      const previews = withBothClients({ ...request, ratePerSecond: null }, async function* (openCopy) {
-        yield await previewCopy(await openCopy(signal, { isPreview: true }))
+      const previews = withBothClients(context, { ...request, ratePerSecond: null }, async function* (clients) {
+        yield await previewCopy(await prepareCopy(context, clients, { signal, isPreview: true }))
       })
       // The preview is wrapped as a stream with one item, because `withBothClients` only runs streams.
       for await (const preview of previews) return preview
@@ -130,13 +116,13 @@ export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
       const stop = new AbortController()
       stopControllers.set(request.run, stop)
       try {
-        yield* withBothClients(request, openCopy =>
-          emitted<CopyProgress>(
-            signal,
-            async (emit, runSignal) => await copyRecords(await openCopy(combineSignals(runSignal, stop.signal)), { emit }),
-            newest,
-          ),
-        )
+        yield* withBothClients(context, request, clients => {
+          const runCopy = async (emit: (progress: CopyProgress) => void, runSignal: AbortSignal) => {
+            const copy = await prepareCopy(context, clients, { signal: combineSignals(runSignal, stop.signal), isPreview: false })
+            await copyRecords(copy, { emit })
+          }
+          return emitted(signal, runCopy, newest)
+        })
       } finally {
         stopControllers.delete(request.run)
       }
@@ -146,6 +132,39 @@ export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
       return await Promise.resolve(null)
     },
   }
+}
+
+interface CopyClients {
+  /** The request, with the clients of its source and its target. */
+  readonly copy: Omit<CopyContext, 'signal'> & { readonly request: ParsedOf<'transfer.copy'> }
+  readonly sourceSchemas: OpenSource['schemas']
+}
+
+/** Runs the stream `work` with dedicated clients for the source and the target of a copy. */
+function withBothClients<Item>(
+  context: WorkerContext,
+  request: ParsedOf<'transfer.copy'>,
+  work: (clients: CopyClients) => AsyncIterable<Item>,
+): AsyncGenerator<Item, void> {
+  const { sources } = context
+  return sources.run(request.connection, scanClientId, from =>
+    sources.run(request.to.connection, scanClientId, to => {
+      const decoding = createRequestDecoding(context, request, from.schemas)
+      const source = describeWriteSide(context, request.connection, from)
+      const target = describeWriteSide(context, request.to.connection, to)
+      return work({ copy: { source, target, request, decoding }, sourceSchemas: from.schemas })
+    }),
+  )
+}
+
+/** Sets up the masking of a copy, if its request asks for any. */
+function prepareCopy(
+  context: WorkerContext,
+  { copy, sourceSchemas }: CopyClients,
+  { signal, isPreview }: { readonly signal: AbortSignal; readonly isPreview: boolean },
+): Promise<CopyContext> {
+  const secret = () => loadSourceSecret(context, copy.request.connection)
+  return withMasking({ ...copy, signal }, sourceSchemas, { secret, isPreview })
 }
 
 /** The combined signal has no limit on listeners, because each request to a broker adds one, which Node would report as a leak. */
@@ -206,8 +225,10 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
     signal,
   })
   /** The journal records which dead-letter records have already been replayed. */
-  const openJournal = async (connection: string, reader: DeadLetterReader) =>
-    new ReplayJournal(await journalPath(sources.get(connection).sentLetters, reader))
+  const openJournal = async (connection: string, reader: DeadLetterReader) => {
+    const { sentLetters: journalFolder } = sources.get(connection)
+    return new ReplayJournal(await journalPath(journalFolder, reader))
+  }
   return {
     'deadLetters.probe': async ({ connection, topic }, { signal }) =>
       await probeDeadLetters({ client: (await openSource(sources, { connection, inBackground: true })).client, topic, signal }),

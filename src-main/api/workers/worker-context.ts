@@ -1,5 +1,4 @@
-// What the handlers in a worker process share, and how they get a client and a *decoding* (the key and value decoders for one topic).
-// A *source* is a connection as the worker sees it. The *guard* protects against values whose decoding crashes the worker.
+// What the handlers in a worker process share, and the helpers with which they get a Kafka client and the decoders for a topic.
 import type { Decoding, DecodingChoice, SchemaSources } from '../../formats/decoders/decoding.ts'
 import type { DecodeGuard } from './decode-guard.ts'
 import { guardedDecoding } from './guarded-decoding.ts'
@@ -12,14 +11,20 @@ import type { RemoteCache } from '../../records/reading/verified-logs.ts'
 
 /** The state that the handlers of a worker process share. */
 export interface WorkerContext {
+  /** The settings and Kafka clients of the connections. */
   readonly sources: Sources
+  /** Returns the precautions against values whose decoding crashes the worker. */
   readonly guard: () => DecodeGuard
-  /** The cache of the page that the current run belongs to. */
+  /** Returns the cache of records that earlier scans of the same topic have fetched, if the current job has one. */
   readonly cache: () => RemoteCache | undefined
-  /** Call this before a slow step, because the worker cannot respond to pings until the step is done. */
-  readonly busy: (forMs: number) => void
-  /** Values that survive a restart of the worker. Null deletes a value. The newest 1,024 are kept. */
-  readonly memory: { get(name: string): unknown; set(name: string, value: unknown): void }
+  /** Call this before a slow synchronous step. Otherwise the main process kills the worker, because it does not respond to pings. */
+  readonly announceSlowStep: (forMs: number) => void
+  /** Values that survive a restart of the worker. The newest 1,024 are kept. */
+  readonly survivingValues: {
+    get(name: string): unknown
+    set(name: string, value: unknown): void
+    delete(name: string): void
+  }
 }
 
 /** The time allowed for decoding a whole value, which depends on its size. Generous enough for slow machines. */
@@ -32,38 +37,34 @@ export interface DecoderSelection {
   readonly valueDecoder: DecodingChoice['value']
 }
 
-/** Creates the decoding that a request specifies. Values that have crashed a worker are not decoded. */
-export function createRequestDecoding(
-  { guard, busy }: WorkerContext,
-  request: DecoderSelection,
-  schemas: SchemaSources,
-): Decoding {
-  const decoding = guardedDecoding(
-    { topic: request.topic, key: request.keyDecoder, value: request.valueDecoder, ...schemas },
-    guard(),
-  )
-  let unannouncedBytes = 0
-  /** Tells the main process that decoding will take a while, so that it does not consider the worker stuck. */
-  const announceIfLarge = ({ length }: Pick<Uint8Array, 'length'>) => {
-    if (length >= mebibyte) busy(Math.ceil((length / mebibyte) * msPerMebibyte))
+/** Creates the key and value decoders that a request specifies. Values that have crashed a worker are not decoded. */
+export function createRequestDecoding(context: WorkerContext, request: DecoderSelection, schemas: SchemaSources): Decoding {
+  const choice = { topic: request.topic, key: request.keyDecoder, value: request.valueDecoder, ...schemas }
+  return announceLargeValues(guardedDecoding(choice, context.guard()), context)
+}
+
+/** Wraps a decoding so that it warns the main process before it spends a long time on large values. */
+function announceLargeValues(decoding: Decoding, { announceSlowStep }: WorkerContext): Decoding {
+  const announceIfLarge = (byteCount: number) => {
+    if (byteCount >= mebibyte) announceSlowStep(Math.ceil((byteCount / mebibyte) * msPerMebibyte))
   }
+  let unannouncedBytes = 0
   return {
     ...decoding,
-    // In each of these methods, the second argument is the bytes to decode.
-    whole(...args) {
-      announceIfLarge(args[1])
-      return decoding.whole(...args)
+    whole(part, bytes, recordContext) {
+      announceIfLarge(bytes.length)
+      return decoding.whole(part, bytes, recordContext)
     },
-    checkFormat(...args) {
-      // A page checks all its values in one step, so smaller ones add up.
-      unannouncedBytes += args[1].length
-      announceIfLarge({ length: unannouncedBytes })
+    checkFormat(part, bytes, recordContext) {
+      // All values of a page of records are checked in one synchronous step, so small ones add up.
+      unannouncedBytes += bytes.length
+      announceIfLarge(unannouncedBytes)
       if (unannouncedBytes >= mebibyte) unannouncedBytes = 0
-      return decoding.checkFormat(...args)
+      return decoding.checkFormat(part, bytes, recordContext)
     },
-    text(...args) {
-      announceIfLarge(args[1])
-      return decoding.text(...args)
+    text(part, bytes, recordContext) {
+      announceIfLarge(bytes.length)
+      return decoding.text(part, bytes, recordContext)
     },
   }
 }
@@ -74,10 +75,11 @@ const backgroundClientOf = oncePer((client: KafkaClient) => createBackgroundClie
 
 export interface SourceRequest {
   readonly connection: string
-  /** For reads that the user did not ask for. On another cluster, their client has a budget for Fetch requests. */
+  /** For reads that the user did not ask for. On a remote cluster, they may only download a limited amount. */
   readonly inBackground?: boolean | undefined
 }
 
+/** Returns the Kafka client and the schemas of a connection. */
 export async function openSource(sources: Sources, { connection, inBackground }: SourceRequest): Promise<OpenSource> {
   const source = await sources.open(connection)
   return inBackground === true ? { ...source, client: chooseBackgroundClient(sources, connection, source.client) } : source
@@ -90,18 +92,18 @@ export function chooseBackgroundClient(sources: Sources, connection: string, cli
   return isRemote ? backgroundClientOf(client) : client
 }
 
-/** The client id for long runs. */
+/** The client id for long jobs. */
 export const scanClientId = 'brokerbench-scan'
 
-/** Runs a scan of one topic with its own client, which reads through the cache of its page, if it has one. */
+/** Runs a scan of one topic with its own client, which reads through the scan cache if there is one. */
 export function runScan<Item>(
   { sources, cache }: WorkerContext,
   { connection, topic }: { readonly connection: string; readonly topic: string },
   work: (source: OpenSource) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void> {
-  const pageCache = cache()
+  const scanCache = cache()
   return sources.run(connection, scanClientId, source => {
-    if (pageCache !== undefined) attachScanCache(source.client, topic, pageCache)
+    if (scanCache !== undefined) attachScanCache(source.client, topic, scanCache)
     return work(source)
   })
 }

@@ -1,6 +1,6 @@
-// The main process's side of the channel to one worker process. A *link* carries the calls of several callers, each on its own named *port*,
-// and watches the worker, which is *lost* if it exits or stops responding. Before a call, the link sends the worker the *source* of each
-// connection that the call uses: its address, credentials and *pin*, which is the cluster id that the connection must stay on.
+// The main process's side of the channel to one worker process. It carries the calls of several callers, each on its own named port, and
+// rejects them with `WorkerLost` if the worker exits or stops responding. Workers connect to Kafka themselves, so before each call the link
+// sends the settings of the connections that the call uses (a `RecordSource`).
 import type { ClusterPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { cancelled } from '../../base/failures.ts'
@@ -31,48 +31,49 @@ export interface WorkerLink {
   closePort(name: string): void
   isBusy(): boolean
   /** Waits until every call and stream has finished, including cancelled ones. Returns false on timeout. */
-  idle(withinMs: number): Promise<boolean>
+  waitUntilIdle(withinMs: number): Promise<boolean>
   /** Stops listening to the worker. */
-  leave(): void
+  detach(): void
 }
 
 export interface LinkOptions {
   readonly timers: Timers
+  /** The worker's precautions against values whose decoding crashes it. */
   readonly guard: DecodeGuard
-  /** Throws NOT_FOUND. */
+  /** Returns the current settings of a connection. Throws NOT_FOUND. */
   readonly sourceOf: (connection: string) => RecordSource
-  /** Returns a connection's pin, which is updated if the worker is the first to learn the cluster id, or reaches a wrong cluster. */
+  /** Returns the cluster id that a connection is pinned to. The link updates it with what the worker finds when it connects. */
   readonly pinOf?: ((connection: string) => ClusterPin) | undefined
   readonly onThrottle?: ((connection: string, throttleTimeMs: number) => void) | undefined
   /** The connections that calls have used so far. They are sent to every new worker, because a call may continue an earlier one. */
   readonly usedConnections?: Set<string>
   /** The values that workers stored for their successors. */
-  readonly memory?: Map<string, unknown>
+  readonly survivingValues?: Map<string, unknown>
   readonly limits?: WatchLimits | undefined
   readonly cache?: CacheAccess | undefined
-  /** How many stream items may be in flight. */
-  readonly credits?: number | undefined
+  /** How many stream items the worker may send before the caller has read them. */
+  readonly bufferedItemsMax?: number | undefined
   /** Returns the error that pending calls are rejected with when the worker is lost. */
   readonly onLost?: (error: WorkerLost) => Error
 }
 
-/** Connects to a worker until it is lost or `leave` is called. */
+/** Connects to a worker until it is lost or `detach` is called. */
 export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerLink {
-  const { guard, memory = new Map<string, unknown>(), onLost = (error: WorkerLost) => error } = options
-  const usedConnections = options.usedConnections ?? new Set<string>()
+  const { guard, survivingValues = new Map<string, unknown>(), onLost = (error: WorkerLost) => error } = options
   const clientsByPort = new Map<string, BridgeClient>()
   const post = (message: ToWorker) => worker.post(message)
+  const sourceSender = createSourceSender(options, post)
   const pendingCalls = trackPendingCalls(worker)
   const receive = (port: string, message: ToWindow) => {
     const endsCall = message.kind !== 'hello' && message.kind !== 'item'
-    if (endsCall) pendingCalls.change(-1)
+    if (endsCall) pendingCalls.remove()
     clientsByPort.get(port)?.receive(message)
   }
   let failure: Error | undefined
   const fail = (error: WorkerLost) => {
     failure = onLost(error)
     for (const client of clientsByPort.values()) client.disconnected(failure)
-    pendingCalls.giveUp()
+    pendingCalls.markWorkerLost()
   }
   const stopListeners = [
     worker.onMessage(raw => {
@@ -80,30 +81,25 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
       if (message.kind === 'port') receive(message.port, message.message)
       else if (message.kind === 'json')
         receive(message.port, { kind: 'ok', id: message.id, value: new EncodedJson(message.text) })
-      else if (message.kind === 'remember') remember(memory, message.name, message.value)
+      else if (message.kind === 'remember') remember(survivingValues, message.name, message.value)
       else if (message.kind === 'cluster-id' || message.kind === 'mismatch') updatePin(message, options)
       else if (message.kind === 'throttled') options.onThrottle?.(message.connection, message.throttleTimeMs)
-      else if (message.kind === 'pong') refreshSources()
+      // A busy worker is pinged regularly, so each pong is a chance to update its settings during a long call.
+      else if (message.kind === 'pong') sourceSender.refresh()
     }),
     watchWorker(worker, fail, { timers: options.timers, limits: options.limits, isBusy: pendingCalls.isBusy }),
   ]
   if (options.cache !== undefined) stopListeners.push(serveCache(worker, options.cache))
   post({ kind: 'guard', guard, hasCache: options.cache !== undefined })
-  for (const [name, value] of memory) post({ kind: 'remembered', name, value })
-  const sendSources = createSourceSender(options.sourceOf, usedConnections, post)
-  /** Runs whenever a busy worker responds to a ping. It keeps the sources that can change up to date during a long call. */
-  const refreshSources = () => {
-    const inputWithoutConnections = {}
-    if ([...usedConnections].some(it => mayChangeDuringCall(it, options))) sendSources(inputWithoutConnections)
-  }
+  for (const [name, value] of survivingValues) post({ kind: 'remembered', name, value })
   const newClient = (port: string) =>
     bridgeClient(message => {
-      if (message.kind === 'call' || message.kind === 'open') pendingCalls.change(1)
+      if (message.kind === 'call' || message.kind === 'open') pendingCalls.add()
       post({ kind: 'port', port, message })
-    }, options.credits)
+    }, options.bufferedItemsMax)
   const prepareClient = (port: string, input: unknown): BridgeClient => {
     if (failure !== undefined) throw failure
-    sendSources(input)
+    sourceSender.sendForCall(input)
     const client = clientsByPort.get(port) ?? newClient(port)
     clientsByPort.set(port, client)
     return client
@@ -114,8 +110,8 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
       if (clientsByPort.delete(name)) post({ kind: 'closed', port: name })
     },
     isBusy: pendingCalls.isBusy,
-    idle: pendingCalls.idle,
-    leave() {
+    waitUntilIdle: pendingCalls.waitUntilIdle,
+    detach() {
       for (const stop of stopListeners) stop()
     },
   }
@@ -137,19 +133,21 @@ function trackPendingCalls(worker: WorkerProcess) {
   let count = 0
   let isLost = false
   let notifyWaiter = () => {}
+  const setCount = (newCount: number) => {
+    count = newCount
+    worker.hold(count > 0)
+    if (count === 0) notifyWaiter()
+  }
   return {
     isBusy: () => count > 0,
-    change(by: 1 | -1) {
-      count += by
-      worker.hold(count > 0)
-      if (count === 0) notifyWaiter()
-    },
-    /** Call this when the worker is lost, because its pending calls will never finish. */
-    giveUp() {
+    add: () => setCount(count + 1),
+    remove: () => setCount(count - 1),
+    /** Ends the wait in `waitUntilIdle`, because the calls of a lost worker will never finish. */
+    markWorkerLost() {
       isLost = true
       notifyWaiter()
     },
-    idle: (withinMs: number): Promise<boolean> =>
+    waitUntilIdle: (withinMs: number): Promise<boolean> =>
       new Promise(resolve => {
         if (count === 0 || isLost) return resolve(count === 0)
         const timer = setTimeout(() => resolve(false), withinMs)
@@ -167,40 +165,50 @@ export function listCallConnections(input: unknown): string[] {
   return [connection, to?.connection].filter(it => it !== undefined)
 }
 
-/** Returns a function that sends a worker the connections that a call needs, and any others that have changed. */
-function createSourceSender(
-  sourceOf: LinkOptions['sourceOf'],
-  usedConnections: Set<string>,
-  post: (message: ToWorker) => void,
-): (input: unknown) => void {
-  const sentSources = new Map<string, string>()
-  const send = (connection: string, source: RecordSource | null) => {
+/** Sends the settings of connections to a worker, unless it already has the same ones. */
+function createSourceSender(options: LinkOptions, post: (message: ToWorker) => void) {
+  const { sourceOf, usedConnections = new Set<string>() } = options
+  const sentJsonByConnection = new Map<string, string>()
+  const sendIfChanged = (connection: string, source: RecordSource | null) => {
     const json = JSON.stringify(source)
-    if (sentSources.get(connection) !== json) post({ kind: 'source', connection, source })
-    sentSources.set(connection, json)
+    if (sentJsonByConnection.get(connection) !== json) post({ kind: 'source', connection, source })
+    sentJsonByConnection.set(connection, json)
   }
-  return input => {
-    const connectionsOfCall = listCallConnections(input)
-    for (const connection of connectionsOfCall) {
-      send(connection, sourceOf(connection))
-      usedConnections.add(connection)
-    }
-    for (const connection of usedConnections)
-      if (!connectionsOfCall.includes(connection)) send(connection, sourceIfKnown(connection, sourceOf))
+  const updateConnections = (connections: readonly string[]) => {
+    for (const connection of connections) sendIfChanged(connection, sourceIfKnown(connection, sourceOf))
+  }
+  return {
+    /** Sends the connections that a call needs, and updates those of earlier calls. */
+    sendForCall(input: unknown): void {
+      const connectionsOfCall = listCallConnections(input)
+      for (const connection of connectionsOfCall) {
+        sendIfChanged(connection, sourceOf(connection))
+        usedConnections.add(connection)
+      }
+      updateConnections([...usedConnections].filter(it => !connectionsOfCall.includes(it)))
+    },
+    /** Updates the connections while a call is running. */
+    refresh(): void {
+      const connections = [...usedConnections]
+      if (connections.some(it => mayChangeDuringCall(it, sourceOf))) updateConnections(connections)
+    },
   }
 }
 
 /** The local cluster's credentials can change at any time, and so can the state of a connection that has reached a wrong cluster. */
-const mayChangeDuringCall = (connection: string, { sourceOf }: LinkOptions): boolean =>
-  connection === localConnection || (sourceIfKnown(connection, sourceOf)?.pin.mismatches?.length ?? 0) > 0
+function mayChangeDuringCall(connection: string, sourceOf: LinkOptions['sourceOf']): boolean {
+  if (connection === localConnection) return true
+  const wrongClusters = sourceIfKnown(connection, sourceOf)?.pin.mismatches ?? []
+  return wrongClusters.length > 0
+}
 
-/**
- * Records the cluster id, or the wrong cluster, that a worker has found. Ignores the message if the connection was edited or removed after
- * it was sent to the worker, which its `edition` counter shows.
- */
+/** Records that a worker has learned a connection's cluster id, or has reached a cluster with another id than the expected one. */
 function updatePin(message: Extract<FromWorker, { kind: 'cluster-id' | 'mismatch' }>, { sourceOf, pinOf }: LinkOptions): void {
   const { connection, edition } = message
-  const pin = sourceIfKnown(connection, sourceOf)?.edition === edition ? pinOf?.(connection) : undefined
+  // The edition goes up when the connection is edited, so this ignores what the worker has found with older settings.
+  const isOutdated = sourceIfKnown(connection, sourceOf)?.edition !== edition
+  if (isOutdated) return
+  const pin = pinOf?.(connection)
   if (message.kind === 'mismatch') pin?.mismatches?.add(message.mismatch)
   else pin?.learn(message.clusterId)
 }

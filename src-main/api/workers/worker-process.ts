@@ -1,3 +1,4 @@
+// Starts and kills the worker processes that decode records, and keeps one spare worker ready so that the next job starts at once.
 import { spawn } from 'node:child_process'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { inBackground } from '../../base/scheduling/time.ts'
@@ -22,15 +23,13 @@ export interface WorkerProcess {
 export type StartWorker = (entryPath: string) => WorkerProcess
 
 const heapMegabytesMax = 1_024
-/**
- * The initial size of the heap. V8 also counts data from sockets, and with a smaller heap would run a full collection after every 10 MB.
- */
-const heapFloorMegabytes = 64
+/** V8 counts data from sockets towards the heap. With a smaller initial heap, it would run a full collection after every 10 MB received. */
+const initialHeapMegabytes = 64
 
 /** Starts worker processes with the same Node executable as the app. */
 export const startNodeWorker: StartWorker = entryPath => {
-  const heapFlags = [`--max-old-space-size=${heapMegabytesMax}`, `--initial-old-space-size=${heapFloorMegabytes}`]
-  // `fork` throws in the installed app, whose Electron cannot run as Node. Electron in a checkout can, so `spawn` is used.
+  const heapFlags = [`--max-old-space-size=${heapMegabytesMax}`, `--initial-old-space-size=${initialHeapMegabytes}`]
+  // Not `fork`, which throws in an Electron that is not allowed to run as Node, as in the installed app.
   const child = spawn(process.execPath, [...heapFlags, entryPath], {
     serialization: 'advanced',
     env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
@@ -59,14 +58,14 @@ export const startNodeWorker: StartWorker = entryPath => {
       await exitReason
     },
     hold(isHolding) {
-      const method = isHolding ? 'ref' : 'unref'
-      child[method]()
-      child.channel?.[method]()
+      for (const handle of [child, child.channel])
+        if (isHolding) handle?.ref()
+        else handle?.unref()
     },
   }
 }
 
-/** Calls the listener with the result of the promise, unless it has been removed. */
+/** Implements `WorkerProcess.onGone`: calls the listener with the exit reason, unless the returned function was called first. */
 export function whenGone(exitReason: Promise<string>, listener: (why: string) => void): () => void {
   let isListening = true
   void exitReason.then(why => {
@@ -81,9 +80,9 @@ export function whenGone(exitReason: Promise<string>, listener: (why: string) =>
 export const workerIdleMs = 60_000
 
 export interface WorkerStore {
-  /** For everything that times these workers. */
+  /** The timers for the idle timeout and the pings of these workers. */
   readonly timers: Timers
-  /** Returns the prepared worker, or a new one. */
+  /** Returns the spare worker, or a new one. */
   take(): WorkerProcess
   /** Takes back a worker that has finished. It is kept for the next job, or killed if another one is already waiting. */
   giveBack(worker: WorkerProcess): void
@@ -94,23 +93,23 @@ export interface WorkerStore {
 
 /** Keeps one worker ready for a minute after its last use. An idle worker does not keep the app from exiting. */
 export function workerStore(entryPath: string, start: StartWorker, timers: Timers): WorkerStore {
-  let spareWorker: { readonly worker: WorkerProcess; readonly forget: () => void } | undefined
+  let spareWorker: { readonly worker: WorkerProcess; readonly stopWatching: () => void } | undefined
   let isClosed = false
   const takeSpareWorker = () => {
     const spare = spareWorker
     spareWorker = undefined
-    spare?.forget()
+    spare?.stopWatching()
     return spare?.worker
   }
   const keepAsSpare = (worker: WorkerProcess) => {
     const cancelTimer = timers.after(workerIdleMs, () => void takeSpareWorker()?.end(), inBackground)
     // If the spare worker exits, it is dropped silently. The next job starts its own worker and reports the same problem.
     const stopWatchingExit = worker.onGone(() => void takeSpareWorker())
-    const forget = () => {
+    const stopWatching = () => {
       cancelTimer()
       stopWatchingExit()
     }
-    spareWorker = { worker, forget }
+    spareWorker = { worker, stopWatching }
     worker.hold(false)
   }
   return {
@@ -125,6 +124,7 @@ export function workerStore(entryPath: string, start: StartWorker, timers: Timer
       else keepAsSpare(worker)
     },
     prepare() {
+      // Taking an existing spare worker and keeping it again restarts its idle timeout.
       if (!isClosed) keepAsSpare(takeSpareWorker() ?? start(entryPath))
     },
     close() {

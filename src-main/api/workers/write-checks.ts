@@ -2,10 +2,14 @@ import type { WriteTarget } from '../../records/produce/write-check/topic-usage.
 import type { OpenSource } from './sources.ts'
 import { chooseBackgroundClient, createRequestDecoding, type WorkerContext } from './worker-context.ts'
 
-/** Describes a connection for the check before a write. */
+/**
+ * Before records are produced or copied, a check compares them with the format and the schemas that the topic already uses. This collects
+ * what the check needs from a connection: its clients, its registry, and a way to decode existing records.
+ */
 export function describeWriteSide(context: WorkerContext, connection: string, source: OpenSource): Omit<WriteTarget, 'topic'> {
   return {
     client: source.client,
+    // Samples existing records, with a download limit if the cluster is remote.
     backgroundClient: chooseBackgroundClient(context.sources, connection, source.client),
     registry: context.sources.get(connection).registry,
     schemas: source.schemas,

@@ -25,8 +25,8 @@ export async function commandRegistry(
   const address = url === undefined ? await findSavedRegistry(connectionName, context.io) : addressInUrl(url)
   if (address === null) return null
   // A password in the URL takes precedence over the properties file.
-  const hasOwnLogin = address.password !== null
-  const login = configFile === undefined || hasOwnLogin ? {} : await readLogin(address, configFile, context.io)
+  const hasPasswordInUrl = address.password !== null
+  const login = configFile === undefined || hasPasswordInUrl ? {} : await readLogin(address, configFile, context.io)
   return { ...address, ...login, route: tunnel, writeGuard: await context.loadWriteGuard(connectionName) }
 }
 
@@ -35,7 +35,10 @@ type SourceContext = Context &
     readonly given: Readonly<Partial<Record<'registry' | 'connection' | 'bootstrap-server', string | undefined>>>
   }
 
-/** The registry of the cluster that a command reads: from `--registry`, or else that of the saved connection or the running app. */
+/**
+ * The registry of the cluster that a command reads: from `--registry`, or else that of the saved connection or the running app.
+ * `usesLocalCluster` is true if the command line names no cluster.
+ */
 export async function findSourceRegistry(context: SourceContext): Promise<HttpAddress | null> {
   const { given, usesLocalCluster } = context
   if (given.registry !== undefined || !usesLocalCluster) return await commandRegistry(context, given.registry, given.connection)
@@ -43,15 +46,15 @@ export async function findSourceRegistry(context: SourceContext): Promise<HttpAd
 }
 
 /**
- * The registry with which `browse` decodes. Here, `-c local` also selects the running app's registry. It does not for a copy or a slice,
- * because there a registry changes what is written.
+ * The registry with which `browse` decodes: from `--registry`, or else the running app's if the command has no address or only `-c local`.
+ * `copy` and `slice` don't infer a registry from `-c local`, because for them a registry changes what is written.
  */
 export async function findBrowseRegistry(context: SourceContext): Promise<HttpAddress | null> {
   const { given, usesLocalCluster } = context
   if (usesLocalCluster) return await findSourceRegistry(context)
-  const namesOnlyLocalConnection =
-    given.connection === 'local' && (given['bootstrap-server'] ?? given['command-config']) === undefined
-  if (given.registry !== undefined || !namesOnlyLocalConnection) return await namedRegistry(context)
+  const hasOtherAddress = given['bootstrap-server'] !== undefined || given['command-config'] !== undefined
+  const namesOnlyLocalConnection = given.connection === 'local' && !hasOtherAddress
+  if (given.registry !== undefined || !namesOnlyLocalConnection) return await findRegistryFromOption(context)
   return await findLocalRegistry(context).catch((error: unknown) => {
     // `-c local` needs only the brokers, so it also works if the app doesn't respond.
     if (error instanceof CommandFailure || error instanceof FailureError) return null
@@ -62,19 +65,21 @@ export async function findBrowseRegistry(context: SourceContext): Promise<HttpAd
 /** Rejects unless the app is running. Returns null if it has no registry. */
 async function findLocalRegistry(context: Context): Promise<HttpAddress | null> {
   const { io } = context
-  const { registryUrl } = await (await import('./running-cluster.ts')).requireLocalCluster(io)
+  const { requireLocalCluster } = await import('./running-cluster.ts')
+  const { registryUrl } = await requireLocalCluster(io)
   const address = await commandRegistry(context, registryUrl, undefined)
-  const login = await (await import('./client-settings.ts')).localLogin(io)
+  const { localLogin } = await import('./client-settings.ts')
+  const login = await localLogin(io)
   return address === null || login === undefined ? address : { ...address, username: login.username, password: login.password }
 }
 
 /** For commands that use a registry only if `--registry` names one. */
-export const namedRegistry = async (
+export const findRegistryFromOption = async (
   context: Context & { readonly given: Readonly<Partial<Record<'registry' | 'connection', string | undefined>>> },
 ): Promise<HttpAddress | null> =>
   context.given.registry === undefined ? null : await commandRegistry(context, context.given.registry, context.given.connection)
 
-// Settings are loaded only when they are used, because reading them needs more code than most commands.
+/** The registry of a saved connection. The code that reads settings is imported on demand, so that other commands start faster. */
 async function findSavedRegistry(name: string | undefined, io: CommandIo): Promise<HttpAddress | null> {
   if (name === undefined) return null
   const { savedConnection } = await import('./client-settings.ts')
@@ -92,9 +97,9 @@ async function readLogin(address: HttpAddress, configFile: string, io: CommandIo
   const { registryPassword: password = null, registryToken: token, registryClientSecret: clientSecret } = settings.secrets
   const hasSecret = (password ?? token ?? clientSecret) !== undefined
   if (!hasSecret) return {}
-  const { url = '', username = null, oauth, ...registryIds } = settings.registry
-  const isNamedByFile = serviceUrls(address.url).every(it => serviceUrls(url).includes(it))
-  if (isNamedByFile) return { ...registryIds, username, password, token, oauth, clientSecret }
+  const { url = '', username = null, oauth, ...otherRegistrySettings } = settings.registry
+  const isRegistryOfFile = serviceUrls(address.url).every(it => serviceUrls(url).includes(it))
+  if (isRegistryOfFile) return { ...otherRegistrySettings, username, password, token, oauth, clientSecret }
   warnOnce(
     `${configFile}: its registry credentials are not sent to ${address.url}, because schema.registry.url does not name it.`,
     io,

@@ -1,3 +1,4 @@
+// Decides which cluster a command uses if it gets no address: the one that is running in the app's data directory, or in that of `--data`.
 import { resolve } from 'node:path'
 import { type Command, connectionGroup } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
@@ -15,14 +16,16 @@ type ClusterOptions = Readonly<Partial<Record<'bootstrap-server' | 'connection' 
 export const hasAddress = (given: ClusterOptions): boolean =>
   (given['bootstrap-server'] ?? given.connection ?? given['command-config']) !== undefined
 
-/**
- * Applies `--data`, so that the cluster, its credentials and its settings all come from that directory. Only a command that defines
- * `--data` itself may combine it with an address.
- */
+/** Applies `--data`, so that the cluster, its credentials and its settings all come from that directory. */
 export function applyDataOption(io: CommandIo, given: ClusterOptions, command: Command): CommandIo {
   if (given.data === undefined) return io
-  // Copying the properties would read `signal`, which installs signal handlers.
-  if (!hasAddress(given)) return Object.create(io, { dataDirectory: { value: resolve(given.data) } }) as CommandIo
-  if (Object.hasOwn(command.options, 'data')) return io
+  if (!hasAddress(given)) return withDataDirectory(io, resolve(given.data))
+  // A command that defines `--data` itself may combine it with an address. For example, `slice` imports into that directory.
+  const definesOwnDataOption = Object.hasOwn(command.options, 'data')
+  if (definesOwnDataOption) return io
   throw new UsageFailure('--data names the cluster already: leave the address out')
 }
+
+/** The result inherits from `io`. Spreading it would run its `signal` getter, which installs signal handlers. */
+const withDataDirectory = (io: CommandIo, dataDirectory: string): CommandIo =>
+  Object.create(io, { dataDirectory: { value: dataDirectory } }) as CommandIo

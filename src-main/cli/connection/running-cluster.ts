@@ -36,7 +36,7 @@ export interface RunningCluster {
   call<Name extends CallName>(name: Name, input: InputOf<Name>, options?: RequestOptions): Promise<OutputOf<Name>>
   /** Runs a stream to its end, and returns its last item. */
   run<Name extends StreamName>(name: Name, input: InputOf<Name>, options: RequestOptions<ItemOf<Name>>): Promise<ItemOf<Name>>
-  /** From `running.json`, which outlives a cluster that was killed. */
+  /** The URL of the HTTP API for faults. It is read from `running.json`, so it does not prove that the cluster is still running. */
   readonly faultsUrl: string
 }
 
@@ -51,7 +51,7 @@ interface LookupOptions {
   /** Used instead of a new client. */
   readonly client?: KafkaClient
   /** What the command needs the cluster for, which error messages mention. Default: findings. */
-  readonly purpose?: keyof typeof purposeTexts
+  readonly purpose?: Purpose
   readonly transport?: ControlRequest['transport']
 }
 
@@ -62,6 +62,8 @@ const purposeTexts = {
   snapshots: { possible: 'snapshots can be used', impossible: 'it cannot have snapshots' },
 } as const
 
+type Purpose = keyof typeof purposeTexts
+
 type Context = Pick<CommandContext<Options>, 'given' | 'io' | 'connect'>
 
 /**
@@ -70,7 +72,8 @@ type Context = Pick<CommandContext<Options>, 'given' | 'io' | 'connect'>
  */
 export async function runningCluster(context: Context, options: LookupOptions = {}): Promise<RunningCluster> {
   const { given, io } = context
-  const usesDefaultFolder = !hasAddress(given) || (given.connection === 'local' && given['bootstrap-server'] === undefined)
+  const namesLocalConnection = given.connection === 'local' && given['bootstrap-server'] === undefined
+  const usesDefaultFolder = !hasAddress(given) || namesLocalConnection
   const folder = usesDefaultFolder ? resolve(defaultFolder(io)) : await findFolderByAddress(context, options)
   return clusterRunningIn(folder, usualAdvice, options.transport)
 }
@@ -87,6 +90,7 @@ export async function requireLocalCluster(io: CommandIo): Promise<Pick<RunningFi
 /** Connects to the cluster with this data directory. `advice` is added to the error if none is running there. */
 export function clusterRunningIn(folder: string, advice: string, transport: ControlRequest['transport'] = 'cli'): RunningCluster {
   const file = readRunningFile(folder, advice)
+  // Calls and streams use the same protocol. The result is typed by `RunningCluster`.
   async function run(name: string, input: unknown, options: RequestOptions = {}): Promise<never> {
     const request = { name, input, transport }
     if (file.protocolVersion !== undefined) return (await send({ folder, file, advice }, { request }, options)) as never
@@ -114,10 +118,13 @@ function readRunningFile(folder: string, advice?: string): RunningFile {
   }
 }
 
-/** Tries the usual directories first, which needs neither credentials nor a running broker. Otherwise, a broker reports its log directory. */
+/**
+ * Finds the data directory of the cluster at the command's address. Tries the default and temporary directories first, which needs neither
+ * credentials nor a running broker. If none of them has the address's port, asks a broker for its log directory.
+ */
 async function findFolderByAddress({ given, io, connect: newClient }: Context, options: LookupOptions): Promise<string> {
+  const { purpose = 'findings' } = options
   let { client } = options
-  const { possible: whatIsPossible, impossible: whatIsImpossible } = purposeTexts[options.purpose ?? 'findings']
   const getClient = async () => {
     client ??= await newClient()
     return client
@@ -125,18 +132,27 @@ async function findFolderByAddress({ given, io, connect: newClient }: Context, o
   const bootstrapText = given['bootstrap-server']
   const addresses = bootstrapText === undefined ? (await getClient()).settings.bootstrap : parseAddresses(bootstrapText)
   const addressList = addresses.map(({ host, port }) => `${host}:${port}`).join(',')
-  if (!addresses.every(({ host }) => /^(localhost|127\.0\.0\.1|::1)$/i.test(host)))
-    throw new CommandFailure(`${whatIsPossible} only where the cluster runs: write localhost there, in place of ${addressList}`)
+  const isOnThisComputer = addresses.every(({ host }) => /^(localhost|127\.0\.0\.1|::1)$/i.test(host))
+  if (!isOnThisComputer) throw remoteClusterFailure(addressList, purpose)
   const hasPort = (folder: string) => {
     const brokerPorts = undefinedOnError(() => readRunningFile(folder).brokerPorts) ?? []
     return addresses.some(({ port }) => brokerPorts.includes(port))
   }
   for (const folder of listUsualFolders(io).filter(hasPort)) if (await isResponding(folder)) return folder
-  const folder = await fetchBrokerFolder(await getClient())
-  if (folder !== undefined && hasPort(folder)) return folder
-  const proxyAdvice = options.purpose === 'snapshots' ? '' : '; if not, put brokerbench proxy in front of it'
-  throw new CommandFailure(
-    `${addressList} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${whatIsImpossible}. If it is, name its directory with --data${proxyAdvice}`,
+  const brokerFolder = await fetchBrokerFolder(await getClient())
+  if (brokerFolder !== undefined && hasPort(brokerFolder)) return brokerFolder
+  throw unknownClusterFailure(addressList, purpose)
+}
+
+const remoteClusterFailure = (addressList: string, purpose: Purpose): CommandFailure =>
+  new CommandFailure(
+    `${purposeTexts[purpose].possible} only where the cluster runs: write localhost there, in place of ${addressList}`,
+  )
+
+function unknownClusterFailure(addressList: string, purpose: Purpose): CommandFailure {
+  const proxyAdvice = purpose === 'snapshots' ? '' : '; if not, put brokerbench proxy in front of it'
+  return new CommandFailure(
+    `${addressList} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${purposeTexts[purpose].impossible}. If it is, name its directory with --data${proxyAdvice}`,
   )
 }
 
@@ -188,14 +204,14 @@ interface Endpoint {
 async function send({ folder, file, advice }: Endpoint, message: object, options: RequestOptions): Promise<unknown> {
   const { timeoutMs = 30_000, signal = AbortSignal.timeout(timeoutMs), onItem } = options
   const directory = readDirectoryIdentity(folder)
-  const checksDirectory = (file.protocolVersion ?? 1) >= directoryCheckVersion
-  if (directory === undefined || (!checksDirectory && isUnlocked(folder))) throw notRunning(folder, advice)
+  if (directory === undefined || isCopiedDirectory(folder, file)) throw notRunning(folder, advice)
   const socket = connect({ host: loopback, port: file.port, signal })
   socket.write(`${JSON.stringify({ token: file.token, directory, ...message })}\n`)
   for await (const line of readLines(socket)) {
     const response = undefinedOnError(() => JSON.parse(line) as ControlResponse | null)
     // Without the proof, some other program is listening on this port.
     if (response?.proof !== file.proof) break
+    // The server runs in another directory, from which this `running.json` was copied.
     if (response.servedDirectory !== undefined)
       throw notRunning(`${folder} (its running.json is from the one in ${response.servedDirectory})`, advice)
     if (response.error !== undefined) throw new FailureError(response.failure ?? { code: 'REFUSED', message: response.error })
@@ -207,8 +223,12 @@ async function send({ folder, file, advice }: Endpoint, message: object, options
   throw notRunning(folder, advice)
 }
 
-/** Detects a copied data directory for servers that are too old to check it: a running server holds only the lock of its own directory. */
-function isUnlocked(folder: string): boolean {
+/**
+ * A copy of a data directory has the `running.json` of the original, so its commands would reach the original's server. Newer servers
+ * reject those. For older ones, the lock shows it: a running server holds the lock of its own directory, but nobody holds that of a copy.
+ */
+function isCopiedDirectory(folder: string, { protocolVersion = 1 }: RunningFile): boolean {
+  if (protocolVersion >= directoryCheckVersion) return false
   const lock = undefinedOnError(() => lockFile(join(folder, '.lock')))
   lock?.release()
   return lock !== undefined

@@ -46,7 +46,7 @@ export const runClass = command({
   summary: "Runs the command that corresponds to one of Kafka's Java classes.",
   options: {},
   isLocal: true,
-  takesWords: true,
+  takesRawArguments: true,
   examples: ['org.apache.kafka.tools.GetOffsetShell --bootstrap-server localhost:9092 --topic orders'],
   async run({ io, words }) {
     // Options of Kafka's script that concern the JVM only.

@@ -1,12 +1,14 @@
+// The MCP tool `read_records`, the counterpart of the `browse` command. Its result has the records as `rows`, and everything else that the
+// agent should know, such as warnings, in `about`.
 import { formatTermShare } from '../../shared/query/explanation.ts'
 import type { QueryExplanation } from '../../contract/views/search.ts'
 import { z } from 'zod'
 import { describeLimit } from '../../base/calls/parse-input.ts'
-import { decodeFailures, recordView, browseRecords, type FilterOutcome } from '../own/records/browse-records.ts'
+import { createDecodeFailureCounter, toRecordView, browseRecords, type FilterOutcome } from '../own/records/browse-records.ts'
 import { describeHint } from '../own/records/command-decoding.ts'
 import { CommandFailure } from '../shell/failure.ts'
 import { truncateForResponse, requireTopic, tool } from './mcp-tool.ts'
-import { parseSelection } from '../own/records/selection-options.ts'
+import { parseSelection, type SelectionFlags } from '../own/records/selection-options.ts'
 
 const recordsDefault = 20
 const recordsMax = 500
@@ -54,23 +56,18 @@ export const readRecords = tool({
     if (given.offset !== undefined && given.partition === undefined && partitions.length > 1)
       throw new CommandFailure('name the partition, too: each has offsets of its own')
     const decoding = context.decoders.decoding({ topic: given.topic, client: () => client }, keyDecoder, valueDecoder)
-    const decodeFailureCounter = decodeFailures()
+    const decodeFailureCounter = createDecodeFailureCounter()
+    // Without `whole`, the default limit of `truncateForResponse` applies.
     const truncate = (text: string | null) => truncateForResponse(text, whole ? wholeCharactersMax : undefined)
     const rows: unknown[] = []
-    // The arguments are converted to the form of the `browse` command's options, so that both share one parser.
-    const newestCount = given.from === undefined && given.offset === undefined ? count : undefined
-    const offsetRange = given.offset === undefined ? undefined : `${given.offset}..`
-    const partitionList = given.partition === undefined ? [] : [String(given.partition)]
-    const selection = {
-      topic: given.topic,
-      ...parseSelection({ ...given, topic: [], partition: partitionList, offsets: offsetRange, newest: newestCount }),
-    }
+    const selection = toSelection(given, count)
     const filterOutcome = await browseRecords({ client, selection, decoding, signal: context.signal }, records => {
       for (const record of records.slice(0, count - rows.length)) {
-        const view = recordView(record, decoding, decodeFailureCounter.add)
+        const view = toRecordView(record, decoding, decodeFailureCounter.add)
         rows.push({ ...view, key: truncate(view.key), value: truncate(view.value) })
       }
-      return rows.length < count
+      const wantsMore = rows.length < count
+      return wantsMore
     })
     context.signal.throwIfAborted()
     const warnings = [
@@ -93,9 +90,28 @@ export const readRecords = tool({
   },
 })
 
+interface SelectionArguments extends Pick<SelectionFlags, 'from' | 'until' | 'query' | 'key' | 'text' | 'filter'> {
+  readonly topic: string
+  readonly partition?: number | undefined
+  readonly offset?: number | undefined
+}
+
+/** Converts the tool's arguments to the options of the `browse` command, so that both share one parser. */
+function toSelection({ topic, partition, offset, ...otherArguments }: SelectionArguments, count: number) {
+  const hasStart = otherArguments.from !== undefined || offset !== undefined
+  const browseOptions = {
+    ...otherArguments,
+    partition: partition === undefined ? [] : [String(partition)],
+    offsets: offset === undefined ? undefined : `${offset}..`,
+    newest: hasStart ? undefined : count,
+  }
+  return { topic, ...parseSelection(browseOptions) }
+}
+
 /** Says how the query was interpreted. Its hints are left out, because the response has them among its warnings. */
 function summarizeExplanation({ terms, hints }: QueryExplanation) {
   const correctedQuery = hints.find(hint => hint.fix !== null)?.fix?.corrected
+  // Repeats the query, with each term in brackets and the share of the records that it has matched.
   const understoodAs = terms.map(term => `${term.before} [${term.text}: ${formatTermShare(term)}]${term.after}`.trim()).join(' ')
   return { ...(understoodAs !== '' && { understoodAs }), ...(correctedQuery !== undefined && { correctedQuery }) }
 }

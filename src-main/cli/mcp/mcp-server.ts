@@ -197,7 +197,7 @@ const groupLag = tool({
       members: group.members.length,
       lag: knownRecords(lag),
       lagKind: lag.kind,
-      reason: formatVerdict(await diagnoses.watchedVerdictOn(given.group, context.signal)),
+      reason: formatVerdict(await diagnoses.waitForVerdict(given.group, context.signal)),
     }
     const rows = offsets.map(({ topic: name, partition, committed, end, lag: behind, removed, member }) => ({
       topic: name,

@@ -1,4 +1,4 @@
-import { namedRegistry } from '../connection/command-registry.ts'
+import { findRegistryFromOption } from '../connection/command-registry.ts'
 import { describeLocalTarget } from '../connection/default-folder.ts'
 import { commandDecoders, schemaOptions } from '../own/records/command-decoding.ts'
 import { usesRunningApp } from '../own/records/read-stats.ts'
@@ -17,7 +17,7 @@ export const mcp = command({
   async run(context) {
     const { given, io } = context
     const { serveTools } = await import('./mcp-server.ts')
-    const registry = await namedRegistry(context)
+    const registry = await findRegistryFromOption(context)
     const decoders = commandDecoders(given, io, registry)
     for (const path of given.decoder) decoders.addFile(path)
     if (given['allow-writes'] && context.usesLocalCluster) io.printError(describeLocalTarget(io))

@@ -1,5 +1,7 @@
+// The `completion` command. `completion bash` prints a script for that shell. On each Tab, the script runs `completion candidates` with the
+// words that were typed so far, and that prints the suggestions for the last word, one per line.
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
-import { command, type CommandContext } from '../shell/command.ts'
+import { command, type CommandContext, withAllTopics } from '../shell/command.ts'
 import { allCommandNames, commandNames } from '../commands.ts'
 import { describeCommand } from '../help.ts'
 import { UsageFailure } from '../shell/failure.ts'
@@ -30,14 +32,15 @@ export const completion = command({
   summary: 'Prints what a shell needs to complete commands, options, topics and groups.',
   options: {},
   isLocal: true,
-  takesWords: true,
+  takesRawArguments: true,
   examples: ['bash > ~/.local/share/bash-completion/completions/brokerbench'],
   async run(context) {
-    const [shell = '', ...words] = context.words
-    if (shell === 'candidates') {
-      const candidates = await listCandidates(joinedAddresses(words), context)
+    const [firstArgument = '', ...typedWords] = context.words
+    if (firstArgument === 'candidates') {
+      const candidates = await listCandidates(rejoinSplitWords(typedWords), context)
       return context.io.write(candidates.map(it => `${it}\n`).join(''))
     }
+    const shell = firstArgument
     const script = Object.hasOwn(scripts, shell) ? scripts[shell] : undefined
     if (script === undefined) throw new UsageFailure(`name a shell: ${Object.keys(scripts).join(', ')}`)
     await context.io.write(script)
@@ -45,7 +48,7 @@ export const completion = command({
 })
 
 /** Bash splits `localhost:9092` into three words. This joins them again. */
-export function joinedAddresses(words: readonly string[]): readonly string[] {
+export function rejoinSplitWords(words: readonly string[]): readonly string[] {
   const isSeparator = (word: string | undefined) => word === ':' || word === '='
   const joinedWords: string[] = []
   for (const [index, word] of words.entries()) {
@@ -72,20 +75,36 @@ async function listCandidates(words: readonly string[], context: CommandContext<
   return filterByPrefix([...Object.keys(actions), ...Object.keys(flags).map(option => `--${option}`)])
 }
 
-/** Names of topics or groups in the cluster that the command line refers to. */
-async function fetchNames(option: string, words: readonly string[], { connect }: CommandContext<{}>): Promise<readonly string[]> {
+/** Fetches the names of the topics or groups in the cluster that the typed words refer to. */
+async function fetchNames(
+  option: '--topic' | '--group',
+  words: readonly string[],
+  { connect }: CommandContext<{}>,
+): Promise<readonly string[]> {
+  const cluster = findTypedCluster(words)
+  if (option === '--topic') {
+    const client = await connect({ ...cluster, ...withAllTopics })
+    return [...client.cluster().topics.keys()].sort()
+  }
+  const { groups } = await listGroups(await connect(cluster))
+  return groups.map(it => it.groupId)
+}
+
+/** Reads the connection options from a command line that is still being typed, and that the usual parser would therefore reject. */
+function findTypedCluster(words: readonly string[]) {
   const hasOption = (...names: readonly string[]) => words.some(word => names.includes(word))
-  const findValue = (...names: readonly string[]) =>
-    hasOption(...names) ? words[words.findIndex(word => names.includes(word)) + 1] : undefined
-  const mayUseApp =
-    commandNames.ours.includes(words[0] ?? '') && !hasOption('--bootstrap-server', '-b', '--command-config', '--data')
-  const defaultConnection = mayUseApp ? 'local' : undefined
-  const client = await connect({
+  const findValue = (...names: readonly string[]) => {
+    const optionIndex = words.findIndex(word => names.includes(word))
+    return optionIndex === -1 ? undefined : words[optionIndex + 1]
+  }
+  const [commandName = ''] = words
+  // Without an address, our own commands use the running app's cluster.
+  const usesRunningApp =
+    commandNames.ours.includes(commandName) && !hasOption('--bootstrap-server', '-b', '--command-config', '--data')
+  const defaultConnection = usesRunningApp ? 'local' : undefined
+  return {
     bootstrap: findValue('--bootstrap-server', '-b'),
     saved: hasOption('--connection', '-c') ? findValue('--connection', '-c') : defaultConnection,
     configFile: findValue('--command-config'),
-    topics: option === '--topic' ? null : [],
-  })
-  if (option === '--topic') return [...client.cluster().topics.keys()].sort()
-  return (await listGroups(client)).groups.map(it => it.groupId)
+  }
 }

@@ -1,3 +1,5 @@
+// The `doctor` command. It prints the findings that a running local cluster has collected about itself and its clients, and how many
+// clients it has checked. Its exit status lets a CI job fail on them.
 import { messageOf } from '../../base/process/process-end.ts'
 import { createIgnoreFilter } from '../../contract/finding-ids.ts'
 import { formatFinding } from '../../shared/wording/findings-text.ts'
@@ -28,24 +30,33 @@ export const doctor = command({
   usageStatus: 2,
   async run(context) {
     const { given, io, rest } = context
-    const lowestFailingIndex = levels.findIndex(it => it === (given['fail-on'] ?? 'problem'))
-    if (lowestFailingIndex === -1) throw new UsageFailure(`--fail-on takes problem, risk or hint, not ${given['fail-on']}`)
-    const failingLevels = levels.slice(0, lowestFailingIndex + 1)
+    const failingLevels = parseFailingLevels(given['fail-on'])
+    // A positional argument is probably an address or a directory without its option.
     if (rest.length > 0) throw new UsageFailure(`write --bootstrap-server or --data before ${rest[0]}`)
     const isNotIgnored = parseIgnored(given.ignore)
     const cluster = await runningCluster(context)
     const allFindings = await cluster.call(given.recent ? 'findings.recent' : 'findings.all', { connection: 'local' })
     const findings = allFindings.map(toPublicFinding).filter(isNotIgnored)
-    // An app of an earlier release does not report its coverage.
-    const coverage = formatCoverage(await cluster.call('findings.coverage', { connection: 'local' }).catch(() => null))
-    const report = `${formatFindings(findings, allFindings.length - findings.length)}${coverage}\n`
+    // The coverage says how many clients were checked. An app of an earlier release does not report it.
+    const coverage = await cluster.call('findings.coverage', { connection: 'local' }).catch(() => null)
+    const coverageLine = formatCoverage(coverage)
+    const ignoredCount = allFindings.length - findings.length
+    const report = `${formatFindings(findings, ignoredCount)}${coverageLine}\n`
     // Return the status even if the output pipe was closed, for example by `head`.
     await io.write(given.json ? `${withoutControls(JSON.stringify(findings))}\n` : report).catch(() => undefined)
-    if (given.json) io.printError(coverage)
+    if (given.json) io.printError(coverageLine)
     return findings.some(it => failingLevels.includes(it.level)) ? 1 : 0
   },
 })
 
+/** Returns the level of `--fail-on`, and all that are more severe. */
+function parseFailingLevels(lowestLevel = 'problem'): readonly FindingLevel[] {
+  const lowestIndex = levels.findIndex(it => it === lowestLevel)
+  if (lowestIndex === -1) throw new UsageFailure(`--fail-on takes problem, risk or hint, not ${lowestLevel}`)
+  return levels.slice(0, lowestIndex + 1)
+}
+
+/** Parses each `ID[:CLIENT]` of `--ignore`. Returns a filter that keeps all other findings. */
 function parseIgnored(values: readonly string[]): ReturnType<typeof createIgnoreFilter> {
   const rules = values.map(value => {
     const [id, ...clientParts] = value.split(':')

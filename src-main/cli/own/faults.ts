@@ -1,3 +1,5 @@
+// The `faults` command, which adds, lists and removes the injected faults of a running local cluster. The options of `add` are passed on as
+// the fields of the fault, and the cluster validates them.
 import type { FaultView } from '../../contract/views/faults.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import { runningCluster } from '../connection/running-cluster.ts'
@@ -55,9 +57,7 @@ const actions = {
 
 export const faults = command({
   summary: 'Makes a local cluster misbehave for a while: errors, delays, lost responses, slow disks, dead brokers.',
-  options: {
-    ...faultOptions,
-  },
+  options: faultOptions,
   actions,
   examples: [
     'add --client billing --api Produce --error NOT_ENOUGH_REPLICAS --for 5s',
@@ -66,30 +66,42 @@ export const faults = command({
   ],
   async run(context) {
     const { given, io } = context
-    const givenFaultOptions = Object.entries(given).filter(
-      ([name, value]) => name in faultOptions && value !== undefined && value !== false,
-    )
-    const [firstFaultOption] = givenFaultOptions.map(([name]) => name)
+    const givenFaultOptions = listGivenFaultOptions(given)
+    const [firstFaultOption] = Object.keys(givenFaultOptions)
     const { action, id } = parseAction(context.rest, firstFaultOption)
     const cluster = await runningCluster(context, { purpose: 'faults' })
-    const print = (value: unknown, lines: readonly string[]) =>
-      io.write((given.json ? [JSON.stringify(value)] : lines).map(line => `${withoutControls(line)}\n`).join(''))
+    const print = (jsonValue: unknown, textLines: readonly string[]) =>
+      io.write((given.json ? [JSON.stringify(jsonValue)] : textLines).map(line => `${withoutControls(line)}\n`).join(''))
     const connection = 'local'
-    if (action === 'remove') return void (await cluster.call('faults.remove', { connection, id }))
-    if (action === 'clear') return void (await cluster.call('faults.clear', { connection }))
-    if (action === 'add') {
-      const fault = Object.fromEntries(givenFaultOptions.map(([name, value]) => [name, parseValue(name, value)]))
-      const addedFault = await cluster.call('faults.add', { connection, fault })
-      if (addedFault.warning !== undefined) io.printError(`Warning: ${withoutControls(addedFault.warning)}`)
-      return await print(addedFault, [formatFault(addedFault)])
+    switch (action) {
+      case 'add': {
+        const addedFault = await cluster.call('faults.add', { connection, fault: givenFaultOptions })
+        if (addedFault.warning !== undefined) io.printError(`Warning: ${withoutControls(addedFault.warning)}`)
+        return await print(addedFault, [formatFault(addedFault)])
+      }
+      case 'list': {
+        const listedFaults = await cluster.call('faults.list', { connection })
+        return await print(listedFaults, listedFaults.length === 0 ? ['No faults.'] : listedFaults.map(formatFault))
+      }
+      case 'remove':
+        return void (await cluster.call('faults.remove', { connection, id }))
+      case 'clear':
+        return void (await cluster.call('faults.clear', { connection }))
+      case 'url':
+        // The URL is read from a file, so this call checks that the cluster is still running.
+        await cluster.call('faults.list', { connection })
+        return await print(cluster.faultsUrl, [cluster.faultsUrl])
     }
-    // For `url`, this call only proves that the cluster is still running.
-    const listedFaults = await cluster.call('faults.list', { connection })
-    if (action === 'url') return await print(cluster.faultsUrl, [cluster.faultsUrl])
-    return await print(listedFaults, listedFaults.length === 0 ? ['No faults.'] : listedFaults.map(formatFault))
   },
 })
 
+/** Returns the values of the fault options that are on the command line, by name. */
+function listGivenFaultOptions(given: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  const entries = Object.entries(given).filter(([name, value]) => name in faultOptions && value !== undefined && value !== false)
+  return Object.fromEntries(entries.map(([name, value]) => [name, parseValue(name, value)]))
+}
+
+/** Only `remove` has an `id`. */
 function parseAction([action = '', ...words]: readonly string[], firstFaultOption: string | undefined) {
   if (!Object.hasOwn(actions, action)) throw new UsageFailure(`choose one of ${Object.keys(actions).join(', ')}`)
   if (action !== 'add' && firstFaultOption !== undefined) throw new UsageFailure(`--${firstFaultOption} is only valid with add`)
@@ -99,7 +111,10 @@ function parseAction([action = '', ...words]: readonly string[], firstFaultOptio
   return { action: action as keyof typeof actions, id: Number(words[0] ?? 0) }
 }
 
-/** Converts numeric values. Anything else stays text, and the cluster validates it. */
+/**
+ * Converts the broker ids of `--cut` and the HTTP status of `--registry` to numbers. Anything else stays text, and the cluster validates
+ * it.
+ */
 function parseValue(name: string, value: unknown): unknown {
   if (name === 'cut' && /^\d+(,\d+)*$/.test(String(value))) return String(value).split(',').map(Number)
   return name === 'registry' && /^\d+$/.test(String(value)) ? Number(value) : value
@@ -107,7 +122,7 @@ function parseValue(name: string, value: unknown): unknown {
 
 const endingLabels = { time: 'Expired', count: 'Count reached', removal: 'Removed' }
 
-function formatFault({ id, sentence, hits, leftMs, ended }: FaultView): string {
+function formatFault({ id, sentence: description, hits, leftMs, ended }: FaultView): string {
   const state = ended === null ? `${formatDuration(Math.ceil(leftMs / 1_000) * 1_000)} left` : endingLabels[ended.by]
-  return `${id}  ${sentence} ${state}${hits === null ? '' : `, ${plural(hits, 'hit')}`}.`
+  return `${id}  ${description} ${state}${hits === null ? '' : `, ${plural(hits, 'hit')}`}.`
 }

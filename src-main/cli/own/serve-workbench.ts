@@ -1,3 +1,4 @@
+// Runs `brokerbench serve` and `open`: starts the app and its local cluster in this process, and serves the UI to a browser.
 import { limitHeapGrowthWhenLarge } from '../../base/process/heap-trimmer.ts'
 import { join } from 'node:path'
 import type { BrokerThreads } from '../../local-cluster/brokers/broker-thread.ts'
@@ -18,8 +19,9 @@ import { formatReady } from './ready-line.ts'
 import { watchParent } from './watch-parent.ts'
 
 export type ServedWorkbenchOptions = Omit<ServeOptions, 'open'> & {
+  /** A cluster or log directory to show instead of the local cluster. */
   readonly open: OpenTarget | undefined
-  /** The path of a bundle for the cluster, which is then temporary unless a data directory is named. */
+  /** A file with records to import, as `slice --out` writes it. Without a data directory, they go into a temporary cluster. */
   readonly bundle?: string
 }
 
@@ -40,20 +42,22 @@ export async function serveWorkbench(
     await Promise.all([server?.close(), app?.close()])
     temporaryDirectory?.remove()
   })
-  if (isOwnNpmScript) watchParent(() => shutdown.end(0))
+  if (isStartedByNpmRunServe) watchParent(() => shutdown.end(0))
   limitHeapGrowthWhenLarge()
   try {
     const requestedOptions = parseOptions()
     const importBundle = requestedOptions.bundle === undefined ? undefined : await prepareImport(requestedOptions.bundle)
     const isBundleWithoutDirectory = importBundle !== undefined && requestedOptions.dataDirectory === undefined
     if (requestedOptions.isEphemeral || isBundleWithoutDirectory) temporaryDirectory = temporaryData()
+    // An ephemeral cluster belongs to the test that has started it, so it ends when that process is gone.
     if (requestedOptions.isEphemeral) watchParent(() => shutdown.end(0), process.stdin)
     const options =
       temporaryDirectory === undefined ? requestedOptions : withTemporaryDirectory(requestedOptions, temporaryDirectory.folder)
     const runtime = `Node ${process.versions.node}`
     const version = versionOf(mainFolder)
-    const program = { door: 'browser', version, runtime, mainFolder, secrets: sessionSecrets(), threads } as const
-    app = await openApp({ ...options, ...program, registryPorts: await listRegistryPorts(options) })
+    // `door` says that the UI runs in a browser, and not in the desktop app.
+    const environment = { door: 'browser', version, runtime, mainFolder, secrets: sessionSecrets(), threads } as const
+    app = await openApp({ ...options, ...environment, registryPorts: await listRegistryPorts(options) })
     const serverOpening = options.ui ? openWebServer(options.uiPort, mainFolder, app) : undefined
     // The server and the cluster start concurrently. If one fails, both are stopped.
     const clusterStarting = app.startCluster()
@@ -63,9 +67,10 @@ export async function serveWorkbench(
     await clusterStarting
     await importBundle?.(app)
     process.stdout.write(formatReady({ app, server, dataDirectory: options.dataDirectory }, options.readyJson))
+    // Earlier temporary clusters that were killed have left their directories behind.
     if (temporaryDirectory !== undefined) void removeOrphanedData()
     if (options.ui) await app.api.startMonitoring()
-    else if (app.cluster !== undefined) throw new Error(await waitForFailure(app.cluster.host))
+    else if (app.cluster !== undefined) await rejectWhenBrokersFail(app.cluster.host)
   } catch (error) {
     // Being stopped during the start is not an error.
     if (!shutdown.isEnding) printError(messageOf(error))
@@ -73,22 +78,24 @@ export async function serveWorkbench(
   }
 }
 
-/** Resolves with the reason when the brokers have failed and will not restart. */
-function waitForFailure({ view }: ClusterHost): Promise<string> {
-  return new Promise(resolve => {
-    const report = () => resolve(`the cluster has stopped: ${view.value.failure}`)
+/** Stays pending while the cluster is running, and rejects when its brokers have failed and will not restart. */
+function rejectWhenBrokersFail({ view }: ClusterHost): Promise<never> {
+  return new Promise((_resolve, reject) => {
+    const report = () => reject(new Error(`the cluster has stopped: ${view.value.failure}`))
     // Only the brokers keep this process alive. Without this handler, it would exit with status 0 after they have failed.
     process.once('beforeExit', () => {
       if (view.value.failure !== null) report()
     })
-    void (async () => {
-      for await (const { brokers } of view.read(new AbortController().signal)) if (hasFailedForGood(brokers)) return report()
-    })()
+    const watchBrokers = async () => {
+      const neverAborted = new AbortController().signal
+      for await (const { brokers } of view.read(neverAborted)) if (hasFailedForGood(brokers)) return report()
+    }
+    void watchBrokers()
   })
 }
 
 /** In a checkout, `npm run serve` starts a shell between npm and this process. It does not pass SIGTERM on, so watch the parent instead. */
-const isOwnNpmScript = process.env['npm_package_name'] === 'brokerbench' && process.env['npm_lifecycle_event'] === 'serve'
+const isStartedByNpmRunServe = process.env['npm_package_name'] === 'brokerbench' && process.env['npm_lifecycle_event'] === 'serve'
 
 /** Port 0 makes the operating system choose a free port. */
 const anyFreePort = 0
@@ -108,6 +115,7 @@ async function prepareImport(path: string): Promise<(app: RunningApp) => Promise
   }
 }
 
+/** Returns the ports that the schema registry should try. */
 async function listRegistryPorts(options: ServedWorkbenchOptions): Promise<readonly number[]> {
   if (!options.hasRegistry) return []
   if (options.isEphemeral) return [anyFreePort]

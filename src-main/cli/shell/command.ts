@@ -15,10 +15,10 @@ export interface Command<O extends Options = Options> {
   readonly actions?: Readonly<Record<string, string>>
   /** The arguments of each example in the help. If the command requires an address, the help adds one. */
   readonly examples: readonly string[]
-  /** True if the command needs no cluster, so that its help has no connection options. */
+  /** True if the command connects to no cluster, like `dump-log`. Its help then has no connection options. */
   readonly isLocal?: boolean
-  /** True if the command receives its arguments unparsed, because they belong to another command line. */
-  readonly takesWords?: boolean
+  /** True if the command receives its arguments unparsed, because they belong to another command line, as for `run-class`. */
+  readonly takesRawArguments?: boolean
   /** True if the command serves requests, so that a rejected write fails only one request and does not end the command. */
   readonly isServer?: boolean
   /** The text that Kafka prints before an error of this command. */
@@ -44,12 +44,19 @@ export interface CommandContext<O extends Options> extends ParsedArguments<O & t
    * ends. Throws CommandFailure if no broker responds within 10 s.
    */
   connect(choice?: Partial<ConnectionChoice>): Promise<KafkaClient>
-  /** Opens a saved connection's tunnel for services other than the brokers. Defaults to `--connection`. Undefined if it has none. */
-  route(saved?: string): Promise<ClientTunnel | undefined>
-  /** Returns the guard of a saved connection, which services other than the brokers need for writes. */
-  loadWriteGuard(saved: string | undefined): Promise<WriteGuard>
+  /**
+   * Opens the tunnel of the saved connection with this name (default: `--connection`), so that a service such as its schema registry can
+   * be reached. Undefined if the connection has no tunnel.
+   */
+  route(connectionName?: string): Promise<ClientTunnel | undefined>
+  /** Returns the guard that rejects writes to a read-only saved connection. `connect` applies it itself, but HTTP clients need it too. */
+  loadWriteGuard(connectionName: string | undefined): Promise<WriteGuard>
 }
 
+/** Makes `connect` load the metadata of all topics. */
+export const withAllTopics = { topics: null }
+
+/** The heading under which the help lists the options that name a cluster. */
 export const connectionGroup = 'connection options'
 
 /** Options of every command. */
@@ -72,7 +79,7 @@ export const sharedOptions = {
   }),
 }
 
-/** Infers the types of the options for `run`. */
+/** Defines a command. This only returns its argument, but lets TypeScript infer the types of the options in `run`. */
 export const command = <O extends Options>(definition: Command<O>): Command<O> => definition
 
 /** Runs an action that is given as a plain word: `cluster cluster-id`. */

@@ -54,7 +54,7 @@ export const optionalText = (placeholder: string, help: string): Option<string |
   takes: 'optional value',
 })
 
-/** For Kafka's commands, which take only digits. Our own use `typedInteger`. */
+/** An integer of plain digits, as Kafka's tools accept it. Our own commands use `typedInteger`. */
 export const integer = (placeholder: string, help: string): Option<number | undefined> => ({
   ...text(placeholder, help),
   read(values, name) {
@@ -147,6 +147,7 @@ function takeArguments(option: Option<unknown>, name: string, following: readonl
   if (option.takes === 'nothing' || omitsOptionalValue) return []
   if (next === undefined) throw new UsageFailure(`Option ${name} requires an argument`)
   if (option.takesMany !== true) return [next]
+  // The first argument is always a value, even if it starts with dashes.
   const nextOptionIndex = following.findIndex((arg, index) => index > 0 && arg.startsWith('--'))
   return nextOptionIndex < 0 ? following : following.slice(0, nextOptionIndex)
 }
@@ -157,7 +158,7 @@ function findOption(arg: string, options: Options): { readonly name: string; rea
   if (dashes === undefined) return undefined
   if (Object.hasOwn(options, name)) return { name, value }
   if (dashes === '--') return undefined
-  // The command's own options come last, and take precedence over those that all commands have.
+  // If two options have the same letter, the last one wins: a command's own options come after the shared ones.
   const [fullName] = Object.entries(options).findLast(([, option]) => option.letter === name) ?? []
   return fullName === undefined ? undefined : { name: fullName, value }
 }

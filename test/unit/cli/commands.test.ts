@@ -18,7 +18,7 @@ it.each(allCommandNames)('the help of %s starts with examples that its options a
   for (const example of ownCommand?.examples ?? [])
     for (const [, flag] of example.replace(/ -- .*/, '').matchAll(/ --(\S+)/g))
       expect(Object.keys(ownCommand?.flags ?? {})).toContain(flag)
-  if (command === undefined || command.takesWords === true) return
+  if (command === undefined || command.takesRawArguments === true) return
   for (const example of command.examples)
     expect(() => parseArguments(example.split(' '), listOptions(name, command))).not.toThrow()
 })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { closest } from '../../../broker-core/kafka/base/closest-name.ts'
-import { joinedAddresses } from '../../../src-main/cli/own/completion.ts'
+import { rejoinSplitWords } from '../../../src-main/cli/own/completion.ts'
 import { parseConfigPairs, parseEntities } from '../../../src-main/cli/kafka/configs/config-entities.ts'
 import { flag, parseArguments, optionalText, text, texts, integer } from '../../../src-main/cli/shell/options.ts'
 import { partitionPattern } from '../../../src-main/cli/kafka/topics/get-offsets.ts'
@@ -47,7 +47,7 @@ describe('the arguments of a command line', () => {
   })
 
   it('joins addresses that bash split', () => {
-    expect(joinedAddresses(['topics', '--bootstrap-server', 'localhost', ':', '9092', '--topic', 'o'])).toEqual([
+    expect(rejoinSplitWords(['topics', '--bootstrap-server', 'localhost', ':', '9092', '--topic', 'o'])).toEqual([
       'topics',
       '--bootstrap-server',
       'localhost:9092',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { newOffset } from '../../../src-main/cli/kafka/groups/groups-reset.ts'
+import { computeNewOffset } from '../../../src-main/cli/kafka/groups/groups-reset.ts'
 import { readResetRows, parseDurationOption, parseResetTimestamp } from '../../../src-main/cli/kafka/groups/reset-target.ts'
 
 const range = { topic: 'orders', partition: 0, startOffset: 10, endOffset: 20 }
@@ -18,11 +18,11 @@ describe('the new offsets of a group', () => {
     [{ kind: 'time', timestampMs: 0 }, 15, 13, 13],
     [{ kind: 'time', timestampMs: 0 }, 15, -1, 20],
   ] as const)('%j from %s', (target, current, atTime, expected) => {
-    expect(newOffset(target, { ...range, committed: current ?? null, atTime })).toBe(expected)
+    expect(computeNewOffset(target, { ...range, committed: current ?? null, atTime })).toBe(expected)
   })
 
   it('cannot shift an offset that was never committed', () => {
-    expect(() => newOffset({ kind: 'shift', by: 1 }, { ...range, committed: null, atTime: undefined })).toThrow(
+    expect(() => computeNewOffset({ kind: 'shift', by: 1 }, { ...range, committed: null, atTime: undefined })).toThrow(
       'no current committed offset',
     )
   })

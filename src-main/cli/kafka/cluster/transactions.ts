@@ -1,3 +1,4 @@
+// `kafka-transactions.sh`, with the actions, columns and error messages of Kafka's tool. `given` has the values of the options.
 import { findHangingTransactions } from '../../../../broker-core/client/admin/hanging-transactions.ts'
 import {
   abortHangingTransaction,
@@ -7,8 +8,9 @@ import {
   describeTransaction,
   listTransactions,
 } from '../../../../broker-core/client/admin/transactions.ts'
+import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { command, runAction, type CommandContext } from '../../shell/command.ts'
+import { command, runAction, withAllTopics, type CommandContext } from '../../shell/command.ts'
 import { tabbedTable } from '../../shell/columns.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { listClusterPartitions } from '../topics/get-offsets.ts'
@@ -51,7 +53,7 @@ export const transactions = command({
     runAction(context, {
       list,
       describe,
-      'describe-producers': producers,
+      'describe-producers': printProducers,
       'find-hanging': findHanging,
       abort,
       forceTerminateTransaction: terminate,
@@ -67,25 +69,39 @@ async function printTable({ io, given }: Context, columnNames: readonly string[]
 }
 
 async function list(context: Context): Promise<void> {
-  const { 'transactional-id-pattern': pattern, 'duration-filter': durationMs = -1 } = context.given
+  const { 'transactional-id-pattern': pattern, 'duration-filter': minDurationMs } = context.given
   const client = await context.connect()
   const isSelected = pattern === undefined ? () => true : wholeMatch(pattern)
-  let listed = (await listTransactions(client)).filter(it => isSelected(it.transactionalId))
-  if (durationMs >= 0) {
-    const batchDescriptions = await describeListedTransactions(client, listed)
-    // A transaction that the batch has not described is requested on its own.
-    const descriptions = await Promise.all(
-      listed.map(async ({ transactionalId: id }) => batchDescriptions.get(id) ?? (await describeTransaction(client, id))),
-    )
-    const startedBeforeMs = client.env.clock.nowMs() - durationMs
-    listed = listed.filter((_, index) => {
-      const startedAtMs = descriptions[index]?.startTimestampMs ?? -1
-      return startedAtMs >= 0 && startedAtMs < startedBeforeMs
-    })
-  }
+  const matching = (await listTransactions(client)).filter(it => isSelected(it.transactionalId))
+  // As in Kafka, a negative duration means no filter.
+  const filtersByDuration = minDurationMs !== undefined && minDurationMs >= 0
+  const listed = filtersByDuration ? await keepOpenLongerThan(client, matching, minDurationMs) : matching
   const rows = listed.map(it => [it.transactionalId, it.coordinatorId, it.producerId, it.state])
   await printTable(context, ['TransactionalId', 'Coordinator', 'ProducerId', 'TransactionState'], rows)
 }
+
+type ListedTransactions = Awaited<ReturnType<typeof listTransactions>>
+
+async function keepOpenLongerThan(
+  client: KafkaClient,
+  listed: ListedTransactions,
+  durationMs: number,
+): Promise<ListedTransactions> {
+  const descriptionsById = await describeListedTransactions(client, listed)
+  const described = await Promise.all(
+    listed.map(async transaction => {
+      const id = transaction.transactionalId
+      // A transaction that the batched request has not described is requested on its own.
+      const { startTimestampMs } = descriptionsById.get(id) ?? (await describeTransaction(client, id))
+      return { transaction, startTimestampMs }
+    }),
+  )
+  const startedBeforeMs = client.env.clock.nowMs() - durationMs
+  return described.filter(it => isOpen(it) && it.startTimestampMs < startedBeforeMs).map(it => it.transaction)
+}
+
+/** The coordinator reports a start time of -1 if no transaction is open. */
+const isOpen = ({ startTimestampMs }: { readonly startTimestampMs: number }): boolean => startTimestampMs >= 0
 
 async function describe(context: Context): Promise<void> {
   const id = context.given['transactional-id']
@@ -94,7 +110,6 @@ async function describe(context: Context): Promise<void> {
   const transaction = await describeTransaction(client, id)
   const coordinator = await client.coordinator('transaction', id)
   const { startTimestampMs } = transaction
-  const isOpen = startTimestampMs >= 0
   const columnNames = [
     'CoordinatorId',
     'TransactionalId',
@@ -113,7 +128,7 @@ async function describe(context: Context): Promise<void> {
     transaction.producerEpoch,
     transaction.state,
     transaction.timeoutMs,
-    ...(isOpen ? [startTimestampMs, client.env.clock.nowMs() - startTimestampMs] : ['None', 'None']),
+    ...(isOpen(transaction) ? [startTimestampMs, client.env.clock.nowMs() - startTimestampMs] : ['None', 'None']),
     transaction.partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(','),
   ]
   await printTable(context, columnNames, [row])
@@ -124,7 +139,7 @@ function requirePartition({ topic, partition }: Context['given']): TopicPartitio
   return { topic, partition }
 }
 
-async function producers(context: Context): Promise<void> {
+async function printProducers(context: Context): Promise<void> {
   const partition = requirePartition(context.given)
   const activeProducers = await describeProducers(await context.connect({ topics: [partition.topic] }), partition)
   const columnNames = [
@@ -150,7 +165,7 @@ async function findHanging(context: Context): Promise<void> {
   const { topic, partition, 'broker-id': brokerId, 'max-transaction-timeout': quietMinutes = 15 } = context.given
   if (partition !== undefined && topic === undefined) throw new UsageFailure('The --partition argument requires --topic')
   if (topic === undefined && brokerId === undefined) throw new UsageFailure('find-hanging needs --topic or --broker-id')
-  const client = await context.connect({ topics: null })
+  const client = await context.connect(withAllTopics)
   const partitions = listClusterPartitions(client).filter(candidate => {
     if (topic !== undefined && candidate.topic !== topic) return false
     if (partition !== undefined && candidate.partition !== partition) return false
@@ -197,6 +212,7 @@ async function abort(context: Context): Promise<void> {
     )
   const client = await context.connect({ topics: [partition.topic] })
   if (startOffset === undefined) {
+    // Brokers before Kafka 3.0 cannot describe producers, so the user names the producer. Its id was checked above.
     const producer = { producerId: producerId ?? -1, producerEpoch: producerEpoch ?? -1, coordinatorEpoch: coordinatorEpoch ?? 0 }
     return abortHangingTransaction(client, partition, producer)
   }

@@ -88,15 +88,20 @@ export function selectView(given: Context['given']): 'members' | 'state' | 'offs
   return given.members ? 'members' : given.state === undefined ? 'offsets' : 'state'
 }
 
-/** A column: its name, its width, and whether only `--verbose` shows it. */
-export type TextColumn = readonly [name: string, width: number, shown?: 'verbose']
+export interface TextColumn {
+  readonly title: string
+  /** Without a width, cells are not padded. */
+  readonly width?: number
+  readonly isVerboseOnly?: boolean
+}
 
+/** Each row has a cell for every column, including those that only `--verbose` shows. */
 export function table(
   columns: readonly TextColumn[],
   rows: readonly (readonly (string | number)[])[],
   isVerbose: boolean,
 ): string {
-  const shown = <T>(cells: readonly T[]) => cells.filter((_, at) => isVerbose || columns[at]?.[2] === undefined)
-  const widths = shown(columns).map(([, width]) => width)
-  return [columns.map(([name]) => name), ...rows].map(cells => row(shown(cells), widths)).join('')
+  const keepVisible = <T>(cells: readonly T[]) => cells.filter((_, index) => isVerbose || columns[index]?.isVerboseOnly !== true)
+  const widths = keepVisible(columns).map(it => it.width ?? 0)
+  return [columns.map(it => it.title), ...rows].map(cells => row(keepVisible(cells), widths)).join('')
 }

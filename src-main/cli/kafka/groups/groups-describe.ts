@@ -1,40 +1,51 @@
+// `consumer-groups --describe`, which prints one of three tables for each group: its offsets, its members or its state. The columns and
+// their widths are those of Kafka's tool. `given` has the values of the options.
 import type { GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { missing, row, widthOf } from '../../shell/columns.ts'
+import { missing, widthOf } from '../../shell/columns.ts'
 import { listConsumerGroups, selectGroups, type GroupsContext } from './consumer-groups.ts'
-import { describeGroupsInBatches, type GroupOffset, readGroupOffsets } from './read-groups.ts'
+import { table, type TextColumn } from './group-tables.ts'
+import { describeGroupsInBatches, type FailedGroup, type GroupOffset, readGroupOffsets } from './read-groups.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
-/** `consumer-groups --describe`: prints a table for each group. */
+type View = 'offsets' | 'members' | 'state'
+
 export async function printGroupDescriptions(context: GroupsContext): Promise<void> {
   const { given, io } = context
-  // `--state` takes an optional value, so it is an empty string if it is given alone.
-  const selectedViews = [given.offsets, given.members, given.state !== undefined].filter(Boolean)
-  if (selectedViews.length > 1)
-    throw new UsageFailure('Option [describe] takes at most one of these options: [members], [offsets], [state]')
-  if (given.state !== undefined && given.state !== '')
-    throw new UsageFailure('Option [describe] does not take a value for [state]')
+  const view = parseView(given)
   const client = await context.connect()
   const jsonGroups: unknown[] = []
   const groups = given['all-groups'] ? await listConsumerGroups(client) : await selectGroups(client, context)
-  const needsOffsets = !given.members && given.state === undefined
   for await (const batch of describeGroupsInBatches(client, groups)) {
-    const results = needsOffsets
-      ? await readGroupOffsets(client, batch)
-      : batch.map(it => ('error' in it ? it : { group: it, offsets: [] }))
+    const results = view === 'offsets' ? await readGroupOffsets(client, batch) : batch.map(withoutOffsets)
     for (const result of results) {
       if ('error' in result) throw result.error
       const { group, offsets } = result
-      if (group.state !== 'Stable' && !given.json) printState(group, context)
-      if (given.json) jsonGroups.push({ ...group, offsets })
-      else if (group.state !== 'Dead') await io.write(`\n${formatTable(group, offsets, client, given)}`)
+      if (given.json) {
+        jsonGroups.push({ ...group, offsets })
+        continue
+      }
+      if (group.state !== 'Stable') printState(group, context)
+      if (group.state !== 'Dead') await io.write(`\n${formatView(view, result, client, given.verbose)}`)
     }
   }
   if (given.json) await io.write(`${JSON.stringify(jsonGroups, null, 2)}\n`)
 }
+
+function parseView({ offsets, members, state }: GroupsContext['given']): View {
+  // `--state` takes an optional value, so it is an empty string if it is given alone.
+  const hasStateOption = state !== undefined
+  if ([offsets, members, hasStateOption].filter(Boolean).length > 1)
+    throw new UsageFailure('Option [describe] takes at most one of these options: [members], [offsets], [state]')
+  if (hasStateOption && state !== '') throw new UsageFailure('Option [describe] does not take a value for [state]')
+  if (members) return 'members'
+  return hasStateOption ? 'state' : 'offsets'
+}
+
+const withoutOffsets = (group: GroupDescription | FailedGroup) => ('error' in group ? group : { group, offsets: [] })
 
 function printState({ groupId, state }: GroupDescription, { io }: GroupsContext): void {
   if (state === 'Empty') io.printError(`Consumer group '${groupId}' has no active members.`)
@@ -42,43 +53,40 @@ function printState({ groupId, state }: GroupDescription, { io }: GroupsContext)
   else io.printError(`Warning: Consumer group '${groupId}' is rebalancing.`)
 }
 
-function formatTable(
-  group: GroupDescription,
-  offsets: readonly GroupOffset[],
+function formatView(
+  view: View,
+  { group, offsets }: { readonly group: GroupDescription; readonly offsets: readonly GroupOffset[] },
   client: KafkaClient,
-  given: GroupsContext['given'],
+  isVerbose: boolean,
 ): string {
-  if (given.members) return formatMembersTable(group, given.verbose)
-  if (given.state !== undefined) return formatStateTable(group, client, given.verbose)
-  return formatOffsetsTable(group, offsets, given.verbose)
+  if (view === 'members') return formatMembersTable(group, isVerbose)
+  if (view === 'state') return formatStateTable(group, client, isVerbose)
+  return formatOffsetsTable(group, offsets, isVerbose)
 }
 
 const formatCell = (value: string | number | null): string => (value === null || value === '' ? missing : String(value))
 
-// In the tables below, the numbers in `widths` are the column widths of Kafka's own tool, and `missing` is its placeholder for no value.
-
 function formatOffsetsTable({ groupId, members }: GroupDescription, offsets: readonly GroupOffset[], isVerbose: boolean): string {
-  const memberIds = members.map(it => it.memberId)
-  const widths = [widthOf([groupId]), widthOf(offsets.map(it => it.topic)), 10, ...(isVerbose ? [15] : []), 15, 15, 15]
-  widths.push(widthOf(memberIds), widthOf(members.map(it => it.host)))
-  const epochHeader = isVerbose ? ['LEADER-EPOCH'] : []
-  const headers = [
-    'GROUP',
-    'TOPIC',
-    'PARTITION',
-    ...epochHeader,
-    'CURRENT-OFFSET',
-    'LOG-END-OFFSET',
-    'LAG',
-    'CONSUMER-ID',
-    'HOST',
-    'CLIENT-ID',
+  const partitionColumns: readonly TextColumn[] = [
+    { title: 'TOPIC', width: widthOf(offsets.map(it => it.topic)) },
+    { title: 'PARTITION', width: 10 },
+    { title: 'LEADER-EPOCH', width: 15, isVerboseOnly: true },
+    { title: 'CURRENT-OFFSET', width: 15 },
+    { title: 'LOG-END-OFFSET', width: 15 },
+    { title: 'LAG', width: 15 },
   ]
-  const rows = offsets.map(it => [
+  const columns: readonly TextColumn[] = [
+    { title: 'GROUP', width: widthOf([groupId]) },
+    ...partitionColumns,
+    { title: 'CONSUMER-ID', width: widthOf(members.map(it => it.memberId)) },
+    { title: 'HOST', width: widthOf(members.map(it => it.host)) },
+    { title: 'CLIENT-ID' },
+  ]
+  const partitionRows = offsets.map(it => [
     groupId,
     it.topic,
     it.partition,
-    ...(isVerbose ? [formatCell(it.leaderEpoch)] : []),
+    formatCell(it.leaderEpoch),
     formatCell(it.committed),
     formatCell(it.end),
     formatCell(it.lag),
@@ -87,47 +95,41 @@ function formatOffsetsTable({ groupId, members }: GroupDescription, offsets: rea
     it.member?.clientId ?? missing,
   ])
   const idleMembers = members.filter(it => it.assignment.length === 0)
-  // A member without partitions has no values in the columns from TOPIC to LAG.
-  const partitionColumnCount = isVerbose ? 6 : 5
-  const idleRows = idleMembers.map(it => [
+  const idleMemberRows = idleMembers.map(it => [
     groupId,
-    ...Array.from({ length: partitionColumnCount }, () => missing),
+    ...partitionColumns.map(() => missing),
     it.memberId,
     it.host,
     it.clientId,
   ])
-  return [headers, ...rows, ...idleRows].map(cells => row(cells, widths)).join('')
+  return table(columns, [...partitionRows, ...idleMemberRows], isVerbose)
 }
 
 export function formatMembersTable({ groupId, members, type, assignmentEpoch }: GroupDescription, isVerbose: boolean): string {
-  const widths = [
-    widthOf([groupId]),
-    widthOf(members.map(it => it.memberId)),
-    widthOf(members.map(it => it.host)),
-    widthOf(members.map(it => it.clientId)),
-    15,
+  const columns: readonly TextColumn[] = [
+    { title: 'GROUP', width: widthOf([groupId]) },
+    { title: 'CONSUMER-ID', width: widthOf(members.map(it => it.memberId)) },
+    { title: 'HOST', width: widthOf(members.map(it => it.host)) },
+    { title: 'CLIENT-ID', width: widthOf(members.map(it => it.clientId)) },
+    { title: '#PARTITIONS', width: 15 },
+    { title: 'CURRENT-EPOCH', width: 15, isVerboseOnly: true },
+    { title: 'CURRENT-ASSIGNMENT', width: 20, isVerboseOnly: true },
+    { title: 'TARGET-EPOCH', width: 15, isVerboseOnly: true },
+    { title: 'TARGET-ASSIGNMENT', width: 20, isVerboseOnly: true },
   ]
   const formatEpoch = (epoch: number) => (type === 'classic' ? missing : String(epoch))
-  const verboseHeaders = isVerbose ? ['CURRENT-EPOCH', 'CURRENT-ASSIGNMENT', 'TARGET-EPOCH', 'TARGET-ASSIGNMENT'] : []
-  const headers = ['GROUP', 'CONSUMER-ID', 'HOST', 'CLIENT-ID', '#PARTITIONS', ...verboseHeaders]
   const rows = members.map(it => [
     groupId,
     it.memberId,
     it.host,
     it.clientId,
     it.assignment.length,
-    ...(isVerbose
-      ? [
-          formatEpoch(it.memberEpoch),
-          formatAssignment(it.assignment),
-          formatEpoch(assignmentEpoch),
-          formatAssignment(it.targetAssignment),
-        ]
-      : []),
+    formatEpoch(it.memberEpoch),
+    formatAssignment(it.assignment),
+    formatEpoch(assignmentEpoch),
+    formatAssignment(it.targetAssignment),
   ])
-  const verboseWidths = [15, 20, 15, 20]
-  const allWidths = [...widths, ...verboseWidths]
-  return [headers, ...rows].map(cells => row(cells, allWidths)).join('')
+  return table(columns, rows, isVerbose)
 }
 
 /** Returns, for example, `orders:0,1;payments:2`. */
@@ -142,11 +144,23 @@ function formatStateTable(group: GroupDescription, client: KafkaClient, isVerbos
   const node = client.cluster().brokers.get(group.coordinatorId)
   const coordinator = node === undefined ? missing : `${node.host}:${node.port}  (${node.nodeId})`
   const formatEpoch = (value: number) => (value < 0 ? missing : value)
-  const widths = [widthOf([group.groupId]), 25, 20, 20, ...(isVerbose ? [15, 25] : [])]
-  const verboseHeaders = isVerbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []
-  const verboseCells = isVerbose ? [formatEpoch(group.groupEpoch), formatEpoch(group.assignmentEpoch)] : []
-  return (
-    row(['GROUP', 'COORDINATOR (ID)', 'ASSIGNMENT-STRATEGY', 'STATE', ...verboseHeaders, '#MEMBERS'], widths) +
-    row([group.groupId, coordinator, formatCell(group.assignor), group.state, ...verboseCells, group.members.length], widths)
-  )
+  const columns: readonly TextColumn[] = [
+    { title: 'GROUP', width: widthOf([group.groupId]) },
+    { title: 'COORDINATOR (ID)', width: 25 },
+    { title: 'ASSIGNMENT-STRATEGY', width: 20 },
+    { title: 'STATE', width: 20 },
+    { title: 'GROUP-EPOCH', width: 15, isVerboseOnly: true },
+    { title: 'TARGET-ASSIGNMENT-EPOCH', width: 25, isVerboseOnly: true },
+    { title: '#MEMBERS' },
+  ]
+  const cells = [
+    group.groupId,
+    coordinator,
+    formatCell(group.assignor),
+    group.state,
+    formatEpoch(group.groupEpoch),
+    formatEpoch(group.assignmentEpoch),
+    group.members.length,
+  ]
+  return table(columns, [cells], isVerbose)
 }

@@ -1,5 +1,5 @@
-// `--reset-offsets` and `--delete-offsets` of `consumer-groups`, whose parts the tools for other group types share. `given` has the parsed
-// options. The *scope* says which groups and partitions to change, and the *target* where to, such as the earliest offset or a time.
+// `consumer-groups --reset-offsets` and `--delete-offsets`. The tools for share groups and streams groups reuse parts of both.
+// A reset plans the new offsets of each inactive group, commits them if `--execute` is given, and prints them.
 import { describeGroup } from '../../../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
@@ -9,7 +9,7 @@ import { decodeText } from '../../../shared/text/decode-text.ts'
 import type { ResetRow } from '../../../contract/views/resets.ts'
 import { type ResetPartition, fetchResetPartitions, planResetRow } from '../../../admin/groups/reset-plan.ts'
 import { row, widthOf } from '../../shell/columns.ts'
-import type { CommandContext } from '../../shell/command.ts'
+import { type CommandContext, withAllTopics } from '../../shell/command.ts'
 import { selectGroups, type GroupsContext } from './consumer-groups.ts'
 import { CommandFailure, UsageFailure, expectDone, expectVisible, permissionNotes } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
@@ -24,7 +24,7 @@ const statusColumnWidth = 15
 export async function runDeleteOffsets(context: GroupsContext): Promise<void> {
   const { given } = context
   if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following option: [topic]')
-  const client = await context.connect({ topics: null })
+  const client = await context.connect(withAllTopics)
   const partitionsOf = () => Promise.resolve(parsePartitions(client, given.topic))
   await deleteOffsets(client, { groups: await selectGroups(client, context), partitionsOf }, context)
 }
@@ -75,7 +75,7 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
   const hasScope = given.topic.length > 0 || given['all-topics']
   if (target.kind !== 'file' && !hasScope)
     throw new UsageFailure('One of the reset scopes should be defined: --all-topics, --topic.')
-  const client = await context.connect({ topics: null })
+  const client = await context.connect(withAllTopics)
   const partitionsOf = async (group: string) =>
     given['all-topics'] ? await partitionsWithOffsets(client, group) : parsePartitions(client, given.topic)
   await resetGroups(client, { groups: await selectGroups(client, context), partitionsOf }, target, context)
@@ -94,17 +94,20 @@ export async function resetGroups(
   const plans = new Map<string, readonly NewOffset[]>()
   for (const group of scope.groups) {
     const state = await fetchGroupState(client, group)
-    // Members would overwrite the new offsets with their own commits.
-    if (state === 'Empty' || state === 'Dead') plans.set(group, await planGroupReset(client, group, scope, target, io))
+    // Active members would overwrite the new offsets with their own commits.
+    const isInactive = state === 'Empty' || state === 'Dead'
+    if (isInactive) plans.set(group, await planGroupReset(client, group, scope, target, io))
     else
       io.printError(
         `Error: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`,
       )
   }
   const newOffsets = [...plans.values()].flat()
-  if (given.execute) for (const [group, offsets] of plans) await commitOffsets(client, group, offsets)
-  else if (!given['dry-run'])
+  if (given.execute) {
+    for (const [group, offsets] of plans) await commitOffsets(client, group, offsets)
+  } else if (!given['dry-run']) {
     io.printError('Nothing was changed: --execute commits these offsets, --dry-run only shows them without this line.')
+  }
   await io.write(formatNewOffsets(newOffsets, scope, given))
   return [...new Set(newOffsets.map(it => it.group))]
 }
@@ -125,21 +128,22 @@ async function planGroupReset(
   target: ResetTarget,
   io: CommandIo,
 ): Promise<readonly NewOffset[]> {
-  if (target.kind === 'file') return await offsetsInFile(client, { group, groups: scope.groups, path: target.path }, io)
+  if (target.kind === 'file') return await readOffsetsFromFile(client, { group, groups: scope.groups, path: target.path }, io)
   const [topicPartitions, committed] = await Promise.all([scope.partitionsOf(group), committedOffsets(client, group)])
   return await planOffsets(client, { group, topicPartitions: sortPartitions(topicPartitions), target, committed })
 }
 
 /** Returns the new offsets that a reset file specifies for one group. */
-export function offsetsInFile(
+export function readOffsetsFromFile(
   client: KafkaClient,
   { group, groups, path }: { readonly group: string; readonly groups: readonly string[]; readonly path: string },
   io: CommandIo,
 ): Promise<readonly NewOffset[]> {
   const rows = readResetRows(decodeText(io.readFile(path)).text, path, groups).filter(it => it.group === group)
-  return offsetsFromRows(client, rows)
+  return clampOffsets(client, rows)
 }
 
+/** A target such as the earliest offset or a time, from which the offset of each partition is computed. */
 type ComputedTarget = Exclude<ResetTarget, { kind: 'file' }>
 
 interface Reset {
@@ -154,27 +158,26 @@ export async function planOffsets(client: KafkaClient, reset: Reset): Promise<re
   const { group, topicPartitions, target, committed } = reset
   const timestampMs = target.kind === 'time' ? target.timestampMs : undefined
   const partitions = await fetchResetPartitions(client, { topicPartitions, committed, timestampMs })
-  return partitions.map(it => ({ group, topic: it.topic, partition: it.partition, offset: newOffset(target, it) }))
+  return partitions.map(it => ({ group, topic: it.topic, partition: it.partition, offset: computeNewOffset(target, it) }))
 }
 
 /** Clamps the offsets from a file to the range of their partitions. */
-export async function offsetsFromRows(client: KafkaClient, rows: readonly NewOffset[]): Promise<readonly NewOffset[]> {
+export async function clampOffsets(client: KafkaClient, rows: readonly NewOffset[]): Promise<readonly NewOffset[]> {
   const partitions = await fetchResetPartitions(client, { topicPartitions: rows, committed: [], timestampMs: undefined })
   return rows.map((requestedRow, index) => ({
     ...requestedRow,
-    offset: newOffset({ kind: 'offset', offset: requestedRow.offset }, partitions[index] as ResetPartition),
+    offset: computeNewOffset({ kind: 'offset', offset: requestedRow.offset }, partitions[index] as ResetPartition),
   }))
 }
 
-/** Computes the offset like the UI, plus two rules of Kafka's tools: `--to-current` exists, and `--shift-by` needs a committed offset. */
-export function newOffset(target: ComputedTarget, partitionState: ResetPartition): number {
+/** `planResetRow` computes the offset, as it does for the UI. The special cases here are those of Kafka's tools. */
+export function computeNewOffset(target: ComputedTarget, partitionState: ResetPartition): number {
   const { topic, partition, committed, endOffset } = partitionState
   if (target.kind === 'shift' && committed === null)
     throw new CommandFailure(`Cannot shift offset for partition ${topic}-${partition} since there is no current committed offset`)
-  const plannedRow = planResetRow(
-    partitionState,
-    target.kind === 'current' ? { kind: 'offset', offset: committed ?? endOffset } : target,
-  )
+  // `--to-current` keeps the committed offset, or uses the end of the log if there is none.
+  const resolvedTarget = target.kind === 'current' ? ({ kind: 'offset', offset: committed ?? endOffset } as const) : target
+  const plannedRow = planResetRow(partitionState, resolvedTarget)
   return (plannedRow as ResetRow).to
 }
 
@@ -206,13 +209,14 @@ export function formatNewOffsets(
 ): string {
   if (given.json) return `${JSON.stringify(newOffsets, null, 2)}\n`
   if (given.export) {
+    // The CSV that `--from-file` reads. It has a column for the group only if there are several.
     const cells = (it: NewOffset) => [...(groups.length > 1 ? [it.group] : []), it.topic, it.partition, it.offset]
     return newOffsets.map(it => `${cells(it).join(',')}\n`).join('')
   }
-  return offsetsTable(newOffsets, namesWidth)
+  return formatOffsetsTable(newOffsets, namesWidth)
 }
 
-function offsetsTable(newOffsets: readonly NewOffset[], namesWidth?: number): string {
+function formatOffsetsTable(newOffsets: readonly NewOffset[], namesWidth?: number): string {
   const widths = [
     namesWidth ?? widthOf(newOffsets.map(it => it.group)),
     namesWidth ?? widthOf(newOffsets.map(it => it.topic)),

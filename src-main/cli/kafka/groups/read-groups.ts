@@ -1,3 +1,5 @@
+// Reads the members, committed offsets and end offsets of many groups, for `consumer-groups --describe` and `lag`. Groups are read in
+// batches to save requests. A group that cannot be read becomes a `FailedGroup`, so that the caller decides whether to go on.
 import {
   type DescribedGroupMember,
   describeGroup,
@@ -23,7 +25,7 @@ export interface GroupOffset extends TopicPartition {
   readonly member: Pick<DescribedGroupMember, 'memberId' | 'host' | 'clientId'> | null
 }
 
-interface ReadGroup {
+interface GroupWithOffsets {
   readonly group: GroupDescription
   /** Partitions with a member first, in the order of the members, then those that only have an offset. */
   readonly offsets: readonly GroupOffset[]
@@ -36,9 +38,12 @@ export interface FailedGroup {
 
 /** The end offsets of a batch are read just after its commits. With larger batches, the time in between would count as lag. */
 const groupsPerBatch = 500
-const describedAtOnce = 16
+const concurrentDescribesMax = 16
 
-/** Describes groups in batches, and keeps their order. Those from a listing need only a few requests for each coordinator. */
+/**
+ * Describes groups in batches, and keeps their order. Groups from a ListGroups response are described together, with a few requests for
+ * each coordinator. A group that is given only by its id needs its own request.
+ */
 export async function* describeGroupsInBatches(
   client: KafkaClient,
   groups: readonly (string | ListedGroup)[],
@@ -47,7 +52,7 @@ export async function* describeGroupsInBatches(
     const batch = groups.slice(start, start + groupsPerBatch)
     const listedGroups = batch.filter(it => typeof it !== 'string')
     const descriptionsById = await describeListedGroups(client, listedGroups)
-    yield await mapConcurrently(batch, describedAtOnce, async group => {
+    yield await mapConcurrently(batch, concurrentDescribesMax, async group => {
       const { groupId, type } = typeof group === 'string' ? ({ groupId: group, type: 'unknown' } as const) : group
       try {
         return descriptionsById.get(groupId) ?? (await describeGroup(client, groupId, { type }))
@@ -64,38 +69,46 @@ export async function readGroupOffsets(
   client: KafkaClient,
   batch: readonly (GroupDescription | FailedGroup)[],
   endOffsetOptions: RetryOptions = {},
-): Promise<readonly (ReadGroup | FailedGroup)[]> {
-  // Like Kafka's tool, this reads committed offsets whatever the type of the group.
+): Promise<readonly (GroupWithOffsets | FailedGroup)[]> {
+  // Every group is passed as a consumer group, because Kafka's tool reads committed offsets whatever the type of the group.
   const describedGroups = batch.flatMap(it => ('error' in it ? [] : { ...it, type: 'consumer' }))
   const commits = await readOffsetsOfGroups(client, describedGroups)
-  const groupsWithRows = batch.map(group => {
+  const groupsWithPartitions = batch.map(group => {
     if ('error' in group) return group
     const committed = commits.get(group.groupId) ?? []
     if (committed instanceof KafkaClientError) return { groupId: group.groupId, error: committed }
-    return { group, rows: listRows(group, committed) }
+    return { group, partitions: listGroupPartitions(group, committed) }
   })
-  const partitions = groupsWithRows.flatMap(it => ('error' in it ? [] : it.rows))
-  const endOffsets = await lookUpOffsets(client, partitions, 'latest', endOffsetOptions)
-  const toOffset = ({ commit, ...row }: Row): GroupOffset => {
-    const committed = commit?.offset ?? null
-    const end = endOffsets.get(toPartitionName(row)) ?? null
-    const leaderEpoch = commit === undefined || commit.leaderEpoch < 0 ? null : commit.leaderEpoch
-    return { ...row, committed, leaderEpoch, end, lag: committed === null || end === null ? null : end - committed }
-  }
-  return groupsWithRows.map(it => ('error' in it ? it : { group: it.group, offsets: it.rows.map(toOffset) }))
+  const partitionsOfBatch = groupsWithPartitions.flatMap(it => ('error' in it ? [] : it.partitions))
+  const endOffsets = await lookUpOffsets(client, partitionsOfBatch, 'latest', endOffsetOptions)
+  return groupsWithPartitions.map(result => {
+    if ('error' in result) return result
+    return { group: result.group, offsets: result.partitions.map(it => toGroupOffset(it, endOffsets)) }
+  })
 }
 
-interface Row extends TopicPartition, Pick<GroupOffset, 'member'> {
+function toGroupOffset({ commit, ...partition }: GroupPartition, endOffsets: ReadonlyMap<string, number>): GroupOffset {
+  const committed = commit?.offset ?? null
+  const end = endOffsets.get(toPartitionName(partition)) ?? null
+  const leaderEpoch = commit === undefined || commit.leaderEpoch < 0 ? null : commit.leaderEpoch
+  const lag = committed === null || end === null ? null : end - committed
+  return { ...partition, committed, leaderEpoch, end, lag }
+}
+
+interface GroupPartition extends TopicPartition, Pick<GroupOffset, 'member'> {
   readonly commit: CommittedOffset | undefined
 }
 
-function listRows({ members }: GroupDescription, offsets: readonly CommittedOffset[]): Row[] {
+function listGroupPartitions({ members }: GroupDescription, offsets: readonly CommittedOffset[]): GroupPartition[] {
   const commits = new Map(offsets.map(it => [toPartitionName(it), it]))
-  const assignedRows = members.flatMap(member => sortPartitions(member.assignment).map(it => ({ ...it, member })))
-  const assignedNames = new Set(assignedRows.map(toPartitionName))
+  const assignedPartitions = members.flatMap(member => sortPartitions(member.assignment).map(it => ({ ...it, member })))
+  const assignedNames = new Set(assignedPartitions.map(toPartitionName))
   const unassignedCommits = sortPartitions(offsets.filter(it => !assignedNames.has(toPartitionName(it))))
-  const allRows = [...assignedRows, ...unassignedCommits.map(({ topic, partition }) => ({ topic, partition, member: null }))]
-  return allRows.map(it => ({ ...it, commit: commits.get(toPartitionName(it)) }))
+  const allPartitions = [
+    ...assignedPartitions,
+    ...unassignedCommits.map(({ topic, partition }) => ({ topic, partition, member: null })),
+  ]
+  return allPartitions.map(it => ({ ...it, commit: commits.get(toPartitionName(it)) }))
 }
 
 /** Returns the offsets by partition name. Those that could not be read are missing. */

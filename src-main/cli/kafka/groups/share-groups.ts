@@ -15,7 +15,7 @@ import {
   printGroups,
   table,
 } from './group-tables.ts'
-import { fetchGroupState, offsetsInFile, formatNewOffsets, parsePartitions, planOffsets } from './groups-reset.ts'
+import { fetchGroupState, readOffsetsFromFile, formatNewOffsets, parsePartitions, planOffsets } from './groups-reset.ts'
 import { flag, texts } from '../../shell/options.ts'
 import { resetOptions, resetTarget, type ResetTarget } from './reset-target.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
@@ -85,12 +85,12 @@ async function offsetsText(client: KafkaClient, groupId: string, isVerbose: bool
   const offsets = sortPartitions(await shareOffsets(client, groupId))
   if (offsets.length === 0) return `\nShare group '${groupId}' has no offset information.\n`
   const columns: readonly TextColumn[] = [
-    ['GROUP', widthOf([groupId])],
-    ['TOPIC', widthOf(offsets.map(it => it.topic))],
-    ['PARTITION', 10],
-    ['LEADER-EPOCH', 13, 'verbose'],
-    ['START-OFFSET', 13],
-    ['LAG', 0],
+    { title: 'GROUP', width: widthOf([groupId]) },
+    { title: 'TOPIC', width: widthOf(offsets.map(it => it.topic)) },
+    { title: 'PARTITION', width: 10 },
+    { title: 'LEADER-EPOCH', width: 13, isVerboseOnly: true },
+    { title: 'START-OFFSET', width: 13 },
+    { title: 'LAG' },
   ]
   const rows = offsets.map(({ topic, partition, leaderEpoch, startOffset, lag }) => [
     groupId,
@@ -105,12 +105,12 @@ function stateText(client: KafkaClient, group: GroupDescription, isVerbose: bool
   const node = client.cluster().brokers.get(group.coordinatorId)
   const coordinator = `${node?.host}:${node?.port}  (${group.coordinatorId})`
   const columns: readonly TextColumn[] = [
-    ['GROUP', widthOf([group.groupId])],
-    ['COORDINATOR (ID)', widthOf([coordinator], 25)],
-    ['STATE', 15],
-    ['GROUP-EPOCH', 12, 'verbose'],
-    ['ASSIGNMENT-EPOCH', 17, 'verbose'],
-    ['#MEMBERS', 0],
+    { title: 'GROUP', width: widthOf([group.groupId]) },
+    { title: 'COORDINATOR (ID)', width: widthOf([coordinator], 25) },
+    { title: 'STATE', width: 15 },
+    { title: 'GROUP-EPOCH', width: 12, isVerboseOnly: true },
+    { title: 'ASSIGNMENT-EPOCH', width: 17, isVerboseOnly: true },
+    { title: '#MEMBERS' },
   ]
   const { groupId, state, groupEpoch, assignmentEpoch, members } = group
   return `\n${table(columns, [[groupId, coordinator, state, groupEpoch, assignmentEpoch, members.length]], isVerbose)}`
@@ -118,13 +118,13 @@ function stateText(client: KafkaClient, group: GroupDescription, isVerbose: bool
 
 function membersText({ groupId, members }: GroupDescription, isVerbose: boolean): string {
   const columns: readonly TextColumn[] = [
-    ['GROUP', widthOf([groupId])],
-    ['CONSUMER-ID', widthOf(members.map(it => it.memberId))],
-    ['HOST', widthOf(members.map(it => it.host))],
-    ['CLIENT-ID', widthOf(members.map(it => it.clientId))],
-    ['#PARTITIONS', 12],
-    ['MEMBER-EPOCH', 13, 'verbose'],
-    ['ASSIGNMENT', 0],
+    { title: 'GROUP', width: widthOf([groupId]) },
+    { title: 'CONSUMER-ID', width: widthOf(members.map(it => it.memberId)) },
+    { title: 'HOST', width: widthOf(members.map(it => it.host)) },
+    { title: 'CLIENT-ID', width: widthOf(members.map(it => it.clientId)) },
+    { title: '#PARTITIONS', width: 12 },
+    { title: 'MEMBER-EPOCH', width: 13, isVerboseOnly: true },
+    { title: 'ASSIGNMENT' },
   ]
   const rows = members
     .toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))
@@ -159,7 +159,7 @@ async function resetOffsets(context: Context): Promise<void> {
 }
 
 async function plan(client: KafkaClient, group: string, target: ResetTarget, { given, io }: Context) {
-  if (target.kind === 'file') return offsetsInFile(client, { group, groups: [group], path: target.path }, io)
+  if (target.kind === 'file') return readOffsetsFromFile(client, { group, groups: [group], path: target.path }, io)
   const starts = given.topic.length === 0 || target.kind === 'current' ? await shareOffsets(client, group) : []
   const committed = starts.flatMap(it => (it.startOffset < 0 ? [] : [{ ...it, offset: it.startOffset }]))
   const topicPartitions = given.topic.length > 0 ? parsePartitions(client, given.topic) : starts
@@ -176,8 +176,8 @@ async function deleteOffsets(context: Context): Promise<void> {
   await io.write(
     `\n${table(
       [
-        ['TOPIC', widthOf(given.topic)],
-        ['STATUS', 0],
+        { title: 'TOPIC', width: widthOf(given.topic) },
+        { title: 'STATUS', width: 0 },
       ],
       rows,
       false,

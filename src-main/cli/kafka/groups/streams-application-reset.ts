@@ -9,7 +9,7 @@ import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { decodeText } from '../../../shared/text/decode-text.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, expectDone } from '../../shell/failure.ts'
-import { offsetsFromRows, parsePartitions, planOffsets } from './groups-reset.ts'
+import { clampOffsets, parsePartitions, planOffsets } from './groups-reset.ts'
 import { flag, text, integer } from '../../shell/options.ts'
 import { readResetRows, resetTarget, type ResetTarget } from './reset-target.ts'
 
@@ -133,7 +133,7 @@ async function plan({ given, io }: Pick<Context, 'given' | 'io'>, client: KafkaC
     if (row === undefined) throw new CommandFailure(`${target.path} has no offset for ${topic}-${partition}`)
     return row
   }
-  return await offsetsFromRows(client, topicPartitions.map(rowOf))
+  return await clampOffsets(client, topicPartitions.map(rowOf))
 }
 
 function targetOf(given: Context['given']): ResetTarget {

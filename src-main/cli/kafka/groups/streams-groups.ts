@@ -1,5 +1,5 @@
-// `kafka-streams-groups.sh`, for Kafka Streams applications on the streams protocol (KIP-1071). `given` has the parsed options.
-// A table column is `[title, width]`, with the widths of Kafka's own tool. A third entry, 'verbose', shows it only with `--verbose`.
+// `kafka-streams-groups.sh`, for Kafka Streams applications on the streams protocol (KIP-1071). Its messages and column widths are those of
+// Kafka's tool. `given` has the values of the options.
 import { committedOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { offsetRanges } from '../../../../broker-core/client/admin/offsets.ts'
 import {
@@ -14,7 +14,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { descriptionStatus } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
 import { missing, widthOf } from '../../shell/columns.ts'
-import { command, type CommandContext, chosenAction } from '../../shell/command.ts'
+import { command, type CommandContext, chosenAction, withAllTopics } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, expectDone } from '../../shell/failure.ts'
 import {
   deleteGroupsOfType,
@@ -35,8 +35,40 @@ import { fetchInferredTopology } from '../../../admin/groups/topology/fetch-topo
 import { formatInferredTopology, formatTopology } from './topology-text.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
-/** Loads the metadata of all topics when connecting. */
-const withAllTopics = { topics: null }
+const options = {
+  ...groupOptions,
+  topology: flag('with --describe: the sources, processors, stores and sinks of the application'),
+  delete: flag('delete groups without members'),
+  'reset-offsets': flag('plan new offsets, and with --execute commit them; the group must have no members'),
+  'delete-offsets': flag('delete the committed offsets of input topics'),
+  'input-topic': texts('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: an input topic, or some of its partitions'),
+  'all-input-topics': flag('all input topics for which the group has committed offsets'),
+  ...resetOptions,
+  'delete-internal-topic': texts('TOPIC', 'with --reset-offsets --execute: also delete this internal topic of the group'),
+  'delete-all-internal-topics': flag('with --delete, or --reset-offsets --execute: also delete all its internal topics'),
+}
+
+type StreamsContext = CommandContext<typeof options>
+
+const actions = {
+  list: (context: StreamsContext) => printGroups('streams', context),
+  describe,
+  delete: deleteStreamsGroups,
+  'reset-offsets': resetStreamsOffsets,
+  'delete-offsets': deleteStreamsOffsets,
+}
+
+export const streamsGroups = command({
+  summary: 'Lists, describes and deletes streams groups, and resets or deletes their offsets.',
+  options,
+  examples: ['--describe --group shop --members'],
+  errorPrefix: 'Error: Executing streams group command failed due to ',
+  async run(context) {
+    const action = chosenAction(actions, context.given, '--list, --describe, --delete, --reset-offsets, or --delete-offsets.')
+    if (context.given.topology && action !== 'describe') throw new UsageFailure('Option [topology] needs [describe]')
+    await actions[action](context)
+  },
+})
 
 const describeStreamsGroup = (
   client: KafkaClient,
@@ -55,7 +87,10 @@ const describeStreamsGroup = (
 const listInputTopics = ({ topology }: StreamsGroup): readonly string[] =>
   topology?.subtopologies?.flatMap(it => it.sourceTopics) ?? []
 
-/** An input topic can be the changelog of a table too, and the user's own topics must never be deleted. */
+/**
+ * Returns the repartition and changelog topics that belong to the application, and may be deleted with it. Kafka Streams can reuse an input
+ * topic as the changelog of a table, so input topics are left out.
+ */
 function listInternalTopics(group: StreamsGroup): readonly string[] {
   const inputTopics = listInputTopics(group)
   const createdTopics =
@@ -159,11 +194,8 @@ async function deleteStreamsGroups(context: StreamsContext): Promise<void> {
     throw new UsageFailure('Option [delete] takes no topics, except with [delete-all-internal-topics]')
   const client = await context.connect()
   const requestedGroups = await selectGroupsOfType(client, 'streams', given)
-  const existingGroups = given['delete-all-internal-topics'] ? await listGroupsOfType(client, 'streams') : []
-  // Describe the groups first, because their topology is deleted with them.
-  const descriptions = await Promise.all(
-    existingGroups.flatMap(({ groupId }) => (requestedGroups.includes(groupId) ? [describeStreamsGroup(client, groupId)] : [])),
-  )
+  // The topology names the internal topics, and is deleted with the group. So the groups are described first.
+  const descriptions = given['delete-all-internal-topics'] ? await describeExistingGroups(client, requestedGroups) : []
   const deletedGroupIds = await deleteGroupsOfType(client, 'streams', requestedGroups, io)
   const groupsWithTopicsToDelete = descriptions.filter(
     it => deletedGroupIds.includes(it.groupId) && listInternalTopics(it).length > 0,
@@ -175,40 +207,10 @@ async function deleteStreamsGroups(context: StreamsContext): Promise<void> {
     )
 }
 
-const options = {
-  ...groupOptions,
-  topology: flag('with --describe: the sources, processors, stores and sinks of the application'),
-  delete: flag('delete groups without members'),
-  'reset-offsets': flag('plan new offsets, and with --execute commit them; the group must have no members'),
-  'delete-offsets': flag('delete the committed offsets of input topics'),
-  'input-topic': texts('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: an input topic, or some of its partitions'),
-  'all-input-topics': flag('all input topics for which the group has committed offsets'),
-  ...resetOptions,
-  'delete-internal-topic': texts('TOPIC', 'with --reset-offsets --execute: also delete this internal topic of the group'),
-  'delete-all-internal-topics': flag('with --delete, or --reset-offsets --execute: also delete all its internal topics'),
+async function describeExistingGroups(client: KafkaClient, groupIds: readonly string[]): Promise<StreamsGroup[]> {
+  const existingGroups = (await listGroupsOfType(client, 'streams')).filter(it => groupIds.includes(it.groupId))
+  return await Promise.all(existingGroups.map(it => describeStreamsGroup(client, it.groupId)))
 }
-
-type StreamsContext = CommandContext<typeof options>
-
-const actions = {
-  list: (context: StreamsContext) => printGroups('streams', context),
-  describe,
-  delete: deleteStreamsGroups,
-  'reset-offsets': resetStreamsOffsets,
-  'delete-offsets': deleteStreamsOffsets,
-}
-
-export const streamsGroups = command({
-  summary: 'Lists, describes and deletes streams groups, and resets or deletes their offsets.',
-  options,
-  examples: ['--describe --group shop --members'],
-  errorPrefix: 'Error: Executing streams group command failed due to ',
-  async run(context) {
-    const action = chosenAction(actions, context.given, '--list, --describe, --delete, --reset-offsets, or --delete-offsets.')
-    if (context.given.topology && action !== 'describe') throw new UsageFailure('Option [topology] needs [describe]')
-    await actions[action](context)
-  },
-})
 
 async function describe(context: StreamsContext): Promise<void> {
   const { given, io } = context
@@ -218,8 +220,10 @@ async function describe(context: StreamsContext): Promise<void> {
   for (const groupId of await selectGroupsOfType(client, 'streams', given)) {
     const group = await describeStreamsGroup(client, groupId)
     if (group.members.length === 0) io.printError(`Streams group '${groupId}' has no active members.`)
+    // Without members, the tables of members and offsets would be empty.
+    const hasTable = view === 'state' || group.members.length > 0
     if (given.json) await io.write(`${JSON.stringify(group, null, 2)}\n`)
-    else if (view === 'state' || group.members.length > 0) await io.write(await tables[view](client, group, given.verbose))
+    else if (hasTable) await io.write(await tablesByView[view](client, group, given.verbose))
   }
 }
 
@@ -239,7 +243,7 @@ async function printClassicTopology(client: KafkaClient, groupId: string, io: St
   return true
 }
 
-/** One group without a description does not hide the others. */
+/** `--describe --topology`. Groups without a topology description are reported at the end, so that the others are still printed. */
 async function describeTopologies(context: StreamsContext): Promise<void> {
   const { given, io } = context
   // `offsets` is also the view if no option selects one.
@@ -249,32 +253,34 @@ async function describeTopologies(context: StreamsContext): Promise<void> {
   const client = await context.connect()
   const failures: string[] = []
   for (const groupId of await selectGroupsOfType(client, 'streams', given)) {
-    const group = await describeStreamsGroup(client, groupId, { includeTopologyDescription: true }).catch(
-      async (error: unknown) => {
-        if (given.json) throw error
-        const isClassic = await printClassicTopology(client, groupId, io)
-        if (!isClassic) throw error
-        return undefined
-      },
-    )
-    if (group === undefined) continue
+    let group: StreamsGroup
+    try {
+      group = await describeStreamsGroup(client, groupId, { includeTopologyDescription: true })
+    } catch (error) {
+      // An application on the classic protocol is not a streams group, but its topology can be inferred.
+      const hasPrintedTopology = !given.json && (await printClassicTopology(client, groupId, io))
+      if (hasPrintedTopology) continue
+      throw error
+    }
     if (group.topologyDescription === null) failures.push(explainMissingTopology(group))
     else await io.write(given.json ? `${JSON.stringify(group, null, 2)}\n` : formatTopology(group.topologyDescription))
   }
   if (failures.length > 0) throw new CommandFailure(failures.join('\n'))
 }
 
-const tables = { offsets: offsetsTable, members: membersTable, state: stateTable }
+const tablesByView = { offsets: offsetsTable, members: membersTable, state: stateTable }
 
 async function offsetsTable(client: KafkaClient, group: StreamsGroup, isVerbose: boolean): Promise<string> {
   const ranges = await offsetRanges(client, sortPartitions(group.members.flatMap(it => partitionsOfTasks(group, it.assignment))))
   const committed = (await committedOffsets(client, group.groupId)).filter(it => it.offset >= 0)
   const columns: readonly TextColumn[] = [
-    ['GROUP', widthOf([group.groupId])],
-    ['TOPIC', widthOf(ranges.map(it => it.topic))],
-    ['PARTITION', 10],
-    ...['CURRENT-OFFSET', 'LEADER-EPOCH', 'LOG-END-OFFSET'].map((name): TextColumn => [name, 15, 'verbose']),
-    ['OFFSET-LAG', 0],
+    { title: 'GROUP', width: widthOf([group.groupId]) },
+    { title: 'TOPIC', width: widthOf(ranges.map(it => it.topic)) },
+    { title: 'PARTITION', width: 10 },
+    { title: 'CURRENT-OFFSET', width: 15, isVerboseOnly: true },
+    { title: 'LEADER-EPOCH', width: 15, isVerboseOnly: true },
+    { title: 'LOG-END-OFFSET', width: 15, isVerboseOnly: true },
+    { title: 'OFFSET-LAG' },
   ]
   const rows = ranges.map(({ topic, partition, startOffset, endOffset }) => {
     const { offset, leaderEpoch = -1 } = committed.find(it => it.topic === topic && it.partition === partition) ?? {}
@@ -287,16 +293,16 @@ async function offsetsTable(client: KafkaClient, group: StreamsGroup, isVerbose:
 function membersTable(_: KafkaClient, group: StreamsGroup, isVerbose: boolean): string {
   const { groupId, members, assignmentEpoch, topology } = group
   const columns: readonly TextColumn[] = [
-    ['GROUP', widthOf([groupId])],
-    ['TARGET-ASSIGNMENT-EPOCH', 25, 'verbose'],
+    { title: 'GROUP', width: widthOf([groupId]) },
+    { title: 'TARGET-ASSIGNMENT-EPOCH', width: 25, isVerboseOnly: true },
     // Kafka's tool prints no space after this column.
-    ['TOPOLOGY-EPOCH', 14, 'verbose'],
-    ['MEMBER', widthOf(members.map(it => it.memberId))],
-    ['MEMBER-PROTOCOL', 15, 'verbose'],
-    ['MEMBER-EPOCH', 15, 'verbose'],
-    ['PROCESS', widthOf(members.map(it => it.processId))],
-    ['CLIENT-ID', widthOf(members.map(it => it.clientId))],
-    ['ASSIGNMENTS', 0],
+    { title: 'TOPOLOGY-EPOCH', width: 14, isVerboseOnly: true },
+    { title: 'MEMBER', width: widthOf(members.map(it => it.memberId)) },
+    { title: 'MEMBER-PROTOCOL', width: 15, isVerboseOnly: true },
+    { title: 'MEMBER-EPOCH', width: 15, isVerboseOnly: true },
+    { title: 'PROCESS', width: widthOf(members.map(it => it.processId)) },
+    { title: 'CLIENT-ID', width: widthOf(members.map(it => it.clientId)) },
+    { title: 'ASSIGNMENTS' },
   ]
   const rows = members.map(it => [
     groupId,
@@ -312,6 +318,7 @@ function membersTable(_: KafkaClient, group: StreamsGroup, isVerbose: boolean): 
   return table(columns, rows, isVerbose)
 }
 
+/** Returns, for example, `ACTIVE: 0:[0,1]; STANDBY: 0:[2]; `. */
 const formatTasks = (prefix: string, { activeTasks, standbyTasks, warmupTasks }: StreamsTasks): string =>
   Object.entries({ ACTIVE: activeTasks, STANDBY: standbyTasks, WARMUP: warmupTasks })
     .filter(([, tasks]) => tasks.length > 0)
@@ -323,12 +330,12 @@ async function stateTable(client: KafkaClient, group: StreamsGroup, isVerbose: b
   const node = client.cluster().brokers.get(await client.coordinator('group', groupId))
   const coordinator = `${node?.host}:${node?.port} (${node?.nodeId})`
   const columns: readonly TextColumn[] = [
-    ['GROUP', widthOf([groupId])],
-    ['COORDINATOR (ID)', widthOf([coordinator], 25)],
-    ['STATE', 25],
-    ['GROUP-EPOCH', 15, 'verbose'],
-    ['TARGET-ASSIGNMENT-EPOCH', 25, 'verbose'],
-    ['#MEMBERS', 0],
+    { title: 'GROUP', width: widthOf([groupId]) },
+    { title: 'COORDINATOR (ID)', width: widthOf([coordinator], 25) },
+    { title: 'STATE', width: 25 },
+    { title: 'GROUP-EPOCH', width: 15, isVerboseOnly: true },
+    { title: 'TARGET-ASSIGNMENT-EPOCH', width: 25, isVerboseOnly: true },
+    { title: '#MEMBERS' },
   ]
   return table(columns, [[groupId, coordinator, groupState, groupEpoch, assignmentEpoch, members.length]], isVerbose)
 }

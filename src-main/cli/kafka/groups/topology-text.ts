@@ -1,3 +1,4 @@
+// Formats the topology of a Kafka Streams application as text, for `streams-groups --describe --topology`.
 import type { TopologyDescription } from '../../../../broker-core/client/admin/streams-group.ts'
 import { topologyNodeType } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
 import type { StreamsTopology } from '../../../contract/views/topology.ts'
@@ -6,11 +7,11 @@ type TopologyNode = TopologyDescription['subtopologies'][number]['nodes'][number
 
 /** The format of `Topology.describe()` in Kafka Streams, which tools that draw topologies can read. */
 export function formatTopology({ subtopologies, globalStores }: TopologyDescription): string {
-  // A description has no ids for its global stores. They are the numbers that the subtopologies skip.
+  // Kafka Streams numbers subtopologies and global stores in one sequence from 0, but the description has ids only for subtopologies.
+  // So the global stores have the remaining ids.
+  const allIds = Array.from({ length: subtopologies.length + globalStores.length }, (_, id) => String(id))
   const subtopologyIds = new Set(subtopologies.map(it => it.subtopologyId))
-  const globalStoreIds = [...Array(subtopologies.length + globalStores.length).keys()].filter(
-    id => !subtopologyIds.has(String(id)),
-  )
+  const globalStoreIds = allIds.filter(id => !subtopologyIds.has(id))
   const sections = [
     ...subtopologies.map(({ subtopologyId, nodes }) => formatSection(subtopologyId, nodes)),
     ...globalStores.map(({ source, processor }, index) =>
@@ -20,7 +21,10 @@ export function formatTopology({ subtopologies, globalStores }: TopologyDescript
   return `Topologies:\n${sections.join('')}\n`
 }
 
-/** A classic application reports no processors, so this lists the topics and stores of each subtopology, as the Topology tab draws them. */
+/**
+ * An application on the classic group protocol does not report its processors, so this lists only the topics and stores of each
+ * subtopology. `unattributed` has the topics for which it is not known which subtopology produces to them.
+ */
 export function formatInferredTopology({ subtopologies, unattributed = [] }: Omit<StreamsTopology, 'topics'>): string {
   const formatGuessMark = (isGuess: boolean) => (isGuess ? ' (inferred)' : '')
   const lines = [

@@ -32,21 +32,14 @@ export async function dumpIndex(path: string, context: IndexContext, output: Out
   dumpersBySuffix[suffixOf(path)]?.(context.io.readFile(path), path, context, output)
 }
 
+/** The files of a segment are named after its base offset. */
 const baseOffsetOf = (path: string): number => Number(/^\d+/.exec(basename(path))?.[0] ?? 0)
 
-/** With `--index-sanity-check`, checks the file's size, prints the result and returns true. The entries are then not printed. */
-function runSanityCheckIfRequested(
-  bytes: Uint8Array,
-  entryBytes: number,
-  path: string,
-  { given }: IndexContext,
-  output: OutputBuffer,
-): boolean {
-  if (!given['index-sanity-check']) return false
+/** `--index-sanity-check` only checks the file's size, and prints no entries. */
+function printSanityCheck(bytes: Uint8Array, entryBytes: number, path: string, output: OutputBuffer): void {
   if (bytes.length % entryBytes !== 0)
     throw new CommandFailure(`${path} is damaged: ${bytes.length} bytes are not a whole number of entries`)
   output.addText(`${path} passed sanity check.\n`)
-  return true
 }
 
 const int16Bytes = 2
@@ -57,18 +50,20 @@ const int64Bytes = 8
 const offsetEntryBytes = 8
 
 function dumpOffsetIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
-  if (runSanityCheckIfRequested(bytes, offsetEntryBytes, path, context, output)) return
+  if (context.given['index-sanity-check']) return printSanityCheck(bytes, offsetEntryBytes, path, output)
   const baseOffset = baseOffsetOf(path)
   const segmentPath = findSegment(path, context)
   const mismatches: string[] = []
   for (let entryStart = 0; entryStart + offsetEntryBytes <= bytes.length; entryStart += offsetEntryBytes) {
     const offset = baseOffset + getInt32(bytes, entryStart)
     const position = getInt32(bytes, entryStart + int32Bytes)
-    // A file that is still being written ends with zeros.
-    if (entryStart > 0 && offset === baseOffset) break
-    const offsetInLog = segmentPath === undefined ? undefined : lastOffsetAt(segmentPath, position)
-    if (offsetInLog !== undefined && offsetInLog !== offset)
-      mismatches.push(`  Index offset: ${offset}, log offset: ${offsetInLog}`)
+    // The index of an active segment is preallocated with zeros. Only the first entry can really have a relative offset of 0.
+    const isUnusedEntry = entryStart > 0 && offset === baseOffset
+    if (isUnusedEntry) break
+    if (segmentPath !== undefined) {
+      const offsetInLog = readLastOffsetOfBatch(segmentPath, position)
+      if (offsetInLog !== offset) mismatches.push(`  Index offset: ${offset}, log offset: ${offsetInLog}`)
+    }
     if (!context.given['verify-index-only']) output.addText(`offset: ${offset} position: ${position}\n`)
   }
   if (mismatches.length > 0) context.io.printError([`Mismatches in :${path}`, ...mismatches].join('\n'))
@@ -83,7 +78,7 @@ function findSegment(indexPath: string, { given }: IndexContext): string | undef
 }
 
 /** The last offset of the batch at this position; -1 if the segment ends before that. */
-function lastOffsetAt(segmentPath: string, position: number): number {
+function readLastOffsetOfBatch(segmentPath: string, position: number): number {
   const file = openSync(segmentPath, 'r')
   try {
     const header = new Uint8Array(batchHeaderBytes)
@@ -97,15 +92,16 @@ function lastOffsetAt(segmentPath: string, position: number): number {
 const timeEntryBytes = 12
 
 function dumpTimeIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
-  if (runSanityCheckIfRequested(bytes, timeEntryBytes, path, context, output)) return
+  if (context.given['index-sanity-check']) return printSanityCheck(bytes, timeEntryBytes, path, output)
   const baseOffset = baseOffsetOf(path)
   const segmentPath = findSegment(path, context)
   const entries: TimeIndexEntry[] = []
   for (let entryStart = 0; entryStart + timeEntryBytes <= bytes.length; entryStart += timeEntryBytes) {
     const timestampMs = getInt64(bytes, entryStart)
     const offset = baseOffset + getInt32(bytes, entryStart + int64Bytes)
-    // A file that is still being written ends with zeros.
-    if (entryStart > 0 && timestampMs === 0) break
+    // The index of an active segment is preallocated with zeros.
+    const isUnusedEntry = entryStart > 0 && timestampMs === 0
+    if (isUnusedEntry) break
     if (!context.given['verify-index-only']) output.addText(`timestamp: ${timestampMs} offset: ${offset}\n`)
     entries.push({ timestampMs, offset })
   }
@@ -118,7 +114,7 @@ function dumpTimeIndex(bytes: Uint8Array, path: string, context: IndexContext, o
 const transactionEntryBytes = 34
 
 function dumpTransactionIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
-  if (runSanityCheckIfRequested(bytes, transactionEntryBytes, path, context, output)) return
+  if (context.given['index-sanity-check']) return printSanityCheck(bytes, transactionEntryBytes, path, output)
   const fieldNames = ['producerId', 'firstOffset', 'lastOffset', 'lastStableOffset']
   for (let entryStart = 0; entryStart + transactionEntryBytes <= bytes.length; entryStart += transactionEntryBytes) {
     const values = fieldNames.map((name, index) => `${name}: ${getInt64(bytes, entryStart + int16Bytes + index * int64Bytes)}`)

@@ -13,7 +13,7 @@ interface IndexedBatch {
   readonly maxTimestampMs: number | undefined
 }
 
-/** What the report shows as the offset if the segment ends before the entry. */
+/** Stands for the batch of an entry whose offset is past the end of the segment. The report then shows the log offset -1. */
 const noBatch: IndexedBatch = { lastOffset: -1, maxTimestampMs: -1 }
 
 /** Returns one report for each kind of problem that the index has. */
@@ -27,10 +27,12 @@ export function verifyTimeIndex(indexPath: string, entries: readonly TimeIndexEn
   const mismatches: string[] = []
   const outOfOrder: string[] = []
   const notFound: string[] = []
+  // Kafka's value for no timestamp.
   let previousMs = -1
   for (const { timestampMs, offset } of writtenEntries) {
     const { lastOffset, maxTimestampMs } = batches.get(offset) ?? noBatch
-    if (maxTimestampMs === undefined) continue
+    const isLegacyFormat = maxTimestampMs === undefined
+    if (isLegacyFormat) continue
     if (lastOffset === offset) {
       if (maxTimestampMs !== timestampMs) mismatches.push(`  Index timestamp: ${timestampMs}, log timestamp: ${maxTimestampMs}`)
       if (previousMs >= timestampMs)
@@ -50,17 +52,19 @@ export function verifyTimeIndex(indexPath: string, entries: readonly TimeIndexEn
 const formatReport = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [[title, ...lines].join('\n')]
 
-/** Finds the first batch that reaches each offset, in one pass over the segment's batch headers. */
+/** For each offset, finds the first batch that ends at or after it. Reads the segment's batch headers only once. */
 function findBatches(segment: SegmentFile, offsets: readonly number[]): ReadonlyMap<number, IndexedBatch> {
-  const batches = new Map<number, IndexedBatch>()
-  const descendingOffsets = offsets.toSorted((one, other) => other - one)
-  let offset = descendingOffsets.pop()
-  for (const span of batchSpans(segment, 0)) {
-    while (offset !== undefined && offset <= span.lastOffset) {
-      batches.set(offset, { lastOffset: span.lastOffset, maxTimestampMs: span.old === undefined ? newestMsOf(span) : undefined })
-      offset = descendingOffsets.pop()
+  const batchesByOffset = new Map<number, IndexedBatch>()
+  const ascendingOffsets = offsets.toSorted((one, other) => one - other).values()
+  let nextOffset = ascendingOffsets.next().value
+  for (const batch of batchSpans(segment, 0)) {
+    while (nextOffset !== undefined && nextOffset <= batch.lastOffset) {
+      const isLegacyFormat = batch.old !== undefined
+      const maxTimestampMs = isLegacyFormat ? undefined : newestMsOf(batch)
+      batchesByOffset.set(nextOffset, { lastOffset: batch.lastOffset, maxTimestampMs })
+      nextOffset = ascendingOffsets.next().value
     }
-    if (offset === undefined) break
+    if (nextOffset === undefined) break
   }
-  return batches
+  return batchesByOffset
 }

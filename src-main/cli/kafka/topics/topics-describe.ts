@@ -1,3 +1,5 @@
+// `topics --describe`, in the format of Kafka's tool. It combines the metadata of the selected topics with their configs, their ongoing
+// reassignments and their eligible leader replicas. `given` has the values of the options.
 import { expectDone, CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { type ConfigValue, describeConfigs } from '../../../../broker-core/client/admin/configs.ts'
 import { listReassignments, type Reassignment } from '../../../../broker-core/client/admin/reassignments.ts'
@@ -5,6 +7,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import type { PartitionMetadata, TopicMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { ResponseOf } from '../../../../broker-core/kafka/protocol/api.ts'
 import { describeTopicPartitions } from '../../../../broker-core/kafka/protocol/messages/75-describe-topic-partitions.ts'
+import { withAllTopics } from '../../shell/command.ts'
 import { selectTopics, requireMatch, type TopicsContext } from './topics.ts'
 
 const filters = [
@@ -22,13 +25,13 @@ interface DescribedPartition extends PartitionMetadata {
   readonly reassignment: Reassignment | undefined
 }
 
-/** `topics --describe`: prints a line for each topic and one for each partition. */
+/** Prints a line for each topic and one for each partition. */
 export async function printTopics(context: TopicsContext): Promise<void> {
   const { given, io } = context
   const requestedFilters = filters.filter(name => given[name])
   if (requestedFilters.length > 1)
     throw new UsageFailure(`Only one of these may be used: ${filters.map(name => `--${name}`).join(', ')}`)
-  const client = await context.connect({ topics: null })
+  const client = await context.connect(withAllTopics)
   const selectedTopics = findTopics(client, context)
   const configs = await fetchOverriddenConfigs(client, selectedTopics)
   const reassignments = await listReassignments(client).catch(() => [])
@@ -97,7 +100,7 @@ function formatTopic(
   if (filter === 'topics-with-overrides') return settings === '' ? [] : [topicLine]
   const minIsr = Number(configs.find(it => it.name === 'min.insync.replicas')?.value ?? 1)
   const isSelected = (partition: DescribedPartition): boolean => {
-    if (filter === 'under-replicated-partitions') return partition.isr.length < countSettledReplicas(partition)
+    if (filter === 'under-replicated-partitions') return partition.isr.length < countReplicasExceptAdding(partition)
     if (filter === 'unavailable-partitions') return partition.leaderId < 0
     if (filter === 'under-min-isr-partitions') return partition.isr.length < minIsr
     if (filter === 'at-min-isr-partitions') return partition.isr.length === minIsr
@@ -107,8 +110,8 @@ function formatTopic(
   return filter === undefined ? [topicLine, ...lines] : lines
 }
 
-/** Replicas that are still being added do not count. */
-const countSettledReplicas = ({ replicas, reassignment }: DescribedPartition): number =>
+/** A replica that a reassignment is still adding is not expected to be in sync yet. */
+const countReplicasExceptAdding = ({ replicas, reassignment }: DescribedPartition): number =>
   replicas.length - (reassignment?.addingReplicas.length ?? 0)
 
 function formatPartition(topic: string, described: DescribedPartition): string {

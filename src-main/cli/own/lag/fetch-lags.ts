@@ -1,10 +1,13 @@
+// Computes the lag of each partition of a group as the UI does. That differs from Kafka's tool in two ways: unread records that retention
+// has deleted count as `removed` and not as lag, and the partitions of the group's topics that have neither a commit nor a member are
+// included.
 import type { GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { type Lag, sumLags, toLag, unknownLag } from '../../../contract/lag.ts'
 import { type FailedGroup, type GroupOffset, lookUpOffsets, readGroupOffsets } from '../../kafka/groups/read-groups.ts'
 
-export interface PrintedLag extends GroupOffset {
+export interface PartitionLag extends GroupOffset {
   /** The unread records that retention has deleted. */
   readonly removed: number
   /** True if the partition may have records, but its lag is unknown, for example because nothing is committed. */
@@ -13,72 +16,87 @@ export interface PrintedLag extends GroupOffset {
 
 interface GroupLags {
   readonly groupId: string
-  readonly lags: readonly PrintedLag[]
+  readonly lags: readonly PartitionLag[]
 }
 
 /** A partition without a leader would otherwise delay the result for a minute. */
 const offsetOptions = { timeoutMs: 5_000 }
 
-/**
- * Computes the lags of a batch of groups as the UI does, which differs from Kafka's tool in two ways: unread records that retention has
- * deleted count as `removed` and not as lag, and partitions that have neither a commit nor a member are included.
- */
 export async function fetchLagsOfGroups(
   client: KafkaClient,
   batch: readonly (GroupDescription | FailedGroup)[],
 ): Promise<readonly (GroupLags | FailedGroup)[]> {
-  // `offsets` lists the partitions with a commit or a member. The other partitions of the same topics are *unlisted*.
   const results = (await readGroupOffsets(client, batch, offsetOptions)).map(result =>
-    'error' in result ? result : { ...result, unlistedPartitions: listUnlistedPartitions(client, result.offsets) },
+    'error' in result ? result : { ...result, unconsumedPartitions: listUnconsumedPartitions(client, result.offsets) },
   )
   const groups = results.flatMap(it => ('error' in it ? [] : it))
-  const unlistedPartitions = groups.flatMap(it => it.unlistedPartitions)
-  const unlistedEndOffsets = await lookUpOffsets(client, unlistedPartitions, 'latest', offsetOptions)
-  // The start offset cannot change a lag of zero.
-  const laggingPartitions = groups.flatMap(it => it.offsets.filter(({ end, lag }) => end !== null && lag !== 0))
-  const unlistedWithEnd = unlistedPartitions.filter(it => unlistedEndOffsets.has(toPartitionName(it)))
-  const startOffsets = await lookUpOffsets(client, [...laggingPartitions, ...unlistedWithEnd], 'earliest', offsetOptions)
-  const withoutCommitOrMember = { member: null, committed: null, leaderEpoch: null, lag: null }
-  return results.map(result => {
-    if ('error' in result) return result
-    const unlistedOffsets = result.unlistedPartitions.map(it => ({
-      ...it,
-      ...withoutCommitOrMember,
-      end: unlistedEndOffsets.get(toPartitionName(it)) ?? null,
-    }))
-    const nonEmptyUnlisted = unlistedOffsets.filter(it => it.end !== startOffsets.get(toPartitionName(it)))
-    const offsets = [...result.offsets, ...nonEmptyUnlisted]
-    return { groupId: result.group.groupId, lags: offsets.map(it => toPartitionLag(it, startOffsets.get(toPartitionName(it)))) }
-  })
+  const bounds = await fetchLogBounds(client, groups)
+  return results.map(result =>
+    'error' in result ? result : { groupId: result.group.groupId, lags: computeLags(result, bounds) },
+  )
 }
 
-export async function fetchLags(client: KafkaClient, group: GroupDescription): Promise<readonly PrintedLag[]> {
+interface GroupPartitions {
+  /** The partitions that have a commit or a member, with their end offsets. */
+  readonly offsets: readonly GroupOffset[]
+  /** The other partitions of the same topics. */
+  readonly unconsumedPartitions: readonly TopicPartition[]
+}
+
+/** Offsets by partition name. Those that could not be read are missing. */
+interface LogBounds {
+  readonly startOffsets: ReadonlyMap<string, number>
+  readonly endOffsetsOfUnconsumed: ReadonlyMap<string, number>
+}
+
+/** Fetches the offsets that are still needed, for all groups together. */
+async function fetchLogBounds(client: KafkaClient, groups: readonly GroupPartitions[]): Promise<LogBounds> {
+  const unconsumed = groups.flatMap(it => it.unconsumedPartitions)
+  const endOffsetsOfUnconsumed = await lookUpOffsets(client, unconsumed, 'latest', offsetOptions)
+  // A start offset is only needed if the end offset is known and the lag may be more than zero.
+  const lagging = groups.flatMap(it => it.offsets.filter(({ end, lag }) => end !== null && lag !== 0))
+  const unconsumedWithEnd = unconsumed.filter(it => endOffsetsOfUnconsumed.has(toPartitionName(it)))
+  const startOffsets = await lookUpOffsets(client, [...lagging, ...unconsumedWithEnd], 'earliest', offsetOptions)
+  return { startOffsets, endOffsetsOfUnconsumed }
+}
+
+function computeLags({ offsets, unconsumedPartitions }: GroupPartitions, bounds: LogBounds): PartitionLag[] {
+  const findStartOffset = (partition: TopicPartition) => bounds.startOffsets.get(toPartitionName(partition))
+  const unconsumedOffsets = unconsumedPartitions.map(partition => {
+    const end = bounds.endOffsetsOfUnconsumed.get(toPartitionName(partition)) ?? null
+    return { ...partition, member: null, committed: null, leaderEpoch: null, lag: null, end }
+  })
+  const nonEmptyUnconsumed = unconsumedOffsets.filter(it => it.end !== findStartOffset(it))
+  return [...offsets, ...nonEmptyUnconsumed].map(it => toPartitionLag(it, findStartOffset(it)))
+}
+
+export async function fetchLags(client: KafkaClient, group: GroupDescription): Promise<readonly PartitionLag[]> {
   const [result] = await fetchLagsOfGroups(client, [group])
   if (result !== undefined && 'error' in result) throw result.error
   return result?.lags ?? []
 }
 
-/** Returns the remaining partitions of the listed topics. Looking up the end offsets has already loaded their metadata. */
-function listUnlistedPartitions(client: KafkaClient, listedPartitions: readonly TopicPartition[]): TopicPartition[] {
-  const listedNames = new Set(listedPartitions.map(toPartitionName))
+/** Returns the other partitions of the same topics. `readGroupOffsets` has already loaded their metadata. */
+function listUnconsumedPartitions(client: KafkaClient, consumedPartitions: readonly TopicPartition[]): TopicPartition[] {
+  const consumedNames = new Set(consumedPartitions.map(toPartitionName))
   const { topics } = client.cluster()
-  return [...new Set(listedPartitions.map(it => it.topic))]
+  return [...new Set(consumedPartitions.map(it => it.topic))]
     .flatMap(topic => topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [])
-    .filter(it => !listedNames.has(toPartitionName(it)))
+    .filter(it => !consumedNames.has(toPartitionName(it)))
 }
 
-function toPartitionLag(offset: GroupOffset, startOffset: number | undefined): PrintedLag {
+function toPartitionLag(offset: GroupOffset, startOffset: number | undefined): PartitionLag {
   const { lag, committed, end } = offset
   if (lag === 0) return { ...offset, removed: 0, isUnknown: false }
   // Without a commit or an end offset, the lag is unknown, unless the partition is empty.
   if (lag === null || committed === null) return { ...offset, removed: 0, isUnknown: end !== startOffset }
-  // A negative lag means a commit past the end. Without the start offset, deleted records would count as lag.
+  // The lag is also unknown if the commit is past the end, or if deleted records cannot be subtracted because the start is unknown.
   if (lag < 0 || startOffset === undefined) return { ...offset, lag: null, removed: 0, isUnknown: true }
   const removed = Math.max(0, startOffset - committed)
   return { ...offset, lag: Math.max(0, lag - removed), removed, isUnknown: false }
 }
 
-export const sumPartitionLags = (lags: readonly PrintedLag[]): Lag =>
+export const sumPartitionLags = (lags: readonly PartitionLag[]): Lag =>
   sumLags(lags.map(it => (it.isUnknown ? unknownLag : toLag(it.lag ?? 0))))
 
 const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)

@@ -1,5 +1,5 @@
-// Explains for the `lag` command why a group is lagging. A *diagnosis* has a *verdict*, which is the sentence that the user sees. An
-// *obstacle* is a cause that lies in the log: an open transaction that holds back a partition, or lag that consists only of markers.
+// Explains why a group is lagging, for the `lag` command and MCP. If the cluster runs in the app, the app has the best diagnosis, because
+// its brokers see the members' requests. For other clusters, this process samples the group's offsets and diagnoses it with the same code.
 import { setTimeout } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -16,20 +16,18 @@ import { fetchGroupDetail } from '../../../admin/groups/group-views.ts'
 import type { RunningCluster } from '../../connection/running-cluster.ts'
 import { WatchedTotals } from './watched-totals.ts'
 
-const obstacleFetchesMax = 64
-const obstacleTimeoutMs = 3_000
+const logCheckFetchesMax = 64
+const logCheckTimeoutMs = 3_000
 /** Four samples, two seconds apart, span the 5 s commit interval of most clients. */
 const samplesMax = 4
 const sampleIntervalMs = 2_000
 const attemptsMax = 8
 const retryAfterMs = 400
 
+/** The verdict is the part of a diagnosis that the user sees: a main sentence, and its details. */
 export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): string => `${main} ${rest}`.trim()
 
-/**
- * Diagnoses groups with the same wording as the UI. A local cluster provides its own diagnosis, since its brokers see the members'
- * requests. For other clusters, the diagnosis gets more specific with each sample of the same group.
- */
+/** Keeps the samples that it has taken, so the diagnosis of a group gets more specific with each call. */
 export class GroupDiagnoses {
   readonly #client: KafkaClient
   /** The app that is running the cluster, if it is a local one. */
@@ -42,7 +40,10 @@ export class GroupDiagnoses {
     this.#runningApp = runningApp
   }
 
-  /** A local cluster diagnoses its last sample. If that is older than the lag that the caller displays, waits for the next one. */
+  /**
+   * Returns a diagnosis that does not contradict the lag that the caller displays. The app diagnoses its last poll, which may be older, so
+   * this retries until the app has polled again. If it does not, the offsets are sampled here.
+   */
   async diagnoseSince(
     group: string,
     displayedLag: { readonly atMs: number; readonly lag: Lag },
@@ -50,14 +51,15 @@ export class GroupDiagnoses {
   ): Promise<GroupDiagnosis> {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
       const diagnosis = await this.#diagnose(group, signal)
-      if (diagnosis.asOfMs >= displayedLag.atMs || isDeepStrictEqual(diagnosis.lag, displayedLag.lag)) return diagnosis
+      const isUpToDate = diagnosis.asOfMs >= displayedLag.atMs || isDeepStrictEqual(diagnosis.lag, displayedLag.lag)
+      if (isUpToDate) return diagnosis
       await setTimeout(retryAfterMs, undefined, { signal })
     }
     return await this.#diagnoseFromOffsets(group, signal)
   }
 
   /** For a one-off diagnosis. If one sample does not show how fast the members consume, waits a few seconds for a commit. */
-  async watchedVerdictOn(group: string, signal: AbortSignal): Promise<Verdict> {
+  async waitForVerdict(group: string, signal: AbortSignal): Promise<Verdict> {
     for (let sampleCount = 1; ; sampleCount += 1) {
       const { verdict, members, readPerSecond } = await this.#diagnose(group, signal)
       // The tone `info` is neither good nor bad, and the consume rate is unknown until a commit has been seen.
@@ -68,9 +70,9 @@ export class GroupDiagnoses {
   }
 
   /** The groups for which a local cluster has findings, even if they have no lag. */
-  async troubled(): Promise<ReadonlySet<string>> {
+  async listGroupsWithFindings(): Promise<ReadonlySet<string>> {
     const findings = (await this.#runningApp?.call('findings.recent', { connection: 'local' }).catch(() => undefined)) ?? []
-    return new Set(findings.flatMap(listTroubledGroups))
+    return new Set(findings.flatMap(listAffectedGroups))
   }
 
   async #diagnose(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
@@ -97,7 +99,7 @@ export class GroupDiagnoses {
       // A single sample shows no progress, so none is passed on the first call.
       progress: earlierHistory?.progress,
       totals: totals.list(),
-      ...(await this.#findObstacles(detail, progress, signal)),
+      ...(await this.#findCausesInLog(detail, progress, signal)),
     })
   }
 
@@ -106,8 +108,11 @@ export class GroupDiagnoses {
     for (const group of this.#historyByGroup.keys()) if (!groups.has(group)) this.#historyByGroup.delete(group)
   }
 
-  /** Ignores failures, so that a user who may not describe transactions or read records still gets a diagnosis. */
-  async #findObstacles(detail: GroupDetail, { commits }: GroupProgress, cancelSignal: AbortSignal) {
+  /**
+   * Checks for two causes of lag that lie in the log: an open transaction that holds back a partition (`held`), and lag that consists only
+   * of transaction markers (`hasRecordsFrom`). Failures are ignored, so that a user who lacks the permissions still gets a diagnosis.
+   */
+  async #findCausesInLog(detail: GroupDetail, { commits }: GroupProgress, cancelSignal: AbortSignal) {
     const client = this.#client
     const partitionsWithLag = listLaggingPartitions(detail)
     const laggingByName = new Map(partitionsWithLag.map(it => [toPartitionName(it), it]))
@@ -116,15 +121,19 @@ export class GroupDiagnoses {
       denials: createDenialCache(Date.now),
       endOffset: (topic, partition) => laggingByName.get(partitionName(topic, partition))?.endOffset ?? undefined,
       nowMs: Date.now,
-      fetchesMax: obstacleFetchesMax,
+      fetchesMax: logCheckFetchesMax,
     })
-    const signal = AbortSignal.any([cancelSignal, AbortSignal.timeout(obstacleTimeoutMs)])
-    const sample = { cluster: client.cluster(), groups: [{ ...detail.summary, committed: partitionsWithLag, error: null }] }
-    // A group without consumers is not waiting for any transaction.
-    const partitionsThatMayWait = detail.members.length > 0 || commits > 0 ? partitionsWithLag : []
+    const signal = AbortSignal.any([cancelSignal, AbortSignal.timeout(logCheckTimeoutMs)])
+    const clusterSample = {
+      cluster: client.cluster(),
+      groups: [{ ...detail.summary, committed: partitionsWithLag, error: null }],
+    }
+    // Consumers that assign partitions themselves commit without being members.
+    const hasConsumers = detail.members.length > 0 || commits > 0
+    const partitionsThatMayWait = hasConsumers ? partitionsWithLag : []
     await Promise.all([
       obstacles.checkRecords(partitionsWithLag, signal),
-      obstacles.checkTransactions(sample, partitionsThatMayWait, signal),
+      obstacles.checkTransactions(clusterSample, partitionsThatMayWait, signal),
     ])
     const hasRecordsFrom = (topicPartition: TopicPartition) => {
       const laggingPartition = laggingByName.get(toPartitionName(topicPartition))
@@ -134,8 +143,8 @@ export class GroupDiagnoses {
   }
 }
 
-/** A hint counts only if it is about the group itself. */
-function listTroubledGroups({ about, groups, level }: Finding): readonly string[] {
+/** Returns the group that a finding is about. A finding about something else counts for its related groups, unless it is only a hint. */
+function listAffectedGroups({ about, groups, level }: Finding): readonly string[] {
   if (about.kind === 'group') return [about.group]
   // An app of an earlier release sends no groups.
   return level === 'hint' ? [] : (groups ?? [])

@@ -1,3 +1,5 @@
+// The `lag` command. Each refresh fetches the lag of the groups by topic, diagnoses those that are lagging or have findings, and prints a
+// table. The explanation of each group goes to standard error. With `--watch`, this repeats until Ctrl-C.
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -9,7 +11,7 @@ import { command } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
 import { describeGroupsInBatches } from '../../kafka/groups/read-groups.ts'
-import { fetchLagsOfGroups, type PrintedLag, sumPartitionLags } from './fetch-lags.ts'
+import { fetchLagsOfGroups, type PartitionLag, sumPartitionLags } from './fetch-lags.ts'
 import { GroupDiagnoses, formatVerdict } from './group-diagnoses.ts'
 import { flag, texts, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
@@ -19,9 +21,9 @@ import { findOfflineCoordinators } from '../../../sampling/groups/offline-coordi
 
 const defaultIntervalMs = 2_000
 const concurrentDiagnosesMax = 8
-/** A diagnosis needs several requests of its own. */
+/** Only this many groups are explained, because each diagnosis needs several requests. */
 const diagnosesMax = 100
-/** A reason is a line that explains a group's lag. Beyond this many of the same kind, further groups are only counted. */
+/** If more groups than this lag for the same reason, the others share one line. */
 const similarReasonsMax = 10
 const clearScreen = '\u001b[H\u001b[2J'
 
@@ -36,29 +38,33 @@ export const lag = command({
   async run(context) {
     const { given: options, io } = context
     const client = await context.connect()
-    /** The lags of the previous refresh, by group and topic. */
-    const previousLags = new Map<string, Lag>()
+    // The running app only adds explanations, which the JSON output does not have.
     const runningApp = options.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
     const diagnoses = new GroupDiagnoses(client, runningApp)
     // Groups that the user has named each get their own line.
     const similarMax = options.group.length > 0 ? diagnosesMax : similarReasonsMax
+    const previousLags = new Map<string, Lag>()
+    const printExplainedTable = async (fetchedRows: readonly TopicLag[], atMs: number, isFirstRefresh: boolean) => {
+      const { rows, reasons } = await explainLags(fetchedRows, atMs, diagnoses, io.signal, similarMax)
+      await io.write(`${options.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
+      if (isFirstRefresh) reportRemovedRecords(rows, io)
+      for (const reason of reasons) io.printError(reason)
+      for (const line of await describeFetchLags(runningApp, options.group)) io.printError(line)
+      return rows
+    }
     do {
       const atMs = Date.now()
       const isFirstRefresh = previousLags.size === 0
-      const fetchedRows = await fetchRows(client, options.group, io, isFirstRefresh)
-      const { rows, reasons } = options.json
-        ? { rows: fetchedRows, reasons: [] }
-        : await explainLags(fetchedRows, atMs, diagnoses, io.signal, similarMax)
+      let rows: readonly TopicLag[] = await fetchRows(client, options.group, io, isFirstRefresh)
       if (options.json) await io.write(formatJson(rows, options.watch))
-      else await io.write(`${options.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
-      if (isFirstRefresh && !options.json) reportRemovedRecords(rows, io)
-      for (const reason of reasons) io.printError(reason)
-      for (const line of await describeFetchLags(runningApp, options.group)) io.printError(line)
-      for (const it of rows) previousLags.set(`${it.group} ${it.topic}`, it.lag)
+      else rows = await printExplainedTable(rows, atMs, isFirstRefresh)
+      for (const it of rows) previousLags.set(toRowKey(it), it.lag)
       if (options.watch) await pause(options.every ?? defaultIntervalMs, io.signal)
     } while (options.watch && !io.signal.aborted)
   },
 })
+
+const toRowKey = ({ group, topic }: TopicLag): string => `${group} ${topic}`
 
 interface TopicLag {
   readonly group: string
@@ -106,7 +112,7 @@ function reportRemovedRecords(rows: readonly TopicLag[], io: CommandIo): void {
     if (removed !== undefined) io.printError(`${group} never consumed ${removed} records of ${topic} that have been removed`)
 }
 
-function sumByTopic(group: string, offsets: readonly PrintedLag[]): readonly TopicLag[] {
+function sumByTopic(group: string, offsets: readonly PartitionLag[]): readonly TopicLag[] {
   return groupByTopic(offsets).map(([topic, partitionLags]) => {
     const removed = partitionLags.reduce((total, it) => total + it.removed, 0)
     const unknownPartitions = partitionLags.filter(it => it.isUnknown).length
@@ -122,40 +128,44 @@ function sumByTopic(group: string, offsets: readonly PrintedLag[]): readonly Top
 }
 
 /**
- * Explains the groups that have findings or the highest lag. `rows` were read at `atMs`. Those of an explained group take their lag from
- * its diagnosis, so that the table and the explanation agree on a busy topic.
+ * Explains the groups that have findings or the highest lag. `rows` were read at `atMs`. On a busy topic the lag has changed by the time of
+ * the diagnosis, so the returned rows take their lag from it. That way, the table and the explanations agree.
  */
 export async function explainLags(
   rows: readonly TopicLag[],
   atMs: number,
-  diagnoses: Pick<GroupDiagnoses, 'keepOnly' | 'troubled' | 'diagnoseSince'>,
+  diagnoses: Pick<GroupDiagnoses, 'keepOnly' | 'listGroupsWithFindings' | 'diagnoseSince'>,
   signal: AbortSignal,
   similarMax: number = similarReasonsMax,
 ): Promise<{ readonly rows: readonly TopicLag[]; readonly reasons: readonly string[] }> {
   diagnoses.keepOnly(new Set(rows.map(it => it.group)))
-  const groupsWithFindings = await diagnoses.troubled()
-  const groupsToExplain = [...groupedBy(rows, it => it.group)]
-    .filter(([group, groupRows]) => groupsWithFindings.has(group) || groupRows.some(it => !isCaughtUp(it.lag)))
-    .map(([group, groupRows]) => ({ group, lag: sumLags(groupRows.map(it => it.lag)) }))
-  const getPriority = ({ group, lag }: (typeof groupsToExplain)[number]) =>
-    groupsWithFindings.has(group) ? Number.MAX_VALUE : (knownRecords(lag) ?? 0)
-  const skippedGroups = new Set(
-    groupsToExplain.toSorted((one, other) => getPriority(other) - getPriority(one)).slice(diagnosesMax),
-  )
-  const explainedGroups = groupsToExplain.filter(it => !skippedGroups.has(it))
-  const results = await mapConcurrently(explainedGroups, concurrentDiagnosesMax, async ({ group, lag }) => {
+  const { selectedGroups, skippedCount } = selectGroupsToExplain(rows, await diagnoses.listGroupsWithFindings())
+  const results = await mapConcurrently(selectedGroups, concurrentDiagnosesMax, async ({ group, lag }) => {
     const diagnosis = await diagnoses.diagnoseSince(group, { atMs, lag }, signal).catch(() => undefined)
     return diagnosis === undefined ? [] : [[group, diagnosis] as const]
   })
   const diagnosesByGroup = new Map(results.flat())
   const diagnosedLags = new Map([...diagnosesByGroup].map(([group, diagnosis]) => [group, indexTopicLags(diagnosis)]))
   const reasons = formatReasons(diagnosesByGroup, similarMax)
-  if (skippedGroups.size > 0)
-    reasons.push(`not explained: ${plural(skippedGroups.size, 'group')} with less lag; choose one with --group`)
+  if (skippedCount > 0) reasons.push(`not explained: ${plural(skippedCount, 'group')} with less lag; choose one with --group`)
   return {
     rows: rows.map(it => ({ ...it, lag: diagnosedLags.get(it.group)?.get(it.topic) ?? it.lag })),
     reasons,
   }
+}
+
+/**
+ * Selects the groups with findings or lag, in the order of the rows. If there are too many, those with findings and the highest lag win.
+ */
+function selectGroupsToExplain(rows: readonly TopicLag[], groupsWithFindings: ReadonlySet<string>) {
+  const candidates = [...groupedBy(rows, it => it.group)]
+    .filter(([group, groupRows]) => groupsWithFindings.has(group) || groupRows.some(it => !isCaughtUp(it.lag)))
+    .map(([group, groupRows]) => ({ group, lag: sumLags(groupRows.map(it => it.lag)) }))
+  const getPriority = ({ group, lag }: (typeof candidates)[number]) =>
+    groupsWithFindings.has(group) ? Number.MAX_VALUE : (knownRecords(lag) ?? 0)
+  const byPriority = candidates.toSorted((one, other) => getPriority(other) - getPriority(one))
+  const skippedGroups = new Set(byPriority.slice(diagnosesMax).map(it => it.group))
+  return { selectedGroups: candidates.filter(it => !skippedGroups.has(it.group)), skippedCount: skippedGroups.size }
 }
 
 const indexTopicLags = ({ topicLags }: GroupDiagnosis): ReadonlyMap<string, Lag> =>
@@ -173,19 +183,22 @@ const classifyVerdict = ({ finding, main }: Verdict): string => finding?.id ?? m
  */
 function formatReasons(diagnoses: ReadonlyMap<string, GroupDiagnosis>, similarMax: number): string[] {
   const explanations = [...diagnoses].map(([group, { verdict, lag }]) => ({ group, verdict, records: knownRecords(lag) ?? 0 }))
-  const overflowsByKind = [...groupedBy(explanations, it => classifyVerdict(it.verdict)).values()]
-    .map(similar => similar.toSorted((one, other) => other.records - one.records).slice(similarMax))
-    .filter(overflow => overflow.length > 1)
-  const summarizedExplanations = new Set(overflowsByKind.flat())
-  const summaries = overflowsByKind.flatMap(([first, ...similarGroups]) =>
-    first === undefined
-      ? []
-      : `${first.group} and ${plural(similarGroups.length, 'similar group')} (choose one with --group): ${first.verdict.main}`,
-  )
-  return [
-    ...explanations.filter(it => !summarizedExplanations.has(it)).map(it => `${it.group}: ${formatVerdict(it.verdict)}`),
-    ...summaries,
-  ]
+  const summarizedGroups = new Set<string>()
+  const summaryLines: string[] = []
+  for (const similar of groupedBy(explanations, it => classifyVerdict(it.verdict)).values()) {
+    const byLag = similar.toSorted((one, other) => other.records - one.records)
+    const [first, ...others] = byLag.slice(similarMax)
+    // A single remaining group keeps its own line, which is no longer than a summary.
+    if (first === undefined || others.length === 0) continue
+    for (const { group } of [first, ...others]) summarizedGroups.add(group)
+    summaryLines.push(
+      `${first.group} and ${plural(others.length, 'similar group')} (choose one with --group): ${first.verdict.main}`,
+    )
+  }
+  const ownLines = explanations
+    .filter(it => !summarizedGroups.has(it.group))
+    .map(it => `${it.group}: ${formatVerdict(it.verdict)}`)
+  return [...ownLines, ...summaryLines]
 }
 
 /** Describes the lag of consumers that never commit, and therefore have no rows. An app of an earlier release does not know the call. */
@@ -206,8 +219,9 @@ const lagColumnWidth = 15
 
 function formatTable(rows: readonly TopicLag[], previousLags: ReadonlyMap<string, Lag>): string {
   const widths = [widthOf(rows.map(it => it.group)), widthOf(rows.map(it => it.topic)), partitionsColumnWidth, lagColumnWidth]
-  const formatChange = ({ group, topic, lag }: TopicLag) => {
-    const previousLag = previousLags.get(`${group} ${topic}`)
+  const formatChange = (topicLag: TopicLag) => {
+    const { lag } = topicLag
+    const previousLag = previousLags.get(toRowKey(topicLag))
     const difference = lag.kind === 'exact' && previousLag?.kind === 'exact' ? lag.records - previousLag.records : 0
     if (difference === 0) return ''
     return difference > 0 ? `+${difference}` : String(difference)

@@ -2,31 +2,37 @@ import { liveHistoryMs } from '../../../contract/limits.ts'
 import type { GroupDetail } from '../../../contract/views/groups.ts'
 import type { LagTotal } from '../../../monitoring/diagnosis/groups/lag-points.ts'
 
-/** This many totals are kept however old they are. */
-const totalsMin = 8
+/** The newest samples are kept however old they are, so that a long refresh interval still shows a trend. */
+const keptSamplesMin = 8
 
 /**
- * The history of a group's total lag and commit rate, as the CLI samples it. It is as long as the app's, so that both judge the same trend.
+ * The history of a group's total lag and commit rate, as the CLI samples it. It covers the same time as the app's history, so that both
+ * report the same trend.
  */
 export class WatchedTotals {
   #totals: LagTotal[] = []
-  /** The sum of the committed offsets in the previous sample. */
-  #committed = 0
+  /** The sum of the committed offsets of all partitions in the previous sample. */
+  #previousOffsetSum = 0
 
   add({ asOfMs: atMs, summary: { lag, lagMs }, partitions }: GroupDetail): void {
-    const committedSum = partitions.reduce((sum, it) => sum + (it.committed ?? 0), 0)
-    // Offsets that have moved back were reset, so the history starts again.
-    const earlierTotals = committedSum < this.#committed ? [] : this.#totals
-    const stepMs = atMs - (earlierTotals.at(-1)?.atMs ?? atMs)
-    const committedPerSecond = stepMs > 0 ? ((committedSum - this.#committed) * 1_000) / stepMs : null
-    const retainedTotals = earlierTotals.filter(
-      (it, index) => atMs - it.atMs <= liveHistoryMs || index > earlierTotals.length - totalsMin,
-    )
-    this.#totals = [...retainedTotals, { atMs, lag, lagMs, committedPerSecond }]
-    this.#committed = committedSum
+    const offsetSum = partitions.reduce((sum, it) => sum + (it.committed ?? 0), 0)
+    const committedRecords = offsetSum - this.#previousOffsetSum
+    const wereOffsetsReset = committedRecords < 0
+    const history = wereOffsetsReset ? [] : this.#totals
+    const previousTotal = history.at(-1)
+    const elapsedMs = previousTotal === undefined ? 0 : atMs - previousTotal.atMs
+    const committedPerSecond = elapsedMs > 0 ? (committedRecords * 1_000) / elapsedMs : null
+    this.#totals = dropOldTotals([...history, { atMs, lag, lagMs, committedPerSecond }], atMs)
+    this.#previousOffsetSum = offsetSum
   }
 
   list(): readonly LagTotal[] {
     return this.#totals
   }
+}
+
+function dropOldTotals(totals: readonly LagTotal[], nowMs: number): LagTotal[] {
+  const olderTotals = totals.slice(0, -keptSamplesMin)
+  const newestTotals = totals.slice(-keptSamplesMin)
+  return [...olderTotals.filter(it => nowMs - it.atMs <= liveHistoryMs), ...newestTotals]
 }

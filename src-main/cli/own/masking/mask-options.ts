@@ -1,6 +1,6 @@
-// The masking options of `copy`, `slice` and `mask`. A *rule* replaces a field with pseudonyms: `--mask orders:value.email=email` masks
-// `value.email` in the topic `orders` with pseudonyms of the *kind* `email`. *Proposed* rules are those for fields that look private.
-// Rules come from the command line (`given`) and from a rules file.
+// Declares and parses the masking options of `copy`, `slice` and `mask`. Masking replaces private fields with pseudonyms. For example,
+// `--mask orders:value.email=email` replaces `value.email` in the topic `orders` with fake email addresses. Such rules come from the
+// command line (`given`) and from a rules file.
 import type { z } from 'zod'
 import { describeLimit } from '../../../base/calls/parse-input.ts'
 import { keepRule, maskingRules, maskRule, type Masking, type MaskRule } from '../../../contract/masking.ts'
@@ -50,21 +50,23 @@ export function readMaskingOptions({ given, io }: MaskContext): Masking | undefi
   const { unmaskable, times } = given
   if (times === 'shift' && !anonymize)
     throw new UsageFailure('--times shift needs --anonymize: any unmasked time would reveal the shift')
-  if (anonymize || masksProposed || rules.length > 0)
-    return {
-      ...rulesFile,
-      ...(keepSafe && { keepSafe }),
-      ...(anonymize && { anonymize }),
-      ...(masksProposed && { proposed: masksProposed }),
-      ...(keepRules.length > 0 && { keep: keepRules }),
-      ...(unmaskable && { unmaskable }),
-      ...(times && { times }),
-      rules,
-    }
-  if (keepRules.length > 0) throw new UsageFailure('--keep needs --anonymize: without it, nothing is masked')
-  if (unmaskable !== undefined)
-    throw new UsageFailure('--unmaskable needs --mask or --anonymize: without them, nothing is masked')
-  return undefined
+  const masksAnything = anonymize || masksProposed || rules.length > 0
+  if (!masksAnything) {
+    if (keepRules.length > 0) throw new UsageFailure('--keep needs --anonymize: without it, nothing is masked')
+    if (unmaskable !== undefined)
+      throw new UsageFailure('--unmaskable needs --mask or --anonymize: without them, nothing is masked')
+    return undefined
+  }
+  return {
+    ...rulesFile,
+    ...(keepSafe && { keepSafe }),
+    ...(anonymize && { anonymize }),
+    ...(masksProposed && { proposed: masksProposed }),
+    ...(keepRules.length > 0 && { keep: keepRules }),
+    ...(unmaskable && { unmaskable }),
+    ...(times && { times }),
+    rules,
+  }
 }
 
 /**
@@ -79,7 +81,7 @@ export function announceSafeValues(io: CommandIo, reports: readonly MaskReport[]
   }
 }
 
-/** Ends the report of `--anonymize`. */
+/** Returns the advice that ends the report of `--anonymize`: how to keep fields that the application needs. */
 export function suggestKeepSafe(options: Masking | undefined): string[] {
   if (options?.anonymize !== true) return []
   return options.keepSafe === true
@@ -90,13 +92,16 @@ export function suggestKeepSafe(options: Masking | undefined): string[] {
 export const readMaskingSecret = (io: CommandIo, dataDirectory = defaultFolder(io)): string =>
   maskingSecret(maskingSecretFile(dataDirectory), name => io.environment(name))
 
-/** A field that is missing from some records becomes optional, because the next sample may not contain it. */
-export const proposedRules = (topic: string, { fields, records }: MaskProposal): MaskRule[] =>
+/**
+ * Returns a rule for each sampled field that looks private. If only some records have the field, its rule is optional, because the next
+ * sample may not contain it.
+ */
+export const proposedRules = (topic: string, { fields, records: sampledRecords }: MaskProposal): MaskRule[] =>
   fields
     .filter(({ privateBecause }) => privateBecause !== null)
-    .map(it => ({ topic, field: it.field, as: it.as, isOptional: it.records < records }))
+    .map(it => ({ topic, field: it.field, as: it.as, isOptional: it.records < sampledRecords }))
 
-/** `TOPIC:` is a prefix only if a field follows it, because the name of a field may contain a colon too. */
+/** A field's name may contain a colon too. So the text before a colon is only a topic if `key`, `value` or `header` follows. */
 const ruleWithTopic = /^(?:(?<topic>[\w.-]+):(?=key|value|headers?[.[]))?(?<rest>.*)$/s
 const fieldWithKind = /^(?<field>.*)=(?<as>[^=]*)$/s
 
@@ -110,31 +115,34 @@ function parseRule<Rule>(schema: z.ZodType<Rule>, option: string, ruleText: stri
   throw new UsageFailure(`${option} ${ruleText}: ${describeProblem(error)}`)
 }
 
-const newestVersion = 3
+const newestFileVersion = 3
 
-/**
- * Whether the rules apply to more than one topic. Only then does it matter that version 1 shares pseudonyms between fields of the same kind:
- * within a single topic, each run detects by itself which fields have the same values.
- */
+/** A rule without a topic applies to all of them. */
 const spansTopics = (rules: readonly MaskRule[]): boolean =>
   rules.some(({ topic }) => topic === null || topic !== rules[0]?.topic)
 
 function readRulesFile(path: string, io: CommandIo): Masking {
   const { version = 1, ...content } = readJsonObject(io, path) as { readonly version?: unknown }
-  if (version !== 1 && version !== 2 && version !== newestVersion)
-    throw new CommandFailure(`${path}: this release reads the versions 1 to ${newestVersion}, but not ${JSON.stringify(version)}`)
+  if (version !== 1 && version !== 2 && version !== newestFileVersion)
+    throw new CommandFailure(
+      `${path}: this release reads the versions 1 to ${newestFileVersion}, but not ${JSON.stringify(version)}`,
+    )
   const { data, error } = maskingRules.safeParse(content, { error: describeLimit })
   if (data === undefined) throw new CommandFailure(`${path}: ${describeProblem(error)}`)
   const neededVersion = findRulesVersion(data)
-  if (version < neededVersion)
-    throw new CommandFailure(
-      `${path}: ${neededVersion === 2 ? 'anonymize, proposed, keep and domain' : 'keepSafe and names'} need "version": ${neededVersion}`,
-    )
-  if (version !== 1 || !spansTopics(data.rules)) return data
+  if (version < neededVersion) {
+    const newerFields = neededVersion === 2 ? 'anonymize, proposed, keep and domain' : 'keepSafe and names'
+    throw new CommandFailure(`${path}: ${newerFields} need "version": ${neededVersion}`)
+  }
+  // In version 1, all fields of the same kind share their pseudonyms, so that topics can still be joined. That is kept for rules that span
+  // topics. Within one topic it is not needed, because each run detects which fields have the same values.
+  const needsVersion1Pseudonyms = version === 1 && spansTopics(data.rules)
+  if (!needsVersion1Pseudonyms) return data
   io.printError(`Note: ${path} has version 1, so its fields of the same kind share their pseudonyms. Version 2 separates them.`)
   return { ...data, version }
 }
 
+/** Describes the first validation error of a rule or a rules file. A rule has the kind of its pseudonyms in the property `as`. */
 function describeProblem({ issues: [issue] }: z.ZodError): string {
   const { path = [], message = '' } = issue ?? {}
   const entryPrefix = describeListEntry(path)

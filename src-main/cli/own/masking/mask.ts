@@ -1,6 +1,7 @@
-// The `mask` command. Without masking options, it *proposes* which fields of a topic to mask. With them, it *previews* sampled records
-// before and after. *Names* are the keys of JSON objects: `email` is a field name and is kept, but a key such as `alice@example.com` is data
-// and must be masked. A rules file can *confirm* the field names, after which any other name is replaced.
+// The `mask` command, which samples a topic and changes nothing. Without masking options, it lists the fields that look private. With them,
+// it shows a few records before and after masking. `--out` saves the rules to a file.
+// The property names of JSON objects can be private too: in `{"visits": {"ada": 3}}`, `visits` is a field name, but `ada` is data. So the
+// command also lists those names. `--confirm-names` saves the field names in the file, and any other name is then replaced.
 import { writeFileSync } from 'node:fs'
 import { leftOutText } from '../../../shared/wording/copy-text.ts'
 import { FailureError } from '../../../contract/failure.ts'
@@ -66,21 +67,28 @@ async function preview(context: Context, source: MaskSource, topic: string, mask
     readMaskingSecret(context.io),
   )
   await print(context, maskPreview, formatPreview(maskPreview))
-  const rules = [...masking.rules, ...(masking.keep ?? [])]
-  const unmatchedFields = maskPreview.unmatched.filter(field => rules.some(rule => rule.field === field && !rule.isOptional))
-  if (unmatchedFields.length > 0) throw new CommandFailure(`no sampled record has the field ${unmatchedFields.join(', ')}`)
+  assertRequiredFieldsExist(masking, maskPreview)
   const confirmsNames = context.given['confirm-names']
   saveRulesFile(context, confirmsNames ? confirmNames(topic, masking, maskPreview.names) : masking)
   adviseOnNames(context, maskPreview.names)
 }
 
-/** A `NameGroup` has names of one `kind`, such as `data`, or `unconfirmed` for those that a rules file has not confirmed. */
+/** A rule that matches nothing is probably a typo, which would leave a private field unmasked. */
+function assertRequiredFieldsExist(masking: Masking, { unmatched }: MaskPreview): void {
+  const requiredRules = [...masking.rules, ...(masking.keep ?? [])].filter(rule => !rule.isOptional)
+  const missingFields = unmatched.filter(field => requiredRules.some(rule => rule.field === field))
+  if (missingFields.length > 0) throw new CommandFailure(`no sampled record has the field ${missingFields.join(', ')}`)
+}
+
+/** Property names are grouped by what they appear to be. Every kind but `data` may be a field name. */
+const mayBeFieldNames = (group: NameGroup): boolean => group.kind !== 'data'
+
 function adviseOnNames({ given, io }: Context, nameGroups: readonly NameGroup[]): void {
   if (given['confirm-names']) {
-    if (nameGroups.some(it => it.kind === 'unconfirmed'))
-      io.printError('The names that were not confirmed before are now confirmed in that file.')
+    const hadUnconfirmedNames = nameGroups.some(it => it.kind === 'unconfirmed')
+    if (hadUnconfirmedNames) io.printError('The names that were not confirmed before are now confirmed in that file.')
     io.printError('Correct "names" in that file: remove data, and add any field name that looks like data.')
-  } else if (nameGroups.some(it => it.kind !== 'data'))
+  } else if (nameGroups.some(mayBeFieldNames))
     io.printError('To confirm the names, add --confirm-names --out FILE, and correct the list in that file.')
 }
 
@@ -88,7 +96,7 @@ function adviseOnNames({ given, io }: Context, nameGroups: readonly NameGroup[])
 function confirmNames(topic: string, masking: Masking, nameGroups: readonly NameGroup[]): Masking {
   if (masking.version === 1) throw new CommandFailure('a rules file of version 1 cannot have names: give it "version": 2 first')
   const { names: namesByTopic = [] } = masking
-  const newNames = new Set(nameGroups.flatMap(it => (it.kind === 'data' ? [] : it.names)))
+  const newNames = new Set(nameGroups.filter(mayBeFieldNames).flatMap(it => it.names))
   const confirmedNames = namesByTopic.flatMap(it => (it.topic === topic ? it.keep : []))
   return {
     ...masking,
@@ -102,8 +110,8 @@ const print = ({ given, io }: Context, result: unknown, lines: readonly string[]
 function saveRulesFile({ given: { out }, io }: Context, masking: Masking): void {
   if (out === undefined) return
   const ruleCount = masking.rules.length + (masking.keep?.length ?? 0)
-  if (ruleCount === 0 && !masking.anonymize && !masking.proposed)
-    throw new CommandFailure(`no field looks private, so ${out} was not written`)
+  const masksNothing = ruleCount === 0 && !masking.anonymize && !masking.proposed
+  if (masksNothing) throw new CommandFailure(`no field looks private, so ${out} was not written`)
   try {
     writeFileSync(out, formatRulesFile(masking), { flag: 'wx' })
   } catch (error) {
@@ -145,17 +153,18 @@ const formatSafeValueLines = (heading: string, safeValues: readonly SafeValues[]
 const delimitedText = /(?<separator>[,;\t|])\S.*\k<separator>/
 
 function formatProposal({ records, fields, names, safeValues, unread }: MaskProposal): string[] {
-  const isDelimited = fields.some(it => it.field === 'value' && delimitedText.test(it.examples[0] ?? ''))
+  const isValueDelimited = fields.some(it => it.field === 'value' && delimitedText.test(it.examples[0] ?? ''))
   const rows = fields.map(({ field, examples, as: kind, privateBecause }) => [
     field,
     truncateCell(examples[0] ?? ''),
-    ...(privateBecause === null ? ['', ''] : [kind, privateBecause]),
+    privateBecause === null ? '' : kind,
+    privateBecause ?? '',
   ])
   return [
     ...(rows.length === 0 ? [] : formatTable([['FIELD', 'EXAMPLE', 'KIND', 'LOOKS PRIVATE BECAUSE'], ...rows])),
     `Sampled the newest ${plural(records, 'record')}.`,
     ...formatSafeValueLines('With --anonymize, --keep-safe would guess that these values are safe to keep:', safeValues),
-    ...(isDelimited ? ['With --anonymize, this command lists the columns or segments of the value, and what to keep.'] : []),
+    ...(isValueDelimited ? ['With --anonymize, this command lists the columns or segments of the value, and what to keep.'] : []),
     ...formatNameLines('Names, with --anonymize:', names),
     ...unread.map(it => `${formatCount(it.records)} could not be read because ${it.reason}.`),
   ]

@@ -1,5 +1,5 @@
-// Reads and formats records for `browse` and for MCP. A *selection* names a topic, its ranges and a filter. With `newest: N`, it takes only
-// the N newest matches. The *coverage* says which parts of the selection could not be searched, such as damaged batches.
+// Reads and formats records for `browse` and for MCP. `browseRecords` resolves the selection to offset ranges, and then either scans them
+// forward or searches backward for the newest matches. Its result says what could not be searched, such as damaged batches (`coverage`).
 import { isUtf8 } from 'node:buffer'
 import type { FetchedChunk, ReadRange } from '../../../../broker-core/client/reading/read-ranges.ts'
 import type { LogRecord } from '../../../formats/log-record.ts'
@@ -34,21 +34,22 @@ import { keyAndValue } from '../../../records/reading/missing-schemas.ts'
 
 export interface BrowseRequest extends SelectionSource {
   readonly selection: Omit<RecordSelection, 'isolation'> & Partial<Pick<RecordSelection, 'isolation'>>
-  /** Fields that get a hint if no record has them. */
+  /** Fields that the caller displays. The result has a hint for each one that no record has. */
   readonly watched?: readonly RecordField[] | undefined
   /** `offsetCount` is the size of the selected ranges. A search for the newest records may end long before that. */
   readonly onProgress?: (scanned: number, offsetCount: number) => void
 }
 
-/** Records on which the filter fails don't match. */
+/** What happened during a search, apart from its matches. */
 export interface FilterOutcome {
+  /** The number of records on which the filter has failed. They count as not matching. */
   readonly failed: number
   /** The error for the first of those records. */
   readonly firstProblem: string | undefined
   /** Notes about records that may be missing from the result, or that are unexpectedly in it. */
   readonly notes: readonly string[]
   readonly coverage: Coverage
-  /** Its hints are among the notes. */
+  /** How the query was interpreted. Its hints are also in `notes`. */
   readonly explanation: QueryExplanation
 }
 
@@ -65,71 +66,106 @@ export async function browseRecords(
   const { topic, start, newest = null, filter = null } = selection
   const search = createSearch(selection, request, keyAndValue, request.watched)
   assertExists(request)
-  // With `newest`, resolving would search for those records, and they would then be fetched again. So that search happens below instead.
+  // Given `newest`, `resolveSelection` would search for the newest records only to return their offsets. `scanForNewest` does it instead,
+  // so that they are not fetched twice.
   const resolvedSelection = await resolveSelection({ ...selection, newest: null }, request).catch((error: unknown) => {
     throw request.signal.aborted ? new CommandFailure('interrupted before the first result') : error
   })
   if (resolvedSelection.unreadable !== null) throw new CommandFailure(resolvedSelection.unreadable)
   const fromMs = start.kind === 'time' ? start.timestampMs : 0
   let hasRecordsBeforeStart = false
-  /** Passes records to the caller. For a query with `is:poison`, it adds why each one is poison. */
-  const deliver = (records: readonly BrowsedRecord[]) => {
-    hasRecordsBeforeStart ||= records.some(({ record }) => record.timestampMs >= 0 && record.timestampMs < fromMs)
-    const { decoding } = request
-    if (decoding === undefined || !search.filter.hasPoisonTerm) return onRecords(records)
-    return onRecords(records.map(it => ({ ...it, poison: describePoison(it.record, decoding) })))
-  }
-  // A damaged record isn't known to match a filter.
-  const shouldShow = (record: LogRecord) => record.damage === undefined || filter === null
   const offsetCount = countOffsets(resolvedSelection.ranges)
   const reportProgress = () => request.onProgress?.(search.scanned, offsetCount)
-  const readWithProgress: ResolvedSelection['read'] = (ranges, onChunk) =>
-    resolvedSelection.read(ranges, async chunk => {
-      const shouldContinue = await onChunk(chunk)
-      reportProgress()
-      return shouldContinue
-    })
-  const deliverMatches = (chunk: FetchedChunk) => {
-    const unsentMatches: BrowsedRecord[] = []
-    return search.read(chunk, {
-      found(record) {
-        if (shouldShow(record)) unsentMatches.push({ topic, partition: chunk.partition, record })
-      },
-      async flush() {
-        if (unsentMatches.length > 0) {
-          const wantsMore = await deliver(unsentMatches.splice(0))
-          if (!wantsMore) return false
-        }
-        // With a slow filter, one chunk can take many seconds.
-        request.signal.throwIfAborted()
+  const scan: TopicScan = {
+    topic,
+    search,
+    signal: request.signal,
+    ranges: resolvedSelection.ranges,
+    read: (ranges, onChunk) =>
+      resolvedSelection.read(ranges, async chunk => {
+        const shouldContinue = await onChunk(chunk)
         reportProgress()
-        return true
-      },
-    })
+        return shouldContinue
+      }),
+    reportProgress,
+    // A damaged record isn't known to match a filter.
+    shouldShow: record => record.damage === undefined || filter === null,
+    deliver(records) {
+      // Timestamps need not ascend, so a record after the start offset can be older than the start time.
+      hasRecordsBeforeStart ||= records.some(({ record }) => record.timestampMs >= 0 && record.timestampMs < fromMs)
+      const { decoding } = request
+      if (decoding === undefined || !search.filter.hasPoisonTerm) return onRecords(records)
+      return onRecords(records.map(it => ({ ...it, poison: describePoison(it.record, decoding) })))
+    },
   }
-  /** The matches that an interrupted search for the newest records can still deliver. */
-  const candidates: NewestMatch[] = []
-  let isInterrupted = false
-  try {
-    if (newest === null) await readUntilSettled(readWithProgress, resolvedSelection.ranges.map(readRange), deliverMatches)
-    else {
-      const searchedRanges = { ranges: resolvedSelection.ranges, read: readWithProgress }
-      const matches = await findNewestMatches(searchedRanges, search, newest, (partition, record) => {
-        if (!shouldShow(record)) return undefined
-        if (candidates.length > 2 * newest + spareCandidates) keepNewest(candidates, newest)
-        const match = { topic, partition, record, offset: record.offset, timestampMs: record.timestampMs }
-        candidates.push(match)
-        return match
-      })
-      await deliver(matches.reverse())
-    }
-  } catch (error) {
-    if (!request.signal.aborted || error instanceof OutputClosed) throw error
-    isInterrupted = true
-    if (newest !== null) await deliver(keepNewest(candidates, newest))
-  }
+  const { isInterrupted } = newest === null ? await scanForward(scan) : await scanForNewest(scan, newest)
   return summarizeSearch(search, resolvedSelection, { isInterrupted, hasRecordsBeforeStart })
 }
+
+interface TopicScan extends Pick<ResolvedSelection, 'ranges' | 'read'> {
+  readonly topic: string
+  /** Applies the filter, and counts the scanned records. */
+  readonly search: RecordSearch
+  readonly signal: AbortSignal
+  readonly reportProgress: () => void
+  readonly shouldShow: (record: LogRecord) => boolean
+  /** Passes records to the caller, and returns whether it wants more. */
+  readonly deliver: (records: readonly BrowsedRecord[]) => Promise<boolean> | boolean
+}
+
+/** Delivers the matches as they are found. */
+async function scanForward(scan: TopicScan): Promise<{ readonly isInterrupted: boolean }> {
+  try {
+    await readUntilSettled(scan.read, scan.ranges.map(readRange), chunk => deliverMatches(scan, chunk))
+    return { isInterrupted: false }
+  } catch (error) {
+    if (!isInterruption(error, scan.signal)) throw error
+    return { isInterrupted: true }
+  }
+}
+
+function deliverMatches({ topic, search, signal, shouldShow, deliver, reportProgress }: TopicScan, chunk: FetchedChunk) {
+  const unsentMatches: BrowsedRecord[] = []
+  return search.read(chunk, {
+    found(record) {
+      if (shouldShow(record)) unsentMatches.push({ topic, partition: chunk.partition, record })
+    },
+    async flush() {
+      if (unsentMatches.length > 0) {
+        const wantsMore = await deliver(unsentMatches.splice(0))
+        if (!wantsMore) return false
+      }
+      // With a slow filter, one chunk can take many seconds, so the signal and the progress are also handled within a chunk.
+      signal.throwIfAborted()
+      reportProgress()
+      return true
+    },
+  })
+}
+
+/** Delivers the newest `count` matches at the end, oldest first. If the search is interrupted, delivers the newest that it has seen. */
+async function scanForNewest(scan: TopicScan, count: number): Promise<{ readonly isInterrupted: boolean }> {
+  const { topic, search, shouldShow, deliver } = scan
+  const matchesSoFar: NewestMatch[] = []
+  try {
+    const newestFirst = await findNewestMatches(scan, search, count, (partition, record) => {
+      if (!shouldShow(record)) return undefined
+      if (matchesSoFar.length > 2 * count + extraMatchesBeforeTrim) keepNewest(matchesSoFar, count)
+      const match = { topic, partition, record, offset: record.offset, timestampMs: record.timestampMs }
+      matchesSoFar.push(match)
+      return match
+    })
+    await deliver(newestFirst.reverse())
+    return { isInterrupted: false }
+  } catch (error) {
+    if (!isInterruption(error, scan.signal)) throw error
+    await deliver(keepNewest(matchesSoFar, count))
+    return { isInterrupted: true }
+  }
+}
+
+/** After an interruption such as Ctrl-C, a partial result is still reported. That is pointless if the output pipe was closed. */
+const isInterruption = (error: unknown, signal: AbortSignal): boolean => signal.aborted && !(error instanceof OutputClosed)
 
 function summarizeSearch(
   search: RecordSearch,
@@ -140,7 +176,8 @@ function summarizeSearch(
   if (failure !== null) throw new CommandFailure(failure)
   const detail = `partial result: the search was interrupted after ${plural(search.scanned, 'record')}`
   const coverage = resolvedSelection.coverage(search.gaps(), isInterrupted ? [createGap('limit', { detail })] : [])
-  const { explanation } = search.explain(!isInterrupted)
+  const isComplete = !isInterrupted
+  const { explanation } = search.explain(isComplete)
   const notes = [
     ...listGaps(coverage),
     ...listHintMessages(explanation),
@@ -178,10 +215,10 @@ async function readUntilSettled(
 
 type NewestMatch = BrowsedRecord & SearchPosition
 
-/** Candidates are trimmed only now and then, so that sorting costs little per match. */
-const spareCandidates = 1_000
+/** The matches are trimmed only now and then, so that sorting costs little per match. */
+const extraMatchesBeforeTrim = 1_000
 
-/** Drops all but the newest `count` matches, which are the result of an interrupted search, and returns them oldest first. */
+/** Drops all but the newest `count` matches, and returns them oldest first. */
 function keepNewest(matches: NewestMatch[], count: number): readonly NewestMatch[] {
   matches.sort((a, b) => a.timestampMs - b.timestampMs || a.offset - b.offset)
   matches.splice(0, Math.max(0, matches.length - count))
@@ -201,14 +238,14 @@ export interface BrowsedRecord {
   readonly topic: string
   readonly partition: number
   readonly record: LogRecord
-  /** Why the record is poison. Only a query with `is:poison` checks that. */
+  /** Why the record is a poison pill, that is, not in its topic's usual format. Only a query with `is:poison` checks that. */
   readonly poison?: string
 }
 
 type OnFailure = (problem: string) => void
 
 /** Counts the keys and values that are printed in hex because they could not be decoded. */
-export function decodeFailures(): { readonly add: OnFailure; readonly notes: () => string[] } {
+export function createDecodeFailureCounter(): { readonly add: OnFailure; readonly notes: () => string[] } {
   let count = 0
   let firstProblem = ''
   return {
@@ -224,7 +261,11 @@ export function decodeFailures(): { readonly add: OnFailure; readonly notes: () 
 }
 
 /** Converts a record to plain data, with its key and value decoded. */
-export function recordView({ topic, partition, record, poison = '' }: BrowsedRecord, decoding: Decoding, onFailure?: OnFailure) {
+export function toRecordView(
+  { topic, partition, record, poison = '' }: BrowsedRecord,
+  decoding: Decoding,
+  onFailure?: OnFailure,
+) {
   const { offset, timestampMs, damage, transaction } = record
   return {
     topic,
@@ -246,7 +287,7 @@ const formatTime = (timestampMs: number): string =>
 /** One line per record: JSON, or time, position, key and value, separated by two spaces. */
 export function formatRecord(browsed: BrowsedRecord, decoding: Decoding, isJson: boolean, onFailure?: OnFailure): string {
   const { partition, record } = browsed
-  const view = recordView(browsed, decoding, onFailure)
+  const view = toRecordView(browsed, decoding, onFailure)
   if (isJson) return JSON.stringify(view)
   const { offset, time, key, value, damage, poison } = view
   if (damage !== undefined) return `${partition}:${offset}  damaged: ${damage}`

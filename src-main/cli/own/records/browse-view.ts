@@ -1,4 +1,4 @@
-// What `browse --view` needs beyond the plain command, which never loads this file.
+// Implements `browse --view`: finds the view, merges it with the command line, and prints its columns in its order.
 // A *view* is a search that was saved in the app: a topic, a query, a range, columns and an order. Flags on the command line (`given`)
 // override its settings, so `--view 'Large orders' --from -1d` runs the saved query on the last day.
 import { parseField, type RecordField } from '../../../shared/fields/record-field.ts'
@@ -31,7 +31,7 @@ export interface BrowsedView {
   readonly view: SavedView
   /** The flags that were given, with the view's settings in place of the missing ones. */
   readonly flags: SelectionFlags
-  /** The ends of the view's range that no flag overrides. */
+  /** The start and the end time of the view, unless a flag overrides them. */
   readonly range: Partial<ResolvedRange>
   /** The fields that its columns and its order name. */
   readonly fields: readonly RecordField[]
@@ -39,6 +39,7 @@ export interface BrowsedView {
   readonly schemas: ReadSchemas | undefined
 }
 
+/** The part of the app's settings that is needed here. `window` has the settings of the UI. */
 const settingsFile = z.object({ window: z.record(z.string(), z.string()), schemaFolder: z.string().nullish() })
 
 /** Finds a view in the file that the app uses, whether or not the app is running. Throws CommandFailure. */
@@ -47,10 +48,12 @@ export async function openView(name: string, given: SelectionFlags, io: CommandI
   const settings = settingsFile.safeParse(tryReadJson(join(folder, 'settings.json'))).data
   const file = loadSavedFile(folder, settings?.window ?? {})
   const view = findView(name, file)
-  for (const { list, name: entryName, message } of file.warnings)
-    if (list === 'views' && entryName === view.name) io.printError(`Note: ${withoutControls(`${file.path}: ${message}`)}`)
-  // `isChosen` means that the user has replaced the app's own file of views with another one, which may be shared.
-  if (file.isChosen && given.query === undefined) assertHarmless(view)
+  const warningsOfView = file.warnings.filter(it => it.list === 'views' && it.name === view.name)
+  for (const { message } of warningsOfView) io.printError(`Note: ${withoutControls(`${file.path}: ${message}`)}`)
+  // Instead of the app's own file of views, the user can choose one that a team shares.
+  const mayBeShared = file.isChosen
+  const runsSavedQuery = given.query === undefined
+  if (mayBeShared && runsSavedQuery) assertNoCodeOrRegex(view)
   const schemaFolder = settings?.schemaFolder ?? undefined
   const schemas = schemaFolder === undefined ? undefined : await readSchemaFolder(schemaFolder)
   return { view, flags: mergeFlags(view, given), range: resolveRange(view, given), fields: listFields(view), schemas }
@@ -61,7 +64,7 @@ const listFields = ({ columns, order }: SavedView): RecordField[] =>
     .filter(column => !builtInColumnNames.some(name => name === column))
     .map(parseField)
 
-const nearNamesMax = 10
+const suggestedNamesMax = 10
 /** Computing the edit distance takes quadratic time. */
 const comparedCharactersMax = 100
 
@@ -84,16 +87,17 @@ function suggestViews(typedName: string, names: readonly string[]): string {
   const namesByDistance = names
     .map(name => ({ name, distance: measureDistance(name.toLowerCase()) }))
     .sort((a, b) => a.distance - b.distance)
-  const quoteFirst = (candidates: typeof namesByDistance) => candidates.slice(0, nearNamesMax).map(it => JSON.stringify(it.name))
+  const quoteFirst = (candidates: typeof namesByDistance) =>
+    candidates.slice(0, suggestedNamesMax).map(it => JSON.stringify(it.name))
   // A name is similar if at most a third of the typed characters differ.
   const similarNames = namesByDistance.filter(({ distance }) => distance <= Math.max(1, typedName.length / 3))
   if (similarNames.length > 0) return `did you mean ${quoteFirst(similarNames).join(' or ')}?`
-  const moreText = namesByDistance.length > nearNamesMax ? ` and ${namesByDistance.length - nearNamesMax} more` : ''
+  const moreText = namesByDistance.length > suggestedNamesMax ? ` and ${namesByDistance.length - suggestedNamesMax} more` : ''
   return `it has ${quoteFirst(namesByDistance).join(', ')}${moreText}`
 }
 
-/** Anyone can change a shared file, so the user must have seen its code or regular expression, as in the UI. */
-function assertHarmless({ name, query }: SavedView): void {
+/** Anyone can edit a shared file, so its JavaScript or regular expression only runs if the user repeats it with `--query`. */
+function assertNoCodeOrRegex({ name, query }: SavedView): void {
   const { root, script } = parseQuery(query)
   if (script === null && !hasRegex(root)) return
   const riskyFeature = script === null ? 'a regular expression' : 'JavaScript'
@@ -103,6 +107,7 @@ function assertHarmless({ name, query }: SavedView): void {
 
 function mergeFlags(view: SavedView, given: SelectionFlags): SelectionFlags {
   const query = given.query ?? (view.query === '' ? undefined : view.query)
+  // `--offsets` replaces the view's start time, because the two cannot be combined.
   const viewFrom = given.offsets === undefined ? view.from : undefined
   return {
     ...given,
@@ -118,7 +123,9 @@ function mergeFlags(view: SavedView, given: SelectionFlags): SelectionFlags {
 function resolveRange(view: SavedView, given: SelectionFlags): Partial<ResolvedRange> {
   const range = resolveViewRange(view, { timeZone: localTimeZone(), nowMs: Date.now() })
   if ('problem' in range) throw new CommandFailure(`"${range.field}" of the view is invalid: ${range.problem}`)
-  const keepsStart = (given.from ?? given.offsets) === undefined && range.start.kind !== 'newest'
+  const hasStartFlag = given.from !== undefined || given.offsets !== undefined
+  // Showing the newest records is also the default of `browse`, so that start need not be passed on.
+  const keepsStart = !hasStartFlag && range.start.kind !== 'newest'
   return { ...(keepsStart ? { start: range.start } : {}), ...(given.until === undefined ? { untilMs: range.untilMs } : {}) }
 }
 
@@ -139,7 +146,7 @@ export function createTable(columns: readonly string[], decoding: Decoding): Vie
 
 interface SortOptions {
   readonly order: ViewOrder
-  /** True if the records are matches, or the newest ones, which don't arrive in offset order. */
+  /** True if the records are selected by a filter or by `--newest`, so that they may not arrive in offset order. */
   readonly hasQuery: boolean
   readonly decoding: Decoding
   readonly io: CommandIo

@@ -1,4 +1,6 @@
-import { type BrowsedRecord, decodeFailures, formatRecord, formatValue, browseRecords } from './browse-records.ts'
+// The `browse` command. It selects records by its options or by a view that was saved in the app, decodes them, and prints one per line.
+// Notes about the result, such as decoding failures, go to standard error. `given` has the values of the options.
+import { type BrowsedRecord, createDecodeFailureCounter, formatRecord, formatValue, browseRecords } from './browse-records.ts'
 import type { BrowsedView } from './browse-view.ts'
 import { findBrowseRegistry } from '../../connection/command-registry.ts'
 import { commandDecoders, describeHint, schemaOptions } from './command-decoding.ts'
@@ -47,10 +49,12 @@ export const browse = command({
     const decoders = commandDecoders(given, io, registry, savedView?.schemas)
     // The decoders are checked before connecting. `client` is only used later, when records are decoded.
     const decoding = selectDecoding(savedView?.flags ?? given, decoders, { topic, client: () => client })
-    const failures = decodeFailures()
+    const decodeFailures = createDecodeFailureCounter()
     const client = await context.connect({ topics: [topic] })
     const format = (record: BrowsedRecord) =>
-      given.values ? formatValue(record, decoding, failures.add) : formatRecord(record, decoding, given.json, failures.add)
+      given.values
+        ? formatValue(record, decoding, decodeFailures.add)
+        : formatRecord(record, decoding, given.json, decodeFailures.add)
     const output =
       savedView === undefined
         ? openOutput(context, format)
@@ -66,20 +70,22 @@ export const browse = command({
         recordCount += records.length
         for (const { partition, record } of records) uncommittedRecords.add(partition, record)
         await output.add(records)
-        // A view prints nothing before the end, so its progress is still needed.
+        // Printed records already show that the command is working. A view sorts its records, and prints none before the end.
         if (savedView === undefined) progressPrinter.postpone()
+        // Continue with the next records.
         return true
       })
       await output.finish?.()
       for (const hint of decoding.hints()) io.printError(`Note: ${describeHint(hint, 'flag')}`)
-      for (const note of [...notes, ...failures.notes()]) io.printError(`Note: ${withoutControls(note)}`)
-      // Standard output has one record per line and nothing else.
+      for (const note of [...notes, ...decodeFailures.notes()]) io.printError(`Note: ${withoutControls(note)}`)
+      // The parts that could not be searched go to standard error, because standard output must have nothing but records.
       if (given.json && coverage.gaps.length > 0) io.printError(JSON.stringify({ coverage }))
     } finally {
       await output.close?.()
     }
     if (!given.json) for (const note of uncommittedRecords.notes()) io.printError(`Note: ${note}; --json marks them`)
-    if (savedView !== undefined && usesDefaultLimit && recordCount === newestDefault)
+    const mayBeCutOff = usesDefaultLimit && recordCount === newestDefault
+    if (savedView !== undefined && mayBeCutOff)
       io.printError(`Note: these are only the newest ${newestDefault} records of the view; add --newest COUNT or --from earliest`)
   },
 })
@@ -96,7 +102,7 @@ function selectRecords(context: Context, savedView: BrowsedView | undefined) {
   const topic = viewTopic ?? parseTopic(context)
   if (given.values && given.json) throw new UsageFailure('give --values or --json, not both')
   // Without a count or a start, only the newest records are printed.
-  const usesDefaultLimit = (given.newest ?? given.from ?? given.offsets ?? savedView?.range.start) === undefined
+  const usesDefaultLimit = given.newest === undefined && !hasStart(context, savedView)
   const parsedSelection = parseSelection(
     { ...(savedView?.flags ?? given), newest: usesDefaultLimit ? newestDefault : given.newest },
     { newestMin: 0 },
@@ -104,6 +110,9 @@ function selectRecords(context: Context, savedView: BrowsedView | undefined) {
   const viewSelection = savedView === undefined ? {} : { ...savedView.range, isolation: savedView.view.isolation }
   return { selection: { topic, ...parsedSelection, ...viewSelection }, usesDefaultLimit }
 }
+
+const hasStart = ({ given }: Context, savedView: BrowsedView | undefined): boolean =>
+  given.from !== undefined || given.offsets !== undefined || savedView?.range.start !== undefined
 
 /** Where the records go. A saved view sorts them, and therefore prints them only in `finish`. */
 interface Output {
@@ -133,21 +142,19 @@ interface ViewSource {
   readonly decoding: Decoding
 }
 
-/** Prints in the view's order, and its columns unless a flag asks for another format. */
-async function openViewOutput(
-  { given, io }: Context,
-  { savedView, selection, decoding }: ViewSource,
-  format: Format,
-): Promise<Output> {
+/** Prints the records in the view's order. They are printed as the view's columns, unless `--json` or `--values` is given. */
+async function openViewOutput(context: Context, { savedView, selection, decoding }: ViewSource, format: Format): Promise<Output> {
   const { createSortedOutput, createTable } = await import('./browse-view.ts')
+  const { given, io } = context
   const { view } = savedView
   const table = view.columns === null || given.json || given.values ? undefined : createTable(view.columns, decoding)
-  const startsAtNewest = (given.from ?? given.offsets ?? savedView.range.start) === undefined
-  const order = view.order ?? { by: 'timestamp', descending: startsAtNewest }
+  const order = view.order ?? { by: 'timestamp', descending: !hasStart(context, savedView) }
   const hasQuery = selection.filter !== null || selection.newest !== null
-  const sortedOutput = createSortedOutput({ order, hasQuery, decoding, io }, record =>
-    table === undefined || record.record.damage !== undefined ? format(record) : table.format(record),
-  )
+  const formatLine = (browsed: BrowsedRecord) => {
+    const isDamaged = browsed.record.damage !== undefined
+    return table === undefined || isDamaged ? format(browsed) : table.format(browsed)
+  }
+  const sortedOutput = createSortedOutput({ order, hasQuery, decoding, io }, formatLine)
   return {
     ...sortedOutput,
     async finish() {

@@ -28,7 +28,7 @@ export const schemaOptions = inGroup('decoding', {
   'glue-endpoint': text('URL', 'instead of the public endpoint of Glue in that region'),
 })
 
-type SchemaChoice = { readonly [Name in keyof typeof schemaOptions]?: string | undefined }
+type SchemaOptionValues = { readonly [Name in keyof typeof schemaOptions]?: string | undefined }
 
 /**
  * Matches the path of a JavaScript file or an Avro schema at the end of a decoder choice, such as `./order.avsc` in `base64>./order.avsc`.
@@ -41,7 +41,10 @@ export interface CommandDecoders {
   addFile(path: string): string
   /** The decoder names of the registered files, and of the files that were added in the UI. */
   customChoices(): readonly string[]
-  /** Never interprets a decoder name as a path, because it may come from an MCP client. Throws CommandFailure. */
+  /**
+   * Creates the decoding of a topic from the choices for its keys and values. A choice is never interpreted as a path here, because it may
+   * come from an MCP client. Throws CommandFailure.
+   */
   decoding(source: DecodedTopic, key?: string, value?: string): Decoding
 }
 
@@ -51,15 +54,16 @@ export interface DecodedTopic {
   readonly client: () => KafkaClient
 }
 
-/** Formats a hint with the option that acts on it: a flag, or for MCP an argument. */
+/** Formats a hint about a doubtful format, with the decoders to try. The CLI sets them with a flag, and MCP with an argument. */
 export function describeHint({ part, text, current, choices }: FormatHint, style: 'flag' | 'argument'): string {
-  const option = style === 'flag' ? `--${part}-decoder` : `${part}Decoder`
-  if (choices.length === 0) return style === 'flag' && current === 'hex' ? `${text} Try ${option} FILE.avsc` : text
-  return `${text} Try ${option} ${choices.map(choice => (style === 'flag' ? shellText(choice) : choice)).join(' or ')}`
+  if (style === 'argument') return choices.length === 0 ? text : `${text} Try ${part}Decoder ${choices.join(' or ')}`
+  if (choices.length > 0) return `${text} Try --${part}-decoder ${choices.map(choice => shellText(choice)).join(' or ')}`
+  // Bytes that no decoder recognizes may be Avro without a schema id.
+  return current === 'hex' ? `${text} Try --${part}-decoder FILE.avsc` : text
 }
 
 export function commandDecoders(
-  given: SchemaChoice,
+  given: SchemaOptionValues,
   io: Pick<CommandIo, 'environment' | 'readFile'>,
   registry: HttpAddress | null = null,
   localSchemas?: ReadSchemas,
@@ -72,20 +76,11 @@ export function commandDecoders(
   const customChoices = () => [...new Set(listFiles().map(({ name }) => `custom:${name}`))]
   const findCustomDecoder = (name: string) => createDecoderLookup(listFiles(), getDecoderAt)(name)
   const checkChoice = (choice = 'auto'): ChosenDecoder => {
-    const validChoices = [
-      'auto',
-      ...decodersInMenu,
-      ...customChoices(),
-      ...(localSchemas?.schemas.map(({ name }) => `schema:${name}`) ?? []),
-    ]
-    const lastStep = choice.split('>').at(-1) ?? ''
-    const isInvalidChain = choice.includes('>') && !isValidChain(choice)
-    if (!validChoices.includes(lastStep) || isInvalidChain)
-      throw new CommandFailure(
-        `there is no decoder ${choice}: choose one of ${validChoices.join(', ')}, or steps such as base64>gunzip>json`,
-      )
-    const name = customNameOf(choice)
-    if (name !== undefined) loadOrFail(() => findCustomDecoder(name).load())
+    const schemaChoices = localSchemas?.schemas.map(({ name }) => `schema:${name}`) ?? []
+    assertValidChoice(choice, ['auto', ...decodersInMenu, ...customChoices(), ...schemaChoices])
+    // A custom decoder is loaded now, so that an error in its file is reported before any record is read.
+    const customName = customNameOf(choice)
+    if (customName !== undefined) loadOrFail(() => findCustomDecoder(customName).load())
     return choice as ChosenDecoder
   }
   return {
@@ -112,7 +107,17 @@ export function commandDecoders(
   }
 }
 
-function openGlueSchemas({ 'glue-region': region, 'glue-endpoint': endpoint }: SchemaChoice) {
+/** In a chain such as `base64>gunzip>json`, the last step must be one of `decoderNames`. */
+function assertValidChoice(choice: string, decoderNames: readonly string[]): void {
+  const lastStep = choice.split('>').at(-1) ?? ''
+  const isInvalidChain = choice.includes('>') && !isValidChain(choice)
+  if (decoderNames.includes(lastStep) && !isInvalidChain) return
+  throw new CommandFailure(
+    `there is no decoder ${choice}: choose one of ${decoderNames.join(', ')}, or steps such as base64>gunzip>json`,
+  )
+}
+
+function openGlueSchemas({ 'glue-region': region, 'glue-endpoint': endpoint }: SchemaOptionValues) {
   if (region === undefined && endpoint === undefined) return undefined
   const { data, error } = glueSettings.safeParse({ region: region ?? '', endpoint, credentials: 'default' })
   if (data !== undefined) return glueSchemas(glueAddress(data, {}))

@@ -1,3 +1,5 @@
+// The `compare` command. It matches the records of two topics by their link, which is a field that identifies a record, such as its key or
+// an id. The running app does the comparison if both topics are in its cluster. Otherwise, this process reads them.
 import { parseInput } from '../../../base/calls/parse-input.ts'
 import { searchCalls } from '../../../contract/calls/search.ts'
 import type { InputOf } from '../../../contract/contract.ts'
@@ -45,29 +47,15 @@ export const compare = command({
     const { given, io } = context
     const [topic, toTopic, ...extraTopics] = parseTopics(context)
     if (topic === undefined || toTopic === undefined || extraTopics.length > 0) throw new UsageFailure('name two topics')
-    const decoders = { keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
-    const hasSecondCluster = findTargetCluster(given) !== undefined
-    // The running app compares topics of its own cluster. In any other case, this process reads the topics and has its own decoders.
-    const usesApp = usesRunningApp(given) && !hasSecondCluster && given['to-registry'] === undefined
-    const appDecoders = usesApp ? (decoders as Pick<CompareInput, keyof typeof decoders>) : {}
-    const input = {
-      connection: 'local',
-      topic,
-      ...parseSelection(given),
-      ...appDecoders,
-      to: { connection: hasSecondCluster ? 'other' : 'local', topic: toTopic, link: given['to-link'], ...appDecoders },
-      link: given.link,
-      comparesContent: given.content,
-      isSettled: given.settled,
-      listMax: given.list,
-    }
+    const usesApp = usesRunningApp(given) && findTargetCluster(given) === undefined && given['to-registry'] === undefined
+    const input = createInput(given, { topic, toTopic, usesApp })
     const source = usesApp ? { app: await runningCluster(context) } : await openTopics(context, topic, toTopic)
     const printer = createProgressPrinter(context)
     const result = await readComparison(input, source, io.signal, completedFraction =>
       printer.report(() => `${formatProgressPercent(completedFraction)} compared`),
     )
     const lines = given.json ? [JSON.stringify(result)] : formatComparison(result, given.content)
-    // A closed pipe would otherwise turn any result into the exit status 0.
+    // A closed pipe normally ends a command with status 0. Here it is ignored, because 0 would mean that the topics are equal.
     await io.write(lines.map(line => `${withoutControls(line)}\n`).join('')).catch((error: unknown) => {
       if (!(error instanceof OutputClosed)) throw error
     })
@@ -75,7 +63,32 @@ export const compare = command({
   },
 })
 
-async function openTopics(context: CommandContext<typeof options>, topic: string, toTopic: string) {
+type Context = CommandContext<typeof options>
+
+function createInput(
+  given: Context['given'],
+  { topic, toTopic, usesApp }: { readonly topic: string; readonly toTopic: string; readonly usesApp: boolean },
+): CompareInput {
+  // Only the app needs the decoders in the request. If this process reads the topics, `openTopics` sets them up.
+  const decoders = { keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
+  const appDecoders = usesApp ? (decoders as Pick<CompareInput, keyof typeof decoders>) : {}
+  // Outside the app, connection ids are not looked up. They only say whether both topics are in the same cluster.
+  const secondConnection = findTargetCluster(given) === undefined ? 'local' : 'other'
+  return {
+    connection: 'local',
+    topic,
+    ...parseSelection(given),
+    ...appDecoders,
+    to: { connection: secondConnection, topic: toTopic, link: given['to-link'], ...appDecoders },
+    link: given.link,
+    comparesContent: given.content,
+    isSettled: given.settled,
+    listMax: given.list,
+  }
+}
+
+/** Connects to the clusters of both topics, and sets up their decoders. */
+async function openTopics(context: Context, topic: string, toTopic: string) {
   const { given, io } = context
   const registry = await commandRegistry(context, given.registry, given.connection)
   async function open(name: string, clusterOptions: object, registryAddress: typeof registry): Promise<TopicSource> {
@@ -129,7 +142,7 @@ function formatAdvice(hint: ComparisonHint, comparesContent: boolean): string {
   return ` Try --link ${shellText(hint.link)}${toLink}${comparesContent ? ' instead of --content' : ''}`
 }
 
-/** The link is the value of the field that identifies the record. It comes last, so that no payload can imitate a column. */
+/** The link comes last on the line, because it is data from the record, and could otherwise be mistaken for a column. */
 function formatRecord(record: ComparedRecord): string {
   const occurrences = describeOccurrences(record)
   return `  partition ${record.partition}, offset ${record.offset}${occurrences && ` (${occurrences})`}  ${record.link ?? ''}`

@@ -1,17 +1,14 @@
-// The `copy` command. An interrupted copy can be continued from a *resume file*, which stores the position that it has reached, and its
-// *choice*: the options that select the records and their destination, such as `--topic orders --to-topic orders-again --from -15m`.
+// The `copy` command. It connects to the source and the target, sets up decoding and masking, and then copies the selected records, or only
+// reports what it would do with `--dry-run`. An interrupted copy saves its position in a resume file, from which a later run continues.
 import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { existsSync } from 'node:fs'
-import { z } from 'zod'
-import { topicName, timestampMs } from '../../../contract/calls/common.ts'
+import { topicName } from '../../../contract/calls/common.ts'
 import { FailureError, type FailureReason } from '../../../contract/failure.ts'
 import { describeMissingRecords } from '../../../shared/wording/copy-text.ts'
 import { formatMasking } from '../../../shared/wording/mask-report.ts'
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
-import { tryParseJson } from '../../../shared/json/try-parse-json.ts'
 import type { CopyPosition, CopyPreview, CopyProgress } from '../../../contract/views/copy.ts'
 import { openMaskSource } from '../../../transfer/slices/slice-mask.ts'
 import { copyRecords } from '../../../transfer/copy/copy-records.ts'
@@ -33,18 +30,14 @@ import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 import { commandDecoders, schemaOptions } from './command-decoding.ts'
+import { maskedFileVersion, plainFileVersion, readResumeFile, type ResumeFile, writeResumeFile } from './resume-file.ts'
 import { parseRate, parseSelection, parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
 import { findTargetCluster, findTargetRegistry, requireExplicitSource, targetOptions } from './target-options.ts'
-import { messageOf } from '../../../base/process/process-end.ts'
-import { copyPosition } from '../../../contract/calls/copy.ts'
-import { start } from '../../../contract/calls/records.ts'
-import { writeJsonFile } from '../../../settings/json-file.ts'
-import type { CommandIo } from '../../shell/io.ts'
 
 const { topic: topicOption, ...rangeOptions } = selectionOptions
 
 /** A copy can only be resumed if these options are unchanged. Resume files store them in this order. */
-const choiceOptions = {
+const identifyingOptions = {
   topic: topicOption,
   'to-topic': text('TOPIC', 'the target topic; default: the same name in the target cluster'),
   ...rangeOptions,
@@ -55,7 +48,7 @@ const choiceOptions = {
 }
 
 const options = {
-  ...choiceOptions,
+  ...identifyingOptions,
   ...targetOptions,
   ...schemaOptions,
   create: flag("create the target topic with the source's settings if it is missing"),
@@ -78,29 +71,28 @@ export const copy = command({
     const { given, io } = context
     const startedMs = Date.now()
     const request = parseCopyRequest(context, startedMs)
-    const choice = formatChoice(context, request)
-    const resumeFile = given.resume === undefined ? undefined : readResumeFile(given.resume, choice, io)
+    const optionsText = formatIdentifyingOptions(context, request)
+    const resumeFile = given.resume === undefined ? undefined : readResumeFile(given.resume, optionsText, io)
     if (resumeFile?.position === null) return io.printError(`Nothing to do: ${given.resume} says that this copy is complete.`)
     // A resumed copy resolves relative times, such as `-15m`, as its first run did.
     const nowMs = resumeFile?.nowMs ?? startedMs
-    const effectiveRequest =
+    const remainingRequest =
       resumeFile === undefined
         ? request
-        : {
-            ...request,
-            filter: parseSelection(given, { nowMs }).filter,
-            ...resumeFile.times,
-            continueFrom: resumeFile.position,
-          }
-    const copyContext = await createCopyContext(context, effectiveRequest)
+        : { ...request, filter: parseSelection(given, { nowMs }).filter, ...resumeFile.times, continueFrom: resumeFile.position }
+    const copyContext = await createCopyContext(context, remainingRequest)
     if (given['dry-run']) {
       const readsAllRecords = true
       return await printPreview(context, await previewCopy(copyContext, readsAllRecords), request)
     }
     announceSafeValues(io, copyContext.masker?.summarize().reports ?? [])
-    const version = request.masking === undefined ? plainFileVersion : maskedFileVersion
-    const times = { start: effectiveRequest.start, untilMs: effectiveRequest.untilMs }
-    return await runCopy(context, copyContext, { version, choice, times, ...(given.query === undefined ? {} : { nowMs }) })
+    return await runCopy(context, copyContext, {
+      version: request.masking === undefined ? plainFileVersion : maskedFileVersion,
+      choice: optionsText,
+      times: { start: remainingRequest.start, untilMs: remainingRequest.untilMs },
+      // A query can contain relative times too.
+      ...(given.query === undefined ? {} : { nowMs }),
+    })
   },
 })
 
@@ -131,9 +123,9 @@ function parseCopyRequest(context: Context, nowMs: number): CopyRequest {
 const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length === 0
 
 /** Formats the options that a resumed copy must repeat, for the resume file. */
-function formatChoice({ given }: Context, { topic, to }: CopyRequest): string {
+function formatIdentifyingOptions({ given }: Context, { topic, to }: CopyRequest): string {
   const values = { ...given, topic, 'to-topic': to.topic }
-  const names = Object.keys(choiceOptions) as (keyof typeof choiceOptions)[]
+  const names = Object.keys(identifyingOptions) as (keyof typeof identifyingOptions)[]
   const givenNames = names.filter(name => values[name] !== undefined && values[name] !== false && !isEmptyList(values[name]))
   return givenNames.map(name => (values[name] === true ? `--${name}` : `--${name} ${values[name]}`)).join(' ')
 }
@@ -199,31 +191,40 @@ const optionHintsFor = (reason: FailureReason | undefined): readonly string[] =>
 const terminalProgressIntervalMs = 2_000
 const logProgressIntervalMs = 10_000
 
+/** Copies the records, and returns the exit status. `resumeFields` are saved in the resume file, together with the position. */
 async function runCopy(context: Context, copyContext: CopyContext, resumeFields: Omit<ResumeFile, 'position'>): Promise<number> {
   const { given, io } = context
   const savePosition = (position: CopyPosition | null) => {
     if (given.resume !== undefined) writeResumeFile(given.resume, { ...resumeFields, position })
   }
   const progressPrinter = createProgressPrinter(context)
-  const copyError = await copyRecords(copyContext, { emit: progressPrinter.emit, keep: savePosition }).then(
-    () => undefined,
-    (error: unknown) => error,
-  )
+  let copyError: unknown
+  try {
+    await copyRecords(copyContext, { emit: progressPrinter.emit, keep: savePosition })
+  } catch (error) {
+    copyError = error
+  }
   const lastProgress = progressPrinter.last()
   if (lastProgress?.done === true) {
+    // Null marks the copy as complete.
     savePosition(null)
     return await printResult(context, lastProgress, copyContext.request)
   }
-  const path = given.resume ?? join(tmpdir(), `brokerbench-copy-${randomUUID().slice(0, 8)}.json`)
-  // `rest` is the position from which an unfinished copy can continue.
-  if (lastProgress?.rest !== undefined) writeResumeFile(path, { ...resumeFields, position: lastProgress.rest })
-  const resumeInstruction = given.resume === undefined ? `with --resume ${path}` : 'again'
-  const resumeHint = lastProgress?.rest === undefined ? [] : [`To copy the rest, run the same command ${resumeInstruction}`]
+  const resumePosition = lastProgress?.rest
+  const resumeHints =
+    resumePosition === undefined ? [] : [saveForResuming(context, { ...resumeFields, position: resumePosition })]
   if (io.signal.aborted)
-    throw new CommandFailure(`Stopped after ${plural(lastProgress?.records ?? 0, 'record')}.`, undefined, resumeHint)
+    throw new CommandFailure(`Stopped after ${plural(lastProgress?.records ?? 0, 'record')}.`, undefined, resumeHints)
   if (!(copyError instanceof FailureError)) throw copyError
-  const { message, hint = '', reason } = copyError.failure
-  throw new CommandFailure(message, undefined, [...(hint === '' ? [] : [hint]), ...optionHintsFor(reason), ...resumeHint])
+  const { message, hint, reason } = copyError.failure
+  throw new CommandFailure(message, undefined, [...(hint ? [hint] : []), ...optionHintsFor(reason), ...resumeHints])
+}
+
+/** Writes the resume file of an unfinished copy, to a temporary path if `--resume` names none. Returns the instruction for the user. */
+function saveForResuming({ given }: Context, resumeFile: ResumeFile): string {
+  const path = given.resume ?? join(tmpdir(), `brokerbench-copy-${randomUUID().slice(0, 8)}.json`)
+  writeResumeFile(path, resumeFile)
+  return `To copy the rest, run the same command ${given.resume === undefined ? `with --resume ${path}` : 'again'}`
 }
 
 /** Prints each note once, and the progress of a long copy. */
@@ -234,13 +235,13 @@ function createProgressPrinter({ io }: Context) {
   return {
     last: () => lastProgress,
     emit(progress: CopyProgress) {
-      const { notes = [], records, scanned, recordsTotal, tookMs, done, rest } = progress
+      const { notes = [], records, scanned, recordsTotal, tookMs, done, rest: resumePosition } = progress
       lastProgress = progress
       for (const note of notes) {
         if (!printedNotes.has(note)) io.printError(`Note: ${withoutControls(note)}`)
         printedNotes.add(note)
       }
-      const isFinalReport = done || rest !== undefined
+      const isFinalReport = done || resumePosition !== undefined
       const intervalMs = io.isTerminal ? terminalProgressIntervalMs : logProgressIntervalMs
       if (isFinalReport || tookMs - printedAtMs < intervalMs) return
       printedAtMs = tookMs
@@ -249,7 +250,7 @@ function createProgressPrinter({ io }: Context) {
   }
 }
 
-/** Returns the exit code, which is 1 if records expired or were damaged. */
+/** Returns the exit code, which is 1 if records were damaged, or were deleted before they were copied. */
 async function printResult({ given, io }: Context, lastProgress: CopyProgress, request: CopyRequest): Promise<number> {
   const { topic, to } = request
   const { records, leftOut, expired, tookMs, masking, coverage } = lastProgress
@@ -263,43 +264,4 @@ async function printResult({ given, io }: Context, lastProgress: CopyProgress, r
     `${given.json ? JSON.stringify({ records, leftOut, expired, masking, coverage }) : lines.map(withoutControls).join('\n')}\n`,
   )
   return expired > 0 || leftOut.some(it => it.reason === damagedReason) ? 1 : 0
-}
-
-const plainFileVersion = 1
-/** Earlier releases wrote 2 or 3. They must reject a newer file, because they would continue with other pseudonyms. */
-const maskedFileVersion = 4
-
-const resumeFileSchema = z.object({
-  version: z.literal([1, 2, 3, 4]),
-  /** The options that select the records and their destination, as the user typed them. */
-  choice: z.string(),
-  /** The times as resolved in the first run, because a relative time such as `-15m` has moved since. */
-  times: z.object({ start, untilMs: timestampMs.nullable() }),
-  /** The time to which `yesterday` or `-15m` in the query refers. */
-  nowMs: timestampMs.optional(),
-  /** Null when the copy is complete. */
-  position: copyPosition.nullable(),
-})
-
-/** The state that `copy --resume` stores. It contains offsets, but no records. */
-type ResumeFile = z.output<typeof resumeFileSchema>
-
-/** Returns undefined if the file doesn't exist yet. */
-function readResumeFile(path: string, choice: string, io: CommandIo): ResumeFile | undefined {
-  if (!existsSync(path)) return undefined
-  const { data } = resumeFileSchema.safeParse(parseJsonBytes(io.readFile(path)))
-  if (data === undefined) throw new CommandFailure(`${path} is not a resume file that this version can read: name another one`)
-  if (data.choice !== choice)
-    throw new CommandFailure(`${path} belongs to another copy (${data.choice}): repeat those options, or name another file`)
-  return data
-}
-
-const parseJsonBytes = (bytes: Uint8Array): unknown => tryParseJson(Buffer.from(bytes).toString('utf8'))
-
-function writeResumeFile(path: string, content: ResumeFile): void {
-  try {
-    writeJsonFile(path, content)
-  } catch (error) {
-    throw new CommandFailure(`cannot write ${path}: ${messageOf(error)}`)
-  }
 }

@@ -1,8 +1,11 @@
+// The `explain` command. It finds one record by its key, a query or its offset, and prints its history: when it was produced and
+// replicated, and what each group did with it. With `--downstream`, it also follows the record into the topics that its consumers produce
+// to.
 import { formatDuration } from '../../../shared/text/numbers.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import type { Downstream } from '../../../contract/views/downstream.ts'
 import type { HistoryEvent, RecordHistory } from '../../../contract/views/record-history.ts'
-import { namedRegistry } from '../../connection/command-registry.ts'
+import { findRegistryFromOption } from '../../connection/command-registry.ts'
 import { runningCluster } from '../../connection/running-cluster.ts'
 import { widthOf } from '../../shell/columns.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
@@ -46,39 +49,50 @@ export const explain = command({
   },
 })
 
+/** Returns the running app if it can do the work, or else a client and a decoding for doing it in this process. */
 async function openSource(context: CommandContext<typeof options>, topic: string) {
   const { given, io } = context
   if (usesRunningApp(given)) return { app: await runningCluster(context) }
   const client = await context.connect({ topics: [topic] })
-  // The address may be that of a local cluster, whose brokers know more than the protocol shows.
+  // The address may belong to a cluster in the running app, which knows more about a record than a Kafka client can find out.
+  // So the app is still preferred, unless another option, such as a decoder file, rules it out.
   const mayUseApp = usesRunningApp({ ...given, 'bootstrap-server': undefined })
   const app = mayUseApp ? await runningCluster(context, { client }).catch(() => undefined) : undefined
   if (app !== undefined) return { app }
-  const decoders = commandDecoders(given, io, await namedRegistry(context))
+  const decoders = commandDecoders(given, io, await findRegistryFromOption(context))
   return { client, decoding: selectDecoding(given, decoders, { topic, client: () => client }) }
 }
 
 function formatHistory(history: RecordHistory): string[] {
-  const { topic, position, row, headline, basis, events, matches } = history
-  const consumers = [...history.groups, ...(history.consumers ?? [])]
+  const { topic, position, row: record, headline, events, matches } = history
+  const consumersWithoutGroup = history.consumers ?? []
+  const consumers = [...history.groups, ...consumersWithoutGroup]
   const timeWidth = widthOf([...events, ...consumers.flatMap(it => it.events)].map(formatTime))
   const formatEvent = (event: HistoryEvent) =>
     `  ${formatTime(event).padEnd(timeWidth)}  ${event.text}${event.memberId === null ? '' : ` Member: ${event.memberId}`}`
   const recordName = position === null ? topic : `${topic}-${position.partition} @ ${position.offset}`
-  const title = row?.key ? `${recordName}, key ${row.key.text}` : recordName
+  const title = record?.key ? `${recordName}, key ${record.key.text}` : recordName
   const isRecordKnown = position !== null || events.length > 0
   const paragraphs = [
     formatHeadline(headline),
     isRecordKnown ? [title, ...events.map(formatEvent)] : [],
     ...consumers.map(it => [it.summary, ...it.events.map(formatEvent)]),
     formatOlderMatches(topic, matches),
-    [...(basis.sinceMs === null ? [] : [`Observed since ${new Date(basis.sinceMs).toISOString()}.`]), ...basis.notes],
+    formatLimitations(history.basis),
   ]
-  return paragraphs.filter(it => it.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]))
+  return joinWithBlankLines(paragraphs.filter(it => it.length > 0))
 }
 
-function formatHeadline({ main, rest, fix }: RecordHistory['headline']): string[] {
-  const lines = [`${main} ${rest}`]
+const joinWithBlankLines = (paragraphs: readonly string[][]): string[] =>
+  paragraphs.flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]))
+
+/** Says since when the clients have been observed, and what the history may therefore lack. */
+function formatLimitations({ sinceMs, notes }: RecordHistory['basis']): string[] {
+  return sinceMs === null ? [...notes] : [`Observed since ${new Date(sinceMs).toISOString()}.`, ...notes]
+}
+
+function formatHeadline({ main: summary, rest: details, fix }: RecordHistory['headline']): string[] {
+  const lines = [`${summary} ${details}`]
   if (fix !== null) lines.push(`Fix: ${fix.text}`)
   if (fix?.setting) lines.push(`  ${fix.setting}`)
   return lines
@@ -90,6 +104,7 @@ function formatOlderMatches(topic: string, matches: RecordHistory['matches']): s
   return [`Older matches: ${positions.join(', ')}${matches.hasMore ? ', and possibly more' : ''}`]
 }
 
+/** Prints a line for each hop from one topic through a consumer to the next, followed by the records that were found there. */
 function formatDownstream({ summary, hops }: Downstream): string[] {
   const lines = hops.flatMap(({ from, consumer, topic, text, rows }) => [
     `  ${from} -> ${consumer} -> ${topic ?? '?'}: ${text}`,

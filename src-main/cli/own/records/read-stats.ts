@@ -1,3 +1,4 @@
+// Computes the statistics of a field for the `stats` command and for MCP, either in the running app or in this process.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { parseInput } from '../../../base/calls/parse-input.ts'
 import { searchCalls } from '../../../contract/calls/search.ts'
@@ -21,14 +22,15 @@ export interface StatsRequest extends Omit<StatsInput, 'connection' | 'keyDecode
 type StatsSource = { readonly app: RunningCluster } | { readonly client: KafkaClient; readonly decoding: Decoding }
 
 /**
- * Whether a command line leaves everything to the running app, which knows the schemas of the local cluster. With an address,
- * credentials or decoders of its own, a command must read the topic itself.
+ * Whether the running app can read the topic for a command. That is preferred, because the app knows the schemas of the local cluster. If
+ * the options (`given`) name another cluster, credentials, a registry or a decoder file, the command must read the topic itself.
  */
 export function usesRunningApp(given: Readonly<Record<string, unknown>>): boolean {
   const hasOwnSettings = ['bootstrap-server', 'command-config', 'registry', 'glue-region'].some(name => given[name] !== undefined)
   const decoders = [given['key-decoder'], given['value-decoder'], given['decoder']].flat()
   const hasDecoderFile = decoders.some(choice => typeof choice === 'string' && decoderFilePattern.test(choice))
-  return !hasOwnSettings && !hasDecoderFile && (given['connection'] ?? 'local') === 'local'
+  const namesOtherConnection = (given['connection'] ?? 'local') !== 'local'
+  return !hasOwnSettings && !hasDecoderFile && !namesOtherConnection
 }
 
 /** Runs `records.stats` to its end: in the running app, or else in this process, which needs no app. */
@@ -50,6 +52,8 @@ export async function readStats(
       throw new CommandFailure('the running app is too old for groups and latest values: restart it, or give its address with -b')
     return stats
   }
+  // `source` already has the client and the decoders. The request's connection is only there to pass validation, and its decoders are
+  // removed because they may be file paths.
   const input = { ...request, connection: 'local', keyDecoder: undefined, valueDecoder: undefined }
   const parsedRequest = parseInput(searchCalls['records.stats'].input, input)
   return await computeStats({ ...source, request: parsedRequest, signal, ...(onProgress && { onProgress }) })
@@ -72,6 +76,7 @@ export async function readStatsUntilInterrupted(
     if (!signal.aborted) throw error
     if (latestStats === undefined) throw new CommandFailure('interrupted before the first result')
     const problem = `the scan was interrupted after ${plural(latestStats.recordsRead, 'record')}`
+    // The coverage lists the gaps of a result, that is, the parts of the topic that were not read.
     const gap = createGap('limit', { detail: `partial result: ${problem}` })
     const coverage = toCoverage(latestStats.coverage.gaps, [gap])
     return { ...latestStats, state: 'incomplete', problem, coverage, notes: [gap.message, ...latestStats.notes] }

@@ -1,3 +1,5 @@
+// The `stats` command. It scans the selected records, and prints the figures of one field and its most frequent values. With `--by`, it
+// prints the figures for each value of a second field instead. Those values are the groups here, like those of SQL's GROUP BY.
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import {
   describeRecordsRead,
@@ -17,7 +19,7 @@ import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
 import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
-import { namedRegistry } from '../../connection/command-registry.ts'
+import { findRegistryFromOption } from '../../connection/command-registry.ts'
 import { commandDecoders, describeHint, schemaOptions } from './command-decoding.ts'
 import { readStatsUntilInterrupted, usesRunningApp } from './read-stats.ts'
 import { parseSelection, parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
@@ -60,7 +62,7 @@ export const stats = command({
 async function openSource(context: CommandContext<typeof options>, topic: string) {
   const { given, io } = context
   if (usesRunningApp(given)) return { app: await runningCluster(context) }
-  const decoders = commandDecoders(given, io, await namedRegistry(context))
+  const decoders = commandDecoders(given, io, await findRegistryFromOption(context))
   // The decoder options are validated before connecting. The decoding calls `client()` only later, while records are read.
   const decoding = selectDecoding(given, decoders, { topic, client: () => client })
   const client = await context.connect({ topics: [topic] })
@@ -92,7 +94,7 @@ const shareWidth = '100.0%'.length
 function formatTopValues({ top, values: valueCount, types }: FieldStats): string[] {
   const counts = top.map(({ count, maxError }) => `${maxError > 0 ? '≥' : ''}${formatCount(count)}`)
   const countWidth = widthOf(counts, 'COUNT'.length)
-  // The value comes last, so that no payload can shift or imitate a column.
+  // The value comes last, because it is data from the records, and could otherwise shift a column or be mistaken for one.
   const formatRow = (count: string, share: string, value: string) =>
     `${count.padStart(countWidth)}  ${share.padStart(shareWidth)}  ${value}`
   const rows = top.map((topValue, index) =>
@@ -121,14 +123,26 @@ function formatGroups(grouping: Grouping): string[] {
   const { by, groups, otherGroups } = grouping
   const figuresByGroup = groups.map(listGroupFigures)
   const columns = groupColumns.flatMap(name => {
-    const columnFigures = figuresByGroup.map(groupFigures => groupFigures.find(figure => figure.name === name))
-    if (columnFigures.every(figure => figure === undefined)) return []
-    const title = name.replace(/(\d+)th percentile/, 'p$1').toUpperCase()
-    const cells = [title, ...columnFigures.map(figure => `${figure?.isEstimate === true ? '≈' : ''}${figure?.text ?? '-'}`)]
-    const width = widthOf(cells, title.length)
-    return [cells.map(cell => cell.padStart(width))]
+    const figures = figuresByGroup.map(groupFigures => groupFigures.find(figure => figure.name === name))
+    return figures.every(figure => figure === undefined) ? [] : [formatColumn(name, figures)]
   })
-  const labels = [by, ...groups.map(group => formatGroup(group, grouping))]
-  const rows = labels.map((label, rowIndex) => [...columns.map(cells => cells[rowIndex]), label].join('  '))
+  // The last column has the name of the `--by` field in the heading, and its value in each row.
+  const lastColumn = [by, ...groups.map(group => formatGroup(group, grouping))]
+  const rows = lastColumn.map((lastCell, rowIndex) => [...columns.map(cells => cells[rowIndex]), lastCell].join('  '))
   return otherGroups === 0 ? rows : [...rows, `… and ${plural(otherGroups, 'other group')}; --top lists more`]
+}
+
+type Figure = ReturnType<typeof listGroupFigures>[number]
+
+/** Returns the heading and the cells of a column, aligned to the right. */
+function formatColumn(name: string, figures: readonly (Figure | undefined)[]): string[] {
+  const heading = name.replace(/(\d+)th percentile/, 'p$1').toUpperCase()
+  const cells = [heading, ...figures.map(formatFigureCell)]
+  const width = widthOf(cells, heading.length)
+  return cells.map(cell => cell.padStart(width))
+}
+
+function formatFigureCell(figure: Figure | undefined): string {
+  if (figure === undefined) return '-'
+  return figure.isEstimate === true ? `≈${figure.text}` : figure.text
 }

@@ -29,10 +29,14 @@ export function findTargetCluster(given: Context['given']): TargetCluster | unde
   return isSpecified ? target : undefined
 }
 
-/** For a command that writes to the second cluster. The user may have forgotten the source, so it must not default to the running app. */
+/**
+ * Rejects a `--to-…` option if the command line names no source cluster. The source would default to the running app's cluster, so a user
+ * who has forgotten it would write local records to the target by accident.
+ */
 export function requireExplicitSource({ given, usesLocalCluster }: SourceContext): void {
   const option = (Object.keys(targetOptions) as (keyof typeof targetOptions)[]).find(name => given[name] !== undefined)
-  if (option !== undefined && usesLocalCluster && given.data === undefined)
+  const isSourceImplicit = usesLocalCluster && given.data === undefined
+  if (option !== undefined && isSourceImplicit)
     throw new UsageFailure(`--${option} needs an explicit source: add -b HOST:PORT, -c NAME, or -c local for the local cluster`)
 }
 
@@ -41,6 +45,7 @@ export async function findTargetRegistry(context: Context, sourceRegistry: HttpA
   const { given } = context
   const target = findTargetCluster(given)
   if (target === undefined && given['to-registry'] === undefined) return sourceRegistry
+  // With only `--to-registry`, the target is in the source cluster, and so has the same saved connection.
   const savedConnection = target === undefined ? given.connection : target.saved
   return await commandRegistry(context, given['to-registry'], savedConnection, target?.configFile)
 }

@@ -1,3 +1,5 @@
+// The options of the `slice` command. A slice is a selection of records with their offsets, schemas and group offsets, and a bundle is the
+// file that holds one. `given` has the values of the options.
 import { topicName } from '../../../contract/calls/common.ts'
 import type { SliceRequest } from '../../../transfer/slices/take-slice.ts'
 import { maskOptions } from '../masking/mask-options.ts'
@@ -12,6 +14,7 @@ export const sliceOptions = {
     snapshot: text('NAME', 'read this snapshot of the local cluster instead; without --topic, all of it'),
   }),
   ...selectionOptions,
+  // `topic` and `until` replace the entries of `selectionOptions`, because they need other help texts here.
   topic: texts('TOPIC', 'a topic to include; may be repeated, and can also be given without --topic'),
   ...inGroup('range', {
     until: text('TIME', 'end before the first record at or after this time'),
@@ -34,7 +37,7 @@ export const sliceOptions = {
 
 export type SliceCommand = CommandContext<typeof sliceOptions>
 
-/** Throws UsageFailure. */
+/** In the result, `topics` and `groups` are null if all of them are selected. Throws UsageFailure. */
 export function parseSliceRequest(context: SliceCommand): SliceRequest {
   const { given } = context
   const topics = parseTopics(context)
@@ -43,8 +46,9 @@ export function parseSliceRequest(context: SliceCommand): SliceRequest {
   const readsSnapshot = given.snapshot !== undefined
   // By default, a snapshot is taken whole, with all of its topics and groups.
   const takesAllTopics = given['all-topics'] || (readsSnapshot && !hasNamedTopics)
-  const hasBothOrNeither = takesAllTopics === hasNamedTopics
-  if (hasBothOrNeither) throw new UsageFailure('give either --topic or --all-topics')
+  const hasBoth = takesAllTopics && hasNamedTopics
+  const hasNeither = !takesAllTopics && !hasNamedTopics
+  if (hasBoth || hasNeither) throw new UsageFailure('give either --topic or --all-topics')
   if (given['all-groups'] && hasNamedGroups) throw new UsageFailure('give either --group or --all-groups')
   const takesAllGroups = given['all-groups'] || (readsSnapshot && takesAllTopics && !hasNamedGroups)
   return {

@@ -23,7 +23,7 @@ import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { discardPath } from '../../../base/files/file-operations.ts'
 import { findDamageOfDirectory, snapshotFolder } from '../../../local-cluster/snapshots/snapshot-check.ts'
-import { findSourceRegistry, namedRegistry } from '../../connection/command-registry.ts'
+import { findSourceRegistry, findRegistryFromOption } from '../../connection/command-registry.ts'
 import { defaultFolder } from '../../connection/default-folder.ts'
 import { newStagingFolder, removeAbandonedStaging } from '../../../settings/directories.ts'
 import { clusterRunningIn } from '../../connection/running-cluster.ts'
@@ -88,7 +88,7 @@ function createProgressListener(context: SliceCommand): (progress: SliceProgress
 }
 
 function formatReport(
-  { bundle, topics, groups, schemas, masked, leftOut, masking: maskingReports = [] }: SliceReport,
+  { bundle, topics, groups, schemas: schemaCount, masked: maskedFields, leftOut, masking: maskingReports = [] }: SliceReport,
   { isAnonymized }: { readonly isAnonymized: boolean },
 ): string[] {
   return [
@@ -99,8 +99,8 @@ function formatReport(
       ...(maskingReports[index] === undefined ? [] : formatMasking(maskingReports[index])),
     ]),
     ...(groups.length === 0 ? [] : [`Positions of ${groups.map(it => it.name).join(', ')}`]),
-    ...(schemas === 0 ? [] : [plural(schemas, 'schema')]),
-    ...(masked.length === 0 || isAnonymized ? [] : [`Masked: ${masked.join(', ')}`]),
+    ...(schemaCount === 0 ? [] : [plural(schemaCount, 'schema')]),
+    ...(maskedFields.length === 0 || isAnonymized ? [] : [`Masked: ${maskedFields.join(', ')}`]),
     ...leftOut.map(({ records, reason }) => `${formatCount(records)} left out because ${reason}`),
   ]
 }
@@ -114,22 +114,20 @@ async function withSource<T>(context: SliceCommand, use: (source: SliceSource) =
   if (sourceCount > 1)
     throw new UsageFailure('name one source: -b with an address, -c with a saved connection, --directory or --snapshot')
   const readsFiles = directory !== undefined || snapshot !== undefined
-  const registry = readsFiles ? await namedRegistry(context) : await findSourceRegistry(context)
+  const registry = readsFiles ? await findRegistryFromOption(context) : await findSourceRegistry(context)
   if (directory !== undefined) {
     const path = resolve(directory)
     const damage = findDamageOfDirectory(path)
     if (damage !== undefined) throw new CommandFailure(damage)
     return await withDirectory(path, { name: basename(path), registry }, use)
   }
-  if (snapshot !== undefined)
-    return await withDirectory(
-      snapshotFolder(given.data ?? defaultFolder(io), snapshot),
-      { name: `snapshot ${snapshot}`, registry },
-      use,
-    )
+  if (snapshot !== undefined) {
+    const path = snapshotFolder(given.data ?? defaultFolder(io), snapshot)
+    return await withDirectory(path, { name: `snapshot ${snapshot}`, registry }, use)
+  }
   const client = await context.connect()
-  const name = given.connection ?? client.settings.bootstrap.map(({ host, port }) => `${host}:${port}`)[0] ?? ''
-  return await use({ name, client, registry, directory: null })
+  const [firstAddress = ''] = client.settings.bootstrap.map(({ host, port }) => `${host}:${port}`)
+  return await use({ name: given.connection ?? firstAddress, client, registry, directory: null })
 }
 
 /** Reads a log directory through an ordinary Kafka client, whose network is replaced by one that responds from the files. */
@@ -138,7 +136,7 @@ async function withDirectory<T>(
   nameAndRegistry: Pick<SliceSource, 'name' | 'registry'>,
   use: (source: SliceSource) => Promise<T>,
 ): Promise<T> {
-  // Imported lazily, because these modules pull in the coordinators.
+  // These modules are large and rarely needed, so they are imported on demand.
   const [{ createDirectoryNetwork }, { directoryEndpoint }, { LogDirectoryError }] = await Promise.all([
     import('../../../log-files/directory-network.ts'),
     import('../../../log-files/opened-directory.ts'),
@@ -159,7 +157,7 @@ async function withDirectory<T>(
 }
 
 interface IncomingTopics {
-  /** The topics that are known before the source is contacted. */
+  /** The topics that the command line names. Empty with `--all-topics`. */
   readonly topics: readonly string[]
   /** The local name of each topic that `--as` renames, by its name in the source. */
   readonly localNames: Readonly<Record<string, string>>
@@ -185,6 +183,7 @@ async function importIntoLocalCluster(
   try {
     await mkdir(folder, { recursive: true, mode: 0o700 })
     const path = join(folder, 'slice.bundle')
+    // Only the report of the bundle says what was masked, so those fields are added to the report of the import.
     const { notes, masked, masking } = await writeBundle(path)
     const imported = (await cluster.run('slices.open', { path, names: localNames }, { signal: io.signal })).report as SliceReport
     return { ...imported, masked, ...(masking && { masking }), notes: [...notes, ...imported.notes] }

@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os'
 import { describe, expect, it } from 'vitest'
 import { contract } from '../../../../src-main/contract/contract.ts'
 import type { ToWindow } from '../../../../src-main/contract/messages.ts'
-import { crashingValues } from '../../../../src-main/api/workers/decode-guard.ts'
+import { createCrashingValues } from '../../../../src-main/api/workers/decode-guard.ts'
 import { limitsFor, createDedicatedWorkers } from '../../../../src-main/api/workers/dedicated-worker.ts'
 import { workerStore } from '../../../../src-main/api/workers/worker-process.ts'
 import { nodeTimers } from '../../../../broker-core/kafka/env/node/timers.ts'
@@ -14,7 +14,7 @@ function newStore() {
   return {
     store,
     started,
-    own: createDedicatedWorkers({ workers: store, crashing: crashingValues(tmpdir()), sourceOf: () => source }),
+    own: createDedicatedWorkers({ workers: store, crashingValues: createCrashingValues(tmpdir()), sourceOf: () => source }),
   }
 }
 

@@ -5,8 +5,8 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import type { CallContext } from '../../../../src-main/base/calls/handlers.ts'
 import { notFound } from '../../../../src-main/base/failures.ts'
 import { valueOf } from '../../../../src-main/contract/encoded-json.ts'
-import { crashingValues } from '../../../../src-main/api/workers/decode-guard.ts'
-import { sharedWorker } from '../../../../src-main/api/workers/shared-worker.ts'
+import { createCrashingValues } from '../../../../src-main/api/workers/decode-guard.ts'
+import { createSharedWorker } from '../../../../src-main/api/workers/shared-worker.ts'
 import { workerIdleMs, workerStore } from '../../../../src-main/api/workers/worker-process.ts'
 import { ManualTime } from '../../../helpers/manual-time.ts'
 import { type FakeWorker, fakeWorkers, source } from './fake-worker.ts'
@@ -24,7 +24,11 @@ function newShared() {
     return found
   }
   const time = new ManualTime()
-  const worker = sharedWorker({ workers: workerStore('entry.js', start, time), crashing: crashingValues(folder), sourceOf })
+  const worker = createSharedWorker({
+    workers: workerStore('entry.js', start, time),
+    crashingValues: createCrashingValues(folder),
+    sourceOf,
+  })
   onTestFinished(() => worker.close())
   const gone = new Set<() => void>()
   const abort = new AbortController()

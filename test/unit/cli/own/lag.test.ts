@@ -7,7 +7,7 @@ import { one } from '../../monitoring/diagnosis/group-samples.ts'
 it('the table and the explanation state the same lag, although records arrive in between', async () => {
   const diagnoses = {
     keepOnly: () => undefined,
-    troubled: async () => new Set<string>(),
+    listGroupsWithFindings: async () => new Set<string>(),
     diagnoseSince: async () => diagnoseGroup(one([0, 9_500, 'a'])),
   }
   const row = { group: 'g', topic: 't', lag: toLag(7_075), partitions: 1 }
@@ -20,7 +20,7 @@ it('the table and the explanation state the same lag, although records arrive in
 it('explains the groups with findings or the highest lag, and counts the others', async () => {
   const diagnoses = {
     keepOnly: () => undefined,
-    troubled: async () => new Set(['g0']),
+    listGroupsWithFindings: async () => new Set(['g0']),
     diagnoseSince: async () => diagnoseGroup(one([0, 9_500, 'a'])),
   }
   const rows = Array.from({ length: 102 }, (_, lag) => ({ group: `g${lag}`, topic: 't', lag: toLag(lag), partitions: 1 }))
@@ -32,7 +32,7 @@ it('explains the groups with findings or the highest lag, and counts the others'
 it('explains the ten highest lags of one kind, and summarizes the others in one line', async () => {
   const diagnoses = {
     keepOnly: () => undefined,
-    troubled: async () => new Set<string>(),
+    listGroupsWithFindings: async () => new Set<string>(),
     diagnoseSince: async (group: string) => ({
       ...diagnoseGroup(one([0, Number(group), 'a'])),
       verdict: { tone: 'info', main: group === '1' ? 'Rare.' : `Common for ${group} s.`, rest: '', finding: null } as const,

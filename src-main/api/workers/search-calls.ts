@@ -1,0 +1,103 @@
+// The worker's handlers that read many records or run a filter. The main process runs each in a dedicated worker, and limits their number.
+// Most are streams with the same structure: `sources.run` or `runScan` gives the job its own Kafka client, and `emitted` turns the job's
+// `emit` calls into a stream. Its last argument says which items may be dropped if the caller reads slowly.
+import { emitted, newest } from '../../base/calls/emitted.ts'
+import type { Handlers } from '../../base/calls/handlers.ts'
+import { badInput } from '../../base/failures.ts'
+import type { ComparisonItem } from '../../contract/views/comparison.ts'
+import type { ScanItem } from '../../contract/views/search.ts'
+import type { FieldStats } from '../../contract/views/stats.ts'
+import { compareTopics } from '../../records/compare/compare-topics.ts'
+import { createKeyTables } from '../../records/keys/serve-keys.ts'
+import { readIntactRecord } from '../../records/reading/one-record.ts'
+import { hasPoisonTerm, recordFilter } from '../../records/search/record-filter.ts'
+import { scan } from '../../records/search/scan-loop.ts'
+import { tail } from '../../records/search/tail.ts'
+import { computeStats } from '../../records/stats/compute-stats.ts'
+import { traceTopics } from '../../records/trace/trace-topics.ts'
+import { autoDecoders, createRequestDecoding, newSeed, runScan, scanClientId, type WorkerContext } from './worker-context.ts'
+
+export const searchCalls = (context: WorkerContext) => {
+  const { sources } = context
+  const keyTables = createKeyTables({ nowMs: Date.now, busy: context.announceSlowStep })
+  return {
+    'records.scan': (request, { signal }) =>
+      runScan(context, request, ({ client, schemas }) => {
+        const decoding = createRequestDecoding(context, request, schemas)
+        return emitted(signal, (emit, runSignal) => scan({ client, request, decoding, signal: runSignal, emit }), newestProgress)
+      }),
+    'records.stats': (request, { signal }) =>
+      runScan(context, request, ({ client, schemas }) => {
+        const source = { client, request, decoding: createRequestDecoding(context, request, schemas) }
+        return emitted<FieldStats>(
+          signal,
+          async (emit, runSignal) => emit(await computeStats({ ...source, signal: runSignal, onProgress: emit })),
+          newest,
+        )
+      }),
+    'records.compare': (request, { signal }) =>
+      sources.run(request.connection, scanClientId, firstSource =>
+        sources.run(request.to.connection, scanClientId, secondSource => {
+          const first = { client: firstSource.client, decoding: createRequestDecoding(context, request, firstSource.schemas) }
+          const secondDecoding = createRequestDecoding(context, request.to, secondSource.schemas)
+          const second = { client: secondSource.client, decoding: secondDecoding }
+          const run = async (emit: (item: ComparisonItem) => void, runSignal: AbortSignal) => {
+            const onProgress = (progress: number) => emit({ state: 'running', progress })
+            emit(await compareTopics({ request, first, second, signal: runSignal, onProgress, busy: context.announceSlowStep }))
+          }
+          return emitted(signal, run, newest)
+        }),
+      ),
+    async 'records.testFilter'(request, { signal }) {
+      const { client, schemas } = await sources.open(request.connection)
+      const decoding = createRequestDecoding(context, request, schemas)
+      const filter = recordFilter(request.filter, decoding)
+      const { record } = await readIntactRecord(client, request, signal)
+      // `is:poison` compares a record with the topic's usual format, which must be known first.
+      if (hasPoisonTerm(request.filter)) await decoding.loadUsualFormats()
+      await decoding.prepare([record])
+      return runFilter(() => filter.matches(request.partition, record))
+    },
+    'records.tail': (request, { signal }) =>
+      sources.run(request.connection, 'brokerbench', ({ client, schemas }) =>
+        tail({ client, request, signal, decoding: createRequestDecoding(context, request, schemas), from: request.from }),
+      ),
+    'trace.follow': (request, { signal }) =>
+      sources.run(request.connection, scanClientId, ({ client, schemas }) => {
+        const decodingFor = (topic: string) => createRequestDecoding(context, autoDecoders(topic), schemas)
+        return emitted(signal, (emit, runSignal) =>
+          traceTopics({ client, request, decodingOf: decodingFor, signal: runSignal, emit }),
+        )
+      }),
+    'keys.read': (request, { signal }) =>
+      runScan(context, request, ({ client, schemas }) =>
+        keyTables.read({ client, request, decoding: createRequestDecoding(context, request, schemas), signal, seed: newSeed() }),
+      ),
+    'keys.page': request => keyTables.page(request),
+    'storage.compactionForecast': (request, { signal }) =>
+      sources.run(request.connection, scanClientId, async function* ({ client, files }) {
+        const { runCompactionForecast } = await import('../../storage-inspection/forecast/worker-forecast.ts')
+        const { directory } = sources.get(request.connection)
+        const logSource = { client, files, directory }
+        yield* emitted(
+          signal,
+          (emit, runSignal) => runCompactionForecast(request, { ...logSource, signal: runSignal, emit }),
+          newest,
+        )
+      }),
+  } satisfies Partial<Handlers>
+}
+
+/** Replaces an unread progress report by a newer one. Hits are never dropped. */
+const newestProgress = (unreadItem: ScanItem, newItem: ScanItem): ScanItem | undefined =>
+  unreadItem.kind === 'progress' && newItem.kind !== 'hits' ? newItem : undefined
+
+/** Reports an error in the user's expression, or in decoding this record, as bad input. */
+function runFilter(matches: () => boolean): boolean {
+  try {
+    return matches()
+  } catch (error) {
+    // A JavaScript filter runs in a separate VM context, whose errors are not `instanceof Error` here.
+    throw badInput(`the filter failed on this record: ${String((error as { message?: unknown } | null)?.message ?? error)}`)
+  }
+}
