@@ -1,3 +1,5 @@
+// Assembles the app: the local cluster, its schema registry, the API, and the control server through which the CLI reaches that API.
+// Startup has two phases. `openApp` locks the data directory and creates the parts, and `startCluster` then starts the brokers.
 import { join, resolve } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import type { Network } from '../../broker-core/kafka/env/network.ts'
@@ -48,7 +50,7 @@ export interface RunningApp {
   readonly cluster: LocalCluster | undefined
   /** The address of the schema registry, if there is one. */
   readonly registryUrl: string | undefined
-  /** Resolves when the schema registry, if there is one, has read the schemas of the brokers that are running now. */
+  /** Resolves when the schema registry, if there is one, has caught up with its topic `_schemas`. */
   schemasRead(): Promise<void>
   /** Returns a function that restores the current schemas, or undefined without a schema registry. */
   checkpointSchemas(): Promise<(() => Promise<void>) | undefined>
@@ -58,27 +60,25 @@ export interface RunningApp {
   httpApi(): Promise<HttpApi | undefined>
   /** Starts the brokers. Resolves when all of them accept requests; rejects with a one-line error for the user. */
   startCluster(): Promise<void>
-  /** Serves the contract to a window of the UI. The port must buffer its messages until it has a listener. */
+  /** Serves the API to a window of the UI. The message port must buffer its messages until it has a listener. */
   serveUi(port: Port<unknown, ToWindow>): void
   /** Stops everything and saves what has to be saved. Safe to call again. */
   close(): Promise<void>
 }
 
-/** Locks the data directory and chooses the ports. Nothing is started yet. Throws ClusterRefusal. */
+/** Locks the data directory and chooses the ports. No broker is started yet. Throws ClusterRefusal if the cluster cannot be opened. */
 export async function openApp(options: AppOptions): Promise<RunningApp> {
   const startedAtMs = Date.now()
   const notices = newNotices(Date.now, notice => printError(`${notice.title}: ${notice.detail}`))
-  const dataDirectory = dataDirectoryOf(options)
-  refuseForeignFiles(dataDirectory)
-  createPrivateDirectory(dataDirectory)
-  for (const file of ['settings.json', 'newer-settings.json']) rejectNewerFile(join(dataDirectory, file))
+  const dataDirectory = prepareDataDirectory(options)
   if (options.open?.kind === 'directory') await checkOpenable(options.open.path, notices)
-  // Shared with the handler of broker events, which reports them differently during the start.
+  // A broker's events are reported differently while the cluster is starting.
   const startState = { isStarting: false }
   const threads = options.threads ?? brokersInThreads(join(options.mainFolder, brokerThreadEntry))
+  // `options.open` names a remote cluster or a log directory to show instead of a local cluster.
   const cluster =
     options.open === undefined ? await openCluster(options, dataDirectory, threads, { notices, startState }) : undefined
-  // In a copied data directory, the old `running.json` would lead commands to the original's process until the brokers have started.
+  // `running.json` tells the CLI where the app is listening. An old one, as in a copied directory, could point to another process.
   if (cluster !== undefined) discardPathSync(runningFileOf(dataDirectory))
   const registry = await openRegistry(options, cluster, notices)
   const finishImportCleanUp = cluster && (await cleanUpImports(cluster, registry, notices))
@@ -92,7 +92,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     dataDirectory,
     startedAtMs,
   })
-  // The result of a `once` function is in its `started` property, which is undefined until the first call.
+  // `once` runs a function only at the first call. Its `started` property is the promise of that call, and undefined before it.
   const startControlOnce = once(
     async () => cluster && (await openControlServer(cluster, api, { httpApi: options.httpApi, registryUrl: registry?.url })),
   )
@@ -116,8 +116,8 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
       await startBrokers(cluster).finally(async () => {
         startState.isStarting = false
         threads.discard()
-        // Listening earlier could take a port that was chosen for a broker.
         const isClosing = close.started !== undefined
+        // The control server starts after the brokers, because it could otherwise take a port that was chosen for one of them.
         if (!isClosing) await startControlOnce()
       })
       await registry?.ready
@@ -129,7 +129,16 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   }
 }
 
-/** Cleans up after interrupted imports. Their staged files are removed now, and the returned function does the rest once brokers run. */
+/** Creates the data directory if necessary. Throws if it has files of another program, or settings from a newer release. */
+function prepareDataDirectory(options: AppOptions): string {
+  const dataDirectory = dataDirectoryOf(options)
+  refuseForeignFiles(dataDirectory)
+  createPrivateDirectory(dataDirectory)
+  for (const file of ['settings.json', 'newer-settings.json']) rejectNewerFile(join(dataDirectory, file))
+  return dataDirectory
+}
+
+/** Cleans up after interrupted imports. Removes their temporary files now, and returns a function for the part that needs brokers. */
 async function cleanUpImports({ host }: LocalCluster, registry: LocalRegistry | undefined, notices: Notices) {
   await removeAbandonedStaging(host.shape.dataDirectory)
   const journals = await listImportJournals(host.shape.dataDirectory)
@@ -178,15 +187,7 @@ async function openRegistry(
   cluster: LocalCluster | undefined,
   notices: Notices,
 ): Promise<LocalRegistry | undefined> {
-  if (registryPort === undefined) {
-    if (cluster === undefined || registryPorts.length === 0) return undefined
-    const { openLocalRegistryAt } = await import('./local-registry.ts')
-    const registry = await openLocalRegistryAt(registryPorts, cluster.host.view, registryOptions(cluster))
-    const portsText =
-      registryPorts.length === 1 ? `port ${registryPorts[0]} is` : `ports ${registryPorts[0]} to ${registryPorts.at(-1)} are`
-    if (registry === undefined) notices.add('warning', 'Schema registry', `It was not started, because ${portsText} in use.`)
-    return registry
-  }
+  if (registryPort === undefined) return cluster && (await openRegistryOnFreePort(registryPorts, cluster, notices))
   if (cluster === undefined) throw new Error('--registry-port needs a local cluster, and none is started beside another one')
   try {
     const { openLocalRegistry } = await import('./local-registry.ts')
@@ -196,6 +197,20 @@ async function openRegistry(
     const problem = describePortError(error, registryPort)
     throw problem === undefined ? error : new Error(`${problem}: choose another with --registry-port`, { cause: error })
   }
+}
+
+/** Uses the first of these ports that is free. If all are in use, the app runs without a registry and shows a warning. */
+async function openRegistryOnFreePort(
+  ports: readonly number[],
+  cluster: LocalCluster,
+  notices: Notices,
+): Promise<LocalRegistry | undefined> {
+  if (ports.length === 0) return undefined
+  const { openLocalRegistryAt } = await import('./local-registry.ts')
+  const registry = await openLocalRegistryAt(ports, cluster.host.view, registryOptions(cluster))
+  const portsText = ports.length === 1 ? `port ${ports[0]} is` : `ports ${ports[0]} to ${ports.at(-1)} are`
+  if (registry === undefined) notices.add('warning', 'Schema registry', `It was not started, because ${portsText} in use.`)
+  return registry
 }
 
 const registryOptions = ({ host }: LocalCluster) => ({
@@ -243,7 +258,7 @@ async function startBrokers(cluster: LocalCluster | undefined): Promise<void> {
 
 /** What has to be closed when the app quits. */
 interface ToClose {
-  /** The workbench, if it was ever needed. It may still be loading. */
+  /** The services behind the API. They are loaded on first use, so this is undefined if they were never needed. */
   readonly workbench: Promise<{ close(): unknown }> | undefined
   readonly cluster: { close(): Promise<void> } | undefined
 }
@@ -260,7 +275,8 @@ export async function closeAll({ workbench, cluster }: ToClose): Promise<void> {
       return workbenchClosing
     })
     .catch(() => undefined)
-  // A workbench that is already loaded starts closing before the brokers do. If it is still loading, `setImmediate` wins this race.
-  await Promise.race([loadedAndClosed, new Promise(resolve => setImmediate(resolve))])
+  // Waits at most one turn of the event loop. That is enough for a loaded workbench to start closing and set `workbenchClosing`.
+  const nextTurn = new Promise(resolve => setImmediate(resolve))
+  await Promise.race([loadedAndClosed, nextTurn])
   await Promise.all([workbenchClosing, cluster?.close()])
 }

@@ -2,9 +2,10 @@
 export function takeHighest<T>(items: Iterable<T>, count: number, score: (item: T) => number): T[] {
   let candidates: { readonly item: T; readonly score: number }[] = []
   let scoreToBeat = 0
-  // Trimming only now and then keeps the cost of sorting low.
+  // Candidates pile up to this length, and are then cut back to the best `count`. Sorting after every item would be too slow.
   const trimAtLength = 2 * count + 16
   const trim = () => {
+    // Equal scores are checked first, because subtracting two infinite scores gives NaN.
     candidates = candidates.sort((a, b) => (a.score === b.score ? 0 : b.score - a.score)).slice(0, count)
   }
   for (const item of items) {
@@ -13,6 +14,7 @@ export function takeHighest<T>(items: Iterable<T>, count: number, score: (item: 
     candidates.push({ item, score: itemScore })
     if (candidates.length < trimAtLength) continue
     trim()
+    // From now on, an item has to beat the weakest candidate. If `count` is 0, there is none, and no item qualifies.
     scoreToBeat = candidates.at(-1)?.score ?? Number.POSITIVE_INFINITY
   }
   trim()

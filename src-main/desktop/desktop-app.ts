@@ -112,7 +112,7 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, qui
   const memory = openDesktopState(join(app.getPath('userData'), 'program.json'), warn)
   const files = { preload: join(mainFolder, '..', 'preload', 'preload.cjs'), icon: existsSync(icon) ? icon : undefined }
   const dataDirectory = dataDirectoryOf(options)
-  const window = mainWindow({ files, memory, program: instanceName(request, dataDirectory) })
+  const window = mainWindow({ files, stateStore: memory, program: instanceName(request, dataDirectory) })
   await showFirst(window, await firstHash(request))
   if (isEnding()) return
   const [{ openDesktop }, { runWindow }] = await Promise.all([import('./open-desktop.ts'), import('./run-window.ts')])

@@ -1,5 +1,5 @@
-// Decides from the desktop app's command line whether to open a window, run a command without one, or print help. The arguments are split
-// into *options* of the window and *words* (positional arguments). Unknown options are skipped, because they may be meant for Chromium.
+// Decides from the desktop app's command line whether to open a window, run a command without one, or print help.
+// Unknown options are skipped, because they may be meant for Chromium.
 //
 //   brokerbench --brokers 1 kafka:9092  →  { kind: 'window', args: ['--brokers', '1'], open: 'kafka:9092' }
 //   brokerbench serve --brokers 1       →  { kind: 'command', name: 'serve', args: ['--brokers', '1'] }
@@ -32,98 +32,86 @@ export type LaunchRequest =
   | WindowRequest
 
 const windowFlags = new Map(Object.entries(windowCommand.flags).map(([name, flag]) => [`--${name}`, flag]))
-/** True for options that configure the cluster. The others select what the window shows. */
-const isAboutCluster = (option: string): boolean => option !== '--open' && Object.hasOwn(ownCommands.serve.flags, option.slice(2))
 
 interface LaunchContext {
-  /** True when run from source as `electron PATH …`, where the first word is the path of the app. */
+  /** True when run from source as `electron PATH …`, where the first positional argument is the path of the app. */
   readonly hasAppPath: boolean
   readonly isFolder: (path: string) => boolean
 }
 
-const isCommand = (word: string): boolean =>
-  [...entryCommands, 'open', 'help'].some(command => command === word) || Object.hasOwn(clusterCommands, word)
-
-/** Whether a word looks like a link, an address with a port, or a path. */
-const isTarget = (word: string, isFolder: LaunchContext['isFolder']): boolean =>
-  /^(kafka|file):|:\d+$|[/\\]|^[.~]/.test(word) || isFolder(word)
-
-/** Unknown options may be Chromium's. But an option that only `serve` has, or a likely typo of a window option, is an error. */
-function rejectMistypedOptions(args: readonly string[]): void {
-  for (const argument of args) {
-    const name = argument.split('=')[0] as string
-    if (!name.startsWith('--') || windowFlags.has(name)) continue
-    if (serverOnlyFlags.includes(name.slice(2)))
-      throw new UsageFailure(`the window has no option ${name}: write brokerbench serve ${name}`)
-    const suggestion = closest(name, [...windowFlags.keys()])
-    if (suggestion !== undefined) throw new UsageFailure(`there is no option ${name}: did you mean ${suggestion}?`)
-  }
+/** An argument that is neither an option nor its value. */
+interface Positional {
+  readonly text: string
+  /** Its index in the arguments. */
+  readonly index: number
 }
 
-/**
- * Parses the command line of the desktop app. Unlike in `serve`, an unknown switch is not an error, because the same line may contain
- * switches for Chromium and Electron. Throws UsageFailure.
- */
+interface WindowOption {
+  readonly name: string
+  readonly value: string | undefined
+  /** The one or two arguments that make up this option. */
+  readonly args: readonly string[]
+}
+
+/** Parses the command line of the desktop app. Throws UsageFailure. */
 export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFolder }: LaunchContext): LaunchRequest {
   if (isStartedByLink(args)) return parseLinkRequest(args.slice(args.indexOf('--') + 1))
-  const { words: allWords, options } = splitArguments(args)
-  const words = addImpliedOpen(hasAppPath ? allWords.slice(1) : allWords, isFolder)
-  const [firstWord] = words
-  // Everything after the name belongs to the command, including --help.
-  if (firstWord !== undefined && Object.hasOwn(clusterCommands, firstWord.text))
-    return { kind: 'command', name: 'kafka-commands', args: [firstWord.text, ...argumentsAfter(args, firstWord.at)] }
-  if (firstWord?.text === 'help') return parseHelpRequest(words.slice(1).map(word => word.text))
+  const { positionals: allPositionals, options } = splitArguments(args)
+  const positionals = hasAppPath ? allPositionals.slice(1) : allPositionals
+  const texts = positionals.map(it => it.text)
+  const [first] = positionals
+  if (first !== undefined) {
+    // Everything after the name of a cluster command belongs to that command, including --help.
+    if (Object.hasOwn(clusterCommands, first.text))
+      return { kind: 'command', name: 'kafka-commands', args: [first.text, ...argumentsAfter(args, first)] }
+    if (first.text === 'help') return parseHelpRequest(texts.slice(1))
+    const entryName = entryCommands.find(command => command === first.text)
+    if (entryName !== undefined) return parseEntryCommand(entryName, first, args)
+  }
 
-  const entryName = entryCommands.find(command => command === firstWord?.text)
-  const brokerbenchArgs = entryName === 'scenario' ? dropApplicationArgs(args, firstWord?.at) : args
-  const applicationArgs = args.slice(brokerbenchArgs.length)
-  if (brokerbenchArgs.some(argument => ['--help', '-h'].includes(argument)))
-    return { kind: 'help', of: firstWord?.text === 'open' ? 'open' : entryName }
-  if (brokerbenchArgs.some(argument => ['--version', '-v'].includes(argument))) return { kind: 'version' }
-  if (firstWord !== undefined && entryName !== undefined)
-    return { kind: 'command', name: entryName, args: [...argumentsAfter(brokerbenchArgs, firstWord.at), ...applicationArgs] }
-
-  // Options are checked before words. Otherwise, `--brokres 1` would be reported as the unknown command `1`.
+  const windowPositionals = addImpliedOpen(texts, isFolder)
+  if (hasHelpFlag(args)) return { kind: 'help', of: windowPositionals[0] === 'open' ? 'open' : undefined }
+  if (hasVersionFlag(args)) return { kind: 'version' }
+  // Options are checked first. Otherwise, `--brokres 1` would be reported as the unknown command `1`.
   rejectMistypedOptions(args)
-  return parseWindowRequest(words, options)
+  return parseWindowRequest(windowPositionals, options)
 }
 
-/** The index of a word that does not appear in the arguments. */
-const notInArguments = -1
-
-/** `brokerbench DIR` and `brokerbench HOST:PORT` mean `brokerbench open …`, as do links and folders that a file manager passes. */
-function addImpliedOpen(words: readonly Word[], isFolder: LaunchContext['isFolder']): readonly Word[] {
-  const [firstWord] = words
-  const startsWithTarget = firstWord !== undefined && !isCommand(firstWord.text) && isTarget(firstWord.text, isFolder)
-  return startsWithTarget ? [{ text: 'open', at: notInArguments }, ...words] : words
-}
-
-/**
- * In `scenario FILE -- java -jar app.jar`, the arguments from `--` on start the application under test. The search for `--` begins at the
- * command, because the Windows launcher puts another `--` before all arguments.
- */
-function dropApplicationArgs(args: readonly string[], commandIndex: number | undefined): readonly string[] {
-  const end = args.indexOf('--', commandIndex)
-  return end === -1 ? args : args.slice(0, end)
-}
-
-/** The words are either none, or `open` and its target. */
-function parseWindowRequest([command, target, ...extraWords]: readonly Word[], options: readonly Option[]): WindowRequest {
-  if (command !== undefined && command.text !== 'open') {
-    // The message repeats the word only if it looks like the name of a command.
-    const isQuotable = /^[\w-]{1,40}$/.test(command.text)
-    throw new UsageFailure(`there is no ${isQuotable ? `command ${command.text}` : 'such command'}; --help lists the commands`)
+/** Returns the positional arguments, and the options of the window. Other options are skipped. */
+function splitArguments(args: readonly string[]): {
+  readonly positionals: readonly Positional[]
+  readonly options: readonly WindowOption[]
+} {
+  const positionals: Positional[] = []
+  const options: WindowOption[] = []
+  for (let index = 0; index < args.length; index += 1) {
+    const text = args[index] as string
+    if (!text.startsWith('-')) {
+      positionals.push({ text, index })
+      continue
+    }
+    const [name = '', ...inlineValueParts] = text.split('=')
+    const flag = windowFlags.get(name)
+    if (flag === undefined) continue
+    // The value is either the next argument, as in `--brokers 1`, or inline, as in `--brokers=1`.
+    const isValueNextArgument = flag.value !== undefined && inlineValueParts.length === 0
+    if (isValueNextArgument) {
+      options.push({ name, value: args[index + 1], args: args.slice(index, index + 2) })
+      index += 1
+    } else options.push({ name, value: inlineValueParts.join('='), args: [text] })
   }
-  if (command !== undefined && target === undefined) throw new UsageFailure('open needs a DIR or HOST:PORT')
-  if (extraWords[0] !== undefined)
-    throw new UsageFailure(`open takes one DIR or HOST:PORT; what is ${JSON.stringify(extraWords[0].text)}?`)
-  return {
-    kind: 'window',
-    args: options.filter(({ name: option }) => isAboutCluster(option)).flatMap(({ written }) => written),
-    open: target?.text ?? findOptionValue(options, '--open'),
-    connection: findOptionValue(options, '--connection'),
-  }
+  return { positionals, options }
 }
+
+/** Returns the arguments after the command, except for `--no-sandbox`, which is always meant for Chromium. */
+const argumentsAfter = (args: readonly string[], command: Positional): readonly string[] =>
+  args.slice(command.index + 1).filter(argument => argument !== '--no-sandbox')
+
+const hasHelpFlag = (args: readonly string[]): boolean => args.includes('--help') || args.includes('-h')
+const hasVersionFlag = (args: readonly string[]): boolean => args.includes('--version') || args.includes('-v')
+
+const isCommand = (text: string): boolean =>
+  [...entryCommands, 'open', 'help'].some(command => command === text) || Object.hasOwn(clusterCommands, text)
 
 function parseHelpRequest(words: readonly string[]): LaunchRequest {
   const [name] = words
@@ -132,7 +120,73 @@ function parseHelpRequest(words: readonly string[]): LaunchRequest {
   return { kind: 'help', of: name }
 }
 
-/** Windows starts the app with `--open-url -- "LINK"`. */
+function parseEntryCommand(name: EntryName, command: Positional, args: readonly string[]): LaunchRequest {
+  const ownArgs = name === 'scenario' ? dropApplicationArgs(args, command) : args
+  const applicationArgs = args.slice(ownArgs.length)
+  if (hasHelpFlag(ownArgs)) return { kind: 'help', of: name }
+  if (hasVersionFlag(ownArgs)) return { kind: 'version' }
+  return { kind: 'command', name, args: [...argumentsAfter(ownArgs, command), ...applicationArgs] }
+}
+
+/**
+ * In `scenario FILE -- java -jar app.jar`, the arguments from `--` on start the application under test. The search for `--` begins at the
+ * command, because the Windows launcher puts another `--` before all arguments.
+ */
+function dropApplicationArgs(args: readonly string[], command: Positional): readonly string[] {
+  const end = args.indexOf('--', command.index)
+  return end === -1 ? args : args.slice(0, end)
+}
+
+/** Matches a `kafka:` or `file:` link, an address that ends with a port, or a path. */
+const linkAddressOrPath = /^(kafka|file):|:\d+$|[/\\]|^[.~]/
+
+/** `brokerbench DIR` and `brokerbench HOST:PORT` mean `brokerbench open …`, as do links and folders that a file manager passes. */
+function addImpliedOpen(positionals: readonly string[], isFolder: LaunchContext['isFolder']): readonly string[] {
+  const [first] = positionals
+  if (first === undefined || isCommand(first)) return positionals
+  return linkAddressOrPath.test(first) || isFolder(first) ? ['open', ...positionals] : positionals
+}
+
+/** Unknown options may be Chromium's. But an option that only `serve` has, or a likely typo of a window option, is an error. */
+function rejectMistypedOptions(args: readonly string[]): void {
+  for (const argument of args) {
+    const name = argument.split('=')[0] as string
+    if (!name.startsWith('--') || windowFlags.has(name)) continue
+    if (serverOnlyFlags.includes(name.slice('--'.length)))
+      throw new UsageFailure(`the window has no option ${name}: write brokerbench serve ${name}`)
+    const suggestion = closest(name, [...windowFlags.keys()])
+    if (suggestion !== undefined) throw new UsageFailure(`there is no option ${name}: did you mean ${suggestion}?`)
+  }
+}
+
+/** The window takes either no positional arguments, or `open` and its target. */
+function parseWindowRequest([command, target, extra]: readonly string[], options: readonly WindowOption[]): WindowRequest {
+  if (command !== undefined && command !== 'open') {
+    // The message repeats the argument only if it looks like the name of a command.
+    const isQuotable = /^[\w-]{1,40}$/.test(command)
+    throw new UsageFailure(`there is no ${isQuotable ? `command ${command}` : 'such command'}; --help lists the commands`)
+  }
+  if (command !== undefined && target === undefined) throw new UsageFailure('open needs a DIR or HOST:PORT')
+  if (extra !== undefined) throw new UsageFailure(`open takes one DIR or HOST:PORT; what is ${JSON.stringify(extra)}?`)
+  return {
+    kind: 'window',
+    args: options.filter(isClusterOption).flatMap(option => option.args),
+    open: target ?? findOptionValue(options, '--open'),
+    connection: findOptionValue(options, '--connection'),
+  }
+}
+
+/** True for options that configure the cluster. The others select what the window shows. */
+const isClusterOption = ({ name }: WindowOption): boolean =>
+  name !== '--open' && Object.hasOwn(ownCommands.serve.flags, name.slice('--'.length))
+
+function findOptionValue(options: readonly WindowOption[], name: string): string | undefined {
+  const option = options.findLast(candidate => candidate.name === name)
+  if (option !== undefined && !option.value) throw new UsageFailure(`${name} needs a value`)
+  return option?.value
+}
+
+/** When the user clicks a `kafka://` link, Windows starts the app with `--open-url -- "LINK"`. */
 export const isStartedByLink = (args: readonly string[]): boolean => args[0] === '--open-url'
 
 /** Any web page can supply a link, and quotes in it can add arguments. So nothing but a single link is accepted. */
@@ -153,48 +207,4 @@ export function findHiddenSwitches(args: readonly string[]): (readonly [name: st
     const { name, value = '' } = /^--(?<name>[^=]+)(?:=(?<value>.*))?$/.exec(argument)?.groups ?? {}
     return name === undefined || windowFlags.has(`--${name}`) ? [] : [[name, value] as const]
   })
-}
-
-/** Returns the arguments after the index `at`, except for `--no-sandbox`, which is always meant for Chromium. */
-const argumentsAfter = (args: readonly string[], at: number): readonly string[] =>
-  args.slice(at + 1).filter(argument => argument !== '--no-sandbox')
-
-interface Option {
-  readonly name: string
-  readonly value: string | undefined
-  /** The one or two arguments that make up this option. */
-  readonly written: readonly string[]
-}
-
-/** An argument that is neither an option nor its value. */
-interface Word {
-  readonly text: string
-  /** Its index in the arguments. */
-  readonly at: number
-}
-
-/** Returns the words, and the options of the window. Other options are skipped. */
-function splitArguments(args: readonly string[]): { readonly words: readonly Word[]; readonly options: readonly Option[] } {
-  const words: Word[] = []
-  const options: Option[] = []
-  for (let at = 0; at < args.length; at += 1) {
-    const text = args[at] as string
-    const [name = '', ...inlineValue] = text.split('=')
-    const takesValue = windowFlags.get(name)?.value !== undefined
-    if (!text.startsWith('-')) words.push({ text, at })
-    else if (!windowFlags.has(name)) continue
-    else if (inlineValue.length > 0 || !takesValue) options.push({ name, value: inlineValue.join('='), written: [text] })
-    else {
-      // The value is the next argument, as in `--brokers 1`.
-      options.push({ name, value: args[at + 1], written: args.slice(at, at + 2) })
-      at += 1
-    }
-  }
-  return { words, options }
-}
-
-function findOptionValue(options: readonly Option[], name: string): string | undefined {
-  const option = options.findLast(candidate => candidate.name === name)
-  if (option !== undefined && !option.value) throw new UsageFailure(`${name} needs a value`)
-  return option?.value
 }

@@ -42,7 +42,7 @@ export function refreshMenus(parts: MenuParts): void {
     update: updates?.update,
     onClose: memory.value.onClose,
     cluster: brokers && toClusterMenuState(brokers),
-    looksForVersions: releasePage === undefined ? undefined : memory.value.looksForVersions,
+    checksForUpdates: releasePage === undefined ? undefined : memory.value.looksForVersions,
   }
   Menu.setApplicationMenu(Menu.buildFromTemplate(menuTemplate(state, actions)))
   const items = recent.map(({ id, name }) => ({ label: escapeMenuLabel(name), click: () => actions.showConnection(id) }))

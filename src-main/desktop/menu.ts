@@ -1,3 +1,4 @@
+// Builds the template of the desktop app's menu bar from the app's current state.
 import type { MenuItemConstructorOptions } from 'electron'
 import type { LocalBrokerView } from '../contract/views/local-cluster.ts'
 import type { DesktopState } from './desktop-state.ts'
@@ -9,15 +10,16 @@ export interface MenuState {
   readonly recent: readonly { readonly id: string; readonly name: string }[]
   /** Undefined if this instance has no local cluster. */
   readonly cluster: { readonly canStart: boolean; readonly canStop: boolean } | undefined
+  /** What happens to the local cluster when the window closes. */
   readonly onClose: DesktopState['onClose']
   /** Whether the daily update check is enabled. Undefined if this build has no release page, which hides all update items. */
-  readonly looksForVersions: boolean | undefined
+  readonly checksForUpdates: boolean | undefined
   readonly update: Update | undefined
 }
 
 export interface MenuActions {
-  /** Sends a key press to the window. If `mod` is true, Ctrl is held down, or Cmd on a Mac. */
-  press(key: string, mod: boolean): void
+  /** Sends a key press to the window. With `holdsCmdOrCtrl`, Ctrl is held down, or Cmd on a Mac. */
+  press(key: string, holdsCmdOrCtrl: boolean): void
   /** Shows a page of the current connection, or a global page. */
   show(page: 'overview' | 'topics' | 'groups' | 'connections' | 'settings'): void
   showConnection(id: string): void
@@ -32,7 +34,7 @@ export interface MenuActions {
   showAbout(): void
   /** Undefined if this is not a release build. */
   readonly reportIssue: (() => void) | undefined
-  /** Undefined where the installer has put the command on the path. */
+  /** Puts the `brokerbench` command on the PATH. Undefined if the installer has already done that. */
   readonly installCommand: (() => void) | undefined
   chooseOnClose(choice: DesktopState['onClose']): void
   setUpdateCheck(isEnabled: boolean): void
@@ -45,7 +47,7 @@ export interface MenuActions {
 type Items = MenuItemConstructorOptions[]
 const separator = { type: 'separator' } as const
 
-/** Values for the `mod` argument of `MenuActions.press`. */
+/** Values for the second argument of `MenuActions.press`. */
 const withCmdOrCtrl = true
 const withoutModifier = false
 
@@ -138,6 +140,7 @@ const editItems = ({ press }: MenuActions): Items => [
   { role: 'paste' } as const,
   { role: 'selectAll' } as const,
   separator,
+  // In the page, `/` is the shortcut for searching.
   { label: 'Find', accelerator: 'CmdOrCtrl+F', click: () => press('/', withoutModifier) },
 ]
 
@@ -189,7 +192,7 @@ function helpItems(state: MenuState, actions: MenuActions): Items {
   ]
 }
 
-function releaseItems({ looksForVersions: checksForUpdates, update }: MenuState, actions: MenuActions): Items {
+function releaseItems({ checksForUpdates, update }: MenuState, actions: MenuActions): Items {
   if (checksForUpdates === undefined) return []
   return [
     separator,

@@ -1,3 +1,4 @@
+// Runs a CLI command, such as `serve` or `topics`, in the desktop app's Electron process without opening a window.
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { createReadStream } from 'node:fs'
@@ -8,6 +9,36 @@ import type { LaunchRequest } from './launch-request.ts'
 import { formatRequestedHelp } from '../cli/help.ts'
 import { openRequestedManual } from '../cli/manual-help.ts'
 import { messageOf, printError } from '../base/process/process-end.ts'
+
+/** Never resolves, because Electron would then continue its startup, which needs a display. */
+export async function runWithoutWindow(mainFolder: string, request: Exclude<LaunchRequest, { kind: 'window' }>): Promise<never> {
+  if (request.kind === 'help') return printAndExit(await formatRequestedHelp('desktop', request.of, process.stdout.columns))
+  if (request.kind === 'manual')
+    return openRequestedManual('desktop', mainFolder, request.words, process.stdout.isTTY).then(printAndExit, exitWithError)
+  if (request.kind === 'version') return printAndExit(`${versionOf(mainFolder)}\n`)
+  // Worker processes run the same Electron executable. They inherit this variable, which has the effect of `--no-sandbox`.
+  if (process.argv.includes('--no-sandbox')) process.env['ELECTRON_DISABLE_SANDBOX'] = '1'
+  if (process.platform === 'win32') reopenInput(process.stdin)
+  // Importing the entry script runs the command, which reads its arguments from `process.argv`.
+  const entry = join(mainFolder, `${request.name}.js`)
+  process.argv = [process.execPath, entry, ...request.args]
+  await import(/* @vite-ignore */ pathToFileURL(entry).href)
+  // These two commands are done once the import resolves. The others keep running, and end the process themselves.
+  const hasFinished = request.name === 'format' || request.name === 'export'
+  if (hasFinished) return process.exit()
+  return await new Promise<never>(() => undefined)
+}
+
+function exitWithError(error: unknown): never {
+  printError(messageOf(error))
+  process.exit(1)
+}
+
+/** Exits after the text has been written, which takes a moment if the output is a pipe. */
+const printAndExit = (text: string): Promise<never> =>
+  new Promise(() => {
+    process.stdout.write(text, () => process.exit(0))
+  })
 
 /**
  * On Windows, Electron provides `process.stdin` as an already ended stream that cannot be replaced, so `console-producer` and `mcp` would
@@ -39,33 +70,3 @@ function openStandardInput(): Readable {
     return createReadStream('', { fd: 0 })
   }
 }
-
-/** Runs a command that needs no window. Never resolves, so that Electron does not look for a display. */
-export async function runWithoutWindow(mainFolder: string, request: Exclude<LaunchRequest, { kind: 'window' }>): Promise<never> {
-  if (request.kind === 'help') return printAndExit(await formatRequestedHelp('desktop', request.of, process.stdout.columns))
-  if (request.kind === 'manual')
-    return openRequestedManual('desktop', mainFolder, request.words, process.stdout.isTTY).then(printAndExit, exitWithError)
-  if (request.kind === 'version') return printAndExit(`${versionOf(mainFolder)}\n`)
-  // Worker processes run the same Electron executable. They inherit this variable, which has the effect of `--no-sandbox`.
-  if (process.argv.includes('--no-sandbox')) process.env['ELECTRON_DISABLE_SANDBOX'] = '1'
-  if (process.platform === 'win32') reopenInput(process.stdin)
-  // Importing the entry script runs the command, which reads its arguments from `process.argv`.
-  const entry = join(mainFolder, `${request.name}.js`)
-  process.argv = [process.execPath, entry, ...request.args]
-  await import(/* @vite-ignore */ pathToFileURL(entry).href)
-  // These two commands are done once the import resolves. The others keep running, and end the process themselves.
-  const hasFinished = request.name === 'format' || request.name === 'export'
-  if (hasFinished) return process.exit()
-  return await new Promise<never>(() => undefined)
-}
-
-function exitWithError(error: unknown): never {
-  printError(messageOf(error))
-  process.exit(1)
-}
-
-/** Exits after the text has been written, which takes a moment if the output is a pipe. */
-const printAndExit = (text: string): Promise<never> =>
-  new Promise(() => {
-    process.stdout.write(text, () => process.exit(0))
-  })

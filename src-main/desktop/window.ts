@@ -1,3 +1,4 @@
+// Opens the desktop app's windows at their saved positions, and restricts what the pages in them may do.
 import { BrowserWindow, app, nativeTheme, screen, session } from 'electron'
 import { printError, messageOf } from '../base/process/process-end.ts'
 import { closeManualIfAlone, isManualWindow, showManual } from './manual-window.ts'
@@ -19,15 +20,16 @@ export interface WindowAssets {
   readonly icon: string | undefined
 }
 
+/** The inherited fields identify the window, so that each one has its own saved position. */
 export interface WindowStart extends WindowName {
   readonly files: WindowAssets
   /** The stored state of the desktop app, which includes the window positions. */
-  readonly memory: DesktopStateStore
+  readonly stateStore: DesktopStateStore
   /** The hash of the page to show first, for example `#/local/topics`. */
   readonly hash: string
 }
 
-export function openWindow({ files, memory: stateStore, hash, ...windowName }: WindowStart): BrowserWindow {
+export function openWindow({ files, stateStore, hash, ...windowName }: WindowStart): BrowserWindow {
   const positionStore = openPositionStore(stateStore, windowName)
   const savedPosition = positionStore.before
   // The primary display must come first, because it is the fallback if the saved position is on none of the displays.

@@ -1,9 +1,10 @@
+// The entry point of `brokerbench --help` and `brokerbench help [COMMAND | manual [TOPIC]]`. It prints a help text or opens the manual.
+// The argument 'package' selects the texts for the npm package, rather than those for the desktop app.
 import { formatRequestedHelp } from '../cli/help.ts'
 import { openRequestedManual } from '../cli/manual-help.ts'
 import { UsageFailure } from '../cli/shell/failure.ts'
 import { FailureError } from '../contract/failure.ts'
 
-/** `brokerbench --help` and `brokerbench help [COMMAND | manual [TOPIC]]` of the npm package. */
 const [command, ...args] = process.argv.slice(2)
 const words = args.filter(word => !word.startsWith('-'))
 const [name] = words

@@ -50,7 +50,7 @@ export function describeIncompatibilities(
   state: RegistryView,
   parsed: ParsedVersions,
   subject: string,
-  { read, content }: ParsedSchema,
+  { schema, content }: ParsedSchema,
   earlier: readonly StoredVersion[],
 ): readonly string[] {
   const {
@@ -59,11 +59,11 @@ export function describeIncompatibilities(
     compatibilityPolicy,
     validateFields = false,
   } = settingsFor(state, subject)
-  const reserved = validateFields ? reservedProblems(read, content, earlier.at(-1)?.content) : []
+  const reserved = validateFields ? reservedProblems(schema, content, earlier.at(-1)?.content) : []
   const compared = earlier
     .filter(it => group === undefined || groupOf(it.content, group) === groupOf(content, group))
     .map(it => ({ version: it.version, read: () => parsed.read(state, it) }))
-  const broken = findFirstIncompatibility(read, compared, level, compatibilityPolicy === 'LENIENT')
+  const broken = findFirstIncompatibility(schema, compared, level, compatibilityPolicy === 'LENIENT')
   const old = earlier.find(it => it.version === broken?.version)
   const problems = [...reserved, ...(broken === undefined ? [] : problemTexts(broken, old?.content.schema ?? ''))]
   return problems.length === 0 ? [] : [...problems, `{validateFields: '${validateFields}', compatibility: '${level}'}`]

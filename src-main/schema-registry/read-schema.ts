@@ -1,6 +1,6 @@
-// Parses an Avro, JSON or Protobuf schema for the built-in schema registry, together with the schemas that it references. The
-// result has the text to store, and an identity by which duplicates are found. For example, the Avro schemas `{"type":
-// "string"}` and `"string"` have the same identity. Normalization is the option `normalize=true` of the registry's API.
+// Parses an Avro, JSON or Protobuf schema for the built-in schema registry, together with the schemas that it references. The result has
+// the text to store, and a canonical form for finding duplicates: the Avro schemas `{"type": "string"}` and `"string"` have the same one.
+// `isNormalized` corresponds to the option `normalize=true` of the registry's API.
 import { findAvroProblems } from '../formats/compatibility/avro/avro-compatibility.ts'
 import { readAvroSchema } from '../formats/compatibility/avro/read-avro-schema.ts'
 import type { AvroNames } from '../formats/decoders/avro/avro-schema.ts'
@@ -38,7 +38,7 @@ export type ReadSchema = TypedSchema & {
    * Equal for equivalent schemas, even if one references types that the other inlines. `isNormalized` also ignores the differences that
    * normalization removes.
    */
-  identity(isNormalized: boolean): string
+  canonicalForm(isNormalized: boolean): string
   /** The text with all references inlined. Only Avro supports this. */
   resolved(): string
 }
@@ -70,11 +70,11 @@ export function readSchema(
 function readJson(inputText: string, references: readonly ReferencedSchema[], options: ReadingOptions): ReadSchema {
   const referencedSchemas = references.map(({ name, schema }) => ({ name, json: JSON.parse(schema) as unknown }))
   const schema = readJsonSchema(JSON.parse(inputText), referencedSchemas, options.isNew)
-  // Normalizing sorts the members of each object.
+  // Normalizing sorts the members of each object, and writes numbers as Java's BigDecimal does.
   const format = (isNormalized: boolean) =>
     isNormalized ? writeJson(parseJson(inputText, formatAsDecimal), isNormalized) : formatStoredJson(inputText)
   const text = format(options.isNormalized === true)
-  return { type: 'JSON', schema, text, identity: format, resolved: () => text }
+  return { type: 'JSON', schema, text, canonicalForm: format, resolved: () => text }
 }
 
 function readAvro(
@@ -91,13 +91,13 @@ function readAvro(
     type: 'AVRO',
     schema,
     text: formatAvroSchema(schema, referencedNames, isNormalized),
-    identity: () => formatAvroIdentity(schema),
+    canonicalForm: () => formatAvroCanonicalForm(schema),
     resolved: () => formatAvroSchema(schema),
   }
 }
 
-/** The identity is always normalized, and has all referenced types inlined. */
-function formatAvroIdentity(schema: AvroType): string {
+/** The canonical form is always normalized, and has all referenced types inlined. */
+function formatAvroCanonicalForm(schema: AvroType): string {
   const namesLeftAsReferences: string[] = []
   const isNormalized = true
   return formatAvroSchema(schema, namesLeftAsReferences, isNormalized)
@@ -109,11 +109,12 @@ function readProtobuf(inputText: string, references: readonly ReferencedSchema[]
   if (options.isNew === true) checkDocument(document)
   const format = (protoDocument: ProtoDocument, isNormalized: boolean) =>
     formatDocument(isNormalized ? normalizeDocument(protoDocument, createTypeResolver(schema)) : protoDocument)
-  // A record names its message type by an index. Java serializers that ask for normalization do not count the generated entry
-  // types of maps, so those are folded back into `map<…>` fields. Clients that send a compiled descriptor always count them.
+  // Protobuf generates a nested entry type for each `map<…>` field. Whether the stored text has these types matters, because a record
+  // refers to its message type by position. A Java serializer that requests normalization does not count them, so they are turned back
+  // into `map<…>` fields. A client that sends a compiled descriptor does count them, so they stay.
   const foldsMapEntries = options.isNormalized === true && !isCompiledProto(inputText)
   const text = format(foldsMapEntries ? foldAllMapEntries(document) : document, options.isNormalized === true)
-  return { type: 'PROTOBUF', schema, text, identity: isNormalized => format(document, isNormalized), resolved: () => text }
+  return { type: 'PROTOBUF', schema, text, canonicalForm: isNormalized => format(document, isNormalized), resolved: () => text }
 }
 
 /** Returns a valid descriptor as the .proto file that it was compiled from, with `map<…>` fields. Undefined for any other schema. */
@@ -122,7 +123,10 @@ export const restoreProtoSource = (type: SchemaType, text: string): string | und
     ? formatDocument(foldAllMapEntries(parseDocument(decompileProto(text))))
     : undefined
 
-/** Lists why `reader` cannot read data written with `writer`. Throws an Error if that cannot be determined. */
+/**
+ * Lists why `reader` cannot read data written with `writer`. Throws an Error if that cannot be determined. `isLenient` applies the
+ * compatibility policy LENIENT, which only affects JSON schemas.
+ */
 export function findReadProblems(reader: ReadSchema, writer: ReadSchema, isLenient = false): readonly Problem[] {
   if (reader.type === 'AVRO' && writer.type === 'AVRO') return findAvroProblems(reader.schema, writer.schema)
   if (reader.type === 'JSON' && writer.type === 'JSON') return findJsonProblems(reader.schema, writer.schema, isLenient)

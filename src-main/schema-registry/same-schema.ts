@@ -15,7 +15,13 @@ import {
   withoutMetadataVersion,
 } from './metadata.ts'
 import { restoreProtoSource } from './read-schema.ts'
-import { type SchemaRequest, type ParsedSchema, parseSchemaRequest, hashIdentity, type ParsedVersions } from './schema-request.ts'
+import {
+  type SchemaRequest,
+  type ParsedSchema,
+  parseSchemaRequest,
+  hashCanonicalForm,
+  type ParsedVersions,
+} from './schema-request.ts'
 import type { SchemaContent, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-state.ts'
 
@@ -54,31 +60,34 @@ export function findSameSchema(
   state: RegistryView,
   parsedVersions: ParsedVersions,
   subject: string,
-  { read: parsedSchema, content }: ParsedSchema,
+  { schema, content }: ParsedSchema,
   { isNormalized, withDeleted = false }: LookupOptions,
 ): StoredVersion | undefined {
   const versions = state.versionsOf(subject).filter(it => withDeleted || !it.isDeleted)
+  // The GUID is a hash of a schema's whole content.
   const guid = computeGuid(content)
   const exactMatch = versions.findLast(it => computeGuid(it.content) === guid)
   if (exactMatch !== undefined) return exactMatch
-  // Equivalent schemas have the same identity.
-  const identity = hashIdentity(parsedSchema.identity(isNormalized))
+  const canonicalHash = hashCanonicalForm(schema.canonicalForm(isNormalized))
   return versions.findLast(
     stored =>
       stored.content.type === content.type &&
-      parsedVersions.identityOf(state, stored, isNormalized) === identity &&
+      parsedVersions.findCanonicalHash(state, stored, isNormalized) === canonicalHash &&
       haveSameReferences(content, stored.content) &&
-      haveSameMetadata(content, stored),
+      haveSameMetadataAndRules(content, stored),
   )
 }
 
-/** An Avro schema without references matches any, because serializers of generated classes inline the referenced types. */
+/** An Avro request without references matches whatever references are stored, because serializers inline the types of generated classes. */
 const haveSameReferences = (requestedContent: SchemaContent, storedContent: SchemaContent): boolean =>
   (requestedContent.references.length === 0 && requestedContent.type === 'AVRO') ||
   isDeepStrictEqual(requestedContent.references, storedContent.references)
 
-/** Compares metadata and rules. The version number in the metadata may be missing on one side. */
-function haveSameMetadata(requestedContent: SchemaContent, { content: storedContent, version }: StoredVersion): boolean {
+/**
+ * Compares metadata and rules. Metadata can have the schema's version number in the property `confluent:version`. If only one side has
+ * that property, it is left out of the comparison, but a requested number must be that of the stored version.
+ */
+function haveSameMetadataAndRules(requestedContent: SchemaContent, { content: storedContent, version }: StoredVersion): boolean {
   if (!isDeepStrictEqual(parseRuleSet(requestedContent.ruleSet), parseRuleSet(storedContent.ruleSet))) return false
   const requestedMetadata = parseMetadata(requestedContent.metadata)
   const storedMetadata = parseMetadata(storedContent.metadata)
@@ -106,6 +115,7 @@ export function withDefaults(
   const ownMetadata = request.metadata ?? parseMetadata(previous?.metadata)
   const ownRules = request.ruleSet ?? parseRuleSet(previous?.ruleSet)
   const mergedMetadata = mergeMetadata(mergeMetadata(defaultMetadata, ownMetadata), overrideMetadata)
+  // As in Confluent's registry, `confluent:version` is set if the request names a version, or if the metadata already has the property.
   const hasExplicitVersion = (request.version ?? 0) !== 0
   const needsVersionInMetadata = newVersion !== undefined && (hasExplicitVersion || metadataVersion(mergedMetadata) !== undefined)
   const metadata = needsVersionInMetadata ? withMetadataVersion(mergedMetadata, newVersion) : mergedMetadata

@@ -1,3 +1,5 @@
+// The HTTP server of the built-in schema registry. It listens as soon as it is opened, and responds with 503 until it is connected to a
+// cluster. Each request is checked for its origin and credentials, may be failed by an injected fault, and is then routed to its handler.
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { ClientNetwork } from '../../broker-core/client/node/network-property.ts'
 import type { Listener } from '../../broker-core/kafka/env/network.ts'
@@ -15,7 +17,7 @@ export interface SchemaRegistry {
   connect(bootstrap: string): Promise<void>
   /** Until the next `connect`, every request fails with a retriable error. */
   disconnect(): Promise<void>
-  /** Returns a function that restores the current schemas and settings. Not for a lazy registry. */
+  /** Returns a function that restores the current schemas and settings. Not supported with the option `isLazy`. */
   checkpoint(): Promise<() => Promise<void>>
   close(): Promise<void>
 }
@@ -30,8 +32,8 @@ export interface RegistryOptions {
   /** If unset, the registry requires no authentication. */
   readonly users?: RegistryUsers
   /** Called before each response to inject a fault. It may delay, and resolves to the HTTP status to fail with, if any. */
-  readonly fault?: (isGone: () => boolean) => Promise<number | undefined>
-  /** Receives the outcome of each request, except for those of Brokerbench itself and those that a fault fails. */
+  readonly fault?: (hasClientDisconnected: () => boolean) => Promise<number | undefined>
+  /** Records the outcome of each request, for the diagnosis of clients. Brokerbench's own requests and injected failures are left out. */
   readonly errors?: RegistryErrorTracker
 }
 
@@ -39,10 +41,11 @@ class InjectedError extends RegistryError {}
 
 /** Listens on loopback. `port` 0 chooses a free one. Rejects if the port is in use. */
 export async function openSchemaRegistry(port: number, options: RegistryOptions = {}): Promise<SchemaRegistry> {
+  // Handles the requests while a cluster is connected. The connection below sets and clears it.
   let currentService: RegistryService | undefined
   const server = await serveRegistry(port, options, () => currentService)
   let loadedConnection: Promise<Pick<SchemaRegistry, 'connect' | 'disconnect' | 'checkpoint'>> | undefined
-  // Loaded on the first connection, so that it does not compete with the brokers and the UI at start-up.
+  // The code behind the server is imported at the first `connect`, so that it does not slow down the start of the brokers and the UI.
   const loadConnection = () =>
     (loadedConnection ??= import('./registry-connection.ts').then(({ createRegistryConnection }) =>
       createRegistryConnection(options, service => {
@@ -78,7 +81,8 @@ async function serveRegistry(
     return await handleRequest(request, getService())
   }
   server.on('request', (request, response) => {
-    const tracker = request.headers['user-agent'] === 'brokerbench' ? undefined : errors
+    const isOwnRequest = request.headers['user-agent'] === 'brokerbench'
+    const tracker = isOwnRequest ? undefined : errors
     const call = { method: request.method ?? 'GET', path: targetOf(request.url ?? '/').pathname }
     authorizeAndHandle(request).then(
       result => {
@@ -113,7 +117,7 @@ async function handleRequest(request: IncomingMessage, service: RegistryService 
   return await service.log.upToDate(() => handler({ method, path, query, body, context }))
 }
 
-/** A string is already JSON. */
+/** A handler that returns a string has already serialized its response. */
 function toResponseBody(result: unknown): string {
   if (result === undefined) return ''
   return typeof result === 'string' ? result : JSON.stringify(result)
@@ -134,7 +138,7 @@ function sendError(request: IncomingMessage, response: ServerResponse, error: un
     error instanceof RegistryError
       ? error
       : new RegistryError(registryCodes.storeFailed, `Error in the backend data store: ${(error as Error).message}`)
-  // The rest of a body that is too large is not read.
+  // If the body was not read to its end, for example because it is too large, the connection cannot be reused.
   if (!request.complete) response.setHeader('Connection', 'close')
   if (failure.status === 401) response.setHeader('WWW-Authenticate', 'Basic realm="Brokerbench", charset="UTF-8"')
   send(request, response, failure.status, { error_code: failure.code, message: failure.message })

@@ -1,3 +1,4 @@
+// Parses and validates the schemas that clients send to the registry, and caches the parsed form of the versions that it has stored.
 import { createHash } from 'node:crypto'
 import type { SchemaReference, ReferencedSchema } from '../formats/decoders/schemas/schema-references.ts'
 import { modeFor } from './find.ts'
@@ -9,64 +10,6 @@ import type { SchemaContent, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-state.ts'
 import { contextOfSubject } from './subject-name.ts'
 
-/** Parsed schemas need about ten times the memory of their text. */
-const cachedCharactersMax = 4_194_304
-
-interface Entry {
-  readonly read: ReadSchema
-  /** The referenced schemas, which an import may replace. */
-  readonly referenced: readonly ReferencedSchema[]
-  /** The schema's hash, with normalization (true) and without (false). */
-  readonly hashes: Map<boolean, string>
-}
-
-/** Hashes a schema's identity: a text that is the same for all equivalent schemas. */
-export const hashIdentity = (identity: string): string => createHash('md5').update(identity).digest('base64')
-
-/** Caches parsed versions, because a new schema may have to be compared with all of them. The cache is cleared when it is full. */
-export class ParsedVersions {
-  readonly #cached = new Map<SchemaContent, Entry>()
-  #characters = 0
-
-  /** Throws RegistryError if the version cannot be parsed. */
-  read(state: RegistryView, version: StoredVersion): ReadSchema {
-    return this.#getOrParse(state, version).read
-  }
-
-  /**
-   * Returns a hash that equivalent schemas share. Undefined if the version cannot be parsed, for example because a more lenient registry
-   * wrote it.
-   */
-  identityOf(state: RegistryView, version: StoredVersion, isNormalized: boolean): string | undefined {
-    try {
-      const { read, hashes } = this.#getOrParse(state, version)
-      const hash = hashes.get(isNormalized) ?? hashIdentity(read.identity(isNormalized))
-      hashes.set(isNormalized, hash)
-      return hash
-    } catch {
-      return undefined
-    }
-  }
-
-  #getOrParse(state: RegistryView, { subject, content }: StoredVersion): Entry {
-    const referenced =
-      content.references.length === 0 ? [] : referencedTexts(state, content.references, contextOfSubject(subject))
-    const cachedEntry = this.#cached.get(content)
-    const isUpToDate = cachedEntry?.referenced.every((it, index) => it.schema === referenced[index]?.schema) === true
-    if (isUpToDate) return cachedEntry
-    const entry = { read: parseSchemaRequest(state, subject, content).read, referenced, hashes: new Map<boolean, string>() }
-    if (this.#characters > cachedCharactersMax) this.#clear()
-    if (cachedEntry === undefined) this.#characters += content.schema.length
-    this.#cached.set(content, entry)
-    return entry
-  }
-
-  #clear(): void {
-    this.#cached.clear()
-    this.#characters = 0
-  }
-}
-
 /** A schema as sent by a client. */
 export interface SchemaRequest extends SchemaContent {
   /** Only for subjects in import mode. */
@@ -76,7 +19,8 @@ export interface SchemaRequest extends SchemaContent {
 }
 
 export interface ParsedSchema {
-  readonly read: ReadSchema
+  readonly schema: ReadSchema
+  /** The form in which the registry would store the schema. */
   readonly content: SchemaContent
 }
 
@@ -91,18 +35,19 @@ export function parseSchemaRequest(
   if (given.schema.trim() === '') throw new RegistryError(registryCodes.invalidSchema, 'Empty schema')
   const context = contextOfSubject(subject)
   const { type, metadata, ruleSet } = given
+  // A reference may ask for the latest version of its subject, which is resolved to a number here.
   const references = withVersions(state, given.references, context)
   const referenced = referencedTexts(state, references, context, isNew)
   // An imported schema is never normalized.
   const shouldNormalize = isNormalized && modeFor(state, subject) !== 'IMPORT'
   try {
-    const read = readSchema(type, given.schema, referenced, { isNormalized: shouldNormalize, isNew })
+    const schema = readSchema(type, given.schema, referenced, { isNormalized: shouldNormalize, isNew })
     const optionalFields = { ...(metadata === undefined ? {} : { metadata }), ...(ruleSet === undefined ? {} : { ruleSet }) }
     return {
-      read,
+      schema,
       content: {
         type,
-        schema: read.text,
+        schema: schema.text,
         references: shouldNormalize ? sortReferences(references) : references,
         ...optionalFields,
       },
@@ -121,4 +66,62 @@ function sortReferences(references: readonly SchemaReference[]): readonly Schema
     if (a.subject === b.subject) return a.version - b.version
     return a.subject < b.subject ? -1 : 1
   })
+}
+
+/** The cache is limited by the length of the schemas' texts. Parsed schemas need about ten times the memory of their text. */
+const cachedCharactersMax = 4_194_304
+
+interface CacheEntry {
+  readonly schema: ReadSchema
+  /** The referenced schemas at the time of parsing. An import can overwrite them, which makes this entry outdated. */
+  readonly referenced: readonly ReferencedSchema[]
+  /** The hashes of the canonical form, computed on first use. */
+  readonly hashes: { normalized?: string; unnormalized?: string }
+}
+
+/** A schema's canonical form is a text that is the same for all equivalent schemas. */
+export const hashCanonicalForm = (canonicalForm: string): string => createHash('md5').update(canonicalForm).digest('base64')
+
+/** Caches parsed versions, because a new schema may have to be compared with all of them. The cache is cleared when it is full. */
+export class ParsedVersions {
+  readonly #cached = new Map<SchemaContent, CacheEntry>()
+  #characters = 0
+
+  /** Throws RegistryError if the version cannot be parsed. */
+  read(state: RegistryView, version: StoredVersion): ReadSchema {
+    return this.#getOrParse(state, version).schema
+  }
+
+  /**
+   * Returns a hash that equivalent schemas share. Undefined if the version cannot be parsed, for example because a more lenient registry
+   * wrote it.
+   */
+  findCanonicalHash(state: RegistryView, version: StoredVersion, isNormalized: boolean): string | undefined {
+    try {
+      const { schema, hashes } = this.#getOrParse(state, version)
+      const variant = isNormalized ? 'normalized' : 'unnormalized'
+      hashes[variant] ??= hashCanonicalForm(schema.canonicalForm(isNormalized))
+      return hashes[variant]
+    } catch {
+      return undefined
+    }
+  }
+
+  #getOrParse(state: RegistryView, { subject, content }: StoredVersion): CacheEntry {
+    const referenced =
+      content.references.length === 0 ? [] : referencedTexts(state, content.references, contextOfSubject(subject))
+    const cachedEntry = this.#cached.get(content)
+    const isUpToDate = cachedEntry?.referenced.every((it, index) => it.schema === referenced[index]?.schema) === true
+    if (isUpToDate) return cachedEntry
+    const entry = { schema: parseSchemaRequest(state, subject, content).schema, referenced, hashes: {} }
+    if (this.#characters > cachedCharactersMax) this.#clear()
+    if (cachedEntry === undefined) this.#characters += content.schema.length
+    this.#cached.set(content, entry)
+    return entry
+  }
+
+  #clear(): void {
+    this.#cached.clear()
+    this.#characters = 0
+  }
 }

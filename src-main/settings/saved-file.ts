@@ -1,5 +1,5 @@
-// Reads, watches and rewrites the YAML file with the user's saved records and views. That is either the default file in the
-// data directory, or a chosen file that the user has picked instead, for example in a Git repository that a team shares.
+// Reads, watches and rewrites the YAML file with the user's saved records and views. By default, that is `saved.yaml` in the data
+// directory. The user can choose another file instead, for example one in a Git repository that a team shares.
 import { existsSync, readFileSync, realpathSync, type Stats, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { badInput, notFound, refused } from '../base/failures.ts'
@@ -10,16 +10,17 @@ import { watched } from '../base/scheduling/watch.ts'
 import type { SavedEntries, SavedFileState } from '../contract/calls/saved.ts'
 import { decodeText } from '../shared/text/decode-text.ts'
 import type { Preferences } from '../contract/views/app.ts'
-import { changeSaved, emptySavedText, parseSaved, type SavedChange } from './saved-format.ts'
+import { changeSaved, type SavedChange } from './saved-changes.ts'
+import { emptySavedText, parseSaved } from './saved-format.ts'
 import type { Settings } from './settings.ts'
 import { withSettingsLock } from './shared-value.ts'
 
 const bytesMax = 1_048_576
 const defaultName = 'saved.yaml'
-/** The path of the chosen file is kept with the UI's state, whose unknown keys older releases preserve. */
+/** The key of the chosen path in `window`, the UI's part of the preferences. It is there because older releases keep unknown keys there. */
 const pathKey = 'saved.file'
 
-/** The file of saved records and views. It is the only copy: every change starts by reading it. */
+/** Others may edit the file at any time, so every change starts by reading it again. */
 export class SavedFile {
   readonly #folder: string
   readonly #settings: Pick<Settings, 'preferences' | 'change'>
@@ -34,14 +35,15 @@ export class SavedFile {
     this.#defaultPath = join(dataDirectory, defaultName)
   }
 
-  /** Uses polling, because Git and editors replace the file, and network drives send no events. */
+  /** Yields the file's state after each change. Polls, because Git and editors replace the file, and network drives send no events. */
   async *watch(signal: AbortSignal, intervalMs = 1_000): AsyncGenerator<SavedFileState, void> {
     const timer = setInterval(() => this.#checkRequests.set(null), intervalMs).unref()
     let lastState: SavedFileState | undefined
     try {
       for await (const _check of this.#checkRequests.read(signal)) {
         const state = this.load()
-        if (state === lastState) continue
+        const isUnchanged = state === lastState
+        if (isUnchanged) continue
         lastState = state
         yield state
       }
@@ -50,7 +52,7 @@ export class SavedFile {
     }
   }
 
-  /** Returns the same object until the file changes. */
+  /** The result is cached, so it is the same object until the file changes. An invalid file is reported in `problem`. */
   load(): SavedFileState {
     const path = this.#path
     const stats = tryStat(path)
@@ -60,6 +62,7 @@ export class SavedFile {
     return this.#cached.state
   }
 
+  /** Applies a change to the current file, or with `inDefaultFile` to the default file even if another one is chosen. */
   async change(change: SavedChange, inDefaultFile = false): Promise<void> {
     const path = inDefaultFile ? this.#defaultPath : this.#path
     const rewrite = () => {
@@ -67,28 +70,34 @@ export class SavedFile {
       const changedText = changeSaved(text, change).replaceAll('\n', lineEnd)
       if (Buffer.byteLength(changedText) > bytesMax) throw refused(`${path} would be larger than 1 MiB, which is the limit.`)
       const stats = tryStat(path)
-      // Keeps a symbolic link and the permissions.
       if (stats === undefined) replaceFileSync(path, changedText)
+      // Replacing the link's target keeps a symbolic link intact. The permissions are kept too.
       else replaceFileSync(realpathSync(path), changedText, { mode: stats.mode })
     }
+    // `writingTo` turns file system errors into messages for the user.
     await writingTo(path, () => Promise.resolve(withSettingsLock(this.#folder, rewrite)))
     this.#reload()
   }
 
-  /** Switches to a valid file, or to the default one for null. With `create`, a missing file starts as a copy of the current one. */
+  /**
+   * Switches to another file, or back to the default file if `chosenPath` is null. A folder stands for the `brokerbench.yaml` in it.
+   * With `create`, a missing file starts as a copy of the current one.
+   */
   async use(chosenPath: string | null, create: boolean): Promise<void> {
-    const path = chosenPath !== null && tryStat(chosenPath)?.isDirectory() ? join(chosenPath, 'brokerbench.yaml') : chosenPath
+    const path = chosenPath === null ? null : toYamlPath(chosenPath)
     if (path !== null) {
-      if (!/\.ya?ml$/i.test(path)) throw badInput(`${path} is not a YAML file.`, 'Its name must end in .yaml or .yml.')
-      if (create && !existsSync(path)) {
-        const text = this.load().problem === null ? this.#read(this.#path).text : emptySavedText
-        await writingTo(path, () => Promise.resolve(writeFileSync(path, text, { flag: 'wx', flush: true })))
-      }
+      if (create && !existsSync(path)) await this.#copyCurrentFile(path)
       // Throws if the file is missing or invalid.
       this.#read(path)
     }
     this.#settings.change({ window: { [pathKey]: path } })
     this.#reload()
+  }
+
+  async #copyCurrentFile(targetPath: string): Promise<void> {
+    const isCurrentFileValid = this.load().problem === null
+    const text = isCurrentFileValid ? this.#read(this.#path).text : emptySavedText
+    await writingTo(targetPath, () => Promise.resolve(writeFileSync(targetPath, text, { flag: 'wx', flush: true })))
   }
 
   get #path(): string {
@@ -103,6 +112,12 @@ export class SavedFile {
   #read(path: string) {
     return readFile(path, path !== this.#defaultPath)
   }
+}
+
+function toYamlPath(fileOrFolder: string): string {
+  const path = tryStat(fileOrFolder)?.isDirectory() ? join(fileOrFolder, 'brokerbench.yaml') : fileOrFolder
+  if (!/\.ya?ml$/i.test(path)) throw badInput(`${path} is not a YAML file.`, 'Its name must end in .yaml or .yml.')
+  return path
 }
 
 /** Reads the file that the app uses. `window` is the UI's state in the preferences, which may name a chosen file. */
@@ -120,7 +135,7 @@ function describeFile(path: string, isChosen: boolean): SavedFileState {
   }
 }
 
-/** Only the default file may be missing. A chosen one is probably on another Git branch, and must not be recreated. */
+/** A missing default file counts as empty. A missing chosen file is an error: it may just be on another Git branch. */
 function readFile(
   path: string,
   isChosen: boolean,

@@ -1,5 +1,5 @@
-// Converts between a saved view of a topic and its entry in the YAML file, where every scalar is text. For example: `{ name:
-// Large orders, topic: orders, from: -1h, query: total>100, columns: [timestamp, total], order: total desc }`.
+// Converts between a saved view of a topic and its entry in the YAML file, where every scalar is text. For example:
+// `{ name: Large orders, topic: orders, from: -1h, query: total>100, columns: [timestamp, total], order: total desc }`.
 import type { z } from 'zod'
 import { FieldError, type YamlFields } from '../base/yaml/yaml-fields.ts'
 import { topicName } from '../contract/calls/common.ts'
@@ -14,17 +14,17 @@ const viewFields = Object.keys(savedView.shape)
 const listItemsMax = 10_000
 /** An error message quotes at most this much of an invalid value. */
 const quotedCharsMax = 60
-/** Relative times such as `-30d` are only validated here, so the current time does not matter, as long as they stay after 1970. */
-const anyMoment = { timeZone: 'UTC', nowMs: Date.UTC(2030, 0) }
+/** Times such as `-30d` are only validated here, not used, so a fixed date can stand for the current time. */
+const validationTime = { timeZone: 'UTC', nowMs: Date.UTC(2030, 0) }
 
 export function readView(entry: YamlFields, name: string): SavedView {
   entry.only(viewFields)
   const readText = (field: string) => (entry.has(field) ? entry.text(field) : null)
   const range = { from: readText('from'), until: readText('until'), offset: readText('offset') }
-  const resolvedRange = resolveViewRange(range, anyMoment)
+  const resolvedRange = resolveViewRange(range, validationTime)
   if ('problem' in resolvedRange)
     entry.refuse(resolvedRange.field, `"${resolvedRange.field}" is invalid: ${resolvedRange.problem}`)
-  // Without this check, a query that YAML has taken for null would select every record.
+  // YAML reads `query: null` or `query: #42` as null. Treating that as no query would silently select every record.
   if (entry.values['query'] === null) entry.refuse('query', '"query" is empty. Quote its text, or remove the line.')
   const query = entry.text('query', '')
   const topic = entry.has('topic') ? readValid(entry, 'topic', topicName, 'a topic name') : null
@@ -46,7 +46,7 @@ export function readView(entry: YamlFields, name: string): SavedView {
     keyDecoder: readDecoder('keyDecoder'),
     valueDecoder: readDecoder('valueDecoder'),
   }
-  // The UI could open a view that exceeds the limits of `savedView`, but its calls to rename or delete the view would be rejected.
+  // The API's schema has further limits. A view beyond them could be opened, but the calls to rename or delete it would be rejected.
   const [issue] = savedView.safeParse(view).error?.issues ?? []
   if (issue === undefined) return view
   const field = String(issue.path[0])
@@ -57,6 +57,7 @@ export function readView(entry: YamlFields, name: string): SavedView {
 function readIsolation(entry: YamlFields): SavedView['isolation'] {
   const levels = savedView.shape.isolation.unwrap().options
   const levelText = entry.text('isolation', '').replace('_', '-')
+  // For anything else, `word` returns the default if the field is missing, and throws otherwise.
   return levels.find(level => level === levelText) ?? entry.word('isolation', levels, 'read-committed')
 }
 

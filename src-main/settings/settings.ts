@@ -1,6 +1,6 @@
-// The settings of the app: preferences, saved connections, and the addresses of Kafka Connect and AWS Glue. Several running
-// instances may share the files. `window` is the UI's own state, as keys and text values. Its keys `tabs` and `tabs:N` hold the
-// open tabs, and are stored in a separate file, by `program`: a key for what an instance shows, such as 'cluster' for the local cluster.
+// The settings of the app: preferences, saved connections (profiles), and the addresses of Kafka Connect and AWS Glue. Several running
+// instances may share the files. The preference `window` holds the UI's own state as text values. The open tabs are part of `window`
+// for callers, but are stored in a separate file.
 import { readFileSync, unwatchFile, watchFile } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { connectSettings } from '../contract/calls/connect.ts'
@@ -18,8 +18,7 @@ import {
 } from './settings-files.ts'
 import { openServiceAddresses, type ServiceAddresses } from './service-addresses.ts'
 import { sharedValue, type SharedValue } from './shared-value.ts'
-import { z } from 'zod'
-import { readJsonFile, writeJsonFile } from './json-file.ts'
+import { isTabsKey, openStoredTabs } from './stored-tabs.ts'
 import type { Timers } from '../../broker-core/kafka/env/clock.ts'
 
 const windowBytesMax = 262_144
@@ -33,8 +32,8 @@ interface PreferencesPatch {
   readonly window?: Readonly<Record<string, string | null>> | undefined
 }
 
-/** The key of the instance that runs the local cluster. */
-const localProgram = 'cluster'
+/** Each instance has its own tabs, under a key for what it shows. This is the key for the local cluster. */
+const localClusterInstance = 'cluster'
 
 export interface Settings {
   preferences(): Preferences
@@ -53,7 +52,7 @@ export interface Settings {
 export function openSettings(
   path: string,
   onProblem: (problem: string) => void,
-  program = localProgram,
+  instanceKey = localClusterInstance,
   timers?: Timers,
 ): Settings {
   const settings = sharedValue<SettingsContent>({
@@ -64,14 +63,14 @@ export function openSettings(
     onUnsaved: error => onProblem(`settings could not be saved: ${error.message}`),
   })
   restoreRenamedSettings(path, settings, onProblem)
-  // A change without any effect still rewrites the file, which adds the missing fields.
+  // If the file lacks some fields, this empty change rewrites it with all of them.
   if (lacksFields(path)) settings.change(current => current)
-  const tabs = openTabs(join(dirname(path), 'tabs.json'), program, onProblem)
+  const tabs = openStoredTabs(join(dirname(path), 'tabs.json'), instanceKey, onProblem)
   const preferences = (): Preferences => {
     const { theme, density, timeZone, window, schemaFolder, registryPort } = settings.value
     // Older releases keep the tabs of the local cluster among the settings.
     const { tabs: oldTabs, ...windowWithoutTabs } = window
-    const legacyTabs = program === localProgram && oldTabs !== undefined ? { tabs: oldTabs } : {}
+    const legacyTabs = instanceKey === localClusterInstance && oldTabs !== undefined ? { tabs: oldTabs } : {}
     return {
       theme,
       density,
@@ -109,13 +108,13 @@ export function openSettings(
 }
 
 /**
- * Watches the settings file, which every change to a connection writes last. Uses polling, because the file is replaced on each change
- * and network drives send no events. Invalid content is ignored: a user may be editing the file, and reading it would rename it.
+ * Watches the main settings file. That is enough, because a change that spans several files writes this one last. Uses polling, because
+ * the file is replaced on each change and network drives send no events.
  */
 function watchSettings(path: string, interval: number, onChange: () => void): () => void {
   const onPoll = () => {
     try {
-      // Throws if the content is invalid.
+      // Throws if the content is invalid, as while a user is editing the file. A reload would then set the file aside as damaged.
       savedProfiles(readFileSync(path, 'utf8'))
     } catch {
       return
@@ -126,7 +125,7 @@ function watchSettings(path: string, interval: number, onChange: () => void): ()
   return () => unwatchFile(path, onPoll)
 }
 
-/** Restores the settings that an older release renamed because it could not read them. */
+/** An older release that cannot read the settings file renames it and starts afresh. This merges the content of such a file back in. */
 function restoreRenamedSettings(
   path: string,
   settings: SharedValue<SettingsContent>,
@@ -169,48 +168,5 @@ function applyPatch(current: SettingsContent, patch: PreferencesPatch): Settings
     registryPort: patch.registryPort === undefined ? current.registryPort : patch.registryPort,
     timeZone,
     window,
-  }
-}
-
-const programsWithTabsMax = 50
-
-const tabsFile = z.object({
-  version: z.literal(1),
-  /** By instance, then by window. */
-  programs: z.record(z.string().max(5_000), z.record(z.string().max(200), z.string().max(65_536))),
-})
-
-/** The open tabs of each window. They are stored apart from the connections, because they change with nearly every click. */
-interface OpenTabs {
-  read(): Readonly<Record<string, string>>
-  write(tabs: Readonly<Record<string, string | null>>): void
-}
-
-const isTabsKey = (key: string): boolean => /^tabs(:\d{1,3})?$/.test(key)
-
-/**
- * `program` identifies what the instance shows: the local cluster, other clusters, or a log directory. Each has its own tabs, which would
- * be blank in the others. Only the 50 most recently used are kept.
- */
-function openTabs(path: string, program: string, onProblem: (problem: string) => void): OpenTabs {
-  const storedTabs = sharedValue({
-    folder: dirname(path),
-    read: () => readJsonFile(path, tabsFile, { version: 1, programs: {} }, onProblem),
-    write: value => writeJsonFile(path, value),
-    onUnsaved: error => onProblem(`open tabs could not be saved: ${error.message}`),
-  })
-  return {
-    read: () => storedTabs.value.programs[program] ?? {},
-    write(tabs) {
-      storedTabs.change(before => {
-        const { [program]: ownTabs, ...otherPrograms } = before.programs
-        const mergedTabs = Object.entries({ ...ownTabs, ...tabs }).filter((entry): entry is [string, string] => entry[1] !== null)
-        // This instance moves to the end, so that the least recently used ones are dropped.
-        const programs = [...Object.entries(otherPrograms), [program, Object.fromEntries(mergedTabs)] as const].slice(
-          -programsWithTabsMax,
-        )
-        return { version: 1, programs: Object.fromEntries(programs) }
-      })
-    },
   }
 }

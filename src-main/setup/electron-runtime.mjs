@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { projectFolder } from './steps.mjs'
 
-/** @import { Say } from './steps.mjs' */
+/** @import { ReportProgress } from './steps.mjs' */
 /** @typedef {{ path: string, reason?: undefined } | { path?: undefined, reason: string }} Runtime */
 
 const cacheFile = join(projectFolder, 'node_modules', '.brokerbench-electron.json')
@@ -18,7 +18,7 @@ const ownExecutable = join(projectFolder, 'node_modules', 'electron', 'dist', ex
 /**
  * Returns the `{ path }` of an executable that runs here, or a `{ reason }`. Only `ELECTRON_OVERRIDE_DIST_PATH` can name
  * a runtime outside the project.
- * @param {{ say: Say, again?: boolean }} options
+ * @param {{ say: ReportProgress, again?: boolean }} options
  * @returns {Runtime}
  */
 export function findElectron({ say, again = false }) {
@@ -30,7 +30,7 @@ export function findElectron({ say, again = false }) {
   return writeCache(existsSync(ownExecutable) ? probe(ownExecutable) : { reason: 'the Electron runtime could not be downloaded' })
 }
 
-/** @param {Say} say */
+/** @param {ReportProgress} say */
 function download(say) {
   say('Downloading the Electron runtime (about 115 MB) …')
   const installer = join(projectFolder, 'node_modules', 'electron', 'install.js')

@@ -1,8 +1,7 @@
-// The flags of the commands that have their own entry point, and the layout of `--help`. The parsers and the help both read
-// these tables, so they cannot disagree. Plain JavaScript, because `npm start -- --help` must work before anything is
-// installed.
-// A flag has its `help`, and optionally a placeholder for its `value`, a short `letter`, and the `group` under which it is
-// listed. For example, `connection: { letter: 'c', value: 'NAME' }` is shown as `-c, --connection NAME`.
+// The flags of the commands that have their own entry point, and the layout of `--help`. The parsers and the help both read these tables,
+// so they cannot disagree. This is plain JavaScript, because `npm start -- --help` must work before anything is installed.
+//
+// Example of a flag: `connection: { letter: 'c', value: 'NAME', help: '…' }` is shown as `-c, --connection NAME`.
 
 /** Lists the flags under their own heading in the help. */
 const inGroup = (group, flags) => Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, { ...flag, group }]))
@@ -152,6 +151,7 @@ export const ownCommands = {
   },
 }
 
+/** The desktop app, when it is started without a command. */
 export const windowCommand = {
   usage: '[open] [DIR | HOST:PORT]',
   summary: 'open the window on the local cluster, a directory or a cluster',
@@ -168,11 +168,13 @@ export const windowCommand = {
 /** The flags of `serve` that the desktop app does not accept. */
 export const serverOnlyFlags = Object.keys(ownCommands.serve.flags).filter(name => !Object.hasOwn(windowCommand.flags, name))
 
+/** The flags that only `npm start` has. */
 export const startScriptFlags = {
   browser: { help: 'open no window, and print an address for your browser' },
   setup: { help: 'look for the Electron runtime again, even if it was not found before' },
 }
 
+/** `npm start` in a checkout. Its flags must follow a `--`, so that npm passes them on. */
 export const startCommand = {
   usage: '--',
   examples: ['-- --brokers 1', '-- --browser'],
@@ -204,14 +206,13 @@ function formatFlagName(name, { letter, value }) {
 
 export const flagRows = flags => Object.entries(flags).map(([name, flag]) => [formatFlagName(name, flag), flag.help])
 
-/** The help of every command: its purpose, its examples, and its flags by group. Flags without a group come first. */
+/** The help of every command: its purpose, its examples, and its flags by group. */
 export function commandHelp(
   { usage, summary, examples, actions = {}, flags, unused = {} },
   program = 'brokerbench',
   columns = defaultColumns,
 ) {
-  const groups = new Set([undefined, ...Object.values(flags).map(flag => flag.group)])
-  const listGroup = group => flagRows(Object.fromEntries(Object.entries(flags).filter(([, flag]) => flag.group === group)))
+  // Only the command `open` has `unused` flags. All of them but `--open` configure the cluster that it starts for a bundle.
   const bundleFlags = formatFlagList(Object.keys(unused).filter(name => name !== 'open'))
   // The options go before a ` -- ` if the usage has one, and otherwise at its end.
   const usageWithOptions = usage.replace(/(?= -- )|$/, ' [OPTION]…')
@@ -220,11 +221,18 @@ export function commandHelp(
     ['examples', examples.map(example => [`${program} ${example}`, ''])],
     ['usage', [[`${program} ${usageWithOptions}`, '']]],
     ['actions', Object.entries(actions)],
-    ...[...groups].map(group => [group ?? 'options', listGroup(group)]),
+    ...listFlagSections(flags),
     ['options of serve that apply only to a bundle, since otherwise no cluster starts', bundleFlags],
   ]
   const sentence = `${summary[0].toUpperCase()}${summary.slice(1)}${summary.endsWith('.') ? '' : '.'}`
   return `${wrap(sentence, columns).join('\n')}\n\n${formatSections(sections, columns)}`
+}
+
+/** Returns one section for each group of flags. Flags without a group come first, under the title "options". */
+function listFlagSections(flags) {
+  const groups = new Set(Object.values(flags).flatMap(flag => flag.group ?? []))
+  const listRows = group => flagRows(Object.fromEntries(Object.entries(flags).filter(([, flag]) => flag.group === group)))
+  return [['options', listRows(undefined)], ...[...groups].map(group => [group, listRows(group)])]
 }
 
 const indent = (text, columns) => `  ${wrap(text, columns - indentWidth).join('\n  ')}\n`
@@ -232,12 +240,12 @@ const indent = (text, columns) => `  ${wrap(text, columns - indentWidth).join('\
 /** Descriptions are aligned to the right of the names. After a long name, the description starts on the next line. */
 function formatRows(rows, columns) {
   const nameWidth = Math.min(nameWidthMax, Math.max(...rows.map(([name]) => name.length)) + gapWidth)
-  const align = part => `${' '.repeat(nameWidth)}${part}`
+  const align = line => `${' '.repeat(nameWidth)}${line}`
   const lines = rows.flatMap(([name, text]) => {
-    const parts = text === '' ? [] : wrap(text, Math.max(descriptionWidthMin, columns - nameWidth - indentWidth))
+    const textLines = text === '' ? [] : wrap(text, Math.max(descriptionWidthMin, columns - nameWidth - indentWidth))
     const isLongName = name.length > nameWidth - gapWidth
-    if (isLongName) return [name, ...parts.map(align)]
-    return [`${name.padEnd(nameWidth)}${parts[0] ?? ''}`, ...parts.slice(1).map(align)]
+    if (isLongName) return [name, ...textLines.map(align)]
+    return [`${name.padEnd(nameWidth)}${textLines[0] ?? ''}`, ...textLines.slice(1).map(align)]
   })
   return lines.map(line => `${`  ${line}`.trimEnd()}\n`).join('')
 }

@@ -9,7 +9,7 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { removePath, withLock } from './setup-lock.mjs'
 
-/** @typedef {(text: string) => void} Say Reports progress to the user. */
+/** @typedef {(text: string) => void} ReportProgress Reports progress to the user. */
 
 export const projectFolder = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 /** A checkout has the sources and can build; an installed package has only the build. */
@@ -32,7 +32,7 @@ const buildInputs = [
   'package-lock.json',
 ]
 const manualInputs = ['docs', 'README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'packaging/manual']
-/** The sources of the CLI commands, which `areCommandsBuilt` checks. */
+/** The sources of the CLI commands. To start quickly, `areCommandsBuilt` checks only these, and by their file times. */
 const commandInputs = ['src-main/cli', 'src-main/setup', 'broker-core/client', 'package-lock.json']
 
 /** Exits with an error message if this version of Node is too old. */
@@ -42,7 +42,7 @@ export function requireNode() {
   fail(`Brokerbench needs Node ${nodeVersionMin.major}.${nodeVersionMin.minor} or later; you have ${process.versions.node}.`)
 }
 
-/** @type {Say} */
+/** @type {ReportProgress} */
 export const printProgress = text => void process.stderr.write(`Brokerbench: ${text}\n`)
 
 /**
@@ -56,18 +56,19 @@ export function fail(message) {
 
 /**
  * Runs `npm ci` unless the installed packages match the lock file.
- * @param {Say} say
+ * @param {ReportProgress} report
  */
-export function ensureDependencies(say) {
+export function ensureDependencies(report) {
   if (!isCheckout) return
   const lockFileHash = createHash('sha256')
     .update(readFileSync(join(projectFolder, 'package-lock.json')))
     .digest('hex')
-  updateStamp(dependencyStamp, lockFileHash, say, () => {
-    say('Installing dependencies (npm ci; this can take a minute or two the first time) …')
-    const npm = process.env.npm_execpath
+  runStepIfOutdated(dependencyStamp, lockFileHash, report, () => {
+    report('Installing dependencies (npm ci; this can take a minute or two the first time) …')
+    // Under `npm start`, this is the script of the running npm, which may differ from the one on the PATH.
+    const npmScript = process.env.npm_execpath
     const npmOnPath = process.platform === 'win32' ? 'npm.cmd' : 'npm'
-    const [command, args] = npm ? [process.execPath, [npm]] : [npmOnPath, []]
+    const [command, args] = npmScript ? [process.execPath, [npmScript]] : [npmOnPath, []]
     run(
       command,
       [...args, 'ci', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error'],
@@ -79,22 +80,24 @@ export function ensureDependencies(say) {
 /**
  * Builds the main process, the preload script and the renderer unless `out/` was built from the current sources. If only the manual
  * has changed, builds only the manual.
- * @param {Say} say
+ * @param {ReportProgress} report
  */
-export function ensureBuild(say) {
+export function ensureBuild(report) {
   if (!isCheckout) return
   const checkedAt = new Date()
   const manualHash = hashSources(manualInputs)
-  const hasBuilt = updateStamp(buildStamp, hashSources(buildInputs), say, () => {
-    say('Building the app …')
+  const hasBuilt = runStepIfOutdated(buildStamp, hashSources(buildInputs), report, () => {
+    report('Building the app …')
     const tool = join(projectFolder, 'node_modules', 'electron-vite', 'bin', 'electron-vite.js')
     const args = [tool, 'build', '--config', 'electron.config.ts', '--logLevel', 'warn']
     run(process.execPath, args, 'The build failed', { NODE_ENV: 'production' })
+    // The full build includes the manual, so the next step has nothing to do.
     writeFileSync(manualStamp, manualHash)
   })
-  updateStamp(manualStamp, manualHash, say, () =>
+  runStepIfOutdated(manualStamp, manualHash, report, () =>
     run(process.execPath, [join(projectFolder, 'packaging', 'manual', 'run.mjs')], 'Building the manual failed'),
   )
+  // File times can change without the content, as after switching branches and back. The quick check by time has to pass again then.
   if (hasBuilt || !areCommandsBuilt()) markBuildChecked(checkedAt)
 }
 
@@ -112,24 +115,24 @@ function markBuildChecked(time) {
 }
 
 /**
- * Runs `step` and writes the stamp, unless the stamp already has the wanted content. Returns true if the step ran.
+ * Runs `step` and writes the stamp, unless the stamp already has this hash. Returns true if the step ran.
  * @param {string} stamp
- * @param {string} expected
- * @param {Say} say
+ * @param {string} inputHash
+ * @param {ReportProgress} report
  * @param {() => void} step
  */
-function updateStamp(stamp, expected, say, step) {
-  if (readStamp(stamp) === expected) return false
+function runStepIfOutdated(stamp, inputHash, report, step) {
+  if (readStamp(stamp) === inputHash) return false
   /** @param {number} pid */
-  const onWait = pid => say(`Waiting for process ${pid}, which is installing or building …`)
+  const onWait = pid => report(`Waiting for process ${pid}, which is installing or building …`)
   try {
     return withLock(setupLock, onWait, () => {
       // Another process may have run the step while this one was waiting for the lock.
-      if (readStamp(stamp) === expected) return false
+      if (readStamp(stamp) === inputHash) return false
       // The stamp is removed first, so that an interrupted step is repeated at the next start.
       removePath(stamp)
       step()
-      writeFileSync(stamp, expected)
+      writeFileSync(stamp, inputHash)
       return true
     })
   } catch (error) {

@@ -7,19 +7,19 @@ import type { GroupFinding } from '../contract/views/groups.ts'
 export const listAffectedGroups = ({ about, groups, level }: Finding): readonly string[] =>
   about.kind === 'group' || level !== 'hint' ? groups : []
 
-/** Every problem and risk, and the one hint that means that a group's lag is growing. */
+/** Problems and risks need attention. Hints do not, except for a stopped group, whose lag keeps growing. */
 export const needsAttention = ({ level, id }: Pick<Finding, 'level' | 'id'>): boolean =>
   level !== 'hint' || id === 'group-stopped'
 
 /**
- * Returns the first finding with a badge for each group, or else its first finding. `findings` has the most severe first. The
- * finding in the headline of the Overview page (`verdict`) always gets a badge.
+ * Returns the most severe finding of each group, preferring findings with a badge. `findings` is sorted with the most severe first.
  */
 export function findWorstByGroup({ findings, verdict }: Diagnosis): ReadonlyMap<string, GroupFinding> {
   const worstByGroup = new Map<string, GroupFinding>()
   for (const finding of findings) {
     const { id, level, sentence, evidence } = finding
-    const hasBadge = needsAttention(finding) || finding.key === verdict?.finding?.key
+    const isOverviewHeadline = finding.key === verdict?.finding?.key
+    const hasBadge = needsAttention(finding) || isOverviewHeadline
     for (const group of listAffectedGroups(finding)) {
       const earlierFinding = worstByGroup.get(group)
       if (earlierFinding === undefined || (hasBadge && !earlierFinding.hasBadge))

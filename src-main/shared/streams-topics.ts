@@ -1,4 +1,4 @@
-/** How Kafka Streams names an internal topic, after the application ID and a hyphen. */
+/** Matches the end of an internal topic's name, like `totals-changelog` in `shop-totals-changelog`, where `shop` is the application ID. */
 export const streamsTopicSuffix = /.-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$/i
 
 /**
@@ -7,6 +7,7 @@ export const streamsTopicSuffix = /.-(changelog|repartition|subscription-(regist
  */
 export function findStreamsApplication(topic: string, groups: ReadonlySet<string>): string | undefined {
   if (!streamsTopicSuffix.test(topic)) return undefined
+  // Tries each prefix that ends before a hyphen, the longest first.
   for (let end = topic.lastIndexOf('-'); end > 0; end = topic.lastIndexOf('-', end - 1)) {
     const id = topic.slice(0, end)
     // The rest must still be a name with a suffix: `shop-changelog` is not an internal topic of `shop`.

@@ -1,3 +1,5 @@
+// Connects clients to the local cluster's SASL listener: the app's own admin client, and the user's clients through code snippets.
+// The listener comes with ready-made accounts, such as `administrator` and `application`.
 import { sep } from 'node:path'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -20,9 +22,14 @@ function requireSecuredListener(shape: ClusterShape) {
 
 /** Describes the secured listener for code snippets, without a password. */
 export function securedTarget(shape: ClusterShape, user: ClientSettingsRequest['user'] = 'application'): SnippetTarget {
-  const { bootstrap, ca, protocol, mechanism, [user]: login } = requireSecuredListener(shape)
+  const listener = requireSecuredListener(shape)
+  const { bootstrap, ca, protocol, mechanism } = listener
   const hasTls = protocol === 'SASL_SSL'
-  const authentication = { protocol: hasTls ? 'sasl-tls' : 'sasl-plaintext', mechanism, username: login.username } as const
+  const authentication = {
+    protocol: hasTls ? 'sasl-tls' : 'sasl-plaintext',
+    mechanism,
+    username: listener[user].username,
+  } as const
   return {
     bootstrap,
     security: { ...authentication, caPem: hasTls ? ca : null, certificatePem: null, serverName: null, verify: true },
@@ -59,10 +66,10 @@ export function securedExample(
   user: ClientSettingsRequest['user'],
   hidesPassword: boolean,
 ): string {
-  const { clientFolder, [user]: login } = requireSecuredListener(shape)
+  const listener = requireSecuredListener(shape)
   // Slashes work on every system.
-  const caFile = `${clientFolder.replaceAll(sep, '/')}/${securityFiles.ca}`
-  const password = hidesPassword ? hiddenPassword : login.password
+  const caFile = `${listener.clientFolder.replaceAll(sep, '/')}/${securityFiles.ca}`
+  const password = hidesPassword ? hiddenPassword : listener[user].password
   const snippet = clientSnippets({ ...securedTarget(shape, user), password, caFile }).find(({ id }) => id === client)
   if (snippet === undefined) throw notFound(`there is no example for ${client}`)
   return snippet.code

@@ -1,7 +1,8 @@
+// Builds the overview of a cluster: its brokers with their replicas and disk usage, the KRaft quorum, and the health of its partitions.
 import { describeCluster, describeQuorum } from '../../../broker-core/client/admin/cluster.ts'
 import type { ClusterDescription, QuorumDescription } from '../../../broker-core/client/admin/cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { isElsewhere } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { isElsewhere, type PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { ConnectionView } from '../../contract/views/app.ts'
 import type { BrokerView, ClusterHealth, ClusterOverview, QuorumView } from '../../contract/views/cluster.ts'
 import { reasonOf } from '../../base/failures.ts'
@@ -15,10 +16,12 @@ import type { SampledLogDirectory, Topics } from '../../sampling/topics/topic-de
 const cacheMaxAgeMs = 5_000
 /** How long the overview waits for that read before it uses the cached values. */
 const detailsTimeoutMs = 1_000
+const unknownControllerId = -1
 
 export interface OverviewSources {
   readonly connection: ConnectionView
   readonly client: KafkaClient
+  /** The cache of topic configs and log directory sizes. */
   readonly facts: TopicDetailsCache
   readonly nowMs: () => number
   readonly signal: AbortSignal
@@ -27,14 +30,14 @@ export interface OverviewSources {
 /** Reads the current state of the cluster. Throws only if it cannot be reached at all. */
 export async function fetchClusterOverview(sources: OverviewSources): Promise<ClusterOverview> {
   const { client, facts: topicDetails, signal } = sources
-  const [{ topics }, clusterDescription, { quorum, isMetadataControllerReal, missing }] = await Promise.all([
+  const [{ topics }, clusterDescription, quorumResult] = await Promise.all([
     fetchAllTopics(client, { signal, timeoutMs: 10_000 }),
     describeCluster(client, { signal, timeoutMs: 10_000 }),
     fetchQuorum(sources),
   ])
   await topicDetails.refresh(topics, cacheMaxAgeMs, detailsTimeoutMs)
   const { brokers: replicas, topicCount, internalTopicCount, partitionCount } = countReplicas(topics)
-  const controllerId = quorum?.leaderId ?? (isMetadataControllerReal ? clusterDescription.controllerId : -1)
+  const controllerId = findControllerId(quorumResult, clusterDescription)
   return {
     connection: sources.connection.id,
     asOfMs: sources.nowMs(),
@@ -42,32 +45,34 @@ export async function fetchClusterOverview(sources: OverviewSources): Promise<Cl
     controllerId,
     bootstrap: sources.connection.bootstrap.join(','),
     brokers: brokerViews(clusterDescription, { controllerId, replicas, directories: topicDetails.directories() ?? [] }),
-    quorum: quorum === null ? null : quorumView(quorum),
+    quorum: quorumResult.kind === 'described' ? quorumView(quorumResult.quorum) : null,
     health: computeClusterHealth(topics, topicDetails),
     topicCount,
     internalTopicCount,
     partitionCount,
-    missing: [...missing, ...topicDetails.missing],
+    missing: [...(quorumResult.kind === 'failed' ? [`quorum (${quorumResult.reason})`] : []), ...topicDetails.missing],
   }
 }
 
-interface QuorumResult {
-  readonly quorum: QuorumDescription | null
-  /** In KRaft, the cluster metadata names any broker as the controller. Only the quorum knows the real one. */
-  readonly isMetadataControllerReal: boolean
-  /** What could not be read, with the reason. */
-  readonly missing: readonly string[]
-}
+type QuorumResult =
+  | { readonly kind: 'described'; readonly quorum: QuorumDescription }
+  | { readonly kind: 'no-quorum' }
+  | { readonly kind: 'failed'; readonly reason: string }
 
 async function fetchQuorum({ client, connection, signal }: OverviewSources): Promise<QuorumResult> {
   try {
-    return { quorum: await describeQuorum(client, { signal, timeoutMs: 3_000 }), isMetadataControllerReal: false, missing: [] }
+    return { kind: 'described', quorum: await describeQuorum(client, { signal, timeoutMs: 3_000 }) }
   } catch (error) {
-    // Neither a log directory that was opened as a connection nor a ZooKeeper cluster, which lacks DescribeQuorum, has a quorum.
+    // A ZooKeeper cluster does not support DescribeQuorum. A log directory that the app has opened as a cluster has no quorum either.
     const hasNoQuorum = connection.kind === 'directory' || isUnsupported(error)
-    if (hasNoQuorum) return { quorum: null, isMetadataControllerReal: true, missing: [] }
-    return { quorum: null, isMetadataControllerReal: false, missing: [`quorum (${reasonOf(error)})`] }
+    return hasNoQuorum ? { kind: 'no-quorum' } : { kind: 'failed', reason: reasonOf(error) }
   }
+}
+
+/** In KRaft, DescribeCluster names a random broker as the controller, so its value is only used for a cluster without a quorum. */
+function findControllerId(quorumResult: QuorumResult, clusterDescription: ClusterDescription): number {
+  if (quorumResult.kind === 'described') return quorumResult.quorum.leaderId
+  return quorumResult.kind === 'no-quorum' ? clusterDescription.controllerId : unknownControllerId
 }
 
 interface BrokerViewContext {
@@ -141,9 +146,14 @@ export function computeClusterHealth(topics: Topics, topicDetails: Pick<TopicDet
   let underMinIsr = 0
   for (const topic of underReplicatedTopics) {
     const minIsr = Number(topicDetails.config(topic.name, 'min.insync.replicas') ?? 1)
-    // Brokers cap min.insync.replicas at the replication factor (PROD-08). `isElsewhere` skips partitions that an opened log directory lacks.
-    for (const partition of topic.partitions)
-      if (!isElsewhere(partition) && partition.isr.length < Math.min(minIsr, partition.replicas.length)) underMinIsr += 1
+    underMinIsr += topic.partitions.filter(it => isUnderMinIsr(it, minIsr)).length
   }
   return { underReplicated, underMinIsr, offline, notPreferred }
+}
+
+function isUnderMinIsr(partition: PartitionMetadata, minIsr: number): boolean {
+  // When the app opens one broker's log directory as a cluster, nothing is known about the partitions on the other brokers.
+  if (isElsewhere(partition)) return false
+  // Brokers cap min.insync.replicas at the replication factor.
+  return partition.isr.length < Math.min(minIsr, partition.replicas.length)
 }

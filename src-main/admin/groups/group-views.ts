@@ -1,3 +1,5 @@
+// Builds what the UI and the CLI show of a group: its configs, a summary for lists, and the details with every member and partition.
+// Summaries use the values that the sampler has polled in the background. For the details, the offsets are fetched from the brokers.
 import { describeGroup, type GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
@@ -22,7 +24,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { knownRecords, secondsToCatchUp, sumLags, toPartitionLag, unknownLag } from '../../contract/lag.ts'
 import { formatList } from '../../shared/text/lists.ts'
 
-/** Lets the offsets of a very large group arrive over a slow link. */
+/** The timeout of ListOffsets grows with the number of partitions, so that a very large response can arrive over a slow link. */
 const timeoutMsPerPartition = 0.3
 
 /** Reads a group's configs, including those that only apply to other group types. */
@@ -81,7 +83,7 @@ export function summarizeGroup(
 export interface GroupSources extends Pick<SampledAges, 'findHistory'> {
   readonly client: KafkaClient
   readonly lagTracker: GroupLagTracker | undefined
-  /** The partitions in which the group is stuck. */
+  /** The partitions in which the group is stuck, by partition key. */
   readonly stalls: ReadonlyMap<string, Stall>
   readonly nowMs: () => number
   readonly signal: AbortSignal
@@ -92,11 +94,13 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   const { client, signal } = sources
   const options = { signal, timeoutMs: 10_000 }
   const { description, committed } = await describeWithOffsets(client, group, options)
-  // Describes what could not be read, for a banner.
+  const assigned = description.members.flatMap(member => member.assignment)
+  const committedOrAssigned = sortDistinct([...committed, ...assigned])
+  // The other partitions of the same topics are listed too, so that a partition that nobody consumes is not overlooked.
+  const partitionsOfTopics = await fetchPartitionsOfTopics(client, committedOrAssigned, options)
+  const partitionsOfGroup = sortDistinct([...committedOrAssigned, ...partitionsOfTopics])
+  // Collects a message for each request that fails. The UI shows them in a banner.
   const missing: string[] = []
-  const usedPartitions = mergeWithAssignments(description, committed)
-  const partitionsOfTopics = await fetchPartitionsOfTopics(client, usedPartitions, options)
-  const partitionsOfGroup = mergeWithAssignments(description, [...usedPartitions, ...partitionsOfTopics])
   const [startOffsets, endOffsets] = await Promise.all([
     fetchLogOffsets(sources, partitionsOfGroup, 'earliest', missing),
     fetchLogOffsets(sources, partitionsOfGroup, 'latest', missing),
@@ -126,40 +130,31 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   }
 }
 
-interface PartitionState extends Pick<GroupPartition, 'startOffset' | 'endOffset' | 'memberId'> {
-  readonly commit: Committed | undefined
-  /** From the sampler's last poll, which may be older than `commit`. */
-  readonly stall: Stall | undefined
+/** Fetches the description and the offsets in parallel. If the description reveals a share group, its offsets need a different request. */
+async function describeWithOffsets(
+  client: KafkaClient,
+  group: string,
+  options: RetryOptions,
+): Promise<{ readonly description: GroupDescription; readonly committed: readonly Committed[] }> {
+  const committed = committedOffsets(client, group, options)
+  // This promise is not awaited for a share group, and must not cause an unhandled rejection.
+  committed.catch(() => undefined)
+  const description = await describeGroup(client, group, options)
+  return { description, committed: await (description.type === 'share' ? fetchShareOffsets(client, group, options) : committed) }
 }
 
-function toGroupPartition({ topic, partition }: TopicPartition, state: PartitionState, ages: SampledAges): GroupPartition {
-  const { commit, startOffset, endOffset, memberId, stall } = state
-  const committed = commit === undefined || commit.offset < 0 ? null : commit.offset
-  const resumeOffset = findResumeOffset({ committed, startOffset })
-  const lag = committed === null ? null : countLag(resumeOffset, state)
-  const hasLag = lag !== null && lag > 0
-  const ageMs = hasLag ? estimateLagMs({ topic, partition, next: resumeOffset, endOffset }, ages) : null
-  const isStillStalled = hasLag && stall !== undefined && stall.offset === committed
-  return {
-    topic,
-    partition,
-    committed,
-    startOffset,
-    endOffset,
-    lag,
-    lagMs: lag === 0 ? 0 : ageMs,
-    memberId,
-    metadata: commit === undefined || commit.metadata === '' ? null : commit.metadata,
-    stoodSinceMs: isStillStalled ? stall.fromMs : null,
-  }
-}
-
-/** Negative if the commit is past the end. That is no race, because the end offset was read after the committed one. */
-function countLag(resumeOffset: number, { commit, endOffset }: PartitionState): number | null {
-  if (endOffset === null) return null
-  const offsetLag = endOffset - resumeOffset
-  // The broker reports a share group's lag itself. It can be lower, because records are acknowledged out of order.
-  return Math.min(offsetLag, commit?.shareLag ?? offsetLag)
+/** Lists every partition of the topics that occur in `partitions`. A topic is left out if its metadata cannot be fetched. */
+async function fetchPartitionsOfTopics(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  options: RetryOptions = {},
+): Promise<TopicPartition[]> {
+  const names = [...new Set(partitions.map(it => it.topic))]
+  const cachedCluster = client.cluster()
+  const uncachedTopics = names.filter(it => !cachedCluster.topics.has(it))
+  const { topics } =
+    uncachedTopics.length === 0 ? cachedCluster : await client.refresh(uncachedTopics, options).catch(() => cachedCluster)
+  return names.flatMap(topic => topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [])
 }
 
 /** Returns the start or end offsets by partition key, and adds to `missing` what could not be read. */
@@ -184,31 +179,43 @@ async function fetchLogOffsets(
   return new Map(results.filter(it => it.error === 'NONE').map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
 }
 
-/** Lists all partitions of these partitions' topics, so that one without a commit is not overlooked. Empty if that fails. */
-async function fetchPartitionsOfTopics(
-  client: KafkaClient,
-  partitions: readonly TopicPartition[],
-  options: RetryOptions = {},
-): Promise<TopicPartition[]> {
-  const names = [...new Set(partitions.map(it => it.topic))]
-  const cachedCluster = client.cluster()
-  const uncachedTopics = names.filter(it => !cachedCluster.topics.has(it))
-  const { topics } =
-    uncachedTopics.length === 0 ? cachedCluster : await client.refresh(uncachedTopics, options).catch(() => cachedCluster)
-  return names.flatMap(topic => topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [])
+interface PartitionState extends Pick<GroupPartition, 'startOffset' | 'endOffset' | 'memberId'> {
+  readonly commit: Committed | undefined
+  /** From the sampler's last poll, which may be older than `commit`. */
+  readonly stall: Stall | undefined
 }
 
-/** Fetches the description and the offsets in parallel. If the description reveals a share group, its offsets need a different request. */
-async function describeWithOffsets(
-  client: KafkaClient,
-  group: string,
-  options: RetryOptions,
-): Promise<{ readonly description: GroupDescription; readonly committed: readonly Committed[] }> {
-  const committed = committedOffsets(client, group, options)
-  // This promise is not awaited for a share group, and must not cause an unhandled rejection.
-  committed.catch(() => undefined)
-  const description = await describeGroup(client, group, options)
-  return { description, committed: await (description.type === 'share' ? fetchShareOffsets(client, group, options) : committed) }
+function toGroupPartition({ topic, partition }: TopicPartition, state: PartitionState, ages: SampledAges): GroupPartition {
+  const { commit, startOffset, endOffset, memberId, stall } = state
+  const committed = commit === undefined || commit.offset < 0 ? null : commit.offset
+  const resumeOffset = findResumeOffset({ committed, startOffset })
+  const lag = committed === null ? null : countLag(resumeOffset, state)
+  const hasLag = lag !== null && lag > 0
+  const estimatedLagMs = hasLag ? estimateLagMs({ topic, partition, nextOffset: resumeOffset, endOffset }, ages) : null
+  const isStillStalled = hasLag && stall !== undefined && stall.offset === committed
+  return {
+    topic,
+    partition,
+    committed,
+    startOffset,
+    endOffset,
+    lag,
+    lagMs: lag === 0 ? 0 : estimatedLagMs,
+    memberId,
+    metadata: commit === undefined || commit.metadata === '' ? null : commit.metadata,
+    stoodSinceMs: isStillStalled ? stall.fromMs : null,
+  }
+}
+
+/**
+ * The lag is negative if the committed offset is past the end offset. Such a commit really is out of range, because the end offset was
+ * fetched after it.
+ */
+function countLag(resumeOffset: number, { commit, endOffset }: PartitionState): number | null {
+  if (endOffset === null) return null
+  const offsetLag = endOffset - resumeOffset
+  // The broker reports a share group's lag itself. It can be lower, because records are acknowledged out of order.
+  return Math.min(offsetLag, commit?.shareLag ?? offsetLag)
 }
 
 /** Summarizes the group from the values that were just fetched instead of the last sample. */
@@ -219,33 +226,34 @@ function summarizeFreshGroup(
 ): GroupSummary {
   const { groupId, state, type, protocolType, coordinatorId } = description
   const sampledSummary = summarizeGroup({ group: groupId, state, type, protocolType, coordinatorId, topics: [] }, lagTracker)
-  const partitionsWithLag = partitions.filter(it => it.lag !== null)
+  const partitionsWithKnownLag = partitions.filter(it => it.lag !== null)
   // An empty partition needs no commit, so it is not counted.
   const uncommittedCount = partitions.filter(it => it.committed === null && it.endOffset !== it.startOffset).length
   const lag = partitions.some(it => it.committed !== null) ? sumLags(partitions.map(toPartitionLag)) : unknownLag
-  // A negative lag means that the committed offset is past the end offset.
-  const partitionsWithinLog = partitionsWithLag.filter(it => (it.lag ?? 0) >= 0)
+  const partitionsWithinLog = partitionsWithKnownLag.filter(it => countOffsetsPastEnd(it) === 0)
   return {
     ...sampledSummary,
     ...(uncommittedCount > 0 && { uncommittedPartitions: uncommittedCount }),
     lagMs: lag.kind === 'unknown' ? null : findHighestAgeMs(partitionsWithinLog),
     secondsToCatchUp: secondsToCatchUp(lag, sampledSummary.lagGrowthPerSecond),
-    pastEnd: summarizePastEnd(partitionsWithLag.map(it => ({ ...it, recordsPastEnd: Math.max(0, -(it.lag ?? 0)) }))),
-    removed: countRemovedRecords(partitionsWithLag),
+    pastEnd: summarizePastEnd(partitionsWithKnownLag.map(it => ({ ...it, recordsPastEnd: countOffsetsPastEnd(it) }))),
+    removed: countRemovedRecords(partitionsWithKnownLag),
     memberCount: description.members.length,
     topics: [...new Set(partitions.map(it => it.topic))],
     lag,
     totalLag: knownRecords(lag),
-    worstLag: findWorstLag(partitionsWithLag),
+    worstLag: findWorstLag(partitionsWithKnownLag),
   }
 }
 
+/** Returns by how much the committed offset exceeds the end offset, which shows as a negative lag. */
+const countOffsetsPastEnd = ({ lag }: GroupPartition): number => (lag !== null && lag < 0 ? -lag : 0)
+
 function findWorstLag(partitions: readonly GroupPartition[]): GroupSummary['worstLag'] {
-  const worst = partitions.reduce<GroupPartition | undefined>(
-    (highest, partition) => (nonNegativeLag(partition) > (highest?.lag ?? -1) ? partition : highest),
-    undefined,
-  )
-  return worst === undefined ? null : { topic: worst.topic, partition: worst.partition, lag: nonNegativeLag(worst) }
+  if (partitions.length === 0) return null
+  // A partition with a negative lag is replaced by any later one, even by one without lag.
+  const worst = partitions.reduce((highest, it) => (nonNegativeLag(it) > (highest.lag ?? 0) ? it : highest))
+  return { topic: worst.topic, partition: worst.partition, lag: nonNegativeLag(worst) }
 }
 
 /** Counts the records that retention deleted before the group consumed them. */
@@ -259,10 +267,8 @@ const findResumeOffset = ({ committed, startOffset }: Pick<GroupPartition, 'comm
 /** Counts a negative lag as 0, so that it does not hide the lag of other partitions. */
 const nonNegativeLag = ({ lag }: GroupPartition): number => Math.max(0, lag ?? 0)
 
-/** Returns these partitions and those that are assigned to a member, without duplicates, sorted by topic and partition. */
-function mergeWithAssignments(description: GroupDescription, extraPartitions: readonly TopicPartition[]): TopicPartition[] {
-  const all = [...extraPartitions, ...description.members.flatMap(member => member.assignment)]
-  const distinct = new Map(all.map(({ topic, partition }) => [toPartitionKey(topic, partition), { topic, partition }]))
+function sortDistinct(partitions: readonly TopicPartition[]): TopicPartition[] {
+  const distinct = new Map(partitions.map(({ topic, partition }) => [toPartitionKey(topic, partition), { topic, partition }]))
   return [...distinct.values()].sort(comparePartitions)
 }
 

@@ -1,3 +1,5 @@
+// Computes the new offsets of an offset reset, as `kafka-consumer-groups --reset-offsets --dry-run` does. The target (earliest, a time,
+// a shift and so on) gives each partition a requested offset, which is then clamped between its start and end offsets.
 import { listOffsets, offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -15,7 +17,7 @@ export interface ResetPartition {
   readonly committed: number | null
   readonly startOffset: number
   readonly endOffset: number
-  /** The first offset at or after the requested time, or -1 if there is none. Undefined for other targets. */
+  /** The first offset at or after the requested time, as ListOffsets returns it: -1 if there is none. Only for a reset to a time. */
   readonly atTime: number | undefined
 }
 
@@ -57,7 +59,8 @@ export async function fetchResetPartitions(
 /** Plans the partitions that are part of the reset. */
 export function planResetRows(partitions: readonly ResetPartition[], target: Target): ResetRow[] {
   if (target.kind !== 'offsets') return partitions.flatMap(it => planResetRow(it, target) ?? [])
-  // Searching the whole list for each of 100,000 partitions would take minutes.
+  // The target lists an offset for each partition. `planResetRow` searches that list, which would take minutes for 100,000 partitions,
+  // so each call gets only the entry of its own partition.
   const offsetsByPartition = groupedBy(target.offsets, it => partitionName(it.topic, it.partition))
   return partitions.flatMap(it => {
     const offsetsOfPartition = offsetsByPartition.get(partitionName(it.topic, it.partition)) ?? []
@@ -120,7 +123,7 @@ function requestedOffset(partition: ResetPartition, target: Target): RequestedOf
 const pastEndNote = ({ committed, endOffset }: ResetPartition): string | null =>
   committed !== null && committed > endOffset ? `${committed} is past the end` : null
 
-function clampNote(offset: number, to: number): string | null {
-  if (offset < to) return `${offset} is before the start: using the start`
-  return offset > to ? `${offset} is past the end: using the end` : null
+function clampNote(requested: number, clamped: number): string | null {
+  if (requested < clamped) return `${requested} is before the start: using the start`
+  return requested > clamped ? `${requested} is past the end: using the end` : null
 }

@@ -1,3 +1,5 @@
+// Resets and deletes the offsets of consumer groups and share groups. A reset has two steps: `planReset` returns a preview, and
+// `applyReset` writes the previewed offsets, provided that the group has no members and has not committed in between.
 import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
@@ -14,7 +16,7 @@ import { fetchShareOffsets } from '../../sampling/polling/kafka-probe.ts'
 import { toPartitionKey } from '../../sampling/polling/probe.ts'
 import { fetchResetPartitions, planResetRows } from './reset-plan.ts'
 
-/** The number of rows whose target record is read to show its time. Further rows have no time. */
+/** For this many partitions, the preview also shows the timestamp of the record at the new offset. Each one costs a fetch. */
 const rowsWithTimeMax = 200
 const timeLookupsAtOnce = 16
 
@@ -32,7 +34,7 @@ export async function planReset(
   const partitions = await fetchResetPartitions(client, { topicPartitions, committed, timestampMs }, { signal })
   const plannedRows = planResetRows(partitions, request.target)
   const rowsWithTime = await mapConcurrently(plannedRows.slice(0, rowsWithTimeMax), timeLookupsAtOnce, row =>
-    withTime(client, row, signal),
+    addTargetTimestamp(client, row, signal),
   )
   return {
     group: request.group,
@@ -95,7 +97,7 @@ async function fetchGroupState(client: KafkaClient, group: string, signal: Abort
   }
 }
 
-type Offset = TopicPartition & { readonly offset: number }
+type PartitionOffset = TopicPartition & { readonly offset: number }
 
 /** The committed offsets of a consumer group, or the start offsets of a share group. */
 async function fetchGroupOffsets(
@@ -103,28 +105,28 @@ async function fetchGroupOffsets(
   group: string,
   isShare: boolean,
   signal: AbortSignal,
-): Promise<readonly Offset[]> {
+): Promise<readonly PartitionOffset[]> {
   if (isShare) return await fetchShareOffsets(client, group, { signal })
   return (await committedOffsets(client, group, { signal })).filter(it => it.error === 'NONE' && it.offset >= 0)
 }
 
-const offsetsByPartition = (offsets: readonly Offset[]) =>
+const offsetsByPartition = (offsets: readonly PartitionOffset[]) =>
   new Map(offsets.map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
 
-/** Returns outcomes in the form of `alterGroupOffsets`. All are successes, because a failure throws. */
-async function alterShareStartOffsets(client: KafkaClient, group: string, offsets: readonly Offset[]) {
+/** Returns one outcome per partition, as `alterGroupOffsets` does. All are successes, because `alterShareOffsets` throws on a failure. */
+async function alterShareStartOffsets(client: KafkaClient, group: string, offsets: readonly PartitionOffset[]) {
   await alterShareOffsets(client, group, offsets)
   return offsets.map(it => ({ ...it, error: 'NONE' as const }))
 }
 
-async function withTime(client: KafkaClient, row: ResetRow, signal: AbortSignal): Promise<ResetRow> {
+async function addTargetTimestamp(client: KafkaClient, row: ResetRow, signal: AbortSignal): Promise<ResetRow> {
   const targetTimestampMs = await nextRecordTime(client, { ...row, offset: row.to }, signal)
   return { ...row, targetTimestampMs }
 }
 
 /**
  * Changes the offsets as planned, then reads them again. Throws REFUSED if the group has committed new offsets since the preview,
- * or has members. Calls `announce` just before the change.
+ * or has members. Calls `announce` when these checks have passed, just before it writes the offsets.
  */
 export async function applyReset(
   client: KafkaClient,
@@ -162,11 +164,13 @@ export async function applyReset(
         error: error === 'NONE' ? null : error,
       }
     }),
-    undo: moves
-      .filter(move => move.from !== null && errors.get(toPartitionKey(move.topic, move.partition)) === 'NONE')
-      .map(({ topic, partition, from, to }) => ({ topic, partition, from: to, to: from as number })),
+    undo: reverseMoves(moves.filter(move => errors.get(toPartitionKey(move.topic, move.partition)) === 'NONE')),
   }
 }
+
+/** Returns the moves that restore the previous offsets. A partition that had no committed offset cannot be restored. */
+const reverseMoves = (moves: ParsedOf<'groups.applyReset'>['moves']) =>
+  moves.flatMap(({ topic, partition, from, to }) => (from === null ? [] : [{ topic, partition, from: to, to: from }]))
 
 export async function deleteGroup(client: KafkaClient, group: string, signal: AbortSignal): Promise<null> {
   const [outcome] = await deleteGroups(client, [group], { signal })

@@ -1,8 +1,9 @@
-// Finds the groups that consume given topics. The *sampler* polls the cluster in the background, and in a small cluster its last poll has
-// the answer. In a large cluster (`budget.isLimited`), it reads only some groups per poll, so the offsets are requested from the brokers.
+// Finds the groups that consume given topics. In a small cluster, the sampler reads all groups in each background poll, so its last poll
+// has the result. In a large cluster, it reads only some groups per poll, so committed offsets are also requested from the brokers.
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { readOffsetsOfGroups } from '../../../broker-core/client/admin/offsets-of-groups.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { abortAfter } from '../../base/scheduling/abort-after.ts'
 import { withSend } from '../../base/with-send.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
@@ -10,8 +11,8 @@ import type { CheckedConsumers } from '../../contract/views/topics.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { describeMissingGroups, isGroupRead } from './topic-consumers.ts'
 
-/** A response has an entry for each requested partition of each group. This many are about 1 MB. */
-const entriesMax = 50_000
+/** An OffsetFetch response has an entry for each requested partition of each group. This many are about 1 MB. */
+const responseEntriesMax = 50_000
 /** For more partitions than this, it is cheaper to request all offsets of a group. */
 const namedPartitionsMax = 20
 const requestTimeoutMs = 10_000
@@ -32,7 +33,8 @@ export async function checkConsumers(
   const { sampler } = monitor
   const isBeforeFirstPoll = sampler.now.value.asOfMs === 0
   if (isBeforeFirstPoll) await sampler.nextRound(firstPollTimeoutMs)
-  if (sampler.budget.isLimited) return await requestConsumers(monitor, topics, signal)
+  const isLargeCluster = sampler.budget.isLimited
+  if (isLargeCluster) return await requestConsumers(monitor, topics, signal)
   return {
     topics: topics.map(topic => ({ topic, groups: sampler.groupsOf(topic).map(it => it.group) })),
     ...describeMissingGroups(sampler),
@@ -41,21 +43,18 @@ export async function checkConsumers(
 
 /** Requests the offsets of all groups if that is cheap, and otherwise of those that the sampler has not read. */
 async function requestConsumers(
-  { polling, sampler }: Monitor,
+  { polling: samplerClient, sampler }: Monitor,
   topics: readonly string[],
   signal: AbortSignal,
 ): Promise<CheckedConsumers> {
-  const { clock, timers } = polling.env
-  // This is the sampler's client, but its requests use connections of their own so that they do not delay the polls.
-  const client = withSend(polling, (api, body, to, options) =>
-    polling.send(api, body, to, { ...options, connectionName: 'topic consumers', waitsWhileReceiving: true }),
-  )
+  const { clock, timers } = samplerClient.env
+  const client = withSeparateConnections(samplerClient)
   const options = { signal, timeoutMs: requestTimeoutMs }
   const [{ groups, silentBrokers }, cluster] = await Promise.all([listGroups(client, options), client.refresh(topics, options)])
   const partitions = topics.flatMap(
     topic => cluster.topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [],
   )
-  const canRequestAllGroups = groups.length * partitions.length <= entriesMax
+  const canRequestAllGroups = groups.length * partitions.length <= responseEntriesMax
   const groupsToRequest = canRequestAllGroups ? groups : groups.filter(it => !isGroupRead(sampler, it.groupId))
   const shouldListPartitions = canRequestAllGroups || partitions.length <= namedPartitionsMax
   const offsetsByGroup = await readOffsetsOfGroups(client, groupsToRequest, {
@@ -70,20 +69,34 @@ async function requestConsumers(
     if (offsetsOrError instanceof KafkaClientError) failedGroupCount += 1
     else for (const { topic } of offsetsOrError) groupsByTopic.get(topic)?.add(group)
   }
+  // For the groups that were not requested, the result relies on their last sample, which may be outdated.
   const skippedGroups = groups.filter(it => !offsetsByGroup.has(it.groupId))
-  // The skipped groups are known only from their last sample.
-  const oldestSampleAgeMs = skippedGroups.reduce(
-    (maxAgeMs, it) => Math.max(maxAgeMs, clock.nowMs() - (sampler.group(it.groupId)?.now.asOfMs ?? Infinity)),
-    0,
-  )
-  const warnings = [
-    silentBrokers.length > 0 && `Groups may be missing, because ${plural(silentBrokers.length, 'broker')} did not respond.`,
-    failedGroupCount > 0 && `The offsets of ${plural(failedGroupCount, 'group')} could not be read.`,
-    oldestSampleAgeMs >= upToDateMs &&
-      `A group that began to consume in the last ${formatDuration(oldestSampleAgeMs)} may be missing.`,
-  ].filter(warning => warning !== false)
+  const sampleTimesMs = skippedGroups.flatMap(it => sampler.group(it.groupId)?.now.asOfMs ?? [])
+  const oldestSampleAgeMs = sampleTimesMs.reduce((maxAgeMs, asOfMs) => Math.max(maxAgeMs, clock.nowMs() - asOfMs), 0)
+  const warnings = listWarnings({ silentBrokerCount: silentBrokers.length, failedGroupCount, oldestSampleAgeMs })
   return {
     topics: [...groupsByTopic].map(([topic, names]) => ({ topic, groups: [...names].sort() })),
     ...(warnings.length > 0 && { incomplete: warnings.join(' ') }),
   }
+}
+
+/** Returns a view of the client that sends its requests over separate connections, so that large responses do not delay the polls. */
+const withSeparateConnections = (client: KafkaClient): KafkaClient =>
+  withSend(client, (api, body, to, options) =>
+    client.send(api, body, to, { ...options, connectionName: 'topic consumers', waitsWhileReceiving: true }),
+  )
+
+interface Gaps {
+  readonly silentBrokerCount: number
+  readonly failedGroupCount: number
+  readonly oldestSampleAgeMs: number
+}
+
+function listWarnings({ silentBrokerCount, failedGroupCount, oldestSampleAgeMs }: Gaps): string[] {
+  return [
+    silentBrokerCount > 0 && `Groups may be missing, because ${plural(silentBrokerCount, 'broker')} did not respond.`,
+    failedGroupCount > 0 && `The offsets of ${plural(failedGroupCount, 'group')} could not be read.`,
+    oldestSampleAgeMs >= upToDateMs &&
+      `A group that began to consume in the last ${formatDuration(oldestSampleAgeMs)} may be missing.`,
+  ].filter(warning => warning !== false)
 }

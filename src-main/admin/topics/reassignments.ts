@@ -1,3 +1,4 @@
+// Plans, starts, watches and cancels partition reassignments, and runs preferred leader elections.
 import { describeCluster } from '../../../broker-core/client/admin/cluster.ts'
 import { describeLogDirectories, type DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
 import { alterReassignments, electLeaders, listReassignments } from '../../../broker-core/client/admin/reassignments.ts'
@@ -32,7 +33,7 @@ export async function planReassignment(
   )
   const newReplicaLists = balanceOrReject(partitions, brokers, request.replicationFactor)
   const allMoves = partitions.map((it, index) => planMove(it, newReplicaLists[index] as number[], findSize))
-  const moves = allMoves.filter(move => String(move.from) !== String(move.to))
+  const moves = allMoves.filter(move => move.from.join() !== move.to.join())
   const moveSizes = moves.map(move => move.bytesToMove)
   const bytesToMove = sumIfAllKnown(moveSizes)
   return { moves, bytesToMove, unchanged: allMoves.length - moves.length }
@@ -51,7 +52,7 @@ function balanceOrReject(...input: Parameters<typeof balanceReplicas>): ReturnTy
   }
 }
 
-/** The size of a replica, or null if it is unknown. */
+/** Looks up the size of a replica in bytes. Returns null if it is unknown. */
 export type ReplicaSizes = (topic: string, partition: number, brokerId: number | undefined) => number | null
 
 export async function fetchReplicaSizes(
@@ -73,7 +74,8 @@ function planMove(
   to: readonly number[],
   findSize: ReplicaSizes,
 ): ReassignmentMove {
-  const size = findSize(current.topic, current.partition, current.replicas[0])
+  const [preferredLeaderId] = current.replicas
+  const size = findSize(current.topic, current.partition, preferredLeaderId)
   const addedCount = to.filter(brokerId => !current.replicas.includes(brokerId)).length
   const copiedBytes = size === null ? null : size * addedCount
   return {
@@ -128,6 +130,7 @@ export async function cancelReassignment(
 ): Promise<null> {
   const partitions = request.partitions ?? (await listReassignments(client, { signal }))
   if (partitions.length === 0) return null
+  // In AlterPartitionReassignments, a null replica list cancels the reassignment.
   const changes = partitions.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
   const outcomes = await alterReassignments(client, changes, { signal })
   // A reassignment that has ended in the meantime needs no cancelling.

@@ -1,6 +1,6 @@
-// Derives the consumers of a topic, and their lag, from what the *sampler* has polled in the background. The sampler keeps a *lag tracker*
-// for each group, whose `now` is the group's latest sample. In a large cluster (`budget.isLimited`), each poll reads only some groups,
-// so a sample can be old or missing. The *figures* of a group are its totals for one topic, such as its lag and its worst partition.
+// Lists the groups that consume a topic, with their lag. Nothing is requested here: the values come from the sampler, which polls the
+// cluster in the background and keeps the latest sample of each group. In a large cluster, each poll reads only some of the groups,
+// so a group's sample can be old or missing.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { oncePer } from '../../base/once.ts'
@@ -21,46 +21,50 @@ const recentMs = 30_000
 
 export interface ConsumersSample<Group extends SampledGroup = SampledGroup> {
   readonly groups: readonly Group[]
+  /** The tracker's `now` is the latest sample of the group. */
   lagTracker(group: string): Pick<GroupLagTracker, 'now'> | undefined
-  /** True in a large cluster, where each group's figures have their own age. */
-  readonly isSampledInTurns?: boolean
+  /** True in a large cluster, where the groups are sampled at different times. */
+  readonly isLargeCluster?: boolean
 }
 
 /** Selects the groups that are known to consume a topic, or all groups. */
 export const selectConsumers = (sampler: ClusterSampler, topic?: string): ConsumersSample<ListedSampledGroup> => ({
   groups: topic === undefined ? sampler.now.value.groups : sampler.groupsOf(topic),
   lagTracker: sampler.group,
-  isSampledInTurns: sampler.budget.isLimited,
+  isLargeCluster: sampler.budget.isLimited,
 })
 
-/** Whether the sampler knows the topics of a group, or that the user may not see them. */
+/** Whether the sampler has a result for the group: either its topics, or an error such as a failed authorization. */
 export function isGroupRead(sampler: ClusterSampler, group: string): boolean {
   const groupSample = sampler.group(group)?.now
   if (groupSample === undefined || groupSample.asOfMs === null) return false
   const wasLastReadSuccessful = !groupSample.isStale
   const hasKnownTopics = groupSample.topics.length > 0
-  // `error` says why the group's offsets could not be read, for example because the user is not authorized.
-  return wasLastReadSuccessful || hasKnownTopics || sampler.listed(group)?.error !== null
+  const hasReadError = sampler.listed(group)?.error !== null
+  return wasLastReadSuccessful || hasKnownTopics || hasReadError
 }
 
 /** Says why the sampler may not know every consumer of a topic. */
 export function describeMissingGroups(sampler: ClusterSampler): MissingGroups {
   const { asOfMs, groups, groupsFailure } = sampler.now.value
-  if (asOfMs === 0) return { incomplete: 'The groups have not been read yet.' }
-  if (!sampler.budget.isLimited) return {}
+  const isBeforeFirstPoll = asOfMs === 0
+  if (isBeforeFirstPoll) return { incomplete: 'The groups have not been read yet.' }
+  const isLargeCluster = sampler.budget.isLimited
+  if (!isLargeCluster) return {}
   const unreadCount = groups.filter(it => !isGroupRead(sampler, it.group)).length
   if (unreadCount > 0) return { incomplete: `Not checked yet: ${formatCount(unreadCount)} of ${plural(groups.length, 'group')}.` }
   return groupsFailure === null ? {} : { incomplete: toSentence(`Groups may be missing: ${groupsFailure.message}`) }
 }
 
 /** Says how old the committed offsets of these groups are, unless all are recent. */
-export function describeOldOffsets({ groups, lagTracker, isSampledInTurns }: ConsumersSample, nowMs: number): MissingGroups {
+export function describeOldOffsets({ groups, lagTracker, isLargeCluster }: ConsumersSample, nowMs: number): MissingGroups {
   const ageMs = groups.reduce((maxAgeMs, { group }) => Math.max(maxAgeMs, nowMs - (lagTracker(group)?.now.asOfMs ?? nowMs)), 0)
-  return isSampledInTurns === true && ageMs >= recentMs
+  return isLargeCluster === true && ageMs >= recentMs
     ? { incomplete: `The committed offsets are up to ${formatDuration(ageMs)} old.` }
     : {}
 }
 
+/** Sorts the highest lag first and an unknown lag last, and equal lags by group id. */
 const byLag = (a: ConsumerRow, b: ConsumerRow): number =>
   (knownRecords(b.lag) ?? -1) - (knownRecords(a.lag) ?? -1) || (a.group < b.group ? -1 : 1)
 
@@ -74,13 +78,13 @@ export async function listConsumerRows(
   for (const { group, state, type } of consumersSample.groups) {
     const groupSample = consumersSample.lagTracker(group)?.now
     if (groupSample === undefined) continue
-    const figures = getFigures(topic, groupSample)
-    if (figures.partitionCount > 0)
+    const topicTotals = getTopicTotals(topic, groupSample)
+    if (topicTotals.partitionCount > 0)
       rows.push({
         group,
         state: state === '' ? 'Unknown' : state,
         type,
-        ...figures,
+        ...topicTotals,
         ...findSampleTime(groupSample, consumersSample),
       })
     await pauseIfDue()
@@ -112,37 +116,35 @@ export async function listTopicConsumers(
   return consumers
 }
 
-type Figures = Omit<ConsumerRow, 'group' | 'state' | 'type' | 'asOfMs'>
+/** A group's lag, summed up over the partitions of one topic. */
+type TopicTotals = Omit<ConsumerRow, 'group' | 'state' | 'type' | 'asOfMs'>
 
-/**
- * Caches the figures per sample. The page of a topic requests the figures of all its groups every few seconds, but few of them have a new sample.
- */
-const lastFigures = new WeakMap<GroupLag, { readonly topic: string; readonly figures: Figures }>()
+/** The page of a topic requests the totals of all its groups every few seconds, although few of the groups have a new sample. */
+const totalsCache = new WeakMap<GroupLag, { readonly topic: string; readonly topicTotals: TopicTotals }>()
 
-function getFigures(topic: string, groupSample: GroupLag): Figures {
-  const cachedEntry = lastFigures.get(groupSample)
-  if (cachedEntry?.topic === topic) return cachedEntry.figures
+function getTopicTotals(topic: string, groupSample: GroupLag): TopicTotals {
+  const cachedEntry = totalsCache.get(groupSample)
+  if (cachedEntry?.topic === topic) return cachedEntry.topicTotals
   const partitionLags = groupSample.lags.listTopic(topic)
   const totalLag = sumTopicLag(topic, partitionLags, groupSample)
-  const worstLag = partitionLags.reduce<number | null>(
-    (worst, { lag }) => (lag === null ? worst : Math.max(worst ?? 0, lag)),
-    null,
-  )
-  const figures = {
+  const knownLags = partitionLags.flatMap(({ lag }) => lag ?? [])
+  const worstLag = knownLags.length === 0 ? null : knownLags.reduce((highest, lag) => Math.max(highest, lag), 0)
+  const topicTotals = {
     lag: totalLag,
     worstLag,
     worstPartition: partitionLags.find(({ lag }) => lag !== null && lag === worstLag)?.partition ?? null,
     lagMs: totalLag.kind === 'unknown' ? null : findHighestLagMs(partitionLags),
     partitionCount: partitionLags.length,
   }
-  lastFigures.set(groupSample, { topic, figures })
-  return figures
+  totalsCache.set(groupSample, { topic, topicTotals })
+  return topicTotals
 }
 
-const findSampleTime = ({ asOfMs }: GroupLag, { isSampledInTurns }: ConsumersSample): { readonly asOfMs?: number } =>
-  isSampledInTurns === true && asOfMs !== null ? { asOfMs } : {}
+/** The time of a sample is only reported in a large cluster, where it differs between groups. */
+const findSampleTime = ({ asOfMs }: GroupLag, { isLargeCluster }: ConsumersSample): { readonly asOfMs?: number } =>
+  isLargeCluster === true && asOfMs !== null ? { asOfMs } : {}
 
-/** A group may consume thousands of topics, so its partitions are not searched again for each. */
+/** The result is cached per array, because it is needed once for each of a group's topics, and there may be thousands. */
 const groupByTopic = oncePer((partitions: readonly TopicPartition[]) => groupedBy(partitions, it => it.topic))
 
 /** `uncommitted` lists the non-empty partitions for which the group has no committed offset. */
@@ -162,11 +164,14 @@ export function toGroupLagOnTopic(
 }
 
 /** Returns the highest time lag of the partitions, or null if one is unknown. */
-const findHighestLagMs = (partitionLags: readonly PartitionLag[]): number | null =>
-  partitionLags.reduce<number | null>(
-    (oldest, { lagMs }) => (oldest === null || lagMs === null ? null : Math.max(oldest, lagMs)),
-    0,
-  )
+function findHighestLagMs(partitionLags: readonly PartitionLag[]): number | null {
+  let highestMs = 0
+  for (const { lagMs } of partitionLags) {
+    if (lagMs === null) return null
+    highestMs = Math.max(highestMs, lagMs)
+  }
+  return highestMs
+}
 
 /** The progress of one group on one topic. */
 export interface GroupTopicProgress extends GroupLagOnTopic {
@@ -187,8 +192,8 @@ export const listGroupProgress = (consumersSample: ConsumersSample): GroupTopicP
   })
 
 /**
- * Lists which groups have committed past a record. Offsets past the end of the partition are ignored, and so is a share group's start
- * offset for the records after it.
+ * Lists the groups that have committed past a record, and those that have not. A group is in neither list if its offset is out of range.
+ * A share group is never listed as not having committed, because it may have acknowledged records after its start offset.
  */
 export function commitsOfRecord(
   record: PartitionPosition,

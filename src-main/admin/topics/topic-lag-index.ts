@@ -11,13 +11,14 @@ export interface TopicLagChanges {
 }
 
 /**
- * Keeps the lag of each group on each of its topics, so that an update only recomputes the groups that have been polled since the last one.
+ * Provides the list of topics with each topic's number of consumer groups and the groups with the highest lag. It keeps the lag of
+ * each group on each of its topics, so that an update only recomputes the groups that have been polled since the last one.
  */
 export class TopicLagIndex {
-  /** The sample of each group from which `#lags` was computed. A new poll of a group yields a new object. */
-  #indexed = new Map<string, GroupLag>()
-  /** By topic and group. */
-  readonly #lags = new Map<string, Map<string, GroupLagOnTopic>>()
+  /** The sample of each group from which `#lagsByTopic` was computed. A new poll of a group yields a new object. */
+  #indexedSamples = new Map<string, GroupLag>()
+  /** For each topic, the lag by group id. */
+  readonly #lagsByTopic = new Map<string, Map<string, GroupLagOnTopic>>()
 
   /** Returns the changes since the last call. The first call returns all topics that are consumed. */
   async update(consumers: ConsumersSample, pauseIfDue: () => Promise<void>): Promise<TopicLagChanges> {
@@ -28,25 +29,25 @@ export class TopicLagIndex {
       if (groupSample !== undefined) latestSamples.set(group, groupSample)
     }
     // Removes the entries of the groups that have a new sample or no longer exist.
-    for (const [group, previousSample] of this.#indexed) {
+    for (const [group, previousSample] of this.#indexedSamples) {
       if (latestSamples.get(group) === previousSample) continue
       for (const topic of previousSample.topics) {
-        this.#lags.get(topic)?.delete(group)
+        this.#lagsByTopic.get(topic)?.delete(group)
         affectedTopics.add(topic)
       }
     }
     // Adds the entries of the new samples.
     for (const [group, groupSample] of latestSamples) {
-      if (this.#indexed.get(group) === groupSample) continue
+      if (this.#indexedSamples.get(group) === groupSample) continue
       for (const topic of groupSample.topics) {
-        const byGroup = this.#lags.get(topic) ?? new Map<string, GroupLagOnTopic>()
+        const byGroup = this.#lagsByTopic.get(topic) ?? new Map<string, GroupLagOnTopic>()
         byGroup.set(group, toGroupLagOnTopic(group, topic, groupSample, consumers))
-        this.#lags.set(topic, byGroup)
+        this.#lagsByTopic.set(topic, byGroup)
         affectedTopics.add(topic)
       }
       await pauseIfDue()
     }
-    this.#indexed = latestSamples
+    this.#indexedSamples = latestSamples
     return this.#summarize(affectedTopics)
   }
 
@@ -55,9 +56,9 @@ export class TopicLagIndex {
     const changed: TopicLag[] = []
     const removed: string[] = []
     for (const topic of topics) {
-      const groupLags = [...(this.#lags.get(topic)?.values() ?? [])]
+      const groupLags = [...(this.#lagsByTopic.get(topic)?.values() ?? [])]
       if (groupLags.length === 0) {
-        this.#lags.delete(topic)
+        this.#lagsByTopic.delete(topic)
         removed.push(topic)
         continue
       }
@@ -75,4 +76,5 @@ export class TopicLagIndex {
   }
 }
 
+/** Sorts the highest lag first and an unknown lag last, and equal lags by group id. */
 const byLag = (a: GroupLagOnTopic, b: GroupLagOnTopic): number => (b.lag ?? -1) - (a.lag ?? -1) || (a.group < b.group ? -1 : 1)

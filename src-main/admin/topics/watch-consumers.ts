@@ -1,5 +1,5 @@
-// Streams lists of consumers to the UI. Each new poll of the sampler yields the changed rows, split into *parts*, of which the last has
-// `isWhole` set. In a large cluster (`budget.isLimited`), each poll covers only some topics and groups, and prefers those on screen.
+// Streams consumer lag to the UI, for all topics or for the groups of one topic. The values come from the sampler, which polls the cluster
+// in the background. After a poll, only the changed rows are sent, in parts of limited size.
 import { pauseUnlessAborted, type Time } from '../../base/scheduling/time.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
 import type { ConsumerRow, ListChanges, TopicLagsPart } from '../../contract/views/topics.ts'
@@ -9,9 +9,9 @@ import { TopicLagIndex } from './topic-lag-index.ts'
 
 /** Small enough for the UI to process quickly. */
 const rowsPerPart = 500
-const lagsIntervalMs = 6_000
-/** In a large cluster, few lags change at a time, and rows that were scrolled into view are waiting for theirs. */
-const largeLagsIntervalMs = 2_000
+const topicLagsIntervalMs = 6_000
+/** A large cluster is polled bit by bit, topics on screen first. Its updates are small and frequent, so that new rows fill in quickly. */
+const largeClusterTopicLagsIntervalMs = 2_000
 const consumersIntervalMs = 3_000
 
 /** Yields the groups and lag of all topics, then their changes. A large cluster only has the rates of the topics on screen. */
@@ -24,12 +24,15 @@ export async function* watchTopicLags(
   for await (const { asOfMs, failure } of sampler.now.read(signal)) {
     const isBeforeFirstPoll = asOfMs === 0 && failure === null
     if (isBeforeFirstPoll) continue
-    const { isLimited } = sampler.budget
+    const isLargeCluster = sampler.budget.isLimited
     const missingGroups = describeMissingGroups(sampler)
     const changes = await index.update(selectConsumers(sampler), createTimeSlicer(time))
-    const rates = sampler.topicRates(isLimited ? sampler.onScreen.topics.list() : undefined)
-    for (const part of splitChanges({ asOfMs, ...changes, ...missingGroups })) yield part.isWhole ? { ...part, rates } : part
-    await pauseUnlessAborted(time.timers, isLimited ? largeLagsIntervalMs : lagsIntervalMs, signal)
+    const rates = isLargeCluster ? sampler.topicRates(sampler.onScreen.topics.list()) : sampler.topicRates()
+    for (const part of splitChanges({ asOfMs, ...changes, ...missingGroups })) {
+      const isLastPart = part.isWhole
+      yield isLastPart ? { ...part, rates } : part
+    }
+    await pauseUnlessAborted(time.timers, isLargeCluster ? largeClusterTopicLagsIntervalMs : topicLagsIntervalMs, signal)
   }
 }
 
@@ -40,9 +43,10 @@ export async function* watchTopicConsumers(
   time: Time,
   signal: AbortSignal,
 ): AsyncGenerator<ListChanges<ConsumerRow>, void> {
+  // A group's revision changes whenever the sampler has new values for it.
   let revisions = new Map<string, number>()
   for await (const { asOfMs, failure } of sampler.now.read(signal)) {
-    // Tells the sampler that the topic is on screen.
+    // Tells the sampler that the topic is on screen, so that it is polled first.
     sampler.show({ topics: [topic] })
     const isBeforeFirstPoll = asOfMs === 0 && failure === null
     if (isBeforeFirstPoll) continue
@@ -58,7 +62,7 @@ export async function* watchTopicConsumers(
   }
 }
 
-/** Returns one part even without changes, to confirm that the list is up to date. */
+/** Splits an update into parts, and sets `isWhole` on the last. Without changes, one empty part confirms that the list is up to date. */
 function splitChanges<Row>({ changed, removed, ...commonFields }: Omit<ListChanges<Row>, 'isWhole'>): ListChanges<Row>[] {
   const partCount = Math.max(1, Math.ceil(changed.length / rowsPerPart))
   return Array.from({ length: partCount }, (_, index) => ({

@@ -9,6 +9,8 @@ import { mapConcurrently } from '../../base/scheduling/async.ts'
 
 const concurrency = 16
 const requestTimeoutMs = 5_000
+/** The leader id that Kafka reports for an offline partition. */
+const noLeader = -1
 
 export interface PartitionEnds extends TopicPartition {
   readonly lastStableOffset: number
@@ -29,7 +31,7 @@ export async function findUnstablePartitions(
   { topics }: ClusterMetadata,
   signal: AbortSignal,
 ): Promise<{ readonly unstablePartitions: readonly PartitionEnds[]; readonly failedPartitions: readonly TopicPartition[] }> {
-  // An opened log directory has only one broker's partitions, so the others are skipped.
+  // The app can open one broker's log directory as a cluster. The partitions on other brokers are then skipped.
   const queries = [...topics].flatMap(([topic, { partitions }]) =>
     partitions.filter(it => !isElsewhere(it)).map(({ partition }) => ({ topic, partition, at: 'latest' }) as const),
   )
@@ -38,8 +40,10 @@ export async function findUnstablePartitions(
   const endOffsets = await listOffsets(client, queries, { ...options, isolation: 'read_uncommitted' })
   const stableOffsets = await listOffsets(client, queries, { ...options, isolation: 'read_committed' })
   const unstablePartitions = endOffsets.flatMap(({ topic, partition, offset: endOffset }, index) => {
-    const lastStableOffset = stableOffsets[index]?.offset ?? -1
-    return lastStableOffset >= 0 && lastStableOffset < endOffset ? { topic, partition, lastStableOffset, endOffset } : []
+    // Both responses are in the order of the queries. The offset is negative if the lookup has failed.
+    const lastStableOffset = stableOffsets[index]?.offset
+    if (lastStableOffset === undefined || lastStableOffset < 0) return []
+    return lastStableOffset < endOffset ? [{ topic, partition, lastStableOffset, endOffset }] : []
   })
   // A topic that has been deleted since the last poll blocks nobody.
   const hasFailed = (it: OffsetAnswer | undefined) => it?.error !== 'NONE' && it?.error !== 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -50,8 +54,8 @@ export async function findUnstablePartitions(
 }
 
 /**
- * Finds the holder of each partition, with one DescribeProducers request per leader. An unresponsive leader must not hide the
- * results of the others.
+ * Finds the producer that holds back each partition, with one DescribeProducers request per leader. If a request fails, its partitions
+ * are returned as unreadable, and the results of the other leaders are still used.
  */
 export async function findHolders(
   client: KafkaClient,
@@ -60,8 +64,8 @@ export async function findHolders(
   signal: AbortSignal,
 ): Promise<{ readonly holders: readonly Holder[]; readonly unreadablePartitions: readonly PartitionEnds[] }> {
   const unreadablePartitions: PartitionEnds[] = []
-  const findLeader = ({ topic, partition }: PartitionEnds) => topics.get(topic)?.partitions[partition]?.leaderId ?? -1
-  const leaders = [...new Set(unstablePartitions.map(findLeader))].filter(nodeId => nodeId >= 0)
+  const findLeader = ({ topic, partition }: PartitionEnds) => topics.get(topic)?.partitions[partition]?.leaderId ?? noLeader
+  const leaders = [...new Set(unstablePartitions.map(findLeader))].filter(nodeId => nodeId > noLeader)
   const responses = await mapConcurrently(leaders, concurrency, async nodeId => {
     const partitionsOfLeader = unstablePartitions.filter(it => findLeader(it) === nodeId)
     const options = { signal, timeoutMs: requestTimeoutMs }

@@ -1,3 +1,5 @@
+// Reads the record batches and transaction markers that one producer has written, to show the course of its transactions.
+// Kafka cannot fetch by producer id, so each partition is scanned from a given time, up to a limit in bytes.
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
@@ -12,7 +14,7 @@ const partitionsAtOnce = 4
 const bytesPerRequest = 1_048_576
 /** At most this much is read from each partition, since other producers may have written much more than this one. */
 const bytesPerPartitionMax = 16_777_216
-/** With many partitions, the limit per partition shrinks, down to a single request. */
+/** This total is divided among the partitions, but each of them gets at least one request. */
 const totalBytesMax = 67_108_864
 const batchesMax = 2_000
 
@@ -52,16 +54,18 @@ async function fetchProducerBatches(
   const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const batches: TransactionBatch[] = []
   let { offset } = request
-  for (let bytes = 0; bytes < request.bytesMax; ) {
+  let bytesRead = 0
+  while (bytesRead < request.bytesMax) {
     const response = await reader.readBatches(partition, offset, { bytesMax: bytesPerRequest, signal })
     for (const batch of response.batches) {
       if (isDamaged(batch)) continue
       if (batch.header.producerId === producerId) batches.push(batchView(client, { topic, partition }, batch))
     }
-    if (response.nextOffset <= offset) return { batches, isCut: false }
+    const hasReachedEnd = response.nextOffset <= offset
+    if (hasReachedEnd) return { batches, isCut: false }
     offset = response.nextOffset
     // Every response counts as at least one byte, so that the loop ends.
-    bytes += Math.max(response.bytes, 1)
+    bytesRead += Math.max(response.bytes, 1)
   }
   return { batches, isCut: true }
 }

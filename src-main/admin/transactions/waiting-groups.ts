@@ -18,15 +18,19 @@ interface GroupCommit {
   readonly offset: number
 }
 
-/** Returns the committed offsets in the holders' partitions, by partition name. */
+/** Collects the groups' committed offsets in the partitions that open transactions hold back, by partition name. */
 export function indexCommits(
   groups: readonly SampledGroup[],
   holders: readonly Holder[],
 ): ReadonlyMap<string, readonly GroupCommit[]> {
   const topics = new Set(holders.map(it => it.ends.topic))
   const commits = new Map(holders.map(it => [toPartitionName(it.ends), [] as GroupCommit[]]))
-  for (const { group, committed } of groups.filter(it => it.topics.some(topic => topics.has(topic))))
-    for (const it of committed) if (topics.has(it.topic)) commits.get(toPartitionName(it))?.push({ group, offset: it.offset })
+  const groupsOfTopics = groups.filter(it => it.topics.some(topic => topics.has(topic)))
+  for (const { group, committed } of groupsOfTopics) {
+    for (const commit of committed) {
+      if (topics.has(commit.topic)) commits.get(toPartitionName(commit))?.push({ group, offset: commit.offset })
+    }
+  }
   return commits
 }
 
@@ -42,7 +46,7 @@ export async function findWaitingGroups(
 ): Promise<readonly string[]> {
   const { lastStableOffset } = ends
   const nearbyCommits = commits.filter(({ offset }) => offset >= lastStableOffset - markerLagMax && offset <= lastStableOffset)
-  const lowestCommit = nearbyCommits.reduce((least, it) => Math.min(least, it.offset), Infinity)
+  const lowestCommit = nearbyCommits.reduce((lowest, it) => Math.min(lowest, it.offset), lastStableOffset)
   const endOfRecords =
     lowestCommit < lastStableOffset ? await findEndOfRecords(client, ends, lowestCommit, signal) : lastStableOffset
   return nearbyCommits.filter(it => it.offset >= endOfRecords).map(it => it.group)
@@ -59,8 +63,8 @@ async function findEndOfRecords(client: KafkaClient, ends: PartitionEnds, from: 
 }
 
 /**
- * Reads batches until it reaches `end`, has read `readBytesMax`, or has used up the client's budget for background reads. It may take
- * several reads, because a cached response can end earlier than a new one would.
+ * Reads batches with read_committed isolation until it reaches `end`, has read `readBytesMax`, or exceeds the app's limit on background
+ * traffic. It may take several reads, because the reader can return a cached response that ends early.
  */
 export async function readCommitted(
   client: KafkaClient,

@@ -1,10 +1,12 @@
+// The types for implementing the app's API. The API contract declares each operation by name, as either a call with one result or a stream
+// of items. A transport, such as a window's message port or HTTP, passes requests to a dispatcher, which validates them and runs a handler.
 import { setMaxListeners } from 'node:events'
 import type { Bridge, CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
 import { type EncodedJson, valueOf } from '../../contract/encoded-json.ts'
 import { once } from '../once.ts'
 import type { Operation, Transport } from '../../contract/calls/common.ts'
 
-/** The client that sent a call, such as one window of the UI. There is one for each open port. */
+/** The client that sent a call, such as one window of the UI. There is one for each open message port. */
 export interface Caller {
   readonly id: string
   /** Calls `listener` once when the port closes, or immediately if it is already closed. */
@@ -67,14 +69,14 @@ export function lazyDispatcher(transport: Transport, options: Omit<DispatcherOpt
   }
 }
 
-/** The context for a caller that has no port, and therefore no sessions that would have to be closed. */
+/** Creates the context for a caller without a message port. Such a caller never closes, so `onClose` does nothing. */
 export function createContext(callerId: string, signal: AbortSignal = new AbortController().signal): CallContext {
   // One call can send requests to many brokers, and each of them adds a listener. This disables Node's warning about a leak.
   setMaxListeners(0, signal)
   return { signal, caller: { id: callerId, onClose: () => undefined } }
 }
 
-/** Typed access to a dispatcher in the same thread. */
+/** Returns a typed client of the API that calls a dispatcher in the same thread. `valueOf` decodes a result that is already JSON. */
 export function bridgeTo(dispatcher: Dispatcher, callerId: string): Bridge {
   return {
     call: async (name, input, signal) => valueOf(await dispatcher.call(name, input, createContext(callerId, signal))) as never,

@@ -1,10 +1,11 @@
+// Keeps memory use low in two ways: a small heap gets forced garbage collections, and for a large one V8 is told to save memory.
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
 const checkIntervalMs = 30_000
 /** The heap is collected when it has grown by more than this factor. */
 const growthFactorMax = 1.1
-/** A larger heap would pause its thread for too long, and V8 collects it often enough. */
+/** A larger heap is left to V8, which collects it often enough. A forced collection would pause the thread for too long. */
 const trimmedBytesMax = 128 * 1024 * 1024
 /** From this heap size on, V8 is told to favour low memory use over speed. */
 const largeHeapBytes = 100 * 1024 * 1024
@@ -16,7 +17,8 @@ export function createHeapTrimmer(readBytes: () => number, collect: () => Promis
   return async () => {
     const bytes = readBytes()
     lowestBytes = Math.min(lowestBytes, bytes)
-    if (bytes <= lowestBytes * growthFactorMax || bytes > trimmedBytesMax) return
+    const hasGrown = bytes > lowestBytes * growthFactorMax
+    if (!hasGrown || bytes > trimmedBytesMax) return
     await collect()
     lowestBytes = readBytes()
   }
@@ -29,8 +31,8 @@ export function trimHeapRegularly(): void {
 }
 
 /**
- * V8 lets a large heap grow to several times its live size. Once a large cluster has filled it, this trades some CPU time for memory, as the
- * desktop app does from its start.
+ * V8 lets a large heap grow to several times its live size. Once a large cluster has filled it, this trades some CPU time for memory, as
+ * the desktop app does from its start.
  */
 export function limitHeapGrowthWhenLarge(): void {
   const timer = setInterval(() => {
@@ -51,7 +53,7 @@ async function collectGarbage(): Promise<void> {
   await globalThis.gc?.({ type: 'major', execution: 'async', flavor: 'last-resort' })
 }
 
-/** For worker processes, which start without `gc`. The flag is reset, because V8 rejects code that was compiled with other flags. */
+/** Worker processes start without `gc`. The flag is reset afterwards, because V8 rejects cached code that was compiled with other flags. */
 function exposeGc(): typeof globalThis.gc {
   setFlagsFromString('--expose-gc')
   const exposed = runInNewContext('gc') as typeof globalThis.gc

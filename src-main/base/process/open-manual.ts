@@ -8,15 +8,17 @@ import { FailureError } from '../../contract/failure.ts'
 import { manualFolder, manualIndex } from '../../shared/wording/manual-links.ts'
 import { ownImage } from './installation.ts'
 
+const topicName = /^[a-z0-9-]+$/
+
 /**
  * Returns the `file:` URL of the manual, or of one topic: a page's name or a finding's id. With `opensBrowser`, it also opens that URL.
  * Throws for an unknown topic.
  */
 export async function openManual(mainFolder: string, topic: string | undefined, opensBrowser: boolean): Promise<string> {
-  // Browsers cannot read the desktop app's archive, so the installer puts the manual beside it.
-  const installedFolder = join(mainFolder, '..', 'renderer', manualFolder).replace(/[\\/]app\.asar(?=[\\/])/, '$&.unpacked')
+  const installedFolder = findInstalledManual(mainFolder)
   const file = topic === undefined ? manualIndex : join('topics', `${topic}.html`)
-  if (topic !== undefined && !(/^[a-z0-9-]+$/.test(topic) && existsSync(join(installedFolder, file)))) {
+  const isKnownTopic = topic === undefined || (topicName.test(topic) && existsSync(join(installedFolder, file)))
+  if (!isKnownTopic) {
     const message = `the manual has no page or finding ${JSON.stringify(topic)}; "brokerbench help manual" opens its index`
     throw new FailureError({ code: 'NOT_FOUND', message })
   }
@@ -27,7 +29,11 @@ export async function openManual(mainFolder: string, topic: string | undefined, 
   return url
 }
 
-/** An AppImage is unmounted as soon as the command exits. */
+/** Browsers cannot read Electron's archive `app.asar`, so the desktop app has its manual in the folder `app.asar.unpacked`. */
+const findInstalledManual = (mainFolder: string): string =>
+  join(mainFolder, '..', 'renderer', manualFolder).replace(/[\\/]app\.asar(?=[\\/])/, archive => `${archive}.unpacked`)
+
+/** An AppImage is unmounted as soon as the command exits, so the browser needs a copy of the manual. */
 async function copyOutOfImage(folder: string): Promise<string> {
   const copy = await mkdtemp(join(tmpdir(), 'brokerbench-manual-'))
   await cp(folder, copy, { recursive: true })

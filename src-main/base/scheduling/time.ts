@@ -2,7 +2,7 @@ import { pause } from '../../../broker-core/client/cancel.ts'
 import type { CancelTimer, TimerOptions, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import type { Env } from '../../../broker-core/kafka/env/env.ts'
 
-/** A clock and timers, which tests can replace. The `env` of every Kafka client has them, and so has the workbench. */
+/** A clock and timers, which tests can replace. The `env` of every Kafka client is one. */
 export type Time = Pick<Env, 'clock' | 'timers'>
 
 /** For a timer that does not keep the process alive. */
@@ -12,7 +12,7 @@ export const inBackground: TimerOptions = { isBackground: true }
 export function repeatEvery(timers: Timers, intervalMs: number, callback: () => void): CancelTimer {
   let cancel = timers.after(intervalMs, repeat, inBackground)
   function repeat(): void {
-    // Set first, so that the callback can cancel it.
+    // The next run is scheduled first, so that the callback can cancel it.
     cancel = timers.after(intervalMs, repeat, inBackground)
     callback()
   }

@@ -1,8 +1,6 @@
-/**
- * Two ways to pass changes to many readers of different speed, both with bounded memory. `Watched` keeps only the newest value,
- * so a slow reader misses the values in between. `Feed` keeps the last `capacity` items and gives them to every new reader. A reader
- * that falls further behind loses the oldest ones.
- */
+// Two ways to pass changes to many readers of different speed, both with bounded memory: `Watched` for a value, and `Feed` for events.
+
+/** A value whose changes can be followed. Only the newest value is kept, so a slow reader misses the values in between. */
 export interface Watched<T> {
   readonly value: T
   set(value: T): void
@@ -24,7 +22,7 @@ export function watched<T>(initial: T): Watched<T> {
       changes.notify()
     },
     async *read(signal) {
-      let yieldedVersion = -1
+      let yieldedVersion: number | undefined
       while (!signal.aborted) {
         if (yieldedVersion !== version) {
           yieldedVersion = version
@@ -40,6 +38,7 @@ export async function* readChanges(
   sources: readonly Pick<Watched<unknown>, 'read'>[],
   signal: AbortSignal,
 ): AsyncGenerator<void, void> {
+  // The value is not used. Setting it just wakes up the reader below.
   const changes = watched(undefined)
   const ended = new AbortController()
   const readSignal = AbortSignal.any([signal, ended.signal])
@@ -54,13 +53,15 @@ export async function* readChanges(
   }
 }
 
+/** Keeps the most recent items and gives them to every new reader. A reader that falls too far behind misses the oldest ones. */
 export interface Feed<T> {
   push(item: T): void
   readonly items: readonly T[]
   /** The number of items ever pushed. `items` contains the last of them. */
   readonly pushed: number
   /**
-   * Yields the kept items immediately, then each new one, until the signal aborts. With `from`, the first `from` items ever pushed are left out.
+   * Yields the kept items immediately, then each new one, until the signal aborts. With `from`,
+   * the first `from` items ever pushed are left out.
    */
   read(signal: AbortSignal, from?: number): AsyncGenerator<T, void>
 }
@@ -86,10 +87,11 @@ export function feed<T>(capacity: number): Feed<T> {
     async *read(signal, from) {
       let nextIndex = from ?? Math.max(0, pushedCount - capacity)
       while (!signal.aborted) {
-        // The index counts all items ever pushed. A reader whose next item has been dropped continues with the oldest that is left.
-        nextIndex = Math.max(nextIndex, pushedCount - items.length)
+        // `nextIndex` counts all items ever pushed. A reader whose next item has been dropped continues with the oldest that is left.
+        const droppedCount = pushedCount - items.length
+        nextIndex = Math.max(nextIndex, droppedCount)
         if (nextIndex < pushedCount) {
-          yield items[items.length - (pushedCount - nextIndex)] as T
+          yield items[nextIndex - droppedCount] as T
           nextIndex += 1
         } else await changes.next(signal)
       }

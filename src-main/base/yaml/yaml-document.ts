@@ -1,3 +1,4 @@
+// Parses hand-written YAML, and turns the errors of the `yaml` library into messages with a line number and advice on how to fix them.
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type SchemaOptions } from 'yaml'
 import type { Path } from './yaml-fields.ts'
 import { findMisreadings, quoteYaml } from './yaml-misreadings.ts'
@@ -9,21 +10,23 @@ interface YamlProblem {
 
 interface ParsedYaml {
   readonly document: Document
-  /** The first syntax error, or text of which YAML drops a part. */
+  /** The first syntax error, or else the first value that YAML certainly does not read as its author meant it. */
   readonly problem: YamlProblem | undefined
   /** Values that are valid YAML, but may have been meant otherwise. */
   readonly warnings: readonly (YamlProblem & { readonly path: Path })[]
   readonly findLine: (path: Path) => number
 }
 
+const byteOrderMark = /^\uFEFF/
+
 /** Parses a file that people write by hand. `contentName` names what it holds in messages, such as `scenario`. */
 export function parseYaml(text: string, contentName: string, options: SchemaOptions = {}): ParsedYaml {
   const lineCounter = new LineCounter()
-  const source = text.replace(/^\uFEFF/, '')
+  const source = text.replace(byteOrderMark, '')
   const document = parseDocument(source, { ...options, lineCounter, prettyErrors: false, logLevel: 'error' })
   const lineAt = (position: number) => Math.max(1, lineCounter.linePos(position).line)
   const syntaxError = findSyntaxError(document, source, contentName)
-  // A misreading is valid YAML that drops part of the text, such as `#1` in `name: order #1`. A certain one counts as an error.
+  // Even valid YAML can lose text, such as `#1` in `name: order #1`. That is an error if it is certainly a mistake, or else a warning.
   const misreadings = syntaxError === undefined ? findMisreadings(document, source) : []
   const problem = syntaxError ?? misreadings.find(it => it.isCertain)
   return {
@@ -43,6 +46,7 @@ function findSyntaxError(
 ): { position: number; message: string } | undefined {
   const [error] = document.errors
   if (error === undefined) return undefined
+  // These common accidents cause confusing errors, so the accident is reported instead of the error.
   const knownCauses = [
     { pattern: /^<{7} /m, message: 'A merge conflict begins here. Resolve it.' },
     {
@@ -85,8 +89,9 @@ function suggestQuotes(text: string, errorPosition: number): { readonly position
     const fixedText = `${text.slice(0, entry.index)}${name}${quoted}${text.slice(entry.index + entry[0].length)}`
     const fixedLineEnd = lineEnd + fixedText.length - text.length
     const [nextError] = parseDocument(fixedText, { prettyErrors: false, logLevel: 'error' }).errors
-    // An error after the end of this line and its line break is a different one.
-    const isErrorFixed = nextError === undefined || nextError.pos[0] > fixedLineEnd + 1
+    const nextLineStart = fixedLineEnd + '\n'.length
+    // An error further down in the file is unrelated to this value.
+    const isErrorFixed = nextError === undefined || nextError.pos[0] > nextLineStart
     if (isErrorFixed) return { position: entry.index, quoted }
   }
   return undefined
@@ -94,11 +99,17 @@ function suggestQuotes(text: string, errorPosition: number): { readonly position
 
 /** The text position of the key at the end of the path, or of its closest existing ancestor. */
 function findPosition(document: Document, path: Path): number {
-  const parent = document.getIn(path.slice(0, -1), true)
   const lastKey = path.at(-1)
   if (lastKey === undefined) return 0
-  const pair = isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && String(key.value) === lastKey) : undefined
-  const node = isSeq(parent) ? parent.items[Number(lastKey)] : pair?.key
+  const parentPath = path.slice(0, -1)
+  const keepScalarNodes = true
+  const node = findKeyOrItem(document.getIn(parentPath, keepScalarNodes), lastKey)
   const position = isNode(node) ? node.range?.[0] : undefined
-  return position ?? findPosition(document, path.slice(0, -1))
+  return position ?? findPosition(document, parentPath)
+}
+
+/** Returns the node of a mapping's key, or of a list's item. */
+function findKeyOrItem(parent: unknown, keyOrIndex: Path[number]): unknown {
+  if (isSeq(parent)) return parent.items[Number(keyOrIndex)]
+  return isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && String(key.value) === keyOrIndex)?.key : undefined
 }

@@ -1,3 +1,4 @@
+// Reads typed values from a parsed YAML file. Errors carry the path of the bad value, so that the caller can report its line.
 import { closest } from '../../../broker-core/kafka/base/closest-name.ts'
 import { faultMaxMs, parseFaultTimeMs } from '../../../broker-core/traffic/faults/fault.ts'
 import { isObject } from '../../shared/json/is-object.ts'
@@ -45,7 +46,7 @@ export class YamlFields {
     this.#label = label
   }
 
-  /** Rejects the mapping if it has any other name. */
+  /** Throws if the mapping has a key that is not among `names`. */
   only(names: readonly string[]): this {
     const unknownName = Object.keys(this.values).find(name => !names.includes(name))
     if (unknownName === undefined) return this
@@ -55,6 +56,7 @@ export class YamlFields {
     )
   }
 
+  /** Throws a FieldError that points at this key. */
   refuse(name: string, message: string): never {
     throw new FieldError([...this.path, name], message)
   }
@@ -87,10 +89,14 @@ export class YamlFields {
     return this.#read(name, 'true or false', it => (typeof it === 'boolean' ? it : undefined), false)
   }
 
+  /** Reads a duration such as `5s`, with the same syntax and limit as the duration of an injected fault. */
   timeMs(name: string, defaultValue?: number): number {
     const asTime = (it: unknown) => {
-      const ms = it === 0 ? 0 : parseFaultTimeMs(typeof it === 'string' ? it : '')
-      return ms <= faultMaxMs ? ms : undefined
+      // Zero is the only time that needs no unit.
+      if (it === 0) return 0
+      if (typeof it !== 'string') return undefined
+      const ms = parseFaultTimeMs(it)
+      return Number.isNaN(ms) || ms > faultMaxMs ? undefined : ms
     }
     return this.#read(name, 'a time with its unit, such as "200ms", "5s" or "2m", and at most "1h"', asTime, defaultValue)
   }
@@ -100,6 +106,7 @@ export class YamlFields {
     return this.#read(name, `a list of at most ${max} entries, each after "- "`, asList, [])
   }
 
+  /** Reads a nested mapping. */
   fields(name: string, label: string): YamlFields {
     return new YamlFields(this.values[name], [...this.path, name], label)
   }

@@ -1,4 +1,4 @@
-// Finds *misreadings*: unquoted values that are valid YAML, but lose a part that the author meant as text. For example,
+// Finds unquoted values that YAML misreads: they are valid, but lose a part that the author meant as text. For example,
 // `title: order #1` is read as "order", `filter: !paid` as an empty value with a tag, and `pattern: *-dlq` as an alias.
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, type Scalar } from 'yaml'
 import type { Path } from './yaml-fields.ts'
@@ -47,6 +47,7 @@ const plainName = /^[\w-]+$/
 function checkTag(node: Scalar, source: string): Cause | undefined {
   if (node.tag === undefined || standardTag.test(node.tag)) return undefined
   const typedText = readTypedText(node, source)
+  // The library may have expanded the tag, so the message quotes it from the source.
   const tag = /!\S*/.exec(typedText)?.[0] ?? node.tag
   // Before quotes or a block, a tag such as `!json` may be a deliberate label.
   const isLabel = node.type !== 'PLAIN' && plainName.test(tag.slice(1))
@@ -60,14 +61,16 @@ function checkAnchor(node: Scalar, source: string, aliasNames: ReadonlySet<strin
   return { message, isCertain: !plainName.test(node.anchor) }
 }
 
+/** A deliberate comment usually has a space after its `#`. This matches one that does not, such as `#1`. */
+const commentWithoutSpace = /^[ \t]*#[^\s#].*/
+
 function checkComment(node: Scalar, source: string): Cause | undefined {
+  if (node.type !== 'PLAIN') return undefined
   const [start = 0, end = 0] = node.range ?? []
-  // The sticky pattern only matches directly after the value: a `#` that is not followed by a space.
-  const trailingComment = /[ \t]*(?<comment>#[^\s#].*)/y
-  trailingComment.lastIndex = end
-  const comment = node.type === 'PLAIN' ? trailingComment.exec(source)?.groups?.['comment']?.trimEnd() : undefined
-  if (comment === undefined) return undefined
-  const typedText = source.slice(start, trailingComment.lastIndex).trim()
+  const match = commentWithoutSpace.exec(source.slice(end))
+  if (match === null) return undefined
+  const comment = match[0].trim()
+  const typedText = `${source.slice(start, end)}${match[0]}`.trim()
   return {
     message: `YAML reads ${comment} as a comment. ${suggestQuoting(typedText)} Otherwise, put a space after the #.`,
     isCertain: false,
@@ -76,12 +79,15 @@ function checkComment(node: Scalar, source: string): Cause | undefined {
 
 const suggestQuoting = (typedText: string): string => `If it is part of the text, write ${quoteYaml(typedText)}.`
 
+/** Splitting at this position keeps the spaces after each word. */
+const wordStart = /(?<=\s)(?=\S)/
+
 /** Returns the first line of a scalar as it was typed, with the tag and the anchor before it. */
 function readTypedText({ range }: Scalar, source: string): string {
   const [start = 0, end = 0] = range ?? []
   const lineStart = source.lastIndexOf('\n', start - 1) + 1
   // The node's range excludes its tag and anchor. They are the words directly before it that start with `!` or `&`.
-  const wordsBefore = source.slice(lineStart, start).split(/(?<=\s)(?=\S)/)
+  const wordsBefore = source.slice(lineStart, start).split(wordStart)
   const lastOtherWord = wordsBefore.findLastIndex(word => !/^[!&]/.test(word))
   const tagAndAnchor = wordsBefore.slice(lastOtherWord + 1).join('')
   const [firstLine] = source.slice(start, end).split('\n', 1)

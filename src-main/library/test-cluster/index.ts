@@ -160,7 +160,7 @@ export interface FindingsOptions {
   readonly ignore?: readonly { readonly id?: string; readonly client?: string }[]
 }
 
-// The published types cannot import the brokers' types. `test-cluster.ts` does not compile unless the two match.
+// `Fault` repeats an internal type, because the published declarations must not import one. `test-cluster.ts` checks that both match.
 
 /**
  * A fault, with the same field names in tests, on the command line, over HTTP and in the UI. `client`, `topic`, `api` and `broker` select
@@ -180,7 +180,7 @@ export interface Fault {
   readonly delay?: string
   /** The name of a Kafka error that `api` can return, such as `NOT_ENOUGH_REPLICAS`. */
   readonly error?: string
-  /** With `error`: applies the request anyway. Only for errors that leave this open in Kafka. */
+  /** With `error`: applies the request anyway. Only for errors after which a request may have taken effect in Kafka too. */
   readonly applied?: boolean
   /** The connection breaks before the request takes effect, or after it. */
   readonly lose?: 'request' | 'response'
@@ -192,7 +192,9 @@ export interface Fault {
   readonly disk?: 'slow' | 'full'
   /** The brokers that `broker` can no longer talk to. Clients still reach all of them. */
   readonly cut?: readonly number[] | 'all'
+  /** Freezes `broker`, as a long garbage collection would. */
   readonly pause?: boolean
+  /** Terminates `broker` immediately, as a crash would. */
   readonly kill?: boolean
   /** A controlled shutdown: the broker first hands its partitions over. */
   readonly stop?: boolean
@@ -214,18 +216,19 @@ export interface Fault {
 
   /** Such as `5s`. The default is 5 minutes, the maximum one hour. */
   readonly for?: string
-  /** Ends the fault after this many hits in the whole cluster. */
+  /** Ends the fault after it has affected this many requests or writes in the whole cluster. */
   readonly count?: number
 }
 
 export interface FaultStatus {
   readonly id: number
   readonly fault: Fault
+  /** Describes the fault in words. */
   readonly sentence: string
   readonly startedAtMs: number
   /** The number of affected requests or writes. Null for a fault that is a state, such as a pause. */
   readonly hits: number | null
-  /** 0 once it has ended. */
+  /** The time until the fault ends, or 0 once it has ended. */
   readonly leftMs: number
   /** Null while the fault is active. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
@@ -235,9 +238,10 @@ export interface FaultStatus {
 
 export interface ClusterFaults {
   /**
-   * Resolves when the fault is active on every broker. Rejects with the reason if it is invalid. If no known client matches, the result
-   * has a `warning`, which is also emitted as a process warning if the fault is removed without a hit. The warning about
-   * an error that rules out `applied` is emitted at once.
+   * Resolves when the fault is active on every broker. Rejects with the reason if it is invalid.
+   *
+   * If no known client matches the fault, the result has a `warning`. It becomes a process warning if the fault is removed without ever
+   * having affected a request. Combining `applied` with an error that Kafka never returns for an applied request warns at once.
    */
   add(fault: Fault): Promise<FaultStatus>
   /** The active faults and the 50 that ended last, oldest first. */
@@ -291,8 +295,8 @@ export interface Cluster extends AsyncDisposable {
    * Unless `setBaseline()` was called before, the first reset keeps them and makes them the baseline.
    */
   reset(): Promise<void>
-  // Without the overload above, `beforeEach(cluster.reset)` would not compile, because a hook's argument is not a `ResetOptions`.
-  /** Prepares the cluster for the next test, like `reset()` without options. */
+  // There are two overloads so that `beforeEach(cluster.reset)` compiles: the argument that a hook gets is not a `ResetOptions`.
+  /** The same as `reset()`, with options. */
   reset(options?: ResetOptions): Promise<void>
   /**
    * Makes the current ACLs, users, quotas and settings of brokers and groups the baseline that `reset()` returns to. Topics, records and
@@ -332,7 +336,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const client = await connectThread(thread, () => isTestRun(process, globalThis))
   const { call } = client
   const { faultsUrl, ...addresses } = client.addresses
-  // The calls for faults take the id of a connection. This is the id of the thread's own cluster.
+  // The app's API can manage several clusters, each by its connection id. `local` is the cluster that runs in the thread.
   const connection = 'local'
   let stopPromise: Promise<void> | undefined
   // Warns about faults that matched no client and end without a hit, which usually means a mistake in the test.
@@ -353,7 +357,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     stopBroker: async brokerId => void (await call('local.stopBroker', { brokerId })),
     killBroker: async brokerId => void (await call('local.killBroker', { brokerId })),
     restartBroker: async brokerId => void (await call('local.restartBroker', { brokerId })),
-    ...createRecordMethods(call),
+    ...createDataMethods(call),
     // `reset` and `setBaseline` read `arguments`, so that they work as hooks, as in `beforeEach(cluster.reset)`. They must not
     // declare a parameter: Jest would treat one as `done`, and Vitest as a list of fixtures.
     async reset() {
@@ -378,9 +382,9 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   }
 }
 
-type RecordMethods = Pick<Cluster, 'createTopics' | 'produce' | 'waitForRecords' | 'waitForAssignment' | 'waitForConsumed'>
+type DataMethods = Pick<Cluster, 'createTopics' | 'produce' | 'waitForRecords' | 'waitForAssignment' | 'waitForConsumed'>
 
-function createRecordMethods(call: Awaited<ReturnType<typeof connectThread>>['call']): RecordMethods {
+function createDataMethods(call: Awaited<ReturnType<typeof connectThread>>['call']): DataMethods {
   return {
     createTopics: async topics => void (await call('testCluster.createTopics', { topics: topics.map(toTopic) })),
     async produce(topic, records) {

@@ -1,3 +1,4 @@
+// Validates the options of `startCluster`, with error messages that name those options.
 import { protocolOf } from '../../../broker-core/broker/config/security-protocol.ts'
 import { refused } from '../../base/failures.ts'
 import { messageOf } from '../../base/process/process-end.ts'
@@ -24,9 +25,9 @@ export function refuseOwnProperties({ properties }: ClusterOptions): void {
 }
 
 /**
- * Throws if the server properties make the plaintext listener require TLS or SASL. Call this before connecting to it without
- * credentials, because that connection would be retried until it times out. Such properties are not rejected at startup, because
- * they work as long as Brokerbench needs no client of its own.
+ * Throws if the server properties make the plaintext listener require TLS or SASL. Brokerbench's own client has no
+ * credentials, and would retry until it times out. The check runs just before that client connects rather than at startup, because
+ * such a cluster works as long as a test only uses its own clients.
  */
 export function requirePlaintextListener(overrides: Readonly<Record<string, string>>): void {
   const protocol = protocolOf(new Map(Object.entries(overrides)), plainListener)
@@ -38,7 +39,7 @@ export function requirePlaintextListener(overrides: Readonly<Record<string, stri
   )
 }
 
-/** The local cluster names the flags of `brokerbench serve` in its errors, but the caller of `startCluster` has used options. */
+/** Startup errors name CLI flags such as `--port`. This replaces them with the corresponding options of `startCluster`. */
 export function withOptionNames(error: unknown): Error {
   const message = messageOf(error)
     .replaceAll(/--override ([\w.]+)/g, "properties['$1']")

@@ -1,6 +1,6 @@
+// Resolves a typed path, such as `customer.city`, `key.id`, `headers.trace-id` or `offset`, to the part of a record that it names.
+// Queries, statistics and columns all resolve their paths here. A path is a list of steps: names, indexes and wildcards such as `*`.
 import { everyMember, formatPath, parsePath, type PathStep } from './field-path.ts'
-
-/** What a field path means in a record. Queries, statistics and columns all resolve their paths here. */
 
 export const metadataFields = ['partition', 'offset', 'timestamp', 'size', 'leaderEpoch', 'producerId', 'compression'] as const
 export type MetadataField = (typeof metadataFields)[number]
@@ -8,7 +8,7 @@ export type MetadataField = (typeof metadataFields)[number]
 export type RecordField =
   /** Without steps, the whole key or value as text. */
   | { readonly root: 'key' | 'value'; readonly steps: readonly PathStep[] }
-  /** The values of the headers with this name, or of all headers. */
+  /** The values of the headers with this name, or of all headers for the wildcard `everyMember`. */
   | { readonly root: 'header'; readonly name: string | typeof everyMember }
   | { readonly root: 'headerNames' }
   | { readonly root: MetadataField }
@@ -20,6 +20,7 @@ export function resolveField(path: readonly PathStep[]): RecordField {
   if (first === 'header' || first === 'headers') {
     if (steps.length === 0) return { root: 'headerNames' }
     if (steps.length === 1 && steps[0] === everyMember) return { root: 'header', name: everyMember }
+    // Header names are flat, so the dots in `headers.trace.id` belong to the name.
     if (steps.every(step => typeof step === 'string')) return { root: 'header', name: steps.join('.') }
   }
   const metadata = steps.length === 0 ? metadataFields.find(name => name === first) : undefined
@@ -29,7 +30,7 @@ export function resolveField(path: readonly PathStep[]): RecordField {
 /** Throws BAD_INPUT if the text is not a path. */
 export const parseField = (text: string): RecordField => resolveField(parsePath(text))
 
-/** Whether a path omits `value.`, or has `header.` for `headers.`. Throws BAD_INPUT if the text is not a path. */
+/** Whether a path is short, like `total` for `value.total` and `header.id` for `headers.id`. Throws BAD_INPUT if the text is not a path. */
 export function isShorthand(text: string): boolean {
   const path = parsePath(text)
   return path[0] === 'header' || (path[0] !== 'value' && resolveField(path).root === 'value')
@@ -54,14 +55,18 @@ export function formatField(field: RecordField): string {
       return formatPath(['key', ...field.steps], plainName)
     case 'value':
       return formatPath(needsValuePrefix(field.steps) ? ['value', ...field.steps] : field.steps, plainName)
-    case 'header': {
-      const parts = field.name === everyMember ? [] : field.name.split('.')
-      const steps: PathStep[] = parts.length > 1 && parts.every(it => plainName.test(it)) ? parts : [field.name]
-      return formatPath(['header', ...steps], plainName)
-    }
+    case 'header':
+      return formatPath(['header', ...toHeaderSteps(field.name)], plainName)
     case 'headerNames':
       return 'headers'
     default:
       return field.root
   }
+}
+
+/** A name such as `trace.id` is split at its dots, so that it is written without quotes. */
+function toHeaderSteps(name: string | typeof everyMember): PathStep[] {
+  if (name === everyMember) return [name]
+  const parts = name.split('.')
+  return parts.every(it => plainName.test(it)) ? parts : [name]
 }

@@ -1,6 +1,5 @@
-// The columns of the Messages table without their appearance, for everything that stores, prints or exports a view. A column is
-// either built in, such as `offset`, or shows a field of the record, such as `customer.city`. It has a name in saved views, and
-// an id in the table.
+// Defines the columns of the Messages table for everything that stores, prints or exports a view of a topic. A column is either built in,
+// such as `offset`, or shows a field of the record, such as `customer.city`.
 import type { RecordRow } from '../../contract/views/records.ts'
 import { formatColumnTitle, toColumnPath } from './column-path.ts'
 import { formatPath, tryParsePath } from './field-path.ts'
@@ -11,7 +10,7 @@ import { formatHeader } from '../text/text-search.ts'
 export type Cell = string | number | null
 
 interface BuiltInColumn {
-  /** The id in the table, which is part of stored layouts. */
+  /** The id in the UI's table. It is stored in layouts, and can differ from the column's name in a saved view. */
   readonly id: string
   readonly title: string
   readonly cell: (row: RecordRow, timeZone: string) => Cell
@@ -54,22 +53,26 @@ export function formatHeaders(row: RecordRow): string | null {
 }
 
 /** Whether any cell of the row shows only the start of its text. */
-export const isTruncated = ({ key, value, headers, headerCount, fields }: RecordRow): boolean =>
-  fields.some(text => text?.endsWith('…') === true) ||
-  headerCount > headers.length ||
-  [key, value, ...headers.map(header => header.value)].some(part => part?.truncated === true)
+export function isTruncated({ key, value, headers, headerCount, fields }: RecordRow): boolean {
+  const hasTruncatedField = fields.some(text => text?.endsWith('…') === true)
+  const hasOmittedHeaders = headerCount > headers.length
+  if (hasTruncatedField || hasOmittedHeaders) return true
+  return [key, value, ...headers.map(header => header.value)].some(part => part?.truncated === true)
+}
 
 /** What a column shows: a built-in column, or the field at a path. */
 export type ColumnSource = { readonly builtIn: BuiltInName } | { readonly path: string }
 
-/** Returns undefined if the text names nothing that can have a column. */
+/** Resolves the name of a column in a saved view. Returns undefined if no column can have that name. */
 export function findColumnSource(column: string): ColumnSource | undefined {
+  // This built-in column is not a field of the query language, so below it would be resolved as a field of the value.
   if (column === 'producerSequence') return { builtIn: column }
   const steps = tryParsePath(column)
   // For an invalid path, the result is the position of the error.
   const isInvalidPath = typeof steps === 'number'
   if (isInvalidPath || steps.length === 0) return undefined
   const field = resolveField(steps)
+  // Metadata and the whole key or value have no path, because they have built-in columns.
   const path = toColumnPath(field)
   if (path !== undefined) return { path }
   const builtIn = builtInColumnNames.find(name => name === formatField(field))
@@ -77,9 +80,10 @@ export function findColumnSource(column: string): ColumnSource | undefined {
 }
 
 /**
- * Converts the id of a table column to its name in a view: `time` becomes `timestamp`. The id of a field's column starts with
- * its origin: `field PATH` if it was added to the table, `query PATH` if the query mentions it, and `first NAME` for one of the
- * first top-level fields of the value.
+ * Converts the id of a table column to its name in a saved view. A built-in id such as `time` becomes `timestamp`. The other ids are:
+ * - `field PATH` for a column that the user has added,
+ * - `query PATH` for a field that the query mentions,
+ * - `first NAME` for one of the first top-level fields of the value.
  */
 export function toViewColumn(id: string): string {
   const match = /^(?<kind>first|field|query) (?<name>.*)$/s.exec(id)

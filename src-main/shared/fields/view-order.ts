@@ -27,21 +27,30 @@ export function toSortKey(cell: Cell): SortKey {
 const printableAscii = /^[ -~]*$/
 const combiningAccents = /[\u0300-\u036f]/g
 
-/** A collator would be too slow for millions of records, and could differ between the browser and the app. */
+/** Makes `é` sort like `e`. `Intl.Collator` would be too slow for millions of records, and could differ between the browser and the app. */
 const removeAccents = (text: string): string =>
   printableAscii.test(text) ? text : text.normalize('NFD').replaceAll(combiningAccents, '')
 
 /** In both directions, numbers come first, then text, and last the empty cells and JSON's `null`. */
 export function compareSortKeys(a: SortKey, b: SortKey, descending: boolean): number {
-  if (a === null || b === null) return Number(a === null) - Number(b === null)
-  const typeOrder = Number(typeof a === 'string') - Number(typeof b === 'string')
-  if (typeOrder !== 0) return typeOrder
-  const ascendingOrder = a < b ? -1 : Number(a > b)
+  const rankDifference = rankType(a) - rankType(b)
+  if (rankDifference !== 0 || a === null || b === null) return Math.sign(rankDifference)
+  const ascendingOrder = compareAscending(a, b)
   return descending ? -ascendingOrder : ascendingOrder
 }
 
-/** A length is encoded as one character, counted from `0`, so that numbers still sort between punctuation and letters. */
-const lengthBase = 0x30
+function rankType(key: SortKey): number {
+  if (key === null) return 2
+  return typeof key === 'string' ? 1 : 0
+}
+
+function compareAscending(a: NonNullable<SortKey>, b: NonNullable<SortKey>): number {
+  if (a < b) return -1
+  return a > b ? 1 : 0
+}
+
+/** A number's length is written as one character: `1` to `9`, then the next ones in ASCII. The limit keeps it below lowercase letters. */
+const zeroCharCode = 0x30
 const lengthMax = 40
 
 /**
@@ -50,6 +59,6 @@ const lengthMax = 40
  */
 export const toNaturalKey = (text: string): string =>
   text.toLowerCase().replaceAll(/\d+/g, digits => {
-    const number = digits.replace(/^0+(?=\d)/, '')
-    return String.fromCharCode(lengthBase + Math.min(number.length, lengthMax)) + number
+    const withoutLeadingZeros = digits.replace(/^0+(?=\d)/, '')
+    return String.fromCharCode(zeroCharCode + Math.min(withoutLeadingZeros.length, lengthMax)) + withoutLeadingZeros
   })

@@ -11,13 +11,13 @@ export interface ExplainedPart extends Explained {
 
 /** Combines the explanations of two parts of a scan, or of the scans of two topics. */
 export function mergeExplanations(earlierPart: ExplainedPart, laterPart: ExplainedPart): Explained {
-  const mergeHintsOf = <Hint extends FieldHint | QueryHint>(selectHints: (part: ExplainedPart) => readonly Hint[]) =>
-    mergeHints([earlierPart, laterPart].map(part => ({ scanned: part.scanned, hints: selectHints(part) })))
-  const fieldHints = mergeHintsOf(part => part.fieldHints ?? [])
-  const hadFieldHints = (earlierPart.fieldHints ?? laterPart.fieldHints) !== undefined
+  const parts = [earlierPart, laterPart]
+  const queryHints = mergeHints(parts.map(({ scanned, explanation }) => ({ scanned, hints: explanation.hints })))
+  const fieldHints = mergeHints(parts.map(part => ({ scanned: part.scanned, hints: part.fieldHints ?? [] })))
+  const hasFieldHints = parts.some(part => part.fieldHints !== undefined)
   return {
-    ...(hadFieldHints && { fieldHints }),
-    explanation: { terms: mergeTerms(earlierPart, laterPart), hints: mergeHintsOf(part => part.explanation.hints) },
+    ...(hasFieldHints && { fieldHints }),
+    explanation: { terms: mergeTerms(earlierPart, laterPart), hints: queryHints },
   }
 }
 
@@ -26,24 +26,31 @@ const toHintId = (hint: FieldHint | QueryHint): string => `${hint.kind} ${'field
 /** Whether the hint offers a corrected field name or query. */
 const hasFix = (hint: FieldHint | QueryHint): boolean => ('field' in hint ? hint.suggestion : hint.fix) !== null
 
-/**
- * Most hints say that no record has something. Such a hint is only kept if every part that has read records has it. Of equal
- * hints, the first one with a fix is kept.
- */
-function mergeHints<Hint extends FieldHint | QueryHint>(parts: readonly { scanned: number; hints: readonly Hint[] }[]): Hint[] {
+interface HintsOfPart<Hint> {
+  readonly scanned: number
+  readonly hints: readonly Hint[]
+}
+
+/** Keeps the hints that are true of all parts together. Of equal hints, the first one with a fix is kept. */
+function mergeHints<Hint extends FieldHint | QueryHint>(parts: readonly HintsOfPart<Hint>[]): Hint[] {
   const merged = new Map<string, Hint>()
-  for (const hint of parts.flatMap(part => part.hints)) {
-    const id = toHintId(hint)
-    const earlierHint = merged.get(id)
-    // These two kinds report something that does occur, so one part is enough.
-    const mustHoldInAllParts = hint.kind !== 'shadowed' && hint.kind !== 'ambiguous'
-    const lacksHint = ({ scanned, hints }: (typeof parts)[number]) => scanned > 0 && !hints.some(it => toHintId(it) === id)
-    if (mustHoldInAllParts && parts.some(lacksHint)) continue
-    if (earlierHint === undefined || (!hasFix(earlierHint) && hasFix(hint))) merged.set(id, hint)
+  const validHints = parts.flatMap(part => part.hints).filter(hint => appliesToWholeScan(hint, parts))
+  for (const hint of validHints) {
+    const earlierHint = merged.get(toHintId(hint))
+    if (earlierHint === undefined || (!hasFix(earlierHint) && hasFix(hint))) merged.set(toHintId(hint), hint)
   }
   return [...merged.values()]
 }
 
+function appliesToWholeScan(hint: FieldHint | QueryHint, parts: readonly HintsOfPart<FieldHint | QueryHint>[]): boolean {
+  // These two kinds warn that a field name or an operand has two meanings, so it is enough that one part has found that.
+  if (hint.kind === 'shadowed' || hint.kind === 'ambiguous') return true
+  // The others mostly say that no record has something, which must be true of every part that has scanned records.
+  const id = toHintId(hint)
+  return parts.filter(part => part.scanned > 0).every(part => part.hints.some(it => toHintId(it) === id))
+}
+
+/** Averages the share of each term, weighted by the number of records in each part. A share is null if a part has no records. */
 function mergeTerms(earlierPart: ExplainedPart, laterPart: ExplainedPart): readonly TermShare[] {
   if (laterPart.explanation.terms.length === 0) return earlierPart.explanation.terms
   return laterPart.explanation.terms.map((term, index) => {
@@ -56,6 +63,7 @@ function mergeTerms(earlierPart: ExplainedPart, laterPart: ExplainedPart): reado
       ...term,
       share,
       isEstimate: earlierTerm.isEstimate || term.isEstimate,
+      // A note explains why a term matches no record or every record, so it only remains true if both parts agree.
       note: earlierTerm.share === term.share ? term.note : null,
     }
   })
@@ -72,7 +80,7 @@ export function formatTermShare({ share, isEstimate }: TermShare): string {
 
 export const listHintMessages = ({ hints }: QueryExplanation): string[] => hints.map(hint => hint.message)
 
-/** Removes everything that may quote the values of records. It is used when the records are masked. */
+/** For masked records, removes everything that may quote their values. A hint's `summary` is the part of its message that quotes none. */
 export const withoutValues = ({ terms, hints }: QueryExplanation): QueryExplanation => ({
   terms: terms.map(term => ({ ...term, note: null })),
   hints: hints.map(hint => ({ ...hint, message: hint.summary, fix: null })),

@@ -3,18 +3,19 @@
 // write it in a sentence. So `status IN (NEW)` and `status in (NEW, PAID)` are conditions, but `failed in (main)` is plain text.
 // The `peek…` functions only look ahead, and consume nothing.
 import type { RecordField } from '../fields/record-field.ts'
-import { createComparison, createRange, readQuoted, spacedTime } from './parse-operand.ts'
+import { readQuoted, spacedTime } from './operand-items.ts'
+import { createComparison, createRange } from './parse-operand.ts'
 import type { QueryCursor, QueryToken } from './query-cursor.ts'
 import type { ValueTest } from './query-node.ts'
 
 export interface SqlCondition {
   readonly test: ValueTest
-  /** All of them follow the field. */
+  /** The tokens after the field, for syntax highlighting. The first is the operator. */
   readonly tokens: readonly QueryToken[]
 }
 
 interface Operand {
-  /** Throws QueryError. */
+  /** Throws QueryError for an invalid operand, so it is only called once the text is known to be a condition. */
   readonly createTest: () => ValueTest
   readonly tokens: readonly QueryToken[]
   /** Whether nobody would write it in a sentence. */
@@ -40,8 +41,9 @@ export const sqlKeyword = /^(?:IN|IS|I?LIKE|BETWEEN)$/
 /** Consumes nothing. Throws QueryError for a range that no value could be in. */
 export function peekSqlCondition(cursor: QueryCursor, field: RecordField, fieldEnd: number): SqlCondition | undefined {
   const condition = peekNullCheck(cursor, fieldEnd) ?? peekOperation(cursor, field, fieldEnd)
-  const end = condition?.tokens.at(-1)?.to ?? 0
-  // A closing parenthesis ends the condition too. When the parser looks ahead, as in `or (a IS NULL)`, it has not opened that group yet.
+  if (condition === undefined) return undefined
+  const end = condition.tokens.at(-1)?.to ?? fieldEnd
+  // `isBoundary` accepts `)` only inside a group. But a lookahead, as after `or` in `or (a IS NULL)`, happens before the group is opened.
   return cursor.isBoundary(end) || cursor.text[end] === ')' ? condition : undefined
 }
 
@@ -62,8 +64,7 @@ function peekOperation(cursor: QueryCursor, field: RecordField, at: number): Sql
   const match = cursor.peek(operatorPattern, at)
   if (match === null) return undefined
   const { name = '', not: negation } = match.groups ?? {}
-  const peekOperand = { IN: peekList, BETWEEN: peekRange }[name.toUpperCase()] ?? peekPattern
-  const operand = peekOperand(cursor, at + match[0].length, field)
+  const operand = peekOperand(cursor, name.toUpperCase(), at + match[0].length, field)
   if (operand === undefined) return undefined
   const isUppercase = sqlKeyword.test(name)
   if (!isUppercase && !operand.isUnmistakable) return undefined
@@ -72,10 +73,17 @@ function peekOperation(cursor: QueryCursor, field: RecordField, at: number): Sql
   return { test, tokens: [toOperatorToken(match), ...operand.tokens] }
 }
 
+function peekOperand(cursor: QueryCursor, operatorName: string, from: number, field: RecordField): Operand | undefined {
+  if (operatorName === 'IN') return peekList(cursor, from, field)
+  if (operatorName === 'BETWEEN') return peekRange(cursor, from, field)
+  return peekLikePattern(cursor, from)
+}
+
 function peekLiteral(cursor: QueryCursor, at: number): Literal | undefined {
   // An unclosed quote is not an error here, because the text may still be words.
-  const isClosed = cursor.text.includes(cursor.text.charAt(at), at + 1)
-  const quotedText = isClosed ? readQuoted(cursor, at) : undefined
+  const possibleQuote = cursor.text.charAt(at)
+  const hasClosingQuote = cursor.text.includes(possibleQuote, at + 1)
+  const quotedText = hasClosingQuote ? readQuoted(cursor, at) : undefined
   if (quotedText !== undefined) return { ...quotedText, isQuoted: true }
   const text = (cursor.peek(spacedTime, at) ?? cursor.peek(bareLiteral, at))?.[0]
   return text === undefined ? undefined : { text, isQuoted: false, end: at + text.length }
@@ -120,15 +128,19 @@ function peekRange(cursor: QueryCursor, from: number, field: RecordField): Opera
   }
 }
 
-function peekPattern(cursor: QueryCursor, from: number): Operand | undefined {
+function peekLikePattern(cursor: QueryCursor, from: number): Operand | undefined {
   const pattern = peekLiteral(cursor, from)
   if (pattern === undefined) return undefined
   return {
     createTest: () => parseLikePattern(pattern.text),
     tokens: [{ kind: 'value', from, to: pattern.end }],
+    // A sentence may have `like "this"`, but hardly SQL's single quotes or a quoted `%`.
     isUnmistakable: pattern.isQuoted && (pattern.text.includes('%') || cursor.text[from] === "'"),
   }
 }
+
+const escapeOrCharacter = /\\[%_\\]|./gsu
+const removeEscape = (character: string): string => character.replace(/^\\(?=.)/, '')
 
 /**
  * `%` stands for any text, and `_` for one character. A backslash makes them literal. The pattern is split into pieces at each
@@ -136,9 +148,9 @@ function peekPattern(cursor: QueryCursor, from: number): Operand | undefined {
  */
 function parseLikePattern(pattern: string): ValueTest {
   const pieces: (string | null)[][] = [[]]
-  for (const [character] of pattern.matchAll(/\\[%_\\]|./gsu)) {
+  for (const [character] of pattern.matchAll(escapeOrCharacter)) {
     if (character === '%') pieces.push([])
-    else pieces.at(-1)?.push(character === '_' ? null : character.replace(/^\\(?=.)/, ''))
+    else pieces.at(-1)?.push(character === '_' ? null : removeEscape(character))
   }
   const hasPlaceholder = pieces.some(characters => characters.includes(null))
   return hasPlaceholder ? { kind: 'like', pieces } : { kind: 'match', pieces: pieces.map(characters => characters.join('')) }

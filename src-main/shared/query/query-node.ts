@@ -4,10 +4,10 @@ import type { RecordField } from '../fields/record-field.ts'
 export type QueryNode =
   | { readonly kind: 'and' | 'or'; readonly children: readonly QueryNode[] }
   | { readonly kind: 'not'; readonly child: QueryNode }
-  /** Each word or phrase must occur somewhere in the record. Neighboring words stay in one node, because they may form one label. */
+  /** Each word or phrase must occur somewhere in the record. Adjacent words share a node, since `no key` matches a row's label too. */
   | { readonly kind: 'words'; readonly words: readonly string[] }
   | { readonly kind: 'regex'; readonly pattern: string }
-  /** `is:poison` finds records that break their topic's format. It also keeps its meaning as a condition on a field named `is`. */
+  /** `is:poison` finds records that break their topic's format, and also those in which a field named `is` has that value. */
   | { readonly kind: 'poison'; readonly condition: Condition }
   | Condition
 
@@ -18,7 +18,7 @@ export interface Condition {
   readonly kind: 'condition'
   readonly field: RecordField
   readonly test: ValueTest
-  /** The ways in which a record may contain the condition as text. Each is a list of words or phrases. */
+  /** The spellings with which a record may contain the condition as text, such as `[['paid = true'], ['paid=true']]`. */
   readonly literals: readonly (readonly string[])[]
   readonly source: ConditionSource
   /** A message for the user if the operand has two readings, such as `1,500` as a list or as one number. */
@@ -43,11 +43,11 @@ export type ComparisonOperator = '=' | '<' | '<=' | '>' | '>='
 export type ValueTest =
   /** Any value but null. */
   | { readonly kind: 'exists' }
-  /** The field has no such value, even if it is missing. */
+  /** The opposite of `exists`: the field is null or missing. */
   | { readonly kind: 'absent' }
-  /** The whole value, with a wildcard between the pieces: `a*b` has the pieces `a` and `b`. */
+  /** Matches the whole value against a pattern. `pieces` are the texts between its wildcards, so `a*b` is `['a', 'b']`. */
   | { readonly kind: 'match'; readonly pieces: readonly string[] }
-  /** Like `match`, but the pieces are lists of characters. Null stands for any character. */
+  /** SQL's LIKE. As `match`, but each piece is a list of characters, in which null stands for the placeholder `_`. */
   | { readonly kind: 'like'; readonly pieces: readonly (readonly (string | null)[])[] }
   | { readonly kind: 'regex'; readonly pattern: string }
   | { readonly kind: 'compare'; readonly operator: ComparisonOperator; readonly operand: string }
@@ -75,6 +75,6 @@ export function listBasicTests(test: ValueTest): BasicTest[] {
 
 const hasPattern = (test: ValueTest): boolean => listBasicTests(test).some(it => it.kind === 'regex')
 
-/** A regular expression may backtrack for hours, so it must not run in the UI, or without the user's consent. */
+/** Callers check this because a regular expression may backtrack for hours. It must not run in the UI, or without the user's consent. */
 export const hasRegex = (node: QueryNode | null): boolean =>
   listTerms(node).some(({ term }) => term.kind === 'regex' || (term.kind === 'condition' && hasPattern(term.test)))

@@ -14,15 +14,15 @@ function lazyFormat(options: Intl.NumberFormatOptions): (value: number) => strin
 
 export const formatWhole = lazyFormat({ maximumFractionDigits: 0 })
 export const formatOneDigit = lazyFormat({ maximumFractionDigits: 1 })
-/** For the number before a unit. It could have a fraction, so a thousands separator would be ambiguous when it is typed again. */
+/** Formats the number before a unit without powerOfThousand separators, because `1,500 kB` would be ambiguous if it were typed in again. */
 export const formatUngrouped = lazyFormat({ maximumFractionDigits: 0, useGrouping: false })
 
 const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const
 
 /** For example `1.5 kB`: in decimal units, with at most three digits. */
 export function bytesText(bytes: number): string {
-  const thousands = Math.floor(Math.log10(Math.max(1, Math.abs(bytes))) / 3)
-  const unitIndex = Math.min(byteUnits.length - 1, thousands)
+  const powerOfThousand = Math.floor(Math.log10(Math.max(1, Math.abs(bytes))) / 3)
+  const unitIndex = Math.min(byteUnits.length - 1, powerOfThousand)
   const value = bytes / 1_000 ** unitIndex
   const isShownWhole = unitIndex === 0 || Math.abs(value) >= 100
   return `${isShownWhole ? formatUngrouped(value) : formatOneDigit(value)} ${byteUnits[unitIndex]}`
@@ -49,7 +49,8 @@ export function durationText(ms: number): string {
   return minorCount === 0 ? majorText : `${majorText} ${minorCount} ${minor.symbol}`
 }
 
-type Units = readonly (readonly [name: RegExp, size: number])[]
+/** The spellings of each unit, with its size in milliseconds or bytes. */
+type Units = readonly (readonly [spellings: RegExp, size: number])[]
 
 const durationSuffixes: Units = [
   [/^(ms|millis(econds?)?)$/, 1],
@@ -73,7 +74,7 @@ const sizeSuffixes: Units = [
   [/^(t|tib?)$/, 1_024 ** 4],
 ]
 
-/** Parses `15m`, `1h 30m`, `1 day 12 hours` or `PT15M` into milliseconds. */
+/** Parses `15m`, `1h 30m`, `1 day 12 hours` or `PT15M` into milliseconds. `pointRule` says if the point in `1.500` may group digits. */
 export function parseDurationMs(text: string, pointRule?: PointRule): ParsedNumber {
   const isoMs = parseIsoDurationMs(text)
   return isoMs === undefined ? sumAmounts(text, durationSuffixes, pointRule) : { value: isoMs }
@@ -82,6 +83,7 @@ export function parseDurationMs(text: string, pointRule?: PointRule): ParsedNumb
 /** Parses `512 kB` or `1.5 GiB` into bytes. */
 export const parseSizeBytes = (text: string, pointRule?: PointRule): ParsedNumber => sumAmounts(text, sizeSuffixes, pointRule)
 
+/** Matches one part of `1h 30m` or `1 day, 12 hours`, with the separator after it. */
 const amountWithUnit = /(?<amountText>\d[^a-z]*)(?<unit>[a-z]+)(?: ?, | )?/gy
 
 /** Adds up amounts with units, such as `1h 30m`. The result is empty if the text is invalid. */
@@ -96,6 +98,7 @@ function sumAmounts(text: string, units: Units, pointRule: PointRule | undefined
     const size = units.find(([name]) => name.test(unit))?.[1]
     if (size === undefined) return {}
     const amount = parseDecimal(amountText, pointRule)
+    // An ambiguous amount has no value, but a message for the user, which is passed on.
     if (amount.value === undefined) return amount
     total += amount.value * size
   }

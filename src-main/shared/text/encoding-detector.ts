@@ -1,5 +1,8 @@
-// Detects whether a file is UTF-8, UTF-16 or Windows-1252. A byte order mark decides first, then the zero bytes of UTF-16, then whether
-// the text is valid UTF-8. A "stray" is a byte that is not part of a valid UTF-8 sequence.
+// Detects whether a file is UTF-8, UTF-16 or Windows-1252. The first rule that applies decides:
+// 1. A byte order mark names the encoding.
+// 2. A zero in every other byte indicates UTF-16.
+// 3. Valid UTF-8 is UTF-8.
+// 4. Anything else is Windows-1252, but is rejected if it looks like another legacy encoding or like damaged UTF-8.
 import { FailureError } from '../../contract/failure.ts'
 import type { TextEncoding } from './decode-text.ts'
 
@@ -9,26 +12,26 @@ const sampleBytes = 65_536
 const headBytes = 4
 const lineFeed = 10
 const carriageReturn = 13
-/** A text with fewer strays than this for each plausible UTF-8 character is damaged UTF-8 rather than Windows-1252. */
-const straysPerCharacterMin = 10
+/** Windows-1252 text rarely forms a UTF-8 character by chance. With fewer invalid bytes per such character, a text is damaged UTF-8. */
+const invalidBytesPerCharacterMin = 10
 
 /** Binary file types, with their first bytes. */
-const binaryFiles: readonly { readonly begins: readonly number[]; readonly description: string; readonly hint: string }[] = [
+const binaryFiles: readonly { readonly signature: readonly number[]; readonly description: string; readonly hint: string }[] = [
   {
-    begins: [0x50, 0x4b, 0x03, 0x04],
+    signature: [0x50, 0x4b, 0x03, 0x04],
     description: 'an Excel workbook or another ZIP file',
     hint: 'Save a workbook as “CSV UTF-8” first, or unpack the ZIP file.',
   },
   {
-    begins: [0xd0, 0xcf, 0x11, 0xe0],
+    signature: [0xd0, 0xcf, 0x11, 0xe0],
     description: 'an old Excel workbook',
     hint: 'Save it as “CSV UTF-8” in a spreadsheet program first.',
   },
-  { begins: [0x1f, 0x8b], description: 'a gzip archive', hint: 'Unpack it first.' },
-  { begins: [0x28, 0xb5, 0x2f, 0xfd], description: 'a zstd archive', hint: 'Unpack it first.' },
-  { begins: [0x50, 0x41, 0x52, 0x31], description: 'a Parquet file', hint: 'Convert it to CSV or JSON lines first.' },
+  { signature: [0x1f, 0x8b], description: 'a gzip archive', hint: 'Unpack it first.' },
+  { signature: [0x28, 0xb5, 0x2f, 0xfd], description: 'a zstd archive', hint: 'Unpack it first.' },
+  { signature: [0x50, 0x41, 0x52, 0x31], description: 'a Parquet file', hint: 'Convert it to CSV or JSON lines first.' },
   {
-    begins: [0x4f, 0x62, 0x6a, 0x01],
+    signature: [0x4f, 0x62, 0x6a, 0x01],
     description: 'an Avro file',
     hint: 'Convert it to JSON lines first, for example with “avro-tools tojson”.',
   },
@@ -40,7 +43,7 @@ export class EncodingDetector {
   #byteCount = 0
   readonly #zerosInSample = { even: 0, odd: 0 }
   readonly #utf8 = new Utf8Check()
-  readonly #western = new WesternCheck()
+  readonly #windows1252 = new Windows1252Check()
   #line = 1
   #wasCarriageReturn = false
 
@@ -49,13 +52,23 @@ export class EncodingDetector {
     this.#byteCount += bytes.length
     for (let at = 0; at < bytes.length; at += 1) {
       const byte = bytes[at] as number
-      // Most characters are plain ASCII, which changes nothing unless a check is waiting for the next byte.
-      if (byte > carriageReturn && byte < 0x80 && this.#utf8.isIdle && this.#western.isIdle && !this.#wasCarriageReturn) continue
+      if (this.#canSkip(byte)) continue
       this.#utf8.take(byte, this.#line)
-      this.#western.take(byte)
-      if (byte === carriageReturn || (byte === lineFeed && !this.#wasCarriageReturn)) this.#line += 1
-      this.#wasCarriageReturn = byte === carriageReturn
+      this.#windows1252.take(byte)
+      this.#countLines(byte)
     }
+  }
+
+  /** A fast path for most bytes: an ASCII character changes nothing unless it is a line break or follows a byte that is not ASCII. */
+  #canSkip(byte: number): boolean {
+    const isOrdinaryAscii = byte > carriageReturn && byte < 0x80
+    return isOrdinaryAscii && this.#utf8.isIdle && this.#windows1252.isIdle && !this.#wasCarriageReturn
+  }
+
+  /** CR, LF and CRLF each count as one line break. */
+  #countLines(byte: number): void {
+    if (byte === carriageReturn || (byte === lineFeed && !this.#wasCarriageReturn)) this.#line += 1
+    this.#wasCarriageReturn = byte === carriageReturn
   }
 
   #sample(bytes: Uint8Array): void {
@@ -66,40 +79,41 @@ export class EncodingDetector {
   }
 
   /**
-   * Returns the encoding. Throws BAD_INPUT with the reason if the file is not text or its encoding is ambiguous. `isCut` means
-   * that the text continues after the last byte.
+   * Returns the encoding. Throws BAD_INPUT with the reason if the file is not text or its encoding is ambiguous. `isTruncated` means
+   * that only the start of the file was read, so the last UTF-8 character may be incomplete.
    */
-  encoding(isCut = false): TextEncoding {
+  encoding(isTruncated = false): TextEncoding {
     this.#rejectBinary()
-    if (!isCut) this.#utf8.end(this.#line)
+    if (!isTruncated) this.#utf8.end(this.#line)
     const unicodeEncoding = this.#detectByMark() ?? this.#detectByZeros()
     if (unicodeEncoding === 'utf-8') this.#requireUtf8()
     if (unicodeEncoding !== undefined) return unicodeEncoding
-    const { firstStray, strays, plausibleCharacters } = this.#utf8
-    if (firstStray === undefined) return 'utf-8'
-    if (this.#western.isUnlikely())
+    const { firstInvalidByte, invalidByteCount, commonCharacterCount } = this.#utf8
+    if (firstInvalidByte === undefined) return 'utf-8'
+    if (this.#windows1252.isUnlikely())
       throw badInput(
-        `the text is neither UTF-8 nor Windows-1252 (see line ${firstStray.line})`,
+        `the text is neither UTF-8 nor Windows-1252 (see line ${firstInvalidByte.line})`,
         'Save it as UTF-8, or choose its encoding.',
       )
-    if (plausibleCharacters * straysPerCharacterMin > strays) throw mixedEncodingError(firstStray)
+    const isDamagedUtf8 = invalidByteCount < commonCharacterCount * invalidBytesPerCharacterMin
+    if (isDamagedUtf8) throw mixedEncodingError(firstInvalidByte)
     return 'windows-1252'
   }
 
   /** Returns the encoding that the user chose, if any. Throws BAD_INPUT if that is UTF-8 and the text is not valid UTF-8. */
-  encodingAs(chosen: TextEncoding | undefined, isCut = false): TextEncoding {
-    if (chosen === undefined) return this.encoding(isCut)
-    if (!isCut) this.#utf8.end(this.#line)
+  encodingAs(chosen: TextEncoding | undefined, isTruncated = false): TextEncoding {
+    if (chosen === undefined) return this.encoding(isTruncated)
+    if (!isTruncated) this.#utf8.end(this.#line)
     if (chosen === 'utf-8') this.#requireUtf8()
     return chosen
   }
 
   #requireUtf8(): void {
-    if (this.#utf8.firstStray !== undefined) throw mixedEncodingError(this.#utf8.firstStray)
+    if (this.#utf8.firstInvalidByte !== undefined) throw mixedEncodingError(this.#utf8.firstInvalidByte)
   }
 
   #rejectBinary(): void {
-    const found = binaryFiles.find(({ begins }) => begins.every((byte, at) => this.#head[at] === byte))
+    const found = binaryFiles.find(({ signature }) => signature.every((byte, at) => this.#head[at] === byte))
     if (found !== undefined) throw badInput(`this is not a text file but ${found.description}`, found.hint)
   }
 
@@ -123,12 +137,12 @@ export class EncodingDetector {
 
 const badInput = (message: string, hint: string): FailureError => new FailureError({ code: 'BAD_INPUT', message, hint })
 
-interface Stray {
+interface InvalidByte {
   readonly byte: number
   readonly line: number
 }
 
-const mixedEncodingError = ({ byte, line }: Stray): FailureError =>
+const mixedEncodingError = ({ byte, line }: InvalidByte): FailureError =>
   badInput(
     `line ${line} has a byte that is not UTF-8 (0x${byte.toString(16).toUpperCase()}), while the rest of the text is`,
     'Correct that line, or save the whole file as UTF-8.',
@@ -145,41 +159,42 @@ function isCommonScript(lead: number): boolean {
 
 /** Validates UTF-8 byte by byte (Unicode, table 3-7). */
 class Utf8Check {
-  firstStray: Stray | undefined
-  strays = 0
+  firstInvalidByte: InvalidByte | undefined
+  invalidByteCount = 0
   /**
    * The number of multi-byte characters in common scripts. Accented letters of other encodings rarely look like these by chance.
    */
-  plausibleCharacters = 0
+  commonCharacterCount = 0
   /** The first byte of the current sequence, how many bytes it still needs, and the valid range of the next one. */
   #lead = 0
   #missingBytes = 0
-  #lower = 0x80
-  #upper = 0xbf
+  #nextByteMin = 0x80
+  #nextByteMax = 0xbf
 
+  /** True between two characters. */
   get isIdle(): boolean {
     return this.#missingBytes === 0
   }
 
   take(byte: number, line: number): void {
     if (this.#missingBytes > 0) {
-      if (byte >= this.#lower && byte <= this.#upper) return this.#continue()
-      this.#noteStray(this.#lead, line)
+      if (byte >= this.#nextByteMin && byte <= this.#nextByteMax) return this.#continue()
+      this.#noteInvalidByte(this.#lead, line)
       this.#missingBytes = 0
     }
     if (byte >= 0x80) this.#begin(byte, line)
   }
 
   end(line: number): void {
-    if (this.#missingBytes > 0) this.#noteStray(this.#lead, line)
+    if (this.#missingBytes > 0) this.#noteInvalidByte(this.#lead, line)
     this.#missingBytes = 0
   }
 
   #continue(): void {
     this.#missingBytes -= 1
-    this.#lower = 0x80
-    this.#upper = 0xbf
-    if (this.#missingBytes === 0 && isCommonScript(this.#lead)) this.plausibleCharacters += 1
+    this.#nextByteMin = 0x80
+    this.#nextByteMax = 0xbf
+    if (this.#missingBytes === 0 && isCommonScript(this.#lead)) this.commonCharacterCount += 1
   }
 
   #begin(byte: number, line: number): void {
@@ -187,51 +202,54 @@ class Utf8Check {
     if (byte >= 0xc2 && byte <= 0xdf) this.#missingBytes = 1
     else if (byte >= 0xe0 && byte <= 0xef) this.#missingBytes = 2
     else if (byte >= 0xf0 && byte <= 0xf4) this.#missingBytes = 3
-    else return this.#noteStray(byte, line)
-    this.#lower = 0x80
-    this.#upper = 0xbf
+    else return this.#noteInvalidByte(byte, line)
+    this.#nextByteMin = 0x80
+    this.#nextByteMax = 0xbf
     // Four lead bytes narrow the range, which rules out overlong forms, surrogates and code points beyond U+10FFFF.
-    if (byte === 0xe0) this.#lower = 0xa0
-    else if (byte === 0xf0) this.#lower = 0x90
-    else if (byte === 0xed) this.#upper = 0x9f
-    else if (byte === 0xf4) this.#upper = 0x8f
+    if (byte === 0xe0) this.#nextByteMin = 0xa0
+    else if (byte === 0xf0) this.#nextByteMin = 0x90
+    else if (byte === 0xed) this.#nextByteMax = 0x9f
+    else if (byte === 0xf4) this.#nextByteMax = 0x8f
   }
 
-  #noteStray(byte: number, line: number): void {
-    this.firstStray ??= { byte, line }
-    this.strays += 1
+  #noteInvalidByte(byte: number, line: number): void {
+    this.firstInvalidByte ??= { byte, line }
+    this.invalidByteCount += 1
   }
 }
 
 const undefinedIn1252: ReadonlySet<number> = new Set([0x81, 0x8d, 0x8f, 0x90, 0x9d])
-/** ƒ † ‡ ˆ ‰ ˜ are never followed by letters. */
+/** In Windows-1252, these bytes are the symbols ƒ † ‡ ˆ ‰ ˜, which Western text does not put before a letter. */
 const neverBeforeLetters: ReadonlySet<number> = new Set([0x83, 0x86, 0x87, 0x88, 0x89, 0x98])
-/** ä ö ü Ä Ö Ü ß often occur in a row when people test encodings. */
+/** ä ö ü Ä Ö Ü ß. A long run of these is not suspicious, because people type them in a row to test encodings. */
 const umlauts: ReadonlySet<number> = new Set([0xe4, 0xf6, 0xfc, 0xc4, 0xd6, 0xdc, 0xdf])
+
+const mayBeLetter = (byte: number): boolean => byte > 0xa0 || /[a-z]/i.test(String.fromCharCode(byte))
 
 /**
  * Decides whether text that is not UTF-8 looks like Windows-1252. Western languages have one or two accented letters in a row. In
  * Cyrillic, Chinese, Korean and Japanese encodings, whole words consist of such bytes.
  */
-class WesternCheck {
+class Windows1252Check {
   #nonAsciiBytes = 0
   /** The bytes in combinations that Western text rarely has. */
   #unlikelyBytes = 0
-  #hasUndefined = false
+  #hasUndefinedByte = false
   /** The number of bytes above 0xA0 in a row, which are mostly accented letters. */
   #runLength = 0
   #hasOnlyUmlauts = true
   #previous = 0
 
+  /** True if the previous byte was ASCII. */
   get isIdle(): boolean {
     return this.#runLength === 0 && this.#previous < 0x80
   }
 
   take(byte: number): void {
     if (byte >= 0x80) this.#nonAsciiBytes += 1
-    if (undefinedIn1252.has(byte)) this.#hasUndefined = true
-    if (neverBeforeLetters.has(this.#previous) && (byte > 0xa0 || /[a-z]/i.test(String.fromCharCode(byte))))
-      this.#unlikelyBytes += 2
+    if (undefinedIn1252.has(byte)) this.#hasUndefinedByte = true
+    // Both the symbol and the letter after it count as unlikely.
+    if (neverBeforeLetters.has(this.#previous) && mayBeLetter(byte)) this.#unlikelyBytes += 2
     // Quotation marks and dashes (up to 0xA0) are next to accented letters in every language, so they end a run.
     if (byte > 0xa0) {
       this.#runLength += 1
@@ -249,6 +267,6 @@ class WesternCheck {
   /** True if a byte is undefined in Windows-1252, or if the unlikely bytes exceed a quarter of those beyond ASCII. */
   isUnlikely(): boolean {
     this.#endRun()
-    return this.#hasUndefined || this.#unlikelyBytes * 4 > this.#nonAsciiBytes
+    return this.#hasUndefinedByte || this.#unlikelyBytes * 4 > this.#nonAsciiBytes
   }
 }

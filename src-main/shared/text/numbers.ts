@@ -6,6 +6,7 @@ export const unknownText = '—'
 export const formatCount = (value: number | null | undefined): string =>
   value === null || value === undefined ? unknownText : formatWhole(value)
 
+/** A unit is used for counts of at least `from`. Counts with four digits are still short enough to be shown in full. */
 const countUnits = [
   { symbol: 'T', size: 1e12, from: 1e12 },
   { symbol: 'G', size: 1e9, from: 1e9 },
@@ -20,18 +21,19 @@ export function formatCountShort(value: number | null | undefined): string {
   return unit === undefined ? formatWhole(value) : `${formatOneDigit(value / unit.size)} ${unit.symbol}`
 }
 
+const formatRateNumber = (rate: number): string => (Math.abs(rate) < 10 ? formatOneDigit(rate) : formatWhole(rate))
+
 /** For example `1,204/s`. Rates below ten have one decimal. */
 export function formatRate(perSecond: number | null | undefined): string {
   if (perSecond === null || perSecond === undefined) return unknownText
-  return `${Math.abs(perSecond) < 10 ? formatOneDigit(perSecond) : formatWhole(perSecond)}/s`
+  return `${formatRateNumber(perSecond)}/s`
 }
 
 /** Like `formatRate`, but a slow rate is never rounded to 0: `1/min`, or `12/h`. */
 export function formatSlowRate(perSecond: number): string {
   if (perSecond >= 0.5) return formatRate(perSecond)
-  return perSecond * 60 >= 0.5
-    ? formatRate(perSecond * 60).replace('/s', '/min')
-    : formatRate(perSecond * 3_600).replace('/s', '/h')
+  const perMinute = perSecond * 60
+  return perMinute >= 0.5 ? `${formatRateNumber(perMinute)}/min` : `${formatRateNumber(perSecond * 3_600)}/h`
 }
 
 /** In decimal units, with at most three digits. */
@@ -51,7 +53,7 @@ export function formatAgo(atMs: number, nowMs: number): string {
 
 const pluralize = (one: string): string => `${one.replace(/(?<=[^aeiou])y$/, 'ie')}s`
 
-/** The noun after a number. It depends on the number as shown, because 1.2 may be shown as 1. */
+/** Chooses singular or plural. It takes the formatted number, because a value such as 1.2 may be shown as 1. */
 export const nounAfter = (shown: string, one: string, many = pluralize(one)): string => (shown === '1' ? one : many)
 
 /** For example `1 topic`, `2 topics` or `2 properties`. */
@@ -62,6 +64,6 @@ export function plural(count: number, one: string, many?: string): string {
 
 /** For example `1 record/s` or `2.5 records/s`. */
 export function pluralRate(perSecond: number, one: string): string {
-  const shown = formatRate(perSecond).replace('/s', '')
+  const shown = formatRateNumber(perSecond)
   return `${shown} ${nounAfter(shown, one)}/s`
 }

@@ -1,14 +1,13 @@
+// Decides whether a record matches a text search. Each word must occur in its key, value or headers, or match something else that the
+// record's row in the table shows: its offset, its time, its size, or a label such as "tombstone".
+// The UI applies these tests to the shortened texts (previews) of the loaded rows while the user types. A scan of the topic applies the
+// same tests to the previews and to the full records, so it finds at least the rows that the UI has found.
 import { dayMs, minuteMs } from '../time/time-units.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import { bytesText } from './amounts.ts'
 import { detectOddTime } from '../time/record-time.ts'
 import { zoneOffsetMs } from '../time/time-zone.ts'
 import { ungroupDigits } from './typed-number.ts'
-
-/**
- * The one rule of a text search. The UI applies it to the previews of the loaded rows while the user types. A scan applies it to the
- * same previews and to the full records, so it finds every row that typing found.
- */
 
 export type SearchScope = 'key' | 'value' | 'headers' | 'any'
 
@@ -25,21 +24,21 @@ export interface TextSearch {
   readonly timeZone?: string | undefined
 }
 
-/** What a row says about a record, apart from its position and payload. */
-interface RecordTraits extends Pick<RecordRow, 'transaction' | 'sizeBytes'> {
+/** The properties of a record from which its row's size and labels are derived. */
+interface LabelledRecord extends Pick<RecordRow, 'transaction' | 'sizeBytes'> {
   readonly key: object | null
   readonly value: object | null
 }
 
-/** A record matches a search if each of its terms passes one of these tests. */
+/** A word or phrase of a search. A record matches it if it passes any of these tests, and must match all terms. */
 export interface SearchTerm {
   readonly text: string
   /** Tests a key, a value or a header. */
   readonly matchesText: (text: string) => boolean
-  /** Set if the term looks like an offset, a date or a time of day. */
+  /** Tests a record's offset and timestamp. Undefined unless the term looks like a number, a date or a time of day. */
   readonly matchesPosition: ((offset: number, timestampMs: number) => boolean) | undefined
-  /** Set if the term is part of a label such as `tombstone`, or of a size. */
-  readonly matchesTraits: ((record: RecordTraits) => boolean) | undefined
+  /** Tests a record's labels and size. Undefined unless the term is part of a label such as `tombstone`, or of a size such as `12 kB`. */
+  readonly matchesTraits: ((record: LabelledRecord) => boolean) | undefined
 }
 
 export function parseSearchTerms(search: TextSearch): SearchTerm[] {
@@ -48,15 +47,13 @@ export function parseSearchTerms(search: TextSearch): SearchTerm[] {
   const words = isSplit ? (search.words ?? splitWords(search.text)) : [search.text]
   const searchesMetadata = isSplit && scope === 'any'
   return words.map((text, index) => {
-    const fold = createFolding(text, caseSensitive)
-    const folded = fold(text)
-    // A label or a size can have two words, as in `no key`, so the word is also tried together with each neighbour.
-    const phrases = [text, `${text} ${words[index + 1]}`, `${words[index - 1]} ${text}`]
+    const normalize = createFolding(text, caseSensitive)
+    const normalizedTerm = normalize(text)
     return {
       text,
-      matchesText: isWhole ? given => fold(given) === folded : given => fold(given).includes(folded),
-      matchesPosition: searchesMetadata ? createPositionTest(text, timeZone) : undefined,
-      matchesTraits: searchesMetadata ? phrases.map(createTraitTest).find(test => test !== undefined) : undefined,
+      matchesText: isWhole ? given => normalize(given) === normalizedTerm : given => normalize(given).includes(normalizedTerm),
+      matchesPosition: searchesMetadata ? createOffsetOrTimeTest(text, timeZone) : undefined,
+      matchesTraits: searchesMetadata ? findLabelTest(text, words[index - 1], words[index + 1]) : undefined,
     }
   })
 }
@@ -72,7 +69,7 @@ export function createFolding(text: string, caseSensitive: boolean): (text: stri
   // An accent may be a separate code point, as in macOS file names.
   const composed = hasTwoForms(text) ? (given: string) => given.normalize('NFC') : (given: string) => given
   if (caseSensitive) return composed
-  // The lowercase form of Σ depends on whether it ends a word.
+  // The lowercase form of Σ is ς at the end of a word and σ elsewhere, so both are treated as σ.
   if (/[σς]/i.test(text)) return given => composed(given).toLowerCase().replaceAll('ς', 'σ')
   return given => composed(given).toLowerCase()
 }
@@ -93,7 +90,7 @@ function measureTimeOfDayMs(word: string): number | undefined {
 }
 
 /** Offsets and times must match as a whole. Otherwise a search for `12` would find nearly every record. */
-function createPositionTest(word: string, timeZone: string): SearchTerm['matchesPosition'] {
+function createOffsetOrTimeTest(word: string, timeZone: string): SearchTerm['matchesPosition'] {
   const digits = ungroupDigits(word) ?? word
   if (/^\d+$/.test(digits)) {
     const number = Number(digits)
@@ -102,8 +99,10 @@ function createPositionTest(word: string, timeZone: string): SearchTerm['matches
   const isDate = datePattern.test(word)
   const spanMs = isDate ? dayMs : measureTimeOfDayMs(word)
   if (spanMs === undefined) return undefined
+  // For a date, this is its midnight. For a time of day, it is the time since midnight, which is the same as its timestamp on 1970-01-01.
   const fromMs = Date.parse(isDate ? `${word}T00:00Z` : `1970-01-01T${word}Z`)
   return (_offset, timestampMs) => {
+    // A timestamp that is missing, or is not in milliseconds, is not shown as a date.
     if (timestampMs < 0 || detectOddTime(timestampMs) !== undefined) return false
     const localMs = timestampMs + zoneOffsetMs(timestampMs, timeZone)
     const sinceMs = (isDate ? localMs : localMs % dayMs) - fromMs
@@ -111,7 +110,7 @@ function createPositionTest(word: string, timeZone: string): SearchTerm['matches
   }
 }
 
-const labelTests = new Map<string, (record: RecordTraits) => boolean>([
+const labelTests = new Map<string, (record: LabelledRecord) => boolean>([
   ['tombstone', ({ value }) => value === null],
   ['no key', ({ key }) => key === null],
   ['∅', ({ key, value }) => key === null || value === null],
@@ -119,7 +118,15 @@ const labelTests = new Map<string, (record: RecordTraits) => boolean>([
   ['open transaction', ({ transaction }) => transaction === 'open'],
 ])
 
-function createTraitTest(phrase: string): SearchTerm['matchesTraits'] {
+/** A label or a size can have two words, as in `no key`, so the word is also tried together with the next and the previous one. */
+function findLabelTest(word: string, previous: string | undefined, next: string | undefined): SearchTerm['matchesTraits'] {
+  const phrases = [word]
+  if (next !== undefined) phrases.push(`${word} ${next}`)
+  if (previous !== undefined) phrases.push(`${previous} ${word}`)
+  return phrases.map(createLabelTest).find(test => test !== undefined)
+}
+
+function createLabelTest(phrase: string): SearchTerm['matchesTraits'] {
   const label = phrase.toLowerCase()
   const isSize = /^[\d.]+ [km]?b$/.test(label)
   return isSize ? ({ sizeBytes }) => bytesText(sizeBytes).toLowerCase() === label : labelTests.get(label)
@@ -128,7 +135,7 @@ function createTraitTest(phrase: string): SearchTerm['matchesTraits'] {
 /** A header as a row shows it. */
 export const formatHeader = (name: string, preview: string | undefined): string => `${name}=${preview ?? '∅'}`
 
-/** Tests a preview as it is, and without JSON's escapes, as a column shows it. */
+/** Tests a preview as it is, and also with JSON's escapes resolved, which is how the column of a field shows it. */
 export const matchesPreview = (test: (text: string) => boolean, preview: string): boolean =>
   test(preview) || (preview.includes('\\') && test(withoutEscapes(preview)))
 
@@ -148,10 +155,13 @@ export function createRowTest(search: TextSearch): (row: RecordRow) => boolean {
   const covers = (part: SearchScope) => [part, 'any'].includes(search.in ?? 'any')
   const parts = (['value', 'key'] as const).filter(covers)
   const coversHeaders = covers('headers')
-  const matchesTerm = (row: RecordRow, { matchesText, matchesPosition, matchesTraits }: SearchTerm) =>
-    parts.some(part => row[part] !== null && matchesPreview(matchesText, row[part].text)) ||
-    (coversHeaders && row.headers.some(({ name, value }) => matchesText(formatHeader(name, value?.text)))) ||
-    matchesPosition?.(row.offset, row.timestampMs) === true ||
-    matchesTraits?.(row) === true
+  const matchesKeyOrValue = (row: RecordRow, { matchesText }: SearchTerm) =>
+    parts.some(part => row[part] !== null && matchesPreview(matchesText, row[part].text))
+  const matchesHeader = (row: RecordRow, { matchesText }: SearchTerm) =>
+    coversHeaders && row.headers.some(({ name, value }) => matchesText(formatHeader(name, value?.text)))
+  const matchesMetadata = (row: RecordRow, { matchesPosition, matchesTraits }: SearchTerm) =>
+    matchesPosition?.(row.offset, row.timestampMs) === true || matchesTraits?.(row) === true
+  const matchesTerm = (row: RecordRow, term: SearchTerm) =>
+    matchesKeyOrValue(row, term) || matchesHeader(row, term) || matchesMetadata(row, term)
   return row => row.control === null && row.damage === undefined && terms.every(term => matchesTerm(row, term))
 }

@@ -1,9 +1,7 @@
-/**
- * The one parser of the numbers that people type into forms, queries and our own commands. A comma or a point may group digits or start
- * a fraction. If both readings are valid, the result names them instead of choosing one.
- */
+// Parses the numbers that people type into forms, queries and commands. Depending on the country, a comma or a point may group digits or
+// start a fraction. If a text such as `1,500` is valid both ways, the result is a message that asks the user to be explicit.
 
-/** Has neither member if the text is not a valid number. */
+/** Has `value` for a valid number, `ambiguity` for an ambiguous one, and neither for invalid text. */
 export interface ParsedNumber<Value = number> {
   readonly value?: Value
   /** A message with both readings. */
@@ -16,9 +14,10 @@ export type PointRule = 'may-group' | 'decimal'
 /** `1,234.5` or `1.234,5`: groups of three digits with one separator, and optionally a fraction after another. */
 const groupedNumber =
   /^(?<whole>[1-9]\d{0,2}(?<separator>[,._'’\s])\d{3}(?:\k<separator>\d{3})*)(?:(?!\k<separator>)[.,](?<fraction>\d+))?$/
+/** `1234`, `1.5`, `1,5` or `.5`. The lookahead rejects empty text. */
 const ungroupedNumber = /^(?=.)(?<whole>\d*)(?:[.,](?<fraction>\d+))?$/
 
-/** Returns the number that a pattern finds, without grouping and with a decimal point. */
+/** Reads the text with one of the two patterns, and returns it in JavaScript's notation, such as `1234.5`. */
 function readWith(pattern: RegExp, text: string): string | undefined {
   const groups = pattern.exec(text)?.groups
   if (groups === undefined) return undefined
@@ -28,7 +27,7 @@ function readWith(pattern: RegExp, text: string): string | undefined {
 
 function describeAmbiguity(text: string, groupedReading: string, decimalReading: string): string {
   const shortDecimal = String(Number(decimalReading))
-  // The suggestion must not have three decimals again, so `1.234` becomes `1.2340`, and `1.500` becomes `1.5`.
+  // Exactly three decimals would be ambiguous again, so the message suggests `1.2340` for `1.234`, and `1.5` for `1.500`.
   const unambiguousDecimal = shortDecimal === decimalReading ? `${decimalReading}0` : shortDecimal
   return `“${text}” could mean ${groupedReading} or ${shortDecimal}. Write ${groupedReading} or ${unambiguousDecimal}.`
 }
@@ -53,20 +52,20 @@ export function splitSign(text: string): { readonly isNegative: boolean; readonl
 /** Parses an integer of any size and sign. `1,500` and `1.500` are clear, because 1.5 is not an integer. */
 export function parseBigInteger(text: string): ParsedNumber<bigint> {
   const { isNegative, unsigned } = splitSign(text)
-  // `2.000` is an integer in both readings.
+  // `2.000` is ambiguous, because both 2 and 2000 are integers.
   if (/^[1-9]\d{0,2}\.000$/.test(unsigned)) return { ambiguity: describeAmbiguity(unsigned, unsigned.replace('.', ''), unsigned) }
   const digits = readWith(groupedNumber, unsigned) ?? unsigned
   if (!/^\d+$/.test(digits)) return {}
   return { value: isNegative ? -BigInt(digits) : BigInt(digits) }
 }
 
-/** Parses an integer that may be negative. One that a number cannot hold exactly is invalid. */
+/** Parses an integer that may be negative. It is invalid beyond `Number.MAX_SAFE_INTEGER`. */
 export function parseSafeInteger(text: string): ParsedNumber {
   const { value, ...failure } = parseBigInteger(text)
   return value !== undefined && Number.isSafeInteger(Number(value)) ? { value: Number(value) } : failure
 }
 
-/** Parses an integer from zero, such as an offset. */
+/** Parses a non-negative integer, such as an offset. */
 export const parseWholeNumber = (text: string): ParsedNumber => (splitSign(text).isNegative ? {} : parseSafeInteger(text))
 
 /** Removes the commas from a number as we display it, such as `1,500`. Returns undefined for any other text. */
@@ -75,15 +74,15 @@ export const ungroupDigits = (text: string): string | undefined =>
 
 const countSuffixes: Readonly<Record<string, number>> = { k: 1e3, M: 1e6, G: 1e9, T: 1e12 }
 
-/** We display counts and their rates with thousands separators, and never with three decimals, so `1,204` has one reading. */
-const parseQuantity = (text: string): ParsedNumber => parseDecimal(ungroupDigits(text.trim()) ?? text)
+/** Like `parseDecimal`, but `1,204` is always 1204, because that is how the app displays counts and rates. */
+const parseDisplayedNumber = (text: string): ParsedNumber => parseDecimal(ungroupDigits(text.trim()) ?? text)
 
 /** Parses a number of records, which may be abbreviated as in `1.2 M`. */
 export function parseCount(text: string): ParsedNumber {
   const trimmedText = text.trim()
   const factor = countSuffixes[trimmedText.slice(-1)]
   if (factor === undefined) return parseWholeNumber(trimmedText)
-  const { value, ...failure } = parseQuantity(trimmedText.slice(0, -1))
+  const { value, ...failure } = parseDisplayedNumber(trimmedText.slice(0, -1))
   if (value === undefined) return failure
   // Removes the error of binary fractions, as in 1.1 * 1e3.
   const count = Number((value * factor).toPrecision(15))
@@ -91,4 +90,5 @@ export function parseCount(text: string): ParsedNumber {
 }
 
 /** Parses records per second, such as `0.5`, `1,204/s` or `20 records/s`. */
-export const parseRecordRate = (text: string): ParsedNumber => parseQuantity(text.trim().replace(/(?:records?)?(?:\/s)?$/, ''))
+export const parseRecordRate = (text: string): ParsedNumber =>
+  parseDisplayedNumber(text.trim().replace(/(?:records?)?(?:\/s)?$/, ''))

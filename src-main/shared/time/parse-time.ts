@@ -29,9 +29,11 @@ const latestMs = 8_640_000_000_000_000
 const examples = '2026-11-20 14:03:00, 20.11.2026 14:03'
 
 /**
- * Parses a time in any common format: ISO 8601 and variants, `13.08.2024 11:42`, `8/13/2024 11:42 AM`, `13 Aug 2024 11:42`, the
- * output of JavaScript, Java and web servers, a number since 1970, or a relative time such as `-15m`, `1 hour ago` or `yesterday 13:30`. Ambiguous dates are
- * rejected. A local time that a clock change skips is moved forward by the length of the gap. If it occurs twice, the first one is used.
+ * Parses a time in any common format: ISO 8601 and variants, `13.08.2024 11:42`, `8/13/2024 11:42 AM`, `13 Aug 2024 11:42`, the output of
+ * JavaScript, Java and web servers, a Unix timestamp, or a relative time such as `-15m`, `1 hour ago` or `yesterday 13:30`.
+ *
+ * Ambiguous dates are rejected. A local time that a clock change skips is moved forward by the length of the gap. If it occurs twice,
+ * the first one is used.
  */
 export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
   const cleanedText = resolveDayName(stripRedundantParts(text), options)
@@ -54,14 +56,17 @@ export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
 export function parseTimeAfter(text: string, options: TimeParseOptions, from: string): ParsedTime {
   const { nowMs, timeZone } = options
   const start = parseTime(from, options)
-  const isTimeOfDay = timeOfDayPattern.exec(text.trim())?.index === 0
-  const isRelative = parseRelativeTime(from.trim(), nowMs) !== undefined
-  if (nowMs === null || 'problem' in start || isRelative || !isTimeOfDay) return parseTime(text, options)
+  const isOnlyTimeOfDay = timeOfDayPattern.exec(text.trim())?.index === 0
+  if (!isOnlyTimeOfDay || nowMs === null) return parseTime(text, options)
+  const isStartRelative = parseRelativeTime(from.trim(), nowMs) !== undefined
+  if (isStartRelative || 'problem' in start) return parseTime(text, options)
   const fromMs = start.timestampMs
+  // A time of day is parsed as being on the day of `nowMs`, so replacing `nowMs` selects another day.
   const timeOnStartDay = parseTime(text, { ...options, nowMs: fromMs })
   if ('problem' in timeOnStartDay || timeOnStartDay.timestampMs > fromMs) return timeOnStartDay
-  const nextMidnightMs = fromMs - ((fromMs + zoneOffsetMs(fromMs, timeZone)) % dayMs) + dayMs
-  // If the next day has not begun, the ends are probably swapped.
+  const sinceMidnightMs = (fromMs + zoneOffsetMs(fromMs, timeZone)) % dayMs
+  const nextMidnightMs = fromMs - sinceMidnightMs + dayMs
+  // If the next day is still in the future, the user has probably swapped start and end, so the time stays on the start's day.
   if (nowMs < nextMidnightMs) return timeOnStartDay
   // Noon is used because it is on the next day even if the clocks change.
   return parseTime(text, { ...options, nowMs: nextMidnightMs + dayMs / 2 })
@@ -87,8 +92,9 @@ const stripRedundantParts = (text: string): string =>
 /** Replaces `today` or `yesterday` with its date. */
 function resolveDayName(text: string, { nowMs, timeZone }: TimeParseOptions): string {
   if (nowMs === null) return text
-  return text.replace(/^(?:today|(yesterday))\b(?: at\b)?/i, (_all, yesterday: string | undefined) => {
-    const localMs = nowMs + zoneOffsetMs(nowMs, timeZone) - (yesterday === undefined ? 0 : dayMs)
+  return text.replace(/^(?:today|yesterday)\b(?: at\b)?/i, dayName => {
+    const daysAgo = /^yesterday/i.test(dayName) ? 1 : 0
+    const localMs = nowMs + zoneOffsetMs(nowMs, timeZone) - daysAgo * dayMs
     return new Date(localMs).toISOString().slice(0, 'YYYY-MM-DD'.length)
   })
 }
@@ -104,13 +110,22 @@ function parseIsoTimestamp(text: string): ParsedTime | undefined {
 function parseRelativeTime(text: string, nowMs: number | null): ParsedTime | undefined {
   if (nowMs === null) return undefined
   if (text.toLowerCase() === 'now') return { timestampMs: nowMs, note: null }
-  const agoDuration = /^(?<duration>.+) ago$/i.exec(text)?.groups?.duration?.replace(/^an? /i, '1 ')
-  const duration = agoDuration ?? /^(?:now ?)?-(?<duration>\s*\d+(?:\.\d+)?\s*[a-z]+)$/i.exec(text)?.groups?.duration
+  const duration = findRelativeDuration(text)
   const beforeMs = duration === undefined ? undefined : parseDurationMs(duration, 'decimal').value
   return beforeMs === undefined ? undefined : { timestampMs: nowMs - beforeMs, note: null }
 }
 
-/** The number of digits determines the unit. Fourteen digits are a date and time without separators. */
+/** Returns `15m` for `-15m` and `now-15m`, and `1 hour` for `an hour ago`. */
+function findRelativeDuration(text: string): string | undefined {
+  const agoDuration = /^(?<duration>.+) ago$/i.exec(text)?.groups?.duration
+  if (agoDuration !== undefined) return agoDuration.replace(/^an? /i, '1 ')
+  return /^(?:now ?)?-(?<duration>\s*\d+(?:\.\d+)?\s*[a-z]+)$/i.exec(text)?.groups?.duration
+}
+
+/**
+ * The number of digits determines the unit of a Unix timestamp: seconds, milliseconds, microseconds or nanoseconds.
+ * Fourteen digits are left out, because they are a date and time without separators.
+ */
 const epochUnits = [
   { digitsMin: 9, digitsMax: 10, perMs: 0.001, note: null },
   { digitsMin: 11, digitsMax: 13, perMs: 1, note: null },
@@ -129,7 +144,7 @@ function parseEpochTime(text: string): ParsedTime | undefined {
 }
 
 const clockDigits = /(?<hour>\d{1,2}):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,:](?<fraction>\d{1,9}))?)?/
-const amOrPm = /(?<half>am\b|pm\b|a\.m\.|p\.m\.)/
+const amOrPm = /(?<meridiem>am\b|pm\b|a\.m\.|p\.m\.)/
 const zoneName = /(?<zone>[A-Za-z+\-−][\w+\-−:/]*)/
 /** A time of day at the end of a text, with the separator before it. */
 const timeOfDayPattern = new RegExp(`(?:^|[T ,:]+)${clockDigits.source} ?${amOrPm.source}? ?${zoneName.source}?$`, 'i')
@@ -138,7 +153,7 @@ function parseDateTime(typedText: string, options: TimeParseOptions): ParsedTime
   const text = normalizeDateTimeOrder(typedText)
   const timeOfDay = timeOfDayPattern.exec(text)
   const date = parseCalendarDate(timeOfDay === null ? text : text.slice(0, timeOfDay.index), options.dateOrder ?? null)
-  // An empty problem means that the text is no date at all.
+  // `parseCalendarDate` has no message for text that does not even resemble a date, so the general one is used.
   if ('problem' in date) return date.problem === '' ? describeInvalidTime(options) : date
   const asUtc = date.isMissing ? todayAsUtc(timeOfDay, options) : date.asUtc
   const timeMs = timeOfDay === null ? 0 : parseClockMs(timeOfDay)
@@ -172,12 +187,12 @@ function todayAsUtc(timeOfDay: RegExpExecArray | null, { nowMs, timeZone }: Time
 }
 
 function parseClockMs(timeOfDay: RegExpExecArray): number | undefined {
-  const { hour: hourText, minute, second = '0', fraction = '', half } = timeOfDay.groups ?? {}
-  const isTwelveHourClock = half !== undefined
+  const { hour: hourText, minute, second = '0', fraction = '', meridiem } = timeOfDay.groups ?? {}
+  const isTwelveHourClock = meridiem !== undefined
   const typedHour = Number(hourText)
   const isHourValid = isTwelveHourClock ? typedHour >= 1 && typedHour <= 12 : typedHour <= 23
   if (!isHourValid || Number(minute) > 59 || Number(second) > 59) return undefined
-  const afternoonHours = isTwelveHourClock && /^p/i.test(half) ? 12 : 0
+  const afternoonHours = isTwelveHourClock && /^p/i.test(meridiem) ? 12 : 0
   const hour = isTwelveHourClock ? (typedHour % 12) + afternoonHours : typedHour
   const milliseconds = Number(fraction.slice(0, 3).padEnd(3, '0'))
   return hour * hourMs + Number(minute) * minuteMs + Number(second) * 1_000 + milliseconds

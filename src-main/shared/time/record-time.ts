@@ -1,3 +1,4 @@
+// Formats the timestamps of records, and detects those that a producer has written in another unit than milliseconds.
 import { zoneOffsetMs } from './time-zone.ts'
 
 /** Timestamps should be in milliseconds, but many producers use their language's native unit instead. */
@@ -10,7 +11,7 @@ const msPerUnit: readonly (readonly [TimeUnit, number])[] = [
   ['microseconds', 1 / 1_000],
   ['nanoseconds', 1 / 1_000_000],
 ]
-/** The years 2000 to 2100. A number falls into this range in at most one unit. */
+/** Times from 2000 to 2100 are plausible. The range is narrow enough that a timestamp is plausible in at most one unit. */
 const plausibleFromMs = Date.UTC(2000, 0)
 const plausibleUntilMs = Date.UTC(2100, 0)
 /** Later dates have a year with more than four digits. */
@@ -33,7 +34,8 @@ export function detectOddTime(timestampMs: number): OddTimestamp | undefined {
     const atMs = timestampMs * factor
     if (isPlausibleTime(atMs)) return { likely: { unit, atMs: Math.floor(atMs) } }
   }
-  return timestampMs < 0 || timestampMs > lastDateMs ? { likely: undefined } : undefined
+  const isOutOfDateRange = timestampMs < 0 || timestampMs > lastDateMs
+  return isOutOfDateRange ? { likely: undefined } : undefined
 }
 
 export const unknownTime = '—'

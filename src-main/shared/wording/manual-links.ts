@@ -1,10 +1,11 @@
+// Links from findings (diagnosed issues) and errors to the pages of the manual that explain them.
 import type { Failure } from '../../contract/failure.ts'
 
 /** The folder of the built manual, within that of the built UI. The links below are relative to it. */
 export const manualFolder = 'manual'
 export const manualIndex = 'index.html'
 
-/** The build gives each finding's row this anchor. */
+/** The manual has a table of all findings, in which each row has such an anchor. */
 export const linkToFinding = (id: string): string => `reference/findings.html#finding-${id}`
 
 /** The command that opens a page, or a finding's section, from a terminal. */
@@ -12,7 +13,7 @@ export const formatManualCommand = (topic: string): string => `brokerbench help 
 
 const troubleshooting = 'getting-started/troubleshooting.html'
 
-/** By reason or code. The other failures, such as invalid input, have no section: their message says everything. */
+/** The keys are error codes, or their more specific reasons. Other errors, such as invalid input, are explained by their message alone. */
 export const failureLinks: Readonly<Partial<Record<Failure['code'] | NonNullable<Failure['reason']>, string>>> = {
   PORT_UNAVAILABLE: `${troubleshooting}#it-does-not-install-or-start`,
   UNREACHABLE: `${troubleshooting}#a-client-cannot-connect`,

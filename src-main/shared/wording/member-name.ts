@@ -1,6 +1,7 @@
+// Gives the members of a group short, readable names, because their member ids are long and mostly random.
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary } from '../../contract/views/groups.ts'
 
-/** The client id or the static member name. If several members share it, the start of the member id is added. */
+/** Returns the member's `group.instance.id`, or else its client id. If several members share that, a part of the member id is added. */
 export function memberName(members: readonly GroupMember[], memberId: string | null): string {
   if (memberId === null) return 'no member'
   const names = namesByList.get(members) ?? nameMembers(members)

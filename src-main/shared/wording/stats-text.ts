@@ -1,6 +1,5 @@
-// The wording of field statistics, shared by the UI and the CLI. The statistics describe one field across the records of a
-// topic. A figure is one named result, such as "Median: 1,204". A group here is the records with the same value in another
-// field, as in SQL's GROUP BY.
+// Formats the statistics of one field across the records of a topic, for the UI and the CLI: counts, sums, percentiles and notes on them.
+// The statistics can be grouped by the value of another field, as with SQL's GROUP BY. Groups in this file are never consumer groups.
 import type { FieldStats, FieldValue, Grouping, GroupStats, NumberStats } from '../../contract/views/stats.ts'
 import { formatCount, plural } from '../text/numbers.ts'
 import { listGaps, toSentence } from '../../contract/coverage.ts'
@@ -21,12 +20,15 @@ export function alignDecimals(texts: readonly string[]): string[] {
 
 /** Quotes a string that is blank, or that could be mistaken for a value of another type. */
 export function formatFieldValue({ type, value }: FieldValue, types: FieldStats['types'] = {}): string {
-  const needsQuotes = value === '' || value !== value.trim() || Object.keys(types).length > 1
+  const hasMixedTypes = Object.keys(types).length > 1
+  const needsQuotes = value === '' || value !== value.trim() || hasMixedTypes
   return type === 'string' && needsQuotes ? `"${value}"` : value
 }
 
-export const formatShare = (count: number, total: number): string =>
-  count > 0 && count * 1_000 < total ? '<0.1%' : `${((count / total) * 100).toFixed(1)}%`
+export function formatShare(count: number, total: number): string {
+  const isBelowOneInThousand = count > 0 && count * 1_000 < total
+  return isBelowOneInThousand ? '<0.1%' : `${((count / total) * 100).toFixed(1)}%`
+}
 
 /** For example `1,200 records read, 30 matching`. `latest` is set if only the latest value of each key was counted. */
 export function describeRecordsRead({ recordsRead, recordsMatched, state, latest }: FieldStats): string {
@@ -35,6 +37,7 @@ export function describeRecordsRead({ recordsRead, recordsMatched, state, latest
   return `${plural(recordsRead, 'record')} read${state === 'running' ? ' so far' : ''}${matchedSuffix}`
 }
 
+/** One result as it is shown, such as the name "Median" with the text "1,204". */
 export interface StatsFigure {
   readonly name: string
   readonly text: string
@@ -69,11 +72,12 @@ export const listGroupFigures = (group: GroupStats): StatsFigure[] => [
   ...listFigures(group),
 ]
 
-/** Strings are quoted if they could be mistaken for another group. */
-export function formatGroup({ group }: GroupStats, { groups }: Grouping): string {
-  if (group === null) return '(missing)'
-  const isAmbiguous = group.value === '(missing)' || groups.some(it => it.group !== null && it.group.type !== group.type)
-  return isAmbiguous && group.type === 'string' ? `"${group.value}"` : formatFieldValue(group)
+/** Returns the label of a group, the value that its records share. A string is quoted if it could be mistaken for another group. */
+export function formatGroup({ group: sharedValue }: GroupStats, { groups }: Grouping): string {
+  if (sharedValue === null) return '(missing)'
+  const hasMixedTypes = groups.some(it => it.group !== null && it.group.type !== sharedValue.type)
+  const needsQuotes = sharedValue.type === 'string' && (hasMixedTypes || sharedValue.value === '(missing)')
+  return needsQuotes ? `"${sharedValue.value}"` : formatFieldValue(sharedValue)
 }
 
 function listNumberFigures(numbers: NumberStats, { estimates, numericStrings }: Figures): StatsFigure[] {
@@ -86,6 +90,7 @@ function listNumberFigures(numbers: NumberStats, { estimates, numericStrings }: 
   }))
   return [
     { name: 'Sum', text: groupDigits(numbers.sum) },
+    // Numbers that are stored as strings, such as "12.50", are not part of the plain sum.
     ...(numericStrings ? [{ name: 'Sum with strings', text: groupDigits(numericStrings.sumWithNumbers) }] : []),
     { name: 'Mean', text: groupDigits(numbers.mean) },
     { name: 'Minimum', text: groupDigits(numbers.min) },
@@ -95,16 +100,16 @@ function listNumberFigures(numbers: NumberStats, { estimates, numericStrings }: 
 }
 
 /**
- * Explains each estimate, and lists the types of a field that has several. Notes about records that could not be read (the gaps
- * of the coverage) are left out, because they are shown separately.
+ * Explains each estimate, and lists the types of a field that has several. Notes about records that could not be read
+ * are left out, because they are shown separately.
  */
 export function listNotes(stats: FieldStats): string[] {
   const { estimates, types, notes, coverage } = stats
-  const gaps = listGaps(coverage)
+  const unreadRecordNotes = listGaps(coverage)
   const typeCounts = Object.entries(types).map(([type, count]) => plural(count, type))
   return [
     ...(typeCounts.length > 1 ? [`Mixed types: ${typeCounts.join(', ')}.`] : []),
-    ...notes.filter(note => !gaps.includes(note)).map(toSentence),
+    ...notes.filter(note => !unreadRecordNotes.includes(note)).map(toSentence),
     ...listScopeNotes(stats).filter(note => typeof note === 'string'),
     ...estimates.map(estimate => estimateNotes[estimate]),
   ]

@@ -195,7 +195,7 @@ describe('the menus', () => {
     recent: [{ id: 'a', name: 'R&D' }],
     cluster: { canStart: false, canStop: true },
     onClose: 'ask',
-    looksForVersions: undefined,
+    checksForUpdates: undefined,
     update: undefined,
   }
   const itemsOf = (changes: Partial<MenuState>) =>
@@ -226,8 +226,8 @@ describe('the menus', () => {
   it('mention versions only if there is a release page', () => {
     const labels = (changes: Partial<MenuState>) => itemsOf(changes).map(({ label }) => label)
     expect(labels({})).not.toContain('Check for Updates Daily')
-    expect(labels({ looksForVersions: true })).toContain('Check for Updates')
-    expect(labels({ looksForVersions: true, update: { version: '2.0.0', step: 'manual' } })).toContain(
+    expect(labels({ checksForUpdates: true })).toContain('Check for Updates')
+    expect(labels({ checksForUpdates: true, update: { version: '2.0.0', step: 'manual' } })).toContain(
       'Version 2.0.0 Is Available',
     )
   })

@@ -6,7 +6,8 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import type { SavedRecord } from '../../../src-main/contract/calls/saved.ts'
 import { openProduceDrafts } from '../../../src-main/settings/produce-drafts.ts'
 import { SavedFile } from '../../../src-main/settings/saved-file.ts'
-import { changeSaved, emptySavedText, parseSaved } from '../../../src-main/settings/saved-format.ts'
+import { changeSaved } from '../../../src-main/settings/saved-changes.ts'
+import { emptySavedText, parseSaved } from '../../../src-main/settings/saved-format.ts'
 import { openSettings } from '../../../src-main/settings/settings.ts'
 
 const noProblem = (problem: string) => expect.fail(problem)

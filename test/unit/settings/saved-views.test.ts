@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { savedView, type SavedView } from '../../../src-main/contract/calls/saved.ts'
-import { changeSaved, parseSaved } from '../../../src-main/settings/saved-format.ts'
+import { changeSaved } from '../../../src-main/settings/saved-changes.ts'
+import { parseSaved } from '../../../src-main/settings/saved-format.ts'
 
 const released = `# Our test data
 format: 1

@@ -1,15 +1,16 @@
-// Infers which subtopology of a Kafka Streams application produces to each topic, which the classic protocol does not tell.
-// Every subtopology starts as a *candidate*. A *clue* is a predicate that rules candidates out, based on topic names (`name-clues.ts`)
-// or on observed requests (`traffic-clues.ts`).
+// Infers which subtopology of a Kafka Streams application produces to each topic, which the classic protocol does not report.
+// It works by elimination. First, only the subtopologies with a task on the producing threads are kept. Heuristics then narrow them
+// down by topic names, timing and keys. Changelogs are attributed first, because their flushes help to attribute the other topics.
 //
 // Example: a thread with tasks of subtopologies 0 and 1 writes to `shop-totals-changelog`, so both are candidates. Subtopology 1 consumes
-// `shop-totals-repartition`, which is named after the same store. That clue leaves ['1'], and the result is marked as a guess.
+// `shop-totals-repartition`, which is named after the same store. That leaves ['1'], and the result is marked as a guess.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { Clue, TopologyEvidence } from './evidence.ts'
+import type { ProducerFilter, TopologyEvidence } from './evidence.ts'
 import { matchJoinName, matchOrder, matchStoreName, matchTaskCount } from './name-clues.ts'
 import {
   findCandidatesByKeys,
   isSinceLastRebalance,
+  matchChangelogTasks,
   matchFlushes,
   matchFirstInput,
   matchTasks,
@@ -21,11 +22,14 @@ import {
 export interface TopicAttribution {
   readonly topic: string
   readonly candidates: readonly string[]
-  /** False if the tasks of the producing threads leave no other candidate. */
+  /** True unless the task assignment alone proves which subtopology is the producer. */
   readonly isGuess: boolean
 }
 
-/** Attributes the internal topics, and every other topic that a thread has produced to. An output can have several producers. */
+/**
+ * Returns the attributions of the changelogs as `stores`, and those of the repartition and output topics as `sinks`. An output topic
+ * can have several producers, and then appears once for each.
+ */
 export function attributeTopics(
   evidence: TopologyEvidence,
   changelogs: readonly string[],
@@ -55,32 +59,8 @@ export function attributeTopics(
   }
 }
 
-/** Applies the clues in order. One that contradicts the stronger ones before it is ignored. */
-function narrow(candidates: readonly string[], clues: readonly Clue[]): readonly string[] {
-  let remaining = candidates
-  for (const clue of clues) if (remaining.some(clue)) remaining = remaining.filter(clue)
-  return remaining
-}
-
-/** Keeps the subtopologies that have an active task on every thread that currently writes to the topic. If none has, all remain. */
-function attributeByTasks(
-  topic: string,
-  threadOutputs: readonly ThreadOutput[],
-  evidence: TopologyEvidence,
-  { isChangelog } = { isChangelog: false },
-): TopicAttribution {
-  const allSubtopologies = [...evidence.inputsBySubtopology.keys()]
-  const taskClues = threadOutputs.filter(isSinceLastRebalance).map(it => matchTasks(it, evidence, isChangelog))
-  const provenCandidates = allSubtopologies.filter(id => taskClues.every(clue => clue(id)))
-  return {
-    topic,
-    candidates: provenCandidates.length === 0 ? allSubtopologies : provenCandidates,
-    isGuess: taskClues.length === 0 || provenCandidates.length !== 1,
-  }
-}
-
 function attributeChangelog(topic: string, threadOutputs: readonly ThreadOutput[], evidence: TopologyEvidence): TopicAttribution {
-  const attributionByTasks = attributeByTasks(topic, threadOutputs, evidence, { isChangelog: true })
+  const attributionByTasks = attributeByTasks(topic, threadOutputs, evidence, matchChangelogTasks)
   const candidates = narrow(attributionByTasks.candidates, [
     matchJoinName(topic, evidence),
     matchStoreName(topic, evidence),
@@ -90,13 +70,34 @@ function attributeChangelog(topic: string, threadOutputs: readonly ThreadOutput[
   return { ...attributionByTasks, candidates: findCandidatesByKeys(topic, candidates, evidence) ?? candidates }
 }
 
+/** Keeps the subtopologies that have a matching task on every thread that currently writes to the topic. If none has, all remain. */
+function attributeByTasks(
+  topic: string,
+  threadOutputs: readonly ThreadOutput[],
+  evidence: TopologyEvidence,
+  createTaskFilter: (output: ThreadOutput, evidence: TopologyEvidence) => ProducerFilter,
+): TopicAttribution {
+  const allSubtopologies = [...evidence.inputsBySubtopology.keys()]
+  const taskFilters = threadOutputs.filter(isSinceLastRebalance).map(output => createTaskFilter(output, evidence))
+  const matchingSubtopologies = allSubtopologies.filter(id => taskFilters.every(matches => matches(id)))
+  const isProven = taskFilters.length > 0 && matchingSubtopologies.length === 1
+  return { topic, candidates: matchingSubtopologies.length === 0 ? allSubtopologies : matchingSubtopologies, isGuess: !isProven }
+}
+
+/** Applies the filters in order, the most reliable first. A filter that would leave no candidate is skipped. */
+function narrow(candidates: readonly string[], filters: readonly ProducerFilter[]): readonly string[] {
+  let remaining = candidates
+  for (const matches of filters) if (remaining.some(matches)) remaining = remaining.filter(matches)
+  return remaining
+}
+
 function attributeRepartitionTopic(
   topic: string,
   threadOutputs: readonly ThreadOutput[],
   evidence: TopologyEvidence,
   changelogOwners: OwnersByChangelog,
 ): TopicAttribution {
-  const attributionByTasks = attributeByTasks(topic, threadOutputs, evidence)
+  const attributionByTasks = attributeByTasks(topic, threadOutputs, evidence, matchTasks)
   const candidates = narrow(attributionByTasks.candidates, [
     matchJoinName(topic, evidence),
     matchOrder(topic, evidence),
@@ -108,28 +109,27 @@ function attributeRepartitionTopic(
 }
 
 /**
- * A subtopology with several inputs can produce to a repartition topic that it also consumes. This clue rules that out only if the topic
- * is the consumer's only repartition topic and every store may belong to the consumer, as when a stream is rekeyed for a join.
+ * Rules out the subtopology that consumes the repartition topic, in the typical case of a stream that is rekeyed for a join: the consumer
+ * has no other repartition topic, and may own all stores. In more complex topologies, a subtopology can produce to its own input.
  */
 function excludeSelfLoop(
   topic: string,
   { inputsBySubtopology, subtopologyByInput }: TopologyEvidence,
   changelogOwners: OwnersByChangelog,
-): Clue {
+): ProducerFilter {
   const consumer = subtopologyByInput.get(topic) ?? ''
   const isOnlyRepartitionTopic =
     inputsBySubtopology.get(consumer)?.every(it => it === topic || !it.endsWith('-repartition')) === true
-  const hasOtherStores = [...changelogOwners.values()].some(candidates => !candidates.includes(consumer))
-  const mayFeedItself = !isOnlyRepartitionTopic || hasOtherStores
-  return id => id !== consumer || mayFeedItself
+  const mayOwnAllStores = [...changelogOwners.values()].every(owners => owners.includes(consumer))
+  return isOnlyRepartitionTopic && mayOwnAllStores ? id => id !== consumer : () => true
 }
 
 /**
- * Attributes one thread's write to an output topic. The main clue is a write at the same time as a store's flush. Equal keys in input and
- * output prove nothing alone, because any subtopology can rekey its output, so they only confirm or contradict that clue.
+ * Attributes one thread's writes to an output topic. If they coincide with the flushes of a store, its subtopology is the likely producer.
+ * Keys only confirm or contradict that. They prove nothing alone, because any subtopology can rekey its output.
  */
 function attributeOutput(output: ThreadOutput, evidence: TopologyEvidence, changelogOwners: OwnersByChangelog): TopicAttribution {
-  const attributionByTasks = attributeByTasks(output.topic, [output], evidence)
+  const attributionByTasks = attributeByTasks(output.topic, [output], evidence, matchTasks)
   const possibleProducers = narrow(attributionByTasks.candidates, [matchFirstInput(output, evidence)])
   const flushingProducers = possibleProducers.filter(matchFlushes(output, evidence, changelogOwners))
   if (flushingProducers.length === 0) return { ...attributionByTasks, candidates: possibleProducers }
@@ -139,18 +139,18 @@ function attributeOutput(output: ThreadOutput, evidence: TopologyEvidence, chang
 }
 
 /**
- * Merges the attributions of one topic's threads. Keeps one for each identified producer, and combines those that include no identified
- * producer. For example, the candidates [0], [0, 1], [2, 3] and [3, 4] become [0] and [2, 3, 4].
+ * Merges the attributions of all threads that write to one topic. For example, the candidates [0], [0, 1], [2, 3] and [3, 4] become
+ * [0] and [2, 3, 4]: subtopology 0 is a known producer, which also explains [0, 1], and the rest is combined into one ambiguous entry.
  */
 function mergeProducers(attributions: readonly TopicAttribution[]): TopicAttribution[] {
-  // Guesses come first, so that a proven attribution of the same producer replaces them in the map.
-  const unambiguousAttributions = attributions
-    .filter(it => it.candidates.length === 1)
-    .sort((one, other) => Number(other.isGuess) - Number(one.isGuess))
-  const attributionsByProducer = new Map(unambiguousAttributions.map(it => [it.candidates[0], it]))
-  const unexplainedAttributions = attributions.filter(it => !it.candidates.some(id => attributionsByProducer.has(id)))
-  const firstUnexplained = unexplainedAttributions[0]
-  if (firstUnexplained === undefined) return [...attributionsByProducer.values()]
-  const candidates = [...new Set(unexplainedAttributions.flatMap(it => it.candidates))]
-  return [...attributionsByProducer.values(), { ...firstUnexplained, candidates }]
+  const unambiguous = attributions.filter(it => it.candidates.length === 1)
+  const guessed = unambiguous.filter(it => it.isGuess)
+  const proven = unambiguous.filter(it => !it.isGuess)
+  // A proven attribution overwrites a guess of the same producer.
+  const knownProducers = new Map([...guessed, ...proven].map(it => [it.candidates[0], it]))
+  const unexplained = attributions.filter(it => !it.candidates.some(id => knownProducers.has(id)))
+  const [firstUnexplained] = unexplained
+  if (firstUnexplained === undefined) return [...knownProducers.values()]
+  const candidates = [...new Set(unexplained.flatMap(it => it.candidates))]
+  return [...knownProducers.values(), { ...firstUnexplained, candidates }]
 }

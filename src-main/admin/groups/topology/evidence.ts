@@ -1,7 +1,7 @@
 // The input for inferring the topology of a Kafka Streams application on the classic protocol, whose brokers do not know it.
 import type { StreamsTask } from '../../../contract/views/topology.ts'
 
-/** What the local brokers or the proxy have seen of an application on the classic protocol. */
+/** What the requests of an application reveal. They are observed by the local brokers, or by the proxy in front of another cluster. */
 export interface ObservedApplication {
   readonly threads: readonly ObservedThread[]
   /** The topics that its global consumers fetch. */
@@ -14,7 +14,7 @@ export interface ObservedApplication {
 export interface ObservedThread {
   readonly memberId: string
   readonly joinedMs: number
-  /** When its tasks may last have changed. */
+  /** The time of its last rebalance, in which its tasks may have changed. */
   readonly rebalancedMs: number
   /** When it first received records of each topic. Undefined unless it was observed from its start. */
   readonly firstInputsMs: ReadonlyMap<string, number> | undefined
@@ -22,17 +22,19 @@ export interface ObservedThread {
   readonly outputs: readonly ObservedOutput[]
 }
 
+/** The writes of one thread to one topic. */
 export interface ObservedOutput {
   readonly topic: string
   /** The time of the first write. It is before the thread joined if an earlier run of the instance produced to the topic too. */
   readonly firstMs: number
   readonly lastMs: number
-  /** The number of distinct seconds in which it was produced to. */
+  /** The number of distinct seconds in which the thread produced to the topic. */
   readonly activeSeconds: number
   readonly partitions: readonly { readonly partition: number; readonly lastMs: number }[]
 }
 
 export interface ObservedKey {
+  /** The bytes of a record's key in hexadecimal. Of a long key, only the beginning is kept. */
   readonly hex: string
   readonly isTruncated: boolean
   readonly partition: number
@@ -49,5 +51,5 @@ export interface TopologyEvidence {
   readonly observed: ObservedApplication | undefined
 }
 
-/** Tells whether a subtopology can be the producer of a topic. */
-export type Clue = (subtopology: string) => boolean
+/** Returns true if a subtopology could be the producer of the topic that the filter was created for. */
+export type ProducerFilter = (subtopologyId: string) => boolean

@@ -1,10 +1,14 @@
+// Fetches the topology of a Kafka Streams application. The coordinator of a streams group (KIP-1071) reports it. For a classic group,
+// it is inferred from the assignments, the topic names and the application's requests.
 import { coordinatorOf, describeGroup } from '../../../../broker-core/client/admin/describe-group.ts'
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { streamsGroupOf } from '../../../../broker-core/client/admin/streams-group.ts'
 import { throwOnError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
+import type { ClusterMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import { describeGroups } from '../../../../broker-core/kafka/protocol/messages/15-describe-groups.ts'
 import type { StreamsTopology } from '../../../contract/views/topology.ts'
+import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { averageTopicRates } from './average-rates.ts'
 import type { ObservedApplication } from './evidence.ts'
@@ -18,22 +22,21 @@ interface TopologySources {
   readonly monitor: ConnectionMonitor
   /** Returns what is known from the application's requests. It is called only for the classic protocol. */
   readonly observe: () => Promise<ObservedApplication | undefined>
-  /** 0 if unknown. */
+  /** The application's commit interval, which decides over how long rates are averaged. If it is unknown, 0 selects the default. */
   readonly commitIntervalMs: number
   readonly signal: AbortSignal
 }
 
 /** Fetches the topology of a Kafka Streams application on either protocol, and adds the sampler's rates. */
 export async function fetchTopology(group: string, sources: TopologySources): Promise<StreamsTopology> {
-  const { monitor, observe, commitIntervalMs, signal } = sources
+  const { monitor, observe, signal } = sources
   const { client, sampler } = monitor
   const isBeforeFirstPoll = sampler.now.value.asOfMs === 0
   if (isBeforeFirstPoll) await sampler.nextRound(firstPollTimeoutMs)
   const options = { signal, timeoutMs: 10_000, includeTopologyDescription: true }
-  const { cluster, groups, asOfMs, failure } = sampler.now.value
-  const sampledGroup = groups.find(it => it.group === group)
+  const lastPoll = sampler.now.value
+  const sampledGroup = lastPoll.groups.find(it => it.group === group)
   const { type } = sampledGroup ?? (await describeGroup(client, group, options))
-  // The coordinator of a streams group (KIP-1071) knows the topology. For a classic group, it has to be inferred.
   const topology =
     type === 'streams'
       ? readReportedTopology(await client.retry(() => streamsGroupOf(client, group, options), options))
@@ -43,25 +46,40 @@ export async function fetchTopology(group: string, sources: TopologySources): Pr
           members: await client.retry(() => fetchClassicMembers(client, group, signal), options),
           committedTopics: sampledGroup?.committed.map(it => it.topic) ?? [],
           internalTopics: listInternalTopics(group, sampler.now.value),
-          countPartitions: topic => cluster.topics.get(topic)?.partitions.length || undefined,
+          countPartitions: topic => countPartitions(lastPoll.cluster, topic),
         })
+  return { ...topology, ...describeTopics(topology, lastPoll, sources) }
+}
+
+/** Looks up the partition count and the produce rate of every topic in the topology. */
+function describeTopics(
+  topology: Omit<StreamsTopology, 'topics'>,
+  { cluster, asOfMs, failure }: ClusterSample,
+  { monitor: { sampler }, commitIntervalMs }: TopologySources,
+): Pick<StreamsTopology, 'topics' | 'rateWindowMs'> {
   const topicNames = listTopicNames(topology)
   const averages = averageTopicRates(sampler.topicRates(topicNames), commitIntervalMs)
   const findRate = (topic: string) => {
     const latestRate = sampler.topicRate(topic)
+    if (latestRate === null || averages === undefined) return latestRate
     // The averages leave out idle topics, whose rate is 0.
-    return latestRate === null || averages === undefined ? latestRate : (averages.perSecond.get(topic) ?? 0)
+    return averages.perSecond.get(topic) ?? 0
   }
-  const isSampleCurrent = asOfMs > 0 && failure === null
+  const didLastPollSucceed = asOfMs > 0 && failure === null
+  // An inferred topology takes its topics from assignments. If the metadata omits one of those, the user may just lack the ACL to see it.
+  const canDetectMissingTopics = didLastPollSucceed && !topology.isInferred
   const topics = [...topicNames].map(name => ({
     name,
-    // A classic assignment also names topics that the user may not describe, and that the metadata therefore omits.
-    isMissing: isSampleCurrent && !topology.isInferred && !cluster.topics.has(name),
-    partitionCount: cluster.topics.get(name)?.partitions.length || null,
-    perSecond: isSampleCurrent ? findRate(name) : null,
+    isMissing: canDetectMissingTopics && !cluster.topics.has(name),
+    partitionCount: countPartitions(cluster, name) ?? null,
+    perSecond: didLastPollSucceed ? findRate(name) : null,
   }))
-  return { ...topology, topics, ...(averages && { rateWindowMs: averages.windowMs }) }
+  return { topics, ...(averages && { rateWindowMs: averages.windowMs }) }
 }
+
+/** Returns undefined if the metadata has no partitions for the topic. */
+const countPartitions = (cluster: ClusterMetadata, topic: string): number | undefined =>
+  cluster.topics.get(topic)?.partitions.length || undefined
 
 function listTopicNames(topology: Omit<StreamsTopology, 'topics'>): Set<string> {
   const { subtopologies, otherStores, unattributed = [], globalTopics = [] } = topology
@@ -88,12 +106,12 @@ export async function fetchInferredTopology(
     members: await client.retry(() => fetchClassicMembers(client, group, signal), { signal }),
     committedTopics: [],
     internalTopics: listInternalTopics(group, { cluster, groups: groupList.groups.map(it => ({ group: it.groupId })) }),
-    countPartitions: topic => cluster.topics.get(topic)?.partitions.length || undefined,
+    countPartitions: topic => countPartitions(cluster, topic),
     observed: undefined,
   })
 }
 
-/** `describeGroup` drops the user data of an assignment, which is where Streams lists the tasks. */
+/** Sends DescribeGroups directly, because `describeGroup` drops the user data of an assignment, where Streams lists the tasks. */
 async function fetchClassicMembers(client: KafkaClient, group: string, signal: AbortSignal) {
   const body = { groups: [group], includeAuthorizedOperations: false }
   const [described] = (await client.send(describeGroups, body, coordinatorOf(group), { signal })).groups

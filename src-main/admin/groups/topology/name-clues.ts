@@ -1,7 +1,7 @@
-// Clues to the subtopology that produces to an internal Kafka Streams topic, from the names, ids and partition counts that Streams chooses.
-// Each `match…` function returns a *clue*: a predicate that is true for the ids of the subtopologies that could be the producer.
+// Narrows down which subtopology produces to an internal Kafka Streams topic, from the names and partition counts that Streams chooses.
 // For example, `shop-totals-changelog` is produced by the subtopology that consumes `shop-totals-repartition`.
-import type { Clue, TopologyEvidence } from './evidence.ts'
+// Each exported function applies one such convention, and returns a filter for subtopology ids.
+import type { ProducerFilter, TopologyEvidence } from './evidence.ts'
 
 type JoinPart = 'registration' | 'response' | 'store'
 
@@ -21,7 +21,19 @@ const customJoinName = /^(?<name>.+)-subscription-(?<part>registration|response|
 /** Matches `customers-STATE-STORE-0000000000-changelog`, once the application id has been removed. */
 const tableChangelogName = /^(?<source>.+)-STATE-STORE-\d+-changelog$/
 
-/** For a join that the application has named. */
+/**
+ * In a foreign-key join, the left table's subtopology produces the registrations and consumes the responses. The right table's subtopology
+ * consumes the registrations, stores them and produces the responses.
+ */
+export function matchJoinName(topic: string, evidence: TopologyEvidence): ProducerFilter {
+  const join = findNamedJoin(topic) ?? findNumberedJoin(topic, evidence)
+  if (join === undefined) return () => false
+  const inputOfProducer = join.part === 'registration' ? join.responseTopic : join.registrationTopic
+  const producer = inputOfProducer === undefined ? undefined : evidence.subtopologyByInput.get(inputOfProducer)
+  return id => id === producer
+}
+
+/** Finds the topics of a join that the application has named. All of them start with that name. */
 function findNamedJoin(topic: string): ForeignKeyJoin | undefined {
   const { name, part } = customJoinName.exec(topic)?.groups ?? {}
   if (name === undefined) return undefined
@@ -40,7 +52,10 @@ function parseGeneratedName(
   return { topic, part: kind === 'STATE-STORE' ? 'store' : (kind.toLowerCase() as JoinPart), number: Number(number) }
 }
 
-/** For a join with generated names. Streams numbers its registration topic first, and its response topic last. */
+/**
+ * Finds the topics of a join with generated names. Streams numbers a join's registration topic first and its response topic last,
+ * so they are the nearest registration topic at or below this topic's number, and the nearest response topic at or above it.
+ */
 function findNumberedJoin(topic: string, { subtopologyByInput }: TopologyEvidence): ForeignKeyJoin | undefined {
   const parsedName = parseGeneratedName(topic)
   if (parsedName === undefined) return undefined
@@ -52,26 +67,17 @@ function findNumberedJoin(topic: string, { subtopologyByInput }: TopologyEvidenc
   }
 }
 
-/**
- * In a foreign-key join, the left table's subtopology produces the registrations and consumes the responses. The right table's subtopology
- * consumes the registrations, stores them and produces the responses. So a producer is found as the consumer of the opposite topic.
- */
-export function matchJoinName(topic: string, evidence: TopologyEvidence): Clue {
-  const join = findNamedJoin(topic) ?? findNumberedJoin(topic, evidence)
-  const oppositeTopic = join?.part === 'registration' ? join.responseTopic : join?.registrationTopic
-  const producer = oppositeTopic === undefined ? undefined : evidence.subtopologyByInput.get(oppositeTopic)
+/** An aggregation names its repartition topic after its store, and a table names its store after its source topic. */
+export function matchStoreName(changelog: string, { group, subtopologyByInput }: TopologyEvidence): ProducerFilter {
+  const repartitionTopic = changelog.replace(/-changelog$/, '-repartition')
+  const nameWithoutApplicationId = changelog.slice(`${group}-`.length)
+  const tableSourceTopic = tableChangelogName.exec(nameWithoutApplicationId)?.groups?.source ?? ''
+  const producer = subtopologyByInput.get(repartitionTopic) ?? subtopologyByInput.get(tableSourceTopic)
   return id => id === producer
 }
 
-/** An aggregation names its repartition topic after its store, and a table names its store after its source topic. */
-export function matchStoreName(changelog: string, { group, subtopologyByInput }: TopologyEvidence): Clue {
-  const source = tableChangelogName.exec(changelog.slice(group.length + 1))?.groups?.source
-  const owner = subtopologyByInput.get(changelog.replace(/-changelog$/, '-repartition')) ?? subtopologyByInput.get(source ?? '')
-  return id => id === owner
-}
-
 /** A changelog has one partition for each task. */
-export function matchTaskCount(changelog: string, { inputsBySubtopology, countPartitions }: TopologyEvidence): Clue {
+export function matchTaskCount(changelog: string, { inputsBySubtopology, countPartitions }: TopologyEvidence): ProducerFilter {
   return id => {
     const inputTopics = inputsBySubtopology.get(id) ?? []
     const partitionCounts = inputTopics.flatMap(topic => countPartitions(topic) ?? [])
@@ -82,8 +88,11 @@ export function matchTaskCount(changelog: string, { inputsBySubtopology, countPa
   }
 }
 
-/** Subtopologies are numbered by their first node, so one that begins at a repartition topic comes after that topic's producer. */
-export function matchOrder(topic: string, { inputsBySubtopology, subtopologyByInput }: TopologyEvidence): Clue {
+/**
+ * Streams numbers subtopologies in the order in which they are built. If a repartition topic is the only input of its consumer,
+ * the producer was built first and has the lower id. If the consumer has other inputs, any subtopology may be the producer.
+ */
+export function matchOrder(topic: string, { inputsBySubtopology, subtopologyByInput }: TopologyEvidence): ProducerFilter {
   const consumer = subtopologyByInput.get(topic) ?? ''
   const isOnlyInput = inputsBySubtopology.get(consumer)?.length === 1
   return id => !isOnlyInput || Number(id) < Number(consumer)

@@ -12,6 +12,7 @@ type Member = StreamsGroup['members'][number]
 export function readReportedTopology(group: StreamsGroup): Omit<StreamsTopology, 'topics'> {
   const reportedSubtopologies = group.topology?.subtopologies ?? []
   const repartitionTopics = new Set(reportedSubtopologies.flatMap(it => it.repartitionSourceTopics.map(topic => topic.name)))
+  // A global store is restored from its source topic, which therefore serves as its changelog.
   const globalStores = (group.topologyDescription?.globalStores ?? []).flatMap(({ source, processor }) =>
     processor.stores.map(name => ({ name, changelog: source.sourceTopics[0] ?? null, isGuess: false })),
   )
@@ -33,7 +34,7 @@ function readSubtopology(
 ): Subtopology {
   const id = reported.subtopologyId
   const nodes = topologyDescription?.subtopologies.find(it => it.subtopologyId === id)?.nodes ?? []
-  // A description names internal topics without the application id.
+  // The description names repartition topics without their prefix, the application id, which is also the group id.
   const toFullTopicName = (topic: string) => (repartitionTopics.has(`${groupId}-${topic}`) ? `${groupId}-${topic}` : topic)
   const sinks = new Set([...reported.repartitionSinkTopics, ...nodes.flatMap(it => it.sinkTopic ?? []).map(toFullTopicName)])
   const changelogs = new Map(reported.stateChangelogTopics.map(({ name }) => [findStoreName(groupId, name), name]))

@@ -1,10 +1,10 @@
-// Clues to the subtopology that produces to a topic, from the requests of a Kafka Streams thread. A Produce request names no task, so a
-// *clue* can only rule subtopologies out: it is a predicate that is true for the ids of those that could still be the producer.
+// Narrows down which subtopology produces to a topic, from the observed requests of a Kafka Streams thread. A Produce request names no
+// task, so subtopologies can only be ruled out: by the thread's tasks, by the timing of its writes, or by the keys of its records.
 //
 // Example: a thread first produced to `alerts` at 10:00:05, but got the first input of subtopology 1 at 10:00:30. That rules out 1.
-import type { Clue, TopologyEvidence, ObservedKey, ObservedOutput, ObservedThread } from './evidence.ts'
+import type { ProducerFilter, TopologyEvidence, ObservedKey, ObservedOutput, ObservedThread } from './evidence.ts'
 
-/** One thread's records in one topic. */
+/** One thread's writes to one topic. */
 export interface ThreadOutput extends ObservedOutput {
   readonly thread: ObservedThread
 }
@@ -14,12 +14,12 @@ export type OwnersByChangelog = ReadonlyMap<string, readonly string[]>
 
 /** A store flushes its cache to its changelog, usually at a commit. The records that this causes downstream arrive within this time. */
 const flushWindowMs = 1_500
-/** All subtopologies get their first input within this time. It exceeds the default commit interval, for which a cache can delay records. */
+/** All subtopologies get their first input within this time of the start. It allows for a cache that holds records for a 30 s commit. */
 const startupMs = 45_000
-/** Comparing keys takes quadratic time, and rarely singles out one of many. */
+/** With more candidates than this, keys are not compared: it is slow, and rarely leaves a single candidate. */
 const comparedSubtopologiesMax = 16
 
-/** A topic that is written at flushes may be active in up to this many times as many seconds as the changelog. */
+/** A topic that is only written at flushes has about as many active seconds as the changelog. This is the highest ratio accepted. */
 const activeSecondsRatioMax = 1.5
 
 const isChangelog = (topic: string): boolean => topic.endsWith('-changelog')
@@ -27,39 +27,63 @@ const isChangelog = (topic: string): boolean => topic.endsWith('-changelog')
 /** Whether the thread has produced to the topic since its last rebalance. Earlier records may come from a task that it has lost. */
 export const isSinceLastRebalance = ({ thread, lastMs }: ThreadOutput): boolean => lastMs > thread.rebalancedMs
 
-/** The only clue that is a proof: a thread produces for its active tasks, and task `s_p` writes to partition `p` of its changelogs. */
-export function matchTasks({ thread, partitions }: ThreadOutput, { tasks }: TopologyEvidence, isChangelogWrite: boolean): Clue {
-  const activeTasks = tasks.filter(it => it.memberId === thread.memberId && it.role === 'active')
-  const writtenChangelogPartitions = isChangelogWrite ? partitions.filter(it => it.lastMs > thread.rebalancedMs) : []
+/** A thread produces only for its active tasks. Unlike the filters that use timing, this one is certain. */
+export function matchTasks({ thread }: ThreadOutput, evidence: TopologyEvidence): ProducerFilter {
+  const activeTasks = listActiveTasks(thread, evidence)
+  return id => activeTasks.some(it => it.subtopology === id)
+}
+
+/** A stricter `matchTasks` for changelogs: partition 2 of a changelog is written only by a task for partition 2, such as `1_2`. */
+export function matchChangelogTasks({ thread, partitions }: ThreadOutput, evidence: TopologyEvidence): ProducerFilter {
+  const activeTasks = listActiveTasks(thread, evidence)
+  const writtenPartitions = partitions.filter(it => it.lastMs > thread.rebalancedMs).map(it => it.partition)
   return id => {
-    const tasksOfSubtopology = activeTasks.filter(it => it.subtopology === id)
-    return (
-      tasksOfSubtopology.length > 0 &&
-      writtenChangelogPartitions.every(({ partition }) => tasksOfSubtopology.some(it => it.partition === partition))
-    )
+    const taskPartitions = activeTasks.filter(it => it.subtopology === id).map(it => it.partition)
+    return taskPartitions.length > 0 && writtenPartitions.every(partition => taskPartitions.includes(partition))
   }
 }
 
-/**
- * Returns a function that tells when a subtopology first got input on the thread, or Infinity if it never did. Returns undefined if these
- * times are unknown, or cannot be compared with the time of the first write.
- */
-function createFirstInputLookup(
-  { thread, firstMs }: ThreadOutput,
-  { inputsBySubtopology }: TopologyEvidence,
-): ((id: string) => number) | undefined {
-  const { firstInputsMs, joinedMs } = thread
-  if (firstInputsMs === undefined) return undefined
-  const isFromEarlierRun = firstMs < joinedMs
-  // An input that began long after an earlier run's first write suggests that the topology has changed since.
-  if (isFromEarlierRun && [...firstInputsMs.values()].some(it => it > firstMs + startupMs)) return undefined
-  return id => Math.min(...(inputsBySubtopology.get(id) ?? []).map(topic => firstInputsMs.get(topic) ?? Number.POSITIVE_INFINITY))
-}
+const listActiveTasks = ({ memberId }: ObservedThread, { tasks }: TopologyEvidence) =>
+  tasks.filter(it => it.memberId === memberId && it.role === 'active')
 
 /** A subtopology produces nothing before its first input, unless a punctuator does. */
-export function matchFirstInput(output: ThreadOutput, evidence: TopologyEvidence): Clue {
-  const findFirstInputMs = createFirstInputLookup(output, evidence)
-  return id => findFirstInputMs === undefined || findFirstInputMs(id) < output.firstMs
+export function matchFirstInput(output: ThreadOutput, evidence: TopologyEvidence): ProducerFilter {
+  if (!hasComparableInputTimes(output)) return () => true
+  return id => findFirstInputMs(id, output.thread, evidence) < output.firstMs
+}
+
+/** Whether the times of the thread's first inputs are known, and can be compared with the time of its first write. */
+function hasComparableInputTimes({ thread, firstMs: firstWriteMs }: ThreadOutput): boolean {
+  if (thread.firstInputsMs === undefined) return false
+  const isWriteFromEarlierRun = firstWriteMs < thread.joinedMs
+  const hasLateInput = [...thread.firstInputsMs.values()].some(inputMs => inputMs > firstWriteMs + startupMs)
+  // An input that began long after an earlier run's first write suggests that the topology has changed since.
+  return !(isWriteFromEarlierRun && hasLateInput)
+}
+
+/** Returns when the thread first received records for a subtopology, or Infinity if it never did. */
+function findFirstInputMs(subtopologyId: string, thread: ObservedThread, { inputsBySubtopology }: TopologyEvidence): number {
+  const inputTopics = inputsBySubtopology.get(subtopologyId) ?? []
+  return Math.min(...inputTopics.map(topic => thread.firstInputsMs?.get(topic) ?? Number.POSITIVE_INFINITY))
+}
+
+/**
+ * A cached store forwards its updates when it is flushed, so a topic downstream is written together with the store's changelog.
+ * Matches the subtopologies that may own such a store, and nothing if there is none.
+ */
+export function matchFlushes(
+  output: ThreadOutput,
+  evidence: TopologyEvidence,
+  changelogOwners: OwnersByChangelog,
+): ProducerFilter {
+  const flushedStoreOwners = output.thread.outputs
+    .filter(changelog => isWrittenAtFlushes(output, changelog))
+    .flatMap(changelog => changelogOwners.get(changelog.topic) ?? [])
+  if (!hasComparableInputTimes(output) || flushedStoreOwners.length === 0) return () => false
+  // A subtopology that got its first input at the time of the first write explains that write equally well, so it matches too.
+  const gotInputAtFirstWrite = (id: string) =>
+    Math.abs(findFirstInputMs(id, output.thread, evidence) - output.firstMs) <= flushWindowMs
+  return id => flushedStoreOwners.includes(id) || gotInputAtFirstWrite(id)
 }
 
 /**
@@ -77,28 +101,8 @@ function isWrittenAtFlushes(output: ThreadOutput, changelog: ObservedOutput): bo
 }
 
 /**
- * A cached store forwards its updates when it is flushed, so a topic downstream is written together with the changelog. A subtopology
- * that has just got its first input explains the write equally well. Matches nothing without such a flush.
- */
-export function matchFlushes(output: ThreadOutput, evidence: TopologyEvidence, changelogOwners: OwnersByChangelog): Clue {
-  const findFirstInputMs = createFirstInputLookup(output, evidence)
-  const flushedStoreOwners = output.thread.outputs
-    .filter(it => isWrittenAtFlushes(output, it))
-    .flatMap(it => changelogOwners.get(it.topic) ?? [])
-  if (findFirstInputMs === undefined || flushedStoreOwners.length === 0) return () => false
-  return id => flushedStoreOwners.includes(id) || Math.abs(findFirstInputMs(id) - output.firstMs) <= flushWindowMs
-}
-
-/** A windowed key is followed by a timestamp, which begins with two zero bytes. */
-function isSameOrWindowedKey(key: ObservedKey, inputKey: ObservedKey): boolean {
-  const windowedPrefix = `${inputKey.hex}0000`
-  return key.hex === inputKey.hex || key.hex.startsWith(windowedPrefix) || (key.isTruncated && windowedPrefix.startsWith(key.hex))
-}
-
-/**
- * Compares the sampled keys of a topic with those of each candidate's input topics. Returns the candidates that have one of these keys, or
- * that have an input without a sample. Returns undefined if the comparison is inconclusive, because no candidate has at least half of the
- * keys. For a changelog, a key only matches if it also has the same partition number.
+ * Most operations keep the key, so a topic's producer probably consumes the same keys. Returns the candidates that do, and those whose
+ * input keys are unknown. Returns undefined if the result is inconclusive, because no candidate has consumed at least half of the keys.
  */
 export function findCandidatesByKeys(
   topic: string,
@@ -106,18 +110,31 @@ export function findCandidatesByKeys(
   evidence: TopologyEvidence,
 ): string[] | undefined {
   const { observed, inputsBySubtopology } = evidence
-  const keys = observed?.keys.get(topic) ?? []
-  if (keys.length === 0 || candidates.length > comparedSubtopologiesMax) return undefined
-  const isMatch = (key: ObservedKey, inputKey: ObservedKey) =>
-    (key.partition === inputKey.partition || !isChangelog(topic)) && isSameOrWindowedKey(key, inputKey)
+  const outputKeys = observed?.keys.get(topic) ?? []
+  if (outputKeys.length === 0 || candidates.length > comparedSubtopologiesMax) return undefined
   const comparisons = candidates.map(id => {
     const inputTopics = (inputsBySubtopology.get(id) ?? []).filter(it => it !== topic)
-    const keysPerInputTopic = inputTopics.map(it => observed?.keys.get(it))
-    const inputKeys = keysPerInputTopic.flatMap(it => it ?? [])
-    const matchCount = keys.filter(key => inputKeys.some(inputKey => isMatch(key, inputKey))).length
-    return { id, matchCount, hasUnsampledInput: keysPerInputTopic.includes(undefined) }
+    const inputKeys = inputTopics.flatMap(it => observed?.keys.get(it) ?? [])
+    const hasUnsampledInput = inputTopics.some(it => observed?.keys.get(it) === undefined)
+    return { id, matchCount: countMatchingKeys(topic, outputKeys, inputKeys), hasUnsampledInput }
   })
-  const isConclusive = comparisons.some(it => it.matchCount >= keys.length / 2)
+  const isConclusive = comparisons.some(it => it.matchCount >= outputKeys.length / 2)
   if (!isConclusive) return undefined
   return comparisons.filter(it => it.matchCount > 0 || it.hasUnsampledInput).map(it => it.id)
+}
+
+function countMatchingKeys(outputTopic: string, outputKeys: readonly ObservedKey[], inputKeys: readonly ObservedKey[]): number {
+  const isMatch = (outputKey: ObservedKey, inputKey: ObservedKey) => {
+    // A task writes to the changelog partition that has the same number as its input partition.
+    if (isChangelog(outputTopic) && outputKey.partition !== inputKey.partition) return false
+    return isSameOrWindowedKey(outputKey, inputKey)
+  }
+  return outputKeys.filter(outputKey => inputKeys.some(inputKey => isMatch(outputKey, inputKey))).length
+}
+
+/** A windowed key is the input key followed by an int64 timestamp, whose first two bytes are zero. */
+function isSameOrWindowedKey(outputKey: ObservedKey, inputKey: ObservedKey): boolean {
+  const windowedPrefix = `${inputKey.hex}0000`
+  if (outputKey.hex === inputKey.hex || outputKey.hex.startsWith(windowedPrefix)) return true
+  return outputKey.isTruncated && windowedPrefix.startsWith(outputKey.hex)
 }

@@ -1,5 +1,6 @@
-// The lab about delivery guarantees. An application consumes three payments and produces a bill for each. For the second payment, it
-// crashes between writing the bill and committing the offset. The `Stage` is the running lab: it has the cluster, and shows reported steps.
+// An interactive lab about delivery guarantees. An application consumes three payments and produces a bill for each. At the second
+// payment, it crashes between producing the bill and committing the offset. The learner predicts how many bills that payment gets.
+// `run` plays this out on real brokers, and `stage.report` shows each step in the lab's sequence diagram.
 import { deserializers, type Consumer, type Producer } from '../../../../broker-core/client/node/index.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
@@ -10,7 +11,7 @@ const payments = ['1', '2', '3'] as const
 const crashingPayment = payments[1]
 
 /** When the offset is committed: before or after the bill is written, or together with it in one transaction. */
-type Commit = 'before' | 'after' | 'together'
+type CommitTiming = 'before' | 'after' | 'together'
 
 export const delivery = experiment({
   name: 'delivery',
@@ -42,9 +43,10 @@ export const delivery = experiment({
     },
   ],
   why: 'For each partition a group stores one number: the offset at which to resume.',
+  // The sources for these texts: rules in docs/rules, KIPs, and the Javadoc of Kafka's classes.
   basis: ['TXN-08', 'TXN-33', 'KIP-98', 'KafkaConsumer', 'ConsumerConfig'],
 
-  async run(stage: Stage, { commit }: { readonly commit: Commit }): Promise<readonly string[]> {
+  async run(stage: Stage, { commit }: { readonly commit: CommitTiming }): Promise<readonly string[]> {
     const topics = ['payments', 'bills'].map(name => ({ name, numPartitions: 1, replicationFactor: 1 }))
     await stage.admin.createTopics(topics)
     const customer = stage.producer({ 'linger.ms': 0 })
@@ -69,7 +71,8 @@ export const delivery = experiment({
 const readBills = async (stage: Stage): Promise<readonly string[]> =>
   (await storedRecords(stage, 'bills', 'read_committed')).map(({ value }) => value)
 
-const drawBills = async (stage: Stage): Promise<Picture> => {
+/** Draws the topic with one tile per record. A bill is labelled with the state of its transaction, or as a duplicate. */
+async function drawBills(stage: Stage): Promise<Picture> {
   const entries = await logEntries(stage, 'bills')
   const isFirst = (value: string, index: number) => entries.findIndex(entry => entry.value === value) === index
   const tiles = entries.map((entry, index) => {
@@ -89,7 +92,7 @@ interface Clients {
 
 async function runApplication(
   stage: Stage,
-  commit: Commit,
+  commit: CommitTiming,
   { crashes }: { readonly crashes: boolean },
 ): Promise<'crashed' | 'done'> {
   const consumer = stage.consumer<string, string>({
@@ -107,14 +110,13 @@ async function runApplication(
       const [record] = await consumer.poll()
       if (record === undefined) continue
       const payment = record.value ?? ''
-      const isProcessed = await processPayment(
-        stage,
-        { consumer, producer },
-        commit,
-        payment,
-        crashes && payment === crashingPayment,
-      )
-      if (!isProcessed) return 'crashed'
+      const { firstStep, secondStep } = beginPayment(stage, { consumer, producer }, commit, payment)
+      await firstStep()
+      if (crashes && payment === crashingPayment) {
+        stage.report({ actor: 'Application', text: 'The application crashes', tone: 'bad', isDown: true })
+        return 'crashed'
+      }
+      await secondStep()
       if (payment === payments.at(-1)) return 'done'
     }
   } finally {
@@ -122,16 +124,10 @@ async function runApplication(
   }
 }
 
-/** Returns false if the application crashed halfway. */
-async function processPayment(
-  stage: Stage,
-  { consumer, producer }: Clients,
-  commit: Commit,
-  payment: string,
-  crashes: boolean,
-): Promise<boolean> {
+/** Begins a transaction if the variant uses one, and returns the two steps of processing a payment in the variant's order. */
+function beginPayment(stage: Stage, { consumer, producer }: Clients, commit: CommitTiming, payment: string) {
   const isTransactional = commit === 'together'
-  const write = async () => {
+  const writeBill = async () => {
     await producer.send({ topic: 'bills', value: payment })
     const text = `Bill ${payment}${isTransactional ? ', not committed yet' : ''}`
     await stage.report({ actor: 'Application', to: 'Bills', text }, () => drawBills(stage))
@@ -146,12 +142,7 @@ async function processPayment(
     await stage.report({ actor: 'Application', to: 'Group', text }, () => drawBills(stage))
   }
   if (isTransactional) producer.beginTransaction()
-  const steps = commit === 'before' ? [commitOffset, write] : [write, commitOffset]
-  await steps[0]?.()
-  if (crashes) {
-    stage.report({ actor: 'Application', text: 'The application crashes', tone: 'bad', isDown: true })
-    return false
-  }
-  await steps[1]?.()
-  return true
+  return commit === 'before'
+    ? { firstStep: commitOffset, secondStep: writeBill }
+    : { firstStep: writeBill, secondStep: commitOffset }
 }

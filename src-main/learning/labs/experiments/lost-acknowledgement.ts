@@ -1,3 +1,5 @@
+// An interactive lab about idempotence. A producer sends three payments, and an injected fault drops the response for the second, so the
+// producer retries. The learner predicts how often that payment is stored. `stage.report` shows each step in the lab's sequence diagram.
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { logEntries, storedRecords } from './on-brokers.ts'
@@ -30,25 +32,26 @@ export const lostAcknowledgement = experiment({
     },
   ],
   why: 'The producer cannot know whether the payment or only the acknowledgement was lost, so it sends the payment again.',
+  // The sources for these texts: a rule in docs/rules, and two KIPs.
   basis: ['IDEM-03', 'KIP-98', 'KIP-679'],
 
   async run(stage: Stage, { isIdempotent }: { readonly isIdempotent: boolean }): Promise<readonly string[]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
     const producer = stage.producer({ 'linger.ms': 0, 'enable.idempotence': isIdempotent })
-    let attempts = 0
-    // The loop below sets this, so that the observer can name the payment that is being sent.
-    let payment = ''
+    // The loop below updates this, so that the observer knows which payment a request is for.
+    let sending = { payment: '', attempts: 0 }
     producer.observe(event => {
       if (event.type === 'batchRetried' && event.error.code === 'NETWORK_EXCEPTION')
         stage.report({ actor: 'Broker', to: 'Producer', text: 'The acknowledgement is lost', tone: 'bad', isLost: true })
       if (event.type !== 'requestSent') return
-      attempts += 1
+      sending.attempts += 1
+      const { payment, attempts } = sending
       const isRetry = attempts > 1
       const retryTone = isRetry ? ({ tone: 'warn' } as const) : {}
       stage.report({ actor: 'Producer', to: 'Broker', text: isRetry ? `${payment} again` : payment, ...retryTone })
     })
-    for (payment of payments) {
-      attempts = 0
+    for (const payment of payments) {
+      sending = { payment, attempts: 0 }
       if (payment === affectedPayment) await stage.brokers.faults.add({ topic, api: 'Produce', lose: 'response', count: 1 })
       await producer.send({ topic, value: payment })
       await stage.report({ actor: 'Broker', to: 'Producer', text: 'Acknowledged', tone: 'good' }, () => drawLog(stage))
@@ -77,11 +80,12 @@ function toChoice(count: number): 'never' | 'once' | 'twice' {
 /** Draws the log with one tile per record, and marks the duplicates. */
 async function drawLog(stage: Stage): Promise<Picture> {
   const entries = await logEntries(stage, topic)
+  const isDuplicate = (value: string, index: number) => entries.slice(0, index).some(earlier => earlier.value === value)
   const tiles = entries.map(({ value, record }, index) => ({
     text: value,
     colour: payments.findIndex(payment => payment === value),
     record,
-    ...(entries.findIndex(entry => entry.value === value) < index ? ({ tone: 'bad', note: 'again' } as const) : {}),
+    ...(isDuplicate(value, index) ? ({ tone: 'bad', note: 'again' } as const) : {}),
   }))
   return [{ label: 'Log', tiles }]
 }

@@ -1,6 +1,6 @@
-// The steps that the labs about share groups have in common: set up the group, start members, acknowledge records, and report
-// each step. A `Stage` is the running lab: it has the cluster, takes the reported steps, and runs the `atEnd` cleanups.
-// A `Picture` is the drawing beside a step, with one tile per record. The lab calls the record at offset 0 "Order 1".
+// Helpers for the interactive labs about share groups: they set up the group, start members and acknowledge records.
+// `stage.report` shows each step to the learner, together with a picture that has one tile per record.
+// The records are presented as orders, numbered from 1, so offset 0 is "Order 1".
 import { describeGroup } from '../../../../broker-core/client/admin/describe-group.ts'
 import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import { ShareReader } from '../../../../broker-core/client/share/share-reader.ts'
@@ -64,6 +64,7 @@ export function startShareMember({ bootstrap, atEnd, signal }: Stage, name: stri
     bytesMin: 1,
     bytesMax: 1_048_576,
     recordsMax: recordsMax ?? 500,
+    // Without a strict limit (share.acquire.mode=record_limit), the broker completes the last batch.
     isStrict: recordsMax !== undefined,
     acknowledged(results) {
       errorCode = results[0]?.error?.code ?? null
@@ -96,11 +97,11 @@ export async function waitForMembers(stage: Stage, count: number): Promise<void>
 export const nextRecord = (stage: Stage, member: LabShareMember): Promise<AcquiredRecord> =>
   waitFor(stage, `an order for ${member.name}`, async () => (await member.poll())[0])
 
-/** The state of the share partition at its leader. */
+/** Fetches the state of the share partition from its leader: which records are acquired, acknowledged or archived. */
 export const inFlight = (stage: Stage): Promise<PartitionInFlight> =>
   waitFor(stage, 'the records in flight', async () => (await stage.brokers.traffic.inFlight({ groupId }))[0])
 
-/** Each order with the state that the leader has for it. */
+/** Draws one tile per order, labelled with its delivery state. */
 export async function shareGroupPicture(stage: Stage): Promise<Picture> {
   const [state, entries] = await Promise.all([inFlight(stage), logEntries(stage, sharedTopic)])
   const tiles = entries.map(({ value, record }) => ({
@@ -136,9 +137,11 @@ export function reportDelivery(
   drawPicture = shareGroupPicture,
 ): Promise<void> {
   const orderNumbers = records.map(({ offset }) => offset + 1)
-  const deliveryCount = records[0]?.deliveryCount ?? 1
+  const [firstRecord] = records
+  const deliveryCount = firstRecord?.deliveryCount ?? 1
   const text = `${name} gets ${orderNumbers.length === 1 ? 'order' : 'orders'} ${orderNumbers.join(', ')}`
-  const position = records[0] && { topic: sharedTopic, partition: 0, offset: records[0].offset }
+  const position = firstRecord && { topic: sharedTopic, partition: 0, offset: firstRecord.offset }
+  // `stored` draws the orders as a tile on the member's line in the diagram.
   const step = { actor: 'Broker', to: name, stored: { actors: [name], record: orderNumbers.join(' '), position } }
   return stage.report(
     deliveryCount === 1 ? { ...step, text } : { ...step, text: `${text}: delivery ${deliveryCount}`, tone: 'warn' },

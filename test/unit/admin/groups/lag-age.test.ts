@@ -15,7 +15,10 @@ function estimate(sampledOffset: number, next: number, endOffset: number): numbe
     history: () => history,
     unread: { startOffset: () => 0, timestampMs: (_, offset) => (offset + 1) * 1_000, pastMarkers: (_, offset) => offset },
   })
-  return estimateLagMs({ ...partition, next, endOffset }, { sample: tracker.now, findHistory: () => history, nowMs: 202_000 })
+  return estimateLagMs(
+    { ...partition, nextOffset: next, endOffset },
+    { sample: tracker.now, findHistory: () => history, nowMs: 202_000 },
+  )
 }
 
 it.each([

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { longestTransactionMs } from '../../../../broker-core/client/admin/hanging-transactions.ts'
-import { describeHolder } from '../../../../src-main/admin/transactions/open-transactions.ts'
+import { describeHolder } from '../../../../src-main/admin/transactions/holder-transactions.ts'
 import { findOldestOpen } from '../../../../src-main/admin/transactions/partition-holders.ts'
 import { ProducerActivityTracker } from '../../../../src-main/admin/transactions/producer-activity.ts'
 

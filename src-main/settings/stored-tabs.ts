@@ -1,0 +1,46 @@
+// Stores the open tabs of each window in `tabs.json`, apart from the other settings, because tabs change with nearly every click.
+// An instance of the app shows the local cluster, another cluster or a log directory. Tabs from one would be blank in the others, so they
+// are stored under an instance key that identifies what the instance shows.
+import { dirname } from 'node:path'
+import { z } from 'zod'
+import { readJsonFile, writeJsonFile } from './json-file.ts'
+import { sharedValue } from './shared-value.ts'
+
+/** Only the tabs of the most recently used instances are kept. */
+const instancesMax = 50
+
+const tabsFile = z.object({
+  version: z.literal(1),
+  /** By instance key, then by the key of a window's tabs. */
+  programs: z.record(z.string().max(5_000), z.record(z.string().max(200), z.string().max(65_536))),
+})
+
+interface StoredTabs {
+  read(): Readonly<Record<string, string>>
+  /** Updates the tabs of the given windows. A null value removes a window's tabs. */
+  write(tabs: Readonly<Record<string, string | null>>): void
+}
+
+/** The UI stores a window's tabs under the key `tabs`, or `tabs:N` with the number of the window. */
+export const isTabsKey = (key: string): boolean => /^tabs(:\d{1,3})?$/.test(key)
+
+export function openStoredTabs(path: string, instanceKey: string, onProblem: (problem: string) => void): StoredTabs {
+  const file = sharedValue({
+    folder: dirname(path),
+    read: () => readJsonFile(path, tabsFile, { version: 1, programs: {} }, onProblem),
+    write: value => writeJsonFile(path, value),
+    onUnsaved: error => onProblem(`open tabs could not be saved: ${error.message}`),
+  })
+  return {
+    read: () => file.value.programs[instanceKey] ?? {},
+    write(tabs) {
+      file.change(before => {
+        const { [instanceKey]: ownTabs, ...otherInstances } = before.programs
+        const mergedTabs = Object.entries({ ...ownTabs, ...tabs }).filter((entry): entry is [string, string] => entry[1] !== null)
+        // This instance moves to the end, so that the least recently used ones are dropped.
+        const instances = [...Object.entries(otherInstances), [instanceKey, Object.fromEntries(mergedTabs)] as const]
+        return { version: 1, programs: Object.fromEntries(instances.slice(-instancesMax)) }
+      })
+    },
+  }
+}

@@ -1,0 +1,56 @@
+// Recognizes the start of a search condition, such as `status:`, `total > ` or `status IN (…)`, without consuming it. The parser needs
+// this lookahead because any text that does not form a condition counts as plain words.
+import { tryParsePath } from '../fields/field-path.ts'
+import { type RecordField, resolveField } from '../fields/record-field.ts'
+import { readQuoted } from './operand-items.ts'
+import type { Operator } from './parse-operand.ts'
+import { peekSqlCondition } from './parse-sql-condition.ts'
+import type { QueryCursor } from './query-cursor.ts'
+
+/** Such as `customer.city`, `items[0].sku` or `headers["trace id"]`. It does not start with a digit or a minus. */
+const fieldPath = /(?![\d-])(?:[\p{L}\p{N}\p{M}_@$#*.-]|\[(?:\d*|\*|"(?:[^"]|"")*"|'(?:[^']|'')*')\])+/uy
+/** Matches a comparison such as ` >=`, or a colon directly after the field. The colon of a URL (`://`) is not an operator. */
+const operatorAfterField = /\s*(?:!==?|<>|[<>]=?|={1,3})|:(?!\/\/)(?:[<>]=?)?/y
+
+/** Whether a condition with an unquoted field starts at this position. */
+export function startsCondition(cursor: QueryCursor, at: number): boolean {
+  if (cursor.peek(fieldPath, at) === null) return false
+  return peekFieldAndOperator(cursor, at) !== undefined || peekSqlTerm(cursor, at) !== undefined
+}
+
+/** Finds a field and the operator after it, without consuming them. */
+export function peekFieldAndOperator(cursor: QueryCursor, from: number) {
+  const peekedField = peekField(cursor, from)
+  if (peekedField === undefined) return undefined
+  const sign = cursor.peek(operatorAfterField, peekedField.fieldEnd)?.[0]
+  if (sign === undefined) return undefined
+  return { ...peekedField, operator: normalizeOperator(sign.trim()), end: peekedField.fieldEnd + sign.length }
+}
+
+/** Accepts the spellings of JavaScript, such as `===` and `!==`, and of Lucene, such as `:>=`. */
+function normalizeOperator(sign: string): Operator {
+  if (sign === '==' || sign === '===') return '='
+  if (sign === '!==') return '!='
+  const hasColonPrefix = sign.startsWith(':') && sign.length > 1
+  return (hasColonPrefix ? sign.slice(1) : sign) as Operator
+}
+
+/** Finds a field followed by an SQL operator and its operand. */
+export function peekSqlTerm(cursor: QueryCursor, from: number) {
+  const peekedField = peekField(cursor, from)
+  if (peekedField === undefined) return undefined
+  const condition = peekSqlCondition(cursor, peekedField.field, peekedField.fieldEnd)
+  return condition && { ...peekedField, ...condition }
+}
+
+/** Finds a path, or a name in double quotes, which is always a field of the value. */
+function peekField(cursor: QueryCursor, from: number): { readonly field: RecordField; readonly fieldEnd: number } | undefined {
+  const name = cursor.text[from] === '"' ? readQuoted(cursor, from) : undefined
+  if (name !== undefined) return { field: resolveField(['value', name.text]), fieldEnd: name.end }
+  const path = cursor.peek(fieldPath, from)?.[0] ?? ''
+  const steps = tryParsePath(path)
+  // For an invalid path, the result is the position of the error.
+  const isInvalidPath = typeof steps === 'number'
+  if (isInvalidPath || steps.length === 0) return undefined
+  return { field: resolveField(steps), fieldEnd: from + path.length }
+}
