@@ -29,41 +29,51 @@ interface Children {
 /** More children are grouped into ranges, which bounds the rows that one click can add. */
 const childrenMax = 100
 
-function once<T>(create: () => T): () => T {
-  let value: T | undefined
-  return () => (value ??= create())
+/** Whether a key or value can be shown as a tree: it is JSON, a quoted string or one short line. Anything else is easier to read as text. */
+export function hasTree(part: DecodedPart | null): boolean {
+  if (typeof part?.text !== 'string' || part.decoder === 'hex' || part.language === 'xml') return false
+  return part.language === 'json' || part.text.startsWith('"') || oneShortLine.test(part.text)
+}
+
+const oneShortLine = /^.{1,200}$/
+
+type PartText = Pick<DecodedPart, 'text' | 'language' | 'truncated'>
+
+/** Returns the top-level nodes of a key or value: its fields, or a single node if it has none. */
+export function listPartNodes(root: 'key' | 'value', part: PartText): readonly FieldTreeNode[] {
+  // Kafka Connect writes a string in quotes, and some producers serialize their JSON twice.
+  const isJsonString = /^".*"$/s.test(part.text ?? '') && isJson(part.text ?? '')
+  const language = isJsonString ? 'json' : part.language
+  const node = createNode({ id: root, label: root, field: { root, steps: [] }, ...readPartJson({ ...part, language }) })
+  return node.children?.list() ?? [node]
+}
+
+/** Returns one node for each header. Several headers may have the same name. */
+export function listHeaderNodes(headers: RecordDetail['headers']): readonly FieldTreeNode[] {
+  return listRange('headers', 0, headers.length, index => {
+    const { name, value } = headers[index] as RecordDetail['headers'][number]
+    const earlierWithSameName = headers.slice(0, index).filter(it => it.name === name).length
+    const id = `headers/${JSON.stringify(name)}${earlierWithSameName}`
+    return createNode({ id, label: name, field: { root: 'header', name }, ...readPartJson(value) })
+  })
+}
+
+/**
+ * Returns a key, value or header as JSON. Other text becomes a JSON string with only its first line, because the line breaks of
+ * some formats exist only in the inspector.
+ */
+function readPartJson(part: PartText | null): Pick<FieldTreeNode, 'json' | 'isCut'> {
+  if (part === null) return { json: 'null', isCut: false }
+  const text = part.text ?? ''
+  if (part.language === 'json') return { json: text, isCut: part.truncated }
+  const [line = ''] = text.split('\n', 1)
+  const isCut = part.truncated || part.text === null || line !== text
+  const quotedLine = JSON.stringify(line)
+  // A string that is cut has no closing quote.
+  return { json: isCut ? quotedLine.slice(0, -1) : quotedLine, isCut }
 }
 
 type NodeWithoutChildren = Omit<FieldTreeNode, 'children'>
-
-/** Matches a JSON string whose content starts like an object or an array. Only the start of a value is tested. */
-const embeddedJsonStart = /^"(?:\s|\\[nrt])*[{[]/
-const testedCharsMax = 200
-
-/** Returns the JSON inside a string such as `"{\"id\": 1}"`, so that it can be expanded too. Any other JSON is returned as it is. */
-function unwrapEmbeddedJson({ json, isCut }: NodeWithoutChildren): string {
-  const mayEmbedJson = embeddedJsonStart.test(json.slice(0, testedCharsMax)) && !isCut
-  const content = mayEmbedJson ? parseString(json) : undefined
-  return content !== undefined && isJson(content) ? content : json
-}
-
-/** Finds where the value of each child of the object or array at `from` starts. `names` is empty for an array. */
-function scanChildren(text: string, from: number, isCut: boolean): { names: string[]; starts: number[] } {
-  const starts: number[] = []
-  // As in JSON.parse and in queries, the last member with a name wins.
-  const indexes = new Map<string, number>()
-  forEachChild(text, from, (step, valueFrom) => {
-    const to = valueEnd(text, valueFrom)
-    // A number or literal at the cut is left out, because its first digits would look like another number.
-    const isCutLiteral = isCut && to >= text.length && !/["{[]/.test(text.charAt(valueFrom))
-    if (isCutLiteral) return to
-    const index = typeof step === 'number' ? step : (indexes.get(step) ?? starts.length)
-    if (typeof step === 'string') indexes.set(step, index)
-    starts[index] = valueFrom
-    return to
-  })
-  return { names: [...indexes.keys()], starts }
-}
 
 /** Completes a node with its children, which are only created when they are first listed. */
 function createNode(node: NodeWithoutChildren): FieldTreeNode {
@@ -89,8 +99,38 @@ function createNode(node: NodeWithoutChildren): FieldTreeNode {
   return { ...node, children: count === 0 ? null : { kind, count, list: once(() => listRange(node.id, 0, count, createChild)) } }
 }
 
+/** Matches a JSON string whose content starts like an object or an array. Only the start of a value is tested. */
+const embeddedJsonStart = /^"(?:\s|\\[nrt])*[{[]/
+const testedCharsMax = 200
+
+/** Returns the JSON inside a string such as `"{\"id\": 1}"`, so that it can be expanded too. Any other JSON is returned as it is. */
+function unwrapEmbeddedJson({ json, isCut }: NodeWithoutChildren): string {
+  const mayEmbedJson = embeddedJsonStart.test(json.slice(0, testedCharsMax)) && !isCut
+  const content = mayEmbedJson ? parseString(json) : undefined
+  return content !== undefined && isJson(content) ? content : json
+}
+
+/** Finds where the value of each child of the object or array at `from` starts. `names` is empty for an array. */
+function scanChildren(text: string, from: number, isCut: boolean): { names: string[]; starts: number[] } {
+  const itemStarts: number[] = []
+  // As in JSON.parse and in queries, the last member with a name wins.
+  const memberStarts = new Map<string, number>()
+  forEachChild(text, from, (nameOrIndex, valueStart) => {
+    const end = valueEnd(text, valueStart)
+    // A number or literal at the cut is left out, because its first digits would look like another number.
+    const isCutLiteral = isCut && end >= text.length && !/["{[]/.test(text.charAt(valueStart))
+    if (isCutLiteral) return end
+    if (typeof nameOrIndex === 'string') memberStarts.set(nameOrIndex, valueStart)
+    else itemStarts[nameOrIndex] = valueStart
+    return end
+  })
+  const isObject = text[from] === '{'
+  return { names: [...memberStarts.keys()], starts: isObject ? [...memberStarts.values()] : itemStarts }
+}
+
 /** Returns the children from `from` up to `to`, or at most `childrenMax` ranges of them if they are too many. */
 function listRange(parentId: string, from: number, to: number, createChild: (index: number) => FieldTreeNode): FieldTreeNode[] {
+  // Each listed node stands for 1, 100, 10,000 … children: the smallest of these numbers that keeps the list short enough.
   let childrenPerNode = 1
   while (childrenPerNode * childrenMax < to - from) childrenPerNode *= childrenMax
   return Array.from({ length: Math.ceil((to - from) / childrenPerNode) }, (_, index) => {
@@ -110,44 +150,9 @@ function listRange(parentId: string, from: number, to: number, createChild: (ind
   })
 }
 
-type PartText = Pick<DecodedPart, 'text' | 'language' | 'truncated'>
-
-/** Of text other than JSON, only the first line is used: the line breaks of some formats exist only in the inspector. */
-function readPartJson(part: PartText | null): Pick<FieldTreeNode, 'json' | 'isCut'> {
-  if (part === null) return { json: 'null', isCut: false }
-  const text = part.text ?? ''
-  if (part.language === 'json') return { json: text, isCut: part.truncated }
-  const [line = ''] = text.split('\n', 1)
-  const isCut = part.truncated || part.text === null || line !== text
-  const quotedLine = JSON.stringify(line)
-  // A string that is cut has no closing quote.
-  return { json: isCut ? quotedLine.slice(0, -1) : quotedLine, isCut }
-}
-
-const quotedOrShortLine = /^(?:"|.{1,200}$)/
-
-/** Whether a key or value is JSON or one short line. Anything else is easier to read as text. */
-export const hasTree = (part: DecodedPart | null): boolean =>
-  typeof part?.text === 'string' &&
-  part.decoder !== 'hex' &&
-  (part.language === 'json' || quotedOrShortLine.test(part.text)) &&
-  part.language !== 'xml'
-
-export function listPartNodes(root: 'key' | 'value', part: PartText): readonly FieldTreeNode[] {
-  // Kafka Connect writes a string in quotes, and some producers serialize their JSON twice.
-  const isJsonString = /^".*"$/s.test(part.text ?? '') && isJson(part.text ?? '')
-  const language = isJsonString ? 'json' : part.language
-  const node = createNode({ id: root, label: root, field: { root, steps: [] }, ...readPartJson({ ...part, language }) })
-  return node.children?.list() ?? [node]
-}
-
-export function listHeaderNodes(headers: RecordDetail['headers']): readonly FieldTreeNode[] {
-  return listRange('headers', 0, headers.length, index => {
-    const { name, value } = headers[index] as RecordDetail['headers'][number]
-    const earlierWithSameName = headers.slice(0, index).filter(it => it.name === name).length
-    const id = `headers/${JSON.stringify(name)}${earlierWithSameName}`
-    return createNode({ id, label: name, field: { root: 'header', name }, ...readPartJson(value) })
-  })
+function once<T>(create: () => T): () => T {
+  let value: T | undefined
+  return () => (value ??= create())
 }
 
 export interface TreeRow {
@@ -162,14 +167,15 @@ export interface TreeRow {
 /** Until the user chooses, small values are expanded, as long as the tree stays short. */
 const autoExpandLimits = { charsMax: 20_000, levelMax: 8, rowsMax: 200 }
 
-/** `expanded` has the user's choices, by node id. */
+/** Flattens the tree into its visible rows. `expanded` says, by node id, which nodes the user has expanded or collapsed. */
 export function listTreeRows(roots: readonly FieldTreeNode[], expanded: ReadonlyMap<string, boolean>): TreeRow[] {
   const rows: TreeRow[] = []
   let autoExpandedRows = 0
   function visit(nodes: readonly FieldTreeNode[], level: number): void {
     for (const [index, node] of nodes.entries()) {
       const { children, json, id } = node
-      const isSmall = json !== '' && json.length <= autoExpandLimits.charsMax && level <= autoExpandLimits.levelMax
+      const isRange = children?.kind === 'range'
+      const isSmall = !isRange && json.length <= autoExpandLimits.charsMax && level <= autoExpandLimits.levelMax
       const isAutoExpanded = children !== null && isSmall && autoExpandedRows < autoExpandLimits.rowsMax
       if (isAutoExpanded) autoExpandedRows += Math.min(children.count, childrenMax)
       const isExpanded = children !== null && (expanded.get(id) ?? isAutoExpanded)

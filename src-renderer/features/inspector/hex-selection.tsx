@@ -29,15 +29,10 @@ export function HexSelection({ selection, totalBytes, at: readByte, link }: HexS
   const [isLittleEndian, setLittleEndian] = useState(false)
   const start = Math.min(selection.from, selection.to)
   const selectedCount = Math.abs(selection.to - selection.from) + 1
-  const wantedBytes = selectedCount === 1 ? numberBytesMax : Math.min(selectedCount, textBytesMax)
-  const length = Math.min(wantedBytes, totalBytes - start)
-  const bytes: number[] = []
-  for (let offset = start; offset < start + length; offset += 1) {
-    const byte = readByte(offset)
-    if (byte === undefined) break
-    bytes.push(byte)
-  }
-  const textBytes = selectedCount === 1 ? 1 : bytes.length
+  const isSingleByte = selectedCount === 1
+  const wantedCount = isSingleByte ? numberBytesMax : Math.min(selectedCount, textBytesMax)
+  const bytes = readLoadedBytes(readByte, start, Math.min(start + wantedCount, totalBytes))
+  const textBytes = isSingleByte ? 1 : bytes.length
   return (
     <div className={styles.values} role="status" aria-label={texts.bytes.selected}>
       <span className="muted">{texts.bytes.at(start, selectedCount)}</span>
@@ -45,13 +40,24 @@ export function HexSelection({ selection, totalBytes, at: readByte, link }: HexS
       <Button tone="quiet" isPressed={isLittleEndian} onClick={() => setLittleEndian(!isLittleEndian)}>
         {texts.bytes.littleEndian}
       </Button>
-      {selectionValues(Uint8Array.from(bytes), textBytes, isLittleEndian).map(({ name, value }) => (
+      {selectionValues(bytes, textBytes, isLittleEndian).map(({ name, value }) => (
         <span key={name} className={styles.value}>
           <span className="muted">{name}</span> <span className="mono">{value}</span>
         </span>
       ))}
     </div>
   )
+}
+
+/** Reads the bytes from `start` up to `end`, and stops early at one that is not loaded. */
+function readLoadedBytes(readByte: HexSelectionProps['at'], start: number, end: number): Uint8Array {
+  const bytes: number[] = []
+  for (let offset = start; offset < end; offset += 1) {
+    const byte = readByte(offset)
+    if (byte === undefined) break
+    bytes.push(byte)
+  }
+  return Uint8Array.from(bytes)
 }
 
 /** Names the field that the selected bytes belong to, or says why it is unknown. */
@@ -80,26 +86,31 @@ const textCharsMax = 120
 export function selectionValues(bytes: Uint8Array, textBytes: number, isLittleEndian: boolean): SelectionValue[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const values: SelectionValue[] = []
-  for (const [name, size, read] of readers) if (bytes.length >= size) values.push({ name, value: read(view, isLittleEndian) })
+  for (const { name, sizeBytes, read } of numberTypes)
+    if (bytes.length >= sizeBytes) values.push({ name, value: read(view, isLittleEndian) })
   const varint = decodeZigzag(bytes)
   if (varint !== undefined) values.push({ name: 'varint', value: varint })
   values.push({ name: 'UTF-8', value: formatUtf8(bytes.subarray(0, textBytes)) })
   return values
 }
 
-type Reader = readonly [name: string, size: number, read: (view: DataView, isLittleEndian: boolean) => string]
+interface NumberType {
+  readonly name: string
+  readonly sizeBytes: number
+  readonly read: (view: DataView, isLittleEndian: boolean) => string
+}
 
-const readers: readonly Reader[] = [
-  ['int8', 1, view => String(view.getInt8(0))],
-  ['uint8', 1, view => String(view.getUint8(0))],
-  ['int16', 2, (view, isLittleEndian) => String(view.getInt16(0, isLittleEndian))],
-  ['uint16', 2, (view, isLittleEndian) => String(view.getUint16(0, isLittleEndian))],
-  ['int32', 4, (view, isLittleEndian) => String(view.getInt32(0, isLittleEndian))],
-  ['uint32', 4, (view, isLittleEndian) => String(view.getUint32(0, isLittleEndian))],
-  ['float32', 4, (view, isLittleEndian) => floatText(view.getFloat32(0, isLittleEndian))],
-  ['int64', 8, (view, isLittleEndian) => String(view.getBigInt64(0, isLittleEndian))],
-  ['uint64', 8, (view, isLittleEndian) => String(view.getBigUint64(0, isLittleEndian))],
-  ['float64', 8, (view, isLittleEndian) => floatText(view.getFloat64(0, isLittleEndian))],
+const numberTypes: readonly NumberType[] = [
+  { name: 'int8', sizeBytes: 1, read: view => String(view.getInt8(0)) },
+  { name: 'uint8', sizeBytes: 1, read: view => String(view.getUint8(0)) },
+  { name: 'int16', sizeBytes: 2, read: (view, isLittleEndian) => String(view.getInt16(0, isLittleEndian)) },
+  { name: 'uint16', sizeBytes: 2, read: (view, isLittleEndian) => String(view.getUint16(0, isLittleEndian)) },
+  { name: 'int32', sizeBytes: 4, read: (view, isLittleEndian) => String(view.getInt32(0, isLittleEndian)) },
+  { name: 'uint32', sizeBytes: 4, read: (view, isLittleEndian) => String(view.getUint32(0, isLittleEndian)) },
+  { name: 'float32', sizeBytes: 4, read: (view, isLittleEndian) => floatText(view.getFloat32(0, isLittleEndian)) },
+  { name: 'int64', sizeBytes: 8, read: (view, isLittleEndian) => String(view.getBigInt64(0, isLittleEndian)) },
+  { name: 'uint64', sizeBytes: 8, read: (view, isLittleEndian) => String(view.getBigUint64(0, isLittleEndian)) },
+  { name: 'float64', sizeBytes: 8, read: (view, isLittleEndian) => floatText(view.getFloat64(0, isLittleEndian)) },
 ]
 
 const floatText = (value: number): string => (Object.is(value, -0) ? '-0' : String(value))
@@ -112,10 +123,13 @@ export function decodeZigzag(bytes: Uint8Array): string | undefined {
     // Each byte has seven bits of the number, lowest first. Its top bit says whether another byte follows.
     value |= BigInt(byte & 0x7f) << BigInt(7 * at)
     const isLastByte = byte < 0x80
-    if (isLastByte) return String(BigInt.asIntN(64, (value >> 1n) ^ -(value & 1n)))
+    if (isLastByte) return String(BigInt.asIntN(64, zigzagToSigned(value)))
   }
   return undefined
 }
+
+/** Zigzag encoding maps 0, -1, 1, -2 … to 0, 1, 2, 3 …, so the odd numbers stand for the negative ones. */
+const zigzagToSigned = (value: bigint): bigint => (value % 2n === 0n ? value / 2n : -(value + 1n) / 2n)
 
 function formatUtf8(bytes: Uint8Array): string {
   try {

@@ -29,6 +29,7 @@ interface InspectorBarProps {
   readonly onClose: () => void
 }
 
+/** The bar at the top of the inspector: its tabs, and the buttons to step through records, maximize and close. */
 export function InspectorBar({ tab, headerCount, onTab, onStep, isMaximized, onMaximize, onClose }: InspectorBarProps) {
   return (
     <div className={styles.bar}>
@@ -95,11 +96,16 @@ function describeDetection({ decoder, reason, poison }: DecodedPart) {
   return { title: barTexts.invalidJson, reason: poison.basis }
 }
 
+/** Returns the key or value of the current tab. There is none on the Headers tab, or for a record in a damaged batch. */
+function findDecodedPart({ tab, detail }: TextToolsProps): DecodedPart | null {
+  if (tab === 'headers' || detail === undefined || detail.damage !== undefined) return null
+  return detail[tab] ?? null
+}
+
 /** The toolbar below the text: text or tree, the decoder, find, word wrap and the hex view. */
 export function TextTools(props: TextToolsProps) {
   const { tab, detail, choices, editor, wordWrap, showHex } = props
-  // The decoded key or value. There is none on the Headers tab, or for a record in a damaged batch.
-  const part = tab === 'headers' || detail?.damage !== undefined ? null : (detail?.[tab] ?? null)
+  const part = findDecodedPart(props)
   const offersTree = tab === 'headers' ? (detail?.headers.length ?? 0) > 0 : hasTree(part)
   const isTree = props.showTree && offersTree
   const find = () => {

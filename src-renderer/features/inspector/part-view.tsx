@@ -43,7 +43,7 @@ export interface PartViewProps extends TextOptions {
 /** Shows a key, value or header as text, as bytes, or both. Bytes are shown even if decoding failed. */
 export function PartView(props: PartViewProps) {
   const { part, title } = props
-  if (part === null) return <NullPart title={title} />
+  if (part === null) return <NullPart title={title} isTombstone={props.name === 'value'} />
   if (part.sizeBytes === 0) return <EmptyState title={partTexts.empty(title)}>{partTexts.emptyHint}</EmptyState>
   return <Panes {...props} part={part} />
 }
@@ -55,20 +55,9 @@ function Panes(props: PartViewProps & { readonly part: DecodedPart }) {
   // The link highlights the same field in both panes, so it is only used while both are shown.
   const fieldLink = useFieldLink({ record, part: name, decoder })
   const activeLink = showsTextAndBytes ? fieldLink : undefined
-  // A poison record is one that breaks its topic's usual format. It gets no banner about a decoding failure or a schema mismatch.
-  const isPoisonRecord = part.poison !== undefined
   return (
     <div className={styles.part}>
-      {part.failure !== null && !isPoisonRecord && (
-        <Banner tone={props.damage === undefined ? 'warn' : 'bad'}>
-          {props.damage ?? partTexts.unreadable(decoderTitle(decoder === 'auto' ? part.decoder : decoder), part.failure)}
-        </Banner>
-      )}
-      {part.misfit !== undefined && !isPoisonRecord && (
-        <Banner tone="warn">{partTexts.misfit(schemaName(part), part.misfit)}</Banner>
-      )}
-      {part.schemaGuess !== undefined && <Banner tone="warn">{part.schemaGuess}</Banner>}
-      {part.unchecked !== undefined && <Banner tone="warn">{partTexts.unchecked(schemaName(part), part.unchecked)}</Banner>}
+      <DecodingBanners part={part} decoder={decoder} damage={props.damage} />
       <div className={styles.panes} data-both={showsTextAndBytes}>
         {!isOnlyBytes && <TextPane {...props} part={part} link={activeLink} />}
         {(props.showHex || isOnlyBytes) && (
@@ -86,12 +75,32 @@ function Panes(props: PartViewProps & { readonly part: DecodedPart }) {
   )
 }
 
+/** Warns if the part cannot be decoded or does not match its schema, or if its schema was guessed or not validated. */
+function DecodingBanners({ part, decoder, damage }: Pick<TextPaneProps, 'part' | 'decoder' | 'damage'>) {
+  // A poison record breaks its topic's usual format. The inspector has a separate banner for that, which replaces the first two.
+  const isPoisonRecord = part.poison !== undefined
+  const usedDecoder = decoder === 'auto' ? part.decoder : decoder
+  return (
+    <>
+      {part.failure !== null && !isPoisonRecord && (
+        <Banner tone={damage === undefined ? 'warn' : 'bad'}>
+          {damage ?? partTexts.unreadable(decoderTitle(usedDecoder), part.failure)}
+        </Banner>
+      )}
+      {part.misfit !== undefined && !isPoisonRecord && (
+        <Banner tone="warn">{partTexts.misfit(schemaName(part), part.misfit)}</Banner>
+      )}
+      {part.schemaGuess !== undefined && <Banner tone="warn">{part.schemaGuess}</Banner>}
+      {part.unchecked !== undefined && <Banner tone="warn">{partTexts.unchecked(schemaName(part), part.unchecked)}</Banner>}
+    </>
+  )
+}
+
 const schemaName = ({ schema }: DecodedPart): string =>
   schema === undefined ? partTexts.itsSchema : texts.facts.schema(schema.subject, schema.version)
 
-/** A null value is a tombstone. */
-const NullPart = ({ title }: { readonly title: string }) =>
-  title === texts.bar.value ? (
+const NullPart = ({ title, isTombstone }: { readonly title: string; readonly isTombstone: boolean }) =>
+  isTombstone ? (
     <EmptyState title={partTexts.tombstone}>{partTexts.tombstoneHint}</EmptyState>
   ) : (
     <EmptyState title={partTexts.null(title)}>{partTexts.nullHint(title)}</EmptyState>
@@ -99,31 +108,16 @@ const NullPart = ({ title }: { readonly title: string }) =>
 
 interface TextPaneProps extends PartViewProps {
   readonly part: DecodedPart
+  /** Highlights the same field in the text and in the bytes. Only set while both are shown. */
   readonly link: FieldLink | undefined
 }
 
-function TextPane({ record, name, title, part, decoder, wordWrap, highlight, tree, link, onEditor }: TextPaneProps) {
-  const firstChunk = part.text ?? ''
-  const longText = useLongText({ record, part: name, decoder, firstChunk, isWhole: !part.truncated })
-  // The tree and the indentation need the text in one piece, so they are only updated once loading has stopped.
-  const settledChunks = longText.isLoading ? noChunks : longText.laterChunks
-  const truncated = part.truncated && (longText.isLoading || !longText.isWhole)
-  // The name of a header is an object with its index.
-  const isKeyOrValue = typeof name === 'string'
-  const treeRootName = tree !== null && isKeyOrValue && hasTree(part) ? name : null
-  const treeNodes = useMemo(
-    () =>
-      treeRootName &&
-      listPartNodes(treeRootName, { language: part.language, text: firstChunk + settledChunks.join(''), truncated }),
-    [treeRootName, part.language, firstChunk, settledChunks, truncated],
-  )
-  // XML is not indented while its bytes are shown next to it.
-  const isIndented = part.language === 'xml' && link === undefined
-  const text = useMemo(
-    () => (isIndented ? indentXml(firstChunk + settledChunks.join('')) : firstChunk),
-    [isIndented, firstChunk, settledChunks],
-  )
-  const appendedChunks = isIndented ? noChunks : longText.laterChunks
+/** Shows the decoded text, in an editor or as a tree. A long text comes with only its first chunk, and the user can load the rest. */
+function TextPane(props: TextPaneProps) {
+  const { record, name, title, part, decoder, wordWrap, highlight, tree, link, onEditor } = props
+  const longText = useLongText({ record, part: name, decoder, firstChunk: part.text ?? '', isWhole: !part.truncated })
+  const treeNodes = useTreeNodes(props, longText)
+  const { text, appendedChunks } = useEditorText(props, longText)
   const matches = useMemo(
     () => (highlight === null ? [] : textMatches([text, ...appendedChunks], highlight)),
     [text, appendedChunks, highlight],
@@ -153,6 +147,35 @@ function TextPane({ record, name, title, part, decoder, wordWrap, highlight, tre
   )
 }
 
+/** Parsing the whole text again for every chunk would be slow, so the tree and the XML indentation ignore later chunks during loading. */
+const listChunksToParse = ({ isLoading, laterChunks }: LongText): readonly string[] => (isLoading ? noChunks : laterChunks)
+
+/** Returns the top-level nodes of the tree, or null if the part is shown as text. */
+function useTreeNodes({ name, part, tree }: TextPaneProps, longText: LongText) {
+  const firstChunk = part.text ?? ''
+  const laterChunks = listChunksToParse(longText)
+  const truncated = part.truncated && (longText.isLoading || !longText.isWhole)
+  const isKeyOrValue = name === 'key' || name === 'value'
+  const rootName = tree !== null && isKeyOrValue && hasTree(part) ? name : null
+  return useMemo(
+    () => rootName && listPartNodes(rootName, { language: part.language, text: firstChunk + laterChunks.join(''), truncated }),
+    [rootName, part.language, firstChunk, laterChunks, truncated],
+  )
+}
+
+/** Returns the editor's text, and the chunks to append to it. XML is indented in one piece, unless its bytes are shown next to it. */
+function useEditorText({ part, link }: TextPaneProps, longText: LongText) {
+  const firstChunk = part.text ?? ''
+  const laterChunks = listChunksToParse(longText)
+  const isBesideBytes = link !== undefined
+  const isIndented = part.language === 'xml' && !isBesideBytes
+  const text = useMemo(
+    () => (isIndented ? indentXml(firstChunk + laterChunks.join('')) : firstChunk),
+    [isIndented, firstChunk, laterChunks],
+  )
+  return { text, appendedChunks: isIndented ? noChunks : longText.laterChunks }
+}
+
 /** Returns the index of the character to mark as a syntax error. Only plain text has one, since other languages are reformatted. */
 function findErrorIndex({ poison, language }: DecodedPart, { chars, isWhole }: LongText): number | undefined {
   const index = poison?.charIndex
@@ -163,7 +186,10 @@ function findErrorIndex({ poison, language }: DecodedPart, { chars, isWhole }: L
   return Math.min(index, chars - 1)
 }
 
-/** Returns the characters to mark: the field that the user chose in either pane, or else the syntax error. */
+/**
+ * Returns the characters to mark: the field that the user chose in either pane, or else the syntax error. With `isRevealed`, the
+ * editor scrolls to them, which is unnecessary if the user has clicked them in the text.
+ */
 function useMarkedRange(link: FieldLink | undefined, errorIndex: number | undefined) {
   const chosenField = link?.chosen
   return useMemo(() => {

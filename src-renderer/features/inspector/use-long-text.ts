@@ -6,6 +6,8 @@ import type { DecoderChoice } from '../../common/decoders/decoder-choice.ts'
 import type { RecordId } from '../../common/records/compare-pair.ts'
 import type { PartName } from '../../common/records/read-part.ts'
 
+// A record's detail has only the beginning of a long key, value or header. This hook loads the rest when the user asks for it.
+
 /** The characters per request: few enough to append to the editor without a noticeable pause. */
 const chunkChars = 262_144
 /** The characters that one click on Load more adds. */
@@ -41,7 +43,7 @@ interface LongTextSource {
 
 interface LoadState {
   /** Identifies the record, part and decoder that this state belongs to. */
-  readonly key: string
+  readonly textId: string
   readonly firstChunk: string
   readonly laterChunks: readonly string[]
   /** The length of `firstChunk` and `laterChunks` together. */
@@ -53,10 +55,10 @@ interface LoadState {
 
 /** Loads the rest of a long text on demand, chunk by chunk, up to `textCharsMax`. */
 export function useLongText(source: LongTextSource): LongText {
-  const key = JSON.stringify([source.record, source.part, source.decoder])
+  const textId = JSON.stringify([source.record, source.part, source.decoder])
   const { firstChunk } = source
   const initialState: LoadState = {
-    key,
+    textId,
     firstChunk,
     laterChunks: noChunks,
     chars: firstChunk.length,
@@ -66,21 +68,22 @@ export function useLongText(source: LongTextSource): LongText {
   }
   const [storedState, setStoredState] = useState<LoadState>(initialState)
   // The stored state is ignored once a different text is shown.
-  const loaded = storedState.key === key && storedState.firstChunk === firstChunk ? storedState : initialState
+  const loaded = storedState.textId === textId && storedState.firstChunk === firstChunk ? storedState : initialState
   const latest = useLatestValue({ source, loaded })
   const runningLoad = useRef<AbortController | undefined>(undefined)
 
   const stop = useCallback(() => runningLoad.current?.abort(), [])
-  useEffect(() => stop, [key, stop])
+  // The cleanup stops a running load when a different text is shown.
+  useEffect(() => stop, [textId, stop])
   const load = useCallback(
-    async (chars: number) => {
+    async (moreChars: number) => {
       if (latest.current.loaded.isLoading) return
       const abort = new AbortController()
       runningLoad.current = abort
       const start = latest.current.loaded
-      const targetChars = Math.min(textCharsMax, start.chars + chars)
+      const targetChars = Math.min(textCharsMax, start.chars + moreChars)
       await loadUntil(latest.current.source, start, targetChars, abort.signal, next => {
-        if (latest.current.loaded.key === start.key) setStoredState(next)
+        if (latest.current.loaded.textId === start.textId) setStoredState(next)
       })
     },
     [latest],

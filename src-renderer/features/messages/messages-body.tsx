@@ -7,7 +7,7 @@ import { type ShowStats, statsEntries } from '../../common/records/stats-target.
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
 import { Banner } from '../../widgets/display/states.tsx'
 import { useLast } from '../../widgets/use-debounced.ts'
-import { MessageGrid } from './grid/message-grid.tsx'
+import { MessageGrid, type MessageGridProps } from './grid/message-grid.tsx'
 import { MessagesFoot } from './grid/messages-foot.tsx'
 import { type MessageColumns, useMessageColumns } from './grid/use-message-columns.ts'
 import { type RowOrder, useRowOrder } from './grid/use-row-order.ts'
@@ -27,9 +27,8 @@ import type { Messages } from './use-messages.ts'
 import { texts } from './texts.ts'
 
 /**
- * The table of the Messages view, with its banners and footer. Its rows come from one of three sources: a session, which reads
- * the topic page by page (`isPaging`); a scan, which is a submitted search; or the live view. Text that is typed but not
- * submitted (`typedText`) narrows the rows of any source. While the list is "following", it stays at its end as new records arrive.
+ * The table of the Messages view, with its banners and footer. Its rows come from one of three sources: the pager, which reads the
+ * topic page by page; a scan, which is a submitted search; or the live view.
  */
 
 interface MessagesBodyProps {
@@ -42,10 +41,10 @@ interface MessagesBodyProps {
 
 /** The list of messages, from a session, a search or the live view. */
 export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, onCopyLink }: MessagesBodyProps) {
-  const { context, loaded, formats, fields, highlight, session, isPaging, live } = unsortedMessages
+  const { context, loadedRows, formats, fields, highlight, pager, isPaging, live } = unsortedMessages
   const columns = useMessageColumns({
     context,
-    rows: loaded,
+    rows: loadedRows,
     formats,
     fields,
     setFields: unsortedMessages.setFields,
@@ -53,7 +52,7 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
     query: unsortedMessages.searching.search.draft.text,
     sortedBy: unsortedMessages.reading.sorting?.column ?? 'time',
     highlight,
-    session: isPaging ? session.session : null,
+    session: isPaging ? pager.session : null,
     isLive: live !== null,
   })
   const { all, choice, automaticFields } = columns
@@ -64,10 +63,10 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
   useEffect(() => onColumns({ all, choice, automaticFields }), [all, choice, automaticFields, onColumns])
   return (
     <>
-      <FormatHints connection={context.connection} topic={context.topic} rows={loaded} />
+      <FormatHints connection={context.connection} topic={context.topic} rows={loadedRows} />
       <FieldFilterBar searching={messages.searching} />
       <NoteLine messages={messages} />
-      {order.isByColumn && hasMoreRows(messages) && <Banner tone="info">{texts.grid.partlySorted(loaded.length)}</Banner>}
+      {order.isByColumn && hasMoreRows(messages) && <Banner tone="info">{texts.grid.partlySorted(loadedRows.length)}</Banner>}
       <Rows
         messages={messages}
         columns={columns}
@@ -90,11 +89,11 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
 }
 
 /** Whether the range has records, or matches, that are not in the table. */
-function hasMoreRows({ isPaging, session, context, scan }: Messages): boolean {
+function hasMoreRows({ isPaging, pager, context, scan }: Messages): boolean {
   if (scan !== null) return !scan.isRunning && computeProgress(scan.state) !== 1
-  const { atStart, atEnd } = session.window
+  const { atStart, atEnd } = pager.window
   const hasOlderRows = !atStart && context.start.kind === 'newest'
-  return isPaging && !session.isLoading && (!atEnd || hasOlderRows)
+  return isPaging && !pager.isLoading && (!atEnd || hasOlderRows)
 }
 
 interface RowsProps {
@@ -107,56 +106,39 @@ interface RowsProps {
 }
 
 function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsProps) {
-  const { context, rows, session, isPaging, live, typedText, following } = messages
+  const { context, rows, pager, isPaging, following } = messages
   const { connection, topic } = context
+  const { isByColumn: isSortedByColumn, isNewestFirst } = order
   const readOnlyReason = useReadOnlyReason(connection)
   const markedKeys = useComparedKeys(connection, topic)
-  // The query whose rows are on screen. It is part of the grid's key, so the list reopens only once a new result has arrived.
-  const rowsQuery = useLast(messages.matching.state === 'waiting' ? undefined : typedText) ?? ''
-  const isFiltered = rowsQuery !== ''
-  const { isByColumn, isNewestFirst } = order
-  // With a filter or another order, the edges of the list aren't those of the loaded range, so loading there would never end.
-  const loadsMore = isPaging && typedText === '' && !isByColumn
-  const sourceId = isPaging ? session.id : (messages.scan?.id ?? 'live')
-  const { opensAt, rememberSelected } = useOpeningRow(messages, sourceId, rowsQuery, isNewestFirst)
-  const isReadingNewest = loadsMore && context.start.kind === 'newest'
-  const scrollToNewest = () => {
-    // If the newest record is not loaded, start there instead of reading everything in between.
-    if (!session.window.atEnd) messages.startAt('newest')
-    following.comeBack()
-  }
+  const appliedQuery = useAppliedQuery(messages)
+  const sourceId = isPaging ? pager.id : (messages.scan?.id ?? 'live')
+  const { opensAt, rememberSelected } = useOpeningRow(messages, sourceId, appliedQuery, isNewestFirst)
+  // A new key mounts the grid again, which resets its scroll position.
+  const gridKey = `${sourceId} ${appliedQuery} ${isNewestFirst} ${isSortedByColumn && JSON.stringify(order.sorting)}`
+  const position = isSortedByColumn ? positionOfSortedRows : findPositionInTime(messages, opensAt, appliedQuery !== '')
   return (
     <MessageGrid
-      key={`${sourceId} ${rowsQuery} ${isNewestFirst} ${isByColumn && JSON.stringify(order.sorting)}`}
+      key={gridKey}
+      {...position}
+      {...createScrollHandlers(messages, isSortedByColumn)}
       rows={rows}
-      firstIndex={isByColumn ? 0 : findFirstIndex(messages, isFiltered)}
-      choice={columns.choice}
+      columns={columns.choice}
       selectedKey={selection.cursor}
       selectedKeys={selection.keys}
-      onClear={selection.clear}
+      onClearSelection={selection.clear}
       markedKeys={markedKeys}
       sorting={order.sorting}
       isNewestFirst={isNewestFirst}
       onSort={order.toggle}
       headerMenu={column => headerMenu(column, order, onStats)}
-      opensAt={isByColumn ? 'start' : opensAt}
-      follows={!isByColumn && (following.isFollowing || (live !== null && !live.isPaused))}
-      newCount={isByColumn ? 0 : following.newCount}
-      onNewest={isReadingNewest ? scrollToNewest : null}
-      isBusy={isPaging && session.isLoading}
+      isBusy={isPaging && pager.isLoading}
       empty={<NoRows {...messages} />}
       onSelect={(row, selectionMode) => {
         rememberSelected(row)
         following.leave()
         selection.choose(row, selectionMode)
       }}
-      onNearStart={() => loadsMore && void session.more('backward')}
-      onNearEnd={() => loadsMore && void session.more('forward')}
-      onJump={edge => messages.startAt(edge === 'start' ? 'oldest' : 'newest')}
-      onScrolledAway={() => (live === null ? following.leave() : live.setPaused(true))}
-      onScrolledToEnd={following.comeBack}
-      onFarFromEnd={() => isReadingNewest && void session.countNew()}
-      onTopRow={messages.onTopRow}
       rowMenu={(row, part) =>
         rowMenu({
           context,
@@ -172,12 +154,56 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
   )
 }
 
+/** Returns the typed query whose rows are on screen. It stays the previous query until the new one has a result. */
+function useAppliedQuery({ matching, unsubmittedText }: Messages): string {
+  return useLast(matching.state === 'outdated' ? undefined : unsubmittedText) ?? ''
+}
+
+type GridPosition = Pick<MessageGridProps, 'firstIndex' | 'opensAt' | 'staysAtEnd' | 'newCount'>
+
+/** Rows that are sorted by a column open at the top, and do not follow new records. */
+const positionOfSortedRows: GridPosition = { firstIndex: 0, opensAt: 'start', staysAtEnd: false, newCount: 0 }
+
+function findPositionInTime(messages: Messages, opensAt: GridPosition['opensAt'], isFiltered: boolean): GridPosition {
+  const { following, live } = messages
+  const isLiveRunning = live !== null && !live.isPaused
+  return {
+    firstIndex: findFirstIndex(messages, isFiltered),
+    opensAt,
+    staysAtEnd: following.isFollowing || isLiveRunning,
+    newCount: following.newCount,
+  }
+}
+
+/** Scrolling loads more rows near the edges of the list, and decides whether the list follows new records. */
+function createScrollHandlers(messages: Messages, isSortedByColumn: boolean) {
+  const { context, pager, isPaging, live, unsubmittedText, following, startAt } = messages
+  // With a filter or another order, the edges of the list aren't those of the loaded range, so loading there would never end.
+  const loadsMore = isPaging && unsubmittedText === '' && !isSortedByColumn
+  const isReadingNewest = loadsMore && context.start.kind === 'newest'
+  const jumpToNewest = () => {
+    // If the newest record is not loaded, start there instead of reading everything in between.
+    if (!pager.window.atEnd) startAt('newest')
+    following.comeBack()
+  }
+  return {
+    onNearStart: () => loadsMore && void pager.more('backward'),
+    onNearEnd: () => loadsMore && void pager.more('forward'),
+    onJump: (edge: 'start' | 'end') => startAt(edge === 'start' ? 'oldest' : 'newest'),
+    onJumpToNewest: isReadingNewest ? jumpToNewest : null,
+    onScrolledAway: () => (live === null ? following.leave() : live.setPaused(true)),
+    onScrolledToEnd: following.comeBack,
+    onFarFromEnd: () => isReadingNewest && void pager.countNew(),
+    onTopRow: messages.onTopRow,
+  }
+}
+
 /**
  * Decides where the list is scrolled to when it is mounted again, for example after sorting. It returns to the row that was
  * selected last, unless it now shows another source or the matches of another query.
  */
 function useOpeningRow(messages: Messages, sourceId: string, query: string, isNewestFirst: boolean) {
-  const { context, rows, session, isPaging, live } = messages
+  const { context, rows, pager, isPaging, live } = messages
   const [lastSelection, setLastSelection] = useState({ source: sourceId, query, row: null as string | null })
   const isFiltered = query !== ''
   const isSameList = lastSelection.source === sourceId && (!isFiltered || lastSelection.query === query)
@@ -186,8 +212,8 @@ function useOpeningRow(messages: Messages, sourceId: string, query: string, isNe
     isPaging,
     isLive: live !== null,
     isFiltered,
-    session: session.session,
-    reopenAt: isSameList ? lastSelection.row : null,
+    session: pager.session,
+    lastSelectedKey: isSameList ? lastSelection.row : null,
     opensAtNewestMatch: context.start.kind === 'newest' || (isFiltered && isNewestFirst),
   })
   return { opensAt, rememberSelected: (row: RecordRow) => setLastSelection({ source: sourceId, query, row: rowKey(row) }) }
@@ -206,8 +232,8 @@ function headerMenu(column: string, { sortBy }: RowOrder, onStats: ShowStats): M
  * Returns the index of the first row. When this index decreases, the grid knows that rows were added in front, and keeps its
  * scroll position. A search from the newest record adds its matches in front, so their indexes count backwards: with 3 matches, it is -3.
  */
-function findFirstIndex({ context, isPaging, session, live, rows }: Messages, isFiltered: boolean): number {
-  if (isPaging && !isFiltered) return session.window.firstIndex
+function findFirstIndex({ context, isPaging, pager, live, rows }: Messages, isFiltered: boolean): number {
+  if (isPaging && !isFiltered) return pager.window.firstIndex
   if (live !== null) return isFiltered ? 0 : live.shown.firstIndex
   return context.start.kind === 'newest' ? -rows.length : 0
 }

@@ -24,37 +24,36 @@ import { chosenSpan } from './toolbar/start-choice.ts'
 import { type ColumnsInView, ViewMenu } from './toolbar/view-menu.tsx'
 import { useMessages, type Messages, type MessagesViewProps } from './use-messages.ts'
 import { OpenViewScope } from './views/open-view.tsx'
-import { useOpening } from './views/use-opening.ts'
+import { useInitialState } from './views/use-opening.ts'
 import { ViewsMenu } from './views/views-menu.tsx'
 import { texts } from './texts.ts'
 import styles from './messages.module.css'
 import toolbar from './toolbar/toolbar.module.css'
 
-/** The messages of a topic, from a chosen start and with paging in both directions. */
+/** A topic's Messages view: the toolbar, the list of records with its histogram, and beside them the inspector or the statistics. */
 export function MessagesView(props: MessagesViewProps) {
   // Undefined while the saved view that the tab opens with is loading.
-  const initialState = useOpening(props)
+  const initialState = useInitialState(props)
   if (initialState === undefined) return <Skeleton lines={14} />
   return (
     <OpenViewScope initial={initialState.openView}>
-      <OpenedMessages {...props} opening={initialState} />
+      <OpenedMessages {...props} initialState={initialState} />
     </OpenViewScope>
   )
 }
 
-function OpenedMessages({ opening: initialState, ...props }: MessagesViewProps & { readonly opening: TabState }) {
+function OpenedMessages({ initialState, ...props }: MessagesViewProps & { readonly initialState: TabState }) {
   const messages = useMessages(props, initialState)
-  const { context, reading, live, isPaging, session } = messages
+  const { context, reading, live, isPaging, pager } = messages
   const [columns, setColumns] = useState<ColumnsInView | null>(null)
   const isActiveTab = useIsActiveTab()
   const stats = useStatsPanel(props, messages)
-  const addColumn = useAddColumn(messages, columns?.automaticFields ?? [])
-  const addTerm = useLatestValue(messages.addTerm)
-  const fieldActions = useMemo(() => ({ addColumn, addTerm: (term: string) => addTerm.current(term) }), [addColumn, addTerm])
+  const fieldActions = useFieldActions(messages, columns)
   const viewRef = useRef<HTMLDivElement>(null)
+  /** Arrow Down in the search box moves the focus to the rows. */
   const focusRows = () => {
     const grid = viewRef.current?.querySelector<HTMLElement>('[role=grid]')
-    if (messages.rows.length === 0 || messages.matching.state === 'waiting') return
+    if (messages.rows.length === 0 || messages.matching.state === 'outdated') return
     grid?.focus()
     // The list then handles the key as if it had had the focus, and selects a row.
     grid?.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowDown', bubbles: true }))
@@ -63,11 +62,11 @@ function OpenedMessages({ opening: initialState, ...props }: MessagesViewProps &
     <WithHistogram
       context={context}
       search={messages.scan?.state}
-      isShown={isActiveTab}
+      isActiveTab={isActiveTab}
       isLive={live !== null}
       hasSidePanel={props.isInspecting || stats.isShown}
-      isLoadingRows={isPaging && session.isLoading}
-      chosen={chosenSpan(reading.choice, context)}
+      isLoadingRows={isPaging && pager.isLoading}
+      readRange={chosenSpan(reading.choice, context)}
       onChoose={(timestampMs, untilMs) => reading.choose({ ...reading.choice, kind: 'between', timestampMs, untilMs })}
     >
       <MessagesBody
@@ -89,13 +88,21 @@ function OpenedMessages({ opening: initialState, ...props }: MessagesViewProps &
   )
 }
 
+/** Lets the inspector add a field of its record as a column, or as a term of the query. */
+function useFieldActions(messages: Messages, columns: ColumnsInView | null) {
+  const addColumn = useAddColumn(messages, columns?.automaticFields ?? [])
+  const addTerm = useLatestValue(messages.addTerm)
+  return useMemo(() => ({ addColumn, addTerm: (term: string) => addTerm.current(term) }), [addColumn, addTerm])
+}
+
 /** Owns the state of the statistics panel. Its scan is kept here, so that it continues while the inspector covers the panel. */
 function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages: Messages) {
   const [target, setTarget] = useState<StatsTarget | null>(null)
   const [timesOpened, setTimesOpened] = useState(0)
   const statsRun = useStats(messages, target)
   const panelRef = useRef<HTMLElement>(null)
-  const button = useRef<HTMLButtonElement>(null)
+  const buttonRef = useRef<HTMLButtonElement>(null)
+  // Moves the focus to the panel each time it is opened.
   useEffect(() => {
     if (timesOpened === 0) return undefined
     // A menu that is closing moves the focus back to its button in a timer. Wait for a frame and a timer, so that the panel gets it last.
@@ -115,13 +122,13 @@ function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages:
   }
   const close = () => {
     setTarget(null)
-    button.current?.focus()
+    buttonRef.current?.focus()
   }
   const isShown = target !== null && !isInspecting
   return {
     show,
     isShown,
-    button,
+    buttonRef,
     toggle: () => (isShown ? close() : show(target ?? { field: 'key', view: 'top' })),
     panel: target && (
       <StatsPanel ref={panelRef} messages={messages} target={target} run={statsRun} onTarget={setTarget} onClose={close} />
@@ -137,7 +144,7 @@ interface ToolbarProps {
   readonly onArrowDown: () => void
 }
 
-function Toolbar({ page, messages, columns, stats: { button, isShown, toggle }, onArrowDown }: ToolbarProps) {
+function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle }, onArrowDown }: ToolbarProps) {
   const { reading, formats, live, startAt } = messages
   return (
     <div className={toolbar.bar} role="group" aria-label={texts.toolbar.name}>
@@ -145,7 +152,7 @@ function Toolbar({ page, messages, columns, stats: { button, isShown, toggle }, 
       <SearchField messages={messages} onArrowDown={onArrowDown} />
       <ViewMenu reading={reading} formats={formats} columns={columns} />
       <ViewsMenu page={page} messages={messages} columns={columns} />
-      <IconButton ref={button} label={statsTexts.name} tone="plain" isPressed={isShown} onClick={toggle}>
+      <IconButton ref={buttonRef} label={statsTexts.name} tone="plain" isPressed={isShown} onClick={toggle}>
         <ChartBar aria-hidden />
       </IconButton>
       <Button isPressed={live !== null} onClick={() => startAt(live === null ? 'live' : 'newest')}>

@@ -16,27 +16,28 @@ const words = texts.empty
 
 /** Explains why there are no rows, and offers the next step. */
 export function NoRows(props: Messages) {
-  const { session, live, scan, loaded: loadedRows } = props
+  const { pager, live, scan, loadedRows } = props
   if (loadedRows.length > 0)
     return props.matching.state === 'done' ? <NoFilterMatches {...props} /> : <EmptyState title={words.filtering} />
-  const hasFailed = live === null ? scan?.hasFailed === true : live.buffer.problem !== null
-  if (hasFailed) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
+  const hasSearchOrLiveFailed = live === null ? scan?.hasFailed === true : live.buffer.problem !== null
+  if (hasSearchOrLiveFailed) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
   if (live !== null)
     return <EmptyState title={live.buffer.isReady ? words.live : words.liveStarting}>{words.liveHint}</EmptyState>
   if (scan !== null) return <NoSearchMatches scan={scan} />
-  if (session.failure !== null) return <FailureState failure={session.failure} onRetry={session.retry} />
-  if (session.isLoading || session.session === null) return <Skeleton lines={14} />
+  if (pager.failure !== null) return <FailureState failure={pager.failure} onRetry={pager.retry} />
+  if (pager.isLoading || pager.session === null) return <Skeleton lines={14} />
   return <NoRecords {...props} />
 }
 
 function NoSearchMatches({ scan: { state, request } }: { readonly scan: ScanResult }) {
   const zone = useTimeZone()
-  if (computeProgress(state) !== 1) return <EmptyState title={words.searching} />
+  const isComplete = computeProgress(state) === 1
+  if (!isComplete) return <EmptyState title={words.searching} />
   const searchSummary = words.notFoundHint(totals(state).scanned, rangeText(request, zone))
   return <EmptyState title={words.notFound}>{searchSummary}</EmptyState>
 }
 
-function NoFilterMatches({ loaded: loadedRows, live, startAt, searching: { search, setSearch, submit } }: Messages) {
+function NoFilterMatches({ loadedRows, live, startAt, searching: { search, setSearch, submit } }: Messages) {
   const searchTopic = () => {
     submit(search.draft)
     if (live !== null) startAt('newest')
@@ -52,16 +53,18 @@ function NoFilterMatches({ loaded: loadedRows, live, startAt, searching: { searc
   return <EmptyState title={words.noMatch(loadedRows.length)} actions={actions} />
 }
 
-function NoRecords({ session, context, startAt }: Messages) {
+function NoRecords({ pager, context, startAt }: Messages) {
   const readOnlyReason = useReadOnlyReason(context.connection)
   const zone = useTimeZone()
   const { connection, topic } = context
   const address = useConnection(connection)?.bootstrap[0]
   const showNewestButton = <Button onClick={() => startAt('newest')}>{words.showNewest}</Button>
-  if (session.coverage.gaps.some(isFailedRead)) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
-  const note = session.session?.note ?? null
+  if (pager.coverage.gaps.some(isFailedRead)) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
+  // The main process may explain why there are no records, for example because none is as recent as the requested time.
+  const note = pager.session?.note ?? null
   if (note !== null) return <EmptyState title={zonedNote(note, zone)} actions={showNewestButton} />
-  const hasOnlyHiddenRecords = (session.session?.recordsAtMost ?? 0) > 0
+  // Offsets without any row belong to records that the isolation level hides, or that compaction has removed.
+  const hasOnlyHiddenRecords = (pager.session?.recordsAtMost ?? 0) > 0
   if (hasOnlyHiddenRecords)
     return (
       <EmptyState title={words.hidden} actions={showNewestButton}>

@@ -130,8 +130,8 @@ export const texts = {
     new: (records: number) => `${formatCount(records)} new`,
     end: 'End',
     absent: (position: string) => `There is no record to show at ${position}.`,
-    toCome: (partitions: number, all: number, way: 'up' | 'down') =>
-      `No rows are loaded yet for ${formatCount(partitions)} of ${plural(all, 'partition')}. Scroll ${way} to see them.`,
+    unloadedPartitions: (partitions: number, all: number, direction: 'up' | 'down') =>
+      `No rows are loaded yet for ${formatCount(partitions)} of ${plural(all, 'partition')}. Scroll ${direction} to see them.`,
   },
 
   /** Why there is no row. */
@@ -173,7 +173,6 @@ export const texts = {
       append: 'Ordered by append time, partition, offset',
       unknown: 'Ordered by time, partition, offset',
     },
-    whole: 'all loaded',
     fromFirst: 'from the oldest record',
     fromTime: (time: string) => `from ${time}`,
     toLast: 'up to the newest record',

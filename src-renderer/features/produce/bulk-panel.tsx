@@ -1,4 +1,4 @@
-import { useState, useDeferredValue } from 'react'
+import { useState } from 'react'
 import { FileChoice } from '../../common/files/file-choice.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Checkbox, TextField } from '../../widgets/controls/fields.tsx'
@@ -6,13 +6,13 @@ import { Section } from '../../widgets/layout/layout.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { Labelled } from './delivery-fields.tsx'
 import {
-  defaultRunFields,
+  defaultBulkOptions,
   generatedInput,
   listSchemaParts,
-  manyInput,
+  toProduceManyOptions,
   optionProblems,
   type KeyOrValue,
-  type RunFields,
+  type BulkOptions,
   type TransactionChoice,
 } from './many-options.ts'
 import { PlaceholderList } from './placeholder-help.tsx'
@@ -20,8 +20,7 @@ import { recordInput, withLinePlaceholder, type ProduceForm } from './produce-fo
 import type { ProduceRun } from './run-progress.tsx'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
-import { useCall } from '../../bridge/use-call.ts'
-import { FailureText } from '../../widgets/display/states.tsx'
+import { RecordsPreview } from './records-preview.tsx'
 
 const words = texts.run
 
@@ -32,7 +31,8 @@ export interface BulkPanelProps {
   readonly form: ProduceForm
   readonly onForm: (form: ProduceForm) => void
   readonly run: ProduceRun
-  readonly readOnlyReason: string | undefined
+  /** Why the template cannot be sent. */
+  readonly disabledReason: string | undefined
 }
 
 const transactionOptions: readonly { readonly value: TransactionChoice; readonly label: string; readonly hint?: string }[] = [
@@ -43,16 +43,16 @@ const transactionOptions: readonly { readonly value: TransactionChoice; readonly
 ]
 
 /** Produces many records from the template. The options are their number, rate, transaction and a file with values. */
-export function BulkPanel({ connection, topic, form, onForm, run, readOnlyReason }: BulkPanelProps) {
-  const [options, setOptions] = useState<RunFields>(defaultRunFields)
-  const changeOptions = (next: RunFields) => {
+export function BulkPanel({ connection, topic, form, onForm, run, disabledReason: templateProblem }: BulkPanelProps) {
+  const [options, setOptions] = useState<BulkOptions>(defaultBulkOptions)
+  const changeOptions = (next: BulkOptions) => {
     const isNewFile = options.file === '' && next.file !== ''
-    // The default count would cut a new file short.
-    setOptions(isNewFile && next.count === defaultRunFields.count ? { ...next, count: '' } : next)
+    // An empty count sends every line of the file, whereas the default count would cut it short.
+    setOptions(isNewFile && next.count === defaultBulkOptions.count ? { ...next, count: '' } : next)
     // The template must use the file's lines, or every record would be the same.
     if (isNewFile) onForm(withLinePlaceholder(form))
   }
-  const disabledReason = readOnlyReason ?? Object.values(optionProblems(options))[0]
+  const disabledReason = templateProblem ?? Object.values(optionProblems(options))[0]
   // A key or value that has a registry schema can be generated from it, instead of being filled in from the template.
   const schemaParts = listSchemaParts(form)
   const generatedParts = schemaParts.filter(name => options.generate.includes(name))
@@ -63,7 +63,7 @@ export function BulkPanel({ connection, topic, form, onForm, run, readOnlyReason
       topic,
       ...recordInput(form),
       ...generatedInputs,
-      ...manyInput(options),
+      ...toProduceManyOptions(options),
       generate: generatedParts,
     })
   }
@@ -89,14 +89,14 @@ export function BulkPanel({ connection, topic, form, onForm, run, readOnlyReason
           chosen={generatedParts}
           onChange={chosen => changeOptions({ ...options, generate: chosen })}
         />
-        <RunOptionFields options={options} onChange={changeOptions} />
+        <BulkOptionFields options={options} onChange={changeOptions} />
       </Section>
       <RecordsPreview
         connection={connection}
         topic={topic}
         form={form}
         generate={generatedParts}
-        seed={manyInput(options).seed ?? null}
+        seed={toProduceManyOptions(options).seed ?? null}
       />
       <Section title={texts.placeholders.title}>
         <PlaceholderList hasFile />
@@ -105,14 +105,14 @@ export function BulkPanel({ connection, topic, form, onForm, run, readOnlyReason
   )
 }
 
-interface RunOptionFieldsProps {
-  readonly options: RunFields
-  readonly onChange: (options: RunFields) => void
+interface BulkOptionFieldsProps {
+  readonly options: BulkOptions
+  readonly onChange: (options: BulkOptions) => void
 }
 
-function RunOptionFields({ options, onChange }: RunOptionFieldsProps) {
+function BulkOptionFields({ options, onChange }: BulkOptionFieldsProps) {
   const problems = optionProblems(options)
-  const update = (change: Partial<RunFields>) => onChange({ ...options, ...change })
+  const update = (change: Partial<BulkOptions>) => onChange({ ...options, ...change })
   return (
     <>
       <div className={styles.delivery}>
@@ -181,61 +181,5 @@ function GenerateChoice({ parts, chosen, onChange }: GenerateChoiceProps) {
       ))}
       {chosen.length > 0 && <p className="muted">{words.generateHint}</p>}
     </div>
-  )
-}
-
-const sampleCount = 3
-const sampleCharsMax = 400
-
-interface RecordsPreviewProps extends Pick<BulkPanelProps, 'connection' | 'topic' | 'form'> {
-  /** The parts that are generated from their schema. */
-  readonly generate: readonly KeyOrValue[]
-  readonly seed: number | null
-}
-
-/** The first keys or values. Undefined if the part is null or empty. */
-function usePartPreview(name: KeyOrValue, { connection, topic, form, generate, seed }: RecordsPreviewProps) {
-  const part = form[name]
-  const isGenerated = generate.includes(name)
-  const text = useDeferredValue(part.isNull ? '' : part.text)
-  const templatePreview = useCall(
-    'records.previewTemplate',
-    isGenerated || text === '' ? null : { text, count: sampleCount, seed },
-  )
-  const generatedPreview = useCall(
-    'records.previewGenerated',
-    isGenerated ? { connection, topic, name, typed: generatedInput(part), count: sampleCount, seed } : null,
-  )
-  if (isGenerated) return generatedPreview
-  return text === '' ? undefined : templatePreview
-}
-
-function formatSample(preview: ReturnType<typeof usePartPreview>, index: number): string {
-  if (preview === undefined) return 'null'
-  return preview.data?.[index] ?? '…'
-}
-
-/** Shows the first records without sending them. */
-function RecordsPreview(props: RecordsPreviewProps) {
-  const keys = usePartPreview('key', props)
-  const values = usePartPreview('value', props)
-  const failure = keys?.failure ?? values?.failure
-  if (keys === undefined && values === undefined) return null
-  return (
-    <Section title={texts.run.preview} aside={<span className="muted">{texts.run.previewNote}</span>}>
-      {failure !== undefined && (
-        <div className={styles.run}>
-          <FailureText failure={failure} />
-        </div>
-      )}
-      <ol className={styles.samples} aria-label={texts.run.preview}>
-        {Array.from({ length: sampleCount }, (_, index) => (
-          <li key={`${index}`} className="mono">
-            <span className="muted">{formatSample(keys, index)} → </span>
-            {formatSample(values, index).slice(0, sampleCharsMax)}
-          </li>
-        ))}
-      </ol>
-    </Section>
   )
 }

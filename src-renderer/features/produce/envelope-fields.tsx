@@ -1,7 +1,7 @@
 import { describeEnvelope } from '../../../src-main/contract/envelope.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { Select } from '../../widgets/controls/select.tsx'
-import type { PartField } from './produce-form.ts'
+import type { PartField } from './part-field.ts'
 import { texts } from './texts.ts'
 
 /**
@@ -20,13 +20,16 @@ interface PartVersionSelectProps {
 export function PartVersionSelect({ connection, label, part, onChange }: PartVersionSelectProps) {
   const { data } = useCall('registry.subject', { connection, subject: part.subject })
   const liveVersions = data?.versions.filter(entry => !entry.isDeleted).map(entry => entry.version) ?? []
-  const chosenVersion = part.version ?? part.envelope?.version ?? liveVersions.at(-1)
-  const versions = chosenVersion === undefined ? [] : [...new Set([...liveVersions, chosenVersion])].sort((a, b) => b - a)
+  const latestVersion = liveVersions.at(-1)
+  const chosenVersion = part.version ?? part.envelope?.version ?? latestVersion
+  if (chosenVersion === undefined) return null
+  // The version of a copied record is offered even if it has been deleted since.
+  const versions = [...new Set([...liveVersions, chosenVersion])].sort((a, b) => b - a)
   if (versions.length < 2) return null
   const options = versions.map(version => ({
     value: String(version),
     label: texts.schemas.version(version),
-    ...(version === liveVersions.at(-1) && { hint: texts.schemas.latest }),
+    ...(version === latestVersion && { hint: texts.schemas.latest }),
   }))
   return (
     <Select
@@ -39,8 +42,9 @@ export function PartVersionSelect({ connection, label, part, onChange }: PartVer
 }
 
 /** Says how the part will be framed, or why it can only be edited as bytes. */
-export function EnvelopeNote({ part: { isNull, encoding, envelope, whyBytes } }: { readonly part: PartField }) {
+export function EnvelopeNote({ part: { isNull, encoding, envelope, whyBytes: bytesOnlyReason } }: { readonly part: PartField }) {
   if (isNull) return null
   if (envelope !== undefined) return <p className="muted">{texts.schemas.sentAs(describeEnvelope(envelope))}</p>
-  return whyBytes !== undefined && encoding === 'base64' ? <p className="warn">{texts.schemas.onlyBytes(whyBytes)}</p> : null
+  if (bytesOnlyReason === undefined || encoding !== 'base64') return null
+  return <p className="warn">{texts.schemas.onlyBytes(bytesOnlyReason)}</p>
 }

@@ -3,15 +3,8 @@ import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { Checkbox, TextArea } from '../../widgets/controls/fields.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { encodingOptions, preventLineBreak } from './part-input.tsx'
-import {
-  changedHeader,
-  withHeader,
-  withoutHeader,
-  withText,
-  type Encoding,
-  type HeaderField,
-  type ProduceForm,
-} from './produce-form.ts'
+import { changedHeader, withHeader, withoutHeader, type HeaderField, type ProduceForm } from './produce-form.ts'
+import { withText, type Encoding } from './part-field.ts'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
 

@@ -1,5 +1,6 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import { partInput, type PartField, type ProduceForm } from './produce-form.ts'
+import { partInput, type PartField } from './part-field.ts'
+import type { ProduceForm } from './produce-form.ts'
 import { parseCount, type ParsedNumber, parseRecordRate, parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { texts } from './texts.ts'
 
@@ -8,7 +9,7 @@ export type TransactionChoice = 'none' | 'commit' | 'abort' | 'ask'
 export type KeyOrValue = 'key' | 'value'
 
 /** The options for producing many records, as typed. */
-export interface RunFields {
+export interface BulkOptions {
   readonly count: string
   readonly rate: string
   readonly transaction: TransactionChoice
@@ -18,7 +19,14 @@ export interface RunFields {
   readonly generate: readonly KeyOrValue[]
 }
 
-export const defaultRunFields: RunFields = { count: '1000', rate: '100', transaction: 'none', file: '', seed: '', generate: [] }
+export const defaultBulkOptions: BulkOptions = {
+  count: '1000',
+  rate: '100',
+  transaction: 'none',
+  file: '',
+  seed: '',
+  generate: [],
+}
 
 const countMax = 1_000_000_000
 const ratePerSecondMin = 0.01
@@ -33,7 +41,7 @@ export interface OptionProblems {
 }
 
 /** Returns an error message for each invalid field. An ambiguous number gets the parser's own explanation. */
-export function optionProblems({ count, rate, seed, file }: RunFields): OptionProblems {
+export function optionProblems({ count, rate, seed, file }: BulkOptions): OptionProblems {
   const parsedCount = parseCount(count)
   const parsedRate = parseRecordRate(rate)
   const parsedSeed = parseWholeNumber(seed)
@@ -50,7 +58,7 @@ export function optionProblems({ count, rate, seed, file }: RunFields): OptionPr
 
 type ProduceManyOptions = Pick<InputOf<'records.produceMany'>, 'count' | 'ratePerSecond' | 'transaction' | 'file' | 'seed'>
 
-export const manyInput = ({ count, rate, transaction, file, seed }: RunFields): ProduceManyOptions => ({
+export const toProduceManyOptions = ({ count, rate, transaction, file, seed }: BulkOptions): ProduceManyOptions => ({
   count: parseCount(count).value ?? null,
   ratePerSecond: parseRecordRate(rate).value ?? null,
   transaction: transaction === 'none' ? null : { outcome: transaction },

@@ -5,7 +5,7 @@ import { isBoolean, useRemembered } from '../../preferences/use-remembered.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Checkbox, TextArea } from '../../widgets/controls/fields.tsx'
 import { Select, type SelectOption } from '../../widgets/controls/select.tsx'
-import { type Encoding, type PartField, takesJson, withSchemaChoice, withText } from './produce-form.ts'
+import { type Encoding, type PartField, takesJson, withSchemaChoice, withText } from './part-field.ts'
 import { texts } from './texts.ts'
 import type { TypeMismatch } from './value-warning.ts'
 import styles from './produce.module.css'
@@ -81,8 +81,8 @@ export function ValueInput(props: PartInputProps & { readonly mismatch: TypeMism
   const [usesCodeEditor, setUsesCodeEditor] = useRemembered('produce.code-editor', true, isBoolean)
   const startsLikeJson = part.encoding === 'text' && /^\s*[{[]/.test(part.text)
   const language = isJson || startsLikeJson ? 'json' : 'plaintext'
-  const emptyText = isJson ? '{ }' : ''
-  const placeholder = part.isNull ? words.noValue : emptyText
+  const emptyPlaceholder = isJson ? '{ }' : ''
+  const placeholder = part.isNull ? words.noValue : emptyPlaceholder
   return (
     <PartFrame
       {...props}
@@ -177,9 +177,7 @@ function PartFrame(
   )
 }
 
-/**
- * Configures the value's code editor once it has loaded: disables auto-closing and suggestions, and highlights the line of a type mismatch.
- */
+/** Configures the value's code editor once it has loaded: disables auto-closing and suggestions, and marks a type mismatch. */
 function useValueEditor(text: string, mismatch: TypeMismatch | undefined) {
   const [editor, setEditor] = useState<CodeEditor | undefined>(undefined)
   useEffect(() => {
@@ -191,7 +189,12 @@ function useValueEditor(text: string, mismatch: TypeMismatch | undefined) {
       suggestOnTriggerCharacters: false,
     })
   }, [editor])
+  useMismatchMark(editor, text, mismatch)
+  return [editor, setEditor] as const
+}
 
+/** Highlights the line of a JSON field whose type is unusual for the topic, and adds a remark such as `usually a number` after it. */
+function useMismatchMark(editor: CodeEditor | undefined, text: string, mismatch: TypeMismatch | undefined): void {
   const mismatchLine = mismatch === undefined ? undefined : text.slice(0, mismatch.at).split(/\r\n?|\n/).length
   const remark = mismatch?.remark
   useEffect(() => {
@@ -210,7 +213,6 @@ function useValueEditor(text: string, mismatch: TypeMismatch | undefined) {
     return () => decorations.clear()
     // `text` is a dependency because setting the text programmatically also clears the decorations.
   }, [editor, mismatchLine, remark, text])
-  return [editor, setEditor] as const
 }
 
 /**

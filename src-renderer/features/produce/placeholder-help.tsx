@@ -10,6 +10,7 @@ import styles from './produce.module.css'
 
 const words = texts.placeholders
 
+/** Lists the placeholders, such as `{{uuid}}`. `{{line}}` is only listed where records can be produced from a file. */
 export const PlaceholderList = ({ hasFile }: { readonly hasFile: boolean }) => (
   <dl className={styles.placeholders}>
     {placeholders

@@ -1,42 +1,36 @@
 import { useState, type ReactNode, type SetStateAction } from 'react'
 import { ChevronLeft } from 'lucide-react'
-import { useReadOnlyReason } from '../../common/cluster/connections.ts'
 import { Headline } from '../../common/monitoring/headline.tsx'
 import { openPage } from '../../navigation/tabs.ts'
-import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { useScreenKeys } from '../../widgets/input/keys.ts'
 import { Bar, Page, Title } from '../../widgets/layout/layout.tsx'
 import { Banner, Skeleton } from '../../widgets/display/states.tsx'
 import { SubTabs } from '../../widgets/controls/tabs.tsx'
-import { DeliveryFields, PartitionChoice, useKeyPartition } from './delivery-fields.tsx'
+import { DeliveryFields } from './delivery-fields.tsx'
+import { PartitionChoice } from './partition-choice.tsx'
 import { BulkPanel } from './bulk-panel.tsx'
 import { KeyInput, ValueInput } from './part-input.tsx'
-import { isTemplate, validateForm, produceInput, type ProduceForm } from './produce-form.ts'
+import type { ProduceForm } from './produce-form.ts'
+import { validateForm } from './validate-form.ts'
 import { PlaceholderLine } from './placeholder-help.tsx'
-import { RunProgress, useProduceRun } from './run-progress.tsx'
+import { RunProgress } from './run-progress.tsx'
 import { SavedRecords } from './saved-records.tsx'
-import { SendList, useSends } from './send-list.tsx'
+import { SendList } from './send-list.tsx'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
 import { useProduceForm } from './use-produce-form.ts'
-import { describeRecord, loadingSentence, manySentence, type ProduceSentence, recordSentence } from './produce-sentence.ts'
+import { loadingStatus, type FormFix, type FormStatus } from './form-status.ts'
 import type { TypeMismatch } from './value-warning.ts'
 import { useMonaco } from '../../editor/monaco.ts'
 import { HeaderFields } from './header-fields.tsx'
-import { useCall } from '../../bridge/use-call.ts'
-import { useWriteCheck } from './use-write-check.ts'
+import { type Mode, useSending } from './use-sending.ts'
 
 /**
  * The Produce page. It sends a single record (mode `one`), or uses the form as a template for many records (mode `many`). Above
- * the form, a "sentence" says whether the record is ready, or warns that it differs from the topic's usual format. A warning may
+ * the form, a status line says whether the record is ready, or warns that it differs from the topic's usual format. A warning may
  * come with a fix: for example, it offers to convert `"12"` to a number if that field is usually numeric.
  */
-
-type Mode = 'one' | 'many'
-
-/** The number of recent records that are examined to learn the usual format of a topic. */
-const formatSampleRecords = 1_000
 
 interface ProducePageProps {
   readonly connection: string
@@ -54,7 +48,7 @@ export function ProducePage({ connection, topic }: ProducePageProps) {
       <ProduceBar connection={connection} topic={topic} mode={mode} onMode={setMode} />
       {isLoading ? (
         <>
-          <FormHead sentence={loadingSentence}>
+          <FormHead status={loadingStatus}>
             <Button onClick={formState.clear}>{texts.startEmpty}</Button>
           </FormHead>
           <Skeleton lines={12} />
@@ -68,66 +62,21 @@ export function ProducePage({ connection, topic }: ProducePageProps) {
 
 type ComposerProps = ProducePageProps & Omit<ReturnType<typeof useProduceForm>, 'isLoading'> & { readonly mode: Mode }
 
-/** Checks the form's record, and sends it only after the user has seen the warnings. */
-function useSending({ connection, topic, mode, form }: Pick<ComposerProps, 'connection' | 'topic' | 'mode' | 'form'>) {
-  const readOnlyReason = useReadOnlyReason(connection)
-  const timeZone = useTimeZone()
-  const { sends, send } = useSends()
-  const run = useProduceRun()
-  const fieldProblems = mode === 'one' ? validateForm(form, timeZone) : {}
-  const disabledReasonBeforeCheck = readOnlyReason ?? Object.values(fieldProblems)[0]
-  const input = { ...produceInput(connection, topic, form, timeZone), ...(mode === 'many' && { fillPlaceholders: true }) }
-  // The main process checks the record too. `confirm` repeats that check, and is false if it finds anything that is not yet shown.
-  const { verdict, confirm, forget: forgetVerdict } = useWriteCheck(disabledReasonBeforeCheck === undefined ? input : null)
-  const disabledReason = disabledReasonBeforeCheck ?? verdict?.problem ?? undefined
-  const usualTypes = useCall('records.usualTypes', { connection, topic, records: formatSampleRecords }).data
-  // A key with placeholders is only known once it is sent, so its partition cannot be predicted.
-  const isKeyKnown = mode === 'one' && !isTemplate(form, form.key)
-  const keyPartition = useKeyPartition(connection, topic, isKeyKnown ? form.key : undefined)
-  const sentenceWithoutWarnings =
-    mode === 'many' && disabledReason === undefined ? manySentence : recordSentence(form, disabledReason, usualTypes)
-  const sentence = describeRecord(sentenceWithoutWarnings, form, verdict?.warnings ?? [])
-  const submit = () => {
-    if (mode === 'one' && disabledReason === undefined)
-      void confirm(input).then(isConfirmed => (isConfirmed ? send(input, form) : undefined))
-  }
-  const startRun: typeof run.start = async bulkInput => {
-    const isConfirmed = await confirm({ ...bulkInput, fillPlaceholders: true })
-    return isConfirmed ? run.start(bulkInput) : undefined
-  }
-  return {
-    readOnlyReason,
-    fieldProblems,
-    disabledReason,
-    keyPartition,
-    sentence,
-    sends,
-    run: { ...run, start: startRun },
-    submit,
-    forgetVerdict,
-  }
-}
-
+/** The loaded form: its status and buttons, the record's fields, and beside them the delivery options. */
 function Composer({ connection, topic, mode, form, setForm, clear, isRestored, isTooLarge }: ComposerProps) {
-  const { readOnlyReason, fieldProblems, disabledReason, keyPartition, sentence, sends, run, submit, forgetVerdict } = useSending(
-    {
-      connection,
-      topic,
-      mode,
-      form,
-    },
-  )
-  const { mismatch, fix, isWarned } = sentence
+  const sending = useSending({ connection, topic, mode, form })
+  const { readOnlyReason, fieldProblems, disabledReason, keyPartition, status, sends, run, submit, forgetVerdict } = sending
+  const { mismatch, fix, hasWarning } = status
   useScreenKeys([{ key: 'Enter', mod: true, label: texts.sendKey, run: submit, inFields: true }])
   const sharedProps = { connection, topic, form }
   return (
     <>
-      <FormHead sentence={sentence} isRestored={isRestored}>
+      <FormHead status={status} isRestored={isRestored}>
         <RecordButtons
           isSingleRecord={mode === 'one'}
           disabledReason={disabledReason}
           fix={fix}
-          isWarned={isWarned}
+          hasWarning={hasWarning}
           onClear={clear}
           onSend={submit}
           onFix={fixedForm => {
@@ -158,7 +107,7 @@ function Composer({ connection, topic, mode, form, setForm, clear, isRestored, i
             onLoad={setForm}
           />
           {mode === 'one' && <SendList connection={connection} topic={topic} sends={sends} onReuse={setForm} />}
-          {mode === 'many' && <BulkPanel {...sharedProps} run={run} readOnlyReason={disabledReason} onForm={setForm} />}
+          {mode === 'many' && <BulkPanel {...sharedProps} run={run} disabledReason={disabledReason} onForm={setForm} />}
         </div>
       </div>
     </>
@@ -166,7 +115,7 @@ function Composer({ connection, topic, mode, form, setForm, clear, isRestored, i
 }
 
 interface FormHeadProps {
-  readonly sentence: ProduceSentence
+  readonly status: FormStatus
   /** True if the form shows a draft from an earlier visit. */
   readonly isRestored?: boolean
   /** The buttons. */
@@ -174,15 +123,13 @@ interface FormHeadProps {
 }
 
 /** Always has room for a warning, so that the form does not move while the user types. */
-const FormHead = ({ sentence, isRestored = false, children }: FormHeadProps) => (
+const FormHead = ({ status, isRestored = false, children }: FormHeadProps) => (
   <div className={styles.head}>
     <div className="grow" role="status">
-      {sentence.tone === 'warn' && (
-        <Headline tone="warn" main={sentence.main} rest={sentence.rest} isSmall isOneLine isLive={false} />
-      )}
+      {status.tone === 'warn' && <Headline tone="warn" main={status.main} rest={status.rest} isSmall isOneLine isLive={false} />}
       <p className="muted">
-        {isRestored && sentence.tone === 'good' && `${texts.sentence.restored} `}
-        {sentence.note}
+        {isRestored && status.tone === 'good' && `${texts.status.restored} `}
+        {status.note}
       </p>
     </div>
     {children}
@@ -194,9 +141,9 @@ interface RecordButtonsProps {
   readonly isSingleRecord: boolean
   /** Why the record cannot be sent. */
   readonly disabledReason: string | undefined
-  readonly fix: ReturnType<typeof describeRecord>['fix']
+  readonly fix: FormFix | undefined
   /** Turns "Send" into "Send anyway". */
-  readonly isWarned: boolean
+  readonly hasWarning: boolean
   readonly onFix: (form: ProduceForm) => void
   readonly onClear: () => void
   readonly onSend: () => void
@@ -206,7 +153,7 @@ interface RecordButtonsProps {
  * The fix button comes first, so that when it disappears no other button moves under the pointer, where a second click would send or
  * clear the record.
  */
-const RecordButtons = ({ isSingleRecord, disabledReason, fix, isWarned, onFix, onClear, onSend }: RecordButtonsProps) => (
+const RecordButtons = ({ isSingleRecord, disabledReason, fix, hasWarning, onFix, onClear, onSend }: RecordButtonsProps) => (
   <>
     {fix !== undefined && (
       <Button tone="primary" onClick={() => onFix(fix.form)}>
@@ -218,7 +165,7 @@ const RecordButtons = ({ isSingleRecord, disabledReason, fix, isWarned, onFix, o
     </Button>
     {isSingleRecord && (
       <Button tone={fix === undefined ? 'primary' : 'plain'} disabledReason={disabledReason} title="Ctrl+Enter" onClick={onSend}>
-        {isWarned ? texts.sendAnyway : texts.send}
+        {hasWarning ? texts.sendAnyway : texts.send}
       </Button>
     )}
   </>

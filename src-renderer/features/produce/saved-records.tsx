@@ -8,28 +8,12 @@ import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
 import { Section } from '../../widgets/layout/layout.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
-import { formFromSaved, formToSaved, type ProduceForm } from './produce-form.ts'
+import { formFromSaved, formToSaved } from './saved-form.ts'
+import type { ProduceForm } from './produce-form.ts'
 import styles from './produce.module.css'
 import { texts } from './texts.ts'
 
 const words = texts.saved
-
-/**
- * Removes the schema version from a part if it is the subject's latest. The saved record then follows its subject, even on
- * clusters that number the versions differently.
- */
-async function withoutLatestVersion(connection: string, part: SavedRecord['key']): Promise<SavedRecord['key']> {
-  if (part?.version === undefined || part.subject === undefined) return part
-  const { version, ...partWithoutVersion } = part
-  const subject = await bridge.call('registry.subject', { connection, subject: part.subject }).catch(() => undefined)
-  const hasNewerVersion = subject?.versions.some(other => !other.isDeleted && other.version > version) === true
-  return hasNewerVersion ? part : partWithoutVersion
-}
-
-/** Replaces `before` with `after`. Null for `before` adds a record, and null for `after` deletes one. */
-async function changeRecord(before: SavedRecord | null, after: SavedRecord | null): Promise<void> {
-  await bridge.call('saved.changeRecord', { before, after })
-}
 
 interface SavedRecordsProps {
   readonly connection: string
@@ -44,6 +28,7 @@ type OpenDialog = { readonly kind: 'save' } | { readonly kind: 'rename' | 'delet
 export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsProps) {
   const { data, failure } = useLatest('saved.watch', undefined)
   const records = data?.records ?? []
+  const isFileReadable = data?.problem === null
   const problem = data?.problem ?? failure?.message
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
   // The saved record as it was when the form loaded it. If the file has changed since, for example by `git pull`, saving over it is rejected.
@@ -57,7 +42,8 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
   const save = async (name: string) => {
     const formRecord = formToSaved(form, name, topic)
     const key = await withoutLatestVersion(connection, formRecord.key)
-    const record = { ...formRecord, key, value: await withoutLatestVersion(connection, formRecord.value) }
+    const value = await withoutLatestVersion(connection, formRecord.value)
+    const record = { ...formRecord, key, value }
     const existingRecord = findRecord(name) ?? null
     const replacesLoaded = existingRecord !== null && loadedRecord?.name === name
     await changeRecord(replacesLoaded ? loadedRecord : existingRecord, record)
@@ -75,14 +61,14 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
     <>
       <span className="grow" />
       <Button disabledReason={problem} onClick={() => setDialog({ kind: 'save' })}>
-        {words.open}
+        {words.saveButton}
       </Button>
     </>
   )
   return (
     <Section title={words.title} aside={saveButton}>
       {problem !== undefined && <FailureText failure={{ code: 'BAD_INPUT', message: problem }} />}
-      {data?.problem === null && <RecordList topic={topic} records={records} onLoad={load} onDialog={setDialog} />}
+      {isFileReadable && <RecordList topic={topic} records={records} onLoad={load} onDialog={setDialog} />}
       {dialog?.kind === 'save' && (
         <NameDialog
           title={words.save}
@@ -111,6 +97,23 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
   )
 }
 
+/**
+ * Removes the schema version from a part if it is the subject's latest. The saved record then follows its subject, even on
+ * clusters that number the versions differently.
+ */
+async function withoutLatestVersion(connection: string, part: SavedRecord['key']): Promise<SavedRecord['key']> {
+  if (part?.version === undefined || part.subject === undefined) return part
+  const { version, ...partWithoutVersion } = part
+  const subject = await bridge.call('registry.subject', { connection, subject: part.subject }).catch(() => undefined)
+  const hasNewerVersion = subject?.versions.some(other => !other.isDeleted && other.version > version) === true
+  return hasNewerVersion ? part : partWithoutVersion
+}
+
+/** Replaces `before` with `after`. Null for `before` adds a record, and null for `after` deletes one. */
+async function changeRecord(before: SavedRecord | null, after: SavedRecord | null): Promise<void> {
+  await bridge.call('saved.changeRecord', { before, after })
+}
+
 interface RecordListProps {
   readonly topic: string
   readonly records: readonly SavedRecord[]
@@ -121,7 +124,8 @@ interface RecordListProps {
 /** The records of this topic come first. */
 function RecordList({ topic, records, onLoad, onDialog }: RecordListProps) {
   if (records.length === 0) return <p className="muted">{words.none}</p>
-  const sorted = records.toSorted((a, b) => Number(b.topic === topic) - Number(a.topic === topic) || a.name.localeCompare(b.name))
+  const byName = records.toSorted((a, b) => a.name.localeCompare(b.name))
+  const sorted = [...byName.filter(it => it.topic === topic), ...byName.filter(it => it.topic !== topic)]
   return (
     <ul className={styles.saved} aria-label={words.title}>
       {sorted.map(record => (

@@ -10,7 +10,7 @@ import { Select } from '../../widgets/controls/select.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { FailureText } from '../../widgets/display/states.tsx'
 import { PartVersionSelect } from './envelope-fields.tsx'
-import { type PartField, withSchemaChoice, withText } from './produce-form.ts'
+import { type PartField, withSchemaChoice, withText } from './part-field.ts'
 import { texts } from './texts.ts'
 
 /**

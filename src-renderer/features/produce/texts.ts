@@ -25,7 +25,7 @@ export const texts = {
   startEmpty: 'Start with an empty record',
   sendKey: 'Send the record',
 
-  sentence: {
+  status: {
     restored: 'This is your last draft.',
     notReady: 'This record cannot be sent yet.',
     howToSend: 'Ctrl+Enter sends the record from any field.',
@@ -169,7 +169,7 @@ export const texts = {
   saved: {
     title: 'Saved records',
     none: 'Save a record to send it again from the command palette.',
-    open: 'Save…',
+    saveButton: 'Save…',
     save: 'Save record',
     placeholders: 'Placeholders in the record, such as {{uuid}}, get fresh values at each send.',
     replace: 'Replace record',

@@ -7,80 +7,97 @@ import { loadDraft } from '../../common/records/resend-draft.ts'
 import { emptyProduceForm, formFromRecord, applyDraft, type ProduceForm, withSubjects } from './produce-form.ts'
 import { readStoredDraft, useStoredDraft } from './stored-draft.ts'
 
+type SetForm = (change: SetStateAction<ProduceForm>) => void
+
 /**
  * The state of the Produce form. It is filled from the first of these that exists:
- * 1. A pending draft: a record that the user has chosen to edit and resend.
+ * 1. A record that the user has chosen to edit and resend.
  * 2. The stored draft: what the user last typed for this topic.
- * 3. The "prefill": a copy of the newest record. If the topic has too few records to show its format, its subjects are selected.
+ * 3. A copy of the newest record. If the topic has too few records to show its format, its registry subjects are selected.
  *
  * `isLoading` is true until the form has been filled or cleared.
  */
 export function useProduceForm(connection: string, topic: string) {
   const [form, setForm] = useState<ProduceForm>(emptyProduceForm)
+  useRecordToResend(connection, topic, setForm)
+  const { prefilledForm, restoredForm, hasUsualFormat, discardPrefill } = useInitialForm(connection, topic, setForm)
+
+  // Every change creates a new form object, so comparing the objects shows whether anything has changed.
+  const isUntouched = form === emptyProduceForm || form === prefilledForm
+  const { data: subjects, failure } = useCall('records.topicSchemas', isUntouched ? { connection, topic } : null)
+  // Selects the topic's subjects in the prefilled form, unless its records have already shown which format to use.
+  useEffect(() => {
+    if (isUntouched && prefilledForm !== undefined && subjects && !hasUsualFormat.current)
+      setForm(previous => (previous === form ? withSubjects(form, subjects) : previous))
+  }, [form, isUntouched, prefilledForm, subjects, hasUsualFormat])
+
+  const [isReady, setReady] = useState(false)
+  const isPrefillLoaded = prefilledForm !== undefined && (subjects !== undefined || failure !== undefined)
+  if (!isReady && (isPrefillLoaded || !isUntouched)) setReady(true)
+
+  // Opening the page must not store a draft, so only the user's own changes count.
+  const [isEditedByUser, setEditedByUser] = useState(false)
+  const { isTooLarge, forget: forgetStoredDraft } = useStoredDraft(connection, topic, isEditedByUser ? form : undefined)
+  const edit = (change: SetStateAction<ProduceForm>, isAutomatic = false) => {
+    if (!isAutomatic) setEditedByUser(true)
+    setForm(change)
+  }
+  const clear = () => {
+    setEditedByUser(false)
+    forgetStoredDraft()
+    discardPrefill()
+    setReady(true)
+    setForm(emptyProduceForm)
+  }
+  return { form, setForm: edit, clear, isRestored: form === restoredForm, isTooLarge, isLoading: !isReady }
+}
+
+/** Fills the form whenever another page hands over a record to edit and resend. */
+function useRecordToResend(connection: string, topic: string, setForm: SetForm): void {
   const pendingDraft = useProduceDraft(connection, topic)
   useEffect(() => {
     if (pendingDraft === undefined) return
     const draft = takeProduceDraft(connection, topic)
     if (draft !== undefined) setForm(previous => applyDraft(previous, draft))
-  }, [pendingDraft, connection, topic])
+  }, [pendingDraft, connection, topic, setForm])
+}
 
-  // The form as it was prefilled, before any edit.
+/** Loads the stored draft (`restoredForm`), or else a copy of the newest record (`prefilledForm`), into the form if it is still empty. */
+function useInitialForm(connection: string, topic: string, setForm: SetForm) {
   const [prefilledForm, setPrefilledForm] = useState<ProduceForm | undefined>()
-  const [isReady, setReady] = useState(false)
-  // The form as it was read from the stored draft.
   const [restoredForm, setRestoredForm] = useState<ProduceForm | undefined>()
-  // False once the user has cleared the form, so that a record that is still loading does not fill it.
-  const mayPrefill = useRef(true)
+  const isDiscarded = useRef(false)
   // Whether the copied record's format is shared by enough records to be trusted.
   const hasUsualFormat = useRef(false)
   useEffect(() => {
     const abort = new AbortController()
+    const isNoLongerWanted = () => abort.signal.aborted || isDiscarded.current
+    const fillIfEmpty = (next: ProduceForm) => setForm(previous => (previous === emptyProduceForm ? next : previous))
     const loadInitialForm = async () => {
       const storedForm = await readStoredDraft(connection, topic, abort.signal).catch(() => undefined)
-      if (abort.signal.aborted || !mayPrefill.current) return
+      if (isNoLongerWanted()) return
       if (storedForm !== undefined) {
         setRestoredForm(storedForm)
-        setForm(previous => (previous === emptyProduceForm ? storedForm : previous))
+        fillIfEmpty(storedForm)
         return
       }
       const newestRecord = await loadNewestRecord(connection, topic, abort.signal).catch(() => undefined)
-      if (abort.signal.aborted || !mayPrefill.current) return
+      if (isNoLongerWanted()) return
       const initialForm = newestRecord === undefined ? emptyProduceForm : formFromRecord(newestRecord.draft)
       hasUsualFormat.current = newestRecord?.isUsual === true
       setPrefilledForm(initialForm)
-      setForm(previous => (previous === emptyProduceForm ? initialForm : previous))
+      fillIfEmpty(initialForm)
     }
     void loadInitialForm()
     return () => abort.abort()
-  }, [connection, topic])
-
-  const isUntouched = form === emptyProduceForm || form === prefilledForm
-  const { data: subjects, failure } = useCall('records.topicSchemas', isUntouched ? { connection, topic } : null)
-  // Selects the topic's subjects in the prefill, unless its records have already shown which format to use.
-  useEffect(() => {
-    if (isUntouched && prefilledForm !== undefined && subjects && !hasUsualFormat.current)
-      setForm(previous => (previous === form ? withSubjects(form, subjects) : previous))
-  }, [form, isUntouched, prefilledForm, subjects])
-
-  // Opening the page must not store a draft, so only the user's own changes count.
-  const [isEdited, setEdited] = useState(false)
-  const { isTooLarge, forget: forgetStoredDraft } = useStoredDraft(connection, topic, isEdited ? form : undefined)
-  const edit = (change: SetStateAction<ProduceForm>, isAutomatic = false) => {
-    if (!isAutomatic) setEdited(true)
-    setForm(change)
-  }
-  const clear = () => {
-    setEdited(false)
-    forgetStoredDraft()
-    mayPrefill.current = false
+  }, [connection, topic, setForm])
+  /** Called when the user clears the form, so that a record that is still loading does not fill it again. */
+  const discardPrefill = () => {
+    isDiscarded.current = true
     hasUsualFormat.current = false
-    setReady(true)
     setPrefilledForm(emptyProduceForm)
-    setForm(emptyProduceForm)
   }
-  const isPrefillLoaded = prefilledForm !== undefined && (subjects !== undefined || failure !== undefined)
-  if (!isReady && (isPrefillLoaded || !isUntouched)) setReady(true)
-  return { form, setForm: edit, clear, isRestored: form === restoredForm, isTooLarge, isLoading: !isReady }
+  return { prefilledForm, restoredForm, hasUsualFormat, discardPrefill }
 }
 
 /** Larger records are not used to fill the form. */

@@ -11,12 +11,6 @@ const debounceMs = 400
 /** Longer records are checked only when they are sent. */
 const charsMax = 262_144
 
-function listMessages(verdict: WriteVerdict | undefined): string[] {
-  if (verdict === undefined) return []
-  const warnings = verdict.warnings.map(warning => warning.text)
-  return verdict.problem === null ? warnings : [verdict.problem, ...warnings]
-}
-
 interface WriteCheck {
   readonly verdict: WriteVerdict | undefined
   /** Checks the record again before it is sent. Resolves to false if there is a problem or warning that the user has not seen. */
@@ -32,7 +26,7 @@ interface VerdictState {
   readonly displayed?: WriteVerdict
 }
 
-/** Checks the record while it is being typed. The result is a verdict: a problem that prevents sending, or warnings. */
+/** Has the main process check the record while it is being typed. The verdict may have warnings, or a problem that prevents sending. */
 export function useWriteCheck(input: CheckInput | null): WriteCheck {
   const isShort = (input?.key?.text.length ?? 0) + (input?.value?.text.length ?? 0) <= charsMax
   const { data } = useCall('records.checkWrite', useDebounced(isShort ? input : null, debounceMs))
@@ -41,7 +35,7 @@ export function useWriteCheck(input: CheckInput | null): WriteCheck {
   if (data !== undefined && data !== state.lastLoaded) setState({ lastLoaded: data, displayed: data })
   const verdict = input === null ? undefined : state.displayed
   const confirm = async (recordToSend: CheckInput): Promise<boolean> => {
-    // If the check fails, the write enforces the rules by itself and reports the cause.
+    // If this call fails, the record is sent anyway, because the produce call enforces the same rules and reports the cause.
     const newVerdict = await bridge.call('records.checkWrite', recordToSend).catch(() => undefined)
     if (newVerdict !== undefined) setState(previous => ({ ...previous, displayed: newVerdict }))
     const seenMessages = listMessages(verdict)
@@ -49,4 +43,10 @@ export function useWriteCheck(input: CheckInput | null): WriteCheck {
   }
   const forget = () => setState(({ lastLoaded }) => (lastLoaded === undefined ? {} : { lastLoaded }))
   return { verdict, confirm, forget }
+}
+
+function listMessages(verdict: WriteVerdict | undefined): string[] {
+  if (verdict === undefined) return []
+  const warnings = verdict.warnings.map(warning => warning.text)
+  return verdict.problem === null ? warnings : [verdict.problem, ...warnings]
 }

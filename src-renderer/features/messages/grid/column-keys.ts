@@ -1,6 +1,15 @@
-/** The keys under which the preferences store a topic's columns. */
+/** The keys under which the preferences store a topic's columns, and the ids of the columns that show fields. */
 
 export const fieldsKey = (connection: string, topic: string): string => `fields.${connection}.${topic}`.slice(0, 200)
 
 /** The column layout is stored under `columns.` followed by this key. */
 export const layoutKey = (topic: string): string => `messages.${topic}`.slice(0, 180)
+
+/** The id of a column that the user has added. */
+export const toStoredColumnId = (path: string): string => `field ${path}`
+
+/** The id of a column for a field that the submitted query names. */
+export const toTemporaryColumnId = (path: string): string => `query ${path}`
+
+/** The id of a column that a top-level field of the JSON value gets automatically. */
+export const toAutomaticColumnId = (name: string): string => `first ${name}`

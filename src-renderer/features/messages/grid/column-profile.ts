@@ -11,6 +11,7 @@ export interface ColumnProfile {
   readonly rows: readonly RecordRow[]
   readonly hasKeys: boolean
   readonly hasHeaders: boolean
+  /** The widths of the key and offset columns. */
   readonly keyPx: number
   readonly offsetPx: number
   /** The fields of the JSON value that can get a column automatically. */
@@ -29,6 +30,9 @@ export const emptyProfile: ColumnProfile = {
 /** A windowed Kafka Streams key needs extra room for its time window. */
 const windowedKeyMaxPx = 340
 
+/** A control record, such as a transaction marker, has a key too, but not one that is worth a column. */
+const hasApplicationKey = (row: RecordRow): boolean => row.key !== null && row.control === null
+
 /** Adds the new rows to the profile. Returns the same profile if the list is empty or unchanged. */
 export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]): ColumnProfile {
   if (rows.length === 0 || rows === profile.rows) return profile
@@ -40,7 +44,7 @@ export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]
   const revisedFields = profile.fields.map(field => reviseField(field, addedRows))
   return {
     rows,
-    hasKeys: profile.hasKeys || addedRows.some(row => row.key !== null && row.control === null),
+    hasKeys: profile.hasKeys || addedRows.some(hasApplicationKey),
     hasHeaders: profile.hasHeaders || addedRows.some(row => row.headerCount > 0),
     keyPx: Math.max(profile.keyPx, widthFor(keyChars, isWindowed ? windowedKeyMaxPx : undefined)),
     offsetPx: Math.max(profile.offsetPx, widthFor(formatCount(findMax(row => row.offset)).length)),

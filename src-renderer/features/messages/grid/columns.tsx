@@ -12,12 +12,12 @@ import type { DetectedFormat, RowFormats } from './row-formats.ts'
 import { texts } from '../texts.ts'
 import { Marked } from './highlight.tsx'
 import { PoisonMark, previewText, ValueCell } from './value-cell.tsx'
+import { toAutomaticColumnId, toStoredColumnId, toTemporaryColumnId } from './column-keys.ts'
 
 /**
- * Defines the columns of the message table. Fields of the record get three kinds of columns, which differ in the prefix of their id:
- * - `field PATH`: a stored column, which the user has added for this topic.
- * - `query PATH`: a temporary column for a field that the submitted query names.
- * - `first NAME`: a column for one of the first fields of the JSON value, shown until the user chooses columns.
+ * Defines the columns of the message table. Besides the built-in columns, single fields of a record can have columns: because the
+ * user has stored them for this topic, temporarily because the submitted query names them, or automatically because they are
+ * among the first fields of the JSON value.
  */
 
 const words = texts.grid
@@ -53,7 +53,7 @@ export type ColumnWidths = Readonly<Record<'time' | 'partition' | 'offset' | 'ke
 export const defaultWidths: ColumnWidths = { time: 190, partition: 70, offset: 92, key: 130, value: 180, headers: 150 }
 export const shortTimePx = 124
 
-/** The columns that show batch metadata, for which rows must be read with `batchFacts`. */
+/** The columns that show batch metadata, which rows only have if it is requested. */
 export const batchColumns = ['leaderEpoch', 'producer', 'sequence', 'compression']
 
 export function messageColumns(options: MessageColumnOptions): readonly Column<RecordRow>[] {
@@ -85,17 +85,9 @@ function positionColumns({ timeZone, isShortTime, order, widths = defaultWidths 
 }
 
 function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
-  const { formats, fields, numericFields, firstFields, highlight, inColumns = [], widths = defaultWidths } = options
-  const { storedCount = fields.length, fieldWidths, redundantFields = [] } = options
-  const fieldColumns = fields.map((path, index) => {
-    const isStored = index < storedCount
-    return {
-      ...fieldColumn(path, index, highlight),
-      ...(fieldWidths === undefined ? {} : toFieldSizing(fieldWidths[index] ?? 0)),
-      ...(isStored ? {} : { id: `query ${path}` }),
-      ...(numericFields.includes(path) ? { align: 'end' as const } : {}),
-    }
-  })
+  const { formats, fields, firstFields, highlight, widths = defaultWidths } = options
+  const { storedCount = fields.length, inColumns: fieldsWithColumns = [], redundantFields = [] } = options
+  const fieldColumns = fields.map((path, index) => fieldColumn(path, index, options))
   const storedColumns = fieldColumns.slice(0, storedCount)
   const temporaryColumns = fieldColumns.slice(storedCount)
   return [
@@ -119,7 +111,9 @@ function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
       grows: true,
       mono: true,
       value: row => row.value?.text ?? null,
-      render: row => <ValueCell row={row} highlight={highlight} inColumns={inColumns} redundantFields={redundantFields} />,
+      render: row => (
+        <ValueCell row={row} highlight={highlight} fieldsWithColumns={fieldsWithColumns} redundantFields={redundantFields} />
+      ),
     },
     {
       id: 'headers',
@@ -186,17 +180,22 @@ const batchMetadataColumns: readonly Column<RecordRow>[] = [
 /** A field whose texts are too long for its column shares the spare width with the value. */
 const toFieldSizing = (widthPx: number) => ({ widthPx, grows: widthPx >= maxWidthPx })
 
-const fieldColumn = (path: string, index: number, highlight: RegExp | null): Column<RecordRow> => ({
-  id: `field ${path}`,
-  title: formatColumnTitle(path),
-  widthPx: 100,
-  mono: true,
-  value: row => row.fields[index] ?? null,
-  render: row => <Marked text={row.fields[index] ?? ''} highlight={highlight} />,
-})
+/** A stored or temporary column. `index` is the field's position both in the options' `fields` and in each row's. */
+function fieldColumn(path: string, index: number, options: MessageColumnOptions): Column<RecordRow> {
+  const { fields, storedCount = fields.length, fieldWidths, numericFields, highlight } = options
+  return {
+    id: index < storedCount ? toStoredColumnId(path) : toTemporaryColumnId(path),
+    title: formatColumnTitle(path),
+    ...(fieldWidths === undefined ? { widthPx: 100 } : toFieldSizing(fieldWidths[index] ?? 0)),
+    mono: true,
+    ...(numericFields.includes(path) ? { align: 'end' as const } : {}),
+    value: row => row.fields[index] ?? null,
+    render: row => <Marked text={row.fields[index] ?? ''} highlight={highlight} />,
+  }
+}
 
 const firstFieldColumn = ({ name, widthPx, isNumeric }: FirstField, highlight: RegExp | null): Column<RecordRow> => ({
-  id: `first ${name}`,
+  id: toAutomaticColumnId(name),
   title: name,
   ...toFieldSizing(widthPx),
   mono: true,
@@ -207,6 +206,7 @@ const firstFieldColumn = ({ name, widthPx, isNumeric }: FirstField, highlight: R
 
 const partitionCell = (row: RecordRow) => <PartitionBadge partition={row.partition} />
 
+/** Warns about an implausible timestamp, which has a `hint`, and about one that is earlier than the previous record's. */
 function TimeCell({ row, time }: { readonly row: RecordRow; readonly time: RecordTime }) {
   const { text, hint } = time
   if (hint !== undefined)
@@ -234,6 +234,7 @@ function KeyCell({ row, highlight }: { readonly row: RecordRow; readonly highlig
         ∅
       </span>
     )
+  // Kafka Streams appends a time window to some keys. `inner` is the key without it.
   const { streamsKey } = row.key
   return (
     <>

@@ -1,6 +1,6 @@
-import { isJson, minifyJson, parseString, splitChildren } from '../../../../src-main/shared/json/json-scanner.ts'
 import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
+import { readTopLevelFields, type TopLevelFields } from './top-level-fields.ts'
 
 /**
  * Picks the fields of a JSON value that get columns automatically, until the user chooses some. These "first fields" are the
@@ -33,20 +33,16 @@ const minWidthPx = 64
 /** Enough for an ISO date with microseconds. */
 export const maxWidthPx = 220
 
-/**
- * Picks the value's first scalar fields that most rows have. Fields that were picked before stay as long as any row has them. A field that
- * repeats the key does not count towards the limit.
- */
+/** Picks the first fields that most rows have. Fields that were picked before stay as long as any row has them. */
 export function firstFields(rows: readonly RecordRow[], previousFields: readonly FirstField[] = []): FirstField[] {
-  const sample = rows.slice(-sampleRows).flatMap(row => readFields(row) ?? [])
-  const isInAnyRow = (name: string) => rows.findLast(row => readFields(row)?.has(name) === true) !== undefined
+  const sample = rows.slice(-sampleRows).flatMap(row => readTopLevelFields(row) ?? [])
+  const isInAnyRow = (name: string) => rows.findLast(row => readScalar(row, name) !== undefined) !== undefined
+  const isInMostRows = (name: string) => sample.filter(({ scalars }) => scalars.has(name)).length > sample.length / 2
   const pickedFields = previousFields.filter(({ name }) => isInAnyRow(name))
-  const namesInLastRow = sample.at(-1)?.keys() ?? []
+  const namesInLastRow = sample.at(-1)?.scalars.keys() ?? []
   for (const name of namesInLastRow) {
-    const countTowardsLimit = pickedFields.filter(field => field.redundancy?.kind !== 'key').length
-    if (countTowardsLimit >= fieldsMax) break
-    const isInMostRows = sample.filter(fields => fields.has(name)).length > sample.length / 2
-    if (!isInMostRows || pickedFields.some(field => field.name === name)) continue
+    if (hasEnoughFields(pickedFields)) break
+    if (!isInMostRows(name) || pickedFields.some(field => field.name === name)) continue
     const redundancy = findRedundancy(name, rows, pickedFields)
     // The width and `isNumeric` are starting values, which `fitToValues` corrects below.
     pickedFields.push({ name, widthPx: widthFor(name.length), isNumeric: true, redundancy })
@@ -54,9 +50,15 @@ export function firstFields(rows: readonly RecordRow[], previousFields: readonly
   return pickedFields.map(field => fitToValues(field, sample))
 }
 
+const readScalar = (row: RecordRow, name: string): string | undefined => readTopLevelFields(row)?.scalars.get(name)?.text
+
+/** A field that repeats the key does not count towards the limit. */
+const hasEnoughFields = (fields: readonly FirstField[]): boolean =>
+  fields.filter(field => field.redundancy?.kind !== 'key').length >= fieldsMax
+
 /** Widens a field's column to fit the sampled values, and notes whether they are all numbers. */
-function fitToValues(field: FirstField, sample: readonly Fields[]): FirstField {
-  const values = sample.flatMap(fields => fields.get(field.name) ?? [])
+function fitToValues(field: FirstField, sample: readonly TopLevelFields[]): FirstField {
+  const values = sample.flatMap(({ scalars }) => scalars.get(field.name) ?? [])
   const widthPx = Math.max(field.widthPx, ...values.map(value => widthFor(value.text.length)))
   return { ...field, widthPx, isNumeric: field.isNumeric && values.every(value => value.isNumber) }
 }
@@ -70,7 +72,7 @@ export function reviseField(field: FirstField, addedRows: readonly RecordRow[]):
 }
 
 function findRedundancy(name: string, rows: readonly RecordRow[], earlierFields: readonly FirstField[]): Redundancy | null {
-  const distinctValues = new Set(rows.slice(-sampleRows).flatMap(row => readFields(row)?.get(name)?.text ?? []))
+  const distinctValues = new Set(rows.slice(-sampleRows).flatMap(row => readScalar(row, name) ?? []))
   const possibleOriginals = distinctValues.size < distinctValuesMin ? [] : earlierFields
   const candidates: Redundancy[] = [
     { kind: 'empty' },
@@ -82,7 +84,7 @@ function findRedundancy(name: string, rows: readonly RecordRow[], earlierFields:
 }
 
 function isRedundantIn(row: RecordRow, name: string, redundancy: Redundancy): boolean {
-  const text = readFields(row)?.get(name)?.text
+  const text = readScalar(row, name)
   if (text === undefined) return true
   switch (redundancy.kind) {
     case 'empty':
@@ -90,7 +92,7 @@ function isRedundantIn(row: RecordRow, name: string, redundancy: Redundancy): bo
     case 'key':
       return text === row.key?.text
     case 'field':
-      return text === readFields(row)?.get(redundancy.name)?.text
+      return text === readScalar(row, redundancy.name)
     case 'time': {
       const time = parseTime(text, { timeZone: 'UTC', nowMs: null })
       return 'timestampMs' in time && Math.abs(time.timestampMs - row.timestampMs) <= sameTimeWithinMs
@@ -113,59 +115,14 @@ export function fittingFields(fields: readonly FirstField[], roomPx: number): re
   return fitting
 }
 
-/** Returns a field's text as written, or an ellipsis if the field may lie beyond the end of the truncated preview. */
+/** Shown in a cell whose field may lie beyond the end of the row's truncated preview. */
+export const unknownCellText = '…'
+
+/** Returns the text of a field's cell, or null if the row does not have the field. */
 export function firstFieldText(row: RecordRow, name: string): string | null {
-  const fields = readFields(row)
+  const fields = readTopLevelFields(row)
   if (fields === null) return null
-  const text = fields.get(name)?.text ?? fields.nonScalars.get(name)
+  const text = fields.scalars.get(name)?.text ?? fields.nonScalars.get(name)
   if (text !== undefined) return text
-  return row.value?.truncated === true ? '…' : null
-}
-
-export const hasJsonObject = (row: RecordRow): boolean => readFields(row) !== null
-
-/** The top-level scalar fields of a JSON value, by name. */
-interface Fields extends ReadonlyMap<string, { readonly text: string; readonly isNumber: boolean }> {
-  /** The nulls, objects and arrays, as JSON. They never become first fields, but an existing column shows them. */
-  readonly nonScalars: ReadonlyMap<string, string>
-}
-
-/**
- * Caches the parsed fields, which take as much memory as their rows. The live view keeps rows long after it has shown them, so
- * the whole cache is discarded regularly.
- */
-let fieldsCache = new WeakMap<RecordRow, Fields | null>()
-let cacheExpiresAtMs = 0
-const cacheLifetimeMs = 30_000
-
-function readFields(row: RecordRow): Fields | null {
-  const cachedFields = fieldsCache.get(row)
-  if (cachedFields !== undefined) return cachedFields
-  const { value } = row
-  const hasSyntaxError = value?.poison?.charIndex !== undefined
-  const isReadable = value !== null && row.damage === undefined && !hasSyntaxError
-  const fields = isReadable ? parseScalarFields(value.text, value.truncated) : null
-  if (performance.now() > cacheExpiresAtMs) {
-    fieldsCache = new WeakMap()
-    cacheExpiresAtMs = performance.now() + cacheLifetimeMs
-  }
-  fieldsCache.set(row, fields)
-  return fields
-}
-
-/** Returns the top-level strings, numbers and booleans of a JSON object; null for other text. Numbers stay text, to avoid rounding. */
-function parseScalarFields(text: string, isTruncated: boolean): Fields | null {
-  const startsLikeObject = /^\s*\{/.test(text)
-  if (!startsLikeObject) return null
-  // A truncated preview is incomplete JSON, but its first fields can still be read.
-  if (!isTruncated && !isJson(text)) return null
-  const fields = new Map<string, { text: string; isNumber: boolean }>()
-  const nonScalars = new Map<string, string>()
-  for (const [name, value] of splitChildren(text)) {
-    const isNumberOrBoolean = /^(?:-?\d|true$|false$)/.test(value)
-    const scalarText = isNumberOrBoolean ? value : parseString(value)
-    if (scalarText !== undefined) fields.set(name, { text: scalarText, isNumber: /^[-\d]/.test(value) })
-    else if (isJson(value)) nonScalars.set(name, minifyJson(value))
-  }
-  return Object.assign(fields, { nonScalars })
+  return row.value?.truncated === true ? unknownCellText : null
 }

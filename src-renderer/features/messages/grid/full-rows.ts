@@ -9,13 +9,16 @@ import { type PartName, readPartText, tooLarge, wholePartBytesMax } from '../../
 import type { ReadContext } from '../reading/read-context.ts'
 import { texts } from '../texts.ts'
 
+// A row of the message table has only previews: the beginnings of its key, value and headers. Copying rows, or searching for a
+// row's key, needs the full text.
+
 /** Loads the full content of a row whose preview is truncated. */
 interface RowReader {
   detail(row: RecordRow): Promise<Pick<RecordDetail, 'key' | 'value' | 'headers' | 'fields'>>
   text(row: RecordRow, part: PartName): Promise<string>
 }
 
-/** `fields` are the paths with which the rows were read. */
+/** `fields` are the paths of the columns whose values the rows carry in their own `fields`. */
 export function rowReader({ connection, topic, keyDecoder, valueDecoder }: ReadContext, fields: readonly string[]): RowReader {
   const toRecordId = ({ partition, offset }: RecordRow) => ({ connection, topic, partition, offset })
   const findDecoder = (part: PartName) => {
@@ -45,28 +48,27 @@ export async function loadFullRows(rows: readonly RecordRow[], reader: RowReader
 
 async function loadFullRow(row: RecordRow, reader: RowReader): Promise<RecordRow> {
   const detail = await reader.detail(row)
-  const loadFullPart = async (
-    name: PartName,
-    preview: Preview | null | undefined,
-    part: DecodedPart | null,
-  ): Promise<Preview | null> => {
-    if (part === null || preview?.truncated === false) return preview ?? null
-    const { decoder, reason, sizeBytes } = part
-    // For a part that cannot be decoded, the reader throws the reason.
-    const text = part.truncated || part.text === null ? await reader.text(row, name) : part.text
-    return { text: part.language === 'json' ? minifyJson(text) : text, truncated: false, decoder, reason, sizeBytes }
-  }
+  const complete = (name: PartName, preview: Preview | null | undefined, part: DecodedPart | null) =>
+    completePreview(preview ?? null, part, () => reader.text(row, name))
   const headers = []
   for (const [index, { name, value }] of detail.headers.entries())
-    headers.push({ name, value: await loadFullPart({ header: index }, row.headers[index]?.value, value) })
-  const fields = detail.fields ?? row.fields
-  return {
-    ...row,
-    fields,
-    key: await loadFullPart('key', row.key, detail.key),
-    value: await loadFullPart('value', row.value, detail.value),
-    headers,
-  }
+    headers.push({ name, value: await complete({ header: index }, row.headers[index]?.value, value) })
+  const key = await complete('key', row.key, detail.key)
+  const value = await complete('value', row.value, detail.value)
+  return { ...row, fields: detail.fields ?? row.fields, key, value, headers }
+}
+
+/** Gives a preview its full text. That comes from the record's detail, or from `readText` if it is too long even for the detail. */
+async function completePreview(
+  preview: Preview | null,
+  part: DecodedPart | null,
+  readText: () => Promise<string>,
+): Promise<Preview | null> {
+  if (part === null || preview?.truncated === false) return preview
+  const { decoder, reason, sizeBytes } = part
+  // The text is null if the part cannot be decoded. `readText` then throws an error with the reason.
+  const text = part.truncated || part.text === null ? await readText() : part.text
+  return { text: part.language === 'json' ? minifyJson(text) : text, truncated: false, decoder, reason, sizeBytes }
 }
 
 /** Builds a query for a row's key. It uses the full key, because long keys often differ only at the end. */

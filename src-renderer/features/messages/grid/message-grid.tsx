@@ -34,13 +34,13 @@ const words = texts.grid
 
 export interface MessageGridProps {
   readonly rows: readonly RecordRow[]
-  /** The index of the first row, see `RowWindow`. */
+  /** Decreases by the number of rows that are added before the first row, and increases by the number dropped there. */
   readonly firstIndex: number
   /** The visible columns and their widths. */
-  readonly choice: ColumnChoice<RecordRow>
+  readonly columns: ColumnChoice<RecordRow>
   /** The row from which the arrow keys move. */
   readonly selectedKey: string | null
-  /** Null if only that row is selected. */
+  /** All selected rows. Null unless the user has selected rows with Shift or Ctrl. */
   readonly selectedKeys: ReadonlySet<string> | null
   /** The rows marked for comparison. */
   readonly markedKeys: ReadonlySet<string>
@@ -53,36 +53,37 @@ export interface MessageGridProps {
   /** The initial scroll position: the start, the end, or a row index. */
   readonly opensAt: 'start' | 'end' | number
   /** Whether the list stays at the end when rows are added. */
-  readonly follows: boolean
+  readonly staysAtEnd: boolean
   readonly isBusy: boolean
   /** Shown if there are no rows. */
   readonly empty: ReactNode
   readonly onSelect: (row: RecordRow, how: SelectHow) => void
-  readonly onClear: () => void
+  readonly onClearSelection: () => void
+  /** Called while an edge of the list is near, to load more rows there. */
   readonly onNearStart: () => void
   readonly onNearEnd: () => void
   /** Called for Ctrl+Home and Ctrl+End, since the first and last row of the topic may not be loaded. */
   readonly onJump: (to: 'start' | 'end') => void
   readonly rowMenu: (row: RecordRow, part: RowPart | null) => readonly MenuEntry[]
+  /** The user scrolled away from the end, or back to it. */
   readonly onScrolledAway: () => void
   readonly onScrolledToEnd: () => void
+  /** Called regularly while the end is not on screen. */
   readonly onFarFromEnd: () => void
+  /** Receives the row at the top of the screen. */
   readonly onTopRow: (row: RecordRow | undefined) => void
   /** New records since the user scrolled away from the end. */
   readonly newCount: number
   /** Jumps to the newest record. Null to jump to the last loaded row. */
-  readonly onNewest: (() => void) | null
+  readonly onJumpToNewest: (() => void) | null
 }
 
-/** Renders only the rows on screen. When rows are added before them, they keep their position on screen. */
+/** The table of messages. It renders only the rows on screen. When rows are added before them, they keep their position on screen. */
 export function MessageGrid(props: MessageGridProps) {
-  const { rows, choice, selectedKey, isNewestFirst } = props
+  const { rows, columns, selectedKey, isNewestFirst } = props
   const rowHeightPx = useRowHeight()
-  const selectedAt = useMemo(
-    () => (selectedKey === null ? -1 : rows.findIndex(row => rowKey(row) === selectedKey)),
-    [rows, selectedKey],
-  )
-  const [frame, view] = useScrollWindow({ ...props, rowHeightPx, selectedAt, isReversed: isNewestFirst })
+  const selectedIndex = useMemo(() => findRowIndex(rows, selectedKey), [rows, selectedKey])
+  const [frame, view] = useScrollWindow({ ...props, rowHeightPx, selectedIndex, isReversed: isNewestFirst })
   const [menuTarget, setMenuTarget] = useState<{ row: RecordRow; part: RowPart | null } | null>(null)
   const actions = useLatestValue({
     sort: props.onSort,
@@ -96,7 +97,7 @@ export function MessageGrid(props: MessageGridProps) {
   const sort = useCallback((column: string) => actions.current.sort(column), [actions])
   const headerMenu = useCallback((column: string) => actions.current.headerMenu(column), [actions])
   const sorting = useSameContent(props.sorting)
-  const onKeyDown = useRowKeys(props, view, selectedAt)
+  const onKeyDown = useRowKeys(props, view, selectedIndex)
   useTimesInView(props, view)
   return (
     <div className={styles.gridFrame} onPointerEnter={prepareInspector} onFocus={prepareInspector}>
@@ -112,27 +113,33 @@ export function MessageGrid(props: MessageGridProps) {
           className={styles.grid}
           onKeyDown={onKeyDown}
           onMouseDown={preventTextSelection}
-          onScroll={view.scrolled}
+          onScroll={view.onScroll}
         >
           <TableHead
-            {...choice}
-            columns={choice.shown}
+            {...columns}
+            columns={columns.shown}
             sorting={sorting}
             menuOf={headerMenu}
             onSort={sort}
-            onResize={choice.resize}
+            onResize={columns.resize}
           />
           <div role="rowgroup" className={table.body} style={{ height: rows.length * rowHeightPx }}>
-            <RowsInView {...props} view={view} selectedAt={selectedAt} rowHeightPx={rowHeightPx} actions={actions} />
+            <RowsInView {...props} view={view} selectedIndex={selectedIndex} rowHeightPx={rowHeightPx} actions={actions} />
           </div>
         </div>
       </ContextMenu>
       {rows.length === 0 && <div className={styles.nothing}>{props.empty}</div>}
-      {rows.length > 0 && !view.isAtBottom && !props.follows && (
-        <EndButton isAbove={isNewestFirst} newCount={props.newCount} onClick={props.onNewest ?? view.toBottom} />
+      {rows.length > 0 && !view.isAtBottom && !props.staysAtEnd && (
+        <EndButton isAbove={isNewestFirst} newCount={props.newCount} onClick={props.onJumpToNewest ?? view.toBottom} />
       )}
     </div>
   )
+}
+
+function findRowIndex(rows: readonly RecordRow[], key: string | null): number | null {
+  if (key === null) return null
+  const index = rows.findIndex(row => rowKey(row) === key)
+  return index < 0 ? null : index
 }
 
 /** Prevents a Shift-click, which selects rows, from also selecting text. */
@@ -143,27 +150,29 @@ function preventTextSelection(event: MouseEvent<HTMLElement>): void {
 }
 
 /** Moves the selection in response to the keyboard and to the inspector's buttons. */
-function useRowKeys(props: MessageGridProps, view: ScrollView, selectedAt: number) {
+function useRowKeys(props: MessageGridProps, view: ScrollView, selectedIndex: number | null) {
   const { rows, isNewestFirst, onSelect, onJump } = props
   const select = (index: number, how: SelectHow = 'only') => {
     if (rows[index] === undefined) return
     onSelect(rows[index], how)
     view.reveal(index)
   }
-  useImperativeHandle(useContext(RowStepper), () => (step: number) => {
+  // The inspector's buttons call this to select the row above (-1) or below (1).
+  const selectNeighbour = (step: number) => {
     const topIndex = isNewestFirst ? rows.length - 1 : 0
     const indexStep = isNewestFirst ? -step : step
-    select(selectedAt < 0 ? topIndex : selectedAt + indexStep)
-  })
+    select(selectedIndex === null ? topIndex : selectedIndex + indexStep)
+  }
+  useImperativeHandle(useContext(RowStepper), () => selectNeighbour)
   return (event: KeyboardEvent) => {
     // The header and its menus handle their own keys.
     if ((event.target as Element).closest('[aria-haspopup=menu], [role=menu]') !== null) return
     if (event.key === 'Escape' && props.selectedKeys !== null) {
       // The inspector stays open until the next Escape.
       event.preventDefault()
-      return props.onClear()
+      return props.onClearSelection()
     }
-    const target = findKeyTarget(event, { selectedAt, rowsVisible: view.rowsVisible, rowCount: rows.length, isNewestFirst })
+    const target = findKeyTarget(event, { selectedIndex, rowsVisible: view.rowsVisible, rowCount: rows.length, isNewestFirst })
     if (target === undefined) return
     if (typeof target === 'number') select(target, chooseSelectHow(event))
     else onJump(target)
@@ -184,19 +193,23 @@ function useTimesInView({ rows, isNewestFirst, sorting }: MessageGridProps, { fi
   const times = isByTime ? rows.slice(firstVisible, firstVisible + rowsVisible).map(row => row.timestampMs) : []
   const fromMs = Math.min(...times)
   const toMs = Math.max(...times)
-  useEffect(() => report(fromMs <= toMs ? { fromMs, toMs, isNewestFirst } : null), [report, fromMs, toMs, isNewestFirst])
+  useEffect(() => {
+    // Without any times, the minimum is Infinity.
+    const hasTimes = fromMs <= toMs
+    report(hasTimes ? { fromMs, toMs, isNewestFirst } : null)
+  }, [report, fromMs, toMs, isNewestFirst])
 }
 
 interface RowsInViewProps extends MessageGridProps {
   readonly view: ScrollView
-  readonly selectedAt: number
+  readonly selectedIndex: number | null
   readonly rowHeightPx: number
   readonly actions: MessageRowProps['actions']
 }
 
 /** Renders the visible rows in display order, so that screen readers get the same order. */
 function RowsInView(props: RowsInViewProps) {
-  const { rows, choice, isNewestFirst, selectedKeys, markedKeys, view, selectedAt, rowHeightPx, actions } = props
+  const { rows, columns, isNewestFirst, selectedKeys, markedKeys, view, selectedIndex, rowHeightPx, actions } = props
   const inView = rows.slice(view.from, view.to).map((row, index) => ({ row, index: view.from + index }))
   return (isNewestFirst ? inView.toReversed() : inView).map(({ row, index }) => (
     <MessageRow
@@ -205,9 +218,9 @@ function RowsInView(props: RowsInViewProps) {
       index={isNewestFirst ? rows.length - 1 - index : index}
       px={index * rowHeightPx}
       from={isNewestFirst ? 'bottom' : 'top'}
-      columns={choice.shown}
-      template={choice.template}
-      isSelected={selectedKeys?.has(rowKey(row)) ?? index === selectedAt}
+      columns={columns.shown}
+      template={columns.template}
+      isSelected={selectedKeys?.has(rowKey(row)) ?? index === selectedIndex}
       isMarked={markedKeys.has(rowKey(row))}
       actions={actions}
     />
@@ -238,8 +251,7 @@ const prepareInspector = (): void => void loadMonaco().catch(() => undefined)
 const pageOverlapRows = 2
 
 interface Selection {
-  /** The index of the selected row, or -1. */
-  readonly selectedAt: number
+  readonly selectedIndex: number | null
   readonly rowsVisible: number
   readonly rowCount: number
   readonly isNewestFirst: boolean
@@ -247,16 +259,17 @@ interface Selection {
 
 /** Returns the index of the row that a key selects, or `start` or `end` to jump within the topic. Undefined for other keys. */
 function findKeyTarget(event: KeyboardEvent, selection: Selection): number | 'start' | 'end' | undefined {
-  const { selectedAt, rowsVisible, rowCount, isNewestFirst } = selection
-  const [top, bottom] = isNewestFirst ? (['end', 'start'] as const) : (['start', 'end'] as const)
+  const { selectedIndex, rowsVisible, rowCount, isNewestFirst } = selection
   if (event.ctrlKey || event.metaKey) {
-    if (event.key === 'Home') return top
-    return event.key === 'End' ? bottom : undefined
+    if (event.key === 'Home') return isNewestFirst ? 'end' : 'start'
+    if (event.key === 'End') return isNewestFirst ? 'start' : 'end'
+    return undefined
   }
-  if (event.key === 'Enter') return selectedAt < 0 ? undefined : selectedAt
+  if (event.key === 'Enter') return selectedIndex ?? undefined
   // Keys move on screen, where the rows may be in the opposite order. This converts an index in either direction.
   const mirrorIfReversed = (index: number) => (isNewestFirst ? rowCount - 1 - index : index)
-  const screenIndex = selectedAt < 0 ? -1 : mirrorIfReversed(selectedAt)
+  // Without a selection, the keys move from just above the top row.
+  const screenIndex = selectedIndex === null ? -1 : mirrorIfReversed(selectedIndex)
   const rowsPerPage = Math.max(1, rowsVisible - pageOverlapRows)
   const target = keyTarget(event.key, screenIndex, rowsPerPage, rowCount)
   return target === undefined ? undefined : mirrorIfReversed(Math.max(0, Math.min(rowCount - 1, target)))

@@ -5,7 +5,6 @@ import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { formatDuration } from '../../../../src-main/shared/text/numbers.ts'
 import { formatTime } from '../../../widgets/display/time.ts'
 import { CopyRowsMenu } from '../../../widgets/table/table-menus.tsx'
-import type { ReadContext } from '../reading/read-context.ts'
 import { rowsHeldMax } from '../reading/row-window.ts'
 import { type MessageColumns, orderText } from './use-message-columns.ts'
 import type { RowOrder } from './use-row-order.ts'
@@ -14,7 +13,7 @@ import { LiveStatus } from '../live/live-status.tsx'
 import { SearchProgress } from '../scan/search-progress.tsx'
 import { TransferMenu } from '../transfer/transfer-menu.tsx'
 import type { Messages } from '../use-messages.ts'
-import type { OpenSession } from '../reading/use-session.ts'
+import type { Pager } from '../reading/use-session.ts'
 import { rowReader, loadFullRows } from './full-rows.ts'
 import { texts } from '../texts.ts'
 import styles from '../messages.module.css'
@@ -67,76 +66,75 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
 }
 
 /** Shows how many rows are loaded and which range they cover. While they are filtered or sorted, buttons load more, since scrolling doesn't. */
-function LoadedRange({
-  context,
-  session,
-  rows,
-  loaded: loadedRows,
-  typedText,
-  isSorted,
-}: Messages & { readonly isSorted: boolean }) {
-  const { atStart, atEnd } = session.window
+function LoadedRange({ isSorted, ...messages }: Messages & { readonly isSorted: boolean }) {
+  const { context, pager, unsubmittedText } = messages
+  const { atStart, atEnd } = pager.window
   const zone = useTimeZone()
-  const topic = useTopicSummary(context.connection, context.topic)
-  // `session` is the state of the reading. Its own `session` is what the main process returned on opening, and is null until then.
-  if (session.session === null) return session.isLoading && <span>{words.loading}</span>
-  const isFiltered = typedText.trim() !== ''
+  const topicCount = useTopicSummary(context.connection, context.topic)
+  if (pager.session === null) return pager.isLoading && <span>{words.loading}</span>
+  const isFiltered = unsubmittedText.trim() !== ''
   // A search never looks before its start, so earlier rows are only offered when it runs backwards from the newest record.
   const offersEarlier = isFiltered ? context.start.kind === 'newest' : isSorted
-  const rangeText = describeRange(atStart ? startText(session, zone) : null, atEnd && hasNewest(session))
-  const isWholeTopicLoaded = rangeText === words.whole
-  const total = countRecords(context, session, loadedRows.length, topic)
-  const totalText = (total.records ?? 0) > loadedRows.length ? recordsText(total) : null
-  const loadedText = isWholeTopicLoaded ? words.all(loadedRows.length) : words.loaded(loadedRows.length, totalText)
-  const countText = rows.length === loadedRows.length ? loadedText : `${words.shown(rows.length)} · ${loadedText}`
-  const durationText = session.isLoading ? words.loading : formatDuration(session.tookMs)
-  const fullText = [countText, !isWholeTopicLoaded && rangeText, durationText].filter(Boolean).join(' · ')
-  const textAfterCount = fullText.slice(countText.length)
-  const tooltip = [fullText, orderText(session.session, { isLive: false }), words.keptHint(rowsHeldMax)].join('\n')
+  const offersLater = isFiltered || isSorted
+  const countText = describeCount(messages, topicCount)
+  const durationText = pager.isLoading ? words.loading : formatDuration(pager.tookMs)
+  const details = [describeRange(pager, zone), durationText].filter(Boolean)
+  const detailsText = details.map(text => ` · ${text}`).join('')
+  const tooltip = [countText + detailsText, orderText(pager.session, { isLive: false }), words.keptHint(rowsHeldMax)].join('\n')
   return (
     <>
-      {offersEarlier && !atStart && <Button onClick={() => void session.more('backward')}>{words.loadEarlier}</Button>}
-      {(isFiltered || isSorted) && !atEnd && <Button onClick={() => void session.more('forward')}>{words.loadLater}</Button>}
+      {offersEarlier && !atStart && <Button onClick={() => void pager.more('backward')}>{words.loadEarlier}</Button>}
+      {offersLater && !atEnd && <Button onClick={() => void pager.more('forward')}>{words.loadLater}</Button>}
       <span className="cut" title={tooltip}>
         <span role="status">{countText}</span>
-        {textAfterCount}
+        {detailsText}
       </span>
     </>
   )
 }
 
+/** Says how many records are loaded out of how many, and how many of them are shown if a filter hides some. */
+function describeCount(messages: Messages, topicCount: RecordCount | undefined): string {
+  const { pager, rows, loadedRows } = messages
+  const total = countRecords(messages, topicCount)
+  const totalText = (total.records ?? 0) > loadedRows.length ? recordsText(total) : null
+  const loadedText = isWholeTopicLoaded(pager) ? words.all(loadedRows.length) : words.loaded(loadedRows.length, totalText)
+  return rows.length === loadedRows.length ? loadedText : `${words.shown(rows.length)} · ${loadedText}`
+}
+
 /** Counts the records in the current view: the topic's own count, or an estimate from offsets for part of it. */
-function countRecords(
-  { partitions, untilMs }: ReadContext,
-  session: OpenSession,
-  loadedCount: number,
-  topic: RecordCount | undefined,
-): RecordCount {
-  const { window, recordsAtMost: records } = session
+function countRecords({ context, pager, loadedRows }: Messages, topicCount: RecordCount | undefined): RecordCount {
   // The offsets of a time range may include records of other times, so the count is only exact once all rows are loaded.
-  if (untilMs !== null) {
-    const isFullyLoaded = window.atStart && window.atEnd
-    if (isFullyLoaded) return { records: loadedCount, hasGaps: false }
+  if (context.untilMs !== null) {
+    const isFullyLoaded = pager.window.atStart && pager.window.atEnd
+    if (isFullyLoaded) return { records: loadedRows.length, hasGaps: false }
     // With `hasGaps`, the count is shown as an upper bound.
-    return { records: Math.max(loadedCount, session.session?.recordsAtMost ?? 0), hasGaps: true }
+    return { records: Math.max(loadedRows.length, pager.session?.recordsAtMost ?? 0), hasGaps: true }
   }
-  if (partitions === null && topic !== undefined) return topic
-  return { records, hasGaps: topic?.hasGaps ?? false }
+  const readsAllPartitions = context.partitions === null
+  if (readsAllPartitions && topicCount !== undefined) return topicCount
+  return { records: pager.recordsAtMost, hasGaps: topicCount?.hasGaps ?? false }
 }
 
-/** Says where the loaded rows begin: at the start of a time range, or at the topic's oldest record. */
-function startText({ session, window: { rows } }: OpenSession, zone: string): string {
-  const startedAtMs = session?.startedAtMs ?? null
-  const isTimeRange = startedAtMs !== null && rows.every(row => row.damage !== undefined || row.timestampMs >= startedAtMs)
-  return isTimeRange ? words.fromTime(formatTime(startedAtMs, zone)) : words.fromFirst
+/** Says which edge the loaded rows reach. Returns undefined if they reach neither, or if the whole topic is loaded. */
+function describeRange(pager: Pager, zone: string): string | undefined {
+  if (isWholeTopicLoaded(pager)) return undefined
+  if (!pager.window.atStart) return reachesNewestRecord(pager) ? words.toLast : undefined
+  const startMs = findTimeRangeStart(pager)
+  return startMs === null ? words.fromFirst : words.fromTime(formatTime(startMs, zone))
 }
 
-/** Says how far the loaded rows reach. `start` is null while earlier rows are not loaded. */
-function describeRange(start: string | null, atEnd: boolean): string {
-  if (start === null) return atEnd ? words.toLast : ''
-  return atEnd && start === words.fromFirst ? words.whole : start
+const isWholeTopicLoaded = (pager: Pager): boolean =>
+  pager.window.atStart && findTimeRangeStart(pager) === null && reachesNewestRecord(pager)
+
+/** Returns the time from which the user asked to read. Null if there is none, or if older rows have been loaded too. */
+function findTimeRangeStart({ session, window }: Pager): number | null {
+  const startMs = session?.startedAtMs ?? null
+  if (startMs === null) return null
+  const hasNoOlderRows = window.rows.every(row => row.damage !== undefined || row.timestampMs >= startMs)
+  return hasNoOlderRows ? startMs : null
 }
 
-/** False while there are new records that were only counted, not loaded. */
-const hasNewest = ({ window, endOffsets }: OpenSession): boolean =>
-  endOffsets.every((end, index) => end <= (window.end[index] ?? end))
+/** Also false while there are new records that were only counted, not loaded. */
+const reachesNewestRecord = ({ window, endOffsets }: Pager): boolean =>
+  window.atEnd && endOffsets.every((endOffset, index) => endOffset <= (window.end[index] ?? endOffset))

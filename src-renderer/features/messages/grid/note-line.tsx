@@ -7,7 +7,7 @@ import { toScanCoverage, describeScanFailure } from '../scan/scan-state.ts'
 import type { ScanResult } from '../scan/use-search.ts'
 import type { Messages } from '../use-messages.ts'
 import { texts } from '../texts.ts'
-import type { OpenSession } from '../reading/use-session.ts'
+import type { Pager } from '../reading/use-session.ts'
 import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
 import { createGap, type Gap, toCoverage } from '../../../../src-main/contract/coverage.ts'
 import { texts as commonTexts } from '../../../common/texts.ts'
@@ -23,7 +23,7 @@ import { hasTruncatedPreview } from './use-matching-rows.ts'
  * not cover, such as an unreachable partition.
  */
 export function NoteLine({ messages }: { readonly messages: Messages }) {
-  const { session, scan, live, reading, context } = messages
+  const { pager, scan, live, reading, context } = messages
   const { connection } = context
   const zone = useTimeZone()
   if (scan !== null) return <ScanNotes scan={scan} />
@@ -34,26 +34,29 @@ export function NoteLine({ messages }: { readonly messages: Messages }) {
         <CoverageNotice connection={connection} coverage={toCoverage(live.buffer.coverage.gaps, listPreviewGaps(messages))} />
       </>
     )
-  // For these gaps, the session's note would only repeat the coverage notice.
-  const isNoteRepeated = session.coverage.gaps.some(({ reason }) => reason === 'unreachable' || reason === 'limit')
-  const note = isNoteRepeated ? null : (session.session?.note ?? null)
-  const hasRows = session.window.rows.length > 0
+  const hasRows = pager.window.rows.length > 0
+  const readAgain = () => reading.change({})
   return (
     <>
-      <CoverageNotice connection={connection} coverage={session.coverage} onRetry={() => reading.change({})} />
-      {session.failure !== null && hasRows && (
-        <StaleBanner asOfMs={session.asOfMs} failure={session.failure} onRetry={session.retry} />
-      )}
-      <StartNote messages={messages} note={note !== null && hasRows ? zonedNote(note, zone) : null} />
-      {session.partitionsToCome > 0 && <Banner tone="info">{partitionsToComeText(session)}</Banner>}
+      <CoverageNotice connection={connection} coverage={pager.coverage} onRetry={readAgain} />
+      {pager.failure !== null && hasRows && <StaleBanner asOfMs={pager.asOfMs} failure={pager.failure} onRetry={pager.retry} />}
+      <StartNote messages={messages} note={hasRows ? findSessionNote(pager, zone) : null} />
+      {pager.partitionsToCome > 0 && <Banner tone="info">{describeUnloadedPartitions(pager)}</Banner>}
     </>
   )
 }
 
+/** Returns what the main process has noted about the requested start, for example that there are no records at that time. */
+function findSessionNote({ session, coverage }: Pager, zone: string): string | null {
+  const note = session?.note ?? null
+  const repeatsCoverageNotice = coverage.gaps.some(({ reason }) => reason === 'unreachable' || reason === 'limit')
+  return note === null || repeatsCoverageNotice ? null : zonedNote(note, zone)
+}
+
 /** Shows the session's note. If there is no record at the offset that a link or a seek names, offers that offset's history. */
 function StartNote({ messages, note }: { readonly messages: Messages; readonly note: string | null }) {
-  const { context, reading, session } = messages
-  const absentOffset = session.session && findAbsentOffset(reading.choice, session.session.partitions, session.window)
+  const { context, reading, pager } = messages
+  const absentOffset = pager.session && findAbsentOffset(reading.choice, pager.session.partitions, pager.window)
   if (absentOffset === null) return note !== null && <Banner tone="info">{note}</Banner>
   const record = { topic: context.topic, ...absentOffset }
   const historyButton = <Button onClick={() => openRecordHistory(context.connection, record)}>{commonTexts.recordHistory}</Button>
@@ -75,13 +78,13 @@ export const QueryNotes = ({ explanation, matching, startAt, searching: { search
       onFix={submit}
       onWidenRange={() => startAt('newest')}
     />
-    {matching.state === 'skipped' && <Banner tone="info">{texts.empty.notFiltered}</Banner>}
+    {matching.state === 'unfiltered' && <Banner tone="info">{texts.empty.notFiltered}</Banner>}
   </>
 )
 
 /** A query that has not been submitted only filters the rows' previews. Reports a gap if any preview is truncated. */
-const listPreviewGaps = ({ matching, loaded }: Messages): Gap[] =>
-  matching.usesPreviews && loaded.some(hasTruncatedPreview) ? [createGap('limit', { detail: texts.live.previewsOnly })] : []
+const listPreviewGaps = ({ matching, loadedRows }: Messages): Gap[] =>
+  matching.usesPreviews && loadedRows.some(hasTruncatedPreview) ? [createGap('limit', { detail: texts.live.previewsOnly })] : []
 
 function ScanNotes({ scan: { state, request } }: { readonly scan: ScanResult }) {
   const failure = describeScanFailure(state)
@@ -94,7 +97,7 @@ function ScanNotes({ scan: { state, request } }: { readonly scan: ScanResult }) 
 }
 
 /** Says how many partitions have no loaded rows yet, and in which direction to scroll for them. */
-function partitionsToComeText({ partitionsToCome, session }: OpenSession): string {
+function describeUnloadedPartitions({ partitionsToCome: unloadedCount, session }: Pager): string {
   const scrollDirection = session?.firstDirection === 'backward' ? 'up' : 'down'
-  return texts.grid.toCome(partitionsToCome, session?.partitions.length ?? 0, scrollDirection)
+  return texts.grid.unloadedPartitions(unloadedCount, session?.partitions.length ?? 0, scrollDirection)
 }

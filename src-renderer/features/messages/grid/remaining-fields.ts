@@ -1,6 +1,7 @@
 import { parseString, tokenize } from '../../../../src-main/shared/json/json-scanner.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import { firstFieldText, hasJsonObject } from './first-fields.ts'
+import { firstFieldText, unknownCellText } from './first-fields.ts'
+import { readTopLevelFields } from './top-level-fields.ts'
 
 /**
  * Decides what the value column shows when some fields of a JSON value have columns of their own. It shows the remaining fields,
@@ -18,71 +19,84 @@ interface ShownField {
 export interface RemainingFields {
   readonly fields: readonly ShownField[]
   /** Whether the fields before the first match were left out, so that the match is on screen. */
-  readonly isShifted: boolean
+  readonly omitsLeadingFields: boolean
 }
 
 /**
- * Returns the fields of a row's value that have no column of their own, starting at the first match. Returns null if the raw text is more useful:
- * if no field has a column, or if the match spans several fields. `redundantFields` are left out too, unless they match.
+ * Returns the fields of a row's value that have no column of their own. During a search, they start at the first field that matches
+ * `highlight`. `redundantFields` are left out too, unless they match.
+ * Returns null if the raw text is more useful: if no field has a column, or if the match spans several fields.
  */
 export function remainingFields(
   row: RecordRow,
-  inColumns: readonly string[],
+  fieldsWithColumns: readonly string[],
   highlight: RegExp | null,
   redundantFields: readonly string[] = [],
 ): RemainingFields | null {
-  if (row.value === null || inColumns.length === 0 || !hasJsonObject(row)) return null
+  if (row.value === null || fieldsWithColumns.length === 0 || readTopLevelFields(row) === null) return null
   const cellText = (name: string) => firstFieldText(row, name)
   const matches = (text: string | null | undefined) => highlight !== null && (text ?? '').search(highlight) >= 0
-  // A cell has an ellipsis if its field may lie beyond the end of the preview.
-  const filledColumns = inColumns.filter(name => cellText(name) !== null && cellText(name) !== '…')
-  const omittedFields = redundantFields.filter(name => cellText(name) !== null && !matches(name) && !matches(cellText(name)))
-  const isRepeated = (name: string) =>
-    filledColumns.includes(name) || omittedFields.includes(name) || cellText(name) === row.key?.text
-  const fields = flattenFields(row.value.text, isRepeated)
+  const filledColumns = fieldsWithColumns.filter(name => cellText(name) !== null && cellText(name) !== unknownCellText)
+  const fieldMatches = (name: string) => matches(name) || matches(cellText(name))
+  const omittedFields = redundantFields.filter(name => cellText(name) !== null && !fieldMatches(name))
+  const repeatsKey = (name: string) => cellText(name) === row.key?.text
+  const isLeftOut = (name: string) => filledColumns.includes(name) || omittedFields.includes(name) || repeatsKey(name)
+  const fields = flattenFields(row.value.text, isLeftOut)
+
   const firstMatchIndex = fields.findIndex(({ label, text }) => matches(label) || matches(text))
   const hasMatchInColumn = matches(row.key?.text) || filledColumns.some(name => matches(cellText(name)))
   const matchSpansFields = firstMatchIndex < 0 && !hasMatchInColumn && matches(row.value.text)
   if (matchSpansFields) return null
-  return { fields: fields.slice(Math.max(0, firstMatchIndex)), isShifted: firstMatchIndex > 0 }
+  return { fields: fields.slice(Math.max(0, firstMatchIndex)), omitsLeadingFields: firstMatchIndex > 0 }
 }
 
 /**
  * Lists the scalar values of a JSON object, which may be cut off. Each is labelled with the names and brackets since the previous
- * value. Numbers stay as they were written.
- * For example, `{"id":7,"to":{"city":"Lyon"}}` has the labels `id`, `to {city` and `}`, with the texts `7`, `Lyon` and an empty one.
+ * value. For example, `{"id":7,"to":{"city":"Lyon"}}` gives three entries: `id` with `7`, `to {city` with `Lyon`, and `}` without text.
  */
 function flattenFields(json: string, isLeftOut: (name: string) => boolean): ShownField[] {
   const tokens = tokenize(json)
+  const isShown = createTokenFilter(isLeftOut)
   const fields: ShownField[] = []
-  let depth = 0
   let label = ''
-  let isInLeftOutField = false
   for (const [index, { token, at }] of tokens.entries()) {
-    const isName = tokens[index + 1]?.token === ':'
-    const isTopLevelName = isName && depth === 1
-    if (isTopLevelName) isInLeftOutField = isLeftOut(unquote(token))
-    const isOpeningBracket = '{['.includes(token)
-    const isClosingBracket = '}]'.includes(token)
-    const isOutermostBrace = depth === (isClosingBracket ? 1 : 0)
-    if (isOpeningBracket) depth += 1
-    else if (isClosingBracket) depth -= 1
-    if (isInLeftOutField || isOutermostBrace || ':,'.includes(token)) continue
-    if (isClosingBracket) label += token
-    else if (isOpeningBracket) label += spaceAfter(label) + token
-    else if (isName) label += `${spaceAfter(label)}${unquote(token)} `
+    const nextToken = tokens[index + 1]?.token
+    const isName = nextToken === ':'
+    if (!isShown(token, isName)) continue
+    if (isClosingBracket(token)) label += nextToken === ',' ? `${token} ` : token
+    else if (isOpeningBracket(token)) label = labelOrSpace(label) + token
+    else if (isName) label = `${labelOrSpace(label)}${unquote(token)} `
     else {
-      fields.push({ at, label: label + spaceAfter(label), text: unquote(token) })
+      fields.push({ at, label: labelOrSpace(label), text: unquote(token) })
       label = ''
     }
-    if (isClosingBracket && tokens[index + 1]?.token === ',') label += ' '
   }
   // What is left of the label is closing brackets, or a name whose value was cut off.
   return label.trim() === '' ? fields : [...fields, { at: json.length, label: label.trimEnd(), text: '' }]
 }
 
-/** An empty label follows a value, which needs a space after it. */
-const spaceAfter = (label: string): string => (label === '' ? ' ' : '')
+/**
+ * Returns a test that must be given all tokens of a JSON object in order. It rejects the outermost braces, colons, commas, and
+ * every token of the top-level fields that are left out.
+ */
+function createTokenFilter(isLeftOut: (name: string) => boolean): (token: string, isName: boolean) => boolean {
+  let depth = 0
+  let isInLeftOutField = false
+  return (token, isName) => {
+    const startsTopLevelField = isName && depth === 1
+    if (startsTopLevelField) isInLeftOutField = isLeftOut(unquote(token))
+    if (isClosingBracket(token)) depth -= 1
+    const isOutermostBrace = depth === 0
+    if (isOpeningBracket(token)) depth += 1
+    return !isInLeftOutField && !isOutermostBrace && !':,'.includes(token)
+  }
+}
+
+const isOpeningBracket = (token: string): boolean => '{['.includes(token)
+const isClosingBracket = (token: string): boolean => '}]'.includes(token)
+
+/** A new label starts with a space, which separates it from the previous value. */
+const labelOrSpace = (label: string): string => (label === '' ? ' ' : label)
 
 /** Removes the quotes of a string, which may be cut off. Empty strings and other tokens stay as they are. */
 function unquote(token: string): string {

@@ -7,12 +7,11 @@ import { rowKey } from '../reading/row-window.ts'
  */
 
 /** The scroll position of a list whose rows all have the same height, below a header. */
-export interface ScrollShape {
+export interface ScrollMetrics {
   readonly topPx: number
   readonly heightPx: number
   readonly rowHeightPx: number
-  /** The number of rows. */
-  readonly rows: number
+  readonly rowCount: number
 }
 
 /** This many extra rows are drawn above and below the visible ones. */
@@ -20,35 +19,35 @@ const overscanRows = 8
 /** The next page is loaded when the edge is this many rows away. */
 const nearRows = 60
 /** The height of the header, which covers the first row. */
-const headPx = 28
+const headerHeightPx = 28
 /** A list that is this close to its end counts as scrolled to the bottom. */
 const bottomTolerancePx = 4
 /** When the list opens at a row, this many rows are shown above it. */
 const contextRows = 2
 
 /** Returns the range of rows to draw (`to` is exclusive), and the rows that are actually visible. */
-export function rowsInView({ topPx, heightPx, rowHeightPx, rows }: ScrollShape): {
+export function rowsInView({ topPx, heightPx, rowHeightPx, rowCount }: ScrollMetrics): {
   readonly from: number
   readonly to: number
   readonly firstVisible: number
   readonly rowsVisible: number
 } {
-  const rowsVisible = Math.max(1, Math.ceil((heightPx - headPx) / rowHeightPx))
-  const firstVisible = Math.min(Math.floor(topPx / rowHeightPx), Math.max(0, rows - rowsVisible))
+  const rowsVisible = Math.max(1, Math.ceil((heightPx - headerHeightPx) / rowHeightPx))
+  const firstVisible = Math.min(Math.floor(topPx / rowHeightPx), Math.max(0, rowCount - rowsVisible))
   const from = Math.max(0, firstVisible - overscanRows)
-  const to = Math.min(rows, firstVisible + rowsVisible + 1 + overscanRows)
+  const to = Math.min(rowCount, firstVisible + rowsVisible + 1 + overscanRows)
   return { from, to, firstVisible, rowsVisible }
 }
 
-export const isNearStart = ({ topPx, rowHeightPx }: ScrollShape): boolean => topPx < nearRows * rowHeightPx
-export const isNearEnd = ({ topPx, heightPx, rowHeightPx, rows }: ScrollShape): boolean =>
-  topPx + heightPx > (rows - nearRows) * rowHeightPx
-export const isAtBottom = ({ topPx, heightPx, rowHeightPx, rows }: ScrollShape): boolean =>
-  topPx + heightPx >= rows * rowHeightPx + headPx - bottomTolerancePx
+export const isNearStart = ({ topPx, rowHeightPx }: ScrollMetrics): boolean => topPx < nearRows * rowHeightPx
+export const isNearEnd = ({ topPx, heightPx, rowHeightPx, rowCount }: ScrollMetrics): boolean =>
+  topPx + heightPx > (rowCount - nearRows) * rowHeightPx
+export const isAtBottom = ({ topPx, heightPx, rowHeightPx, rowCount }: ScrollMetrics): boolean =>
+  topPx + heightPx >= rowCount * rowHeightPx + headerHeightPx - bottomTolerancePx
 
 /** The initial scroll position: at an edge, or with a row near the top. */
-export function openingTop(opensAt: 'start' | 'end' | number, rows: number, rowHeightPx: number, heightPx: number): number {
-  const maxTopPx = Math.max(0, rows * rowHeightPx + headPx - heightPx)
+export function openingTop(opensAt: 'start' | 'end' | number, rowCount: number, rowHeightPx: number, heightPx: number): number {
+  const maxTopPx = Math.max(0, rowCount * rowHeightPx + headerHeightPx - heightPx)
   if (opensAt === 'end') return maxTopPx
   return opensAt === 'start' ? 0 : Math.max(0, Math.min(maxTopPx, (opensAt - contextRows) * rowHeightPx))
 }
@@ -62,21 +61,21 @@ export interface MeasuredFrame {
 }
 
 export interface RowsToShow {
-  readonly rows: number
+  readonly rowCount: number
   /** Decreases by the number of rows that are added before the first row, and increases by the number dropped there. */
   readonly firstIndex: number
   readonly rowHeightPx: number
   readonly opensAt: 'start' | 'end' | number
   /** Whether the list stays at its end as rows arrive. */
-  readonly follows: boolean
+  readonly staysAtEnd: boolean
 }
 
 /** Predicts the scroll position for the new rows. Rendering for that position right away avoids a second render. */
 export function expectedTop(measured: MeasuredFrame, next: RowsToShow): number {
-  const { rows, rowHeightPx } = next
-  if (measured.firstIndex === null) return openingTop(next.opensAt, rows, rowHeightPx, measured.heightPx)
-  const maxTopPx = openingTop('end', rows, rowHeightPx, measured.heightPx)
-  if (next.follows) return maxTopPx
+  const { rowCount, rowHeightPx } = next
+  if (measured.firstIndex === null) return openingTop(next.opensAt, rowCount, rowHeightPx, measured.heightPx)
+  const maxTopPx = openingTop('end', rowCount, rowHeightPx, measured.heightPx)
+  if (next.staysAtEnd) return maxTopPx
   const prependedRows = measured.firstIndex - next.firstIndex
   return Math.max(0, Math.min(maxTopPx, measured.topPx + prependedRows * rowHeightPx))
 }
@@ -86,12 +85,13 @@ export function revealingTop(index: number, rowHeightPx: number, topPx: number, 
   const rowTopPx = index * rowHeightPx
   const isAboveScreen = rowTopPx < topPx
   if (isAboveScreen) return rowTopPx
-  const topWithRowAtBottomPx = rowTopPx + rowHeightPx + headPx - heightPx
+  const topWithRowAtBottomPx = rowTopPx + rowHeightPx + headerHeightPx - heightPx
   return Math.max(topPx, Math.min(rowTopPx, topWithRowAtBottomPx))
 }
 
 interface OpeningInput {
   readonly rows: readonly RecordRow[]
+  /** Whether the topic is read page by page, as opposed to a search or the live view. */
   readonly isPaging: boolean
   readonly isLive: boolean
   readonly isFiltered: boolean
@@ -99,20 +99,26 @@ interface OpeningInput {
   readonly opensAtNewestMatch: boolean
   readonly session: RecordSession | null
   /** The row that was selected last. The list returns there when the order changes, or a filter is switched off. */
-  readonly reopenAt: string | null
+  readonly lastSelectedKey: string | null
 }
 
 /**
  * Where the list is scrolled to at first. For the newest messages this is the end, otherwise the first row at or after the requested start.
  */
 export function openingRow(input: OpeningInput): 'start' | 'end' | number {
-  const { rows, session, reopenAt } = input
+  const { rows, session, lastSelectedKey } = input
   if (input.isLive) return 'end'
-  const selectedIndex = reopenAt === null ? -1 : rows.findIndex(row => rowKey(row) === reopenAt)
+  const selectedIndex = lastSelectedKey === null ? -1 : rows.findIndex(row => rowKey(row) === lastSelectedKey)
   if (selectedIndex >= 0) return selectedIndex
-  if (!input.isPaging || input.isFiltered) return input.opensAtNewestMatch ? 'end' : 'start'
+  const showsMatches = !input.isPaging || input.isFiltered
+  if (showsMatches) return input.opensAtNewestMatch ? 'end' : 'start'
   if (session === null) return 'start'
   if (session.firstDirection === 'backward') return 'end'
+  return findFirstRequestedRow(rows, session)
+}
+
+/** Skips the rows before the requested start, which are only loaded as context. */
+function findFirstRequestedRow(rows: readonly RecordRow[], session: RecordSession): number {
   // The anchor has the offset at which reading started, for each of the session's partitions.
   const startOffsets = new Map(session.partitions.map(({ partition }, index) => [partition, session.anchor[index] as number]))
   const startIndex = rows.findIndex(row => row.offset >= (startOffsets.get(row.partition) ?? 0))

@@ -28,11 +28,14 @@ export const hasTruncatedPreview = ({ key, value, headers, headerCount }: Record
 
 interface MatchingRows {
   readonly rows: readonly RecordRow[]
-  /**
-   * `waiting`: these are still the rows of the previous query. `scanning`: more rows may turn out to match. `skipped`: the rows are not
-   * filtered, because they could not be scanned.
-   */
-  readonly state: 'done' | 'waiting' | 'scanning' | 'skipped'
+  readonly state:
+    | 'done'
+    /** These are still the rows of the previous query. */
+    | 'outdated'
+    /** More rows may turn out to match. */
+    | 'scanning'
+    /** The rows could not be scanned, so all of them are shown. */
+    | 'unfiltered'
   /** Whether the query consists of words, which are applied to the rows' previews. */
   readonly usesPreviews: boolean
   /** Until the rows have been scanned, this is the explanation of the previous query. */
@@ -40,14 +43,7 @@ interface MatchingRows {
   readonly isExplanationOutdated: boolean
 }
 
-/**
- * Filters the loaded rows with the same filter that Enter would submit. Plain words are matched against the rows' previews at once. In
- * addition, the search worker scans:
- * - for a single word, the rows whose preview is truncated;
- * - for other words, all rows, because only the worker can explain a query that may have been misread;
- * - for conditions, all rows, because only the worker evaluates them.
- * In the live view, words are only matched against the previews.
- */
+/** Filters the loaded rows with the same filter that Enter would submit. */
 export function useMatchingRows(
   context: ReadContext,
   loadedRows: readonly RecordRow[],
@@ -56,41 +52,64 @@ export function useMatchingRows(
 ): MatchingRows {
   const matchesPreview = useMemo(() => createPreviewTest(filter), [filter])
   const usesPreviews = matchesPreview !== undefined
-  const rowsToScan = useMemo(() => {
-    if (filter === null || (usesPreviews && isLive)) return []
-    return isOneWord(filter) ? loadedRows.filter(hasTruncatedPreview) : loadedRows
-  }, [loadedRows, filter, usesPreviews, isLive])
+  const { scope, rowsToScan } = useMemo(
+    () => planScan(loadedRows, filter, { usesPreviews, isLive }),
+    [loadedRows, filter, usesPreviews, isLive],
+  )
   const { result: scanResult, isScanning } = useRowScan(context, filter, rowsToScan)
-  const isWaiting = !usesPreviews && isScanning && scanResult === undefined
-  const isSkipped = !usesPreviews && scanResult?.hasFailed === true
+  const state = chooseState(usesPreviews, scanResult, isScanning)
+  const isUnfiltered = state === 'unfiltered'
   const matchingRows = useMemo(() => {
-    if (filter === null || isSkipped) return loadedRows
+    if (filter === null || isUnfiltered) return loadedRows
     const matches = (row: RecordRow) => matchesPreview?.(row) === true || scanResult?.matches.get(rowKey(row)) === true
     return loadedRows.filter(row => isAfterStart(row, context.start) && matches(row))
-  }, [loadedRows, filter, isSkipped, matchesPreview, scanResult, context.start])
-  // While the first scan for a new query is running, the previous query's rows stay on screen.
-  const previousMatchingRows = useLast(isWaiting ? undefined : matchingRows)
-  const rows = useMemo(
-    () => (isWaiting ? keepLoaded(previousMatchingRows ?? [], loadedRows) : matchingRows),
-    [isWaiting, previousMatchingRows, loadedRows, matchingRows],
-  )
-  const state = chooseState({ isWaiting, isSkipped, isScanning })
-  // An explanation is only shown if it covers all loaded rows.
-  const scansAllRows = rowsToScan.length > 0 && rowsToScan === loadedRows
-  const hasExplanation = scansAllRows && scanResult?.hasFailed !== true
-  const lastExplanation = useLast(hasExplanation ? scanResult?.explanation : noExplanation)
-  const explanation = hasExplanation ? (scanResult?.explanation ?? lastExplanation) : undefined
-  return { rows, state, usesPreviews, explanation, isExplanationOutdated: hasExplanation && scanResult === undefined }
+  }, [loadedRows, filter, isUnfiltered, matchesPreview, scanResult, context.start])
+  const rows = useRowsOnScreen(matchingRows, loadedRows, state === 'outdated')
+  const scansAllRows = scope === 'all' && loadedRows.length > 0
+  const { explanation, isExplanationOutdated } = useExplanation(scanResult, scansAllRows)
+  return { rows, state, usesPreviews, explanation, isExplanationOutdated }
 }
 
-function chooseState(flags: Readonly<Record<'isWaiting' | 'isSkipped' | 'isScanning', boolean>>): MatchingRows['state'] {
-  if (flags.isWaiting) return 'waiting'
-  if (flags.isSkipped) return 'skipped'
-  return flags.isScanning ? 'scanning' : 'done'
+/** Chooses the rows that the search worker scans. */
+function planScan(
+  loadedRows: readonly RecordRow[],
+  filter: ScanFilter | null,
+  { usesPreviews, isLive }: { readonly usesPreviews: boolean; readonly isLive: boolean },
+): { readonly scope: 'none' | 'truncated' | 'all'; readonly rowsToScan: readonly RecordRow[] } {
+  // In the live view, words are only matched against the previews.
+  if (filter === null || (usesPreviews && isLive)) return { scope: 'none', rowsToScan: [] }
+  if (isOneWord(filter)) return { scope: 'truncated', rowsToScan: loadedRows.filter(hasTruncatedPreview) }
+  // Only the worker evaluates conditions, and only it can explain several words that may have been misread.
+  return { scope: 'all', rowsToScan: loadedRows }
+}
+
+function chooseState(usesPreviews: boolean, scanResult: RowScan | undefined, isScanning: boolean): MatchingRows['state'] {
+  const dependsOnScan = !usesPreviews
+  if (dependsOnScan && isScanning && scanResult === undefined) return 'outdated'
+  if (dependsOnScan && scanResult?.hasFailed === true) return 'unfiltered'
+  return isScanning ? 'scanning' : 'done'
+}
+
+/** While the first scan for a new query is running, the previous query's rows stay on screen. */
+function useRowsOnScreen(matchingRows: readonly RecordRow[], loadedRows: readonly RecordRow[], isOutdated: boolean) {
+  const previousRows = useLast(isOutdated ? undefined : matchingRows)
+  return useMemo(
+    () => (isOutdated ? keepLoaded(previousRows ?? [], loadedRows) : matchingRows),
+    [isOutdated, previousRows, loadedRows, matchingRows],
+  )
+}
+
+/** An explanation is only shown if it covers all loaded rows. Until the scan has a result, the previous query's explanation stays. */
+function useExplanation(scanResult: RowScan | undefined, scansAllRows: boolean) {
+  const hasExplanation = scansAllRows && scanResult?.hasFailed !== true
+  const lastExplanation = useLast(hasExplanation ? scanResult?.explanation : noExplanation)
+  if (!hasExplanation) return { explanation: undefined, isExplanationOutdated: false }
+  return { explanation: lastExplanation, isExplanationOutdated: scanResult === undefined }
 }
 
 const isOneWord = (filter: ScanFilter): boolean => filter.kind === 'query' && /^[\p{L}\p{N}][\p{L}\p{N}_-]*$/u.test(filter.text)
 
+/** Returns undefined unless the query consists only of plain words. */
 function createPreviewTest(filter: ScanFilter | null): ((row: RecordRow) => boolean) | undefined {
   if (filter?.kind !== 'query') return undefined
   const { root } = parseQuery(filter.text)
@@ -114,6 +133,7 @@ interface RowScan extends ExplainedPart {
 /** Scans each row once per filter. Rows that arrive during a scan don't restart it, but are covered by the next one. */
 function useRowScan(context: ReadContext, filter: ScanFilter | null, rows: readonly RecordRow[]) {
   const [lastScan, setLastScan] = useState<RowScan>()
+  // A scan for another filter or context is ignored.
   const result = lastScan?.filter === filter && lastScan.context === context ? lastScan : undefined
   const isScanning = useMemo(
     () => result?.hasFailed !== true && rows.some(row => result?.matches.has(rowKey(row)) !== true),

@@ -10,7 +10,7 @@ import { isColumnLayout, type Column, type ColumnLayout } from '../../../widgets
 import { useColumnLayout, type ColumnChoice } from '../../../widgets/table/use-column-layout.ts'
 import { zoneOffsetMs } from '../../../widgets/display/time.ts'
 import type { ReadContext } from '../reading/read-context.ts'
-import { layoutKey } from './column-keys.ts'
+import { layoutKey, toAutomaticColumnId } from './column-keys.ts'
 import { type ColumnProfile, emptyProfile, extendProfile } from './column-profile.ts'
 import { batchColumns, messageColumns } from './columns.tsx'
 import type { Redundancy } from './first-fields.ts'
@@ -22,10 +22,10 @@ import { isAllToday } from './shown-rows.ts'
 import { useNamedColumns } from './use-named-columns.ts'
 
 /**
- * Chooses the columns of the message table, and keeps them stable while rows are loaded. A field gets a column in one of three
- * ways: it is stored (the user added it), temporary (the submitted query names it) or automatic (it is one of the first fields of
- * the JSON value, and the user has stored none). The profile is a summary of all rows seen so far, which determines the widths
- * and shows which columns are redundant, meaning empty or the same as another column.
+ * Chooses the columns of the message table, and keeps them stable while rows are loaded. The steps are: summarize the rows seen so
+ * far in a profile, use it to fit the columns to the available width, and apply the user's own widths and choices.
+ * A field has a column if the user has stored it, or temporarily if the submitted query names it. Until the user stores any, the
+ * first fields of the JSON value get columns automatically.
  */
 
 const noLayout: ColumnLayout = { widths: {}, hidden: batchColumns }
@@ -35,7 +35,7 @@ const dateCheckIntervalMs = 60_000
 
 /** Whether a visible column needs batch metadata. */
 export function useBatchFacts(topic: string): boolean {
-  const [layout] = useRemembered(`columns.${layoutKey(topic)}`, noLayout, isColumnLayout)
+  const layout = useSavedLayout(topic)
   return batchColumns.some(id => !layout.hidden.includes(id))
 }
 
@@ -61,7 +61,7 @@ export interface MessageColumns {
   readonly all: readonly Column<RecordRow>[]
   /** The fields that have columns, whether chosen by the user or automatically. */
   readonly fields: readonly string[]
-  /** The paths with which the rows were read. */
+  /** The paths of the stored and the temporary columns, whose values each row carries in its `fields`. */
   readonly rowFields: readonly string[]
   /** The fields that have columns automatically. They are kept when the user adds the first column. */
   readonly automaticFields: readonly string[]
@@ -71,54 +71,81 @@ export interface MessageColumns {
 
 /** The columns chosen for the topic. Those that are empty or repeat another are hidden, unless the user or the query asks for them. */
 export function useMessageColumns(input: ColumnsInput): MessageColumns {
-  const { context, formats, highlight, session, isLive } = input
-  const storageKey = layoutKey(context.topic)
   const rowFields = useSameContent(appendColumnPaths(input.fields, input.temporaryFields ?? []))
+  const table = useFittedTable(input, rowFields)
+  const choice = useColumnChoice(input, table)
+  const { automaticFields } = table.fitted
+  const shownFields = input.fields.length > 0 ? input.fields : automaticFields
+  return { all: table.allColumns, choice, fields: shownFields, rowFields, automaticFields }
+}
+
+interface FittedTable {
+  /** The widths, and which columns are empty or repeat another. */
+  readonly fitted: ReturnType<typeof fitColumns>
+  readonly allColumns: readonly Column<RecordRow>[]
+  readonly roomPx: number
+}
+
+/** Builds all columns, with widths that suit the rows and the width of the list. */
+function useFittedTable(input: ColumnsInput, rowFields: readonly string[]): FittedTable {
+  const { context, formats, highlight, session, isLive } = input
   const storedCount = input.fields.length
   const profile = useProfile(input)
-  const namedColumnIds = useSameContent([...useNamedColumns(input.query), input.sortedBy])
+  // The columns that the query names, and the sort column, are not hidden automatically.
+  const requiredIds = useSameContent([...useNamedColumns(input.query), input.sortedBy])
   const timeZone = useTimeZone()
   const nowMs = useNow(dateCheckIntervalMs)
   const isShortTime = useMemo(() => isAllToday(profile.rows, nowMs, zoneOffsetMs(nowMs, timeZone)), [profile, nowMs, timeZone])
   const order = orderText(session, { isLive })
   const roomPx = useContext(ListWidth) - scrollbarPx
-  const [savedLayout] = useRemembered(`columns.${storageKey}`, noLayout, isColumnLayout)
-  const fitted = useSameContent(
-    useMemo(
-      () =>
-        fitColumns(
-          { profile, fields: rowFields, storedCount, formats, named: namedColumnIds },
-          { layout: savedLayout, roomPx, isShortTime },
-        ),
-      [profile, rowFields, storedCount, formats, namedColumnIds, savedLayout, roomPx, isShortTime],
-    ),
-  )
-  const allColumns = useMemo(
-    () =>
-      messageColumns({ ...fitted, timeZone, isShortTime, order, formats, fields: rowFields, storedCount, highlight })
-        .filter(({ id }) => !fitted.plainTextIds.includes(id))
-        .map(column => markSpare(column, namedColumnIds)),
-    [fitted, timeZone, isShortTime, order, formats, rowFields, storedCount, highlight, namedColumnIds],
-  )
-  const informativeColumns = useMemo(
-    () => allColumns.filter(({ id }) => !(id in fitted.redundant) && (id !== 'size' || fitted.showsSize)),
-    [allColumns, fitted],
-  )
+  const savedLayout = useSavedLayout(context.topic)
+  const latestFit = useMemo(() => {
+    const content = { profile, fields: rowFields, storedCount, formats, named: requiredIds }
+    return fitColumns(content, { layout: savedLayout, roomPx, isShortTime })
+  }, [profile, rowFields, storedCount, formats, requiredIds, savedLayout, roomPx, isShortTime])
+  const fitted = useSameContent(latestFit)
+  const allColumns = useMemo(() => {
+    const columns = messageColumns({
+      ...fitted,
+      timeZone,
+      isShortTime,
+      order,
+      formats,
+      fields: rowFields,
+      storedCount,
+      highlight,
+    })
+    // A query term such as `urn:order:7` looks like a condition on a field. If it turns out to be plain text, it gets no column.
+    return columns.filter(({ id }) => !fitted.plainTextIds.includes(id)).map(column => markDroppable(column, requiredIds))
+  }, [fitted, timeZone, isShortTime, order, formats, rowFields, storedCount, highlight, requiredIds])
+  return { fitted, allColumns, roomPx }
+}
+
+/** Leaves out the columns that add nothing, and applies the user's widths and choices to the rest. */
+function useColumnChoice(input: ColumnsInput, { fitted, allColumns, roomPx }: FittedTable): ColumnChoice<RecordRow> {
+  const informativeColumns = useMemo(() => {
+    const isRedundant = (id: string) => id in fitted.redundant
+    const lacksRoom = (id: string) => id === 'size' && !fitted.showsSize
+    return allColumns.filter(({ id }) => !isRedundant(id) && !lacksRoom(id))
+  }, [allColumns, fitted])
+  const storageKey = layoutKey(input.context.topic)
   const { shown, layout, template, resize, show, reset } = useColumnLayout(storageKey, informativeColumns, roomPx)
   const showColumn = useLatestValue((id: string, isShown: boolean) => {
-    // The id of an automatic column is `first NAME`.
-    const automaticField = fitted.firstFields.find(({ name }) => id === `first ${name}`)
+    const automaticField = fitted.firstFields.find(({ name }) => id === toAutomaticColumnId(name))
     // Once the user has stored fields, only those get columns. An automatic field must then be stored to be shown.
-    if (storedCount > 0 && automaticField !== undefined)
+    if (input.fields.length > 0 && automaticField !== undefined)
       input.setFields([...appendColumnPaths(input.fields, [{ root: 'value', steps: [automaticField.name] }])])
     else show(id, isShown)
   })
-  const choice = useMemo((): ColumnChoice<RecordRow> => {
+  return useMemo(() => {
     const explainHidden = (id: string) => explainHiddenColumn(fitted.redundant[id], layout.hidden.includes(id))
     return { shown, layout, template, resize, reset, explainHidden, show: (id, isShown) => showColumn.current(id, isShown) }
   }, [shown, layout, template, resize, reset, fitted, showColumn])
-  const shownFields = storedCount > 0 ? input.fields : fitted.automaticFields
-  return { all: allColumns, choice, fields: shownFields, rowFields, automaticFields: fitted.automaticFields }
+}
+
+function useSavedLayout(topic: string): ColumnLayout {
+  const [layout] = useRemembered(`columns.${layoutKey(topic)}`, noLayout, isColumnLayout)
+  return layout
 }
 
 /** Extends the profile with each set of rows. It starts over when a decoder changes, since the rows then have other content. */
@@ -137,12 +164,12 @@ function explainHiddenColumn(redundancy: Redundancy | undefined, isSwitchedOff: 
 }
 
 /** A narrow list drops these columns, in this order, rather than its fields. The inspector shows them all. */
-const spareColumns = ['size', 'headers', 'offset', 'partition']
+const droppableColumns = ['size', 'headers', 'offset', 'partition']
 
 /** Marks a column as one that a narrow list may drop, unless the query names it or the rows are sorted by it. */
-function markSpare(column: Column<RecordRow>, namedColumnIds: readonly string[]): Column<RecordRow> {
-  const rank = spareColumns.indexOf(column.id)
-  return rank < 0 || namedColumnIds.includes(column.id) ? column : { ...column, spare: rank }
+function markDroppable(column: Column<RecordRow>, requiredIds: readonly string[]): Column<RecordRow> {
+  const rank = droppableColumns.indexOf(column.id)
+  return rank < 0 || requiredIds.includes(column.id) ? column : { ...column, spare: rank }
 }
 
 /** Returns a stable object while the content is unchanged, so that new rows do not re-render all cells. */

@@ -10,10 +10,11 @@ export type RowOrder = ReturnType<typeof useRowOrder>
 
 /** Rows are loaded in the order of time, which the grid draws in either direction. Any other column sorts only the loaded rows. */
 export function useRowOrder({ rows: loadedRows, context, reading, live }: Messages, columns: readonly Column<RecordRow>[]) {
+  // Null until the user chooses an order.
   const { sorting: chosenSorting, setSorting } = reading
   const defaultOrder = { column: 'time', descending: context.start.kind === 'newest' }
   const timeSorting = chosenSorting?.column === 'time' ? chosenSorting : defaultOrder
-  // Undefined while the rows are sorted by time.
+  // The rows are sorted by time unless the chosen column is another one that is visible.
   const sortColumn = columns.find(({ id }) => id !== 'time' && id === chosenSorting?.column)
   const columnSorting = sortColumn === undefined ? null : chosenSorting
   const { start } = context
@@ -27,14 +28,6 @@ export function useRowOrder({ rows: loadedRows, context, reading, live }: Messag
     const isDefault = next.column === 'time' && next.descending === defaultOrder.descending
     setSorting(isDefault ? null : next)
   }
-  /** Clicks on a title sort ascending, then descending, and then return to the order of time. */
-  const toggle = (id: string) => {
-    const isSortedByTime = columnSorting === null
-    if (id === 'time') sortBy(isSortedByTime ? { ...timeSorting, descending: !timeSorting.descending } : timeSorting)
-    else if (columnSorting?.column !== id) sortBy({ column: id, descending: false })
-    else if (!columnSorting.descending) sortBy({ column: id, descending: true })
-    else sortBy(timeSorting)
-  }
   return {
     rows,
     // Live rows are in the order of their arrival.
@@ -42,6 +35,16 @@ export function useRowOrder({ rows: loadedRows, context, reading, live }: Messag
     isByColumn: columnSorting !== null,
     isNewestFirst: columnSorting === null && timeSorting.descending,
     sortBy,
-    toggle,
+    toggle: (columnId: string) => sortBy(findSortingAfterClick(columnId, timeSorting, columnSorting)),
   }
+}
+
+/**
+ * Clicks on a column's title sort ascending, then descending, and then return to the order of time. A click on Time returns to
+ * that order at once, or reverses it. `columnSorting` is null while the rows are sorted by time.
+ */
+function findSortingAfterClick(columnId: string, timeSorting: Sorting, columnSorting: Sorting | null): Sorting {
+  if (columnId === 'time') return columnSorting === null ? { ...timeSorting, descending: !timeSorting.descending } : timeSorting
+  if (columnSorting?.column !== columnId) return { column: columnId, descending: false }
+  return columnSorting.descending ? timeSorting : { column: columnId, descending: true }
 }

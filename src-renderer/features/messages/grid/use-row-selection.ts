@@ -19,8 +19,8 @@ interface Selecting {
 }
 
 /** The selected rows. A new search or start position clears them, so that rows of an earlier list are never copied. */
-export function useRowSelection({ context, rows, selected, select, isPaging, session, scan, typedText }: Messages) {
-  const list = `${context.connection} ${context.topic} ${isPaging ? session.id : (scan?.id ?? 'live')} ${typedText}`
+export function useRowSelection({ context, rows, selected, select, isPaging, pager, scan, unsubmittedText }: Messages) {
+  const list = `${context.connection} ${context.topic} ${isPaging ? pager.id : (scan?.id ?? 'live')} ${unsubmittedText}`
   const nothing: Selecting = { list, selection: null, isPairing: true }
   const [state, setState] = useState(nothing)
   if (state.list !== list) setState(nothing)

@@ -2,7 +2,7 @@ import { useCallback, useEffect, useLayoutEffect, useRef, useState, type RefObje
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { expectedTop, isAtBottom, isNearEnd, isNearStart, openingTop, revealingTop, rowsInView } from './scroll-position.ts'
-import type { MeasuredFrame, ScrollShape } from './scroll-position.ts'
+import type { MeasuredFrame, ScrollMetrics } from './scroll-position.ts'
 
 /**
  * Connects the virtualized message list to its scrolling element, the "frame". It works out which rows to draw, keeps them in
@@ -25,10 +25,9 @@ export interface ScrollInput {
   readonly rowHeightPx: number
   /** The initial position: an edge, or the index of a row. */
   readonly opensAt: 'start' | 'end' | number
-  /** The index of the selected row. Negative if there is none. */
-  readonly selectedAt: number
+  readonly selectedIndex: number | null
   /** Whether the list stays at its end as rows arrive. */
-  readonly follows: boolean
+  readonly staysAtEnd: boolean
   /** The last row is drawn at the top. All positions here are still distances from the first row. */
   readonly isReversed: boolean
   readonly onNearStart: () => void
@@ -50,7 +49,7 @@ export interface ScrollView {
   readonly rowsVisible: number
   readonly isAtBottom: boolean
   /** Handles the frame's scroll event. */
-  readonly scrolled: () => void
+  readonly onScroll: () => void
   readonly reveal: (index: number) => void
   readonly toBottom: () => void
 }
@@ -59,18 +58,17 @@ export interface ScrollView {
  * Determines the rows on screen. They keep their position when rows before them are added or removed, and when the list becomes smaller.
  */
 export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDivElement | null>, ScrollView] {
-  const { rows, firstIndex, rowHeightPx, follows, isReversed } = input
+  const { rows, rowHeightPx, staysAtEnd, isReversed } = input
   const frame = useRef<HTMLDivElement>(null)
   const [measured, setMeasured] = useState<MeasuredFrame>({ topPx: 0, heightPx: initialHeightPx, firstIndex: null })
-  const shape = {
-    topPx: expectedTop(measured, { ...input, rows: rows.length }),
+  const metrics = {
+    topPx: expectedTop(measured, { ...input, rowCount: rows.length }),
     heightPx: measured.heightPx,
     rowHeightPx,
-    rows: rows.length,
+    rowCount: rows.length,
   }
-  const latest = useLatestValue({ ...input, shape })
-  /** The state after the rows last changed. `isOpened` says that the list has been scrolled to its initial position. */
-  const lastLayout = useRef({ firstIndex, isOpened: false, scrollHeightPx: 0 })
+  const latest = useLatestValue({ ...input, metrics })
+  const lastLayout = useRef<RowsLayout>({ firstIndex: input.firstIndex, isPositioned: false, scrollHeightPx: 0 })
   /** The last scroll position. Unlike `measured`, it is updated by every scroll event at once. */
   const lastTopPx = useRef(0)
 
@@ -78,50 +76,40 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
     const element = frame.current
     // A hidden tab has no height, so its last measured size is kept.
     if (element === null || element.clientHeight === 0) return
-    const { firstIndex: laidOutFirstIndex, isOpened } = lastLayout.current
-    if (isOpened) keepInView(element, latest.current)
-    const next = {
-      topPx: measureTopPx(element, latest.current.isReversed),
-      heightPx: element.clientHeight,
-      firstIndex: isOpened ? laidOutFirstIndex : null,
-    }
+    if (lastLayout.current.isPositioned) keepInViewAfterResize(element, latest.current)
+    const next = measureFrame(element, lastLayout.current, latest.current.isReversed)
     lastTopPx.current = next.topPx
-    const { onTopRow, rows: latestRows, rowHeightPx: rowPx } = latest.current
-    onTopRow(latestRows[Math.round(next.topPx / rowPx)])
+    reportTopRow(latest.current, next.topPx)
     setMeasured(previous => (isSameFrame(previous, next) ? previous : next))
   }, [frame, latest])
 
+  const { firstIndex, opensAt } = input
   useLayoutEffect(() => {
     const element = frame.current
     // An empty list has lost its scroll position, so it returns to its initial position when it gets rows again.
-    if (rows.length === 0) lastLayout.current.isOpened = false
+    if (rows.length === 0) lastLayout.current.isPositioned = false
     if (element === null || rows.length === 0) return
-    const prependedPx = (lastLayout.current.firstIndex - firstIndex) * rowHeightPx
-    const appendedPx = isReversed ? element.scrollHeight - lastLayout.current.scrollHeightPx - prependedPx : 0
-    const scroll = (topPx: number) => scrollTo(element, isReversed, topPx)
-    if (!lastLayout.current.isOpened) scroll(openingTop(input.opensAt, rows.length, rowHeightPx, element.clientHeight))
-    else if (follows) scroll(element.scrollHeight)
-    // To keep the visible rows in place, scroll by what was added above them. A reversed list has its appended rows there.
-    else if (isReversed) element.scrollTop += appendedPx
-    else if (prependedPx !== 0) element.scrollTop += prependedPx
-    lastLayout.current = { firstIndex, isOpened: true, scrollHeightPx: element.scrollHeight }
+    scrollForNewRows(element, lastLayout.current, { rows, firstIndex, rowHeightPx, staysAtEnd, isReversed, opensAt })
+    lastLayout.current = { firstIndex, isPositioned: true, scrollHeightPx: element.scrollHeight }
     measure()
-  }, [frame, rows, firstIndex, rowHeightPx, follows, isReversed, input.opensAt, measure])
+  }, [frame, rows, firstIndex, rowHeightPx, staysAtEnd, isReversed, opensAt, measure])
 
   useResize(frame, measure)
   useLoadingAtEdges(frame, rows, latest)
   const scrollView: ScrollView = {
-    ...rowsInView(shape),
-    isAtBottom: isAtBottom(shape),
-    scrolled() {
+    ...rowsInView(metrics),
+    isAtBottom: isAtBottom(metrics),
+    onScroll() {
       const element = frame.current
       if (element === null) return
       const topPx = measureTopPx(element, isReversed)
       // Making the window taller also changes the scroll position, but the end of the list stays in view.
-      const isAtEnd = isAtBottom({ ...shape, topPx, heightPx: element.clientHeight })
+      const isAtEnd = isAtBottom({ ...metrics, topPx, heightPx: element.clientHeight })
       // Opening the inspector also moves the list, so only movement since the last measurement counts as the user's scrolling.
-      if (follows && topPx < lastTopPx.current - scrollTolerancePx && !isAtEnd) input.onScrolledAway()
-      if (!follows && topPx > lastTopPx.current + scrollTolerancePx && isAtEnd) input.onScrolledToEnd()
+      const hasMovedTowardsStart = topPx < lastTopPx.current - scrollTolerancePx
+      const hasMovedTowardsEnd = topPx > lastTopPx.current + scrollTolerancePx
+      if (staysAtEnd && hasMovedTowardsStart && !isAtEnd) input.onScrolledAway()
+      if (!staysAtEnd && hasMovedTowardsEnd && isAtEnd) input.onScrolledToEnd()
       measure()
       loadAtEdges(element, latest.current)
     },
@@ -133,6 +121,39 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
     },
   }
   return [frame, scrollView]
+}
+
+/** The state of the list after its rows last changed. */
+interface RowsLayout {
+  readonly firstIndex: number
+  /** False until the list has been scrolled to its initial position. */
+  isPositioned: boolean
+  readonly scrollHeightPx: number
+}
+
+const measureFrame = (element: HTMLElement, layout: RowsLayout, isReversed: boolean): MeasuredFrame => ({
+  topPx: measureTopPx(element, isReversed),
+  heightPx: element.clientHeight,
+  firstIndex: layout.isPositioned ? layout.firstIndex : null,
+})
+
+const reportTopRow = ({ onTopRow, rows, rowHeightPx }: ScrollInput, topPx: number): void =>
+  onTopRow(rows[Math.round(topPx / rowHeightPx)])
+
+type NewRows = Pick<ScrollInput, 'rows' | 'firstIndex' | 'rowHeightPx' | 'staysAtEnd' | 'isReversed' | 'opensAt'>
+
+/** Scrolls to the initial position or to the end, or else so that the visible rows stay in place. */
+function scrollForNewRows(element: HTMLElement, previous: RowsLayout, next: NewRows): void {
+  const { rows, rowHeightPx, isReversed } = next
+  if (!previous.isPositioned)
+    return scrollTo(element, isReversed, openingTop(next.opensAt, rows.length, rowHeightPx, element.clientHeight))
+  if (next.staysAtEnd) return scrollTo(element, isReversed, element.scrollHeight)
+  // Scroll by what was added above the visible rows: the prepended rows, or in a reversed list the appended ones.
+  const prependedPx = (previous.firstIndex - next.firstIndex) * rowHeightPx
+  if (isReversed) {
+    const appendedPx = element.scrollHeight - previous.scrollHeightPx - prependedPx
+    element.scrollTop += appendedPx
+  } else if (prependedPx !== 0) element.scrollTop += prependedPx
 }
 
 function useResize(frame: RefObject<HTMLDivElement | null>, onResize: () => void): void {
@@ -159,7 +180,7 @@ function scrollTo(element: HTMLElement, isReversed: boolean, topPx: number): voi
 const isSameFrame = (one: MeasuredFrame, other: MeasuredFrame): boolean =>
   one.topPx === other.topPx && one.heightPx === other.heightPx && one.firstIndex === other.firstIndex
 
-type LatestInput = ScrollInput & { readonly shape: ScrollShape }
+type LatestInput = ScrollInput & { readonly metrics: ScrollMetrics }
 
 /** Keeps loading rows while an edge is near, since one page may not be enough. At the end of the topic, polls for new records. */
 function useLoadingAtEdges(
@@ -187,19 +208,23 @@ function loadAtEdges(
   { rows, rowHeightPx, isReversed, onNearStart, onNearEnd }: LatestInput,
 ): 'near' | 'far' | 'hidden' {
   if (element.clientHeight === 0) return 'hidden'
-  const shape = { topPx: measureTopPx(element, isReversed), heightPx: element.clientHeight, rowHeightPx, rows: rows.length }
+  const metrics = { topPx: measureTopPx(element, isReversed), heightPx: element.clientHeight, rowHeightPx, rowCount: rows.length }
   // An empty list counts as being near its end, so that the first record of an empty topic is requested.
-  if (rows.length > 0 && isNearStart(shape)) onNearStart()
-  if (rows.length > 0 && !isNearEnd(shape)) return 'far'
+  if (rows.length > 0 && isNearStart(metrics)) onNearStart()
+  if (rows.length > 0 && !isNearEnd(metrics)) return 'far'
   onNearEnd()
   return 'near'
 }
 
 /** When the inspector opens below the list, the end or the selected row stays visible. Call it before the new size is rendered. */
-function keepInView(element: HTMLElement, { shape: beforeResize, rowHeightPx, selectedAt, isReversed }: LatestInput): void {
+function keepInViewAfterResize(
+  element: HTMLElement,
+  { metrics: beforeResize, rowHeightPx, selectedIndex, isReversed }: LatestInput,
+): void {
   if (element.clientHeight === beforeResize.heightPx) return
-  const rowTopPx = selectedAt * rowHeightPx
-  const wasRowVisible = rowTopPx >= beforeResize.topPx - rowHeightPx && rowTopPx <= beforeResize.topPx + beforeResize.heightPx
   if (isAtBottom(beforeResize)) scrollTo(element, isReversed, element.scrollHeight)
-  if (selectedAt >= 0 && wasRowVisible) revealRow(element, isReversed, selectedAt, rowHeightPx)
+  if (selectedIndex === null) return
+  const rowTopPx = selectedIndex * rowHeightPx
+  const wasRowVisible = rowTopPx >= beforeResize.topPx - rowHeightPx && rowTopPx <= beforeResize.topPx + beforeResize.heightPx
+  if (wasRowVisible) revealRow(element, isReversed, selectedIndex, rowHeightPx)
 }

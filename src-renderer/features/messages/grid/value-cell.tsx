@@ -17,11 +17,12 @@ interface ValueCellProps {
   readonly row: RecordRow
   readonly highlight: RegExp | null
   /** The fields that have columns, and are left out here. */
-  readonly inColumns?: readonly string[]
+  readonly fieldsWithColumns?: readonly string[]
   /** The fields whose columns are hidden because they add nothing. */
   readonly redundantFields?: readonly string[]
 }
 
+/** Shows a row's value, after badges for an open or aborted transaction and for a poison record. A control record shows only its type. */
 export function ValueCell(props: ValueCellProps) {
   const { row } = props
   if (row.damage !== undefined) return <DamageCell offset={row.offset} damage={row.damage} />
@@ -38,6 +39,7 @@ export function ValueCell(props: ValueCellProps) {
   )
 }
 
+/** Marks a key or value that breaks its topic's usual format. */
 export function PoisonMark({ row, part }: { readonly row: RecordRow; readonly part: 'key' | 'value' }) {
   const poison = row[part]?.poison
   if (poison === undefined) return null
@@ -65,24 +67,25 @@ const fieldsShownMax = 16
 /** The first label may start with brackets that close fields which are not shown. */
 const trimClosingBrackets = (label: string): string => label.replace(/^[\]} ]+/, '')
 
-function ValueText({ row, highlight, inColumns, redundantFields }: ValueCellProps) {
+/** Shows the fields that have no column of their own, or else the raw text. The data attributes locate a click within that text. */
+function ValueText({ row, highlight, fieldsWithColumns, redundantFields }: ValueCellProps) {
   if (row.value === null)
     return (
       <span className="faint" title={words.tombstoneHint}>
         {words.tombstone}
       </span>
     )
-  const remaining = inColumns === undefined ? null : remainingFields(row, inColumns, highlight, redundantFields)
+  const remaining = fieldsWithColumns === undefined ? null : remainingFields(row, fieldsWithColumns, highlight, redundantFields)
   if (remaining === null)
     return (
       <span data-text={firstVisibleIndex(previewText(row.value), highlight)}>
         <Marked text={previewText(row.value)} highlight={highlight} />
       </span>
     )
-  const { fields, isShifted } = remaining
+  const { fields, omitsLeadingFields } = remaining
   return (
     <>
-      {isShifted && <span className="muted">…</span>}
+      {omitsLeadingFields && <span className="muted">…</span>}
       {fields.slice(0, fieldsShownMax).map(({ at, label, text }, index) => (
         <span key={at} data-at={at}>
           <span className="muted">

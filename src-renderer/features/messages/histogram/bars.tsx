@@ -1,15 +1,14 @@
 import { memo, useRef, useState, type CSSProperties, type KeyboardEvent, type PointerEvent } from 'react'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import type { TimesInView } from '../grid/list-frame.ts'
-import { axisTimes, brushRange, bucketsBetween, bucketText, movedBrush } from './histogram-scale.ts'
-import type { Brush, HistogramBucket, BucketAxis } from './histogram-scale.ts'
+import { axisTimes, toTimeRange, bucketsBetween, bucketText, moveSelection } from './histogram-scale.ts'
+import type { BucketRange, HistogramBucket, BucketAxis } from './histogram-scale.ts'
 import { texts as words } from './texts.ts'
 import styles from './histogram.module.css'
 
 /**
- * The bars of the vertical histogram beside the message list. Each bar is a bucket, which counts the records of one time
- * interval. Bucket 0 is the oldest, and edge N is the start of bucket N. The "brush" is the range of buckets that the user is
- * selecting: dragging from bucket 7 to bucket 4 gives `[7, 4]`, which selects the time from the start of bucket 4 to the end of bucket 7.
+ * The bars of the vertical histogram beside the message list. Each bar is a bucket, which counts the records of one time interval.
+ * Bucket 0 is the oldest, and edge N is the start of bucket N. Selecting buckets makes the list show their time range.
  */
 
 export interface HistogramBarsProps {
@@ -18,22 +17,22 @@ export interface HistogramBarsProps {
   /** The time range of the rows that are on screen. */
   readonly inView: TimesInView | null
   /** The time range that is being read, which is highlighted. */
-  readonly chosen: { readonly fromMs: number; readonly untilMs: number } | null
+  readonly readRange: { readonly fromMs: number; readonly untilMs: number } | null
   readonly onChoose: (fromMs: number, untilMs: number) => void
 }
 
-/** Ends before it begins, and so contains no bucket. */
-const emptyRange: Brush = [1, 0]
 const primaryButton = 0
 
 /** One bar for each bucket, in the order of the rows. A click, dragging, or the arrow keys and Enter select a time range. */
-export function HistogramBars({ axis, buckets, inView, chosen: chosenTimeRange, onChoose }: HistogramBarsProps) {
+export function HistogramBars({ axis, buckets, inView, readRange, onChoose }: HistogramBarsProps) {
   const zone = useTimeZone()
   const bucketCount = buckets.length
   const isNewestFirst = inView?.isNewestFirst ?? true
-  const { brush, tooltipRange, handlers } = useBrush(bucketCount, isNewestFirst, range => onChoose(...brushRange(axis, range)))
+  const { selection, tooltipRange, handlers } = useBucketSelection(bucketCount, isNewestFirst, range =>
+    onChoose(...toTimeRange(axis, range)),
+  )
   const toTopPercent = (edge: number) => ((isNewestFirst ? bucketCount - edge : edge) / bucketCount) * 100
-  const toBoxStyle = (range: Brush): CSSProperties => {
+  const toBoxStyle = (range: BucketRange): CSSProperties => {
     const startEdge = Math.min(...range)
     const endEdge = Math.max(...range) + 1
     return {
@@ -42,8 +41,10 @@ export function HistogramBars({ axis, buckets, inView, chosen: chosenTimeRange, 
     }
   }
   const bucketsInView = inView && bucketsBetween(axis, bucketCount, inView.fromMs, inView.toMs + 1)
-  const chosenBuckets = chosenTimeRange && bucketsBetween(axis, bucketCount, chosenTimeRange.fromMs, chosenTimeRange.untilMs)
-  const [chosenFrom, chosenTo] = chosenBuckets ?? emptyRange
+  const highlightedBuckets = readRange && bucketsBetween(axis, bucketCount, readRange.fromMs, readRange.untilMs)
+  const [firstHighlighted, lastHighlighted] = highlightedBuckets ?? []
+  // The tooltip points at the end of the range that the pointer or the keys move.
+  const [, activeBucket] = tooltipRange ?? []
   const tooltipText = tooltipRange === null ? words.noRange : bucketText(axis, buckets, tooltipRange, zone)
   const labels = axisTimes(axis, bucketCount, zone)
   const labelChars = Math.max(0, ...labels.flatMap(label => label.text.split('\n')).map(line => line.length))
@@ -59,20 +60,20 @@ export function HistogramBars({ axis, buckets, inView, chosen: chosenTimeRange, 
       aria-description={words.hint}
       aria-valuemin={0}
       aria-valuemax={bucketCount - 1}
-      aria-valuenow={tooltipRange?.[1] ?? Math.floor((bucketCount - 1) / 2)}
+      aria-valuenow={activeBucket ?? findMiddleBucket(bucketCount)}
       aria-valuetext={tooltipText}
       tabIndex={0}
     >
-      <BarShapes buckets={buckets} chosenFrom={chosenFrom} chosenTo={chosenTo} />
+      <BarShapes buckets={buckets} firstHighlighted={firstHighlighted} lastHighlighted={lastHighlighted} />
       {labels.map(({ edge, text: time }) => (
         <span key={edge} className={styles.time} style={{ top: `${toTopPercent(edge)}%` }} aria-hidden>
           {time}
         </span>
       ))}
       {bucketsInView !== null && <div className={styles.inView} style={toBoxStyle(bucketsInView)} data-in-view />}
-      {brush !== null && <div className={styles.brush} style={toBoxStyle(brush)} />}
-      {tooltipRange !== null && (
-        <div className={styles.tip} style={{ top: `${toTopPercent(tooltipRange[1] + 0.5)}%` }} role="tooltip">
+      {selection !== null && <div className={styles.brush} style={toBoxStyle(selection)} />}
+      {activeBucket !== undefined && (
+        <div className={styles.tip} style={{ top: `${toTopPercent(activeBucket + 0.5)}%` }} role="tooltip">
           {tooltipText}
         </div>
       )}
@@ -80,14 +81,17 @@ export function HistogramBars({ axis, buckets, inView, chosen: chosenTimeRange, 
   )
 }
 
-/** The range that is being selected, and the range that the tooltip describes. */
-function useBrush(bucketCount: number, isNewestFirst: boolean, onDone: (range: Brush) => void) {
-  const [brush, setBrush] = useState<Brush | null>(null)
+/** Selecting with the keyboard starts here. */
+const findMiddleBucket = (bucketCount: number): number => Math.floor((bucketCount - 1) / 2)
+
+/** Handles the pointer and the keyboard. Returns the range that is being selected, and the range that the tooltip describes. */
+function useBucketSelection(bucketCount: number, isNewestFirst: boolean, onDone: (range: BucketRange) => void) {
+  const [selection, setSelection] = useState<BucketRange | null>(null)
   const [hoveredBucket, setHoveredBucket] = useState<number | null>(null)
   const isDragging = useRef(false)
-  const endSelection = (range: Brush | null) => {
+  const endSelection = (range: BucketRange | null) => {
     isDragging.current = false
-    setBrush(null)
+    setSelection(null)
     if (range !== null) onDone(range)
   }
   const bucketAt = (event: PointerEvent<HTMLDivElement>): number => {
@@ -97,11 +101,11 @@ function useBrush(bucketCount: number, isNewestFirst: boolean, onDone: (range: B
   }
   const handlers = {
     onKeyDown(event: KeyboardEvent) {
-      const middleBucket = Math.floor((bucketCount - 1) / 2)
-      const nextBrush = movedBrush(brush ?? [middleBucket, middleBucket], event, bucketCount - 1, isNewestFirst)
-      if (nextBrush !== undefined) setBrush(nextBrush)
-      else if (brush !== null && event.key === 'Enter') endSelection(brush)
-      else if (brush !== null && event.key === 'Escape') endSelection(null)
+      const middleBucket = findMiddleBucket(bucketCount)
+      const nextSelection = moveSelection(selection ?? [middleBucket, middleBucket], event, bucketCount - 1, isNewestFirst)
+      if (nextSelection !== undefined) setSelection(nextSelection)
+      else if (selection !== null && event.key === 'Enter') endSelection(selection)
+      else if (selection !== null && event.key === 'Escape') endSelection(null)
       else return
       event.preventDefault()
     },
@@ -109,43 +113,46 @@ function useBrush(bucketCount: number, isNewestFirst: boolean, onDone: (range: B
       if (event.button !== primaryButton) return
       event.currentTarget.setPointerCapture(event.pointerId)
       isDragging.current = true
-      setBrush([bucketAt(event), bucketAt(event)])
+      setSelection([bucketAt(event), bucketAt(event)])
     },
     onPointerMove(event: PointerEvent<HTMLDivElement>) {
       const bucket = bucketAt(event)
       setHoveredBucket(bucket)
-      if (isDragging.current) setBrush(previous => [previous?.[0] ?? bucket, bucket])
+      if (!isDragging.current) return
+      setSelection(previous => {
+        const [dragStart = bucket] = previous ?? []
+        return [dragStart, bucket]
+      })
     },
     onPointerUp() {
-      if (isDragging.current) endSelection(brush)
+      if (isDragging.current) endSelection(selection)
     },
     onPointerCancel: () => endSelection(null),
     onPointerLeave: () => setHoveredBucket(null),
     onBlur: () => endSelection(null),
   }
-  const tooltipRange: Brush | null = brush ?? (hoveredBucket === null ? null : [hoveredBucket, hoveredBucket])
-  return { brush, tooltipRange, handlers }
+  const tooltipRange: BucketRange | null = selection ?? (hoveredBucket === null ? null : [hoveredBucket, hoveredBucket])
+  return { selection, tooltipRange, handlers }
 }
 
 interface ShapesProps {
   readonly buckets: readonly HistogramBucket[]
-  readonly chosenFrom: number
-  readonly chosenTo: number
+  /** Two numbers rather than a range, so that `memo` can compare them. Undefined if no bucket is highlighted. */
+  readonly firstHighlighted: number | undefined
+  readonly lastHighlighted: number | undefined
 }
 
-const BarShapes = memo(function BarShapes({ buckets, chosenFrom, chosenTo }: ShapesProps) {
+/** Each bar has up to three layers: all records, those that a search has covered, and its matches. */
+const BarShapes = memo(function BarShapes({ buckets, firstHighlighted, lastHighlighted }: ShapesProps) {
+  const isHighlighted = (index: number) =>
+    firstHighlighted !== undefined && lastHighlighted !== undefined && index >= firstHighlighted && index <= lastHighlighted
   const largestCount = Math.max(1, ...buckets.map(({ records, hits }) => Math.max(records ?? 0, hits ?? 0)))
   const renderLayer = (name: 'records' | 'searched' | 'hits', amount: number | null) =>
     amount !== null &&
     amount > 0 && <i className={styles[name]} data-layer={name} style={{ width: `${(amount / largestCount) * 100}%` }} />
   return buckets.map((bucket, index) => (
     // oxlint-disable-next-line react/no-array-index-key -- a bucket is identified by its position
-    <div
-      key={index}
-      className={styles.bucket}
-      data-chosen={index >= chosenFrom && index <= chosenTo}
-      data-has-progress={bucket.searched !== null}
-    >
+    <div key={index} className={styles.bucket} data-chosen={isHighlighted(index)} data-has-progress={bucket.searched !== null}>
       {renderLayer('records', bucket.records)}
       {renderLayer('searched', bucket.searched)}
       {renderLayer('hits', bucket.hits)}

@@ -7,8 +7,7 @@ import { texts as words } from './texts.ts'
 
 /**
  * The calculations behind the histogram beside the message list. It divides time into buckets of equal length, numbered from the
- * oldest, and edge N is the start of bucket N. A "brush" is a selection of buckets. Example: with one-minute buckets from 14:00,
- * the brush `[2, 3]` covers 14:02 to 14:04.
+ * oldest, and edge N is the start of bucket N. Example: with one-minute buckets from 14:00, buckets 2 to 3 cover 14:02 to 14:04.
  */
 
 /** Where the buckets begin and how long they are. With `hasGaps`, not every offset in them has a record. */
@@ -23,38 +22,50 @@ export interface HistogramBucket {
   readonly hits: number | null
 }
 
-/** The selected buckets: where dragging started, and where it is now. */
-export type Brush = readonly [number, number]
+/** An inclusive range of buckets. In a selection, `from` is where dragging started, so it may be the higher one. */
+export type BucketRange = readonly [from: number, to: number]
 
 /** A search's matches, all offset ranges that it has to cover, and the ranges that it has not covered yet. */
 type Search = Pick<ScanState, 'rows' | 'whole' | 'remaining'>
 
-/** Builds the buckets, extended up to the newest record in the list. A far outlier is ignored, because it would squeeze the other bars. */
+/** Combines the record counts with the progress and the matches of a search. `newestMs` is the time of the newest record in the list. */
 export function buildBuckets(data: Histogram, search: Search | undefined, newestMs: number): HistogramBucket[] {
-  const findBucket = (atMs: number) => Math.floor((atMs - data.fromMs) / data.bucketMs)
-  const countedBuckets = data.counts.length
-  const neededBuckets = findBucket(newestMs) + 1
-  const isFarOutlier = neededBuckets > 2 * countedBuckets
-  const length = neededBuckets > countedBuckets && !isFarOutlier ? neededBuckets : countedBuckets
-  const hitsByBucket = new Map<number, number>()
-  for (const { timestampMs, damage } of search?.rows ?? []) {
-    if (damage !== undefined) continue
-    const index = findBucket(timestampMs)
-    hitsByBucket.set(index, (hitsByBucket.get(index) ?? 0) + 1)
-  }
+  const hitsByBucket = countHits(data, search?.rows ?? [])
   const searchedOffsets = countSearchedOffsets(data, search)
-  return Array.from({ length }, (_, index) => ({
+  return Array.from({ length: chooseBucketCount(data, newestMs) }, (_, index) => ({
     records: data.counts[index] ?? null,
     searched: searchedOffsets[index] ?? null,
     hits: search === undefined ? null : (hitsByBucket.get(index) ?? 0),
   }))
 }
 
+const findBucket = ({ fromMs, bucketMs }: Histogram, atMs: number): number => Math.floor((atMs - fromMs) / bucketMs)
+
+/** Adds buckets up to the newest record in the list. A far outlier is ignored, because it would squeeze the other bars. */
+function chooseBucketCount(data: Histogram, newestMs: number): number {
+  const countedBuckets = data.counts.length
+  const neededBuckets = findBucket(data, newestMs) + 1
+  const isFarOutlier = neededBuckets > 2 * countedBuckets
+  return neededBuckets > countedBuckets && !isFarOutlier ? neededBuckets : countedBuckets
+}
+
+/** Counts the matches by bucket. Rows for damaged batches are not matches. */
+function countHits(data: Histogram, rows: Search['rows']): Map<number, number> {
+  const hitsByBucket = new Map<number, number>()
+  for (const { timestampMs, damage } of rows) {
+    if (damage !== undefined) continue
+    const index = findBucket(data, timestampMs)
+    hitsByBucket.set(index, (hitsByBucket.get(index) ?? 0) + 1)
+  }
+  return hitsByBucket
+}
+
 /** Returns how many offsets the search has covered in each bucket, or an empty list if that is unknown. */
 function countSearchedOffsets(data: Histogram, search: Search | undefined): number[] {
   if (!search?.whole || data.isEstimate === true) return []
-  const remaining = countOffsets(data, search.remaining ?? search.whole)
-  return countOffsets(data, search.whole).map((total, index) => total - (remaining[index] ?? 0))
+  const { whole: allRanges, remaining: remainingRanges } = search
+  const remaining = countOffsets(data, remainingRanges ?? allRanges)
+  return countOffsets(data, allRanges).map((total, index) => total - (remaining[index] ?? 0))
 }
 
 /** How many offsets of the ranges lie in each bucket. */
@@ -81,20 +92,20 @@ export function barHeights(counts: readonly number[]): number[] {
 }
 
 /** The time range of the selected buckets, from the start of the first to the end of the last. */
-export const brushRange = ({ fromMs, bucketMs }: BucketAxis, brush: Brush): [fromMs: number, untilMs: number] => [
-  fromMs + Math.min(...brush) * bucketMs,
-  fromMs + (Math.max(...brush) + 1) * bucketMs,
+export const toTimeRange = ({ fromMs, bucketMs }: BucketAxis, range: BucketRange): [fromMs: number, untilMs: number] => [
+  fromMs + Math.min(...range) * bucketMs,
+  fromMs + (Math.max(...range) + 1) * bucketMs,
 ]
 
 const bucketsPerPage = 10
 
-/** The selection after a key press. Arrow keys move both ends, with Shift only the second. Home and End go to the oldest and newest. */
-export function movedBrush(
-  [from, to]: Brush,
+/** The selection after a key press. Arrow keys move both ends, or with Shift only `to`. Home and End go to the oldest and newest. */
+export function moveSelection(
+  [from, to]: BucketRange,
   { key, shiftKey }: { readonly key: string; readonly shiftKey: boolean },
   lastBucket: number,
   isNewestFirst: boolean,
-): Brush | undefined {
+): BucketRange | undefined {
   const stepDown = isNewestFirst ? -1 : 1
   const stepsByKey: Readonly<Record<string, number>> = {
     ArrowDown: stepDown,
@@ -113,7 +124,7 @@ export function movedBrush(
 }
 
 /** The first and the last of `count` buckets that a time range touches, or null if it touches none. */
-export function bucketsBetween(axis: BucketAxis, count: number, fromMs: number, untilMs: number): Brush | null {
+export function bucketsBetween(axis: BucketAxis, count: number, fromMs: number, untilMs: number): BucketRange | null {
   const first = Math.max(0, Math.floor((fromMs - axis.fromMs) / axis.bucketMs))
   const last = Math.min(count, Math.ceil((untilMs - axis.fromMs) / axis.bucketMs)) - 1
   return first <= last ? [first, last] : null
@@ -124,14 +135,14 @@ const timeStart = { year: 0, month: 5, hour: 11, minute: 14 }
 const timeEnd = { day: 10, minute: 16, second: 19, millisecond: 23 }
 
 /** For example `1,204 records · 12 found · 2026-11-20 14:03:00.000 to 14:04:00.000`. */
-export function bucketText(axis: BucketAxis, buckets: readonly HistogramBucket[], brush: Brush, zone: string): string {
-  const selectedBuckets = buckets.slice(Math.min(...brush), Math.max(...brush) + 1)
+export function bucketText(axis: BucketAxis, buckets: readonly HistogramBucket[], range: BucketRange, zone: string): string {
+  const selectedBuckets = buckets.slice(Math.min(...range), Math.max(...range) + 1)
   const sum = (name: keyof HistogramBucket) => {
     const isUnknown = selectedBuckets.some(bucket => bucket[name] === null)
     return isUnknown ? null : selectedBuckets.reduce((subtotal, bucket) => subtotal + (bucket[name] ?? 0), 0)
   }
   const total: HistogramBucket = { records: sum('records'), searched: sum('searched'), hits: sum('hits') }
-  const [fromMs, untilMs] = brushRange(axis, brush)
+  const [fromMs, untilMs] = toTimeRange(axis, range)
   const from = formatTime(fromMs, zone)
   const until = formatTime(untilMs, zone)
   const isSameDay = from.slice(0, timeEnd.day) === until.slice(0, timeEnd.day)
@@ -146,7 +157,8 @@ export function bucketText(axis: BucketAxis, buckets: readonly HistogramBucket[]
 function searchText({ records, searched, hits }: HistogramBucket): string[] {
   if (hits === null || records === 0) return []
   if (searched !== null && searched === records) return [words.found(hits)]
-  if (hits > 0 || (searched ?? 0) > 0) return [words.partlySearched(hits)]
+  const isPartlySearched = hits > 0 || (searched ?? 0) > 0
+  if (isPartlySearched) return [words.partlySearched(hits)]
   return searched === null ? [] : [words.notSearched]
 }
 
@@ -170,6 +182,7 @@ const labelsMax = 7
 export function axisTimes(axis: BucketAxis, count: number, zone: string): { readonly edge: number; readonly text: string }[] {
   const { fromMs, bucketMs } = axis
   const spanMs = count * bucketMs
+  // The step between labels is the shortest round duration that is a whole number of buckets and gives few enough labels.
   const stepMs = roundDurationsMs.find(step => step % bucketMs === 0 && spanMs / step <= labelsMax) ?? spanMs
   const start = findLabelStart(spanMs, stepMs)
   const end = findLabelEnd(stepMs)

@@ -18,14 +18,14 @@ const refreshMs = 30_000
 /** The refresh interval while the list has records that the histogram has not counted yet. */
 const catchUpMs = 5_000
 
-export interface WithHistogramProps extends Pick<HistogramBarsProps, 'chosen' | 'onChoose'> {
+export interface WithHistogramProps extends Pick<HistogramBarsProps, 'readRange' | 'onChoose'> {
   readonly context: Pick<ReadContext, 'connection' | 'topic' | 'partitions'>
   /** The search whose matches the list shows. */
   readonly search: ScanState | undefined
-  readonly isShown: boolean
+  readonly isActiveTab: boolean
   /** Live rows are in the order of their arrival, so they have no histogram. */
   readonly isLive: boolean
-  /** The histogram gives its width to the list, but keeps its counts, which are expensive to load. */
+  /** A side panel hides the histogram, to leave room for the list. The counts are kept, because they are expensive to load. */
   readonly hasSidePanel: boolean
   /** The histogram waits until the first page of rows is loaded, so that its requests do not delay that page. */
   readonly isLoadingRows: boolean
@@ -55,6 +55,7 @@ function Histogram(props: HistogramProps) {
   const newestMs = Math.max(inView?.toMs ?? 0, search?.rows.at(-1)?.timestampMs ?? 0)
   const { data, failure } = useHistogram(props, newestMs)
   const buckets = useMemo(() => data && buildBuckets(data, search, newestMs), [data, search, newestMs])
+  // The histogram is unavailable if the call has failed, or if the response gives a reason instead of counts.
   const unavailableReason = data === undefined ? failure?.message : data.reason
   const hasNoRecords = data?.total === 0 && unavailableReason === undefined
   if (props.hasSidePanel || hasNoRecords) return null
@@ -64,8 +65,8 @@ function Histogram(props: HistogramProps) {
         {unavailableReason !== undefined && <span className={styles.reason}>{words.unavailable(unavailableReason)}</span>}
       </div>
     )
-  const missingText = data.missing.length > 0 ? words.missing(data.missing) : null
-  const warning = failure === undefined ? missingText : words.outdated
+  const missingPartitionsText = data.missing.length > 0 ? words.missing(data.missing) : null
+  const warning = failure === undefined ? missingPartitionsText : words.outdated
   return (
     <div className={styles.histogram}>
       <div className={styles.head} title={recordsText({ ...data, records: data.total })}>
@@ -76,7 +77,7 @@ function Histogram(props: HistogramProps) {
         )}
         <span className={styles.step}>{stepText(data.bucketMs)}</span>
       </div>
-      <HistogramBars axis={data} buckets={buckets} inView={inView} chosen={props.chosen} onChoose={props.onChoose} />
+      <HistogramBars axis={data} buckets={buckets} inView={inView} readRange={props.readRange} onChoose={props.onChoose} />
       {data.isOverBudget === true && (
         <span className={styles.note} role="img" aria-label={words.overBudget} title={words.overBudget}>
           ≈<span className={styles.step}> {words.approximate}</span>
@@ -87,7 +88,7 @@ function Histogram(props: HistogramProps) {
 }
 
 /** Loads and refreshes the counts. `newestMs` is the latest timestamp among the visible rows and the search's matches. */
-function useHistogram({ context, isShown, isLoadingRows }: HistogramProps, newestMs: number) {
+function useHistogram({ context, isActiveTab, isLoadingRows }: HistogramProps, newestMs: number) {
   const { connection, topic } = context
   const partitions = context.partitions === null ? null : [...context.partitions]
   const [hasLoadedFirstPage, setHasLoadedFirstPage] = useState(false)
@@ -96,22 +97,28 @@ function useHistogram({ context, isShown, isLoadingRows }: HistogramProps, newes
   const { data, failure, asOfMs, reload } = useCall(
     'records.histogram',
     hasLoadedFirstPage ? input : null,
-    isShown ? { refreshMs } : {},
+    isActiveTab ? { refreshMs } : {},
   )
-  // Reload only once for each newer record, because a record with an invalid timestamp never gets a bucket.
-  const [reloadedForMs, setReloadedForMs] = useState(0)
   const hasUncountedRecord = data !== undefined && newestMs >= data.toMs
-  const uncountedRecordMs = isShown && hasUncountedRecord && newestMs > reloadedForMs ? newestMs : null
-  useEffect(() => {
-    if (uncountedRecordMs === null) return undefined
-    const catchUp = () => {
-      setReloadedForMs(uncountedRecordMs)
-      void reload()
-    }
-    const timer = setTimeout(catchUp, asOfMs + catchUpMs - Date.now())
-    return () => clearTimeout(timer)
-  }, [uncountedRecordMs, asOfMs, reload])
+  useCatchUp(isActiveTab && hasUncountedRecord ? newestMs : null, asOfMs, reload)
+  // In a topic with gaps, not every offset has a record, so the counts are upper bounds.
   const hasGaps = useTopicSummary(connection, topic)?.hasGaps
   const dataWithGaps = useMemo(() => data && { ...data, hasGaps: hasGaps === true }, [data, hasGaps])
   return { data: dataWithGaps, failure }
+}
+
+/** Reloads the counts early if the list has a record that is newer than they are. `uncountedRecordMs` is its timestamp. */
+function useCatchUp(uncountedRecordMs: number | null, loadedAtMs: number, reload: () => unknown): void {
+  // Reload only once for each newer record, because a record with an invalid timestamp never gets a bucket.
+  const [reloadedForMs, setReloadedForMs] = useState(0)
+  const pendingRecordMs = uncountedRecordMs !== null && uncountedRecordMs > reloadedForMs ? uncountedRecordMs : null
+  useEffect(() => {
+    if (pendingRecordMs === null) return undefined
+    const catchUp = () => {
+      setReloadedForMs(pendingRecordMs)
+      void reload()
+    }
+    const timer = setTimeout(catchUp, loadedAtMs + catchUpMs - Date.now())
+    return () => clearTimeout(timer)
+  }, [pendingRecordMs, loadedAtMs, reload])
 }

@@ -17,9 +17,9 @@ const words = texts.columns
 export interface KeyColumnOptions extends Omit<MessageColumnOptions, 'order' | 'firstFields'> {
   readonly isCompared: boolean
   /** Whether the field columns cover the whole value, whose column is then hidden by default. */
-  readonly hasAllFields: boolean
+  readonly fieldsReplaceValue: boolean
   /** Older records were removed, so a key without an earlier value is not necessarily new. */
-  readonly lacksEarlier: boolean
+  readonly mayLackEarlierValues: boolean
   /** Highlights the filtered text in keys. */
   readonly keyHighlight: RegExp | null
   /** The format of the keys, if Kafka Streams wrote them. */
@@ -32,7 +32,7 @@ export const sortedColumns = ['key', 'time', 'versions', 'partition', 'offset', 
 export type SortedColumn = (typeof sortedColumns)[number]
 
 export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[] {
-  const { isCompared, highlight, hasAllFields, lacksEarlier } = options
+  const { isCompared, highlight, fieldsReplaceValue, mayLackEarlierValues } = options
   const ofRecords = new Map(
     messageColumns({ ...options, firstFields: [], order: words.timeHint }).map(column => [column.id, column]),
   )
@@ -47,26 +47,26 @@ export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[]
     widthPx: 220,
     grows: true,
     mono: true,
-    hiddenAtFirst: isCompared || hasAllFields,
+    hiddenAtFirst: isCompared || fieldsReplaceValue,
     value: row => recordOf(row)?.value?.text ?? null,
     render: row => <PastValue row={row} record={recordOf(row)} highlight={highlight} />,
   })
   const change = {
     ...changeColumn,
-    hiddenAtFirst: hasAllFields,
+    hiddenAtFirst: fieldsReplaceValue,
     render: (row: KeyRow) => <ChangeCell row={row} highlight={highlight} />,
   }
   const field = (path: string, index: number): Partial<Column<KeyRow>> =>
     isCompared
       ? {
           widthPx: 140,
-          render: row => <FieldCell row={row} path={path} index={index} isNew={!lacksEarlier} highlight={highlight} />,
+          render: row => <FieldCell row={row} path={path} index={index} isNew={!mayLackEarlierValues} highlight={highlight} />,
         }
       : {}
   return [
     ...fromRecord('key', { widthPx: 150, render: row => <KeyName row={row} highlight={options.keyHighlight} /> }),
     ...(options.layout === null ? [] : [windowColumn(options.layout, options.timeZone)]),
-    ...(isCompared ? [stateColumn(lacksEarlier), change, value('before', words.before, row => row.before)] : []),
+    ...(isCompared ? [stateColumn(mayLackEarlierValues), change, value('before', words.before, row => row.before)] : []),
     ...options.fields.flatMap((path, index) =>
       fromRecord(`field ${path}`, { hint: words.sortHint, grows: true, ...field(path, index) }),
     ),
@@ -74,7 +74,7 @@ export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[]
     versionsColumn(options.onHistory),
     ...fromRecord('time', { title: words.time, hint: words.timeHint }),
     partitionColumn,
-    ...fromRecord('offset', { hiddenAtFirst: isCompared || hasAllFields }),
+    ...fromRecord('offset', { hiddenAtFirst: isCompared || fieldsReplaceValue }),
   ]
 }
 
@@ -116,15 +116,15 @@ function PastValue({ row, record, highlight }: PastValueProps) {
   return <ValueCell row={record} highlight={highlight} />
 }
 
-function stateColumn(lacksEarlier: boolean): Column<KeyRow> {
-  const names = comparedNames(lacksEarlier)
+function stateColumn(mayLackEarlierValues: boolean): Column<KeyRow> {
+  const names = comparedNames(mayLackEarlierValues)
   return {
     id: 'state',
     title: words.state,
     widthPx: 104,
     value: ({ state }) => names[state],
     render: ({ state }) => (
-      <span className={styles.state} data-state={state === 'added' && lacksEarlier ? 'written' : state}>
+      <span className={styles.state} data-state={state === 'added' && mayLackEarlierValues ? 'written' : state}>
         {names[state]}
       </span>
     ),

@@ -124,5 +124,5 @@ function useView(rows: number, rowHeightPx: number, onScroll: KeyGridProps['onSc
     const element = frame.current
     if (element !== null) element.scrollTop = revealingTop(index, rowHeightPx, element.scrollTop, element.clientHeight)
   }
-  return [frame, { ...rowsInView({ ...size, rowHeightPx, rows }), measure, reveal }] as const
+  return [frame, { ...rowsInView({ ...size, rowHeightPx, rowCount: rows }), measure, reveal }] as const
 }

@@ -15,7 +15,7 @@ interface KeyStatesProps {
   readonly list: KeyList | null
   readonly isCompared: boolean
   /** Older records were removed, so a key without an earlier value is not necessarily new. */
-  readonly lacksEarlier: boolean
+  readonly mayLackEarlierValues: boolean
   readonly states: readonly KeyState[]
   readonly onStates: (states: readonly KeyState[]) => void
 }
@@ -23,12 +23,12 @@ interface KeyStatesProps {
 const plainStates: readonly KeyState[] = ['present', 'deleted']
 const comparedStates: readonly KeyState[] = ['changed', 'added', 'removed', 'present', 'deleted']
 
-export const comparedNames = (lacksEarlier: boolean): Readonly<Record<KeyState, string>> =>
-  lacksEarlier ? { ...texts.states.compared, added: texts.states.written } : texts.states.compared
+export const comparedNames = (mayLackEarlierValues: boolean): Readonly<Record<KeyState, string>> =>
+  mayLackEarlierValues ? { ...texts.states.compared, added: texts.states.written } : texts.states.compared
 
 /** Toggle buttons that filter the list by state, each with its number of keys. */
-export function KeyStates({ list, isCompared, lacksEarlier, states, onStates }: KeyStatesProps) {
-  const names = isCompared ? comparedNames(lacksEarlier) : texts.states.plain
+export function KeyStates({ list, isCompared, mayLackEarlierValues, states, onStates }: KeyStatesProps) {
+  const names = isCompared ? comparedNames(mayLackEarlierValues) : texts.states.plain
   const toggle = (state: KeyState) => {
     const next = states.includes(state) ? states.filter(one => one !== state) : [...states, state]
     if (next.length > 0) onStates(next)
@@ -42,7 +42,7 @@ export function KeyStates({ list, isCompared, lacksEarlier, states, onStates }: 
           key={state}
           tone="quiet"
           isPressed={states.includes(state)}
-          title={state === 'added' && lacksEarlier ? texts.states.writtenHint : texts.states.hints[state]}
+          title={state === 'added' && mayLackEarlierValues ? texts.states.writtenHint : texts.states.hints[state]}
           onClick={() => toggle(state)}
         >
           {names[state]} <span className="faint">{formatCount(list?.counts[state])}</span>

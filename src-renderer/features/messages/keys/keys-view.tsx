@@ -33,11 +33,12 @@ import { detectRemoval } from './keys-sentence.ts'
 import { KeysExport, KeysViewMenu } from './keys-toolbar.tsx'
 import { texts } from './texts.ts'
 import { useKeyList } from './use-key-list.ts'
+import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 
 /**
- * The Keys view. Its "moments" are points in time: `at` shows the keys as they were then, and `since` compares them with an
- * earlier time. The query limits the keys in two ways: its `narrowing` is text that filters the keys already read, and its
- * `filter` applies while the topic is read. A `removal` means that compaction or retention may have deleted records that an earlier moment needs.
+ * The Keys view reads a whole topic, and lists the latest value of each key. It can also show the keys as they were at an earlier
+ * time (`moments.at`), and how they have changed since another time (`moments.since`). Typing in the query box narrows down the
+ * keys that have been read, and Enter reads the topic again with that query.
  */
 
 /** The record that the inspector shows, and an earlier one to compare it with. */
@@ -63,29 +64,27 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   const request = useKeysRequest({ connection, topic, moments, isolation, filter })
   const reading = useReadingKeys(request)
   const { progress } = reading
-  const cleanupPolicy = useTopicSummary(connection, topic)?.cleanupPolicy ?? null
-  const removal = progress !== null && isPast(moments) ? detectRemoval(progress, cleanupPolicy) : null
-  const keys = useKeyList({ request, moments, progress, narrowing, lacksEarlier: removal !== null })
+  const removalCause = useRemovalCause(request, moments, progress)
+  const mayLackEarlierValues = removalCause !== null
+  const keys = useKeyList({ request, moments, progress, narrowing, mayLackEarlierValues })
   const { list, find: keySearchText } = keys
   const records = useMemo(() => [...(list?.rows.values() ?? [])].map(({ record }) => record), [list])
   const isListUpToDate = list?.isStale === false
-  // The query box suggests fields from these rows. A half-typed field name matches no key, so the last unfiltered rows are kept.
-  const hasUnfilteredRows = isListUpToDate && keySearchText === '' && records.length > 0
-  const suggestionRows = useLast(hasUnfilteredRows ? records : undefined) ?? records
-  const isEmpty = progress !== null && hasNoKeys(progress) && !isPast(moments)
-  const hasHead = !isEmpty && !isInterrupted(reading)
+  const suggestionRows = useSuggestionRows(records, isListUpToDate && keySearchText === '')
+  const hasNothingToSummarize = progress !== null && hasNoKeys(progress) && !isPast(moments)
+  const showsSummary = !hasNothingToSummarize && !isInterrupted(reading)
   return (
     <div className={styles.view}>
-      {hasHead && (
+      {showsSummary && (
         <KeysHead
           connection={connection}
           topic={topic}
           moments={moments}
           onMoments={onMoments}
           counts={progress?.isDone === true && isListUpToDate ? list.counts : undefined}
-          removal={removal}
+          removal={removalCause}
           note={progress && <Progress progress={progress} isNow={moments.at === undefined} isSorting={!isListUpToDate} />}
-          limit={findLimit(query, progress)}
+          limit={explainPartialCounts(query, progress)}
         />
       )}
       <div className={styles.bar} role="group" aria-label={texts.toolbar.name}>
@@ -94,7 +93,7 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
           <KeyStates
             list={list}
             isCompared={keys.isCompared}
-            lacksEarlier={removal !== null}
+            mayLackEarlierValues={mayLackEarlierValues}
             states={keys.states}
             onStates={keys.setStates}
           />
@@ -117,7 +116,7 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
           onRetry={reading.readAgain}
           progress={progress}
           find={keySearchText}
-          removal={removal}
+          removal={removalCause}
           onReadFound={() => query.submit({ ...narrowing, text: `key:*${formatOperand(keySearchText)}*` })}
         />
       )}
@@ -127,10 +126,21 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   )
 }
 
+/** Returns whether compaction or retention may have deleted values that keys had at an earlier time. Null if neither has. */
+function useRemovalCause({ connection, topic }: KeysRequest, moments: KeyMoments, progress: ReadingKeys['progress']) {
+  const cleanupPolicy = useTopicSummary(connection, topic)?.cleanupPolicy ?? null
+  return progress !== null && isPast(moments) ? detectRemoval(progress, cleanupPolicy) : null
+}
+
+/** The query box suggests fields from these rows. A half-typed field name matches no key, so the last unfiltered rows are kept. */
+function useSuggestionRows(records: readonly RecordRow[], areUnfiltered: boolean): readonly RecordRow[] {
+  return useLast(areUnfiltered && records.length > 0 ? records : undefined) ?? records
+}
+
 const isInterrupted = ({ isCancelled, failure }: ReadingKeys): boolean => isCancelled || (failure ?? null) !== null
 
-/** Returns why the counts in the heading do not cover all keys, if they don't. */
-function findLimit({ narrowing, filter }: NarrowingQuery, progress: ReadingKeys['progress']) {
+/** Returns why the summary does not count all keys: text is typed, a query was submitted, or part of the topic could not be read. */
+function explainPartialCounts({ narrowing, filter }: NarrowingQuery, progress: ReadingKeys['progress']) {
   if (narrowing.text !== '') return 'narrowed'
   if (filter !== null) return 'partial'
   return (progress?.coverage.gaps.length ?? 0) > 0 ? 'incomplete' : undefined
@@ -149,10 +159,10 @@ function ReadAgain({ reading }: { readonly reading: ReadingKeys }) {
   )
 }
 
-/** The column options of the View menu. `asFields` is null if the value cannot be shown as one column per field. */
-const ColumnChoices = ({ keys: { asFields, setAsFields, columns } }: Pick<RowsProps, 'keys'>) => (
+/** The column options of the View menu. */
+const ColumnChoices = ({ keys: { canSplitValue, splitsValue, setSplitsValue, columns } }: Pick<RowsProps, 'keys'>) => (
   <>
-    {asFields === null ? texts.toolbar.columns : <Checkbox label={texts.asFields} checked={asFields} onChange={setAsFields} />}
+    {canSplitValue ? <Checkbox label={texts.asFields} checked={splitsValue} onChange={setSplitsValue} /> : texts.toolbar.columns}
     <ColumnsMenu columns={columns.all} choice={columns.choice} />
   </>
 )

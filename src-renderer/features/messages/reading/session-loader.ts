@@ -17,13 +17,16 @@ const shortPageRows = 200
 /** The shortest interval between requests for new records at the end of the topic. */
 const pollIntervalMs = 1_500
 
+type Direction = 'forward' | 'backward'
+
 export interface LoaderState {
+  /** Null until the main process has opened the session. */
   readonly session: RecordSession | null
   readonly window: RowWindow
   readonly isLoading: boolean
   readonly failure: Failure | null
   readonly coverage: Coverage
-  /** The number of partitions without any row so far, in the direction in which reading started. */
+  /** How many partitions have no loaded row yet. Their rows come with later pages, in the direction in which reading started. */
   readonly partitionsToCome: number
   /** The time that the last page took. */
   readonly tookMs: number
@@ -35,12 +38,26 @@ export interface LoaderState {
   readonly asOfMs: number
 }
 
+/** The state before anything is read. */
+export const initialLoaderState: LoaderState = {
+  session: null,
+  window: emptyWindow([]),
+  isLoading: true,
+  failure: null,
+  coverage: fullCoverage,
+  partitionsToCome: 0,
+  tookMs: 0,
+  recordsAtMost: 0,
+  endOffsets: [],
+  asOfMs: 0,
+}
+
 export interface SessionLoader {
   readonly state: () => LoaderState
   /** Opens the session and loads the first page. */
   open(): Promise<void>
   /** Loads the next page. Does nothing while another page is loading, if there is no more, or if the end was checked a moment ago. */
-  more(direction: 'forward' | 'backward'): Promise<void>
+  more(direction: Direction): Promise<void>
   /** Counts new records without loading them. For users who are far from the end. */
   countNew(): Promise<void>
   /** Repeats what failed. */
@@ -52,7 +69,9 @@ export interface LoaderOptions {
   readonly bridge: Bridge
   readonly context: ReadContext
   readonly fields: readonly string[]
+  /** Whether to include control records, such as transaction markers. */
   readonly showControl: boolean
+  /** Whether rows include the metadata of their batch. */
   readonly batchFacts: boolean
   /** The position of an earlier reading of the same range, or null to begin at its start. */
   readonly resumeAt?: ReadingPosition | null
@@ -65,10 +84,10 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
   const { context, resumeAt = null, monotonicMs = () => performance.now() } = options
   const abort = new AbortController()
   const pages = sessionPages(options, abort.signal)
-  let state: LoaderState = closedState
+  let state: LoaderState = initialLoaderState
   let isReading = false
   let lastPollAtMs = monotonicMs()
-  let lastDirection: 'forward' | 'backward' | null = null
+  let lastDirection: Direction | null = null
   const addCoverage = createSessionCoverage()
 
   function updateState(change: Partial<LoaderState>): void {
@@ -77,7 +96,7 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
     options.onChange(state)
   }
 
-  async function read(direction: 'forward' | 'backward', startedAt = monotonicMs()): Promise<void> {
+  async function read(direction: Direction, startedAt = monotonicMs()): Promise<void> {
     lastDirection = direction
     const page = await pages.page(direction === 'forward' ? state.window.end : state.window.start, direction)
     const coverage = addCoverage(page.coverage, direction)
@@ -113,7 +132,7 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
 
   const wasPolledRecently = () => monotonicMs() - lastPollAtMs < pollIntervalMs
 
-  async function more(direction: 'forward' | 'backward'): Promise<void> {
+  async function more(direction: Direction): Promise<void> {
     const { session, window } = state
     if (session === null || (direction === 'backward' && window.atStart)) return
     const isAtEnd = direction === 'forward' && window.atEnd
@@ -126,6 +145,7 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
   async function countNew(): Promise<void> {
     if (state.session === null || wasPolledRecently()) return
     lastPollAtMs = monotonicMs()
+    // Every page reports the current end offsets. Its rows are ignored.
     const loadEndOffsets = async () => updateState(readEndOffsets(state.session, await pages.page(state.endOffsets, 'forward')))
     await runExclusively(loadEndOffsets, { isQuiet: true })
   }
@@ -149,9 +169,9 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
 const isAboutRows = ({ reason }: Gap): boolean => reason === 'schema' || reason === 'damaged'
 
 /** Returns a function that adds the coverage of a page to that of the earlier pages. */
-function createSessionCoverage(): (page: Coverage, direction: 'forward' | 'backward') => Coverage {
+function createSessionCoverage(): (page: Coverage, direction: Direction) => Coverage {
   // Tracked per direction, because a successful poll for new records says nothing about older ones that could not be read.
-  const failedReads: Record<'forward' | 'backward', readonly Gap[]> = { forward: [], backward: [] }
+  const failedReads: Record<Direction, readonly Gap[]> = { forward: [], backward: [] }
   let rowGaps: readonly Gap[] = []
   return ({ gaps }, direction) => {
     failedReads[direction] = gaps.filter(isFailedRead)
@@ -161,7 +181,7 @@ function createSessionCoverage(): (page: Coverage, direction: 'forward' | 'backw
   }
 }
 
-function applyPage(state: LoaderState, page: RecordPage, direction: 'forward' | 'backward'): Partial<LoaderState> {
+function applyPage(state: LoaderState, page: RecordPage, direction: Direction): Partial<LoaderState> {
   const { session } = state
   const partitions = (session?.partitions ?? []).map(({ partition }) => partition)
   const isFirstDirection = direction === session?.firstDirection
@@ -182,27 +202,13 @@ function readEndOffsets(
   return { endOffsets, recordsAtMost: counts.reduce((sum, count) => sum + count, 0) }
 }
 
-/** The state before anything is read. */
-export const closedState: LoaderState = {
-  session: null,
-  window: emptyWindow([]),
-  isLoading: true,
-  failure: null,
-  coverage: fullCoverage,
-  partitionsToCome: 0,
-  tookMs: 0,
-  recordsAtMost: 0,
-  endOffsets: [],
-  asOfMs: 0,
-}
-
 const pageRows = 200
 
 interface SessionPages {
   /** With `withFirstPage`, the first page is loaded in the same call. */
   open(options: { readonly withFirstPage: boolean }): Promise<RecordSession>
   /** Reads a page from a position. The main process drops unused sessions, so this opens a new one if necessary. */
-  page(from: Cut, direction: 'forward' | 'backward'): Promise<RecordPage>
+  page(from: Cut, direction: Direction): Promise<RecordPage>
   /** Releases the session in the main process. */
   close(): void
 }
@@ -229,8 +235,8 @@ function sessionPages({ bridge, context, ...options }: LoaderOptions, signal: Ab
     currentSession = session
     return session
   }
-  const requestPage = (session: RecordSession, from: Cut, direction: 'forward' | 'backward') =>
-    bridge.call('records.page', { session: session.session, from, direction, count: pageRows }, signal)
+  const requestPage = ({ session: sessionId }: RecordSession, from: Cut, direction: Direction) =>
+    bridge.call('records.page', { session: sessionId, from, direction, count: pageRows }, signal)
 
   return {
     open: ({ withFirstPage }) => openSession({ partitions: context.partitions, firstRows: withFirstPage ? pageRows : null }),

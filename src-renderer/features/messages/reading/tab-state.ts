@@ -22,9 +22,11 @@ export interface OpenView {
 
 /** The state of a topic's Messages tab. The field names are part of the stored format. */
 export interface TabState {
+  /** Where reading starts. */
   readonly choice: StartChoice
   readonly partitions: readonly number[] | null
   readonly isolation: ReadContext['isolation']
+  /** Whether to show control records, such as transaction markers. */
   readonly showControl: boolean
   readonly search: Search
   readonly fieldFilters?: readonly FieldValueFilter[]
@@ -36,7 +38,7 @@ export interface TabState {
   readonly position: ReadingPosition | null
 }
 
-export interface ViewOwner {
+export interface TopicTab {
   readonly connection: string
   readonly topic: string
   /** Where the tab was opened. The choices are only restored for the same start. */
@@ -46,12 +48,12 @@ export interface ViewOwner {
 }
 
 const storageKey = 'brokerbench.messages'
-const toTabId = ({ connection, topic }: Pick<ViewOwner, 'connection' | 'topic'>): string =>
+const toTabId = ({ connection, topic }: Pick<TopicTab, 'connection' | 'topic'>): string =>
   routeId({ kind: 'topic', connection, topic, view: 'messages' })
-const serializeStart = ({ at }: Pick<ViewOwner, 'at'>): string => JSON.stringify(at ?? null)
+const serializeStart = ({ at }: Pick<TopicTab, 'at'>): string => JSON.stringify(at ?? null)
 
 interface Entry {
-  /** The owner's `at`, as JSON. */
+  /** Where the tab was opened, as JSON. */
   readonly start: string
   readonly view: TabState
 }
@@ -61,16 +63,17 @@ const tabStates = new Map<string, Entry>(readStoredEntries())
 /** The save function of each mounted view. They are called when the page is closed. */
 const mountedSavers = new Set<() => void>()
 
-export function findTabState(owner: ViewOwner): TabState | undefined {
-  const entry = owner.isRecreated ? undefined : tabStates.get(toTabId(owner))
-  return entry?.start === serializeStart(owner) ? entry.view : undefined
+export function findTabState(tab: TopicTab): TabState | undefined {
+  const entry = tab.isRecreated ? undefined : tabStates.get(toTabId(tab))
+  return entry?.start === serializeStart(tab) ? entry.view : undefined
 }
 
-/** Saves the result of `snapshot` when the view is unmounted but its tab stays open, or when the page is reloaded. */
-export function autoSaveTabState(owner: Omit<ViewOwner, 'isRecreated'>, snapshot: () => TabState): () => void {
+/** Saves the result of `snapshot` when the page is reloaded, and when the view is unmounted. Returns the function to call on unmounting. */
+export function autoSaveTabState(tab: Omit<TopicTab, 'isRecreated'>, snapshot: () => TabState): () => void {
   const save = () => {
-    const id = toTabId(owner)
-    if (useTabs.getState().tabs.some(tab => tab.id === id)) tabStates.set(id, { start: serializeStart(owner), view: snapshot() })
+    const id = toTabId(tab)
+    if (useTabs.getState().tabs.some(openTab => openTab.id === id))
+      tabStates.set(id, { start: serializeStart(tab), view: snapshot() })
   }
   mountedSavers.add(save)
   return () => {

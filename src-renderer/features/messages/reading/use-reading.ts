@@ -9,9 +9,10 @@ import type { TabState } from './tab-state.ts'
 export type ReadingChoices = Pick<TabState, 'choice' | 'partitions' | 'isolation' | 'showControl'>
 
 export interface MessageReading extends ReadingChoices {
+  /** The choices as the main process needs them: with the decoders, and with relative times resolved. */
   readonly context: ReadContext
   /** Counts the calls of `change`, so that reading restarts even if the choices are the same. */
-  readonly round: number
+  readonly restartCount: number
   /** Restarts reading and searching even if nothing changed, which advances relative ranges such as the last hour. */
   readonly change: (choices: Partial<ReadingChoices>) => void
   /** Changes where reading starts. */
@@ -22,7 +23,10 @@ export interface MessageReading extends ReadingChoices {
   readonly setSorting: (sorting: Sorting | null) => void
 }
 
-/** Owns the position, the options for reading, and the order of the rows. */
+/** The range to read while the chosen one is incomplete. */
+const newestRecords = { start: { kind: 'newest' }, untilMs: null } as const
+
+/** Holds what the user has chosen in the Messages toolbar: where to start reading, which records to include, and their order. */
 export function useReading(
   connection: string,
   topic: string,
@@ -31,13 +35,13 @@ export function useReading(
   const [decoders] = useDecoderChoices(connection, topic)
   const [state, setState] = useState(() => {
     const { choice, partitions, isolation, showControl } = initialChoices
-    return { choice, partitions, isolation, showControl, round: 0, changedAtMs: Date.now() }
+    return { choice, partitions, isolation, showControl, restartCount: 0, changedAtMs: Date.now() }
   })
   const change = useCallback<MessageReading['change']>(
     choices => {
       const changedAtMs = Date.now()
       clearScan(scanKey(connection, topic))
-      setState(previous => ({ ...previous, ...choices, round: previous.round + 1, changedAtMs }))
+      setState(previous => ({ ...previous, ...choices, restartCount: previous.restartCount + 1, changedAtMs }))
     },
     [connection, topic],
   )
@@ -45,7 +49,7 @@ export function useReading(
   const reading = useMemo(() => {
     const { changedAtMs, ...readingChoices } = state
     const { partitions, isolation, choice } = readingChoices
-    const { start, untilMs } = resolveRange(choice, changedAtMs) ?? { start: { kind: 'newest' as const }, untilMs: null }
+    const { start, untilMs } = resolveRange(choice, changedAtMs) ?? newestRecords
     const keyDecoder = decoders.key
     const valueDecoder = decoders.value
     const context = { connection, topic, partitions, isolation, keyDecoder, valueDecoder, start, untilMs }

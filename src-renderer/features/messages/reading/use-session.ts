@@ -2,7 +2,7 @@ import { useEffect, useMemo, useRef, useState } from 'react'
 import { bridge, useLink } from '../../../bridge/bridge.ts'
 import type { ReadContext } from './read-context.ts'
 import type { ReadingPosition } from './row-window.ts'
-import { closedState, sessionLoader, type LoaderState, type SessionLoader } from './session-loader.ts'
+import { initialLoaderState, sessionLoader, type LoaderState, type SessionLoader } from './session-loader.ts'
 import { useReplacementCount } from '../../../common/cluster/local-cluster.ts'
 
 export interface SessionOptions {
@@ -11,7 +11,8 @@ export interface SessionOptions {
   readonly batchFacts: boolean
 }
 
-export interface OpenSession extends LoaderState {
+/** The rows of a session, with the functions that load more of them. */
+export interface Pager extends LoaderState {
   /** Changes when the rows are read again from the start. */
   readonly id: string
   readonly more: SessionLoader['more']
@@ -21,21 +22,24 @@ export interface OpenSession extends LoaderState {
 }
 
 /**
- * A session for reading messages. A new one starts when `context` changes (by value) or with a new `round`. A null `context` opens none.
+ * A session for reading messages. A new one starts when `context` changes (by value) or with a new `restartCount`. A null `context` opens none.
  * The first session starts at `resumeAt` if that is given.
  */
 export function useSession(
   context: ReadContext | null,
   options: SessionOptions,
-  round: number,
+  restartCount: number,
   resumeAt: ReadingPosition | null,
-): OpenSession {
+): Pager {
   const resume = useRef(resumeAt)
   const generation = useLink(state => state.generation)
   const isLinked = generation > 0
   const replacements = useReplacementCount(context?.connection ?? '')
-  const key = context === null ? '' : JSON.stringify([context, options, round, replacements])
-  const [cached, setCached] = useState<{ readonly key: string; readonly state: LoaderState }>({ key: '', state: closedState })
+  const key = context === null ? '' : JSON.stringify([context, options, restartCount, replacements])
+  const [cached, setCached] = useState<{ readonly key: string; readonly state: LoaderState }>({
+    key: '',
+    state: initialLoaderState,
+  })
   const [loader, setLoader] = useState<SessionLoader | null>(null)
   useEffect(() => {
     if (key === '' || !isLinked) return undefined
@@ -52,7 +56,7 @@ export function useSession(
   useEffect(() => {
     if (loader?.state().failure?.code === 'DISCONNECTED') void loader.retry()
   }, [loader, generation])
-  const state = cached.key === key ? cached.state : closedState
+  const state = cached.key === key ? cached.state : initialLoaderState
   return useMemo(
     () => ({
       ...state,
@@ -76,7 +80,7 @@ interface Following {
 }
 
 /** A list that starts at the newest record stays there until the user scrolls away. New records are then only counted. */
-export function useFollowing({ id, session, recordsAtMost }: OpenSession, isNewest: boolean): Following {
+export function useFollowing({ id, session, recordsAtMost }: Pager, isNewest: boolean): Following {
   const [left, setLeft] = useState<{ readonly id: string; readonly atCount: number | null }>({ id: '', atCount: null })
   // A session that resumes in the middle of the topic does not follow the end.
   const atFirst = session?.firstDirection === 'forward' ? session.recordsAtMost : null

@@ -6,6 +6,8 @@ import type { SearchScope } from '../../../../src-main/shared/text/text-search.t
 import { texts } from './texts.ts'
 import { type ScanFilter, filterToDraft } from '../../../common/query-box/query-draft.ts'
 
+// Presents a search filter to the user: as a short description, and as the text to highlight in the matching rows.
+
 const words = texts.filterText
 
 /** A short description, such as `text “A-1009” in key`. */
@@ -51,19 +53,28 @@ const scopeText = (scope: SearchScope | undefined): string => (scope === undefin
  */
 export function buildHighlight(filter: ScanFilter): RegExp | null {
   const { text, caseSensitive } = filterToDraft(filter)
-  const patterns = listTerms(parseQuery(text).root).flatMap(({ term, isNegated }) => {
-    if (isNegated || term.kind === 'poison') return []
-    if (term.kind === 'words') return term.words.map(escapeRegExp)
-    if (term.kind === 'regex') return listPatterns(term)
-    // A condition such as `status:NEW` gets its own column. Highlighting its value would also mark other fields, such as
-    // `New York`. So it is only highlighted where a record contains the condition itself as text (`literals`).
-    const hasColumn = 'steps' in term.field && term.field.steps.length > 0
-    const hasWildcard = term.test.kind === 'match' && term.test.pieces.length > 1
-    const testsWholeValue = term.test.kind !== 'regex' && !hasWildcard
-    if (hasColumn && testsWholeValue) return term.literals.map(literalWords => escapeRegExp(literalWords.join(' ')))
-    return ['key', 'value', 'header'].includes(term.field.root) ? listPatterns(term.test) : []
-  })
+  const patterns = listTerms(parseQuery(text).root).flatMap(({ term, isNegated }) => (isNegated ? [] : listTermPatterns(term)))
   return patterns.length === 0 ? null : new RegExp(patterns.join('|'), caseSensitive ? 'gu' : 'giu')
+}
+
+type Term = ReturnType<typeof listTerms>[number]['term']
+
+function listTermPatterns(term: Term): string[] {
+  if (term.kind === 'poison') return []
+  if (term.kind === 'words') return term.words.map(escapeRegExp)
+  if (term.kind === 'regex') return listPatterns(term)
+  // A condition such as `status:NEW` gets its own column. Highlighting its value would also mark other fields, such as `New York`.
+  // So only the condition's own text (`literals`) is highlighted, in case a record contains it.
+  const hasColumn = 'steps' in term.field && term.field.steps.length > 0
+  if (hasColumn && testsWholeValue(term.test)) return term.literals.map(literalWords => escapeRegExp(literalWords.join(' ')))
+  const isAboutContent = ['key', 'value', 'header'].includes(term.field.root)
+  return isAboutContent ? listPatterns(term.test) : []
+}
+
+function testsWholeValue(test: ValueTest): boolean {
+  // The pieces of a match are the texts between its wildcards.
+  const hasWildcard = test.kind === 'match' && test.pieces.length > 1
+  return test.kind !== 'regex' && !hasWildcard
 }
 
 /** A shorter value, as in `count:1`, would be highlighted all over the row. */

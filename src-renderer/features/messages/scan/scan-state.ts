@@ -55,7 +55,7 @@ export interface ScanState {
   readonly rows: readonly RecordRow[]
   /** Matches that were lost when the page was reloaded. */
   readonly lostRows: number
-  /** The ranges of the first run, which count as 100%. */
+  /** All ranges that the scan has to search. Empty until the first progress report. */
   readonly whole: readonly OffsetRange[]
   readonly offsetsTotal: number
   /** The ranges that are still to be searched. Null until the first progress report. */
@@ -100,14 +100,20 @@ export function scanReducer(state: ScanState, event: ScanEvent): ScanState {
       if (state.remaining?.length === 0) return { ...state, phase: { kind: 'ended', reason: 'range-done', message: null } }
       return { ...state, phase: { kind: 'failed', failure: event.failure } }
     case 'resumed':
-      return {
-        ...state,
-        phase: { kind: 'running' },
-        rows: withoutRowsIn(state.rows, state.remaining),
-        before: totals(state),
-        now: noCounts,
-        gaps: { before: state.remaining === null ? [] : findLastingGaps(toScanCoverage(state), state.remaining), now: [] },
-      }
+      return withNewRun(state)
+  }
+}
+
+/** Starts the next run. The counts so far move to `before`, as do the gaps that the new run will not retry. */
+function withNewRun(state: ScanState): ScanState {
+  const lastingGaps = state.remaining === null ? [] : findLastingGaps(toScanCoverage(state), state.remaining)
+  return {
+    ...state,
+    phase: { kind: 'running' },
+    rows: withoutRowsIn(state.rows, state.remaining),
+    before: totals(state),
+    now: noCounts,
+    gaps: { before: lastingGaps, now: [] },
   }
 }
 
@@ -148,6 +154,7 @@ export const toScanCoverage = ({ gaps }: ScanState): Coverage => toCoverage(gaps
 export const countMatches = ({ rows }: Pick<ScanState, 'rows'>): number =>
   rows.reduce((count, row) => (row.damage === undefined ? count + 1 : count), 0)
 
+/** Adds up the counts of all runs. */
 export function totals({ before, now, rows }: ScanState): ScanCounts {
   return {
     offsetsDone: before.offsetsDone + now.offsetsDone,
@@ -196,21 +203,30 @@ export function describeScanFailure({ phase, gaps }: ScanState): string | null {
 const countOffsets = (ranges: readonly OffsetRange[]): number =>
   ranges.reduce((sum, range) => sum + range.toOffset - range.fromOffset, 0)
 
-/** Describes why the scan ended and how much is left. The remainder is counted in offsets, some of which may have no record. */
+/** Describes why the scan ended and how much is left. */
 export function progressText(state: ScanState): string {
-  const { phase, remaining, rows, lostRows } = state
+  const { phase, rows, lostRows } = state
+  const remainingText = describeRemainder(state)
+  if (phase.kind === 'running') return remainingText || scanTexts.running
+  if (phase.kind === 'failed') return `${scanTexts.stopped} ${remainingText}`.trim()
+  const hasReachedMatchLimit = phase.reason === 'hits-reached'
+  const isComplete = phase.reason === 'range-done' || (hasReachedMatchLimit && countRemainingOffsets(state) === 0)
+  if (isComplete) return state.offsetsTotal === 0 ? scanTexts.nothing : scanTexts.done(totals(state).scanned, phase.message)
+  if (hasReachedMatchLimit) return rows.length >= rowsKeptMax ? scanTexts.limit(rowsKeptMax) : remainingText
+  const reasonText = phase.reason === 'reloaded' ? scanTexts.reloaded(lostRows) : scanTexts.stopped
+  return `${reasonText} ${remainingText}`.trim()
+}
+
+const countRemainingOffsets = ({ remaining }: ScanState): number => countOffsets(remaining ?? [])
+
+/** Says how many offsets are left, and how long they will take. Empty if none are left. */
+function describeRemainder(state: ScanState): string {
+  const remainingOffsets = countRemainingOffsets(state)
+  if (remainingOffsets === 0) return ''
   const { offsetsDone, scanned, tookMs } = totals(state)
-  const remainingOffsets = countOffsets(remaining ?? [])
   const remainingMs = offsetsDone === 0 ? null : (remainingOffsets * tookMs) / offsetsDone
   const hasOffsetsWithoutRecords = scanned < offsetsDone
-  const remainingText = remainingOffsets === 0 ? '' : scanTexts.left(remainingOffsets, hasOffsetsWithoutRecords, remainingMs)
-  if (phase.kind === 'running') return remainingText || scanTexts.running
-  const reason = phase.kind === 'failed' ? 'failed' : phase.reason
-  const isComplete = reason === 'range-done' || (reason === 'hits-reached' && remainingOffsets === 0)
-  const endMessage = phase.kind === 'ended' ? phase.message : null
-  if (isComplete) return state.offsetsTotal === 0 ? scanTexts.nothing : scanTexts.done(scanned, endMessage)
-  if (reason === 'hits-reached') return rows.length >= rowsKeptMax ? scanTexts.limit(rowsKeptMax) : remainingText
-  return `${reason === 'reloaded' ? scanTexts.reloaded(lostRows) : scanTexts.stopped} ${remainingText}`.trim()
+  return scanTexts.left(remainingOffsets, hasOffsetsWithoutRecords, remainingMs)
 }
 
 /** The searched part of a partition, for a bar drawn to scale. `open` has the ranges that are still to be searched. */

@@ -9,7 +9,7 @@ import type { Messages } from '../use-messages.ts'
 import { isSameDraft } from '../../../common/query-box/query-draft.ts'
 import { filterText } from './filter-draft.ts'
 import { cancelScan, scanKey } from './scan-runs.ts'
-import { countMatches, computeProgress, totals } from './scan-state.ts'
+import { countMatches, computeProgress, type ScanState, totals } from './scan-state.ts'
 import { listRecentSearches, shortenLabel } from './search-history.ts'
 import { useSearchHistory } from './search-storage.ts'
 import { canSearch, withTyped } from './search.ts'
@@ -30,15 +30,14 @@ interface SearchFieldProps {
  * `draft` is the query in the box, and `submitted` is the query of the current search.
  */
 export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
-  const { context, searching, loaded, opensWaiting } = messages
+  const { context, searching, loadedRows, opensWithUnsubmittedQuery } = messages
   const { search, setSearch, submit } = searching
   const { draft } = search
   const input = useRef<HTMLTextAreaElement>(null)
   useScreenKeys([{ key: '/', label: words.name, run: () => input.current?.select() }])
   useEffect(() => {
-    // The view was opened with a query that is waiting for the user to submit it.
-    if (opensWaiting) input.current?.focus()
-  }, [opensWaiting])
+    if (opensWithUnsubmittedQuery) input.current?.focus()
+  }, [opensWithUnsubmittedQuery])
   const matchLimitEntry = useMatchLimitEntry()
   const [history] = useSearchHistory()
   const recentSearches = listRecentSearches(history, scanKey(context.connection, context.topic)).map(recentSearch => ({
@@ -56,7 +55,7 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
       onSubmit={() => submit(draft)}
       onClear={() => setSearch(withTyped(search, { ...draft, text: '' }))}
       onArrowDown={onArrowDown}
-      rows={loaded}
+      rows={loadedRows}
       source={context}
       inputRef={input}
     >
@@ -98,24 +97,30 @@ function SearchOrStopButton({ scan, search: { draft, submitted }, submit }: Sear
   )
 }
 
-/** Shows how many records match the query in the box. */
-function MatchCount({ searching: { search, scan }, rows, loaded, typedText, matching }: Messages) {
-  const { draft, submitted } = search
-  const isNarrowed = typedText !== ''
-  const appliedText = isNarrowed || scan === null ? typedText : (submitted?.text ?? '')
+/** Shows how many records match the query in the box: among the loaded rows, among a search's matches, or in the topic. */
+function MatchCount(messages: Messages) {
+  const { scan, rows, loadedRows, unsubmittedText } = messages
   // Show no count while only a part of the typed query is applied, since it would seem to be the count for all of it.
-  const isDraftApplied = appliedText === draft.text.trim() && matching.state !== 'waiting' && matching.state !== 'skipped'
-  if (!isDraftApplied) return null
-  if (scan === null) return isNarrowed && <CountLabel count={rows.length} unit={words.ofLoaded(loaded.length)} detail="" />
-  const { state, request } = scan
-  if (isNarrowed)
-    return (
-      <CountLabel
-        count={countMatches({ rows })}
-        unit={words.ofHits(countMatches(state))}
-        detail={words.hitsFor(filterText(request.filter))}
-      />
-    )
+  if (!isWholeQueryApplied(messages)) return null
+  if (unsubmittedText === '') return scan !== null && renderScanCount(scan.state)
+  if (scan === null) return <CountLabel count={rows.length} unit={words.ofLoaded(loadedRows.length)} detail="" />
+  return (
+    <CountLabel
+      count={countMatches({ rows })}
+      unit={words.ofHits(countMatches(scan.state))}
+      detail={words.hitsFor(filterText(scan.request.filter))}
+    />
+  )
+}
+
+function isWholeQueryApplied({ searching: { search }, scan, unsubmittedText, matching }: Messages): boolean {
+  if (matching.state === 'outdated' || matching.state === 'unfiltered') return false
+  const showsScanResult = scan !== null && unsubmittedText === ''
+  const appliedText = showsScanResult ? (search.submitted?.text ?? '') : unsubmittedText
+  return appliedText === search.draft.text.trim()
+}
+
+function renderScanCount(state: ScanState) {
   // Before the first report, and after an error that came before it, nothing is known.
   if (state.remaining === null && state.rows.length === 0) return null
   const isScanComplete = computeProgress(state) === 1

@@ -8,7 +8,7 @@ import { readReleasedDraft } from './released-drafts.ts'
 
 /**
  * The user's recent searches, which are stored in the preferences, and the migration of the searches that earlier releases
- * stored. A `topic` here is the result of `scanKey`, so it includes the connection. The field names are part of the stored format.
+ * stored. The field names are part of the stored format.
  */
 
 interface StoredQuery {
@@ -19,16 +19,18 @@ interface StoredQuery {
 /** Releases up to 0.3.0 could pin a saved search to a topic. The topic's menu still lists its pinned searches first. */
 interface Pin {
   readonly name: string
+  /** Identifies both the connection and the topic. */
   readonly topic: string
 }
 
 interface RecentSearch extends StoredQuery {
+  /** Identifies both the connection and the topic. */
   readonly topic: string
 }
 
 /** This data is private to the user, unlike the saved views, which are in a file that a team may share. */
 export interface SearchHistory {
-  /** Latest first, like `recent`. */
+  /** Both lists have the latest entry first. */
   readonly pins: readonly Pin[]
   readonly recent: readonly RecentSearch[]
 }
@@ -56,30 +58,7 @@ const isPin = (value: unknown): value is Pin =>
 const hasQuery = (value: unknown): value is Record<string, unknown> =>
   isObject(value) && typeof value.query === 'string' && typeof value.caseSensitive === 'boolean'
 
-const isSaved = (value: unknown): value is SavedSearch & { readonly pinnedTo: string[] } =>
-  hasQuery(value) && typeof value.name === 'string' && isStringList(value.pinnedTo)
-
 const isRecent = (value: unknown): value is RecentSearch => hasQuery(value) && typeof value.topic === 'string'
-
-/** Converts the searches of earlier releases, each of which has a `draft` instead of the query. */
-export function migrateSearches(stored: unknown): { readonly saved: readonly SavedSearch[]; readonly history: SearchHistory } {
-  const migrateList = (name: string) => (isObject(stored) && Array.isArray(stored[name]) ? stored[name].map(migrateEntry) : [])
-  const saved = migrateList('saved').filter(isSaved)
-  const pins = saved.flatMap(({ name, pinnedTo }) => pinnedTo.map(topic => ({ name, topic })))
-  return {
-    saved: saved.map(({ name, query, caseSensitive }) => ({ name, query, caseSensitive })),
-    history: { pins, recent: migrateList('recent').filter(isRecent) },
-  }
-}
-
-function migrateEntry(entry: unknown): unknown {
-  const { draft, ...otherFields } = isObject(entry) ? entry : {}
-  const filter = readReleasedDraft(draft)
-  if (filter === null) return null
-  // Only a search with an invalid path has no query. It never ran, but its text is kept.
-  const query = filterToQuery(filter) ?? { text: filterText(filter), caseSensitive: false }
-  return { ...otherFields, ...toStored(query) }
-}
 
 /** Drops the oldest recent searches, then the oldest pins, until everything fits. */
 function trimToLimits(history: SearchHistory): SearchHistory {
@@ -110,3 +89,26 @@ export const shortenLabel = (text: string): string =>
 
 export const isPinnedTo = ({ pins }: SearchHistory, name: string, topic: string): boolean =>
   pins.some(pin => pin.name === name && pin.topic === topic)
+
+/** Converts the searches of earlier releases, each of which has a `draft` instead of the query. */
+export function migrateSearches(stored: unknown): { readonly saved: readonly SavedSearch[]; readonly history: SearchHistory } {
+  const migrateList = (name: string) => (isObject(stored) && Array.isArray(stored[name]) ? stored[name].map(migrateEntry) : [])
+  const saved = migrateList('saved').filter(isSaved)
+  const pins = saved.flatMap(({ name, pinnedTo }) => pinnedTo.map(topic => ({ name, topic })))
+  return {
+    saved: saved.map(({ name, query, caseSensitive }) => ({ name, query, caseSensitive })),
+    history: { pins, recent: migrateList('recent').filter(isRecent) },
+  }
+}
+
+function migrateEntry(entry: unknown): unknown {
+  const { draft, ...otherFields } = isObject(entry) ? entry : {}
+  const filter = readReleasedDraft(draft)
+  if (filter === null) return null
+  // Only a search with an invalid path has no query. It never ran, but its text is kept.
+  const query = filterToQuery(filter) ?? { text: filterText(filter), caseSensitive: false }
+  return { ...otherFields, ...toStored(query) }
+}
+
+const isSaved = (value: unknown): value is SavedSearch & { readonly pinnedTo: string[] } =>
+  hasQuery(value) && typeof value.name === 'string' && isStringList(value.pinnedTo)

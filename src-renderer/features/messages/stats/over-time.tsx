@@ -20,14 +20,7 @@ interface OverTimeProps {
   readonly onChoose: (fromMs: number, untilMs: number) => void
 }
 
-/** Returns the bucket with the highest amount. A bucket without an amount only wins if none has one. */
-function findPeakBucket(buckets: readonly TimeBucket[], measure: Measure): TimeBucket {
-  const isHigher = (bucket: TimeBucket, other: TimeBucket) =>
-    bucket[measure] !== null && (other[measure] === null || Number(bucket[measure]) > Number(other[measure]))
-  return buckets.reduce((highest, bucket) => (isHigher(bucket, highest) ? bucket : highest))
-}
-
-/** A bar chart by record timestamp. Clicking a bar narrows the range to its records. */
+/** Charts the mean, sum or count of a field by record timestamp. Clicking a bar narrows the range to its records. */
 export function OverTime({ stats: { overTime, numbers }, onChoose }: OverTimeProps) {
   const { buckets, bucketMs } = overTime
   const zone = useTimeZone()
@@ -38,19 +31,13 @@ export function OverTime({ stats: { overTime, numbers }, onChoose }: OverTimePro
   if (firstBucket === undefined) return null
   // A field without numbers has no mean or sum.
   const measure = numbers === null ? 'count' : chosenMeasure
-  const readAmount = (bucket: TimeBucket) => Number(bucket[measure])
   const formatAmount = (bucket: TimeBucket) =>
     measure === 'count' ? texts.bucketCount(bucket.count) : groupDigits(bucket[measure] ?? '—')
   const formatBucketRange = (fromMs: number, count = 1) => formatRange(fromMs, fromMs + count * bucketMs, zone, nowMs)
   const filledBuckets = buckets.filter(({ count }) => count > 0)
   const peakBucket = findPeakBucket(filledBuckets, measure)
   const hoveredBucket = buckets.find(({ fromMs }) => fromMs === hoveredMs)
-  // The axis always includes zero, and negative bars hang below it.
-  const axisMin = Math.min(0, ...buckets.map(readAmount))
-  const axisMax = Math.max(0, readAmount(peakBucket))
-  // The fallback avoids dividing by zero when all amounts are zero.
-  const axisSpan = axisMax - axisMin || 1
-  const toPercentOfAxis = (amount: number) => `${(amount / axisSpan) * 100}%`
+  const axis = buildAxis(buckets, peakBucket, measure)
   return (
     <section className={styles.overTime} aria-label={texts.overTime}>
       <div className={styles.line}>
@@ -74,14 +61,7 @@ export function OverTime({ stats: { overTime, numbers }, onChoose }: OverTimePro
             onBlur={() => setHoveredMs(null)}
             onClick={() => onChoose(bucket.fromMs, bucket.fromMs + bucketMs)}
           >
-            {bucket[measure] !== null && (
-              <i
-                style={{
-                  bottom: toPercentOfAxis(Math.min(0, readAmount(bucket)) - axisMin),
-                  height: toPercentOfAxis(Math.abs(readAmount(bucket))),
-                }}
-              />
-            )}
+            {bucket[measure] !== null && <i style={toBarStyle(Number(bucket[measure]), axis)} />}
           </button>
         ))}
       </div>
@@ -99,4 +79,30 @@ export function OverTime({ stats: { overTime, numbers }, onChoose }: OverTimePro
       </div>
     </section>
   )
+}
+
+/** Returns the bucket with the highest amount. A bucket without an amount only wins if none has one. */
+function findPeakBucket(buckets: readonly TimeBucket[], measure: Measure): TimeBucket {
+  const isHigher = (bucket: TimeBucket, other: TimeBucket) =>
+    bucket[measure] !== null && (other[measure] === null || Number(bucket[measure]) > Number(other[measure]))
+  return buckets.reduce((highest, bucket) => (isHigher(bucket, highest) ? bucket : highest))
+}
+
+interface AmountAxis {
+  readonly min: number
+  readonly span: number
+}
+
+/** The vertical axis always includes zero. */
+function buildAxis(buckets: readonly TimeBucket[], peakBucket: TimeBucket, measure: Measure): AmountAxis {
+  const min = Math.min(0, ...buckets.map(bucket => Number(bucket[measure])))
+  const max = Math.max(0, Number(peakBucket[measure]))
+  // The fallback avoids dividing by zero when all amounts are zero.
+  return { min, span: max - min || 1 }
+}
+
+/** A positive bar stands on the zero line, and a negative one hangs below it. */
+function toBarStyle(amount: number, axis: AmountAxis) {
+  const toPercent = (length: number) => `${(length / axis.span) * 100}%`
+  return { bottom: toPercent(Math.min(0, amount) - axis.min), height: toPercent(Math.abs(amount)) }
 }

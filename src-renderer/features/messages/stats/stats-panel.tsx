@@ -56,7 +56,7 @@ export function StatsPanel(props: StatsPanelProps) {
         <FieldSelect
           label={texts.field(target.field)}
           value={target.field}
-          rows={messages.loaded}
+          rows={messages.loadedRows}
           onChange={field => onTarget({ ...target, field })}
         />
         <SubTabs label={texts.views} tabs={tabs} value={target.view} onChange={view => onTarget({ ...target, view })} />
@@ -70,7 +70,7 @@ export function StatsPanel(props: StatsPanelProps) {
           label={`${texts.groupBy}: ${target.by ?? texts.noGroups}`}
           value={target.by ?? ''}
           none={texts.noGroups}
-          rows={messages.loaded}
+          rows={messages.loadedRows}
           onChange={by => onTarget({ ...target, by: by || undefined })}
         />
         <Checkbox label={texts.latest} checked={target.latest === true} onChange={latest => onTarget({ ...target, latest })} />

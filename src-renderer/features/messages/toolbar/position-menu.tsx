@@ -86,7 +86,7 @@ export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorti
 
 const impliesOrder = (kind: StartChoice['kind']) => kind === 'newest' || kind === 'oldest'
 
-/** Replaces `Newest first` or `Oldest first` while the rows are in another order. */
+/** `Newest first` would be wrong while the rows are sorted differently, so the button then says `Newest records`. Likewise for oldest. */
 function findReorderedText({ kind }: StartChoice, sorting: Sorting | null): string | undefined {
   if (sorting === null || !impliesOrder(kind)) return undefined
   const isImpliedOrder = sorting.column === 'time' && sorting.descending === (kind === 'newest')
@@ -99,12 +99,7 @@ function TimeRangeFields({ choice, onChoose }: PositionProps) {
   const chosenZone = usePreferences(state => state.preferences.timeZone)
   const [editedTexts, setEditedTexts] = useState<{ readonly from?: string; readonly until?: string }>({})
   const [problem, setProblem] = useState<string | null>(null)
-  const formatIfUsed = (ms: number | null, isUsed: boolean) => (isUsed && ms !== null ? formatTime(ms, zone) : '')
-  const times = {
-    from: formatIfUsed(choice.timestampMs, choice.kind === 'time' || choice.kind === 'between'),
-    until: formatIfUsed(choice.untilMs, choice.kind === 'between'),
-    ...editedTexts,
-  }
+  const times = { ...formatChosenTimes(choice, zone), ...editedTexts }
   const apply = (nextTimes: typeof times) => {
     const result = choiceOfTimes(nextTimes, zone, Date.now())
     setEditedTexts(nextTimes)
@@ -143,4 +138,11 @@ function TimeRangeFields({ choice, onChoose }: PositionProps) {
       </div>
     </>
   )
+}
+
+/** A choice keeps the times of earlier choices, so only those that its kind uses are shown. */
+function formatChosenTimes({ kind, timestampMs, untilMs }: StartChoice, zone: string) {
+  const hasStart = (kind === 'time' || kind === 'between') && timestampMs !== null
+  const hasEnd = kind === 'between' && untilMs !== null
+  return { from: hasStart ? formatTime(timestampMs, zone) : '', until: hasEnd ? formatTime(untilMs, zone) : '' }
 }

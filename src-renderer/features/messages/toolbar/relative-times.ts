@@ -6,13 +6,14 @@ const needsNow = (text: string): boolean => text.trim() !== '' && 'problem' in p
 const isTimeOfDay = (text: string): boolean => /^\s*\d{1,2}:\d\d/.test(text)
 
 /**
- * Returns the relative times, such as `-6h` or `yesterday`, by their timestamp, so that a saved view can keep them as typed. A bare `14:05`
- * counts as a fixed time of today, unless it ends a relative range.
+ * Finds which of a range's typed times are relative, such as `-6h` or `yesterday`, so that a saved view can keep them as typed.
+ * Returns each such text under the timestamp that it was parsed to.
  */
 export function findRelativeTimes(
   typed: { readonly from: string; readonly until: string },
   { timestampMs, untilMs }: Pick<StartChoice, 'timestampMs' | 'untilMs'>,
 ): Record<number, string> {
+  // A bare `14:05` means a fixed time of today. At the end of a relative range, as in `yesterday 13:00` to `14:05`, it is relative too.
   const isFromRelative = needsNow(typed.from) && !isTimeOfDay(typed.from)
   const isUntilRelative = needsNow(typed.until) && (isFromRelative || !isTimeOfDay(typed.until))
   const times: Record<number, string> = {}

@@ -23,9 +23,10 @@ export interface StartChoice {
   readonly kind: StartKind
   /** An offset for all partitions, or one for each. */
   readonly offset: OffsetChoice
+  /** The start of a time range. */
   readonly timestampMs: number | null
   readonly untilMs: number | null
-  /** The texts that a saved view keeps instead of these timestamps, so that `-6h` stays relative. */
+  /** Relative times as the user typed them, by their timestamp. A saved view keeps these texts, so that `-6h` stays relative. */
   readonly typedTimes?: Readonly<Record<number, string>>
   readonly record: { readonly partition: number; readonly offset: number } | null
 }
@@ -53,7 +54,8 @@ export function choiceOfTimes(typed: TypedTimes, timeZone: string, nowMs: number
   const from = typed.from.trim() === '' ? undefined : parseTime(typed.from, { timeZone, nowMs })
   const until = typed.until.trim() === '' ? undefined : parseEndTime(typed.until, { timeZone, nowMs }, typed.from)
   if (from === undefined && until === undefined) return { problem: words.noTime }
-  if ((from !== undefined && 'problem' in from) || (until !== undefined && 'problem' in until)) return { problem: words.badTime }
+  if (from !== undefined && 'problem' in from) return { problem: words.badTime }
+  if (until !== undefined && 'problem' in until) return { problem: words.badTime }
   const timestampMs = from?.timestampMs ?? openStartMs
   if (until === undefined) return { kind: 'time', timestampMs, untilMs: null }
   return until.timestampMs > timestampMs
@@ -66,10 +68,10 @@ export function positionText({ kind, offset, timestampMs, untilMs, record }: Sta
   if (kind === 'record' && record !== null) return words.around(record.partition, record.offset)
   if (kind === 'offset') return offset.kind === 'offset' ? words.fromOffset(offset.offset) : words.fromOffsets(offsetText(offset))
   if (kind === 'time' && timestampMs !== null) return words.fromTime(formatMoment(timestampMs, zone, nowMs))
-  if (kind !== 'between' || timestampMs === null || untilMs === null) return words.starts[kind]
-  return timestampMs === openStartMs
-    ? words.untilTime(formatMoment(untilMs, zone, nowMs))
-    : formatRange(timestampMs, untilMs, zone, nowMs)
+  const isTimeRange = kind === 'between' && timestampMs !== null && untilMs !== null
+  if (!isTimeRange) return words.starts[kind]
+  if (timestampMs === openStartMs) return words.untilTime(formatMoment(untilMs, zone, nowMs))
+  return formatRange(timestampMs, untilMs, zone, nowMs)
 }
 
 /** Formats a time, without the date if it is on the same day as `referenceMs`. */
@@ -96,7 +98,7 @@ export function formatRange(fromMs: number, untilMs: number, zone: string, nowMs
   return words.range(fromText, untilText)
 }
 
-/** The time range to highlight in the histogram, or null. */
+/** The time range to highlight in the histogram: that of `between` or of a preset such as `last-1h`. Null for the other choices. */
 export function chosenSpan(
   choice: StartChoice,
   range: { readonly start?: RecordStart; readonly untilMs?: number | null },
@@ -127,7 +129,9 @@ export function resolveRange(
       return { start: { kind: 'time', timestampMs: choice.timestampMs }, untilMs: choice.untilMs }
     case 'record':
       return choice.record === null ? null : { start: { kind: 'offset', offset: choice.record.offset }, untilMs: null }
-    default:
+    case 'last-15m':
+    case 'last-1h':
+    case 'last-1d':
       return { start: { kind: 'time', timestampMs: nowMs - presetDurationsMs[choice.kind] }, untilMs: null }
   }
 }

@@ -47,9 +47,9 @@ export function TimeField({ label, timestampMs, onApply }: TimeFieldProps) {
 interface TimeInputProps {
   readonly label: string
   readonly text: string
-  /** Whether to show the parsed time. */
+  /** Whether to show beside the field how the text was parsed, or why it is invalid. */
   readonly explains: boolean
-  /** Set for the end of a range: the text of its start, which may be empty. */
+  /** Only for a field that ends a range: the text of the range's start, which may be empty. The end is parsed relative to it. */
   readonly from?: string | undefined
   readonly onText: (text: string) => void
   /** Enter, or a choice in the calendar. */
@@ -99,25 +99,22 @@ export function TimeInput({ label, text, explains, from, onText, onApply, onEsca
           </Popover.Content>
         </Popover.Portal>
       </Popover.Root>
-      {explains && <ParsedTimePreview text={text} zone={zone} from={from} />}
+      {explains && <ParsedTimePreview typedText={text} zone={zone} rangeStartText={from} />}
     </>
   )
 }
 
-function ParsedTimePreview({
-  text: typedText,
-  zone,
-  from,
-}: {
-  readonly text: string
+interface ParsedTimePreviewProps {
+  readonly typedText: string
   readonly zone: string
-  readonly from: string | undefined
-}) {
+  /** Set if the text is the end of a range. */
+  readonly rangeStartText: string | undefined
+}
+
+function ParsedTimePreview({ typedText, zone, rangeStartText }: ParsedTimePreviewProps) {
   const nowMs = useNow(1_000)
-  const parsed =
-    from === undefined
-      ? parseTime(typedText, { timeZone: zone, nowMs })
-      : parseEndTime(typedText, { timeZone: zone, nowMs }, from)
+  const options = { timeZone: zone, nowMs }
+  const parsed = rangeStartText === undefined ? parseTime(typedText, options) : parseEndTime(typedText, options, rangeStartText)
   if ('problem' in parsed)
     return (
       <span className={classes(styles.understood, 'bad')} role="alert" title={parsed.problem}>

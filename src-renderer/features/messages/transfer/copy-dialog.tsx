@@ -2,14 +2,13 @@ import { useState } from 'react'
 import type { CopyPreview, CopyProgress } from '../../../../src-main/contract/views/copy.ts'
 import { type CallState, useCall } from '../../../bridge/use-call.ts'
 import { useConnections } from '../../../common/cluster/connections.ts'
-import { anonymizeTexts } from '../../../common/masking/anonymize.ts'
-import { KeptFields, MaskReportView, TreatmentFields } from '../../../common/masking/kept-fields.tsx'
+import { MaskReportView } from '../../../common/masking/kept-fields.tsx'
 import { openPage } from '../../../navigation/tabs.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
 import { FailureText, Skeleton } from '../../../widgets/display/states.tsx'
 import { useDebounced } from '../../../widgets/use-debounced.ts'
-import { buildCopyMasking, buildCopyRequest, type CopyOrigin, initialCopyForm, type CopyForm } from './copy-form.ts'
+import { buildCopyRequest, type CopyOrigin, initialCopyForm, type CopyForm } from './copy-form.ts'
 import { RowTable, toSentence } from './import-preview.tsx'
 import { texts } from './texts.ts'
 import { TransferActions, TransferState } from './transfer-progress.tsx'
@@ -22,16 +21,9 @@ import {
   useTransferRuns,
 } from './transfer-runs.ts'
 import styles from './transfer.module.css'
-import type { ConnectionView } from '../../../../src-main/contract/views/app.ts'
 import { parseRecordRate } from '../../../../src-main/shared/text/typed-number.ts'
-import { useTimeZone } from '../../../preferences/use-appearance.ts'
-import { Checkbox, TextField } from '../../../widgets/controls/fields.tsx'
-import { Select } from '../../../widgets/controls/select.tsx'
-import { SuggestField } from '../../../widgets/controls/suggest-field.tsx'
-import { useTopicNames } from '../../../bridge/use-topics.ts'
-import { filterText } from '../scan/filter-draft.ts'
-import { isWholeTopic, rangeText } from '../scan/scan-range.ts'
 import { EncodeChoice } from '../../../common/records/encode-choice.tsx'
+import { CopiedRecords, CopyMasking, CopyOptions, CopyTarget } from './copy-fields.tsx'
 
 const copyTexts = texts.copy
 /** The debounce delay between typing and loading the preview. */
@@ -50,8 +42,8 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
   const [runId, setRunId] = useState(() => unfinishedTransfer('copy', connection, topic)?.id ?? null)
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
   const requestOrProblem = buildCopyRequest(origin, form)
-  const request = typeof requestOrProblem === 'string' ? null : requestOrProblem
-  const formProblem = typeof requestOrProblem === 'string' ? requestOrProblem : undefined
+  const request = 'problem' in requestOrProblem ? null : requestOrProblem
+  const formProblem = 'problem' in requestOrProblem ? requestOrProblem.problem : undefined
   const preview = useCall('transfer.previewCopy', useDebounced(run === undefined ? request : null, debounceMs))
   const ratePerSecond = parseRecordRate(form.rate).value ?? null
   const disabledReason = formProblem ?? findRateProblem(form.rate) ?? findPreviewProblem(preview)
@@ -150,16 +142,19 @@ interface RunningCopyProps {
 
 function RunningCopy({ run, onShowRun, onClose }: RunningCopyProps) {
   const { request } = run
+  // The run is always a copy, but its type also covers imports and exports.
   const target = request.kind === 'copy' ? request.to : request
   const targetConnectionName = useConnections(state => state.connections.find(it => it.id === target.connection)?.name)
   const maskingReport = (run.progress as CopyProgress | null)?.masking
+  const canSkipRejected = request.kind === 'copy' && run.failure?.reason === 'RECORDS_REJECTED' && canContinue(run)
+  const otherConnectionName = target.connection === request.connection ? undefined : targetConnectionName
   const openTarget = () => {
     onClose()
     openPage({ kind: 'topic', connection: target.connection, topic: target.topic, view: 'messages' })
   }
   const actions = (
     <>
-      {request.kind === 'copy' && run.failure?.reason === 'RECORDS_REJECTED' && canContinue(run) && (
+      {canSkipRejected && (
         <Button onClick={() => onShowRun(continueTransfer({ ...run, request: { ...request, skipsRefused: true } }))}>
           {copyTexts.skipRefused}
         </Button>
@@ -175,11 +170,7 @@ function RunningCopy({ run, onShowRun, onClose }: RunningCopyProps) {
   )
   return (
     <Dialog
-      title={copyTexts.runTitle(
-        request.topic,
-        target.topic,
-        target.connection === request.connection ? undefined : targetConnectionName,
-      )}
+      title={copyTexts.runTitle(request.topic, target.topic, otherConnectionName)}
       isOpen
       onClose={onClose}
       widthPx={600}
@@ -188,129 +179,5 @@ function RunningCopy({ run, onShowRun, onClose }: RunningCopyProps) {
       <TransferState run={run} />
       {maskingReport !== undefined && <MaskReportView report={maskingReport} />}
     </Dialog>
-  )
-}
-
-interface FieldsProps {
-  readonly form: CopyForm
-  readonly onChange: (change: Partial<CopyForm>) => void
-}
-
-/** Asks which records to copy. */
-function CopiedRecords({ origin, form, onChange }: FieldsProps & { readonly origin: CopyOrigin }) {
-  const { context, scanFilter, selected = [] } = origin
-  const range = rangeText(context, useTimeZone())
-  const renderChoice = (part: CopyForm['part'], text: string) => (
-    <label className={styles.choice}>
-      <input type="radio" name="part" checked={form.part === part} onChange={() => onChange({ part })} />
-      <span>{text}</span>
-    </label>
-  )
-  const renderNumberField = (name: 'partition' | 'firstOffset' | 'lastOffset') => (
-    <TextField
-      {...copyTexts.offsetFields[name]}
-      value={form[name]}
-      onChange={text => onChange({ [name]: text })}
-      inputMode="numeric"
-      mono
-    />
-  )
-  return (
-    <fieldset className={styles.choices}>
-      <legend>{texts.transfer.records}</legend>
-      {selected.length > 0 && renderChoice('selected', copyTexts.selected(selected))}
-      {scanFilter !== null && renderChoice('scan', texts.transfer.scanned(filterText(scanFilter), range))}
-      {!isWholeTopic(context) && renderChoice('view', texts.transfer.asTable(range))}
-      {renderChoice('all', texts.transfer.all)}
-      {renderChoice('offsets', copyTexts.offsets)}
-      {form.part === 'offsets' && (
-        <div className={styles.offsets}>
-          {renderNumberField('partition')}
-          {renderNumberField('firstOffset')}
-          {renderNumberField('lastOffset')}
-        </div>
-      )}
-    </fieldset>
-  )
-}
-
-/** Asks where the records go, and how fast. */
-function CopyTarget({
-  writableConnections,
-  form,
-  onChange,
-}: FieldsProps & { readonly writableConnections: readonly ConnectionView[] }) {
-  const { connection } = form
-  const topics = useTopicNames(connection ?? null)
-  if (connection === undefined) return <p className="warn">{copyTexts.noConnection}</p>
-  const options = writableConnections.map(({ id, name }) => ({ value: id, label: name }))
-  return (
-    <div className={styles.target}>
-      <div className={styles.labelled}>
-        <span className="muted">{copyTexts.connection}</span>
-        <Select label={copyTexts.connection} value={connection} options={options} onChange={id => onChange({ connection: id })} />
-      </div>
-      <SuggestField
-        label={copyTexts.topic}
-        placeholder={copyTexts.topicHint}
-        value={form.topic}
-        onChange={topic => onChange({ topic })}
-        suggestions={topics}
-        mono
-        autoFocus
-      />
-      <TextField
-        label={copyTexts.rate}
-        placeholder={copyTexts.noRate}
-        value={form.rate}
-        onChange={rate => onChange({ rate })}
-        inputMode="numeric"
-        mono
-      />
-    </div>
-  )
-}
-
-/** Asks whether to anonymize the records, and which fields to leave unchanged. */
-const CopyMasking = ({ form, onChange, sample }: FieldsProps & { readonly sample: { connection: string; topic: string } }) => (
-  <>
-    <Checkbox
-      label={
-        <>
-          <b>{anonymizeTexts.label}</b> <span className="muted">{anonymizeTexts.hint}</span>
-        </>
-      }
-      checked={form.isMasked}
-      onChange={isMasked => onChange({ isMasked })}
-    />
-    {form.isMasked && (
-      <KeptFields
-        sample={sample}
-        kept={form.keptFields}
-        onChange={keptFields => onChange({ keptFields })}
-        keepSafe={form.keepSafe}
-        onKeepSafe={keepSafe => onChange({ keepSafe })}
-        names={{
-          masking: buildCopyMasking(sample.topic, form),
-          confirmed: form.confirmedNames,
-          onConfirm: confirmedNames => onChange({ confirmedNames }),
-        }}
-      />
-    )}
-    {form.isMasked && <TreatmentFields value={form.treatment} onChange={treatment => onChange({ treatment })} />}
-  </>
-)
-
-function CopyOptions({ form, onChange, hasRejectedRecords }: FieldsProps & { readonly hasRejectedRecords: boolean }) {
-  const renderOption = (name: keyof typeof copyTexts.options, label: string = copyTexts.options[name]) => (
-    <Checkbox label={label} checked={form[name]} onChange={checked => onChange({ [name]: checked })} />
-  )
-  return (
-    <div className={styles.choiceRow}>
-      {renderOption('keepPartition')}
-      {renderOption('keepTimestamp', form.isMasked && form.treatment.times === 'shift' ? copyTexts.shiftTimestamp : undefined)}
-      {renderOption('withSchemas')}
-      {(hasRejectedRecords || form.skipsRefused) && renderOption('skipsRefused')}
-    </div>
   )
 }

@@ -17,10 +17,13 @@ export interface CopyOrigin {
   readonly selected?: readonly { readonly partition: number; readonly offset: number }[]
 }
 
-/** Numbers stay text until they are parsed. */
+/** Which records the message list shows. */
+export type ListScope = 'search-matches' | 'table-range' | 'whole-topic'
+
+/** The fields of the dialog that copies records to another topic. Numbers stay text until they are parsed. */
 export interface CopyForm {
-  /** Which records to copy: the selected rows, the search's matches, the table's range, typed offsets or the whole topic. */
-  readonly part: 'selected' | 'scan' | 'view' | 'offsets' | 'all'
+  /** Which records to copy. */
+  readonly scope: ListScope | 'selected-rows' | 'typed-offsets'
   readonly partition: string
   readonly firstOffset: string
   readonly lastOffset: string
@@ -32,11 +35,15 @@ export interface CopyForm {
   readonly withSchemas: boolean
   /** Whether to skip the records that the target rejects. */
   readonly skipsRefused: boolean
+  /** Whether to encode the records in the target topic's format. */
   readonly encode?: boolean
   /** Records per second. Empty for no limit. */
   readonly rate: string
+  /** Whether to anonymize the records. The fields below only apply then. */
   readonly isMasked: boolean
+  /** Keeps booleans, enums and metadata that look safe. */
   readonly keepSafe: boolean
+  /** What happens to times, and to records that cannot be masked. */
   readonly treatment: Treatment
   /** The fields that are not masked. */
   readonly keptFields: readonly string[]
@@ -44,10 +51,9 @@ export interface CopyForm {
   readonly confirmedNames?: readonly string[]
 }
 
-/** Returns which records the list shows: the matches of a search, a range, or the whole topic. */
-export function findShownPart({ context, scanFilter }: CopyOrigin): 'scan' | 'view' | 'all' {
-  if (scanFilter !== null) return 'scan'
-  return isWholeTopic(context) ? 'all' : 'view'
+export function findListScope({ context, scanFilter }: CopyOrigin): ListScope {
+  if (scanFilter !== null) return 'search-matches'
+  return isWholeTopic(context) ? 'whole-topic' : 'table-range'
 }
 
 export function initialCopyForm(origin: CopyOrigin, writableConnections: readonly string[]): CopyForm {
@@ -55,11 +61,12 @@ export function initialCopyForm(origin: CopyOrigin, writableConnections: readonl
   const [firstSelectedRow] = selected
   const connection = writableConnections.includes(context.connection) ? context.connection : writableConnections[0]
   return {
-    part: firstSelectedRow === undefined ? findShownPart(origin) : 'selected',
+    scope: firstSelectedRow === undefined ? findListScope(origin) : 'selected-rows',
     partition: String(firstSelectedRow?.partition ?? ''),
     firstOffset: String(firstSelectedRow?.offset ?? ''),
     lastOffset: '',
     connection,
+    // On another cluster, the target probably has the same name as the source.
     topic: connection === context.connection ? '' : context.topic,
     keepPartition: true,
     keepTimestamp: true,
@@ -82,19 +89,24 @@ const validTopicName = /^[\w.-]{1,249}$/
 
 type CopyRequest = InputOf<'transfer.previewCopy'>
 
+/** Says what is missing or invalid in the form. */
+interface FormProblem {
+  readonly problem: string
+}
+
 /**
- * Returns the preview request, or a message that says what is missing from the form. The request allows a missing target topic to
+ * Returns the preview request, or the form's first problem. The request allows a missing target topic to
  * be created, and the dialog tells the user when that will happen.
  */
-export function buildCopyRequest(origin: CopyOrigin, form: CopyForm): CopyRequest | string {
+export function buildCopyRequest(origin: CopyOrigin, form: CopyForm): CopyRequest | FormProblem {
   const { connection, topic, keyDecoder, valueDecoder } = origin.context
   const { keepPartition, keepTimestamp, withSchemas, skipsRefused } = form
-  if (form.connection === undefined) return words.noConnection
+  if (form.connection === undefined) return { problem: words.noConnection }
   const to = { connection: form.connection, topic: form.topic.trim() }
-  if (to.topic === '') return words.noTopic
-  if (!validTopicName.test(to.topic)) return words.badTopic
+  if (to.topic === '') return { problem: words.noTopic }
+  if (!validTopicName.test(to.topic)) return { problem: words.badTopic }
   const records = selectRecords(origin, form)
-  if (typeof records === 'string') return records
+  if ('problem' in records) return records
   const choices = {
     keepPartition,
     keepTimestamp,
@@ -107,29 +119,34 @@ export function buildCopyRequest(origin: CopyOrigin, form: CopyForm): CopyReques
   return { connection, topic, keyDecoder, valueDecoder, to, ...records, ...choices, ...masking }
 }
 
-function selectRecords({ context, scanFilter, selected = [] }: CopyOrigin, form: CopyForm): Partial<CopyRequest> | string {
+function selectRecords({ context, scanFilter, selected = [] }: CopyOrigin, form: CopyForm): Partial<CopyRequest> | FormProblem {
   const { partitions, start, untilMs } = context
-  switch (form.part) {
-    case 'all':
+  switch (form.scope) {
+    case 'whole-topic':
       return {}
-    case 'selected':
+    case 'selected-rows':
       return { ranges: selected.map(({ partition, offset }) => ({ partition, fromOffset: offset, toOffset: offset + 1 })) }
-    case 'scan':
-    case 'view':
-      return { partitions: partitions && [...partitions], start, untilMs, filter: form.part === 'scan' ? scanFilter : null }
-    case 'offsets':
+    case 'search-matches':
+    case 'table-range':
+      return {
+        partitions: partitions && [...partitions],
+        start,
+        untilMs,
+        filter: form.scope === 'search-matches' ? scanFilter : null,
+      }
+    case 'typed-offsets':
       return parseOffsetRange(form)
   }
 }
 
-function parseOffsetRange(form: CopyForm): Partial<CopyRequest> | string {
+function parseOffsetRange(form: CopyForm): Partial<CopyRequest> | FormProblem {
   const filledInTexts = [form.partition, form.firstOffset, form.lastOffset].filter(text => text.trim() !== '')
   const invalidNumber = filledInTexts.map(parseWholeNumber).find(({ value }) => value === undefined)
-  if (invalidNumber !== undefined) return invalidNumber.ambiguity ?? words.badOffsets
+  if (invalidNumber !== undefined) return { problem: invalidNumber.ambiguity ?? words.badOffsets }
   const partition = parseWholeNumber(form.partition).value ?? null
   const firstOffset = parseWholeNumber(form.firstOffset).value ?? null
   const lastOffset = parseWholeNumber(form.lastOffset).value ?? null
-  if (firstOffset !== null && lastOffset !== null && lastOffset < firstOffset) return words.lastBeforeFirst
+  if (firstOffset !== null && lastOffset !== null && lastOffset < firstOffset) return { problem: words.lastBeforeFirst }
   return {
     partitions: partition === null ? null : [partition],
     start: firstOffset === null ? { kind: 'oldest' } : { kind: 'offset', offset: firstOffset },

@@ -34,14 +34,16 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
   const zone = useTimeZone()
   const [openedAtText] = useState(() => formatTime(Date.now(), zone))
   const [format, setFormat] = useState<FileFormat>('jsonl')
-  const [followsTable, setFollowsTable] = useState(true)
+  const [usesTableLayout, setUsesTableLayout] = useState(true)
+  // Null until the user replaces the suggested file name.
   const [typedPath, setTypedPath] = useState<string | null>(null)
   const [runId, setRunId] = useState<number | null>(null)
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
   const path = typedPath ?? fileName(request.topic, format, openedAtText)
   const start = ({ overwrite }: { readonly overwrite: boolean }) => {
+    // An envelope says how a record refers to its schema. With it, an import can encode the record in the same way.
     const file = { format, path: path.trim(), overwrite, ...(format === 'jsonl' && { withEnvelopes: true }) }
-    const layout = table !== undefined && followsTable ? toLayoutRequest(table, format, zone) : {}
+    const layout = table !== undefined && usesTableLayout ? toLayoutRequest(table, format, zone) : {}
     if (file.path !== '') setRunId(startTransfer({ kind: 'export', ...request, ...layout, ...file }))
   }
   const fileExists = run !== undefined && isFileExistsError(run.failure)
@@ -70,7 +72,7 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
             <Select label={words.format} value={format} options={fileFormats} onChange={setFormat} />
           </div>
           {table !== undefined && (
-            <LayoutChoice layout={table} format={format} checked={followsTable} onChange={setFollowsTable} />
+            <LayoutChoice layout={table} format={format} checked={usesTableLayout} onChange={setUsesTableLayout} />
           )}
           <TextField label={words.file} value={path} onChange={setTypedPath} mono hint={<FolderHint />} />
         </>

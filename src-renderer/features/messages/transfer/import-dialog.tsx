@@ -30,6 +30,27 @@ export interface ImportDialogProps {
   readonly onClose: () => void
 }
 
+/** The fields of the form. */
+interface ImportForm {
+  readonly path: string
+  /** Null to use the file extension. */
+  readonly format: ImportFormat | null
+  readonly keepPartition: boolean
+  readonly keepTimestamp: boolean
+  readonly encode: boolean
+  /** The parse options that the user has overridden. The rest are detected. */
+  readonly parseOverrides: Partial<ImportParseOptions>
+}
+
+const emptyForm: ImportForm = {
+  path: '',
+  format: null,
+  keepPartition: true,
+  keepTimestamp: true,
+  encode: false,
+  parseOverrides: {},
+}
+
 const formWidthPx = 940
 const progressWidthPx = 600
 /** The debounce delay between typing and loading the preview. */
@@ -44,16 +65,16 @@ export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) 
   const [form, setForm] = useState<ImportForm>(emptyForm)
   const [runId, setRunId] = useState<number | null>(() => unfinishedTransfer('import', connection, topic)?.id ?? null)
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
-  const input = run === undefined ? previewInput({ connection, topic }, form, timeZone) : null
-  const debouncedInput = useDebounced(input, debounceMs)
-  const preview = useCall('transfer.preview', debouncedInput)
+  const request = run === undefined ? buildPreviewRequest({ connection, topic }, form, timeZone) : null
+  const debouncedRequest = useDebounced(request, debounceMs)
+  const preview = useCall('transfer.preview', debouncedRequest)
   // While a newly entered path is being debounced, there is no preview for it yet.
-  const currentPreview = debouncedInput === null ? { data: undefined, failure: undefined } : preview
+  const currentPreview = debouncedRequest === null ? { data: undefined, failure: undefined } : preview
   const disabledReason = importDisabledReason(form, currentPreview)
   const start = () => {
-    if (run !== undefined || disabledReason !== undefined || input === null || preview.data === undefined) return
+    if (run !== undefined || disabledReason !== undefined || request === null || preview.data === undefined) return
     // `reading` holds the parse options. The import uses those that the preview has detected.
-    setRunId(startTransfer({ kind: 'import', ...input, reading: preview.data.reading }))
+    setRunId(startTransfer({ kind: 'import', ...request, reading: preview.data.reading }))
   }
   return (
     <Dialog
@@ -78,7 +99,7 @@ export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) 
       }
     >
       {run === undefined ? (
-        <ImportFields form={form} onForm={setForm} preview={preview} hasFile={input !== null} />
+        <ImportFields form={form} onForm={setForm} preview={preview} hasFile={request !== null} />
       ) : (
         <TransferState run={run} />
       )}
@@ -101,7 +122,8 @@ interface ImportFieldsProps {
 
 function ImportFields({ form, onForm, preview, hasFile }: ImportFieldsProps) {
   const format = chosenFormat(form)
-  const change = (choices: Partial<ImportParseOptions>) => onForm({ ...form, choices: { ...form.choices, ...choices } })
+  const overrideParsing = (parseOverrides: Partial<ImportParseOptions>) =>
+    onForm({ ...form, parseOverrides: { ...form.parseOverrides, ...parseOverrides } })
   return (
     <>
       <div className={styles.fileRow}>
@@ -118,7 +140,7 @@ function ImportFields({ form, onForm, preview, hasFile }: ImportFieldsProps) {
           />
         </div>
       </div>
-      {hasFile && <ParsedFile preview={preview} format={format} form={form} onChange={change} />}
+      {hasFile && <ParsedFile preview={preview} format={format} form={form} onChange={overrideParsing} />}
       <div className={styles.choiceRow}>
         <Checkbox
           label={importTexts.keepPartition}
@@ -140,7 +162,7 @@ interface ParsedFileProps {
   readonly preview: CallState<ImportPreview>
   readonly format: ReturnType<typeof chosenFormat>
   readonly form: ImportForm
-  readonly onChange: (choices: Partial<ImportParseOptions>) => void
+  readonly onChange: (parseOverrides: Partial<ImportParseOptions>) => void
 }
 
 function ParsedFile({ preview: { data, failure }, format, form, onChange }: ParsedFileProps) {
@@ -155,7 +177,7 @@ function ParsedFile({ preview: { data, failure }, format, form, onChange }: Pars
   return (
     <>
       {/* Another encoding may help if the text cannot be read. */}
-      {failure.code === 'BAD_INPUT' && <EncodingSelect encoding={form.choices.encoding ?? null} onChange={onChange} />}
+      {failure.code === 'BAD_INPUT' && <EncodingSelect encoding={form.parseOverrides.encoding ?? null} onChange={onChange} />}
       <FailureText failure={failure} />
     </>
   )
@@ -180,36 +202,26 @@ function PathField({ path, onChange }: { readonly path: string; readonly onChang
   )
 }
 
-/** The fields of the form. */
-interface ImportForm {
-  readonly path: string
-  /** Null to use the file extension. */
-  readonly format: ImportFormat | null
-  readonly keepPartition: boolean
-  readonly keepTimestamp: boolean
-  readonly encode: boolean
-  /** The parse options that the user has overridden. The rest are detected. */
-  readonly choices: Partial<ImportParseOptions>
-}
-
-const emptyForm: ImportForm = { path: '', format: null, keepPartition: true, keepTimestamp: true, encode: false, choices: {} }
-
 const chosenFormat = ({ path, format }: ImportForm): ImportFormat => format ?? guessImportFormat(path.trim())
 
-/** A new file or format resets the choices, because they depend on it. */
+/** A new file or format resets the parse options, because they depend on it. */
 const withFile = (form: ImportForm, change: Partial<Pick<ImportForm, 'path' | 'format'>>): ImportForm => ({
   ...form,
   ...change,
-  choices: {},
+  parseOverrides: {},
 })
 
 type PreviewInput = InputOf<'transfer.preview'>
 
-/** The input for the preview, or null without a file. */
-function previewInput(target: { connection: string; topic: string }, form: ImportForm, timeZone: string): PreviewInput | null {
+/** The request for the preview, or null without a file. */
+function buildPreviewRequest(
+  target: { connection: string; topic: string },
+  form: ImportForm,
+  timeZone: string,
+): PreviewInput | null {
   const path = form.path.trim()
   if (path === '') return null
-  const { keepPartition, keepTimestamp, encode, choices } = form
+  const { keepPartition, keepTimestamp, encode, parseOverrides } = form
   return {
     ...target,
     path,
@@ -217,7 +229,7 @@ function previewInput(target: { connection: string; topic: string }, form: Impor
     keepPartition,
     keepTimestamp,
     ...(encode && { encode }),
-    reading: { timeZone, ...choices },
+    reading: { timeZone, ...parseOverrides },
   }
 }
 

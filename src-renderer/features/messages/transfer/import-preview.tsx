@@ -11,7 +11,7 @@ const words = transferTexts.import
 
 /** Previews an import: the number of records, warnings, and the first records. */
 export function ImportPreviewView({ preview }: { readonly preview: ImportPreview }) {
-  const { counts, problem, unclear, warnings, rows } = preview
+  const { counts, problem, unclear: ambiguity, warnings, rows } = preview
   return (
     <section className={styles.preview} aria-label={words.preview}>
       {problem !== null && (
@@ -20,7 +20,7 @@ export function ImportPreviewView({ preview }: { readonly preview: ImportPreview
         </p>
       )}
       <p role="status">{formatCounts(counts, problem !== null)}</p>
-      {unclear !== null && <p className="warn">{words.unclear(toSentence(unclear))}</p>}
+      {ambiguity !== null && <p className="warn">{words.unclear(toSentence(ambiguity))}</p>}
       {warnings.map(warning => (
         <p key={warning} className="warn">
           {warning}
@@ -31,6 +31,7 @@ export function ImportPreviewView({ preview }: { readonly preview: ImportPreview
   )
 }
 
+/** Capitalizes a message, and ends it with a full stop. */
 export const toSentence = (text: string): string =>
   `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`
 

@@ -20,7 +20,10 @@ interface LayoutRequest {
   readonly timeZone?: string
 }
 
-/** A raw file exists to be imported, so it always keeps the order of each partition. */
+/**
+ * Returns the export options that make a file look like the table: its order, and for CSV also its columns. A raw file is meant to
+ * be imported again, so it always keeps each partition in offset order.
+ */
 export function toLayoutRequest({ sorting, columns }: ShownTable, format: FileFormat, timeZone: string): LayoutRequest {
   if (format === 'raw') return {}
   const order = { by: toViewColumn(sorting.column), descending: sorting.descending }

@@ -129,13 +129,11 @@ export const texts = {
     shiftTimestamp: 'Shift timestamps instead of using the current time',
     reading: 'Reading the records…',
     noRecords: 'There are no records to copy. Records of aborted transactions are never copied.',
-    summary({ records, isWhole, offsetsTotal, target, masking }: CopyPreview, topic: string, keepTimestamp: boolean) {
-      const retention =
-        masking?.times === 'shift' && keepTimestamp ? 'of this one and unlimited retention' : 'and the retention of this one'
+    summary(preview: CopyPreview, topic: string, keepTimestamp: boolean) {
+      // The preview of a large copy reads only the first records.
+      const { records, isWhole, offsetsTotal, target } = preview
       const count = isWhole ? plural(records, 'record') : `Up to ${plural(offsetsTotal, 'record')}`
-      const where = target.exists
-        ? topic
-        : `the new topic ${topic}, which gets the ${plural(target.partitionCount, 'partition')} ${retention}`
+      const where = target.exists ? topic : describeNewTopic(preview, topic, keepTimestamp)
       const how = target.keepsPartitions ? 'Each record keeps its partition.' : 'Records are partitioned by key.'
       return `${count} will go to ${where}. ${how}${isWhole ? '' : ` The first ${formatCount(records)} were checked.`}`
     },
@@ -194,3 +192,9 @@ export const texts = {
     continue: { import: 'Import the rest', copy: 'Copy the rest' },
   },
 } as const
+
+function describeNewTopic({ target, masking }: CopyPreview, topic: string, keepTimestamp: boolean): string {
+  const start = `the new topic ${topic}, which gets the ${plural(target.partitionCount, 'partition')}`
+  const hasShiftedTimestamps = masking?.times === 'shift' && keepTimestamp
+  return hasShiftedTimestamps ? `${start} of this one and unlimited retention` : `${start} and the retention of this one`
+}

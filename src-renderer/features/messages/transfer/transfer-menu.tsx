@@ -5,7 +5,7 @@ import { Menu } from '../../../widgets/controls/menu.tsx'
 import type { ReadContext } from '../reading/read-context.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { CopyDialog } from './copy-dialog.tsx'
-import { type CopyOrigin, findShownPart } from './copy-form.ts'
+import { type CopyOrigin, findListScope, type ListScope } from './copy-form.ts'
 import { ImportDialog } from './import-dialog.tsx'
 import { texts } from './texts.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
@@ -48,9 +48,6 @@ export function TransferMenu({ context, scanFilter, selected, table }: TransferM
 
 const words = texts.transfer
 
-/** Which records to export: the table's range, the search's matches or the whole topic. */
-type Part = 'view' | 'scan' | 'all'
-
 interface ExportDialogProps extends CopyOrigin {
   readonly table: ShownTable
   readonly onClose: () => void
@@ -58,12 +55,12 @@ interface ExportDialogProps extends CopyOrigin {
 
 /** Asks which messages to export. */
 function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps) {
-  const [part, setPart] = useState<Part>(findShownPart({ context, scanFilter }))
-  const request = { ...exportRange(context, part), filter: part === 'scan' ? scanFilter : null }
+  const [scope, setScope] = useState<ListScope>(findListScope({ context, scanFilter }))
+  const request = { ...exportRange(context, scope), filter: scope === 'search-matches' ? scanFilter : null }
   const zone = useTimeZone()
-  const renderChoice = (value: Part, text: string) => (
+  const renderChoice = (value: ListScope, text: string) => (
     <label className={styles.choice}>
-      <input type="radio" name="part" checked={part === value} onChange={() => setPart(value)} />
+      <input type="radio" name="part" checked={scope === value} onChange={() => setScope(value)} />
       <span>{text}</span>
     </label>
   )
@@ -71,9 +68,9 @@ function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps
     <FileExport request={request} table={table} onClose={onClose}>
       <fieldset className={styles.choices}>
         <legend>{words.records}</legend>
-        {scanFilter !== null && renderChoice('scan', words.scanned(filterText(scanFilter), rangeText(context, zone)))}
-        {!isWholeTopic(context) && renderChoice('view', words.asTable(rangeText(context, zone)))}
-        {renderChoice('all', words.all)}
+        {scanFilter !== null && renderChoice('search-matches', words.scanned(filterText(scanFilter), rangeText(context, zone)))}
+        {!isWholeTopic(context) && renderChoice('table-range', words.asTable(rangeText(context, zone)))}
+        {renderChoice('whole-topic', words.all)}
       </fieldset>
     </FileExport>
   )
@@ -82,8 +79,8 @@ function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps
 /**
  * Returns the range to export. A list that starts at the newest record pages back through all older ones, so its export starts at the oldest.
  */
-function exportRange({ partitions, start, untilMs, ...reading }: ReadContext, part: Part): ExportRequest {
-  if (part === 'all') return { ...reading, partitions: null, start: { kind: 'oldest' }, untilMs: null }
+function exportRange({ partitions, start, untilMs, ...reading }: ReadContext, scope: ListScope): ExportRequest {
+  if (scope === 'whole-topic') return { ...reading, partitions: null, start: { kind: 'oldest' }, untilMs: null }
   return {
     ...reading,
     partitions: partitions && [...partitions],

@@ -24,7 +24,8 @@ interface ManageDialogProps {
 export function ManageDialog({ file, page, onClose }: ManageDialogProps) {
   const [openView, setOpenView] = useOpenView()
   const [edit, setEdit] = useState<{ readonly kind: 'rename' | 'delete'; readonly view: SavedView } | null>(null)
-  const change = async (before: SavedView, after: SavedView | null) => {
+  /** Replaces a view in the file, or deletes it if `after` is null. If this tab has the view open, it is renamed or closed too. */
+  const changeView = async (before: SavedView, after: SavedView | null) => {
     await bridge.call('saved.changeView', { before, after })
     if (openView?.name === before.name) setOpenView(after === null ? undefined : { ...openView, name: after.name })
   }
@@ -59,7 +60,7 @@ export function ManageDialog({ file, page, onClose }: ManageDialogProps) {
         <NameDialog
           title={words.rename}
           initial={edit.view.name}
-          run={name => change(edit.view, { ...edit.view, name })}
+          run={name => changeView(edit.view, { ...edit.view, name })}
           onClose={endEdit}
         />
       )}
@@ -69,7 +70,7 @@ export function ManageDialog({ file, page, onClose }: ManageDialogProps) {
           action={words.delete}
           isOpen
           onClose={endEdit}
-          run={() => change(edit.view, null)}
+          run={() => changeView(edit.view, null)}
         >
           {words.deleteNote(file.path)}
         </ConfirmDialog>

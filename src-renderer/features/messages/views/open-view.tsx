@@ -6,18 +6,22 @@ type OpenViewState = readonly [OpenView | undefined, (view: OpenView | undefined
 
 const OpenViewContext = createContext<OpenViewState>([undefined, () => undefined])
 
+/** Returns the saved view that is open in this tab, if any, and its setter. */
 export const useOpenView = (): OpenViewState => useContext(OpenViewContext)
 
-/** While a saved view is open, its children read and change the view's columns and decoders instead of the user's own. */
+/**
+ * Holds the saved view that is open in a tab. Its columns and decoders override the user's preferences: while it is open, the
+ * components inside this scope read and change the view's settings, and the stored preferences stay as they are.
+ */
 export function OpenViewScope({ initial, children }: { readonly initial: OpenView | undefined; readonly children: ReactNode }) {
   const [view, setView] = useState(initial)
   const state = useMemo(() => [view, setView] as const, [view])
-  const set = useCallback<Overrides['set']>(
-    (key, text) => setView(before => before && { ...before, overrides: { ...before.overrides, [key]: text } }),
+  const setOverride = useCallback<Overrides['set']>(
+    (key, text) => setView(current => current && { ...current, overrides: { ...current.overrides, [key]: text } }),
     [],
   )
   const values = view?.overrides
-  const overrides = useMemo(() => (values === undefined ? null : { values, set }), [values, set])
+  const overrides = useMemo(() => (values === undefined ? null : { values, set: setOverride }), [values, setOverride])
   return (
     <OpenViewContext value={state}>
       <OverridesContext value={overrides}>{children}</OverridesContext>

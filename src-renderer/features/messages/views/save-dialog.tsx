@@ -51,15 +51,8 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
     const replacedView = findSavedView(name)
     return replacedView && { action: words.replace, hint: words.replaces(shortenLabel(summarizeView(replacedView))) }
   }
-  const { fieldFilters, search } = messages.searching
-  // A view only stores the query. Field filters, and a filter from a link of an earlier release, are not saved.
-  const linkedFilter = readReleasedLink(search.linked)
-  const unsavedFilters = linkedFilter === null ? fieldFilters : [linkedFilter, ...fieldFilters]
-  const unsavedFilterTexts = unsavedFilters.map(filterText)
-  // Release 0.3.0 can read a shared file only while all of its views are plain searches.
-  const hasOnlyPlainSearches = file.views.length === file.searches.length
-  const isSharedFile = file.isChosen
-  const needsNewFormat = isSharedFile && hasOnlyPlainSearches && !isOnlyQuery
+  const unsavedFilterTexts = listUnsavedFilters(messages.searching).map(filterText)
+  const needsNewFormat = !isOnlyQuery && isSharedInOldFormat(file)
   return (
     <NameDialog
       title={words.title}
@@ -76,10 +69,22 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
   )
 }
 
-function buildViewFromPage({ context, reading, searching, loaded, fields }: Messages, columns: ColumnsInView | null) {
-  // Without rows, the automatic columns are not known.
+/** A view only stores the query. Field filters, and a filter from a link of an earlier release, are not saved. */
+function listUnsavedFilters({ fieldFilters, search }: Messages['searching']) {
+  const linkedFilter = readReleasedLink(search.linked)
+  return linkedFilter === null ? fieldFilters : [linkedFilter, ...fieldFilters]
+}
+
+/** Teammates with release 0.3.0 can read a shared file only while all of its views are plain searches. */
+function isSharedInOldFormat({ isChosen: isSharedFile, views, searches }: SavedFileState): boolean {
+  const hasOnlyPlainSearches = views.length === searches.length
+  return isSharedFile && hasOnlyPlainSearches
+}
+
+function buildViewFromPage({ context, reading, searching, loadedRows, fields }: Messages, columns: ColumnsInView | null) {
+  // Automatic columns are only known once there are rows. There are none if the user, or an open view, has chosen the columns.
   const areColumnsKnown =
-    columns !== null && (loaded.length > 0 || fields.length > 0 || columns.choice.layout.isComplete === true)
+    columns !== null && (loadedRows.length > 0 || fields.length > 0 || columns.choice.layout.isComplete === true)
   return pageToView({
     ...reading,
     topic: context.topic,

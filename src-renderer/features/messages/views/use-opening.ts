@@ -15,80 +15,83 @@ import { toViewRoute } from './view-route.ts'
 import { applyLayout, applySelection, isRangeEmpty } from './view-state.ts'
 
 /**
- * Determines the "opening state" of the Messages page: the range, query and columns that it starts with. It comes from the tab's
- * remembered state, from the state in the URL (`shown`), or from a saved view that the URL names. `shown.view` applies the whole
- * saved view, whereas `shown.layout` applies only its columns, order and decoders.
+ * Determines the range, query and columns that the Messages page starts with. They come from the tab's remembered state, from the
+ * URL, or from a saved view that the URL names. The URL parameter `view` applies the whole saved view, whereas `layout` applies
+ * only its columns, order and decoders.
  */
 
 const words = texts.opening
 
 /** Returns the state in which the page opens, or undefined while a view that the URL names is being looked up. */
-export function useOpening(props: MessagesViewProps): TabState | undefined {
-  const [opening, setOpening] = useState(() => openWithoutFile(props))
-  // The file of saved views is only needed until the opening state is known. The stream takes no input, and null closes it.
-  const needsSavedFile = opening === undefined
+export function useInitialState(props: MessagesViewProps): TabState | undefined {
+  const [initialState, setInitialState] = useState(() => findStateWithoutSavedView(props))
+  // The file of saved views is only needed until the initial state is known. The stream takes no input, and null closes it.
+  const needsSavedFile = initialState === undefined
   const { data, failure } = useLatest('saved.watch', needsSavedFile ? undefined : null)
   const timeZone = useTimeZone()
   useEffect(() => {
     const isLoading = data === undefined && failure === undefined
-    if (opening !== undefined || isLoading) return
+    if (initialState !== undefined || isLoading) return
+    // Closes the inspector, which may still show a record from before.
     props.onInspect(null)
-    setOpening(openNamedView(props, data ?? { problem: failure?.message ?? '' }, timeZone))
-  }, [opening, data, failure, props, timeZone])
-  return opening
+    setInitialState(openNamedView(props, data ?? { problem: failure?.message ?? '' }, timeZone))
+  }, [initialState, data, failure, props, timeZone])
+  return initialState
 }
 
 const isSameUrlState = (a: MessagesShown = {}, b: MessagesShown = {}): boolean => JSON.stringify(a) === JSON.stringify(b)
 
 /**
- * Returns the opening state, or undefined if the URL names a saved view, which has to be loaded first. The state in the URL takes
+ * Returns the initial state, or undefined if the URL names a saved view, which has to be loaded first. The state in the URL takes
  * precedence over the tab's. If they agree, the tab's is used, since it has more detail.
  */
-function openWithoutFile({ shown, ...owner }: MessagesViewProps): TabState | undefined {
-  const { connection, topic, at, isRecreated } = owner
-  const tabState = findTabState(owner)
-  if (tabState !== undefined && (shown === undefined || isSameUrlState(viewToUrlState(tabState, at), shown))) return tabState
-  const namesSavedView = shown?.view !== undefined || shown?.layout !== undefined
+function findStateWithoutSavedView({ shown: urlState, ...tab }: MessagesViewProps): TabState | undefined {
+  const { connection, topic, at, isRecreated } = tab
+  const tabState = findTabState(tab)
+  const agreesWithUrl = (state: TabState) => urlState === undefined || isSameUrlState(viewToUrlState(state, at), urlState)
+  if (tabState !== undefined && agreesWithUrl(tabState)) return tabState
+  const namesSavedView = urlState?.view !== undefined || urlState?.layout !== undefined
   if (namesSavedView) return undefined
+  // If nothing else is requested, the page returns to this topic's last search.
   const earlierScan = useScanRuns.getState().runs.get(scanKey(connection, topic))
-  const hasNoRequestedState = shown === undefined && at === undefined && !isRecreated
-  return hasNoRequestedState && earlierScan !== undefined ? viewFromScan(earlierScan.request) : viewFromUrlState(shown, at)
+  const hasNoRequestedState = urlState === undefined && at === undefined && !isRecreated
+  return hasNoRequestedState && earlierScan !== undefined ? viewFromScan(earlierScan.request) : viewFromUrlState(urlState, at)
 }
 
 type SavedFile = SavedFileState | { readonly problem: string }
 
 /** Returns the state for the saved view that the URL names, and shows a toast for each part that cannot be applied. */
 function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: string): TabState {
-  const { shown, at, topic } = props
-  const view = findView(file, shown)
-  if (view === undefined) return viewFromUrlState(shown, at)
-  const namesOnlyLayout = shown?.view === undefined
-  if (namesOnlyLayout) return applyLayout(viewFromUrlState(shown, at), view, props)
+  const { shown: urlState, at, topic } = props
+  const view = findView(file, urlState)
+  if (view === undefined) return viewFromUrlState(urlState, at)
+  const namesOnlyLayout = urlState?.view === undefined
+  if (namesOnlyLayout) return applyLayout(viewFromUrlState(urlState, at), view, props)
   const defaultState = viewFromUrlState(undefined, at)
   if (view.topic !== null && view.topic !== topic) {
     // The view has moved to another topic since the link was made.
     openPage(toViewRoute(view, props))
     return defaultState
   }
-  const moment = { timeZone, nowMs: Date.now() }
-  if (isRangeEmpty(view, moment)) toast({ level: 'warning', title: words.misread(view.name), detail: words.emptyRange })
+  const timeContext = { timeZone, nowMs: Date.now() }
+  if (isRangeEmpty(view, timeContext)) toast({ level: 'warning', title: words.misread(view.name), detail: words.emptyRange })
   if (mustWaitForEnter(view.query)) toast({ level: 'info', title: words.waits, detail: words.waitsDetail })
   // A view without a topic is only a search, so it is applied on top of the tab's current state.
   const baseState = view.topic === null ? (findTabState(props) ?? defaultState) : defaultState
-  return applyLayout(applySelection(baseState, view, moment), view, props)
+  return applyLayout(applySelection(baseState, view, timeContext), view, props)
 }
 
 /** Finds the view that the URL names, and shows a toast if it is missing or has warnings. */
-function findView(file: SavedFile, shown: MessagesShown | undefined): SavedView | undefined {
-  const name = shown?.view ?? shown?.layout ?? ''
+function findView(file: SavedFile, urlState: MessagesShown | undefined): SavedView | undefined {
+  const name = urlState?.view ?? urlState?.layout ?? ''
   if (!('views' in file) || file.problem !== null) {
     toast({ level: 'warning', title: words.unreadable(name), detail: file.problem ?? '' })
     return undefined
   }
   const view = file.views.find(it => it.name === name)
-  const missingDetail = shown?.view === undefined ? words.missingLayout : words.missingDetail(file.path)
+  const missingDetail = urlState?.view === undefined ? words.missingLayout : words.missingDetail(file.path)
   if (view === undefined) toast({ level: 'warning', title: words.missing(name), detail: missingDetail })
-  const warnings = file.warnings.filter(warning => warning.list === 'views' && warning.name === shown?.view)
+  const warnings = file.warnings.filter(warning => warning.list === 'views' && warning.name === urlState?.view)
   for (const { message } of warnings) toast({ level: 'warning', title: words.misread(name), detail: `${file.path}: ${message}` })
   return view
 }

@@ -2,17 +2,21 @@ import type { SavedView } from '../../../../src-main/contract/calls/saved.ts'
 import type { RouteOf } from '../../../navigation/pages.ts'
 import { texts } from './texts.ts'
 
+/** The topic that the user has open. `at` is the position at which it was opened. */
 export type OpenTopic = Pick<RouteOf<'topic'>, 'connection' | 'topic'> & { readonly at?: RouteOf<'topic'>['at'] | undefined }
 
-/** The route names only the view, so that a link follows changes to the file. A view without a topic applies to the open one. */
+/**
+ * Returns the route that opens a saved view. It contains only the view's name, so that a link still applies after the view is edited.
+ * A view without a topic opens on the current topic, at the same start position.
+ */
 export function toViewRoute({ name, topic }: SavedView, open: OpenTopic): RouteOf<'topic'> {
-  const at = topic === null && open.at !== undefined ? { at: open.at } : {}
+  const startPosition = topic === null && open.at !== undefined ? { at: open.at } : {}
   return {
     kind: 'topic',
     connection: open.connection,
     topic: topic ?? open.topic,
     view: 'messages',
-    ...at,
+    ...startPosition,
     shown: { view: name },
   }
 }

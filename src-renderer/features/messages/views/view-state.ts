@@ -5,7 +5,7 @@ import { offsetText } from '../../../../src-main/shared/text/offset-text.ts'
 import { builtInColumns, findColumnSource, toViewColumn } from '../../../../src-main/shared/fields/view-columns.ts'
 import { decodersKey, type DecoderChoices } from '../../../common/decoders/decoder-choice.ts'
 import type { ColumnLayout } from '../../../widgets/table/column.ts'
-import { fieldsKey, layoutKey } from '../grid/column-keys.ts'
+import { fieldsKey, layoutKey, toStoredColumnId, toTemporaryColumnId } from '../grid/column-keys.ts'
 import type { TabState } from '../reading/tab-state.ts'
 import { listFields, mustWaitForEnter, searchFor } from '../scan/search.ts'
 import { initialChoice, type StartChoice } from '../toolbar/start-choice.ts'
@@ -18,7 +18,7 @@ import type { OpenTopic } from './view-route.ts'
  * `timestamp` has the id `time` in the table.
  */
 
-interface Moment {
+interface TimeContext {
   readonly timeZone: string
   readonly nowMs: number
 }
@@ -29,31 +29,38 @@ const presets = Object.keys(presetTimes) as (keyof typeof presetTimes)[]
 const openStartMs = 0
 
 /** Sets the range, the partitions, the isolation level and the query, as far as the view has them. */
-export function applySelection(state: TabState, view: SavedView, moment: Moment): TabState {
+export function applySelection(state: TabState, view: SavedView, timeContext: TimeContext): TabState {
   const draft = { text: view.query, caseSensitive: view.caseSensitive }
   return {
     ...state,
-    choice: hasRange(view) ? rangeToChoice(view, moment) : state.choice,
+    choice: hasRange(view) ? rangeToChoice(view, timeContext) : state.choice,
     partitions: view.partitions ?? state.partitions,
+    // `read-committed` is the default, so it counts as not set.
     isolation: view.isolation === 'read-committed' ? state.isolation : view.isolation,
-    search: mustWaitForEnter(view.query) ? { draft, submitted: null } : searchFor(draft, moment.nowMs),
+    search: mustWaitForEnter(view.query) ? { draft, submitted: null } : searchFor(draft, timeContext.nowMs),
     selected: null,
     isInspecting: false,
     position: null,
   }
 }
 
-function rangeToChoice(range: ViewRange, moment: Moment): StartChoice {
+function rangeToChoice(range: ViewRange, timeContext: TimeContext): StartChoice {
   const defaultChoice = initialChoice(undefined)
   const preset = presets.find(kind => presetTimes[kind] === range.from && range.until === null)
   if (preset !== undefined) return { ...defaultChoice, kind: preset }
-  const resolved = resolveViewRange(range, moment)
+  const resolved = resolveViewRange(range, timeContext)
   // The saved file has been validated, so only a time before 1970 in this time zone gets here.
   if ('problem' in resolved) return { ...defaultChoice, kind: 'oldest' }
   const { start, untilMs } = resolved
   if (start.kind === 'offset' || start.kind === 'offsets') return { ...defaultChoice, kind: 'offset', offset: start }
-  if (start.kind !== 'time' && untilMs === null) return { ...defaultChoice, kind: start.kind }
+  const hasNoTimes = start.kind !== 'time' && untilMs === null
+  if (hasNoTimes) return { ...defaultChoice, kind: start.kind }
   const timestampMs = start.kind === 'time' ? start.timestampMs : openStartMs
+  return toTimeChoice(range, timestampMs, untilMs)
+}
+
+function toTimeChoice(range: ViewRange, timestampMs: number, untilMs: number | null): StartChoice {
+  const defaultChoice = initialChoice(undefined)
   // `typedTimes` keeps the view's texts by their timestamps, so that `-6h` stays relative when the view is saved again.
   const typedStart = range.from === null ? {} : { [timestampMs]: range.from }
   if (untilMs === null || range.until === null) return { ...defaultChoice, kind: 'time', timestampMs, typedTimes: typedStart }
@@ -62,8 +69,8 @@ function rangeToChoice(range: ViewRange, moment: Moment): StartChoice {
   return { ...defaultChoice, kind: 'between', timestampMs, untilMs: endMs, typedTimes: { ...typedStart, [endMs]: range.until } }
 }
 
-export function isRangeEmpty(view: SavedView, moment: Moment): boolean {
-  const range = resolveViewRange(view, moment)
+export function isRangeEmpty(view: SavedView, timeContext: TimeContext): boolean {
+  const range = resolveViewRange(view, timeContext)
   if (!('start' in range)) return false
   const { start, untilMs } = range
   return start.kind === 'time' && untilMs !== null && untilMs <= start.timestampMs
@@ -103,15 +110,16 @@ function listPaths(columns: readonly string[]): string[] {
 function toColumnId(column: string): string {
   const source = findColumnSource(column)
   if (source === undefined) return column
-  return 'path' in source ? `field ${source.path}` : builtInColumns[source.builtIn].id
+  return 'path' in source ? toStoredColumnId(source.path) : builtInColumns[source.builtIn].id
 }
 
 /** Shows exactly the view's columns. The other built-in columns are hidden, as are the temporary columns for the query's fields. */
 function toLayout(columns: readonly string[], fields: readonly string[], query: string): ColumnLayout {
   const chosenIds = columns.map(toColumnId)
   const builtInIds = Object.values(builtInColumns).map(({ id }) => id)
+  // `appendColumnPaths` adds the query's fields that have no column yet.
   const queryPaths = appendColumnPaths(fields, listFields(query)).slice(fields.length)
-  const hiddenIds = [...builtInIds.filter(id => !chosenIds.includes(id)), ...queryPaths.map(path => `query ${path}`)]
+  const hiddenIds = [...builtInIds.filter(id => !chosenIds.includes(id)), ...queryPaths.map(toTemporaryColumnId)]
   return { widths: {}, hidden: hiddenIds, chosen: chosenIds, isComplete: true }
 }
 
@@ -125,6 +133,7 @@ export interface PageState extends Pick<TabState, 'choice' | 'partitions' | 'iso
 /** Converts the page's state to a view with an empty name. */
 export function pageToView(page: PageState): SavedView {
   const { topic, choice, partitions, isolation, search, sorting, decoders, columnIds } = page
+  // The order is only saved if its column is visible.
   const hasSortColumn = sorting?.column === 'time' || columnIds?.includes(sorting?.column ?? '') === true
   return {
     name: '',

@@ -28,6 +28,7 @@ interface ViewsMenuProps {
 
 /** Opens, saves and manages views, and names the one whose columns and decoders are in use. */
 export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
+  // The file in which the saved views are stored. Undefined until it has been read.
   const file = useLatest('saved.watch', undefined).data
   const [openView, setOpenView] = useOpenView()
   const [dialog, setDialog] = useState<'save' | 'manage' | null>(null)

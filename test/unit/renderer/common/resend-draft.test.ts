@@ -1,12 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { DecodedPart, RecordDetail } from '../../../../src-main/contract/views/records.ts'
-import {
-  emptyProduceForm,
-  applyDraft,
-  formToSaved,
-  validateForm,
-  produceInput,
-} from '../../../../src-renderer/features/produce/produce-form.ts'
+import { emptyProduceForm, applyDraft, produceInput } from '../../../../src-renderer/features/produce/produce-form.ts'
+import { formToSaved } from '../../../../src-renderer/features/produce/saved-form.ts'
+import { validateForm } from '../../../../src-renderer/features/produce/validate-form.ts'
 import { bridge } from '../../../../src-renderer/bridge/bridge.ts'
 import { loadDraft, resendDraft } from '../../../../src-renderer/common/records/resend-draft.ts'
 

@@ -37,7 +37,7 @@ it('sorts a field with numbers by value, then text, and rows without it last', (
 })
 
 describe('the expected scroll position', () => {
-  const next = { rows: 400, firstIndex: 0, rowHeightPx: 20, opensAt: 'end', follows: false } as const
+  const next = { rowCount: 400, firstIndex: 0, rowHeightPx: 20, opensAt: 'end', staysAtEnd: false } as const
   const lastPx = openingTop('end', 400, 20, 600)
   it('is the opening position before any row was shown', () => {
     expect(expectedTop({ topPx: 0, heightPx: 600, firstIndex: null }, next)).toBe(lastPx)
@@ -52,10 +52,10 @@ describe('the expected scroll position', () => {
   it('stays within the list', () => {
     expect(expectedTop({ topPx: 1_000, heightPx: 600, firstIndex: 0 }, { ...next, firstIndex: 200 })).toBe(0)
     expect(expectedTop({ topPx: 9_000, heightPx: 600, firstIndex: 0 }, next)).toBe(lastPx)
-    expect(expectedTop({ topPx: 9_000, heightPx: 600, firstIndex: 0 }, { ...next, rows: 3 })).toBe(0)
+    expect(expectedTop({ topPx: 9_000, heightPx: 600, firstIndex: 0 }, { ...next, rowCount: 3 })).toBe(0)
   })
   it('is the end if the list follows it', () => {
-    expect(expectedTop({ topPx: 1_000, heightPx: 600, firstIndex: 0 }, { ...next, follows: true })).toBe(lastPx)
+    expect(expectedTop({ topPx: 1_000, heightPx: 600, firstIndex: 0 }, { ...next, staysAtEnd: true })).toBe(lastPx)
   })
 })
 
@@ -188,11 +188,11 @@ describe('payload columns', () => {
 })
 
 describe('scroll positions', () => {
-  const shape = { topPx: 0, heightPx: 527, rowHeightPx: 25, rows: 1_000 }
+  const shape = { topPx: 0, heightPx: 527, rowHeightPx: 25, rowCount: 1_000 }
   it('determine the rows to draw, with a few more around them', () => {
     expect(rowsInView(shape)).toEqual({ from: 0, to: 29, firstVisible: 0, rowsVisible: 20 })
     expect(rowsInView({ ...shape, topPx: 99_999 }).to).toBe(1_000)
-    expect(rowsInView({ ...shape, rows: 3 })).toMatchObject({ from: 0, to: 3 })
+    expect(rowsInView({ ...shape, rowCount: 3 })).toMatchObject({ from: 0, to: 3 })
   })
   it('detect when an edge is near', () => {
     expect([isNearStart(shape), isNearEnd(shape), isAtBottom(shape)]).toEqual([true, false, false])
@@ -212,9 +212,17 @@ describe('scroll positions', () => {
       firstDirection: 'forward',
     } as never
     const rows = [row(0, 3), row(0, 4), row(0, 5)]
-    const input = { rows, isPaging: true, isLive: false, isFiltered: false, session, reopenAt: null, opensAtNewestMatch: false }
+    const input = {
+      rows,
+      isPaging: true,
+      isLive: false,
+      isFiltered: false,
+      session,
+      lastSelectedKey: null,
+      opensAtNewestMatch: false,
+    }
     expect(openingRow(input)).toBe(2)
-    expect(openingRow({ ...input, reopenAt: '0:4' })).toBe(1)
+    expect(openingRow({ ...input, lastSelectedKey: '0:4' })).toBe(1)
     expect(openingRow({ ...input, isLive: true })).toBe('end')
     expect(openingRow({ ...input, isFiltered: true })).toBe('start')
     expect(openingRow({ ...input, isFiltered: true, opensAtNewestMatch: true })).toBe('end')

@@ -5,11 +5,11 @@ import { roundBuckets } from '../../../../src-main/records/search/histogram.ts'
 import {
   axisTimes,
   barHeights,
-  brushRange,
+  toTimeRange,
   bucketsBetween,
   buildBuckets,
   bucketText,
-  movedBrush,
+  moveSelection,
   stepText,
 } from '../../../../src-renderer/features/messages/histogram/histogram-scale.ts'
 
@@ -66,14 +66,15 @@ describe('the histogram of a search', () => {
 describe('the histogram', () => {
   it('shows every bucket with records', () => expect(barHeights([0, 1, 50, 100])).toEqual([0, 6, 50, 100]))
   it('selects whole buckets in both directions', () => {
-    expect(brushRange(axis, [1, 2])).toEqual([1_100, 1_300])
-    expect(brushRange(axis, [2, 1])).toEqual([1_100, 1_300])
+    expect(toTimeRange(axis, [1, 2])).toEqual([1_100, 1_300])
+    expect(toTimeRange(axis, [2, 1])).toEqual([1_100, 1_300])
     expect(bucketsBetween(axis, 4, 1_100, 1_300)).toEqual([1, 2])
     expect(bucketsBetween(axis, 4, 1_250, Number.POSITIVE_INFINITY)).toEqual([2, 3])
     expect(bucketsBetween(axis, 4, 5_000, 6_000)).toBeNull()
   })
   it('follows the arrow keys in the direction on screen', () => {
-    const press = (key: string, shiftKey = false, isNewestFirst = true) => movedBrush([5, 7], { key, shiftKey }, 9, isNewestFirst)
+    const press = (key: string, shiftKey = false, isNewestFirst = true) =>
+      moveSelection([5, 7], { key, shiftKey }, 9, isNewestFirst)
     expect(press('ArrowUp')).toEqual([8, 8])
     expect(press('ArrowUp', true, false)).toEqual([5, 6])
     expect(press('End', true)).toEqual([5, 9])

@@ -1,19 +1,22 @@
 import { describe, expect, it } from 'vitest'
 import { ackText } from '../../../../src-renderer/features/produce/send-list.tsx'
-import { defaultRunFields, manyInput, optionProblems } from '../../../../src-renderer/features/produce/many-options.ts'
+import {
+  defaultBulkOptions,
+  toProduceManyOptions,
+  optionProblems,
+} from '../../../../src-renderer/features/produce/many-options.ts'
 import {
   emptyProduceForm,
   formFromRecord,
   applyDraft,
-  partProblem,
-  validateForm,
   produceInput,
   withHeader,
   withSubjects,
-  withText,
   parseTimestampMs,
 } from '../../../../src-renderer/features/produce/produce-form.ts'
-import { recordSentence } from '../../../../src-renderer/features/produce/produce-sentence.ts'
+import { partProblem, validateForm } from '../../../../src-renderer/features/produce/validate-form.ts'
+import { withText } from '../../../../src-renderer/features/produce/part-field.ts'
+import { findRecordStatus } from '../../../../src-renderer/features/produce/form-status.ts'
 import { valueWarning } from '../../../../src-renderer/features/produce/value-warning.ts'
 import { usualTypes } from '../../../../src-main/connections/registry/inferred/usual-types.ts'
 
@@ -95,8 +98,8 @@ describe('a typed timestamp', () => {
 
 describe('the options for many records', () => {
   it('accept separators in numbers, and leave out empty fields', () => {
-    const options = { ...defaultRunFields, count: '1,000,000', rate: '', file: ' lines.txt ', transaction: 'ask' as const }
-    expect(manyInput(options)).toEqual({
+    const options = { ...defaultBulkOptions, count: '1,000,000', rate: '', file: ' lines.txt ', transaction: 'ask' as const }
+    expect(toProduceManyOptions(options)).toEqual({
       count: 1_000_000,
       ratePerSecond: null,
       transaction: { outcome: 'ask' },
@@ -106,13 +109,13 @@ describe('the options for many records', () => {
   })
 
   it('report values out of range, and need no number for all lines of a file', () => {
-    expect(optionProblems({ ...defaultRunFields, count: '0', rate: '0.001', seed: '-1' })).toEqual({
+    expect(optionProblems({ ...defaultBulkOptions, count: '0', rate: '0.001', seed: '-1' })).toEqual({
       count: expect.any(String),
       rate: expect.any(String),
       seed: expect.any(String),
     })
-    expect(optionProblems({ ...defaultRunFields, count: '' })).toEqual({ count: expect.any(String) })
-    expect(optionProblems({ ...defaultRunFields, count: '', file: 'x' })).toEqual({})
+    expect(optionProblems({ ...defaultBulkOptions, count: '' })).toEqual({ count: expect.any(String) })
+    expect(optionProblems({ ...defaultBulkOptions, count: '', file: 'x' })).toEqual({})
   })
 })
 
@@ -166,12 +169,12 @@ describe('a warning about a value', () => {
 
   it('gives way to validation errors', () => {
     const odd = { ...emptyProduceForm, value: part('{"id":1,}') }
-    expect(recordSentence(odd, 'Not hex', usual).note).toBe('Not hex')
+    expect(findRecordStatus(odd, 'Not hex', usual).note).toBe('Not hex')
     const withName = (name: string) => ({ ...emptyProduceForm, headers: [{ id: 1, name, value: emptyProduceForm.value }] })
-    expect(recordSentence(withName(Buffer.from([0xe9]).toString()), undefined, usual)).toMatchObject({
+    expect(findRecordStatus(withName(Buffer.from([0xe9]).toString()), undefined, usual)).toMatchObject({
       main: 'A header name is not valid UTF-8.',
     })
-    expect(recordSentence(withName('é'), undefined, usual).tone).toBe('good')
-    expect(recordSentence(odd, undefined, usual)).toMatchObject({ main: 'This looks like JSON, but is not valid.' })
+    expect(findRecordStatus(withName('é'), undefined, usual).tone).toBe('good')
+    expect(findRecordStatus(odd, undefined, usual)).toMatchObject({ main: 'This looks like JSON, but is not valid.' })
   })
 })

@@ -1,11 +1,7 @@
 import { expect, it } from 'vitest'
 import type { DraftText } from '../../../../src-renderer/common/records/produce-draft.ts'
-import {
-  formFromRecord,
-  formFromSaved,
-  formToSaved,
-  produceInput,
-} from '../../../../src-renderer/features/produce/produce-form.ts'
+import { formFromRecord, produceInput } from '../../../../src-renderer/features/produce/produce-form.ts'
+import { formFromSaved, formToSaved } from '../../../../src-renderer/features/produce/saved-form.ts'
 
 const copyOf = (value: DraftText) => formFromRecord({ partition: null, key: null, value, headers: [] })
 const inRegistry = { encoding: 'registry', text: '{"id": 1}', subject: 'orders-value' } as const

@@ -2,7 +2,8 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type TypedField, typedFields } from '../../../../src-main/shared/fields/value-types.ts'
 import { fieldSpans } from '../../../../src-renderer/features/produce/json-spans.ts'
-import { emptyProduceForm, withText } from '../../../../src-renderer/features/produce/produce-form.ts'
+import { emptyProduceForm } from '../../../../src-renderer/features/produce/produce-form.ts'
+import { withText } from '../../../../src-renderer/features/produce/part-field.ts'
 import { valueWarning } from '../../../../src-renderer/features/produce/value-warning.ts'
 
 const mismatchOf = (text: string, path: string, type: TypedField['type']) =>

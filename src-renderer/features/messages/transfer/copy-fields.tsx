@@ -1,0 +1,145 @@
+import { anonymizeTexts } from '../../../common/masking/anonymize.ts'
+import { KeptFields, TreatmentFields } from '../../../common/masking/kept-fields.tsx'
+import { buildCopyMasking, type CopyOrigin, type CopyForm } from './copy-form.ts'
+import { texts } from './texts.ts'
+import styles from './transfer.module.css'
+import type { ConnectionView } from '../../../../src-main/contract/views/app.ts'
+import { useTimeZone } from '../../../preferences/use-appearance.ts'
+import { Checkbox, TextField } from '../../../widgets/controls/fields.tsx'
+import { Select } from '../../../widgets/controls/select.tsx'
+import { SuggestField } from '../../../widgets/controls/suggest-field.tsx'
+import { useTopicNames } from '../../../bridge/use-topics.ts'
+import { filterText } from '../scan/filter-draft.ts'
+import { isWholeTopic, rangeText } from '../scan/scan-range.ts'
+
+// The sections of the form in the dialog that copies records to another topic.
+
+const copyTexts = texts.copy
+
+interface FieldsProps {
+  readonly form: CopyForm
+  readonly onChange: (change: Partial<CopyForm>) => void
+}
+
+/** Asks which records to copy. */
+export function CopiedRecords({ origin, form, onChange }: FieldsProps & { readonly origin: CopyOrigin }) {
+  const { context, scanFilter, selected = [] } = origin
+  const range = rangeText(context, useTimeZone())
+  const renderChoice = (scope: CopyForm['scope'], text: string) => (
+    <label className={styles.choice}>
+      <input type="radio" name="part" checked={form.scope === scope} onChange={() => onChange({ scope })} />
+      <span>{text}</span>
+    </label>
+  )
+  const renderNumberField = (name: 'partition' | 'firstOffset' | 'lastOffset') => (
+    <TextField
+      {...copyTexts.offsetFields[name]}
+      value={form[name]}
+      onChange={text => onChange({ [name]: text })}
+      inputMode="numeric"
+      mono
+    />
+  )
+  return (
+    <fieldset className={styles.choices}>
+      <legend>{texts.transfer.records}</legend>
+      {selected.length > 0 && renderChoice('selected-rows', copyTexts.selected(selected))}
+      {scanFilter !== null && renderChoice('search-matches', texts.transfer.scanned(filterText(scanFilter), range))}
+      {!isWholeTopic(context) && renderChoice('table-range', texts.transfer.asTable(range))}
+      {renderChoice('whole-topic', texts.transfer.all)}
+      {renderChoice('typed-offsets', copyTexts.offsets)}
+      {form.scope === 'typed-offsets' && (
+        <div className={styles.offsets}>
+          {renderNumberField('partition')}
+          {renderNumberField('firstOffset')}
+          {renderNumberField('lastOffset')}
+        </div>
+      )}
+    </fieldset>
+  )
+}
+
+/** Asks where the records go, and how fast. */
+export function CopyTarget({
+  writableConnections,
+  form,
+  onChange,
+}: FieldsProps & { readonly writableConnections: readonly ConnectionView[] }) {
+  const { connection } = form
+  const topics = useTopicNames(connection ?? null)
+  if (connection === undefined) return <p className="warn">{copyTexts.noConnection}</p>
+  const options = writableConnections.map(({ id, name }) => ({ value: id, label: name }))
+  return (
+    <div className={styles.target}>
+      <div className={styles.labelled}>
+        <span className="muted">{copyTexts.connection}</span>
+        <Select label={copyTexts.connection} value={connection} options={options} onChange={id => onChange({ connection: id })} />
+      </div>
+      <SuggestField
+        label={copyTexts.topic}
+        placeholder={copyTexts.topicHint}
+        value={form.topic}
+        onChange={topic => onChange({ topic })}
+        suggestions={topics}
+        mono
+        autoFocus
+      />
+      <TextField
+        label={copyTexts.rate}
+        placeholder={copyTexts.noRate}
+        value={form.rate}
+        onChange={rate => onChange({ rate })}
+        inputMode="numeric"
+        mono
+      />
+    </div>
+  )
+}
+
+/** Asks whether to anonymize the records, and which fields to leave unchanged. */
+export const CopyMasking = ({
+  form,
+  onChange,
+  sample,
+}: FieldsProps & { readonly sample: { connection: string; topic: string } }) => (
+  <>
+    <Checkbox
+      label={
+        <>
+          <b>{anonymizeTexts.label}</b> <span className="muted">{anonymizeTexts.hint}</span>
+        </>
+      }
+      checked={form.isMasked}
+      onChange={isMasked => onChange({ isMasked })}
+    />
+    {form.isMasked && (
+      <KeptFields
+        sample={sample}
+        kept={form.keptFields}
+        onChange={keptFields => onChange({ keptFields })}
+        keepSafe={form.keepSafe}
+        onKeepSafe={keepSafe => onChange({ keepSafe })}
+        names={{
+          masking: buildCopyMasking(sample.topic, form),
+          confirmed: form.confirmedNames,
+          onConfirm: confirmedNames => onChange({ confirmedNames }),
+        }}
+      />
+    )}
+    {form.isMasked && <TreatmentFields value={form.treatment} onChange={treatment => onChange({ treatment })} />}
+  </>
+)
+
+export function CopyOptions({ form, onChange, hasRejectedRecords }: FieldsProps & { readonly hasRejectedRecords: boolean }) {
+  const renderOption = (name: keyof typeof copyTexts.options, label: string = copyTexts.options[name]) => (
+    <Checkbox label={label} checked={form[name]} onChange={checked => onChange({ [name]: checked })} />
+  )
+  return (
+    <div className={styles.choiceRow}>
+      {renderOption('keepPartition')}
+      {renderOption('keepTimestamp', form.isMasked && form.treatment.times === 'shift' ? copyTexts.shiftTimestamp : undefined)}
+      {renderOption('withSchemas')}
+      {(hasRejectedRecords || form.skipsRefused) && renderOption('skipsRefused')}
+    </div>
+  )
+}

@@ -1,0 +1,69 @@
+import type { UsualTypes, WriteWarning } from '../../../src-main/contract/views/records.ts'
+import { isTemplate, type ProduceForm } from './produce-form.ts'
+import { withEncoding, withText } from './part-field.ts'
+import { texts } from './texts.ts'
+import { type TypeMismatch, valueWarning } from './value-warning.ts'
+
+/**
+ * Chooses the message above the Produce form. Warnings come from two sources: the form's own checks, such as a JSON field with an
+ * unusual type, and the write check in the main process. A warning may come with a fix. For example, for plain text in an Avro
+ * topic, the write check offers an encoding, which becomes an "Encode as …" button.
+ */
+
+const words = texts.status
+
+/** What the page says above the form. Only a warning has a headline, which consists of `main` and the `rest` after it. */
+export type FormStatus = { readonly note: string; readonly mismatch?: TypeMismatch } & (
+  | { readonly tone: 'good' }
+  | { readonly tone: 'warn'; readonly main: string; readonly rest: string }
+)
+
+/** Replaces the bytes of a header name that are not valid UTF-8. */
+const replacementCharacter = '\uFFFD'
+
+export const templateStatus: FormStatus = { tone: 'good', note: words.many }
+export const loadingStatus: FormStatus = { tone: 'good', note: words.loading }
+
+/** Says why the record cannot be sent. If it can, warns about what is unusual. */
+export function findRecordStatus(form: ProduceForm, problem: string | undefined, usualTypes: UsualTypes | undefined): FormStatus {
+  if (problem !== undefined) return { tone: 'warn', main: words.notReady, rest: '', note: problem }
+  if (form.headers.some(({ name }) => name.includes(replacementCharacter))) return { tone: 'warn', ...texts.warnings.headerName }
+  const warning = isTemplate(form, form.value) ? undefined : valueWarning(form.value, usualTypes)
+  if (warning !== undefined) return { tone: 'warn', ...warning }
+  return { tone: 'good', note: words.howToSend }
+}
+
+/** A button that changes the form to resolve a warning. */
+export interface FormFix {
+  readonly label: string
+  readonly form: ProduceForm
+}
+
+type CheckedStatus = FormStatus & {
+  readonly fix: FormFix | undefined
+  /** Turns the Send button into Send anyway. */
+  readonly hasWarning: boolean
+}
+
+/** Adds the warnings of the write check. The form's own warning is more specific, so it stays unless the check offers an encoding. */
+export function addWriteWarnings(status: FormStatus, form: ProduceForm, warnings: readonly WriteWarning[]): CheckedStatus {
+  const warningWithEncoding = warnings.find(({ offer }) => offer !== undefined)
+  if (warningWithEncoding !== undefined) return describeWriteWarnings(warningWithEncoding, warnings, form)
+  const [firstWarning] = warnings
+  if (firstWarning !== undefined && status.tone === 'good') return describeWriteWarnings(firstWarning, warnings, form)
+  const fix = findConversionFix(status.mismatch, form)
+  return { ...status, fix, hasWarning: fix !== undefined || warnings.length > 0 }
+}
+
+/** The headline and the fix are those of `mainWarning`. The note lists all warnings. */
+function describeWriteWarnings(mainWarning: WriteWarning, warnings: readonly WriteWarning[], form: ProduceForm): CheckedStatus {
+  const { part, offer } = mainWarning
+  const fix = offer && { label: texts.encodeAs(offer.name), form: { ...form, [part]: withEncoding(form[part], offer.encoding) } }
+  return { tone: 'warn', ...texts.warnings.misfit(part), note: warnings.map(it => it.text).join(' '), fix, hasWarning: true }
+}
+
+/** Offers to convert a JSON field to its usual type, for example `"12"` to `12`. */
+function findConversionFix(mismatch: TypeMismatch | undefined, form: ProduceForm): FormFix | undefined {
+  const conversion = mismatch?.fix
+  return conversion && { label: conversion.label, form: { ...form, value: withText(form.value, conversion.text) } }
+}

@@ -1,0 +1,68 @@
+import { useDeferredValue } from 'react'
+import { Section } from '../../widgets/layout/layout.tsx'
+import { generatedInput, type KeyOrValue } from './many-options.ts'
+import type { ProduceForm } from './produce-form.ts'
+import { texts } from './texts.ts'
+import styles from './produce.module.css'
+import { useCall } from '../../bridge/use-call.ts'
+import { FailureText } from '../../widgets/display/states.tsx'
+
+const sampleCount = 3
+const sampleCharsMax = 400
+
+interface RecordsPreviewProps {
+  readonly connection: string
+  readonly topic: string
+  /** The record that serves as a template. */
+  readonly form: ProduceForm
+  /** The parts that are generated from their schema. */
+  readonly generate: readonly KeyOrValue[]
+  readonly seed: number | null
+}
+
+/** The first keys or values. Undefined if the part is null or empty. */
+function usePartPreview(name: KeyOrValue, { connection, topic, form, generate, seed }: RecordsPreviewProps) {
+  const part = form[name]
+  const isGenerated = generate.includes(name)
+  const text = useDeferredValue(part.isNull ? '' : part.text)
+  const templatePreview = useCall(
+    'records.previewTemplate',
+    isGenerated || text === '' ? null : { text, count: sampleCount, seed },
+  )
+  const generatedPreview = useCall(
+    'records.previewGenerated',
+    isGenerated ? { connection, topic, name, typed: generatedInput(part), count: sampleCount, seed } : null,
+  )
+  if (isGenerated) return generatedPreview
+  return text === '' ? undefined : templatePreview
+}
+
+function formatSample(preview: ReturnType<typeof usePartPreview>, index: number): string {
+  if (preview === undefined) return 'null'
+  return preview.data?.[index] ?? '…'
+}
+
+/** Shows the first records without sending them. */
+export function RecordsPreview(props: RecordsPreviewProps) {
+  const keys = usePartPreview('key', props)
+  const values = usePartPreview('value', props)
+  const failure = keys?.failure ?? values?.failure
+  if (keys === undefined && values === undefined) return null
+  return (
+    <Section title={texts.run.preview} aside={<span className="muted">{texts.run.previewNote}</span>}>
+      {failure !== undefined && (
+        <div className={styles.run}>
+          <FailureText failure={failure} />
+        </div>
+      )}
+      <ol className={styles.samples} aria-label={texts.run.preview}>
+        {Array.from({ length: sampleCount }, (_, index) => (
+          <li key={`${index}`} className="mono">
+            <span className="muted">{formatSample(keys, index)} → </span>
+            {formatSample(values, index).slice(0, sampleCharsMax)}
+          </li>
+        ))}
+      </ol>
+    </Section>
+  )
+}

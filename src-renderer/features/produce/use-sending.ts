@@ -1,0 +1,70 @@
+import { useReadOnlyReason } from '../../common/cluster/connections.ts'
+import { useTimeZone } from '../../preferences/use-appearance.ts'
+import { useKeyPartition } from './partition-choice.tsx'
+import { isTemplate, produceInput, type ProduceForm } from './produce-form.ts'
+import { validateForm } from './validate-form.ts'
+import { useProduceRun } from './run-progress.tsx'
+import { useSends } from './send-list.tsx'
+import { addWriteWarnings, templateStatus, type FormStatus, findRecordStatus } from './form-status.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { useWriteCheck } from './use-write-check.ts'
+
+/** Whether the form is sent as a single record, or is the template for many. */
+export type Mode = 'one' | 'many'
+
+/** The number of recent records that are examined to learn the usual format of a topic. */
+const formatSampleRecords = 1_000
+
+interface SendingInput {
+  readonly connection: string
+  readonly topic: string
+  readonly mode: Mode
+  readonly form: ProduceForm
+}
+
+/**
+ * Checks the form's record while the user types, first here and then in the main process. Sending repeats the second check, and
+ * only goes ahead if the user has already seen everything that it finds.
+ */
+export function useSending(sendingInput: SendingInput) {
+  const { connection, topic, mode, form } = sendingInput
+  const readOnlyReason = useReadOnlyReason(connection)
+  const timeZone = useTimeZone()
+  const { sends, send } = useSends()
+  const run = useProduceRun()
+
+  const fieldProblems = mode === 'one' ? validateForm(form, timeZone) : {}
+  const localProblem = readOnlyReason ?? Object.values(fieldProblems)[0]
+  const request = { ...produceInput(connection, topic, form, timeZone), ...(mode === 'many' && { fillPlaceholders: true }) }
+  const { verdict, confirm, forget: forgetVerdict } = useWriteCheck(localProblem === undefined ? request : null)
+  const disabledReason = localProblem ?? verdict?.problem ?? undefined
+  const formStatus = useFormStatus(sendingInput, disabledReason)
+  // A key with placeholders is only known once it is sent, so its partition cannot be predicted.
+  const isKeyKnown = mode === 'one' && !isTemplate(form, form.key)
+  const keyPartition = useKeyPartition(connection, topic, isKeyKnown ? form.key : undefined)
+
+  const submit = () => {
+    if (mode === 'one' && disabledReason === undefined)
+      void confirm(request).then(isConfirmed => (isConfirmed ? send(request, form) : undefined))
+  }
+  const startRun: typeof run.start = async bulkRequest => {
+    const isConfirmed = await confirm({ ...bulkRequest, fillPlaceholders: true })
+    return isConfirmed ? run.start(bulkRequest) : undefined
+  }
+  return {
+    readOnlyReason,
+    fieldProblems,
+    disabledReason,
+    keyPartition,
+    status: addWriteWarnings(formStatus, form, verdict?.warnings ?? []),
+    sends,
+    run: { ...run, start: startRun },
+    submit,
+    forgetVerdict,
+  }
+}
+
+function useFormStatus({ connection, topic, mode, form }: SendingInput, disabledReason: string | undefined): FormStatus {
+  const usualTypes = useCall('records.usualTypes', { connection, topic, records: formatSampleRecords }).data
+  return mode === 'many' && disabledReason === undefined ? templateStatus : findRecordStatus(form, disabledReason, usualTypes)
+}
