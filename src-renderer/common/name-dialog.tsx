@@ -10,18 +10,19 @@ import { texts } from './texts.ts'
 const words = texts.nameDialog
 
 interface NameDialogProps {
-  /** Also the label of the button. */
+  /** The dialog's title, which is also the label of its button. */
   readonly title: string
   readonly initial: string
   readonly hint?: string | undefined
   /** If saving under this name replaces an entry, returns the button's label and a hint. */
   readonly describeReplacement?: (name: string) => { readonly action: string; readonly hint: string } | undefined
+  /** Saves under the entered name. The dialog closes if it succeeds. */
   readonly run: (name: string) => Promise<void>
   readonly onClose: () => void
   readonly children?: ReactNode
 }
 
-/** Asks for the name of an entry in the saved file. */
+/** Asks for the name under which to save something. */
 export function NameDialog({ title, initial, hint, describeReplacement, run, onClose, children }: NameDialogProps) {
   const [text, setText] = useState(initial)
   const name = text.trim()

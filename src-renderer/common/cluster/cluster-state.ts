@@ -1,3 +1,5 @@
+// Hooks for the status of the current cluster, and for the short label that describes it, such as `2 of 3 brokers`.
+// The shell subscribes to the status once and fills a store, from which the other hooks read.
 import { create } from 'zustand'
 import { useEffect } from 'react'
 import type { ClusterStatus } from '../../../src-main/contract/views/cluster.ts'
@@ -20,7 +22,7 @@ export function useStatusSubscription(connection: string | null): void {
   const { isEnded, failure } = useStream('cluster.status', connection === null ? null : { connection }, status =>
     useStatuses.setState(({ byConnection }) => ({ byConnection: { ...byConnection, [status.connection]: status } })),
   )
-  // The stream ends without a failure when the connection was edited, or a new cluster was accepted, here or in the CLI.
+  // The stream ends without a failure if the user has edited the connection or accepted a new cluster for it, in the app or the CLI.
   const needsReload = isExternalCluster && isEnded && failure === undefined
   useEffect(() => {
     if (needsReload && connection !== null) reloadConnection(connection)
@@ -44,7 +46,9 @@ export interface StatusLabel {
 
 /** The state of a local cluster that is not running. It is known without a diagnosis. */
 export function notRunningState(local: LocalClusterView | undefined): StatusLabel | undefined {
-  if (local === undefined || local.state === 'running' || overallState(local) === 'running') return undefined
+  if (local === undefined) return undefined
+  const isRunning = local.state === 'running' || overallState(local) === 'running'
+  if (isRunning) return undefined
   if (local.state !== 'failed') return { tone: 'faint', text: clusterTexts.states[local.state] }
   const wasRunning = local.brokers.some(broker => broker.restart !== undefined)
   return { tone: 'bad', text: wasRunning ? clusterTexts.stoppedAfterFailure : clusterTexts.states.failed }
@@ -54,11 +58,11 @@ const unknownState: StatusLabel = { tone: 'faint', text: '' }
 
 /** The label and colour of a cluster's state, shared so that every part of the UI shows the same. */
 export function useClusterState(connection: string | null): StatusLabel {
-  const isDirectory = useConnection(connection ?? '')?.kind === 'directory'
+  const isLogDirectory = useConnection(connection ?? '')?.kind === 'directory'
   const notRunningLabel = notRunningState(useLocalOf(connection))
   const tone = useDiagnosisSelector(connection, it => it?.brief?.tone)
   const text = useDiagnosisSelector(connection, it => it?.brief?.text ?? '')
-  if (isDirectory) return unknownState
+  if (isLogDirectory) return unknownState
   if (notRunningLabel !== undefined) return notRunningLabel
   return tone === undefined ? unknownState : { tone, text }
 }

@@ -20,6 +20,7 @@ export function typedSetting(name: string, text: string): TypedSetting {
   const input = text.trim().toLowerCase().replace(/\s+/g, ' ')
   if (name.endsWith('.ratio')) return parseRatio(input)
   if (input === 'forever' || input === 'no limit') {
+    // Retention properties use -1 for "unlimited". The others get the largest value of a Java long.
     const isRetention = /(^|\.)retention\./.test(name)
     return { value: isRetention ? '-1' : longMax }
   }
@@ -30,9 +31,9 @@ export function typedSetting(name: string, text: string): TypedSetting {
   return isSize ? toSetting(parseSizeBytes(input), problemTexts.size) : toSetting(parseDurationMs(input), problemTexts.duration)
 }
 
-function toSetting({ value, ambiguity }: ParsedNumber<number | bigint>, problem: string): TypedSetting {
+function toSetting({ value, ambiguity }: ParsedNumber<number | bigint>, invalidMessage: string): TypedSetting {
   if (value !== undefined) return { value: String(value) }
-  return ambiguity === undefined ? { problem } : { problem: ambiguity, isAmbiguous: true }
+  return ambiguity === undefined ? { problem: invalidMessage } : { problem: ambiguity, isAmbiguous: true }
 }
 
 /**
@@ -67,7 +68,7 @@ export function findAmbiguity(name: string, text: string): string | undefined {
   return 'problem' in parsedSetting && parsedSetting.isAmbiguous === true ? parsedSetting.problem : undefined
 }
 
-/** No ratio is in the thousands, so a point is always decimal. */
+/** Parses `0.5` or `50%`. No ratio is in the thousands, so a point is always a decimal point. */
 function parseRatio(input: string): TypedSetting {
   const ratio = parseDecimal(input.replace(/%$/, ''), 'decimal')
   if (ratio.value === undefined || !input.endsWith('%')) return toSetting(ratio, problemTexts.ratio)
@@ -84,8 +85,9 @@ const throttleBytesMin = 1_024
 export function parseThrottle(text: string): ParsedNumber<number | null> {
   if (text.trim() === '') return { value: null }
   const amount = text.trim().replace(/\/s$/, '')
-  const isPlainNumber = /\d$/.test(amount)
-  const size = isPlainNumber ? `${amount.replace(/^[.,]/, '0.')} MB` : amount
+  const lacksUnit = /\d$/.test(amount)
+  const withLeadingZero = amount.replace(/^[.,]/, '0.')
+  const size = lacksUnit ? `${withLeadingZero} MB` : amount
   const bytes = parseSizeBytes(size)
   const isTooLow = bytes.value !== undefined && bytes.value < throttleBytesMin
   return isTooLow ? {} : bytes

@@ -1,3 +1,5 @@
+// The masking controls that several dialogs share. Masking replaces the values in records with pseudonyms. With these controls,
+// the user chooses which fields keep their real values and how times are treated, and sees a report of what was masked.
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { MaskReport } from '../../../src-main/contract/slice-contents.ts'
 import { describeMasking, formatSafeValues, safeValuesCaution } from '../../../src-main/shared/wording/mask-report.ts'
@@ -64,6 +66,8 @@ export function KeptFields({
     const suggestedField = suggestedFields.find(it => it.field === field)
     return suggestedField && `Looks safe to keep because ${suggestedField.safeBecause}: ${suggestedField.examples.join(', ')}`
   }
+  // While `keepSafe` is on, the suggested fields are shown as checked, and cannot be unchecked one by one.
+  const isKeptAutomatically = (field: string) => keepSafe && !keptFields.includes(field)
   return (
     <div className={styles.kept}>
       <Checkbox
@@ -75,8 +79,8 @@ export function KeptFields({
         <Checkbox
           key={field}
           label={<span title={explainSuggestion(field)}>{shortField(field)}</span>}
-          checked={keptFields.includes(field) || keepSafe}
-          disabled={!keptFields.includes(field) && keepSafe}
+          checked={keptFields.includes(field) || isKeptAutomatically(field)}
+          disabled={isKeptAutomatically(field)}
           onChange={isKept => onChange(isKept ? [...keptFields, field] : keptFields.filter(it => it !== field))}
         />
       ))}

@@ -8,6 +8,7 @@ import { useStream } from '../../bridge/use-stream.ts'
 /** The Overview page lists at most this many findings about groups. The Groups page gets its findings from the group list. */
 const groupFindingsMax = 100
 
+/** `keys` only serves to merge an update into the previous findings. */
 type ShownDiagnosis = Omit<DiagnosisUpdate, 'keys'>
 
 const useDiagnosisStore = create<{ readonly connection?: string | null; readonly diagnosis?: ShownDiagnosis }>(() => ({}))
@@ -17,7 +18,10 @@ function clearDiagnosis(): void {
   useDiagnosisStore.setState({}, replacesState)
 }
 
-/** Reads the diagnosis with a limited number of findings about groups. Findings and their list keep their identity while unchanged. */
+/**
+ * Streams the diagnosis, with a limited number of findings about groups. An update either has all findings, or only the changed ones
+ * together with the `keys` of all. The callback always gets the full list, in which unchanged findings are the same objects as before.
+ */
 export function useDiagnosisStream(
   connection: string | null,
   maxGroupFindings: number,
@@ -77,6 +81,6 @@ export const useFinding = (connection: string | null, matches: (finding: Finding
 export const useDiagnosisSelector = <T>(connection: string | null, pick: (diagnosis: Diagnosis | undefined) => T): T =>
   useDiagnosisStore(state => pick(state.connection === connection ? state.diagnosis : undefined))
 
-/** Without a controller, the rates and the roles of brokers that were last reported are outdated. */
+/** Whether the cluster has no active controller. In that case, the last reported rates and broker roles are outdated. */
 export const useHasNoController = (connection: string | null): boolean =>
   useDiagnosisSelector(connection, it => it?.verdict?.finding?.id === 'no-controller')

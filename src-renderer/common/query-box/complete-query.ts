@@ -22,7 +22,8 @@ export interface Suggestion {
 const suggestionsMax = 50
 /** A path is searched for in this many characters at the end of a script. */
 const scriptPathCharsMax = 200
-const poisonLabel = poisonTerm.slice('is:'.length)
+/** The value part of `is:poison`. */
+const poisonValue = poisonTerm.slice('is:'.length)
 
 type Token = ParsedQuery['tokens'][number]
 
@@ -47,15 +48,21 @@ export function completeQuery(text: string, caret: number, knownFields: KnownFie
   const lastToken = tokens.at(-1)
   if (lastToken === undefined) return completeField(completion, caret)
   if (lastToken.kind === 'script') return completeScript(completion, lastToken)
-  const isAtToken = lastToken.to === caret
-  const isAtValue = isAtToken && (lastToken.kind === 'operator' || lastToken.kind === 'value')
-  const isInOpenQuotes = lastToken.kind === 'operator' && before[lastToken.to] === '"' && error?.to === caret
-  if (isAtValue || isInOpenQuotes) {
+  if (isTypingValue(completion, lastToken, error)) {
     const fieldToken = tokens.findLast(token => token.kind === 'field')
     return completeValue(completion, fieldToken, findValueStart(before, lastToken))
   }
-  const isAtWord = isAtToken && lastToken.kind === 'word'
-  return completeField(completion, isAtWord ? lastToken.from : caret)
+  const isTypingWord = lastToken.kind === 'word' && lastToken.to === caret
+  return completeField(completion, isTypingWord ? lastToken.from : caret)
+}
+
+/** True for `city:|`, `city:Ly|` and `city:"Ly|`. */
+function isTypingValue({ before, caret }: Completion, lastToken: Token, error: ParsedQuery['error']): boolean {
+  if (lastToken.kind === 'value') return lastToken.to === caret
+  if (lastToken.kind !== 'operator') return false
+  // An unclosed quote does not become a token. The parser reports an error that reaches to the caret instead.
+  const isInOpenQuotes = before[lastToken.to] === '"' && error?.to === caret
+  return lastToken.to === caret || isInOpenQuotes
 }
 
 function completeScript(completion: Completion, script: Token): Suggestion[] {
@@ -79,7 +86,7 @@ function completeValue(completion: Completion, fieldToken: Token | undefined, fr
   const typedText = before.slice(from)
   const operands = findValues(field, typedText.replace(/^"/, '')).map(formatOperand)
   const mayBePoisonTerm = fieldToken !== undefined && poisonTerm.startsWith(before.slice(fieldToken.from).toLowerCase())
-  if (mayBePoisonTerm) operands.push(poisonLabel)
+  if (mayBePoisonTerm) operands.push(poisonValue)
   return [...new Set(operands)]
     .filter(operand => operand !== typedText)
     .map(operand => replaceTyped(completion, from, operand, { suffix: ' ' }))
@@ -93,7 +100,7 @@ function completeField(completion: Completion, from: number): Suggestion[] {
     ...replaceTyped(completion, from, name, { suffix: ':' }),
     example: findValues(knownFields.get(name))[0],
   }))
-  const mayBePoisonTerm = [poisonTerm, poisonLabel].some(term => term.startsWith(typedText.toLowerCase()))
+  const mayBePoisonTerm = [poisonTerm, poisonValue].some(term => term.startsWith(typedText.toLowerCase()))
   return mayBePoisonTerm ? [...fields, replaceTyped(completion, from, poisonTerm, { suffix: ' ' })] : fields
 }
 
@@ -104,13 +111,13 @@ function replaceTyped({ before, after }: Completion, from: number, label: string
   return { label, text: head + after, caret: head.length }
 }
 
-/** Lists the fields that match the typed text. Fields with values come before their parents. */
+/** Lists the fields that match the typed text. Fields with values, such as `customer.city`, come before objects such as `customer`. */
 function findFields(typedText: string, knownFields: KnownFields): string[] {
   const searchText = typedText.toLowerCase().replace(/^headers\./, 'header.')
   const matchingFields = [...knownFields].filter(([name, { field }]) => matchesField(searchText, name.toLowerCase(), field))
-  const rank = ({ counts }: KnownField) => (counts.size > 0 ? 0 : 1)
+  const hasValues = ({ counts }: KnownField) => counts.size > 0
   return matchingFields
-    .toSorted(([, a], [, b]) => rank(a) - rank(b))
+    .toSorted(([, a], [, b]) => Number(hasValues(b)) - Number(hasValues(a)))
     .slice(0, suggestionsMax)
     .map(([name]) => name)
 }
@@ -136,7 +143,7 @@ function findScriptNames(typedText: string, knownFields: KnownFields): string[] 
   return names.filter(name => name.startsWith(typedText) && name !== typedText).slice(0, suggestionsMax)
 }
 
-/** Returns the JavaScript for a field, if an expression can read it. */
+/** Returns the JavaScript that reads a field, such as `value.lines[0].sku` for `lines[*].sku`. Undefined if scripts cannot read it. */
 function formatScriptName(field: RecordField): string | undefined {
   if (field.root === 'header') return formatPath(['headers', field.name])
   if ('steps' in field) return formatPath([field.root, ...field.steps.map(step => (step === everyElement ? 0 : step))])

@@ -42,9 +42,9 @@ export function QueryBox(props: QueryBoxProps) {
   const id = useId()
   const ownRef = useRef<HTMLTextAreaElement>(null)
   const input = props.inputRef ?? ownRef
-  const [focus, setFocus] = useState<'never' | 'inside' | 'left'>('never')
+  const [focus, setFocus] = useState<'never-focused' | 'focused' | 'blurred'>('never-focused')
   // Finding the schema reads records, so wait until the box first gets the focus.
-  const suggestions = useSuggestions(rows, focus === 'never' ? undefined : props.source)
+  const suggestions = useSuggestions(rows, focus === 'never-focused' ? undefined : props.source)
   const parsed = useMemo(() => parseQuery(value.text), [value.text])
   const problem = parsed.error ? capitalizeError(parsed.error.message) : undefined
   const isListOpen = suggestions.options.length > 0
@@ -57,7 +57,7 @@ export function QueryBox(props: QueryBoxProps) {
     else suggestions.close()
   }
   return (
-    <Popover.Root open={focus === 'inside' && (isListOpen || problem !== undefined)}>
+    <Popover.Root open={focus === 'focused' && (isListOpen || problem !== undefined)}>
       <Popover.Anchor asChild>
         <div role="search" aria-label={props.label} className={classes(styles.box, props.className)}>
           <div className={styles.field}>
@@ -69,7 +69,7 @@ export function QueryBox(props: QueryBoxProps) {
               aria-autocomplete="list"
               aria-expanded={isListOpen}
               aria-controls={isListOpen ? id : undefined}
-              aria-activedescendant={suggestions.activeIndex < 0 ? undefined : `${id}-${suggestions.activeIndex}`}
+              aria-activedescendant={hasActiveOption(suggestions) ? `${id}-${suggestions.activeIndex}` : undefined}
               aria-invalid={problem !== undefined}
               title={problem}
               placeholder={props.placeholder}
@@ -81,9 +81,9 @@ export function QueryBox(props: QueryBoxProps) {
               }}
               onKeyDown={event => handleKey(event, props, { suggestions, accept, isValid: problem === undefined })}
               onPointerDown={suggestions.close}
-              onFocus={() => setFocus('inside')}
+              onFocus={() => setFocus('focused')}
               onBlur={() => {
-                setFocus('left')
+                setFocus('blurred')
                 suggestions.close()
               }}
             />
@@ -96,7 +96,7 @@ export function QueryBox(props: QueryBoxProps) {
   )
 }
 
-/** A message that begins with query syntax, such as `js:` or a field name, keeps its case. */
+/** Capitalizes a message, unless it begins with query syntax: `js:`, or a field name that is followed by "is". */
 const capitalizeError = (message: string): string => message.replace(/^(?!js:|\w+ is )./, first => first.toUpperCase())
 
 interface KeyContext {
@@ -108,30 +108,37 @@ interface KeyContext {
 function handleKey(event: KeyboardEvent<HTMLTextAreaElement>, props: QueryBoxProps, context: KeyContext): void {
   // While an input method is composing, Enter and the arrows choose among its candidates.
   if (event.nativeEvent.isComposing) return
-  const action = findKeyAction(event, props, context)
+  const action = findSuggestionAction(event, context) ?? findInputAction(event, props, context)
   if (action === undefined) return
   event.preventDefault()
   action()
 }
 
-/** Returns what a key does, or undefined to leave it to the browser. Keys that move the caret also close the suggestions. */
-function findKeyAction(
-  event: KeyboardEvent<HTMLTextAreaElement>,
-  props: QueryBoxProps,
-  { suggestions, accept, isValid }: KeyContext,
-) {
+/** No option is active until the user moves into the list with an arrow key. */
+const hasActiveOption = ({ activeIndex }: Suggestions): boolean => activeIndex >= 0
+
+/** Tab accepts the active option, or else the first one. */
+const findIndexForTab = (activeIndex: number): number => Math.max(0, activeIndex)
+
+/** Returns what a key does to the suggestions. Keys that submit or move the caret close the list, and are then left to the input. */
+function findSuggestionAction(event: KeyboardEvent<HTMLTextAreaElement>, { suggestions, accept }: KeyContext) {
   const { key, currentTarget: input } = event
   const listsAllFields = key === ' ' && event.ctrlKey
   if (listsAllFields) return () => suggestions.open(input.value, input.selectionStart, listsAllFields)
-  // `activeIndex` is negative until an arrow key selects a suggestion. Tab then accepts the first one, but Enter submits the query.
-  const suggestion = suggestions.options[Math.max(0, suggestions.activeIndex)]
-  if (suggestion !== undefined) {
-    if (key === 'ArrowDown' || key === 'ArrowUp') return () => suggestions.move(key === 'ArrowDown' ? 1 : -1)
-    if (key === 'Tab' && !event.shiftKey) return () => accept(suggestion)
-    if (key === 'Enter' && suggestions.activeIndex >= 0) return () => accept(suggestion)
-    if (key === 'Escape') return suggestions.close
-    if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(key)) suggestions.close()
-  }
+  const suggestion = suggestions.options[findIndexForTab(suggestions.activeIndex)]
+  if (suggestion === undefined) return undefined
+  if (key === 'ArrowDown') return () => suggestions.move(1)
+  if (key === 'ArrowUp') return () => suggestions.move(-1)
+  if (key === 'Tab' && !event.shiftKey) return () => accept(suggestion)
+  if (key === 'Enter' && hasActiveOption(suggestions)) return () => accept(suggestion)
+  if (key === 'Escape') return suggestions.close
+  if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(key)) suggestions.close()
+  return undefined
+}
+
+/** Returns what a key does in the input, or undefined to leave it to the browser. */
+function findInputAction(event: KeyboardEvent<HTMLTextAreaElement>, props: QueryBoxProps, { suggestions, isValid }: KeyContext) {
+  const { key, currentTarget: input } = event
   if (key === 'Enter' && !isValid) return suggestions.close
   if (key === 'Enter') return props.onSubmit ?? (() => submitForm(input))
   if (key === 'Escape' && props.value.text !== '') return props.onClear
@@ -185,7 +192,7 @@ const Dropdown = ({ id, suggestions: { options, activeIndex }, problem, onAccept
         >
           <span className="cut">{option.label}</span>
           <span className={classes(controls.itemHint, 'cut')}>{option.example}</span>
-          {index === Math.max(0, activeIndex) && <kbd aria-hidden>Tab</kbd>}
+          {index === findIndexForTab(activeIndex) && <kbd aria-hidden>Tab</kbd>}
         </div>
       ))}
     </Popover.Content>

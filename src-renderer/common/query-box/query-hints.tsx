@@ -63,7 +63,10 @@ export function QueryHints({
   )
 }
 
-/** Corrects the explained query and keeps what follows it in the box, such as a script. Undefined if the box has another query by now. */
+/**
+ * Replaces the faulty query at the start of the box with the corrected one, and keeps what follows it, such as a script.
+ * Returns undefined if the user has changed the query in the meantime.
+ */
 function applyFix(boxText: string, { query, corrected }: QueryFix): string | undefined {
   const text = boxText.trimStart()
   return text.startsWith(query) ? corrected + text.slice(query.length) : undefined

@@ -12,7 +12,7 @@ interface QueryInputProps extends Omit<ComponentProps<'textarea'>, 'onChange'> {
 /** A native text area, whose transparent text lies over a highlighted copy. The query is one line, which wraps. */
 export function QueryInput({ value, parsed, onChange, ...textareaProps }: QueryInputProps) {
   const [isComposing, setComposing] = useState(false)
-  // A saved script may have several lines. Its characters keep their positions, to which the tokens refer.
+  // A saved script may have several lines. Each line break becomes one space, so that the positions of the tokens stay valid.
   const text = value.replaceAll(/[\r\n]/g, ' ')
   const change = ({ target }: ChangeEvent<HTMLTextAreaElement>) => {
     removeLineBreaks(target)

@@ -2,15 +2,15 @@ import { useState } from 'react'
 import { Checkbox } from '../../widgets/controls/fields.tsx'
 
 interface EncodeChoiceProps {
-  /** The topic's format, while a preview offers it. */
+  /** The name of the target topic's format. The preview sets it only while the records don't match that format. */
   readonly encodeAs: string | undefined
   readonly checked: boolean
   readonly onChange: (checked: boolean) => void
 }
 
-/** Offers to encode the text of many records like the records of their target topic. */
+/** A checkbox such as "Encode as Avro", which converts the records to be sent to the format of their target topic. */
 export function EncodeChoice({ encodeAs, checked, onChange }: EncodeChoiceProps) {
-  // Once the box is checked, the preview no longer offers the format, so its name must be remembered.
+  // Checking the box makes the records match, which clears `encodeAs`. The name is remembered, so that the checkbox stays visible.
   const [acceptedFormat, setAcceptedFormat] = useState(encodeAs)
   const formatName = encodeAs ?? (checked ? acceptedFormat : undefined)
   if (formatName === undefined) return null

@@ -53,11 +53,23 @@ export function recordDraft(
 export function resendDraft(bytes: Uint8Array | null, { part, choice }: ReadPart): DraftText | null {
   if (bytes === null) return null
   const exactDraft = draftText(bytes)
-  const textOrReason = part === null ? undefined : findEditedText(bytes, part, choice)
-  if (typeof textOrReason === 'object') return { ...exactDraft, edited: textOrReason }
-  const needsReason = textOrReason !== undefined && exactDraft.encoding === 'base64'
-  return needsReason ? { ...exactDraft, whyBytes: textOrReason } : exactDraft
+  if (part === null) return exactDraft
+  const editability = checkEditability(bytes, part, choice)
+  if (editability.kind === 'editable') return { ...exactDraft, edited: editability.edited }
+  // The reason explains why the user gets base64 to edit. It is not needed if the bytes are readable as text.
+  const needsReason = editability.kind === 'not-editable' && exactDraft.encoding === 'base64'
+  return needsReason ? { ...exactDraft, whyBytes: editability.reason } : exactDraft
 }
+
+/** Whether the decoded text can be edited and encoded again without loss. */
+type Editability =
+  | { readonly kind: 'editable'; readonly edited: EditedText }
+  | { readonly kind: 'not-editable'; readonly reason: string }
+  /** The decoder shows the bytes themselves, as text or hex, so there is nothing to encode. */
+  | { readonly kind: 'shown-as-bytes' }
+
+const editable = (edited: EditedText): Editability => ({ kind: 'editable', edited })
+const notEditable = (reason: string): Editability => ({ kind: 'not-editable', reason })
 
 /** Whether the bytes start with UTF-16's byte order mark, in either byte order. */
 const hasByteOrderMark = ([first, second]: Uint8Array): boolean =>
@@ -65,34 +77,29 @@ const hasByteOrderMark = ([first, second]: Uint8Array): boolean =>
 
 const encodableFormats = ['json', 'msgpack', 'cbor', 'uuid', 'int32', 'int64', 'float32', 'float64', ...otherEncodings] as const
 
-/**
- * Returns the decoded text in an editable form, or the reason why it cannot be encoded again without loss. Undefined if the user already
- * sees the bytes themselves, as text or hex.
- */
-function findEditedText(bytes: Uint8Array, part: DecodedPart, choice: DecoderChoice): EditedText | string | undefined {
-  const { decoder, text, envelope, encoder } = part
-  if (text === null) return 'it could not be decoded'
-  if (part.truncated) return 'its text is too long'
+function checkEditability(bytes: Uint8Array, part: DecodedPart, choice: DecoderChoice): Editability {
+  const { decoder, text, envelope } = part
+  if (text === null) return notEditable('it could not be decoded')
+  if (part.truncated) return notEditable('its text is too long')
   // A chain of decoders is written with `>` between its steps.
   const isDecoderChain = choice.includes('>')
-  if (isDecoderChain) return 'the steps of its decoder cannot be reversed'
-  if (choice.startsWith('custom:')) {
-    if (encoder === undefined) return 'its decoder cannot encode it'
-    // `encode` takes JSON, so a string that `decode` returned gets quotes.
-    return {
-      encoding: 'custom',
-      schema: encoder,
-      text: decoder === 'json' ? text : JSON.stringify(text),
-      ...(envelope && { envelope }),
-    }
-  }
-  if (envelope !== undefined)
-    return envelope.format === undefined ? 'its schema is not available' : toEnvelopeText(envelope, text)
-  if (hasGlueHeader(bytes)) return 'its schema is not available'
-  if (hasByteOrderMark(bytes)) return 'its byte order mark would be lost'
+  if (isDecoderChain) return notEditable('the steps of its decoder cannot be reversed')
+  if (choice.startsWith('custom:')) return checkCustomDecoder(part, text)
+  if (envelope?.format !== undefined) return editable(toEnvelopeText(envelope, text))
+  const refersToSchema = envelope !== undefined || hasGlueHeader(bytes)
+  if (refersToSchema) return notEditable('its schema is not available')
+  if (hasByteOrderMark(bytes)) return notEditable('its byte order mark would be lost')
   const encoding = encodableFormats.find(it => it === decoder)
-  if (encoding !== undefined) return { encoding, text }
-  return ['hex', 'text', 'xml', 'empty'].includes(decoder) ? undefined : 'Brokerbench cannot write its format'
+  if (encoding !== undefined) return editable({ encoding, text })
+  if (['hex', 'text', 'xml', 'empty'].includes(decoder)) return { kind: 'shown-as-bytes' }
+  return notEditable('Brokerbench cannot write its format')
+}
+
+function checkCustomDecoder({ decoder, encoder, envelope }: DecodedPart, text: string): Editability {
+  if (encoder === undefined) return notEditable('its decoder cannot encode it')
+  // A custom decoder's `encode` function takes JSON, so plain text is turned into a JSON string.
+  const json = decoder === 'json' ? text : JSON.stringify(text)
+  return editable({ encoding: 'custom', schema: encoder, text: json, ...(envelope && { envelope }) })
 }
 
 function toEnvelopeText(envelope: Envelope, text: string): EditedText {

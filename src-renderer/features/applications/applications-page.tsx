@@ -1,6 +1,6 @@
-// The Applications page. An application is a consumer group, or all clients outside of groups that share a client id.
-// A use is one application producing to or consuming from one topic, such as "billing reads orders". The map draws an arrow for
-// each use, and the table has a row for each. In the map, similar names are collapsed into one node.
+// The Applications page, which shows who produces to and consumes from each topic. An application is a consumer group, or all
+// clients outside of groups that share a client id. The main process lists `uses`, such as "billing reads orders". The map draws an
+// arrow for each, and the table has a row for each.
 import { type ReactNode, useMemo, useState } from 'react'
 import type { ApplicationMap } from '../../../src-main/contract/views/applications.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
@@ -34,10 +34,176 @@ import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { StableHeight } from '../../widgets/layout/stable-height.tsx'
 
+const refreshMs = 2_000
+/** A response with this many uses has about 300 kB. A larger map is searched in the main process, and refreshed less often. */
+const usesMax = 1_000
+const largeRefreshMs = 15_000
+const searchCharsMax = 1_000
+/** Below this width, the labels leave no room for the arrows. */
+const mapMinPx = 740
+const mapMaxPx = 1_400
+const marginsPx = 60
+const noFindings: readonly Finding[] = []
+
+type FindingsByApp = ReadonlyMap<string, readonly Finding[]>
+
+/** Shows which applications produce to and consume from which topics, as a map or a table. */
+export function ApplicationsPage({ connection }: { readonly connection: string }) {
+  const [search, setSearch] = useState('')
+  const state = useApplicationMap(connection, search)
+  return (
+    <Page label={texts.title}>
+      <Loaded state={state} lines={10}>
+        {map => <Applications connection={connection} map={map} filter={[search, setSearch]} />}
+      </Loaded>
+    </Page>
+  )
+}
+
+/** Polls the map. The last response stays while another search is loading, so that the search field keeps its focus. */
+function useApplicationMap(connection: string, search: string): CallState<ApplicationMap> {
+  const [lastResponse, setLastResponse] = useState<{
+    readonly connection: string
+    readonly map: ApplicationMap
+    readonly isLarge: boolean
+  }>()
+  const previousResponse = lastResponse?.connection === connection ? lastResponse : undefined
+  const isLarge = previousResponse?.isLarge ?? false
+  const input = { connection, usesMax, search: isLarge ? search.slice(0, searchCharsMax) : '' }
+  const state = useCall('applications.map', input, { refreshMs: isLarge ? largeRefreshMs : refreshMs })
+  const map = state.data
+  if (map !== undefined && map !== previousResponse?.map) setLastResponse({ connection, map, isLarge: isPartial(map) })
+  return { ...state, data: map ?? previousResponse?.map }
+}
+
+/** Whether a search or `usesMax` has narrowed the response. Only then does it have `whole`, the totals of the full map. */
+const isPartial = (map: ApplicationMap): boolean => map.whole !== undefined
+
+interface MapProps {
+  readonly connection: string
+  readonly map: ApplicationMap
+}
+
+function Applications({ connection, map, filter }: MapProps & Pick<UsageTableProps, 'filter'>) {
+  const [frame, widthPx] = useWidth()
+  const [view, setView] = useState<'map' | 'table'>('map')
+  const [search, setSearch] = filter
+  const findings = useAllFindings(connection) ?? noFindings
+  const findingsByApp = useMemo(() => groupFindingsByApplication(map.applications, findings), [map, findings])
+  const uses = useMemo(() => namedUses(map), [map])
+  const collapsedMap = useMemo(
+    () => buildCollapsedMap({ ...map, uses: uses.filter(use => matchesSearch(use, search)) }),
+    [map, uses, search],
+  )
+  const hasUses = uses.length > 0 || isPartial(map)
+  const canShowMap = widthPx >= mapMinPx && hasUses
+  const showsMap = canShowMap && view === 'map'
+  // The map collapses similar names into one node. The node "Others" has no common prefix to search for.
+  const showNodeInTable = (prefix: string) => {
+    setSearch(prefix === '' ? search : prefix)
+    setView('table')
+  }
+  return (
+    <div ref={frame} className={styles.frame}>
+      <StableHeight>
+        <Summary connection={connection} map={map} findingsByApp={findingsByApp}>
+          {canShowMap && <Segmented label={texts.view} options={texts.views} value={view} onChange={setView} />}
+        </Summary>
+      </StableHeight>
+      {showsMap && (
+        <>
+          <div className={styles.tools}>
+            <TextField label={texts.find} hideLabel placeholder={texts.find} type="search" value={search} onChange={setSearch} />
+            {collapsedMap.nodes.some(node => node.members.length > 1) && <span className="muted">{texts.collapsedNote}</span>}
+          </div>
+          {collapsedMap.nodes.length === 0 ? (
+            <EmptyState title={texts.noMatch} />
+          ) : (
+            <Scroll>
+              <MapView
+                connection={connection}
+                map={map}
+                collapsedMap={collapsedMap}
+                widthPx={Math.min(mapMaxPx, widthPx - marginsPx)}
+                findings={findings}
+                findingsByApp={findingsByApp}
+                onExpand={showNodeInTable}
+              />
+            </Scroll>
+          )}
+        </>
+      )}
+      {!showsMap && hasUses && (
+        <UsageTable connection={connection} uses={uses} findingsByApp={findingsByApp} nowMs={map.asOfMs} filter={filter} />
+      )}
+    </div>
+  )
+}
+
+const matchesSearch = ({ by, topic }: NamedUse, search: string): boolean =>
+  [by.name, topic].some(name => name.toLowerCase().includes(search.trim().toLowerCase()))
+
+/** The page header: counts of applications and topics, with notes on what the map cannot show. */
+function Summary({
+  connection,
+  map,
+  findingsByApp,
+  children,
+}: MapProps & { readonly findingsByApp: FindingsByApp; readonly children: ReactNode }) {
+  const timeZone = useTimeZone()
+  const mayBeLimited = useMayBeLimited(connection)
+  const firstWithFindings = map.applications.find(({ id }) => findingsByApp.has(id))
+  return (
+    <PageHead
+      isOneLine
+      isTitle
+      isLive={false}
+      tone="muted"
+      main={describeCounts(map)}
+      rest={firstWithFindings === undefined ? '' : texts.withFindings(applicationName(firstWithFindings), findingsByApp.size)}
+      note={listNotes(map, timeZone, mayBeLimited).join(' ')}
+    >
+      {children}
+    </PageHead>
+  )
+}
+
+const countUsedTopics = ({ whole, uses }: ApplicationMap): number => whole?.usedTopics ?? new Set(uses.map(use => use.topic)).size
+
+/** For example "3 applications use 5 topics." Where Brokerbench does not watch the requests, it knows only consumer groups. */
+function describeCounts(map: ApplicationMap): string {
+  const knowsOnlyGroups = map.watchedSinceMs === null
+  const topicCount = countUsedTopics(map)
+  if (topicCount === 0) return knowsOnlyGroups ? texts.noGroups : texts.none
+  const count = map.whole?.applications ?? map.applications.length
+  return knowsOnlyGroups ? texts.uses(count, 'group', 'consume', topicCount) : texts.uses(count, 'application', 'use', topicCount)
+}
+
+function listNotes(map: ApplicationMap, timeZone: string, mayLackPermissions: boolean): string[] {
+  const { unreadGroups, watchedSinceMs, topicCount } = map
+  const usedTopicCount = countUsedTopics(map)
+  const omittedUses = map.whole?.omittedUses ?? 0
+  const notes: string[] = []
+  if (unreadGroups !== undefined) notes.push(texts.unread(unreadGroups))
+  if (omittedUses > 0) notes.push(texts.omitted(map.uses.length, omittedUses))
+  if (watchedSinceMs === null) notes.push(texts.producersUnknown)
+  else {
+    notes.push(texts.since(watchedSince(watchedSinceMs, map.asOfMs, timeZone)))
+    if (usedTopicCount === 0) notes.push(texts.noneDetail)
+  }
+  // A topic that looks unused may belong to a group that has not been read yet.
+  const hasUnusedTopics = usedTopicCount > 0 && topicCount > usedTopicCount && unreadGroups === undefined
+  if (hasUnusedTopics) notes.push(texts.unused(topicCount - usedTopicCount))
+  if (map.hasForgotten) notes.push(texts.tooManyClients)
+  if (map.lacksGroups) notes.push(texts.lacksGroups)
+  else if (mayLackPermissions) notes.push(texts.limited)
+  return notes
+}
+
 interface UsageTableProps {
   readonly connection: string
   readonly uses: readonly NamedUse[]
-  readonly findingsByApp: ReadonlyMap<string, readonly Finding[]>
+  readonly findingsByApp: FindingsByApp
   readonly nowMs: number
   readonly filter: readonly [text: string, onChange: (text: string) => void]
 }
@@ -115,156 +281,7 @@ const buildColumns = ({ connection, findingsByApp, nowMs }: UsageTableProps): re
     id: 'lag',
     title: texts.columns.lag,
     widthPx: 80,
-    value: ({ total }) => total && knownRecords(total),
-    render: ({ does, total }) => does === 'reads' && (total === null ? formatCount(null) : formatLag(total)),
+    value: ({ total: lag }) => lag && knownRecords(lag),
+    render: ({ does, total: lag }) => does === 'reads' && (lag === null ? formatCount(null) : formatLag(lag)),
   },
 ]
-
-const refreshMs = 2_000
-/** A response with this many rows has about 300 kB. A larger map is searched in the main process, and refreshed less often. */
-const usesMax = 1_000
-const largeRefreshMs = 15_000
-const searchCharsMax = 1_000
-/** Below this width, the labels leave no room for the arrows. */
-const mapMinPx = 740
-const mapMaxPx = 1_400
-const marginsPx = 60
-const noFindings: readonly Finding[] = []
-
-type FindingsByApp = ReadonlyMap<string, readonly Finding[]>
-
-/** Shows which applications produce to and consume from which topics, as a map or a table. */
-export function ApplicationsPage({ connection }: { readonly connection: string }) {
-  const [search, setSearch] = useState('')
-  const state = useApplicationMap(connection, search)
-  return (
-    <Page label={texts.title}>
-      <Loaded state={state} lines={10}>
-        {map => <Applications connection={connection} map={map} filter={[search, setSearch]} />}
-      </Loaded>
-    </Page>
-  )
-}
-
-/** The last map stays while another search is loading, so that the search field keeps its focus. */
-function useApplicationMap(connection: string, search: string): CallState<ApplicationMap> {
-  const [lastResponse, setLastResponse] = useState<{
-    readonly connection: string
-    readonly map: ApplicationMap
-    readonly isLarge: boolean
-  }>()
-  const previousResponse = lastResponse?.connection === connection ? lastResponse : undefined
-  const isLarge = previousResponse?.isLarge ?? false
-  const input = { connection, usesMax, search: isLarge ? search.slice(0, searchCharsMax) : '' }
-  const state = useCall('applications.map', input, { refreshMs: isLarge ? largeRefreshMs : refreshMs })
-  const map = state.data
-  // `whole` has the totals of the full map. It is set only if a search or `usesMax` has narrowed the response.
-  if (map !== undefined && map !== previousResponse?.map) setLastResponse({ connection, map, isLarge: map.whole !== undefined })
-  return { ...state, data: map ?? previousResponse?.map }
-}
-
-interface MapProps {
-  readonly connection: string
-  readonly map: ApplicationMap
-}
-
-function Applications({ connection, map, filter }: MapProps & Pick<UsageTableProps, 'filter'>) {
-  const [frame, widthPx] = useWidth()
-  const [view, setView] = useState<'map' | 'table'>('map')
-  const [search, setSearch] = filter
-  const findings = useAllFindings(connection) ?? noFindings
-  const findingsByApp = useMemo(() => groupFindingsByApplication(map.applications, findings), [map, findings])
-  const uses = useMemo(() => namedUses(map), [map])
-  const collapsedMap = useMemo(
-    () => buildCollapsedMap({ ...map, uses: uses.filter(use => matchesSearch(use, search)) }),
-    [map, uses, search],
-  )
-  // `whole` is set if the response has only some of the uses, so there may be others even if none matches the search.
-  const hasUses = uses.length > 0 || map.whole !== undefined
-  const canShowMap = widthPx >= mapMinPx && hasUses
-  const showNodeInTable = (prefix: string) => {
-    setSearch(prefix === '' ? search : prefix)
-    setView('table')
-  }
-  return (
-    <div ref={frame} className={styles.frame}>
-      <StableHeight>
-        <Summary connection={connection} map={map} findingsByApp={findingsByApp}>
-          {canShowMap && <Segmented label={texts.view} options={texts.views} value={view} onChange={setView} />}
-        </Summary>
-      </StableHeight>
-      {canShowMap && view === 'map' ? (
-        <>
-          <div className={styles.tools}>
-            <TextField label={texts.find} hideLabel placeholder={texts.find} type="search" value={search} onChange={setSearch} />
-            {collapsedMap.nodes.some(node => node.members.length > 1) && <span className="muted">{texts.foldedNote}</span>}
-          </div>
-          {collapsedMap.nodes.length === 0 ? (
-            <EmptyState title={texts.noMatch} />
-          ) : (
-            <Scroll>
-              <MapView
-                connection={connection}
-                map={map}
-                folded={collapsedMap}
-                widthPx={Math.min(mapMaxPx, widthPx - marginsPx)}
-                findings={findings}
-                findingsByApp={findingsByApp}
-                onExpand={showNodeInTable}
-              />
-            </Scroll>
-          )}
-        </>
-      ) : (
-        hasUses && (
-          <UsageTable connection={connection} uses={uses} findingsByApp={findingsByApp} nowMs={map.asOfMs} filter={filter} />
-        )
-      )}
-    </div>
-  )
-}
-
-const matchesSearch = ({ by, topic }: NamedUse, search: string): boolean =>
-  [by.name, topic].some(name => name.toLowerCase().includes(search.trim().toLowerCase()))
-
-/** The page header: counts of applications and topics, with notes on what the map cannot show. */
-function Summary({
-  connection,
-  map,
-  findingsByApp,
-  children,
-}: MapProps & { readonly findingsByApp: FindingsByApp; readonly children: ReactNode }) {
-  const { applications, watchedSinceMs, whole: totals } = map
-  const timeZone = useTimeZone()
-  const mayBeLimited = useMayBeLimited(connection)
-  const usedTopicCount = totals?.usedTopics ?? new Set(map.uses.map(use => use.topic)).size
-  const hasUnusedTopics = usedTopicCount > 0 && map.topicCount > usedTopicCount && map.unreadGroups === undefined
-  // Producers are only known on clusters where Brokerbench sees their requests. Elsewhere, the page shows only groups.
-  const knowsOnlyGroups = watchedSinceMs === null
-  const notes = [
-    map.unreadGroups !== undefined && texts.unread(map.unreadGroups),
-    totals !== undefined && totals.omittedUses > 0 && texts.omitted(map.uses.length, totals.omittedUses),
-    knowsOnlyGroups ? texts.noWriters : texts.since(watchedSince(watchedSinceMs, map.asOfMs, timeZone)),
-    usedTopicCount === 0 && !knowsOnlyGroups && texts.noneDetail,
-    hasUnusedTopics && texts.unused(map.topicCount - usedTopicCount),
-    map.hasForgotten && texts.forgotten,
-    map.lacksGroups ? texts.lacksGroups : mayBeLimited && texts.limited,
-  ]
-  const { noun, verb, none } = knowsOnlyGroups
-    ? { noun: 'group', verb: 'consume', none: texts.noGroups }
-    : { noun: 'application', verb: 'use', none: texts.none }
-  const firstWithFindings = applications.find(({ id }) => findingsByApp.has(id))
-  return (
-    <PageHead
-      isOneLine
-      isTitle
-      isLive={false}
-      tone="muted"
-      main={usedTopicCount === 0 ? none : texts.uses(totals?.applications ?? applications.length, noun, verb, usedTopicCount)}
-      rest={firstWithFindings === undefined ? '' : texts.withFindings(applicationName(firstWithFindings), findingsByApp.size)}
-      note={notes.filter(note => note !== false).join(' ')}
-    >
-      {children}
-    </PageHead>
-  )
-}

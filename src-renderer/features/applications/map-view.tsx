@@ -1,5 +1,5 @@
-// Draws the application map in three columns, or *sides*: producers (`writers`), topics and consumers (`readers`). A node's `members` are
-// the topics or applications that it stands for. A node with several is collapsed, and its name is their common prefix.
+// Draws the application map in three columns: producers (`writers`), topics and consumers (`readers`). Each node is a box for one
+// topic or application. If a column has too many, names with a common prefix are collapsed into one node with several `members`.
 import { useMemo, useState } from 'react'
 import type { Application, ApplicationMap } from '../../../src-main/contract/views/applications.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
@@ -18,7 +18,7 @@ interface MapViewProps {
   readonly connection: string
   readonly map: ApplicationMap
   /** The nodes and arrows to draw, after similar names have been collapsed. */
-  readonly folded: CollapsedMap
+  readonly collapsedMap: CollapsedMap
   readonly widthPx: number
   /** All findings, most severe first. `findingsByApp` has the same findings by application id. */
   readonly findings: readonly Finding[]
@@ -27,34 +27,15 @@ interface MapViewProps {
   readonly onExpand: (prefix: string) => void
 }
 
-interface Columns {
-  readonly leftPx: Readonly<Record<MapSide, number>>
-  readonly nodePx: number
-  /** The length of an arrow's straight part, below its label. */
-  readonly straightPx: number
-}
-
-function buildColumns(widthPx: number, showsProducers: boolean): Columns {
-  const nodePx = Math.round(Math.min(showsProducers ? 220 : 320, widthPx * (showsProducers ? 0.19 : 0.3)))
-  const readersLeftPx = widthPx - nodePx
-  // Consumer arrows have longer labels, so they get more room.
-  const topicsLeftPx = showsProducers ? Math.round(nodePx + (readersLeftPx - 2 * nodePx) * 0.44) : 0
-  return { leftPx: { writers: 0, topics: topicsLeftPx, readers: readersLeftPx }, nodePx, straightPx: 132 }
-}
-
-/** Whether both are the same node, or the same application on the producer and the consumer side. */
-const isSameNodeOrApplication = (one: MapNode, other: MapNode): boolean =>
-  one.id === other.id || (one.side !== 'topics' && other.side !== 'topics' && one.members.join() === other.members.join())
-
 /** Records flow from left to right. Hovering over or focusing a node fades all arrows but its own. */
 export function MapView(props: MapViewProps) {
-  const { folded, map, widthPx } = props
-  const layout = useMemo(() => layoutMap(folded), [folded])
+  const { collapsedMap, map, widthPx } = props
+  const layout = useMemo(() => layoutMap(collapsedMap), [collapsedMap])
   const [activeId, setActiveId] = useState<string | null>(null)
-  const activeNode = folded.nodes.find(node => node.id === activeId)
+  const activeNode = collapsedMap.nodes.find(node => node.id === activeId)
   const isHighlighted = ({ application, topic }: MapArrow) =>
     activeNode === undefined || isSameNodeOrApplication(activeNode, application) || activeNode === topic
-  const highlightedNodes = new Set(folded.arrows.filter(isHighlighted).flatMap(arrow => [arrow.application, arrow.topic]))
+  const highlightedNodes = new Set(collapsedMap.arrows.filter(isHighlighted).flatMap(arrow => [arrow.application, arrow.topic]))
   // Producers are known only if the traffic is being observed.
   const showsProducers = map.watchedSinceMs !== null
   const sides: readonly MapSide[] = showsProducers ? ['writers', 'topics', 'readers'] : ['topics', 'readers']
@@ -82,6 +63,26 @@ export function MapView(props: MapViewProps) {
   )
 }
 
+interface Columns {
+  readonly leftPx: Readonly<Record<MapSide, number>>
+  readonly nodePx: number
+  /** The length of an arrow's straight part, below its label. */
+  readonly straightPx: number
+}
+
+function buildColumns(widthPx: number, showsProducers: boolean): Columns {
+  const nodePx = Math.round(showsProducers ? Math.min(220, widthPx * 0.19) : Math.min(320, widthPx * 0.3))
+  const readersLeftPx = widthPx - nodePx
+  // Producer arrows get less than half of the free width, because consumer arrows have longer labels.
+  const producerArrowsPx = (readersLeftPx - 2 * nodePx) * 0.44
+  const topicsLeftPx = showsProducers ? Math.round(nodePx + producerArrowsPx) : 0
+  return { leftPx: { writers: 0, topics: topicsLeftPx, readers: readersLeftPx }, nodePx, straightPx: 132 }
+}
+
+/** Whether both are the same node, or the same application on the producer and the consumer side. */
+const isSameNodeOrApplication = (one: MapNode, other: MapNode): boolean =>
+  one.id === other.id || (one.side !== 'topics' && other.side !== 'topics' && one.members.join() === other.members.join())
+
 interface ArrowsProps {
   readonly arrows: readonly PositionedArrow[]
   readonly columns: Columns
@@ -92,7 +93,8 @@ interface ArrowsProps {
 function Arrows({ arrows, columns, isHighlighted, nowMs }: ArrowsProps) {
   const toFlowArrow = (positioned: PositionedArrow): FlowArrow => {
     const { arrow, atApplicationPx } = positioned
-    const { does, total, perSecond } = arrow
+    const { does, perSecond } = arrow
+    const lagText = describeLag(arrow)
     return {
       key: `${arrow.topic.id} ${arrow.application.id}`,
       does,
@@ -102,13 +104,17 @@ function Arrows({ arrows, columns, isHighlighted, nowMs }: ArrowsProps) {
       label: (
         <text x={does === 'writes' ? columns.nodePx + 8 : columns.leftPx.readers - 12} y={atApplicationPx - 6}>
           {texts.rate(arrow, nowMs)}
-          {total !== null && !isCaughtUp(total) && <tspan> · {texts.behind(total)}</tspan>}
+          {lagText !== undefined && <tspan> · {lagText}</tspan>}
         </text>
       ),
     }
   }
   return <FlowArrows arrows={arrows.map(toFlowArrow)} />
 }
+
+/** Undefined if the application has no committed offsets, or has caught up. */
+const describeLag = ({ total: lag }: MapArrow): string | undefined =>
+  lag === null || isCaughtUp(lag) ? undefined : texts.lag(lag)
 
 /** Returns an SVG path that is straight next to the application, and curved next to the topic. */
 function buildArrowPath(
@@ -129,12 +135,22 @@ interface BoxProps extends MapViewProps {
   readonly onActivate: (id: string | null) => void
 }
 
-function Box({ connection, map, folded, findings, findingsByApp, onExpand, positioned, isHighlighted, onActivate }: BoxProps) {
+function Box({
+  connection,
+  map,
+  collapsedMap,
+  findings,
+  findingsByApp,
+  onExpand,
+  positioned,
+  isHighlighted,
+  onActivate,
+}: BoxProps) {
   const { node, topPx, heightPx } = positioned
   const isCollapsed = node.members.length > 1
   const application = node.side === 'topics' ? undefined : map.applications.find(({ id }) => id === node.members[0])
   const nodeFindings = new Set(node.side === 'topics' ? [] : node.members.flatMap(id => findingsByApp.get(id) ?? []))
-  const note = isCollapsed ? texts.folded(node.side, node.members.length) : describeNode(node, application, map)
+  const note = isCollapsed ? texts.collapsedCount(node.side, node.members.length) : describeSingleNode(node, application, map)
   const open = () => {
     if (isCollapsed) onExpand(node.name)
     else if (application !== undefined) openPage(applicationRoute(connection, application))
@@ -145,7 +161,7 @@ function Box({ connection, map, folded, findings, findingsByApp, onExpand, posit
       name={nodeName(node)}
       fullName={nodeName(node)}
       note={note}
-      description={describeArrows(node, folded, map.asOfMs)}
+      description={describeArrows(node, collapsedMap, map.asOfMs)}
       style={{ top: topPx, height: heightPx }}
       isTopic={node.side === 'topics'}
       isFolded={isCollapsed}
@@ -160,31 +176,41 @@ function Box({ connection, map, folded, findings, findingsByApp, onExpand, posit
 
 function nodeName(node: MapNode): string {
   if (node.members.length === 1) return applicationName(node)
+  // The node that collects all remaining names has no common prefix.
   return node.name === '' ? texts.others : `${node.name}*`
 }
 
 /** Returns a node's subtitle, with details that its arrows don't show. */
-function describeNode(
-  { side, name }: MapNode,
-  application: Application | undefined,
-  { uses, watchedSinceMs }: ApplicationMap,
-): string {
-  if (side === 'topics' || application === undefined) {
-    const missingUse = (['writes', 'reads'] as const).find(does => !uses.some(use => use.topic === name && use.does === does))
-    return missingUse === undefined || watchedSinceMs === null ? '' : texts.noUse[missingUse]
-  }
-  const doesBoth = new Set(uses.filter(use => use.application === application.id).map(use => use.does)).size > 1
-  const kindWithoutGroup = side === 'readers' ? [texts.noGroup] : []
-  const kind = application.isGroup ? [texts.group] : kindWithoutGroup
-  return [...kind, ...(doesBoth ? [texts.also[side]] : [])].join(', ')
+function describeSingleNode({ side, name }: MapNode, application: Application | undefined, map: ApplicationMap): string {
+  return side === 'topics' || application === undefined ? describeTopic(name, map) : describeApplication(application, side, map)
 }
 
-/** Describes each arrow of a node for screen readers, for example `billing reads orders, 20/s, 12 behind`. */
+/** Points out a topic without a producer or consumer. That is only known while the requests are being watched. */
+function describeTopic(topic: string, { uses, watchedSinceMs }: ApplicationMap): string {
+  if (watchedSinceMs === null) return ''
+  const topicUses = uses.filter(use => use.topic === topic)
+  if (!topicUses.some(use => use.does === 'writes')) return texts.noUse.writes
+  if (!topicUses.some(use => use.does === 'reads')) return texts.noUse.reads
+  return ''
+}
+
+/** For example "group, also produces". */
+function describeApplication({ id, isGroup }: Application, side: 'writers' | 'readers', { uses }: ApplicationMap): string {
+  const details: string[] = []
+  if (isGroup) details.push(texts.group)
+  else if (side === 'readers') details.push(texts.noGroup)
+  const roles = new Set(uses.filter(use => use.application === id).map(use => use.does))
+  if (roles.size > 1) details.push(texts.also[side])
+  return details.join(', ')
+}
+
+/** Describes each arrow of a node for screen readers, for example `billing reads orders, 20/s, lag 12`. */
 const describeArrows = (node: MapNode, { arrows }: CollapsedMap, nowMs: number): string =>
   arrows
     .filter(({ application, topic }) => application === node || topic === node)
     .map(arrow => {
-      const lagSuffix = arrow.total !== null && !isCaughtUp(arrow.total) ? `, ${texts.behind(arrow.total)}` : ''
+      const lagText = describeLag(arrow)
+      const lagSuffix = lagText === undefined ? '' : `, ${lagText}`
       return `${nodeName(arrow.application)} ${arrow.does} ${nodeName(arrow.topic)}, ${texts.rate(arrow, nowMs)}${lagSuffix}`
     })
     .join('. ')

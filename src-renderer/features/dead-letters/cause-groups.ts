@@ -1,6 +1,4 @@
 // Groups the records of a dead-letter topic by their cause, which is the exception that made them fail, and counts their replays.
-// In the contract's field names, `letters` are dead-letter records. A replay has the state `sent` if it was acknowledged, and
-// `perhaps` if it was not.
 import { simpleClassName } from '../../../src-main/shared/text/stack-trace.ts'
 import type { QueryDraft } from '../../../src-main/shared/query/query-text.ts'
 import { matchesPreview, parseSearchTerms } from '../../../src-main/shared/text/text-search.ts'
@@ -10,73 +8,75 @@ import type { Sentence } from '../../common/monitoring/sentence.ts'
 import { texts } from './texts.ts'
 
 /** The replay of each dead-letter record that has one, by the record's id. */
-export type SentById = ReadonlyMap<string, ReplayedRecords>
+export type ReplaysById = ReadonlyMap<string, ReplayedRecords>
 
-export const sentById = (entries: readonly ReplayedRecords[]): SentById =>
-  new Map(entries.flatMap(entry => entry.letters.map(id => [id, entry] as const)))
+export const indexReplays = (entries: readonly ReplayedRecords[]): ReplaysById =>
+  new Map(entries.flatMap(entry => entry.letters.map(recordId => [recordId, entry] as const)))
 
 export interface CauseGroup extends DeadLetterCause {
   /** Newest first. */
-  readonly letters: readonly DeadLetterRow[]
+  readonly records: readonly DeadLetterRow[]
   /** How many of the records were replayed. */
-  readonly sent: number
+  readonly replayedCount: number
   /** How many replays were never acknowledged, and so may or may not have arrived. */
-  readonly perhaps: number
+  readonly unconfirmedCount: number
 }
 
 /** Groups dead-letter records by cause, the most frequent cause first. */
 export function groupByCause(
   causes: readonly DeadLetterCause[],
   records: readonly DeadLetterRow[],
-  replaysById: SentById,
+  replaysById: ReplaysById,
 ): CauseGroup[] {
   const byCause = new Map<string, DeadLetterRow[]>(causes.map(({ id }) => [id, []]))
   for (const record of records) byCause.get(record.cause)?.push(record)
   const groups = causes.map(cause => {
     const newestFirst = (byCause.get(cause.id) ?? []).sort((a, b) => b.atMs - a.atMs || b.offset - a.offset)
     const countReplays = (state: string) => newestFirst.filter(({ id }) => replaysById.get(id)?.state === state).length
-    return { ...cause, letters: newestFirst, sent: countReplays('sent'), perhaps: countReplays('perhaps') }
+    return { ...cause, records: newestFirst, replayedCount: countReplays('sent'), unconfirmedCount: countReplays('perhaps') }
   })
-  return groups.sort((a, b) => b.letters.length - a.letters.length)
+  return groups.sort((a, b) => b.records.length - a.records.length)
 }
 
 /** Keeps the records that have every word in their cause, or in the previews of their key and value. */
-export function narrowGroups(groups: readonly CauseGroup[], search: QueryDraft, replaysById: SentById): readonly CauseGroup[] {
+export function narrowGroups(groups: readonly CauseGroup[], search: QueryDraft, replaysById: ReplaysById): readonly CauseGroup[] {
   const terms = parseSearchTerms({ ...search, byWords: true })
   if (terms.length === 0) return groups
   const records = groups.flatMap(group => {
-    const termsNotInCause = terms.filter(term => !term.matchesText(causeText(group)))
-    return group.letters.filter(({ key, value }) =>
+    const termsNotInCause = terms.filter(term => !term.matchesText(formatCause(group)))
+    return group.records.filter(({ key, value }) =>
       termsNotInCause.every(
         ({ matchesText }) => matchesPreview(matchesText, key ?? '') || matchesPreview(matchesText, value ?? ''),
       ),
     )
   })
-  return groupByCause(groups, records, replaysById).filter(group => group.letters.length > 0)
+  return groupByCause(groups, records, replaysById).filter(group => group.records.length > 0)
 }
 
+/** Counts the records that are themselves replays, and have failed a second time. */
 export const countFailedAgain = (rows: readonly DeadLetterRow[]): number => rows.filter(row => row.replayOf !== undefined).length
 
-export function causeText({ id, exception, message }: DeadLetterCause): string {
+export function formatCause({ id, exception, message }: DeadLetterCause): string {
   if (id === otherCauses) return texts.causeList.others
   const text = [simpleClassName(exception), message].filter(Boolean).join(': ')
   return text === '' ? texts.causeList.unnamed : text
 }
 
+/** Builds the headline, such as "12 records from orders failed, with 2 causes.", and the counts of replays that follow it. */
 export function summarizeCauses(groups: readonly CauseGroup[]): Sentence {
   const sum = (count: (group: CauseGroup) => number) => groups.reduce((total, group) => total + count(group), 0)
-  const recordCount = sum(it => it.letters.length)
-  const replayedCount = sum(it => it.sent)
-  const unconfirmedCount = sum(it => it.perhaps)
+  const recordCount = sum(it => it.records.length)
+  const replayedCount = sum(it => it.replayedCount)
+  const unconfirmedCount = sum(it => it.unconfirmedCount)
   const hasUnknownTopic = groups.some(({ topic }) => topic === null)
   const topics = hasUnknownTopic ? [] : [...new Set(groups.map(({ topic }) => topic ?? ''))]
   const hasOtherCauses = groups.some(({ id }) => id === otherCauses)
   const causes = texts.causes(groups.length, hasOtherCauses)
-  const failedAgainCount = sum(it => countFailedAgain(it.letters))
+  const failedAgainCount = sum(it => countFailedAgain(it.records))
   const details = [
-    replayedCount > 0 && texts.sentSoFar(replayedCount, recordCount),
+    replayedCount > 0 && texts.replayedSoFar(replayedCount, recordCount),
     failedAgainCount > 0 && texts.failedAgain(failedAgainCount),
-    unconfirmedCount > 0 && texts.perhapsSent(unconfirmedCount),
+    unconfirmedCount > 0 && texts.unconfirmed(unconfirmedCount),
   ]
   return {
     tone: replayedCount === recordCount ? 'good' : 'warn',
@@ -85,6 +85,7 @@ export function summarizeCauses(groups: readonly CauseGroup[]): Sentence {
   }
 }
 
+/** Matches the lines of a stack trace that don't belong to the application: frames of well-known libraries, and `... 12 more`. */
 const libraryFrame =
   /^(\.\.\. |Suppressed: |at (\S*\/)?(java|javax|jakarta|jdk|sun|kotlin|scala|reactor|io\.(micrometer|confluent|netty)|com\.fasterxml|tools\.jackson|org\.(apache|springframework|hibernate))\.)/
 

@@ -24,7 +24,7 @@ import styles from './dead-letters.module.css'
 import type { ReplaySelection } from './replay-dialog.tsx'
 import { texts } from './texts.ts'
 
-const words = texts.letter
+const words = texts.recordPanel
 
 interface DeadLetterPanelProps {
   readonly connection: string
@@ -43,8 +43,8 @@ export function DeadLetterPanel(props: DeadLetterPanelProps) {
   const { connection, topic, letter, onInspect, onReplay } = props
   const state = useCall('deadLetters.detail', { connection, topic, letter: letter.id })
   const { data: detail } = state
-  const reason = props.reason ?? (detail?.sends === null ? words.nothingToSend : undefined)
-  const edit = () => detail && onReplay({ letters: [letter.id], edit: { letter, detail } })
+  const reason = props.reason ?? (detail?.sends === null ? words.nothingToReplay : undefined)
+  const edit = () => detail && onReplay({ recordIds: [letter.id], edit: { letter, detail } })
   return (
     <section className={styles.panel} aria-label={words.label}>
       <div className={styles.row}>
@@ -54,9 +54,9 @@ export function DeadLetterPanel(props: DeadLetterPanelProps) {
         </Button>
         <Button
           disabledReason={reason}
-          onClick={() => onReplay({ letters: [letter.id], failedAgain: countFailedAgain([letter]) })}
+          onClick={() => onReplay({ recordIds: [letter.id], failedAgain: countFailedAgain([letter]) })}
         >
-          {words.send}
+          {words.replay}
         </Button>
       </div>
       <Loaded state={state}>
@@ -84,11 +84,11 @@ function DeadLetterFacts({
     [words.position, positionName({ topic, partition: letter.partition, offset: letter.offset })],
     [words.original, renderOriginal(connection, letter, detail)],
   ]
-  if (cause.id !== otherCauses) facts.push([words.writer, cause.writer])
+  if (cause.id !== otherCauses) facts.push([words.source, cause.writer])
   if (cause.reader !== null) facts.push([words.consumerLabel(cause.writer), cause.reader])
-  if (letter.replayOf !== undefined) facts.push([texts.letterList.states.again, words.afterReplay])
+  if (letter.replayOf !== undefined) facts.push([texts.recordList.states.again, words.afterReplay])
   if (sent !== undefined)
-    facts.push([texts.letterList.states[sent.state], words.sentTo(sent.to, recordTime(sent.atMs, timeZone).text)])
+    facts.push([texts.recordList.states[sent.state], words.replayedTo(sent.to, recordTime(sent.atMs, timeZone).text)])
   return <Facts facts={[...facts, ...detail.facts]} />
 }
 
@@ -135,7 +135,7 @@ const Frames = ({ frames }: { readonly frames: readonly string[] }) =>
     .map(({ isLibrary, lines, position }) =>
       isLibrary ? (
         <details key={position}>
-          <summary>{words.folded(lines.length)}</summary>
+          <summary>{words.libraryFrames(lines.length)}</summary>
           <pre>{lines.join('\n')}</pre>
         </details>
       ) : (

@@ -1,6 +1,5 @@
 // The dialog that replays dead-letter records, by default to the topics that they came from. A single record can be edited first.
-// In the contract's field names, `letters` are dead-letter records. An earlier replay has the state `sent` if it was
-// acknowledged, `perhaps` if it was not, and `elsewhere` if it was made from another computer.
+// Whenever an option changes, the main process returns a plan, which says how many records go to each topic and which are skipped.
 import { type ComponentType, useState, useEffect } from 'react'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type {
@@ -47,7 +46,7 @@ export type Editor = ComponentType<{
 
 /** The dead-letter records that the user has selected for replay. */
 export interface ReplaySelection {
-  readonly letters: readonly string[]
+  readonly recordIds: readonly string[]
   /** How many of them are replays that have failed again. */
   readonly failedAgain?: number
   readonly edit?: DeadLetterToEdit
@@ -63,7 +62,7 @@ interface ReplayDialogProps {
 
 /** Previews which records would be replayed to which topics, and asks for confirmation. */
 export function ReplayDialog({ connection, topic, selection, Editor, onClose }: ReplayDialogProps) {
-  const { letters: recordIds, edit, failedAgain = 0 } = selection
+  const { recordIds, edit, failedAgain = 0 } = selection
   // Null replays each record to its original topic.
   const [targetTopic, setTargetTopic] = useState<string | null>(null)
   // Records that were replayed before are skipped, unless their state is listed here.
@@ -79,23 +78,20 @@ export function ReplayDialog({ connection, topic, selection, Editor, onClose }: 
     again: statesToResend,
     ...(encode && { encode }),
   }
-  // The plan checks the edited record too, so it waits for a pause in typing. Until then, the debounced value is null.
-  const debouncedRecord = useDebounced(editedRecord, planDebounceMs)
-  const plan = useCall(
-    'deadLetters.plan',
-    editedRecord === null ? replayOptions : debouncedRecord && { ...replayOptions, edited: debouncedRecord },
-  )
+  const plan = useReplayPlan(replayOptions, editedRecord)
   const { draft, failure: draftFailure } = useReplayDraft(connection, topic, edit)
   const recordCount = plan.data?.targets.reduce((sum, target) => sum + target.letters, 0) ?? 0
   const send = useAction(async () => {
-    const sending = runReplay({ ...replayOptions, edited: editedRecord, ratePerSecond: Number(rate) || null }, recordCount)
+    const ratePerSecond = rate === unlimitedRate ? null : Number(rate)
+    const sending = runReplay({ ...replayOptions, edited: editedRecord, ratePerSecond }, recordCount)
     // Keep the dialog open for an edited record, so that the edits are not lost if its schema rejects them.
     if (edit === undefined) sending.catch(showReplayFailure)
     else await sending
     onClose()
   })
   const failure = send.failure ?? plan.failure ?? draftFailure
-  const isReady = recordCount > 0 && !send.isRunning && (edit === undefined || editedRecord !== null)
+  const lacksValidEdit = edit !== undefined && editedRecord === null
+  const isReady = recordCount > 0 && !send.isRunning && !lacksValidEdit
   return (
     <Dialog
       title={dialogTexts.title(recordIds.length, edit !== undefined)}
@@ -107,7 +103,7 @@ export function ReplayDialog({ connection, topic, selection, Editor, onClose }: 
         <>
           <Button onClick={onClose}>{dialogTexts.cancel}</Button>
           <Button tone="primary" disabled={!isReady} onClick={() => void send.run()}>
-            {dialogTexts.send(recordCount)}
+            {dialogTexts.replay(recordCount)}
           </Button>
         </>
       }
@@ -135,6 +131,14 @@ export function ReplayDialog({ connection, topic, selection, Editor, onClose }: 
       <ResendOptions leftOut={plan.data?.leftOut ?? {}} statesToResend={statesToResend} onChange={setStatesToResend} />
     </Dialog>
   )
+}
+
+/** Requests the plan. It also checks an edited record, so no plan is requested while the user is typing. */
+function useReplayPlan(options: InputOf<'deadLetters.plan'>, editedRecord: EditedRecord | null) {
+  const debouncedRecord = useDebounced(editedRecord, planDebounceMs)
+  const isTyping = editedRecord !== null && debouncedRecord === null
+  const input = debouncedRecord === null ? options : { ...options, edited: debouncedRecord }
+  return useCall('deadLetters.plan', isTyping ? null : input)
 }
 
 /** The option for replaying to the original topics. It is not a valid topic name. */
@@ -166,10 +170,14 @@ function TargetChoice(props: {
 
 const PlanText = ({ plan: { targets, leftOut, withoutHeaders, unchecked, warnings = [] } }: { readonly plan: ReplayPlan }) => (
   <>
-    {targets.map(({ topic, letters }) => (
-      <b key={topic}>{dialogTexts.goes(letters, topic)}</b>
+    {targets.map(({ topic, letters: recordCount }) => (
+      <b key={topic}>{dialogTexts.target(recordCount, topic)}</b>
     ))}
-    {targets.length === 0 ? <b>{dialogTexts.nothing}</b> : <p className="warn">{dialogTexts.everyGroup(targets.length)}</p>}
+    {targets.length === 0 ? (
+      <b>{dialogTexts.nothing}</b>
+    ) : (
+      <p className="warn">{dialogTexts.everyGroupReceives(targets.length)}</p>
+    )}
     {withoutHeaders > 0 && <p>{dialogTexts.withoutHeaders(withoutHeaders)}</p>}
     {Object.entries(leftOut).map(([reason, count]) => (
       <p key={reason}>{dialogTexts.leftOut(count, dialogTexts.reasons[reason as LeftOut])}</p>
@@ -181,7 +189,7 @@ const PlanText = ({ plan: { targets, leftOut, withoutHeaders, unchecked, warning
     ))}
     {unchecked.map(reason => (
       <Banner key={reason} tone="warn">
-        {dialogTexts.unchecked(reason)}
+        {dialogTexts.duplicatesUnchecked(reason)}
       </Banner>
     ))}
   </>
@@ -195,6 +203,7 @@ interface ResendOptionsProps {
 
 /** Offers to include records that would be skipped because they were, or may have been, replayed before. */
 function ResendOptions({ leftOut, statesToResend, onChange }: ResendOptionsProps) {
+  // An earlier replay is `sent` if it was acknowledged, `perhaps` if it was not, and `elsewhere` if another computer made it.
   const hasSkipped = {
     perhaps: 'perhaps' in leftOut,
     sent: 'sent' in leftOut || 'elsewhere' in leftOut,
@@ -203,7 +212,7 @@ function ResendOptions({ leftOut, statesToResend, onChange }: ResendOptionsProps
   return offeredStates.map(state => (
     <Checkbox
       key={state}
-      label={dialogTexts.again[state]}
+      label={dialogTexts.includeAgain[state]}
       checked={statesToResend.includes(state)}
       onChange={isOn => onChange(isOn ? [...statesToResend, state] : statesToResend.filter(other => other !== state))}
     />
@@ -215,11 +224,14 @@ interface DeadLetterToEdit {
   readonly detail: DeadLetterDetail
 }
 
-/** Prefers the original record if it has the same bytes, because decoders and schemas are configured for its topic. */
+/**
+ * Chooses between the dead-letter record and the original record that failed. The original is edited if it is the one to be replayed.
+ * It is also preferred if both have the same key and value, because decoders and schemas are configured for the original's topic.
+ */
 function findRecordToEdit(connection: string, topic: string, { letter, detail }: DeadLetterToEdit): RecordId {
-  // `sends` says which record a replay sends. `original` is `same` if the original record has the same key and value.
-  const isOriginal = detail.sends === 'original' || detail.original === 'same'
-  const position = isOriginal ? letter.origin : { ...letter, topic }
+  const replaysOriginal = detail.sends === 'original'
+  const isSameAsOriginal = detail.original === 'same'
+  const position = replaysOriginal || isSameAsOriginal ? letter.origin : { ...letter, topic }
   return { connection, topic: position.topic ?? topic, partition: position.partition ?? 0, offset: position.offset ?? 0 }
 }
 
@@ -237,7 +249,7 @@ function useReplayDraft(connection: string, topic: string, edit: DeadLetterToEdi
     const load = async () => {
       const { letter, detail } = edit
       const draft = await fetchDraft(findRecordToEdit(connection, topic, edit))
-      // The application may have added headers before it dead-lettered the record.
+      // If the original was loaded only for its decoders, the headers still come from the dead-letter record, which may have more.
       const needsDeadLetterHeaders = detail.sends === 'letter' && detail.original === 'same'
       const deadLetter = { connection, topic, partition: letter.partition, offset: letter.offset }
       const { headers } = needsDeadLetterHeaders ? await fetchDraft(deadLetter) : draft

@@ -4,12 +4,12 @@ import type { LeftOut, DeadLetterFormat } from '../../../src-main/contract/views
 const formatRecordCount = (count: number) => plural(count, 'record')
 const chooseByCount = (count: number, one: string, many: string) => (count === 1 ? one : many)
 
-/** UI text for the Dead letters view. In the keys, a `letter` is a dead-letter record, and `sent` means replayed. */
+/** UI text for the Dead letters view. */
 export const texts = {
   reading: 'Reading dead-letter records…',
   readSoFar: (done: number, total: number) => `${formatCount(done)} of ${formatRecordCount(total)}`,
   waiting: 'Wait until the records have loaded.',
-  readAgain: 'Reload',
+  reload: 'Reload',
   older: 'Load older',
   newest: 'Load newest',
   none: 'No dead-letter records',
@@ -30,62 +30,65 @@ export const texts = {
   },
   causes: (count: number, hasMore: boolean) =>
     count === 1 ? 'with one cause' : `with ${hasMore ? `more than ${count - 1}` : count} causes`,
-  sentSoFar: (sent: number, all: number) =>
-    sent === all
+  replayedSoFar: (replayed: number, all: number) =>
+    replayed === all
       ? chooseByCount(all, 'It was replayed.', 'All were replayed.')
-      : `${formatCount(sent)} ${chooseByCount(sent, 'was', 'were')} replayed.`,
+      : `${formatCount(replayed)} ${chooseByCount(replayed, 'was', 'were')} replayed.`,
   failedAgain: (count: number) => `${plural(count, 'replay')} failed again.`,
-  perhapsSent: (count: number) => `${formatCount(count)} may have been replayed.`,
-  olderLeft: (count: number) => `Up to ${plural(count, 'older record')} ${chooseByCount(count, 'is', 'are')} not included.`,
-  newerLeft: 'Newer records are not included.',
-  others: (count: number) => `${plural(count, 'other record')} ${chooseByCount(count, 'has', 'have')} no error headers.`,
+  unconfirmed: (count: number) => `${formatCount(count)} may have been replayed.`,
+  olderOmitted: (count: number) => `Up to ${plural(count, 'older record')} ${chooseByCount(count, 'is', 'are')} not included.`,
+  newerOmitted: 'Newer records are not included.',
+  withoutErrorHeaders: (count: number) =>
+    `${plural(count, 'other record')} ${chooseByCount(count, 'has', 'have')} no error headers.`,
   historyFailed: 'Could not load the replay history: ',
 
   causeList: {
     name: 'Causes',
     cause: 'Cause',
-    letters: 'Records',
-    unsent: 'To replay',
-    from: 'Topic',
-    reader: 'Consumer',
+    records: 'Records',
+    toReplay: 'To replay',
+    topic: 'Topic',
+    consumer: 'Consumer',
     first: 'First',
     last: 'Last',
     others: 'All other causes',
     unnamed: 'Unknown cause',
   },
 
-  letterList: {
+  recordList: {
     name: 'Dead-letter records',
     time: 'Time',
     key: 'Key',
     value: 'Value',
     state: 'State',
+    // By replay state: `sent` was acknowledged, `perhaps` was not, and `again` is a replayed record that failed a second time.
     states: { sent: 'Replayed', perhaps: 'Unconfirmed', again: 'Failed again' },
-    showSent: (count: number) => `Show ${formatCount(count)} replayed`,
+    showReplayed: (count: number) => `Show ${formatCount(count)} replayed`,
     noneListed: 'There are no records to replay.',
-    allSent: 'All records with this cause were replayed',
-    send: (count: number, isMarked: boolean) =>
-      count === 0 ? 'Replay…' : `Replay ${isMarked ? `${formatCount(count)} selected` : formatRecordCount(count)}…`,
+    allReplayed: 'All records with this cause were replayed',
+    replay: (count: number, isSelection: boolean) =>
+      count === 0 ? 'Replay…' : `Replay ${isSelection ? `${formatCount(count)} selected` : formatRecordCount(count)}…`,
   },
 
-  letter: {
+  /** The panel for the selected record. */
+  recordPanel: {
     label: 'Dead-letter record',
     position: 'Record',
     inspect: 'Inspect',
-    send: 'Replay…',
+    replay: 'Replay…',
     edit: 'Edit and replay…',
     original: 'Original',
     noOrigin: 'Not in the headers',
     gone: 'no longer exists',
     wrapped: 'wrapped in',
-    nothingToSend: 'This record has no payload, and the original cannot be read.',
-    writer: 'Source',
+    nothingToReplay: 'This record has no payload, and the original cannot be read.',
+    source: 'Source',
     consumerLabel: (format: DeadLetterFormat) => (format === 'Kafka Connect' ? 'Connector' : 'Group'),
-    sentTo: (topic: string, time: string) => `to ${topic}, ${time}`,
+    replayedTo: (topic: string, time: string) => `to ${topic}, ${time}`,
     afterReplay: 'after an earlier replay',
     trace: 'Stack trace',
     copyTrace: 'Copy stack trace',
-    folded: (count: number) => plural(count, 'library frame'),
+    libraryFrames: (count: number) => plural(count, 'library frame'),
   },
 
   dialog: {
@@ -100,14 +103,14 @@ export const texts = {
       ...[1_000, 100, 10, 1].map(rate => ({ value: `${rate}`, label: `${formatCount(rate)} per second` })),
     ],
     checking: 'Checking for duplicates…',
-    goes: (count: number, topic: string) => `${formatRecordCount(count)} will be produced to ${topic}.`,
+    target: (count: number, topic: string) => `${formatRecordCount(count)} will be produced to ${topic}.`,
     nothing: 'There is nothing to replay.',
     failedAgain: (count: number) =>
       `${formatRecordCount(count)} already failed again after a replay. Fix the application first, or edit the record.`,
-    everyGroup: (topics: number) =>
+    everyGroupReceives: (topics: number) =>
       `Every group that consumes ${chooseByCount(topics, 'this topic', 'these topics')} receives the records, including groups that have already processed them.`,
     withoutHeaders: (count: number) => `${formatRecordCount(count)} will have no headers, because the original no longer exists.`,
-    unchecked: (reason: string) => `${reason}. If someone else has replayed these records, they may arrive twice.`,
+    duplicatesUnchecked: (reason: string) => `${reason}. If someone else has replayed these records, they may arrive twice.`,
     leftOut: (count: number, reason: string) => `${formatRecordCount(count)} will be skipped: ${reason}.`,
     reasons: {
       sent: 'already replayed',
@@ -121,11 +124,12 @@ export const texts = {
       internal: 'the original topic is internal',
       'same-topic': 'the original topic is this dead-letter topic',
     } satisfies Record<LeftOut, string>,
-    again: { sent: 'Include records that were already replayed', perhaps: 'Include unconfirmed records' },
+    includeAgain: { sent: 'Include records that were already replayed', perhaps: 'Include unconfirmed records' },
     cancel: 'Cancel',
-    send: (count: number) => (count === 0 ? 'Replay' : `Replay ${formatRecordCount(count)}`),
+    replay: (count: number) => (count === 0 ? 'Replay' : `Replay ${formatRecordCount(count)}`),
   },
 
+  /** A replay that is running in the background. */
   run: {
     task: (topic: string) => `Replaying from ${topic}`,
     label: 'Replay progress',

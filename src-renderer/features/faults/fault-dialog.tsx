@@ -1,5 +1,5 @@
 // The dialog that adds a fault, such as a slow network or a broker crash. Each kind of fault has a form, which lists its fields.
-// `entered` holds only what the user has typed. The draft adds the form's defaults, and is converted to the fault that is sent.
+// What the user has entered is completed with the form's defaults, and that draft is converted to the fault that is sent.
 import { Copy } from 'lucide-react'
 import { useState } from 'react'
 import type { FaultFields, ApiErrorsView } from '../../../src-main/contract/views/faults.ts'
@@ -40,6 +40,7 @@ const dialogTexts = texts.add
 /** The target and the duration, which are kept when the kind of fault changes. Other fields may be invalid for the new kind. */
 const sharedFields = ['client', 'group', 'topic', 'broker', 'user', 'for']
 
+/** The form and the values with which the dialog opens. */
 export interface FaultStart {
   readonly form: FormName
   readonly entered?: FaultDraft
@@ -58,7 +59,8 @@ export function FaultDialog({ connection, isLocal, onAdded, onClose, ...initialS
   const [entered, setEntered] = useState(initialState.entered ?? {})
   const suggestions = useSuggestions(connection)
   const form = faultForms[formName]
-  const draft = fillDraft(form, entered, { broker: suggestions.broker?.[0] ?? '', group: suggestions.coordinator?.[0] ?? '' })
+  const clusterDefaults = { broker: suggestions.broker?.[0] ?? '', group: suggestions.group?.[0] ?? '' }
+  const draft = fillDraft(form, entered, clusterDefaults)
   const fault = draftToFault(form, draft)
   const add = useAction(() => bridge.call('faults.add', { connection, fault }).then(onAdded))
   const change = (changedFields: FaultDraft) => {
@@ -166,14 +168,17 @@ interface FieldProps {
   readonly onChange: (changed: FaultDraft) => void
 }
 
-/** The options of a select, where an empty string means all. Undefined for a free-text field, such as a topic that does not exist yet. */
+/** An empty filter field matches all requests. Its option is labelled "all". */
+const matchAll = ''
+
+/** The options of a select. Undefined for a free-text field, such as a topic, which may not exist yet. */
 function listChoices({ name, form, draft, suggestions: { apis, broker = [] } }: FieldProps): readonly string[] | undefined {
-  if (name === 'broker') return needsBroker(form) ? broker : ['', ...broker]
+  if (name === 'broker') return needsBroker(form) ? broker : [matchAll, ...broker]
   if (name === 'error') return apis.find(({ api }) => api === draft.api)?.errors ?? []
   if (name !== 'api') return undefined
   // An error fault needs one specific API that can return errors.
   if ('error' in draft) return apis.filter(({ errors }) => errors.length > 0).map(({ api }) => api)
-  return ['', ...apis.map(({ api }) => api)]
+  return [matchAll, ...apis.map(({ api }) => api)]
 }
 
 /** Changes the API, and resets the error if the new API cannot return it. */
@@ -182,7 +187,10 @@ function withApi(api: string, { draft, suggestions }: FieldProps): FaultDraft {
   return draft.error === undefined || errors.includes(draft.error) ? { api } : { api, error: errors[0] ?? '' }
 }
 
-/** Sets either `group` or `client`. It offers the names that the other pages show, and accepts a client that has not connected yet. */
+/**
+ * Limits the fault to one consumer group or one client id. The user can also type the id of a client that has not connected yet.
+ * An option's value names the field that it sets, as in `group billing` or `client shop-1`.
+ */
 function ApplicationField(props: FieldProps) {
   const { draft, suggestions, onChange } = props
   const toOption = (field: 'group' | 'client', name: string) => ({
@@ -222,6 +230,7 @@ function ApplicationField(props: FieldProps) {
   )
 }
 
+/** Chooses the control for a field. */
 function FaultField(props: FieldProps) {
   const { name, draft, suggestions, onChange } = props
   // One control covers both `client` and `group`.
@@ -231,24 +240,11 @@ function FaultField(props: FieldProps) {
   const value = draft[name] ?? ''
   const choices = listChoices(props)
   const setValue = (newValue: string) => onChange(name === 'api' ? withApi(newValue, props) : { [name]: newValue })
+  // `applied` makes the broker apply a request although it returns the error.
   // A draft has only strings, so the checkbox is stored as `yes` or an empty string.
   if (name === 'applied')
     return <Checkbox label={label} checked={value !== ''} onChange={isSet => setValue(isSet ? 'yes' : '')} />
-  if (choices !== undefined)
-    return (
-      <div className={styles.choice}>
-        <span className="muted">{label}</span>
-        <SearchSelect
-          label={`${label}: ${value || dialogTexts.all}`}
-          value={value || dialogTexts.all}
-          shown={value || dialogTexts.all}
-          options={() => choices.map(choice => ({ value: choice || dialogTexts.all, label: choice || dialogTexts.all }))}
-          onChange={newValue => setValue(newValue === dialogTexts.all ? '' : newValue)}
-          placeholder={dialogTexts.search}
-          nothing={dialogTexts.nothing}
-        />
-      </div>
-    )
+  if (choices !== undefined) return <ChoiceField label={label} value={value} choices={choices} onChange={setValue} />
   const placeholders: FaultDraft = dialogTexts.placeholders
   const inputProps = { label, value, onChange: setValue, placeholder: placeholders[name] }
   const suggestedNames = suggestions[name]
@@ -256,5 +252,30 @@ function FaultField(props: FieldProps) {
     <TextField {...inputProps} />
   ) : (
     <SuggestField {...inputProps} suggestions={suggestedNames} />
+  )
+}
+
+interface ChoiceFieldProps {
+  readonly label: string
+  readonly value: string
+  readonly choices: readonly string[]
+  readonly onChange: (value: string) => void
+}
+
+function ChoiceField({ label, value, choices, onChange }: ChoiceFieldProps) {
+  const toLabel = (choice: string) => (choice === matchAll ? dialogTexts.all : choice)
+  return (
+    <div className={styles.choice}>
+      <span className="muted">{label}</span>
+      <SearchSelect
+        label={`${label}: ${toLabel(value)}`}
+        value={toLabel(value)}
+        shown={toLabel(value)}
+        options={() => choices.map(choice => ({ value: toLabel(choice), label: toLabel(choice) }))}
+        onChange={chosenLabel => onChange(chosenLabel === dialogTexts.all ? matchAll : chosenLabel)}
+        placeholder={dialogTexts.search}
+        nothing={dialogTexts.nothing}
+      />
+    </div>
   )
 }

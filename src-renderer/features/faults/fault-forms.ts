@@ -123,8 +123,11 @@ export const faultForms: Readonly<Record<FormName, FaultForm>> = forms
 export const formsFor = (isLocal: boolean): FormName[] =>
   (Object.keys(forms) as FormName[]).filter(name => isLocal || faultForms[name].isClientOnly === true)
 
-/** Whether the broker is required. For a request fault it is only an optional filter. */
-export const needsBroker = ({ fields }: FaultForm): boolean => 'broker' in fields && !('client' in fields)
+/** Whether the broker is required. For a fault that affects requests, it is only an optional filter. */
+export function needsBroker({ fields }: FaultForm): boolean {
+  const affectsRequests = 'client' in fields
+  return 'broker' in fields && !affectsRequests
+}
 
 /** Fills in a form's fields: the entered value, else the default, else the cluster's first broker or group. */
 export function fillDraft(
@@ -135,7 +138,9 @@ export function fillDraft(
   const defaults: FaultDraft = { ...form.fields, for: '1m' }
   const chooseValue = (name: FieldName) => {
     if (name === 'broker' && needsBroker(form)) return entered.broker || clusterDefaults.broker
-    return entered[name] ?? (name === 'coordinator' ? clusterDefaults.group : defaults[name])
+    // The field `coordinator` names the group whose coordinator changes.
+    if (name === 'coordinator') return entered.coordinator ?? clusterDefaults.group
+    return entered[name] ?? defaults[name]
   }
   return Object.fromEntries((Object.keys(defaults) as FieldName[]).map(name => [name, chooseValue(name) ?? '']))
 }
@@ -147,12 +152,14 @@ export function draftToFault({ fixed }: FaultForm, draft: FaultDraft): FaultFiel
 
 /** Converts a field to its type. An invalid number stays a string, so that the cluster reports the error. */
 function parseField(name: string, text: string): FaultFields[string] {
+  // `applied` is a checkbox, so any text means that it is checked.
   if (name === 'applied') return true
   // `cut` may be a list of broker ids, such as `2, 3`.
   if (name === 'cut' && /^\d+( *, *\d+)*$/.test(text)) return text.split(',').map(Number)
   return ['broker', 'count', 'registry'].includes(name) ? (parseWholeNumber(text).value ?? text) : text
 }
 
+/** Formats the fault as a call to the test library. */
 export function faultAsCode(fault: FaultFields): string {
   const toLiteral = (value: unknown) =>
     typeof value === 'string' && /^[\w .:*-]*$/.test(value) ? `'${value}'` : JSON.stringify(value)

@@ -32,7 +32,10 @@ const currentAgeMaxMs = 10_000
 
 const findAlarmTone = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
 
-/** The recent lag of each group, for the sparklines. It is a context, because new columns would make the table filter all rows again. */
+/**
+ * The recent lag of each group, for the sparklines. It is passed as a context, so that the columns stay the same when it changes.
+ * New columns would make the table filter all rows again.
+ */
 export const RecentLines = createContext<readonly GroupLagLine[] | undefined>(undefined)
 
 interface ColumnOptions {
@@ -55,10 +58,11 @@ export function groupColumns({ hasMoreGroups, isSampledInTurns, idLength }: Colu
     value: () => null,
     render: ({ group }) => <RecentLag group={group} />,
   }
-  // The sparkline goes after the first standard column, which is the finding.
   return [
     createIdColumn(idLength),
-    ...standardColumns.toSpliced(1, 0, sparklineColumn),
+    findingColumn,
+    sparklineColumn,
+    ...standardColumns,
     ...(isSampledInTurns ? [updatedColumn] : []),
   ]
 }
@@ -95,7 +99,7 @@ const extraPx = 56
 const idColumnMinPx = 140
 const idColumnMaxPx = 266
 
-/** Long ids get their room before the optional columns do. */
+/** The column's width follows the length of the ids, so that a narrow table drops `spare` columns rather than cutting the ids. */
 const createIdColumn = (idLength: number): Column<WatchedGroup> => ({
   id: 'group',
   title: columnTexts.group,
@@ -106,15 +110,16 @@ const createIdColumn = (idLength: number): Column<WatchedGroup> => ({
   render: ({ group }) => (group === '' ? <span className="muted">{texts.groups.emptyId}</span> : group),
 })
 
+const findingColumn: Column<WatchedGroup> = {
+  id: 'finding',
+  title: columnTexts.finding,
+  widthPx: 294,
+  grows: true,
+  value: ({ finding, isChecked }) => finding?.sentence ?? (isChecked ? null : columnTexts.notChecked),
+  render: row => <FindingCell {...row} />,
+}
+
 const standardColumns: readonly Column<WatchedGroup>[] = [
-  {
-    id: 'finding',
-    title: columnTexts.finding,
-    widthPx: 294,
-    grows: true,
-    value: ({ finding, isChecked }) => finding?.sentence ?? (isChecked ? null : columnTexts.notChecked),
-    render: row => <FindingCell {...row} />,
-  },
   { id: 'state', title: columnTexts.state, widthPx: 98, spare: 3, value: ({ state }) => formatGroupState(state) },
   {
     id: 'type',
@@ -173,7 +178,7 @@ const standardColumns: readonly Column<WatchedGroup>[] = [
     spare: 2,
     widthPx: 118,
     value: ({ worstLag, pastEnd }) => {
-      if (pastEnd !== null && pastEnd !== undefined) return texts.pastEnd.one(partitionName(pastEnd), pastEnd.records)
+      if (pastEnd !== null && pastEnd !== undefined) return texts.pastEnd.cell(partitionName(pastEnd), pastEnd.records)
       return worstLag === null || worstLag.lag === 0 ? null : formatPartitionLag(worstLag)
     },
     render: group => <WorstPartition group={group} />,
@@ -221,7 +226,7 @@ function WorstPartition({ group: { worstLag, pastEnd } }: { readonly group: Grou
   if (pastEnd !== null && pastEnd !== undefined)
     return (
       <span className="bad" title={texts.pastEnd.hint}>
-        {texts.pastEnd.one(partitionName(pastEnd), pastEnd.records)}
+        {texts.pastEnd.cell(partitionName(pastEnd), pastEnd.records)}
       </span>
     )
   return worstLag === null || worstLag.lag === 0 ? unknownText : formatPartitionLag(worstLag)

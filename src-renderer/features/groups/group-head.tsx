@@ -30,8 +30,8 @@ interface GroupHeadProps {
   /** The verdict is based on the first finding. */
   readonly findings: readonly Finding[]
   /** The record to link to if no finding names one. */
-  readonly next: PartitionPosition | undefined
-  /** The group has no members, and `next` is its oldest waiting record. */
+  readonly nextRecord: PartitionPosition | undefined
+  /** The group has no members, and `nextRecord` is its oldest waiting record. */
   readonly isStopped?: boolean
   /** A share group's page lists the records itself, so one button is enough. */
   readonly isShareGroup?: boolean
@@ -43,47 +43,21 @@ export function GroupHead({
   group,
   verdict,
   findings,
-  next: nextRecord,
+  nextRecord,
   isStopped = false,
   isShareGroup = false,
 }: GroupHeadProps) {
-  const { finding, tone, main, rest: detailText } = verdict
   const stuckRecords = findings.flatMap(({ about }) => ('records' in about ? (about.records ?? []) : []))
+  const needsAttention = verdict.tone !== 'good' && verdict.tone !== 'muted'
+  const linkedRecord = needsAttention && stuckRecords.length === 0 ? nextRecord : undefined
+  const stoppedAtText = isStopped && linkedRecord !== undefined ? describeStoppedAt(linkedRecord) : ''
   const shareRecord = isShareGroup ? stuckRecords[0] : undefined
   const otherFindings = findings.slice(1)
   const poisonFinding = findings.find(it => it.id === 'poison-record')
-  // Only the first sentence of the details fits on the headline's line.
-  const { main: firstSentence, rest: laterSentences } = firstAndRest(detailText)
-  const needsAttention = tone !== 'good' && tone !== 'muted'
-  const linksToNextRecord = stuckRecords.length === 0 && needsAttention && nextRecord !== undefined
-  const stoppedAtText =
-    linksToNextRecord && isStopped ? lagTexts.stoppedAt(partitionName(nextRecord), formatCount(nextRecord.offset)) : ''
-  const plainNote = `${laterSentences} ${stoppedAtText}`.trim() || undefined
-  const advice = finding && (
-    <>
-      {detailText} {stoppedAtText}
-      <br />
-      <b>{lagTexts.cure}</b> {finding.cure} <FindingHelp id={finding.id} />
-    </>
-  )
   return (
     <>
-      <PageHead tone={tone} main={main} rest={finding === null ? firstSentence : ''} note={advice ?? plainNote}>
-        {finding?.id === 'held-by-transaction' ? (
-          <Button tone="primary" onClick={() => openPage({ kind: 'transactions', connection })}>
-            {lagTexts.showTransactions}
-          </Button>
-        ) : (
-          linksToNextRecord && (
-            <Button
-              tone="primary"
-              title={lagTexts.openRecordHint(partitionName(nextRecord))}
-              onClick={() => openRecord(connection, nextRecord)}
-            >
-              {lagTexts.openRecord}
-            </Button>
-          )
-        )}
+      <PageHead tone={verdict.tone} main={verdict.main} {...arrangeDetails(verdict, stoppedAtText)}>
+        <MainAction connection={connection} finding={verdict.finding} nextRecord={linkedRecord} />
         {shareRecord !== undefined && (
           <Button tone="primary" title={formatRecordLabel(shareRecord)} onClick={() => openRecord(connection, shareRecord)}>
             {shareTexts.table.open}
@@ -98,6 +72,52 @@ export function GroupHead({
         </RecordButtons>
       )}
     </>
+  )
+}
+
+const describeStoppedAt = (record: PartitionPosition): string =>
+  lagTexts.stoppedAt(partitionName(record), formatCount(record.offset))
+
+/**
+ * Divides the verdict's details between the headline's line (`rest`) and the note below it. Without a finding, the first sentence
+ * follows the headline. With a finding, all details go into the note, followed by the suggested fix.
+ */
+function arrangeDetails({ finding, rest: details }: Verdict, stoppedAtText: string): { rest: string; note: ReactNode } {
+  if (finding === null) {
+    const { main: firstSentence, rest: laterSentences } = firstAndRest(details)
+    return { rest: firstSentence, note: `${laterSentences} ${stoppedAtText}`.trim() || undefined }
+  }
+  const note = (
+    <>
+      {details} {stoppedAtText}
+      <br />
+      <b>{lagTexts.whatToDo}</b> {finding.cure} <FindingHelp id={finding.id} />
+    </>
+  )
+  return { rest: '', note }
+}
+
+interface MainActionProps extends Pick<GroupHeadProps, 'connection' | 'nextRecord'> {
+  readonly finding: Finding | null
+}
+
+/** Opens the Transactions page if an open transaction blocks the group, and otherwise the group's next record. */
+function MainAction({ connection, finding, nextRecord }: MainActionProps) {
+  if (finding?.id === 'held-by-transaction')
+    return (
+      <Button tone="primary" onClick={() => openPage({ kind: 'transactions', connection })}>
+        {lagTexts.showTransactions}
+      </Button>
+    )
+  if (nextRecord === undefined) return null
+  return (
+    <Button
+      tone="primary"
+      title={lagTexts.openRecordHint(partitionName(nextRecord))}
+      onClick={() => openRecord(connection, nextRecord)}
+    >
+      {lagTexts.openRecord}
+    </Button>
   )
 }
 

@@ -1,6 +1,6 @@
 // The page of one consumer group or share group.
 // For a group with very many partitions, the polled detail is abridged: it has the totals, but only the partitions with the
-// highest lag. Views that need all partitions load them with `WholeDetail`. The `flight` view shows a share group's in-flight records.
+// highest lag. Views that need all partitions load them with `WholeDetail`.
 import { useState } from 'react'
 import { Ellipsis, RefreshCw } from 'lucide-react'
 import type { GroupDetail, PastEnd } from '../../../src-main/contract/views/groups.ts'
@@ -46,7 +46,12 @@ const groupTexts = texts.group
 const refreshMs = 2_000
 const diagnosisRefreshMs = 1_000
 
-type View = 'flight' | 'lag' | 'topology' | 'members' | 'rebalances' | 'offsets' | 'settings'
+type View = 'in-flight' | 'lag' | 'topology' | 'members' | 'rebalances' | 'offsets' | 'settings'
+
+/** These views begin with the group's diagnosis. The others show a strip of recent events instead. */
+const viewsWithHeadline: readonly View[] = ['lag', 'in-flight', 'topology']
+/** These views work with an abridged detail. */
+const abridgedViews: readonly View[] = ['lag', 'members']
 
 interface GroupPageProps {
   readonly connection: string
@@ -67,12 +72,15 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
   const committedTopics = useCommittedTopics(connection, group, detailCall.data)
   const isShare = detailCall.data !== undefined && isShareGroup(detailCall.data.summary)
   const isLocal = useConnection(connection)?.kind === 'local'
-  const view = chosenView ?? (isShare && isLocal ? 'flight' : 'lag')
-  const hasHeadline = view === 'lag' || view === 'flight' || view === 'topology'
+  // Only the local cluster can show a share group's in-flight records.
+  const defaultView = isShare && isLocal ? 'in-flight' : 'lag'
+  const view = chosenView ?? defaultView
+  const hasHeadline = viewsWithHeadline.includes(view)
   const tabs = buildTabs(detailCall.data, rebalances.events.length, view)
-  usePageAction({ kind: 'group', connection, group }, 'reset-offsets', () => setDialog('reset'))
-  usePageAction({ kind: 'group', connection, group }, 'delete-offsets', detailCall.data && (() => setDialog('delete-offsets')))
-  usePageAction({ kind: 'group', connection, group }, 'delete-group', () => setDialog('delete'))
+  const route = { kind: 'group', connection, group } as const
+  usePageAction(route, 'reset-offsets', () => setDialog('reset'))
+  usePageAction(route, 'delete-offsets', detailCall.data && (() => setDialog('delete-offsets')))
+  usePageAction(route, 'delete-group', () => setDialog('delete'))
   return (
     <Page label={formatGroupName(group)}>
       <Bar isOpen={hasHeadline}>
@@ -100,7 +108,7 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
           <>
             <StableHeight>
               <MissingBanner missing={detail.missing} onRetry={() => void detailCall.reload()} />
-              {(view === 'lag' || view === 'members') && !isAwaitingFirstSample(detail) && <AbridgedBanner detail={detail} />}
+              {abridgedViews.includes(view) && !isAwaitingFirstSample(detail) && <AbridgedBanner detail={detail} />}
               <PastEndBanner pastEnd={detail.summary.pastEnd} />
               <PausedShopBanner connection={connection} group={group} />
             </StableHeight>
@@ -135,12 +143,12 @@ interface DetailViewProps {
 function DetailView({ view, feed, ...props }: DetailViewProps) {
   const { connection, detail, diagnosis } = props
   if (view === 'settings' || view === 'rebalances') return null
-  if (view !== 'lag' && view !== 'members')
+  if (!abridgedViews.includes(view))
     return (
       <WholeDetail connection={connection} detail={detail}>
         {wholeDetail => (
           <>
-            {view === 'flight' && <FlightView {...props} detail={wholeDetail} />}
+            {view === 'in-flight' && <FlightView {...props} detail={wholeDetail} />}
             {view === 'topology' && <TopologyView {...props} detail={wholeDetail} />}
             {view === 'offsets' && <OffsetsView detail={wholeDetail} />}
           </>
@@ -202,17 +210,18 @@ function useCommittedTopics(connection: string, group: string, detail: GroupDeta
   return [...new Set(committedPartitions.map(({ topic }) => topic))]
 }
 
-const buildTabs = (detail: GroupDetail | undefined, rebalanceCount: number, view: View): readonly TabItem<View>[] => [
-  { value: 'lag', label: groupTexts.lag },
-  ...(detail?.hasTopology === true || view === 'topology' ? [{ value: 'topology', label: topologyTexts.title } as const] : []),
-  {
-    value: 'members',
-    label: groupTexts.members,
-    ...(detail === undefined || !areMembersKnown(detail) ? {} : { count: detail.members.length }),
-  },
-  { value: 'rebalances', label: groupTexts.rebalances, ...(rebalanceCount === 0 ? {} : { count: rebalanceCount }) },
-  { value: 'offsets', label: groupTexts.offsets },
-]
+function buildTabs(detail: GroupDetail | undefined, rebalanceCount: number, view: View): readonly TabItem<View>[] {
+  const hasTopologyTab = detail?.hasTopology === true || view === 'topology'
+  const memberBadge = detail !== undefined && areMembersKnown(detail) ? { count: detail.members.length } : {}
+  const rebalanceBadge = rebalanceCount > 0 ? { count: rebalanceCount } : {}
+  return [
+    { value: 'lag', label: groupTexts.lag },
+    ...(hasTopologyTab ? [{ value: 'topology', label: topologyTexts.title } as const] : []),
+    { value: 'members', label: groupTexts.members, ...memberBadge },
+    { value: 'rebalances', label: groupTexts.rebalances, ...rebalanceBadge },
+    { value: 'offsets', label: groupTexts.offsets },
+  ]
+}
 
 /** Share group members join and leave without pausing the group, so the Rebalances tab appears only when a link opens it. */
 const toShareGroupTabs = (
@@ -220,7 +229,7 @@ const toShareGroupTabs = (
   view: View,
   isLocal: boolean,
 ): readonly TabItem<View>[] => [
-  ...(isLocal ? [{ value: 'flight', label: shareTexts.flight } as const] : []),
+  ...(isLocal ? [{ value: 'in-flight', label: shareTexts.flight } as const] : []),
   ...consumerGroupTabs.filter(it => it.value !== 'rebalances' || view === 'rebalances'),
   { value: 'settings', label: shareTexts.settings },
 ]
@@ -236,7 +245,7 @@ function GroupSummaryLine({ detail }: { readonly detail: GroupDetail }) {
       </span>
     )
   }
-  const facts = [
+  const details = [
     ...(areMembersKnown(detail) ? [groupTexts.memberCount(members.length)] : []),
     ...(summary.coordinatorId === null ? [] : [groupTexts.coordinator(summary.coordinatorId)]),
     ...(epoch === null ? [] : [groupTexts.epoch(epoch)]),
@@ -245,11 +254,11 @@ function GroupSummaryLine({ detail }: { readonly detail: GroupDetail }) {
   return (
     <>
       <Chip>{formatGroupState(summary.state)}</Chip>
-      {/* A narrow bar has no room for both this and the Topology tab. */}
+      {/* A narrow bar has no room for both this chip and the Topology tab, so it hides whatever has the class `facts`. */}
       <span className={detail.hasTopology && styles.facts}>
         <Chip>{groupTexts.protocol(summary.type)}</Chip>
       </span>
-      <span className={classes('muted cut', styles.facts)}>{facts.join(' · ')}</span>
+      <span className={classes('muted cut', styles.facts)}>{details.join(' · ')}</span>
     </>
   )
 }

@@ -1,7 +1,6 @@
 // The lag chart on a group's page. It shows either the lag in records (unit `count`), as a total and per partition, or the age of
 // the oldest unconsumed record (unit `time`).
-// Its data is `merged` from the stored history and the live samples. That is a list of moments: each is a sample, or marks a gap
-// in which nothing was sampled, where the lines are interrupted.
+// It merges the stored history with the live samples. The lines are interrupted at gaps, in which nothing was sampled.
 import { useMemo, useRef, useState, type ReactNode } from 'react'
 import { Download } from 'lucide-react'
 import { hourMs, minuteMs } from '../../../src-main/shared/time/time-units.ts'
@@ -42,15 +41,13 @@ import { partitionColour } from '../../widgets/display/marks.tsx'
 import { StableHeight } from '../../widgets/layout/stable-height.tsx'
 
 const lagTexts = texts.lag
-/** The unit after a count: the first word of the label for records. */
-const countUnitText = lagTexts.records.toLowerCase().split(' ')[0] ?? ''
 
 /** The height of everything but the chart: the summary, the figures and six partition rows. */
 const otherPartsPx = 540
 const chartMinPx = 220
 const chartMaxPx = 480
 
-/** Distinguishes partitions that have the same number in different topics. */
+/** A partition's colour follows from its number. If two topics share a number, one line gets another colour from this palette. */
 const palette = Array.from({ length: 8 }, (_, partition) => partitionColour(partition))
 
 type Unit = 'count' | 'time'
@@ -72,12 +69,12 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
   const shownRange = useShownRange()
   const { spanMs, zoom, setZoom } = shownRange
   const storedHistory = useStoredLag(connection, group, spanMs, zoom)
-  const merged = useMemo(() => mergeLagHistory(storedHistory.data ?? null, feed.history), [storedHistory.data, feed.history])
-  const lastMs = merged.moments.at(-1)?.atMs ?? 0
-  const firstMs = merged.moments[0]?.atMs ?? 0
+  const history = useMemo(() => mergeLagHistory(storedHistory.data ?? null, feed.history), [storedHistory.data, feed.history])
+  const lastMs = history.moments.at(-1)?.atMs ?? 0
+  const firstMs = history.moments[0]?.atMs ?? 0
   const range = useMemo(() => zoom ?? newestRange(lastMs, spanMs, firstMs), [zoom, lastMs, spanMs, firstMs])
   const [choice, setChoice] = useState(noChoice)
-  const { legendSeries, drawnSeries, listByLag, partitionCount } = useSeries(merged, { unit, range, choice })
+  const { legendSeries, drawnSeries, listByLag, partitionCount } = useSeries(history, { unit, range, choice })
   const marks = useRebalanceMarks(connection, group, range)
   const heightPx = Math.min(chartMaxPx, Math.max(chartMinPx, useWindowHeight() - otherPartsPx))
   const isCount = unit === 'count'
@@ -105,12 +102,12 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
           <Grow />
           <Segmented label={lagTexts.unit} options={lagTexts.units} value={unit} onChange={setUnit} />
           <PictureButton box={chart} zoom={zoom} title={lagTexts.pictureTitle(group)} lines={drawnSeries} />
-          <ExportMenu group={group} merged={merged} />
+          <ExportMenu group={group} history={history} />
         </div>
         {feed.problem !== null && <Banner tone="warn">{lagTexts.noSample(feed.problem.message)}</Banner>}
         {storedHistory.failure !== undefined && <Banner tone="warn">{lagTexts.noHistory(storedHistory.failure.message)}</Banner>}
       </StableHeight>
-      {!hasLag(merged) ? (
+      {!hasLag(history) ? (
         <NoLag isWaiting={feed.history === null} />
       ) : (
         <div ref={chart}>
@@ -124,15 +121,15 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
             label={isCount ? lagTexts.countChart : lagTexts.timeChart}
             formatValue={isCount ? formatChartCount : formatAge}
             unit={isCount ? 'number' : 'milliseconds'}
-            {...(isCount ? { unitText: countUnitText } : {})}
+            {...(isCount ? { unitText: lagTexts.countUnit } : {})}
             heightPx={heightPx}
           />
         </div>
       )}
-      {isCount && <OmissionsNote merged={merged} range={range} />}
+      {isCount && <OmissionsNote history={history} range={range} />}
       <LagOverview connection={connection} group={group} nowMs={lastMs} shown={shownRange} />
       {zoom !== null && (
-        <LagExplanationPanel connection={connection} group={group} range={zoom} records={buildTotalSeries(merged).points} />
+        <LagExplanationPanel connection={connection} group={group} range={zoom} records={buildTotalSeries(history).points} />
       )}
     </section>
   )
@@ -145,31 +142,32 @@ interface SeriesOptions {
 }
 
 /** Builds the series for the total lag, and for the selected partitions or else those with the highest lag. */
-function useSeries(merged: MergedLag, { unit, range, choice }: SeriesOptions) {
+function useSeries(history: MergedLag, { unit, range, choice }: SeriesOptions) {
   return useMemo(() => {
-    const partitionSeries = unit === 'count' ? buildPartitionSeries(merged) : []
-    const listByLag = () => rankPartitionsByLag(merged, range).flatMap(index => partitionSeries[index] ?? [])
+    const partitionSeries = unit === 'count' ? buildPartitionSeries(history) : []
+    const listByLag = () => rankPartitionsByLag(history, range).flatMap(index => partitionSeries[index] ?? [])
     const { chosen: chosenIds, hidden: hiddenIds } = choice
-    const partitionIds = new Set(chosenIds ?? listFirstIds(listByLag()))
-    const legendSeries = unit === 'count' ? withTotalSeries(merged, partitionSeries, partitionIds) : buildAgeSeries(merged)
+    const partitionIds = new Set(chosenIds ?? listTopIds(listByLag()))
+    const legendSeries = unit === 'count' ? withTotalSeries(history, partitionSeries, partitionIds) : buildAgeSeries(history)
     return {
       listByLag,
       partitionCount: partitionSeries.length,
       legendSeries,
       drawnSeries: legendSeries.filter(({ id }) => !hiddenIds.has(id)),
     }
-  }, [merged, unit, range, choice])
+  }, [history, unit, range, choice])
 }
 
-const listFirstIds = (series: readonly ChartSeries[]): string[] => series.slice(0, linesMax).map(({ id }) => id)
+/** Takes as many series as the chart can draw. */
+const listTopIds = (series: readonly ChartSeries[]): string[] => series.slice(0, linesMax).map(({ id }) => id)
 
 /** Returns the total and the given partitions. A single partition equals the total, so one line with its name represents both. */
 function withTotalSeries(
-  merged: MergedLag,
+  history: MergedLag,
   partitions: readonly ChartSeries[],
   ids: ReadonlySet<string>,
 ): readonly ChartSeries[] {
-  const total = buildTotalSeries(merged)
+  const total = buildTotalSeries(history)
   if (partitions.length === 1) return partitions.map(({ id, name }) => ({ ...total, id, name }))
   const selectedSeries = partitions.filter(({ id }) => ids.has(id))
   return [total, ...withDistinctColours(selectedSeries, palette)]
@@ -189,16 +187,18 @@ function useStoredLag(connection: string, group: string, spanMs: number, zoom: T
 }
 
 /** Whether there is anything to draw. A period may have total lags without any stored partitions. */
-const hasLag = ({ partitions, moments }: MergedLag): boolean =>
-  moments.some(moment => partitions.length > 0 || (!('isGap' in moment) && moment.lag.kind !== 'unknown'))
+function hasLag({ partitions, moments }: MergedLag): boolean {
+  if (partitions.length > 0) return moments.length > 0
+  return moments.some(moment => !('isGap' in moment) && moment.lag.kind !== 'unknown')
+}
 
 /** Says what the chart leaves out. */
-function OmissionsNote({ merged, range }: { readonly merged: MergedLag; readonly range: TimeRange }) {
-  const { partitions, moments, omittedPartitions = 0, isDownsampled } = merged
+function OmissionsNote({ history, range }: { readonly history: MergedLag; readonly range: TimeRange }) {
+  const { partitions, moments, omittedPartitions = 0, isDownsampled } = history
   const hasTotalOnlySamples = moments.some(it => isTotalOnly(it) && it.atMs >= range.fromMs && it.atMs <= range.toMs)
   const notes = [
     ...(isDownsampled === true ? [lagTexts.downsampled] : []),
-    ...(hasTotalOnlySamples && partitions.length !== 1 ? [lagTexts.thinned] : []),
+    ...(hasTotalOnlySamples && partitions.length !== 1 ? [lagTexts.sparsePartitions] : []),
     ...(omittedPartitions > 0 ? [lagTexts.omitted(partitions.length, partitions.length + omittedPartitions)] : []),
   ]
   return notes.length === 0 ? null : <p className="muted">{notes.join(' ')}</p>
@@ -209,15 +209,15 @@ function NoLag({ isWaiting }: { readonly isWaiting: boolean }) {
   return <EmptyState title={lagTexts.none}>{lagTexts.noneHint}</EmptyState>
 }
 
-function ExportMenu({ group, merged }: { readonly group: string; readonly merged: MergedLag }) {
+function ExportMenu({ group, history }: { readonly group: string; readonly history: MergedLag }) {
   const csvName = fileNameOf(group, 'lag', 'csv')
   const jsonName = fileNameOf(group, 'lag', 'json')
   const entries: MenuEntry[] = [
-    { label: lagTexts.downloadCsv, run: () => downloadText(csvName, formatLagAsCsv(merged), 'text/csv') },
-    { label: lagTexts.downloadJson, run: () => downloadText(jsonName, formatLagAsJson(group, merged), 'application/json') },
+    { label: lagTexts.downloadCsv, run: () => downloadText(csvName, formatLagAsCsv(history), 'text/csv') },
+    { label: lagTexts.downloadJson, run: () => downloadText(jsonName, formatLagAsJson(group, history), 'application/json') },
     { kind: 'separator' },
-    { label: lagTexts.copyCsv, run: () => void copyText(formatLagAsCsv(merged), lagTexts.copiedCsv) },
-    { label: lagTexts.copyJson, run: () => void copyText(formatLagAsJson(group, merged), lagTexts.copiedJson) },
+    { label: lagTexts.copyCsv, run: () => void copyText(formatLagAsCsv(history), lagTexts.copiedCsv) },
+    { label: lagTexts.copyJson, run: () => void copyText(formatLagAsJson(group, history), lagTexts.copiedJson) },
   ]
   return (
     <Menu entries={entries} align="end">
@@ -228,6 +228,7 @@ function ExportMenu({ group, merged }: { readonly group: string; readonly merged
   )
 }
 
+/** A sample, or the start of a gap. */
 type Moment = MergedLag['moments'][number]
 
 /** Whether a sample was stored with only its total lag, and without the lags of the partitions. */

@@ -11,39 +11,6 @@ import type { TimeRange } from '../../charts/series.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { csvCell } from '../../../src-main/shared/csv/csv-cell.ts'
 
-/** Formats one row per sample, with its time both in ISO 8601 and in epoch milliseconds. Gaps are omitted. */
-export function formatLagAsCsv({ partitions, moments }: MergedLag): string {
-  const header = [
-    'time',
-    'time_ms',
-    'lag',
-    'lag_ms',
-    'committed_per_second',
-    'appended_per_second',
-    ...partitions.map(partitionName),
-    'lag_kind',
-  ]
-  const rows = moments.flatMap(moment => ('isGap' in moment ? [] : [toCsvRow(moment)]))
-  const lines = [header, ...rows].map(cells => cells.map(csvCell).join(','))
-  return `${lines.join('\r\n')}\r\n`
-}
-
-const toCsvRow = (sample: LagSample) => [
-  new Date(sample.atMs).toISOString(),
-  sample.atMs,
-  knownRecords(sample.lag),
-  sample.lagMs,
-  sample.committedPerSecond,
-  sample.appendedPerSecond,
-  ...sample.lags,
-  sample.lag.kind,
-]
-
-export function formatLagAsJson(group: string, { moments, ...history }: MergedLag): string {
-  const samples = moments.filter(moment => !('isGap' in moment))
-  return `${JSON.stringify({ group, ...history, samples }, null, 1)}\n`
-}
-
 /** Beyond this many live samples, the oldest are dropped. */
 export const liveSamplesMax = 900
 
@@ -55,6 +22,7 @@ export interface LagFeed {
 
 export const noFeed: LagFeed = { history: null, problem: null }
 
+/** Applies an item of the live stream, which sends the recent history first, and then one sample at a time. */
 export function applyLagItem(feed: LagFeed, item: LagItem): LagFeed {
   if (item.kind === 'failure') return { ...feed, problem: { message: item.failure.message, atMs: item.atMs } }
   if (item.kind === 'history') return { history: item.history, problem: null }
@@ -62,8 +30,6 @@ export function applyLagItem(feed: LagFeed, item: LagItem): LagFeed {
   const samples = [...feed.history.samples.slice(-(liveSamplesMax - 1)), item.sample]
   return { history: { ...feed.history, samples }, problem: null }
 }
-
-type Partition = LagHistory['partitions'][number]
 
 /** A sample, or the start of a gap. */
 type Moment = LagSample | { readonly atMs: number; readonly isGap: true }
@@ -73,50 +39,63 @@ export interface MergedLag extends Omit<LagHistory, 'group' | 'samples'> {
   readonly moments: readonly Moment[]
 }
 
-/** Merges stored and live samples; live ones take precedence. Inserts a gap where a sample reports one, and at restarts. */
+/** Merges stored and live samples, and marks the gaps. Where both cover the same time, the live samples take precedence. */
 export function mergeLagHistory(stored: LagHistory | null, live: LagHistory | null): MergedLag {
   const { partitions, omittedPartitions } = choosePartitions(stored, live)
   const restartsAtMs = stored?.restartsAtMs ?? []
   const liveSamples = alignSamples(live, partitions)
-  const liveFromMs = liveSamples[0]?.atMs ?? Number.POSITIVE_INFINITY
+  const firstLiveSample = liveSamples[0]
+  const liveFromMs = firstLiveSample?.atMs ?? Number.POSITIVE_INFINITY
   const olderStoredSamples = alignSamples(stored, partitions).filter(sample => sample.atMs < liveFromMs)
-  const allSamples = [...olderStoredSamples, ...liveSamples]
-  // A group's lag is unknown before its first commit.
-  const firstKnownIndex = allSamples.findIndex(({ lag, lags }) => lag.kind !== 'unknown' || lags.some(it => it !== null))
-  const samples = allSamples.slice(Math.max(0, firstKnownIndex))
-  const firstOverlappingStored = stored?.samples[olderStoredSamples.length]
-  const findGapStart = (previousSample: LagSample, nextSample: LagSample): number | undefined => {
-    const gapSinceMs = findGap(previousSample, nextSample, restartsAtMs)
-    if (gapSinceMs !== undefined) return gapSinceMs
-    const isFirstLive = nextSample === liveSamples[0]
-    return isFirstLive && !reachesLive(previousSample, firstOverlappingStored, liveFromMs) ? previousSample.atMs : undefined
+  const firstReplacedSample = stored?.samples[olderStoredSamples.length]
+  const findGapStart = (previous: LagSample, next: LagSample): number | undefined => {
+    if (hasRestartBetween(previous, next, restartsAtMs)) return previous.atMs
+    if (next.gapSinceMs !== undefined) return next.gapSinceMs
+    if (next === firstLiveSample && hasGapBeforeLive(previous, firstReplacedSample, liveFromMs)) return previous.atMs
+    return undefined
   }
-  const moments: Moment[] = []
-  for (const [at, sample] of samples.entries()) {
-    const previousSample = samples[at - 1]
-    const gapStartMs = previousSample && findGapStart(previousSample, sample)
-    if (gapStartMs !== undefined) moments.push({ atMs: gapStartMs + 1, isGap: true })
-    moments.push(sample)
-  }
+  const samples = dropLeadingUnknown([...olderStoredSamples, ...liveSamples])
   return {
     partitions,
     restartsAtMs,
-    moments,
+    moments: insertGaps(samples, findGapStart),
     ...(omittedPartitions > 0 && { omittedPartitions }),
     ...(stored?.isDownsampled === true && { isDownsampled: true }),
   }
 }
 
-/** Returns the start of the gap between two samples, if there is one. */
-const findGap = (previousSample: LagSample, nextSample: LagSample, restartsAtMs: readonly number[]): number | undefined =>
-  restartsAtMs.some(atMs => atMs > previousSample.atMs && atMs <= nextSample.atMs) ? previousSample.atMs : nextSample.gapSinceMs
+const hasRestartBetween = (previous: LagSample, next: LagSample, restartsAtMs: readonly number[]): boolean =>
+  restartsAtMs.some(atMs => atMs > previous.atMs && atMs <= next.atMs)
 
 /**
- * Whether the stored history continues without a gap from `lastStored` to the live samples. If a later stored sample exists, it
- * says whether a gap began before them. Otherwise the distance in time decides.
+ * Whether sampling was interrupted between the last stored sample that is used and the first live one. If the stored history goes
+ * on, its next sample says so. Otherwise the distance in time decides.
  */
-const reachesLive = (lastStored: LagSample, nextStored: LagSample | undefined, liveFromMs: number): boolean =>
-  nextStored === undefined ? liveFromMs - lastStored.atMs <= storedGapMs : (nextStored.gapSinceMs ?? liveFromMs) >= liveFromMs
+function hasGapBeforeLive(lastStored: LagSample, nextStored: LagSample | undefined, liveFromMs: number): boolean {
+  if (nextStored === undefined) return liveFromMs - lastStored.atMs > storedGapMs
+  return nextStored.gapSinceMs !== undefined && nextStored.gapSinceMs < liveFromMs
+}
+
+/** Drops the samples from before the group's first commit, when its lag was unknown. Keeps all if the lag was never known. */
+function dropLeadingUnknown(samples: readonly LagSample[]): readonly LagSample[] {
+  const firstKnownIndex = samples.findIndex(({ lag, lags }) => lag.kind !== 'unknown' || lags.some(it => it !== null))
+  return firstKnownIndex < 0 ? samples : samples.slice(firstKnownIndex)
+}
+
+function insertGaps(
+  samples: readonly LagSample[],
+  findGapStart: (previous: LagSample, next: LagSample) => number | undefined,
+): Moment[] {
+  const moments: Moment[] = []
+  for (const [index, sample] of samples.entries()) {
+    const previousSample = samples[index - 1]
+    const gapStartMs = previousSample && findGapStart(previousSample, sample)
+    // The extra millisecond puts the gap after the last sample before it.
+    if (gapStartMs !== undefined) moments.push({ atMs: gapStartMs + 1, isGap: true })
+    moments.push(sample)
+  }
+  return moments
+}
 
 /**
  * Returns the group's current partitions. If they are too many to copy into every stored sample, it returns those with the
@@ -128,14 +107,19 @@ function choosePartitions(stored: LagHistory | null, live: LagHistory | null) {
   const omittedPartitions = live.omittedPartitions ?? 0
   if (stored === null || live.partitions.length <= countPartitionsAllowed(stored.samples.length))
     return { partitions: live.partitions, omittedPartitions }
-  const storedPeaks = new Map(
-    findPartitionPeaks(stored).map((peak, at) => [partitionName(stored.partitions[at] as Partition), peak]),
-  )
-  const peaks = findPartitionPeaks(live).map((peak, at) =>
-    Math.max(peak, storedPeaks.get(partitionName(live.partitions[at] as Partition)) ?? 0),
-  )
-  const partitions = selectPartitions(peaks, stored.samples.length).flatMap(at => live.partitions[at] ?? [])
+  const selectedIndexes = selectPartitions(findCombinedPeaks(stored, live), stored.samples.length)
+  const partitions = selectedIndexes.flatMap(index => live.partitions[index] ?? [])
   return { partitions, omittedPartitions: omittedPartitions + live.partitions.length - partitions.length }
+}
+
+/** For each live partition, returns its highest lag in either history. */
+function findCombinedPeaks(stored: LagHistory, live: LagHistory): number[] {
+  const storedPeaks = findPartitionPeaks(stored)
+  const storedPeaksByName = new Map(stored.partitions.map((partition, index) => [partitionName(partition), storedPeaks[index]]))
+  const livePeaks = findPartitionPeaks(live)
+  return live.partitions.map((partition, index) =>
+    Math.max(livePeaks[index] ?? 0, storedPeaksByName.get(partitionName(partition)) ?? 0),
+  )
 }
 
 /** Reorders each sample's lags to match the given partitions. */
@@ -180,4 +164,37 @@ export function rankPartitionsByLag({ partitions, moments }: MergedLag, { fromMs
     for (let at = 0; at < peakLags.length; at += 1) peakLags[at] = Math.max(peakLags[at] ?? 0, moment.lags[at] ?? 0)
   }
   return [...partitions.keys()].sort((a, b) => (peakLags[b] ?? 0) - (peakLags[a] ?? 0))
+}
+
+/** Formats one row per sample, with its time both in ISO 8601 and in epoch milliseconds. Gaps are omitted. */
+export function formatLagAsCsv({ partitions, moments }: MergedLag): string {
+  const header = [
+    'time',
+    'time_ms',
+    'lag',
+    'lag_ms',
+    'committed_per_second',
+    'appended_per_second',
+    ...partitions.map(partitionName),
+    'lag_kind',
+  ]
+  const rows = moments.flatMap(moment => ('isGap' in moment ? [] : [toCsvRow(moment)]))
+  const lines = [header, ...rows].map(cells => cells.map(csvCell).join(','))
+  return `${lines.join('\r\n')}\r\n`
+}
+
+const toCsvRow = (sample: LagSample) => [
+  new Date(sample.atMs).toISOString(),
+  sample.atMs,
+  knownRecords(sample.lag),
+  sample.lagMs,
+  sample.committedPerSecond,
+  sample.appendedPerSecond,
+  ...sample.lags,
+  sample.lag.kind,
+]
+
+export function formatLagAsJson(group: string, { moments, ...history }: MergedLag): string {
+  const samples = moments.filter(moment => !('isGap' in moment))
+  return `${JSON.stringify({ group, ...history, samples }, null, 1)}\n`
 }

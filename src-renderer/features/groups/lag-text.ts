@@ -1,3 +1,5 @@
+// Formats what the group pages show: lag trends, catch-up times, states, members and rebalances. The last part adapts the group id
+// in the sentence of a finding.
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { stripBidiControls } from '../../common/monitoring/sentence.ts'
 import type { GroupSummary, ListedGroup, RebalanceEvent, RebalanceMember } from '../../../src-main/contract/views/groups.ts'
@@ -42,7 +44,8 @@ export function formatCatchUp(input: CatchUp): string {
   if (isCaughtUp(lag)) return texts.trend.caughtUp
   if (isKeepingUp) return texts.trend.keepingUp
   if (secondsToCatchUp !== null) return formatDuration(Math.max(1_000, secondsToCatchUp * 1_000))
-  if (growthPerSecond === null || growthPerSecond < 0 || !hasProblem) return unknownText
+  const mayBeShrinking = growthPerSecond === null || growthPerSecond < 0
+  if (mayBeShrinking || !hasProblem) return unknownText
   return committedPerSecond === 0 ? texts.trend.notCommitted : texts.trend.never
 }
 
@@ -50,7 +53,8 @@ export function formatCatchUp(input: CatchUp): string {
 export function catchUpSortKey(group: ListedGroup): number | null {
   if (group.trend === 'keeping-up') return 0
   if (group.secondsToCatchUp !== null) return group.secondsToCatchUp
-  return group.lag.kind !== 'exact' || group.trendPerSecond === null ? null : Number.MAX_SAFE_INTEGER
+  const neverCatchesUp = group.lag.kind === 'exact' && group.trendPerSecond !== null
+  return neverCatchesUp ? Number.MAX_SAFE_INTEGER : null
 }
 
 /** Formats a group state, for example `PreparingRebalance` as `Preparing rebalance`. */
@@ -111,7 +115,7 @@ export function formatMovedPartitions({ moved, movedTotal }: Pick<RebalanceEvent
 export function formatTimeLag(lag: Lag, lagMs: number | null): string {
   if (lagMs === null || lag.kind === 'unknown') return unknownText
   if (lag.kind === 'at-least') return lagMs < 1_000 ? unknownText : `≥ ${formatAge(lagMs)}`
-  return lag.records > 0 && lagMs < 1_000 ? texts.lag.justWritten : formatAge(lagMs)
+  return lag.records > 0 && lagMs < 1_000 ? texts.lag.underOneSecond : formatAge(lagMs)
 }
 
 export const formatAge = (ms: number): string => (ms === 0 ? '0 s' : formatDuration(ms))
@@ -129,7 +133,8 @@ export function omitGroupId(sentence: string, group: string): string {
   const [mention, ...furtherMentions] = words.filter(word => isGroupMention(word, group))
   // With several mentions, one of them may be a topic or a member that has the same name.
   if (mention === undefined || furtherMentions.length > 0) return sentence
-  if (mention !== words[0]) return `${words.map(word => (word === mention ? 'the group' : word)).join(' ')}.`
+  const startsWithMention = mention === words[0]
+  if (!startsWithMention) return `${words.map(word => (word === mention ? 'the group' : word)).join(' ')}.`
   const afterMention = sentence.slice(mention.length + 1)
   return `${afterMention.charAt(0).toUpperCase()}${afterMention.slice(1)}`
 }
@@ -141,9 +146,9 @@ export const shortenGroupIds = (ids: readonly string[], charsMax: number): Reado
 const headlineIdCharsMax = 40
 
 /**
- * Makes a finding name its group in a way that tells it from the other groups. A finding may have shortened the id, as in
- * `billing-…-prod`, and left out the very part that differs. That mention is then replaced. Without exactly one mention, the id
- * is put before the sentence.
+ * Makes sure that a finding's sentence identifies its group. A finding shortens a long id, so that `billing-eu-prod` and
+ * `billing-us-prod` could both appear as `billing-…-prod`. Such a mention is replaced by a short form that keeps the difference.
+ * If the sentence has no mention or several, the id is put before it.
  */
 export function includeGroupId(sentence: string, group: string, otherGroups: readonly string[]): string {
   if (sentence.includes(group)) return sentence

@@ -32,6 +32,7 @@ interface LagViewProps {
   readonly diagnosis: GroupDiagnosis | undefined
 }
 
+/** The Lag tab of a group's page: the diagnosis, the lag chart, the table of partitions, and cards for the members. */
 export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
   const growth = useMemo(() => computePartitionGrowth(feed.history), [feed.history])
   const rows = useMemo(
@@ -49,7 +50,7 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
             group={detail.summary.group}
             verdict={diagnosis.verdict}
             findings={diagnosis.findings}
-            next={oldestWaitingRecord ?? findNextRecord(detail)}
+            nextRecord={oldestWaitingRecord ?? findNextRecord(detail)}
             isStopped={oldestWaitingRecord !== undefined}
           />
         )}
@@ -86,36 +87,34 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
 function findNextRecord({ summary, partitions }: GroupDetail): PartitionPosition | undefined {
   const { worstLag } = summary
   const worstPartition = partitions.find(({ topic, partition }) => topic === worstLag?.topic && partition === worstLag.partition)
-  if (worstPartition === undefined || worstPartition.committed === null || (worstPartition.lag ?? 0) <= 0) return undefined
-  return {
-    topic: worstPartition.topic,
-    partition: worstPartition.partition,
-    offset: Math.max(worstPartition.committed, worstPartition.startOffset ?? 0),
-  }
+  return worstPartition !== undefined && hasLag(worstPartition) ? findResumePosition(worstPartition) : undefined
 }
 
 /** Returns the oldest waiting record of a group without members. If a record crashed its consumer, that is the likeliest one. */
 function findOldestWaitingRecord({ summary, partitions, members, abridged }: GroupDetail): PartitionPosition | undefined {
-  // The abridged detail of a very large group may not have its members or its time lag yet.
+  // The detail of a very large group is abridged, and may not have its members or its time lag yet.
   const isIncomplete = abridged !== undefined && (summary.memberCount === null || summary.lagMs === null)
-  if (isIncomplete) return undefined
-  const laggingPartitions = members.length > 0 ? [] : partitions.filter(it => (it.lag ?? 0) > 0)
-  const oldestPartition = laggingPartitions.toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))[0]
-  const isOldestCertain =
-    summary.lag.kind === 'exact' && (laggingPartitions.length === 1 || laggingPartitions.every(it => it.lagMs !== null))
-  if (oldestPartition === undefined || oldestPartition.committed === null || !isOldestCertain) return undefined
-  return {
-    topic: oldestPartition.topic,
-    partition: oldestPartition.partition,
-    offset: Math.max(oldestPartition.committed, oldestPartition.startOffset ?? 0),
-  }
+  if (isIncomplete || members.length > 0 || summary.lag.kind !== 'exact') return undefined
+  const laggingPartitions = partitions.filter(hasLag)
+  const isOldestCertain = laggingPartitions.length === 1 || laggingPartitions.every(it => it.lagMs !== null)
+  if (!isOldestCertain) return undefined
+  const [oldestPartition] = laggingPartitions.toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
+  return oldestPartition && findResumePosition(oldestPartition)
 }
 
+const hasLag = ({ lag }: GroupPartition): boolean => (lag ?? 0) > 0
+
+/** Returns the committed offset, or the log start offset if the records at the committed offset have been deleted. */
+function findResumePosition({ topic, partition, committed, startOffset }: GroupPartition): PartitionPosition | undefined {
+  return committed === null ? undefined : { topic, partition, offset: Math.max(committed, startOffset ?? 0) }
+}
+
+/** The three numbers above the chart: the lag, the time lag, and the consume and produce rates. */
 function LagFigures({ detail, diagnosis }: Pick<LagViewProps, 'detail' | 'diagnosis'>) {
   const consumedPerSecond = diagnosis?.readPerSecond ?? null
   const producedPerSecond = diagnosis?.writtenPerSecond ?? null
   const { summary, partitions } = detail
-  // The detail is fetched separately, so its lag could contradict the headline.
+  // Prefer the lag of the diagnosis. The detail is fetched separately, so its lag could contradict the headline.
   const lag = diagnosis?.lag ?? summary.lag
   const oldestPartition = findOldestPartition(partitions)
   const lagMs = summary.lagMs ?? oldestPartition?.lagMs ?? null
@@ -135,7 +134,7 @@ function LagFigures({ detail, diagnosis }: Pick<LagViewProps, 'detail' | 'diagno
       />
       <Figure
         label={lagTexts.oldest}
-        value={isCaughtUp(lag) ? lagTexts.nothingUnread : formatTimeLag(lag, lagMs)}
+        value={isCaughtUp(lag) ? lagTexts.noTimeLag : formatTimeLag(lag, lagMs)}
         note={lag.kind !== 'unknown' && describeTimeLag(lag, lagMs, oldestPartition)}
       />
       <Figure
@@ -155,7 +154,7 @@ function findOldestPartition(partitions: readonly GroupPartition[]): GroupPartit
 }
 
 function describeTimeLag(lag: Lag, lagMs: number | null, oldestPartition: GroupPartition | undefined) {
-  if (isCaughtUp(lag)) return lagTexts.allRead
+  if (isCaughtUp(lag)) return lagTexts.allConsumed
   if (lagMs === null) return lagTexts.unknownAge
   return oldestPartition === undefined ? '' : partitionName(oldestPartition)
 }

@@ -1,3 +1,5 @@
+// Shows a group's members, each with its partitions and its health: as a table on the Members tab (`MembersView`), and as a few
+// cards on the Lag tab (`MemberCards`).
 import { groupedBy } from '../../common/grouped-by.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import type { GroupDiagnosis, MemberDiagnosis } from '../../../src-main/contract/views/findings.ts'
@@ -11,26 +13,6 @@ import { texts } from './texts.ts'
 import styles from './groups.module.css'
 import { formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 import { knownRecords, sumLags, toLag, toPartitionLag } from '../../../src-main/contract/lag.ts'
-
-const formatWholeSeconds = (ms: number): string => formatDuration(Math.max(1, Math.round(ms / 1_000)) * 1_000)
-
-/** Describes a member's problem, or returns an empty string if it is healthy. */
-function describeMemberProblem({ state, standing: stalled, stalledPartitions }: MemberDiagnosis, nowMs: number): string {
-  if (state === 'gone') return 'Gone.'
-  if (state === 'silent') return 'Silent.'
-  if (state !== 'stuck') return ''
-  const sinceMs = stalled.reduce((latest, partition) => Math.max(latest, partition.sinceMs), 0)
-  return `No commits on ${plural(stalledPartitions ?? stalled.length, 'partition')} for ${formatWholeSeconds(nowMs - sinceMs)}.`
-}
-
-/** Describes when the coordinator last heard from a member. Only local brokers report this. */
-function describeLastHeartbeat({ state, heardMs: lastHeartbeatMs, sessionEndsMs }: MemberDiagnosis, nowMs: number): string {
-  if (lastHeartbeatMs === null) return ''
-  const isAbsent = state === 'gone' || state === 'silent'
-  const isExpiring = isAbsent && sessionEndsMs !== null && sessionEndsMs > nowMs
-  const expiryText = isExpiring ? `; its session expires in ${formatWholeSeconds(sessionEndsMs - nowMs)}` : ''
-  return `Last heartbeat ${formatWholeSeconds(nowMs - lastHeartbeatMs)} ago${expiryText}.`
-}
 
 const memberTexts = texts.members
 
@@ -83,6 +65,27 @@ function buildMemberRows({ detail, diagnosis }: MembersProps): readonly MemberRo
       lastHeartbeat: describeLastHeartbeat(memberDiagnosis, nowMs),
     }
   })
+}
+
+const formatWholeSeconds = (ms: number): string => formatDuration(Math.max(1, Math.round(ms / 1_000)) * 1_000)
+
+/** Describes a member's problem, or returns an empty string if it is healthy. */
+function describeMemberProblem({ state, standing: stalled, stalledPartitions }: MemberDiagnosis, nowMs: number): string {
+  if (state === 'gone') return 'Gone.'
+  if (state === 'silent') return 'Silent.'
+  if (state !== 'stuck') return ''
+  const sinceMs = stalled.reduce((latest, partition) => Math.max(latest, partition.sinceMs), 0)
+  const stalledCount = stalledPartitions ?? stalled.length
+  return `No commits on ${plural(stalledCount, 'partition')} for ${formatWholeSeconds(nowMs - sinceMs)}.`
+}
+
+/** Describes when the coordinator last heard from a member. Only local brokers report this. */
+function describeLastHeartbeat({ state, heardMs: lastHeartbeatMs, sessionEndsMs }: MemberDiagnosis, nowMs: number): string {
+  if (lastHeartbeatMs === null) return ''
+  const isAbsent = state === 'gone' || state === 'silent'
+  const isExpiring = isAbsent && sessionEndsMs !== null && sessionEndsMs > nowMs
+  const expiryText = isExpiring ? `; its session expires in ${formatWholeSeconds(sessionEndsMs - nowMs)}` : ''
+  return `Last heartbeat ${formatWholeSeconds(nowMs - lastHeartbeatMs)} ago${expiryText}.`
 }
 
 const MemberHealth = ({ tone, problem, lastHeartbeat }: MemberRow) => (
@@ -196,7 +199,7 @@ export function MemberCards(props: MembersProps) {
             </Status>
             <AssignedPartitions {...card} />
             <p className="muted">
-              <MemberHealth {...card} /> {!isShareGroup(summary) && memberTexts.behind(card.lag)}
+              <MemberHealth {...card} /> {!isShareGroup(summary) && memberTexts.lag(card.lag)}
             </p>
           </li>
         ))}

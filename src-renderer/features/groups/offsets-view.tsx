@@ -54,7 +54,7 @@ const columns: readonly Column<GroupPartition>[] = [
 
 const shareColumns = columns
   .filter(({ id }) => id !== 'metadata')
-  .map(column => (column.id === 'committed' ? { ...column, title: texts.partitions.firstOpen } : column))
+  .map(column => (column.id === 'committed' ? { ...column, title: texts.partitions.startOffset } : column))
 
 /** Lists the committed offsets, as reported by the coordinator. */
 export function OffsetsView({ detail }: { readonly detail: GroupDetail }) {

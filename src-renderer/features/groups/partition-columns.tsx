@@ -150,7 +150,7 @@ export const partitionLagColumns: readonly Column<PartitionRow>[] = [
 /** A share group has no committed offsets, and several members may consume one partition. */
 export const sharePartitionColumns = partitionLagColumns.map(column =>
   column.id === 'committed'
-    ? { ...column, title: words.firstOpen, hint: words.firstOpenHint }
+    ? { ...column, title: words.startOffset, hint: words.startOffsetHint }
     : column.id === 'member'
       ? { ...column, title: words.members }
       : column,

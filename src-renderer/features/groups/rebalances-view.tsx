@@ -72,7 +72,7 @@ const columns: readonly Column<RebalanceEvent>[] = [
     widthPx: 90,
     align: 'end',
     value: ({ unsettledMs }) => unsettledMs,
-    render: ({ unsettledMs }) => (unsettledMs === null ? words.notSeen : formatDuration(unsettledMs)),
+    render: ({ unsettledMs }) => (unsettledMs === null ? words.unknownDuration : formatDuration(unsettledMs)),
     hint: words.durationHint,
   },
   {

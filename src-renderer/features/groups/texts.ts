@@ -82,7 +82,7 @@ export const texts = {
     noOffsets: 'This group has no committed offsets.',
   },
 
-  /** A group with too many partitions to request them at each refresh. */
+  /** For a group with so many partitions that each refresh loads only some of them. */
   abridged: {
     listed: (listed: number, all: number, age: string) =>
       `Read ${age} ago. Only the ${formatCount(listed)} partitions with the highest lag are listed; the totals cover all ${formatCount(all)}.`,
@@ -120,12 +120,12 @@ export const texts = {
     overview: 'Visible range',
     groups: 'Groups in the chart',
     group: 'Group',
-    behindNow: 'Current lag',
+    currentLag: 'Current lag',
     show: (group: string) => `Show ${group}`,
   },
 
   /** The explanation of a range that the user selected in a chart. */
-  story: {
+  explanation: {
     label: 'What happened',
     record: 'The record it was stuck on',
     openRecord: 'Open record',
@@ -134,7 +134,7 @@ export const texts = {
 
   pastEnd: {
     hint: 'The committed offset is past the end of the partition. A consumer that starts there follows its auto.offset.reset setting.',
-    one: (partition: string, records: number) => `${partition}: ${formatCount(records)} past the end`,
+    cell: (partition: string, records: number) => `${partition}: ${formatCount(records)} past the end`,
     banner: (partition: string, records: number) =>
       `The committed offset of ${partition} is ${plural(records, 'record')} past the end of the partition.`,
     others: (count: number) =>
@@ -145,10 +145,11 @@ export const texts = {
 
   lag: {
     records: 'Lag',
+    countUnit: 'lag',
     oldest: 'Time lag',
-    nothingUnread: 'none',
-    justWritten: '< 1 s',
-    allRead: 'all records consumed',
+    noTimeLag: 'none',
+    underOneSecond: '< 1 s',
+    allConsumed: 'all records consumed',
     unknownAge: 'not known yet',
     rates: 'Consumed / produced',
     ratesNote: 'records/s',
@@ -156,7 +157,7 @@ export const texts = {
     noSample: (reason: string) => `Lag is not being updated: ${reason}`,
     noHistory: (reason: string) => `Saved history is missing: ${reason}`,
     downsampled: 'This period shows the highest lag of each interval.',
-    thinned: 'Partitions were stored less often than the total, so their lines can miss peaks.',
+    sparsePartitions: 'Partitions were stored less often than the total, so their lines can miss peaks.',
     omitted: (listed: number, all: number) =>
       `The chart offers the ${formatCount(listed)} partitions with the highest lag. The total covers all ${formatCount(all)}.`,
     countChart: 'Lag by partition, in records',
@@ -174,7 +175,7 @@ export const texts = {
     stoppedAt: (partition: string, offset: string) =>
       `The oldest waiting record is ${partition} @ ${offset}. If a consumer crashed, check that record first.`,
     openAt: (partition: string, offset: string) => `Open ${partition} @ ${offset}`,
-    cure: 'What to do:',
+    whatToDo: 'What to do:',
     stuckRecords: 'Records that the group is stuck on',
     otherFindings: 'Other findings',
     showTransactions: 'Show transactions',
@@ -203,8 +204,8 @@ export const texts = {
     member: 'Member',
     members: 'Members',
     committed: 'Committed',
-    firstOpen: 'Start offset',
-    firstOpenHint: 'The share group’s start offset: all earlier records were accepted or dropped',
+    startOffset: 'Start offset',
+    startOffsetHint: 'The share group’s start offset: all earlier records were accepted or dropped',
     start: 'Start',
     end: 'End',
     lag: 'Lag',
@@ -225,7 +226,7 @@ export const texts = {
     partitions: 'Partitions',
     assigned: 'Assigned',
     memberId: 'Member ID',
-    behind(lag: Lag) {
+    lag(lag: Lag) {
       if (lag.kind === 'unknown') return 'The lag is unknown.'
       return lag.records === 0 ? 'No lag.' : `Lag of ${formatLag(lag, 'sentence')}.`
     },
@@ -254,7 +255,7 @@ export const texts = {
     duration: 'Duration',
     durationHint:
       'Measured exactly on the local cluster. Other clusters are polled about once a second, so short rebalances have no duration.',
-    notSeen: 'unknown',
+    unknownDuration: 'unknown',
     epoch: 'Epoch',
     state: 'State after',
     joined: 'Joined',
@@ -277,6 +278,7 @@ export const texts = {
     noneHint: 'No member of this group has committed an offset.',
   },
 
+  /** The app's sample application. */
   shop: {
     pause: 'Pause the shop’s consumers',
     resume: 'Resume the shop’s consumers',

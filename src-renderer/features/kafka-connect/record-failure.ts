@@ -1,11 +1,8 @@
+// Helps to find the record that made a sink connector fail, since the worker's stack trace doesn't identify it. The trace is
+// turned into a JavaScript filter, with which the caller scans the sink's pending records.
+// Example: the trace says "Unrecognized token 'hello'", so the filter selects records that are not JSON and contain that token.
 import type { ConnectorConfig } from '../../../src-main/contract/views/connect.ts'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
-
-/**
- * Helps to find the record that made a sink connector fail, since the worker's stack trace doesn't identify it. The trace is
- * turned into a JavaScript filter, with which the caller scans the sink's pending records.
- * Example: the trace says "Unrecognized token 'hello'", so the filter selects records that are not JSON and contain that token.
- */
 
 export type ConvertedPart = 'key' | 'value'
 
@@ -18,7 +15,7 @@ export interface JsonFailure {
   /** False if the culprit could be a converter from the worker's own config, which the REST API does not expose. */
   readonly isCertain: boolean
   /** A regular expression that the failing text matches, derived from the parser's message. Empty if the message gives no clue. */
-  readonly clue: string
+  readonly textPattern: string
 }
 
 const bothParts = ['key', 'value'] as const
@@ -30,16 +27,21 @@ const usesJson = (config: ConnectorConfig, part: ConvertedPart): boolean =>
 export function parseJsonFailure(trace: string, config: ConnectorConfig): JsonFailure | undefined {
   const lacksSchema = trace.includes('JsonConverter with schemas.enable requires')
   if (!lacksSchema && !/JsonConverter[\s\S]*Json(Parse|EOF)Exception/.test(trace)) return undefined
-  const explicitJsonParts = bothParts.filter(part => usesJson(config, part))
+  const textPattern = lacksSchema ? '' : extractTextPattern(trace)
+  return { lacksSchema, textPattern, ...findSuspectedParts(config, textPattern !== '') }
+}
+
+/** A part can have failed if the connector sets a JSON converter for it, or sets none and so inherits the worker's unknown converter. */
+function findSuspectedParts(config: ConnectorConfig, hasTextPattern: boolean): Pick<JsonFailure, 'isCertain' | 'parts'> {
+  const jsonParts = bothParts.filter(part => usesJson(config, part))
   const usesWorkerConverter = (part: ConvertedPart) => config[`${part}.converter`] === undefined
-  const possibleParts = bothParts.filter(part => explicitJsonParts.includes(part) || usesWorkerConverter(part))
-  const clue = lacksSchema ? '' : extractClue(trace)
-  // If the worker's converter is not JSON after all, a valid part would look broken. Only a clue from the parser rules that out.
-  const areConvertersKnown = explicitJsonParts.length === bothParts.length
+  const possibleParts = bothParts.filter(part => jsonParts.includes(part) || usesWorkerConverter(part))
   const hasOneCandidate = possibleParts.length <= 1
-  const isCertain = clue !== '' || hasOneCandidate || areConvertersKnown
-  const likeliestParts: readonly ConvertedPart[] = explicitJsonParts.length > 0 ? explicitJsonParts : ['value']
-  return { lacksSchema, clue, isCertain, parts: isCertain ? possibleParts : likeliestParts }
+  const areBothJson = jsonParts.length === bothParts.length
+  if (hasTextPattern || hasOneCandidate || areBothJson) return { isCertain: true, parts: possibleParts }
+  // The worker's converter may not be JSON, and a scan would then blame a valid part, such as a plain string key. So only the
+  // likeliest part is suspected.
+  return { isCertain: false, parts: jsonParts.length > 0 ? jsonParts : ['value'] }
 }
 
 /**
@@ -48,7 +50,7 @@ export function parseJsonFailure(trace: string, config: ConnectorConfig): JsonFa
  * - "Unexpected character ('<' (code 60))": the text contains `<` and does not start with a letter.
  * - "Unexpected end-of-input": the text starts like an object, an array or a string.
  */
-function extractClue(trace: string): string {
+function extractTextPattern(trace: string): string {
   const token = /Unrecognized token '(\w+)'/.exec(trace)?.[1]
   if (token !== undefined) return String.raw`(^|[\[:,])\s*${token}\b`
   const code = /Unexpected character \('[ -~]' \(code (\d+)\)/.exec(trace)?.[1]
@@ -66,10 +68,10 @@ const hasNoSchema = (part: ConvertedPart): string =>
   `(${part} !== null && (typeof ${part} === 'string' || Object.keys(${part}).sort().join() !== 'payload,schema'))`
 
 /** Builds a filter for records whose `part` would fail as the stack trace describes. */
-export const buildFailingFilter = ({ lacksSchema, clue }: JsonFailure, part: ConvertedPart): string =>
+export const buildFailingFilter = ({ lacksSchema, textPattern }: JsonFailure, part: ConvertedPart): string =>
   lacksSchema
     ? `!${isNotJson(part)} && ${hasNoSchema(part)}`
-    : `${isNotJson(part)} && new RegExp(${JSON.stringify(clue)}).test(${part})`
+    : `${isNotJson(part)} && new RegExp(${JSON.stringify(textPattern)}).test(${part})`
 
 /** Builds a filter for records that the converters can read. Tombstones are excluded, because every converter accepts them. */
 export function buildReadableFilter({ lacksSchema }: JsonFailure, failedPart: ConvertedPart, config: ConnectorConfig): string {
@@ -93,7 +95,8 @@ export interface FailingRecord {
 
 /** Returns the first failing record in each partition. A worker converts the key before the value. */
 export function pickFirstPerPartition(failingRecords: readonly FailingRecord[]): FailingRecord[] {
-  const lastFirst = failingRecords.toSorted((a, b) => b.row.offset - a.row.offset || b.part.localeCompare(a.part))
+  const valueBeforeKey = (a: FailingRecord, b: FailingRecord) => Number(b.part === 'value') - Number(a.part === 'value')
+  const lastFirst = failingRecords.toSorted((a, b) => b.row.offset - a.row.offset || valueBeforeKey(a, b))
   // A map keeps the last entry for each partition, which in this order is the earliest failure.
   return [...new Map(lastFirst.map(record => [record.row.partition, record])).values()]
 }

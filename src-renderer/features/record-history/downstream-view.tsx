@@ -1,3 +1,5 @@
+// Follows a record into the topics that its consumers produce to, by searching them for its trace id, its key or a chosen field.
+// The result is a list of hops such as `orders → billing → invoices`, each of which says whether the output topic has a match.
 import { useState } from 'react'
 import { findTraceId } from '../../../src-main/shared/fields/trace-headers.ts'
 import type { Downstream } from '../../../src-main/contract/views/downstream.ts'
@@ -15,12 +17,6 @@ import { Loaded } from '../../widgets/display/states.tsx'
 import styles from './history.module.css'
 import { texts } from './texts.ts'
 
-/**
- * Follows a record into the topics that its consumers produce to. The "link" is what identifies the record there: its trace id,
- * its key or a field. A "hop" is one step of the way, such as `orders → billing → invoices`, with an outcome that says whether
- * the link's value was found in the output topic.
- */
-
 const words = texts.downstream
 const tonesByOutcome = { found: 'good', missing: 'warn', pending: 'info', unknown: 'muted' } as const
 /** The option for the trace id. It cannot clash with a field, whose name would be quoted if it had a space. */
@@ -35,26 +31,27 @@ interface DownstreamProps {
 
 /** Shows where the record's trace id, key or a chosen field appears in the topics that its consumers produce to. */
 export function DownstreamView({ connection, record, row }: DownstreamProps) {
-  const defaultLinks = findTraceId(row) === undefined ? ['key'] : [traceIdOption, 'key']
-  const [link, setLink] = useState(defaultLinks[0] ?? 'key')
+  const defaultOptions = findTraceId(row) === undefined ? ['key'] : [traceIdOption, 'key']
+  const [matchBy, setMatchBy] = useState(defaultOptions[0] ?? 'key')
   const [isPolling, setPolling] = useState(false)
-  const input = { connection, ...record, ...(link === traceIdOption ? {} : { link }) }
+  // `link` names the field to match by. Without it, the call matches by trace id.
+  const input = { connection, ...record, ...(matchBy === traceIdOption ? {} : { link: matchBy }) }
   const state = useCall('trace.downstream', input, isPolling ? { refreshMs } : {})
-  // A producer may still be sending the output of a record that its group has just committed.
+  // Even a `missing` output may still arrive: an application can commit a record before its producer has sent the output.
   const mayChange = state.data?.hops.some(hop => hop.outcome === 'pending' || hop.outcome === 'missing') ?? false
   if (isPolling !== mayChange) setPolling(mayChange)
-  const listLinks = () => [...new Set([...defaultLinks, ...listLinkFields(row)])].map(toOption)
+  const listOptions = () => [...new Set([...defaultOptions, ...listIdentifyingFields(row)])].map(toOption)
   return (
     <section aria-label={words.title}>
       <div className={styles.line}>
         <h3>{words.title}</h3>
         <SearchSelect
-          label={words.link(link)}
-          value={link}
-          shown={words.by(link)}
-          options={listLinks}
+          label={words.link(matchBy)}
+          value={matchBy}
+          shown={words.by(matchBy)}
+          options={listOptions}
           typedOption={toOption}
-          onChange={setLink}
+          onChange={setMatchBy}
           placeholder={words.findField}
           nothing={words.noField}
         />
@@ -67,19 +64,19 @@ export function DownstreamView({ connection, record, row }: DownstreamProps) {
 }
 
 /** Returns the fields whose value could identify the record in another topic. */
-function listLinkFields(row: RecordRow): string[] {
+function listIdentifyingFields(row: RecordRow): string[] {
   const fields = [...collectFields([row])]
   return fields.filter(([name, { counts }]) => counts.size > 0 && name !== 'partition').map(([name]) => name)
 }
 
-/** Returns the part of a record to search for a link's value. A link without a field is a trace id, which is in the headers. */
+/** Returns the part of a record in which to search for a field's value. `field` is null for the trace id, which is in the headers. */
 function chooseSearchedPart(field: string | null): 'headers' | 'key' | 'any' {
   if (field === null) return 'headers'
   return field === 'key' ? 'key' : 'any'
 }
 
 function Hops({ connection, row, downstream }: Omit<DownstreamProps, 'record'> & { readonly downstream: Downstream }) {
-  const { link, hops, summary, tone } = downstream
+  const { link: identifier, hops, summary, tone } = downstream
   const hopsWithOutput = hops.filter(hop => hop.topic !== null)
   const consumersWithoutOutput = [...new Set(hops.filter(hop => hop.topic === null).map(hop => hop.consumer))]
   // A negative timestamp means that the record has none.
@@ -109,12 +106,16 @@ function Hops({ connection, row, downstream }: Omit<DownstreamProps, 'record'> &
       {hopsWithOutput.length > 0 && consumersWithoutOutput.length > 0 && (
         <p className="muted">{words.unknownOutputs(consumersWithoutOutput)}</p>
       )}
-      {link !== null && (
+      {identifier !== null && (
         <PageLink
-          title={link.value}
-          route={{ kind: 'trace', connection, search: { text: link.value, in: chooseSearchedPart(link.field), aroundMs } }}
+          title={identifier.value}
+          route={{
+            kind: 'trace',
+            connection,
+            search: { text: identifier.value, in: chooseSearchedPart(identifier.field), aroundMs },
+          }}
         >
-          {words.searchAll(link.value)}
+          {words.searchAll(identifier.value)}
         </PageLink>
       )}
     </>

@@ -9,7 +9,7 @@ import { axisTicks } from '../../charts/ticks.ts'
 import type { TimeRange } from '../../charts/series.ts'
 import { applicationName } from '../../common/monitoring/applications.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { isWaiting, layOutHistory } from './history-layout.ts'
+import { hasYetToCommit, layOutHistory } from './history-layout.ts'
 import styles from './history.module.css'
 import { texts } from './texts.ts'
 
@@ -32,13 +32,26 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
   const timeZone = useTimeZone()
   const layout = layOutHistory(history)
   if (layout === null) return null
-  // `start` is when the record was produced (`isObserved`), or else its timestamp.
+  // `start` is when a broker appended the record. If that was not observed, it is the record's timestamp.
   const { range, start, inLog: timeInLog } = layout
   const toPercent = (ms: number) => `${(ms / (range.toMs - range.fromMs)) * 100}%`
   const toPositionStyle = ({ fromMs, toMs }: TimeRange): CSSProperties => ({
     left: toPercent(fromMs - range.fromMs),
     width: toPercent(toMs - fromMs),
   })
+  // A group that has yet to commit the record gets a bar up to the present.
+  const drawGroupStatus = (group: GroupHistory) => {
+    if (start === null || !hasYetToCommit(group)) return lacksDeliveryTimes(group) && <em>{words.noTimes}</em>
+    return (
+      <span
+        className={styles.waiting}
+        data-tone={group.tone}
+        style={toPositionStyle({ fromMs: start.atMs, toMs: history.asOfMs })}
+      >
+        {group.outcome === 'pending' ? words.notCommitted : words.kinds.stuck}
+      </span>
+    )
+  }
   const drawEvents = (events: readonly HistoryEvent[]) =>
     events.map(
       ({ kind, time, text }, index) =>
@@ -54,10 +67,6 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
           />
         ),
     )
-  const edgeMs = (range.toMs - range.fromMs) / edgeDivisor
-  const ticks = [...axisTicks(range, timeZone, tickCount)].filter(
-    ([atMs]) => atMs > range.fromMs + edgeMs && atMs < range.toMs - edgeMs,
-  )
   return (
     <div className={styles.axis} role="img" aria-label={words.axis} data-chart>
       <Lane name={words.record} note={history.row?.key?.text}>
@@ -70,17 +79,7 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
       </Lane>
       {groups.map(group => (
         <Lane key={group.group} name={applicationName({ name: group.group })} note={words.deliveries(group.deliveries)}>
-          {start && isWaiting(group) ? (
-            <span
-              className={styles.waiting}
-              data-tone={group.tone}
-              style={toPositionStyle({ fromMs: start.atMs, toMs: history.asOfMs })}
-            >
-              {group.outcome === 'pending' ? words.notCommitted : words.kinds.stuck}
-            </span>
-          ) : (
-            lacksDeliveryTimes(group) && <em>{words.noTimes}</em>
-          )}
+          {drawGroupStatus(group)}
           {drawEvents(group.events.filter(({ kind }) => kind !== 'stuck'))}
         </Lane>
       ))}
@@ -90,7 +89,7 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
         </Lane>
       ))}
       <div className={styles.ticks}>
-        {ticks.map(([atMs, text]) => (
+        {listTicks(range, timeZone).map(([atMs, text]) => (
           <span key={atMs} style={{ left: toPercent(atMs - range.fromMs) }}>
             {text}
           </span>
@@ -98,6 +97,12 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
       </div>
     </div>
   )
+}
+
+/** Returns the time and the label of each tick. */
+function listTicks(range: TimeRange, timeZone: string) {
+  const edgeMs = (range.toMs - range.fromMs) / edgeDivisor
+  return [...axisTicks(range, timeZone, tickCount)].filter(([atMs]) => atMs > range.fromMs + edgeMs && atMs < range.toMs - edgeMs)
 }
 
 /** Whether the group may have consumed the record, but none of its events has a time. */

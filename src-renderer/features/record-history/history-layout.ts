@@ -1,34 +1,37 @@
+// Interprets the history of one record. The first part says whether the groups have got past the record, and whether the history
+// may still change. The second part computes the time ranges for the history's chart.
 import type { GroupHistory, HistoryEvent, RecordHistory } from '../../../src-main/contract/views/record-history.ts'
 import type { TimeRange } from '../../charts/series.ts'
 
-/**
- * Interprets the history of one record: when it was produced, which groups have committed it, and whether it was removed. The
- * history and each of its groups have an `outcome`, such as `visible` or `pending`. The layout is the time range of the history's chart.
- */
-
 /** Whether the group has yet to commit a record that it can still get. */
-export const isWaiting = ({ outcome }: GroupHistory): boolean => outcome === 'pending' || outcome.startsWith('stuck')
+export const hasYetToCommit = ({ outcome }: GroupHistory): boolean => outcome === 'pending' || outcome.startsWith('stuck')
 
 /** Whether the history is expected to change soon. */
-export function isUnsettled({ outcome, groups, position }: RecordHistory): boolean {
-  if (['open-transaction', 'behind-transaction', 'not-found', 'unknown'].includes(outcome)) return true
+export function mayChangeSoon({ outcome, groups, position }: RecordHistory): boolean {
+  if (waitsForTransaction(outcome) || outcome === 'not-found' || outcome === 'unknown') return true
   const offset = position?.offset ?? 0
-  return outcome === 'visible' && groups.some(group => isWaiting(group) || isAhead(offset, group))
+  return outcome === 'visible' && groups.some(group => hasYetToCommit(group) || isRecordAhead(offset, group))
 }
+
+/** Whether the record is in an open transaction, or comes after the start of one. Consumers with read_committed cannot fetch it yet. */
+const waitsForTransaction = (outcome: RecordHistory['outcome']): boolean =>
+  outcome === 'open-transaction' || outcome === 'behind-transaction'
 
 /** Whether the group has not passed the record yet. If so, the user can make it skip the record; otherwise, replay it. */
-export function isAhead(offset: number, { outcome, committedOffset }: GroupHistory): boolean {
-  if (committedOffset !== null) return committedOffset <= offset && outcome !== 'skipped'
-  return outcome !== 'started-after' && outcome !== 'skipped' && outcome !== 'unknown'
+export function isRecordAhead(offset: number, { outcome, committedOffset }: GroupHistory): boolean {
+  // A group that skipped the record may be fetching past it without having committed.
+  if (outcome === 'skipped') return false
+  if (committedOffset !== null) return committedOffset <= offset
+  return outcome !== 'started-after' && outcome !== 'unknown'
 }
 
-/** Whether this is the event that removed the record from the log. */
+/** Whether this event removed the record from the log. It must match the outcome, since a `lost` event may be about an earlier record. */
 const isRemoval = ({ kind }: HistoryEvent, { outcome }: RecordHistory): boolean =>
   kind === outcome && (kind === 'deleted' || kind === 'compacted' || kind === 'lost')
 
 interface HistoryLayout {
   readonly range: TimeRange
-  /** When the record was produced or, if that is unknown, its timestamp. Null if neither is known. */
+  /** When a broker was observed to append the record (`isObserved`), or else its timestamp. Null if neither is known. */
   readonly start: { readonly atMs: number; readonly isObserved: boolean } | null
   /** The time for which the record is known to have been in the log. */
   readonly inLog: TimeRange | null
@@ -62,8 +65,7 @@ function findAxisRange(history: RecordHistory, startMs: number | undefined): Tim
   const times = [...events, ...consumerEvents].flatMap(({ time }) => (time ? [time.fromMs, time.toMs] : []))
   if (startMs !== undefined) times.push(startMs)
   if (times.length === 0) return null
-  const waitsForTransaction = outcome.endsWith('transaction')
-  if (waitsForTransaction || groups.some(isWaiting)) times.push(asOfMs)
+  if (waitsForTransaction(outcome) || groups.some(hasYetToCommit)) times.push(asOfMs)
   const firstMs = Math.min(...times)
   const lastMs = Math.max(...times)
   const marginMs = Math.max(minMarginMs, (lastMs - firstMs) / marginDivisor)

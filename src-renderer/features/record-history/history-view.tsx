@@ -23,7 +23,7 @@ import { formatTime } from '../../widgets/display/time.ts'
 import { usePaged } from '../../widgets/layout/use-paged.tsx'
 import { DownstreamView } from './downstream-view.tsx'
 import { HistoryAxis } from './history-axis.tsx'
-import { isAhead, isUnsettled } from './history-layout.ts'
+import { isRecordAhead, mayChangeSoon } from './history-layout.ts'
 import styles from './history.module.css'
 import { texts } from './texts.ts'
 
@@ -36,8 +36,8 @@ const refreshMsPerGroup = 10
 /** A longer explanation goes below the headline. */
 const headlineCharsMax = 80
 
-function chooseRefreshMs(history: RecordHistory, isResetting: boolean): number {
-  const baseRefreshMs = isResetting || isUnsettled(history) ? fastRefreshMs : slowRefreshMs
+function chooseRefreshMs(history: RecordHistory, isResetDialogOpen: boolean): number {
+  const baseRefreshMs = isResetDialogOpen || mayChangeSoon(history) ? fastRefreshMs : slowRefreshMs
   return Math.max(baseRefreshMs, history.groups.length * refreshMsPerGroup)
 }
 
@@ -50,9 +50,9 @@ export function RecordHistoryLoader({ connection, target }: { readonly connectio
     { connection, topic, record: { kind: 'offset', ...position } },
     refreshMs ? { refreshMs } : {},
   )
-  // A change of the interval also refreshes at once, so the history shows a reset as soon as its dialog closes.
-  const isResetting = useRecordReset(({ request }) => request !== null)
-  const nextRefreshMs = state.data && chooseRefreshMs(state.data, isResetting)
+  // Poll fast while the dialog that skips or replays the record is open. Closing it changes the interval, which refreshes at once.
+  const isResetDialogOpen = useRecordReset(({ request }) => request !== null)
+  const nextRefreshMs = state.data && chooseRefreshMs(state.data, isResetDialogOpen)
   if (nextRefreshMs !== refreshMs) setRefreshMs(nextRefreshMs)
   return (
     <Loaded state={state} hasChart>
@@ -61,18 +61,15 @@ export function RecordHistoryLoader({ connection, target }: { readonly connectio
   )
 }
 
-/**
- * Shows what happened to a record: a headline, a chart, and the events of the record and of each consumer. The `basis` says which
- * data the history is built from. `position` is null if the record has no offset, and `row` is null if it cannot be read from the log.
- */
+/** Shows what happened to a record: a headline, a chart, and the events of the record and of each consumer. */
 export function HistoryView({ connection, history }: { readonly connection: string; readonly history: RecordHistory }) {
   const { topic, position, row, headline, basis } = history
-  const timeZone = useTimeZone()
   const [showsAllGroups, setShowsAllGroups] = useState(false)
   const [groups, moreGroupsButton] = usePaged(showsAllGroups ? history.groups : history.groups.slice(0, groupsShownAtFirst))
   const [consumers, moreConsumersButton] = usePaged(history.consumers ?? [])
+  // A rejected record has no position. A deleted one has a position, but no `row`, because it can no longer be read.
   const record = position && { topic, partition: position.partition, offset: position.offset }
-  const storedRecord = row && record
+  const readableRecord = row === null ? null : record
   const isHeadlineLong = headline.main.length + headline.rest.length > headlineCharsMax
   return (
     <section aria-label={words.title}>
@@ -101,12 +98,14 @@ export function HistoryView({ connection, history }: { readonly connection: stri
         <div>
           <div className={styles.line}>
             <h3>{record === null ? topic : positionName(record)}</h3>
-            {record && row && <PageLink route={toRoute(connection, { kind: 'record', ...record })}>{texts.open}</PageLink>}
+            {readableRecord && (
+              <PageLink route={toRoute(connection, { kind: 'record', ...readableRecord })}>{texts.open}</PageLink>
+            )}
           </div>
           <EventList connection={connection} events={history.events} />
           <StoredCopies connection={connection} history={history} />
           {groups.map(group => (
-            <GroupEvents key={group.group} connection={connection} record={storedRecord} group={group} />
+            <GroupEvents key={group.group} connection={connection} record={readableRecord} group={group} />
           ))}
           {moreGroupsButton}
           {consumers.map(consumer => (
@@ -116,23 +115,28 @@ export function HistoryView({ connection, history }: { readonly connection: stri
         </div>
         <div className={styles.aside}>
           {record && row && <DownstreamView connection={connection} record={record} row={row} />}
-          <section aria-label={words.basis}>
-            <h3>{words.basis}</h3>
-            <p className="muted">
-              {words.since(
-                basis.source,
-                basis.sinceMs === null ? null : formatTime(basis.sinceMs, timeZone).slice(0, -'.000'.length),
-              )}{' '}
-              {basis.notes.join(' ')}
-            </p>
-          </section>
+          <DataSources basis={basis} />
         </div>
       </div>
     </section>
   )
 }
 
-/** Links to the record in the files of each replica. A lost record can only be seen there. */
+/** Says which data the history is built from, such as observed requests or sampled offsets, and since when. */
+function DataSources({ basis: { source, sinceMs, notes } }: Pick<RecordHistory, 'basis'>) {
+  const timeZone = useTimeZone()
+  const sinceText = sinceMs === null ? null : formatTime(sinceMs, timeZone).slice(0, -'.000'.length)
+  return (
+    <section aria-label={words.basis}>
+      <h3>{words.basis}</h3>
+      <p className="muted">
+        {words.since(source, sinceText)} {notes.join(' ')}
+      </p>
+    </section>
+  )
+}
+
+/** Links to the record in the log files of each replica. A record that was lost in a leader change can only be seen there. */
 function StoredCopies({ connection, history }: { readonly connection: string; readonly history: RecordHistory }) {
   const { topic, position, storedCopies = [] } = history
   if (position === null || storedCopies.length === 0) return null
@@ -167,7 +171,7 @@ interface GroupEventsProps {
 function GroupEvents({ connection, record, group: groupHistory }: GroupEventsProps) {
   const { group, tone, summary, events } = groupHistory
   // A record that is still ahead of the group can be skipped. One that the group has passed can be replayed.
-  const resetKind = record !== null && isAhead(record.offset, groupHistory) ? 'skip' : 'replay'
+  const resetKind = record !== null && isRecordAhead(record.offset, groupHistory) ? 'skip' : 'replay'
   return (
     <div role="group" aria-label={group}>
       <div className={styles.line}>

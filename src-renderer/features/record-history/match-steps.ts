@@ -5,9 +5,9 @@ export interface MatchStep {
   readonly key: string
   readonly record: TracedRecord
   /** The index of the step that caused this one. Null for the first. */
-  readonly cause: number | null
+  readonly causeIndex: number | null
   /** True if a header names the cause. Otherwise it is assumed to be the latest earlier record of another span. */
-  readonly isNamed: boolean
+  readonly isCauseFromHeader: boolean
   /** The time from the cause to this record. */
   readonly tookMs: number
 }
@@ -24,14 +24,14 @@ export function buildMatchSteps(records: readonly TracedRecord[]): readonly Matc
     const { span, row } = record
     const parentId = span?.parentId ?? null
     const named = parentId === null ? undefined : bySpan.get(parentId)
-    const cause = named ?? findLatestOtherSpan(ordered, index)
+    const causeIndex = named ?? findLatestOtherSpan(ordered, index)
     if (span !== null) bySpan.set(span.id, index)
-    const before = cause === null ? undefined : ordered[cause]
+    const before = causeIndex === null ? undefined : ordered[causeIndex]
     return {
       key: stepKey(record),
       record,
-      cause,
-      isNamed: named !== undefined,
+      causeIndex,
+      isCauseFromHeader: named !== undefined,
       tookMs: before === undefined ? 0 : row.timestampMs - before.row.timestampMs,
     }
   })

@@ -1,3 +1,5 @@
+// The page that searches all topics. Its query box takes either a query, whose matches are listed in time order, or a position
+// such as `orders-3 @ 512`, which opens the history of that record. The route can carry either of them too, as `search` or `record`.
 import { useMemo, useState } from 'react'
 import { useTopicSummaries } from '../../bridge/use-topics.ts'
 import { positionName } from '../../common/topics/partition-name.ts'
@@ -37,17 +39,81 @@ import { QueryBox } from '../../common/query-box/query-box.tsx'
 import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts'
 import { QueryHints } from '../../common/query-box/query-hints.tsx'
 
-/**
- * The page that searches all topics. Its query box takes either a query, whose matches are listed in time order, or a position
- * such as `orders-3 @ 512`, which opens the history of that record. The route can carry either of them too, as `search` or `record`.
- */
-
 /** How far back to search. `quarter` is a quarter of an hour. */
 const timeRanges: readonly SearchTimeRange[] = ['quarter', 'hour', 'day', 'week', 'all']
 
 const allTopics = '*'
 
 type SearchRoute = RouteOf<'trace'>
+
+/** Finds records in all topics, and shows the history of one of them, or of the route's offset. */
+export function SearchAllTopicsPage(route: SearchRoute) {
+  const { connection, record } = route
+  const timeZone = useTimeZone()
+  const topics = useTopicSummaries(connection) ?? []
+  const { request, draft, setDraft, submit } = useRequest(route)
+  const input = useMemo(() => toSearchInput(connection, request, timeZone), [connection, request, timeZone])
+  const run = useSearchRun(record === undefined ? input : null)
+  const isPosition = parsePosition(draft.text) !== undefined
+  const offeredRanges = request.aroundMs === null ? timeRanges : (['around', ...timeRanges] as const)
+  return (
+    <Page label={texts.title}>
+      <Bar>
+        <Title>{texts.title}</Title>
+        <QueryBox
+          label={texts.title}
+          placeholder={texts.placeholder}
+          value={draft}
+          onChange={setDraft}
+          onSubmit={() => submit({})}
+          rows={run.results.found.map(({ row }) => row)}
+        />
+        {!isPosition && (
+          <>
+            <SearchSelect
+              label={texts.topic(request.topic ?? texts.allTopics)}
+              className={styles.topicSelect}
+              value={request.topic ?? allTopics}
+              shown={request.topic ?? texts.allTopics}
+              options={() => [
+                { value: allTopics, label: texts.allTopics },
+                ...topics.map(({ name }) => ({ value: name, label: name })),
+              ]}
+              onChange={topic => submit({ topic: topic === allTopics ? undefined : topic })}
+              placeholder={texts.findTopic}
+              nothing={texts.noTopic}
+            />
+            <Select
+              label={texts.range}
+              value={request.range}
+              options={offeredRanges.map(value => ({ value, label: texts.ranges[value] }))}
+              onChange={range => submit({ range })}
+            />
+          </>
+        )}
+        {run.phase === 'reading' ? (
+          <Button onClick={run.stop}>{texts.stop}</Button>
+        ) : (
+          <Button tone="primary" disabled={draftToFilter(draft) === null} onClick={() => submit({})}>
+            {texts.search}
+          </Button>
+        )}
+      </Bar>
+      {record === undefined ? (
+        <SearchOutcome
+          connection={connection}
+          run={run}
+          request={request}
+          onChange={change => submit({ ...request, ...change })}
+        />
+      ) : (
+        <Scroll>
+          <RecordHistoryLoader key={JSON.stringify(record)} connection={connection} target={record} />
+        </Scroll>
+      )}
+    </Page>
+  )
+}
 
 function toRequest({ search }: SearchRoute): AllTopicsSearch {
   // A route can limit the search to the period around a given time.
@@ -81,75 +147,6 @@ function useRequest(route: SearchRoute) {
   return { request, draft, setDraft, submit }
 }
 
-/** Finds records in all topics, and shows the history of one of them, or of the route's offset. */
-export function SearchAllTopicsPage(route: SearchRoute) {
-  const { connection, record } = route
-  const timeZone = useTimeZone()
-  const topics = useTopicSummaries(connection) ?? []
-  const { request, draft, setDraft, submit } = useRequest(route)
-  const input = useMemo(() => toSearchInput(connection, request, timeZone), [connection, request, timeZone])
-  const run = useSearchRun(record === undefined ? input : null)
-  const isPosition = parsePosition(draft.text) !== undefined
-  const offeredRanges = request.aroundMs === null ? timeRanges : (['around', ...timeRanges] as const)
-  return (
-    <Page label={texts.title}>
-      <Bar>
-        <Title>{texts.title}</Title>
-        <QueryBox
-          label={texts.title}
-          placeholder={texts.placeholder}
-          value={draft}
-          onChange={setDraft}
-          onSubmit={() => submit({})}
-          rows={run.state.found.map(({ row }) => row)}
-        />
-        {!isPosition && (
-          <>
-            <SearchSelect
-              label={texts.topic(request.topic ?? texts.allTopics)}
-              className={styles.topicSelect}
-              value={request.topic ?? allTopics}
-              shown={request.topic ?? texts.allTopics}
-              options={() => [
-                { value: allTopics, label: texts.allTopics },
-                ...topics.map(({ name }) => ({ value: name, label: name })),
-              ]}
-              onChange={topic => submit({ topic: topic === allTopics ? undefined : topic })}
-              placeholder={texts.findTopic}
-              nothing={texts.noTopic}
-            />
-            <Select
-              label={texts.range}
-              value={request.range}
-              options={offeredRanges.map(value => ({ value, label: texts.ranges[value] }))}
-              onChange={range => submit({ range })}
-            />
-          </>
-        )}
-        {run.phase === 'reading' ? (
-          <Button onClick={run.stop}>{texts.stop}</Button>
-        ) : (
-          <Button tone="primary" disabled={draftToFilter(draft) === null} onClick={() => submit({})}>
-            {texts.follow}
-          </Button>
-        )}
-      </Bar>
-      {record === undefined ? (
-        <SearchOutcome
-          connection={connection}
-          run={run}
-          request={request}
-          onChange={change => submit({ ...request, ...change })}
-        />
-      ) : (
-        <Scroll>
-          <RecordHistoryLoader key={JSON.stringify(record)} connection={connection} target={record} />
-        </Scroll>
-      )}
-    </Page>
-  )
-}
-
 /** A gap is a part of the cluster's records that the search did not cover. */
 const gapsShownMax = 5
 
@@ -162,53 +159,63 @@ interface SearchOutcomeProps {
 
 function SearchOutcome(props: SearchOutcomeProps) {
   const { connection, run, request, onChange } = props
-  const { state, phase, failure } = run
-  if (phase === 'idle') return <EmptyState title={texts.what}>{texts.how}</EmptyState>
+  const { results, phase, failure } = run
+  if (phase === 'idle') return <EmptyState title={texts.introTitle}>{texts.intro}</EmptyState>
   if (failure !== undefined) return <FailureState failure={failure} />
-  const unlistedGapCount = state.gaps.length - gapsShownMax
-  const limitNotes: string[] = []
-  if (unlistedGapCount > 0) limitNotes.push(texts.moreGaps(unlistedGapCount))
-  if (state.isFull) limitNotes.push(texts.full(state.found.length))
-  const gaps = [...state.gaps.slice(0, gapsShownMax), ...limitNotes.map(detail => createGap('limit', { detail }))]
   return (
     <>
       {phase === 'done' && (
-        <QueryHints explanation={state.explanation} query={request.query} onFix={query => onChange({ query })} />
+        <QueryHints explanation={results.explanation} query={request.query} onFix={query => onChange({ query })} />
       )}
-      <CoverageNotice connection={connection} coverage={{ gaps }} onRetry={() => onChange({})} />
+      <CoverageNotice connection={connection} coverage={{ gaps: listShownGaps(results) }} onRetry={() => onChange({})} />
       <p className={styles.progress} role="status">
         {progressText(run)}
       </p>
       {phase === 'done' && <MissingRecordNotes {...props} />}
-      {state.found.length > 0 && (
+      {results.found.length > 0 && (
         <Scroll>
-          <StepList connection={connection} records={state.found} isSearching={phase === 'reading'} />
+          <StepList connection={connection} records={results.found} isSearching={phase === 'reading'} />
         </Scroll>
       )}
     </>
   )
 }
 
-/** Explains what the search could not find: records before its time range, and those that a broker rejected. */
-function MissingRecordNotes({ connection, run: { state }, request, onChange }: SearchOutcomeProps) {
-  const { query, range, topic, nowMs } = request
-  const mayBeLimited = useMayBeLimited(connection)
+/** Returns the first gaps, followed by notes on the remaining ones and on the limit of matches. */
+function listShownGaps({ gaps, isFull, found }: SearchResults) {
+  const unlistedGapCount = gaps.length - gapsShownMax
+  const limitNotes: string[] = []
+  if (unlistedGapCount > 0) limitNotes.push(texts.moreGaps(unlistedGapCount))
+  if (isFull) limitNotes.push(texts.full(found.length))
+  return [...gaps.slice(0, gapsShownMax), ...limitNotes.map(detail => createGap('limit', { detail }))]
+}
+
+/**
+ * Loads the history of the newest record that matches a search in one topic. Unlike the search, the history also finds records
+ * before the time range, and records that a broker rejected.
+ */
+function useNewestMatchHistory(connection: string, { query, range, topic, nowMs }: AllTopicsSearch, hasMatches: boolean) {
   const filter = draftToFilter(query, { timeZone: useTimeZone(), nowMs })
-  const hasNoMatches = state.found.length === 0
-  const findRecordToExplain = () => {
+  const chooseRecord = () => {
+    // A key is looked up even if it has matches, because a newer record with that key may have been rejected.
     const key = findQueryKey(query.text)
     if (key !== undefined) return { kind: 'key', key } as const
-    return hasNoMatches && filter !== null ? ({ kind: 'filter', filter } as const) : undefined
+    return hasMatches || filter === null ? undefined : ({ kind: 'filter', filter } as const)
   }
-  const recordToExplain = findRecordToExplain()
-  // Explaining a record may scan the whole topic. On a remote cluster, the user consents to that load by searching all times.
-  const hasConsent = connection === 'local' || range === 'all'
-  const mayScan = topic !== undefined && hasConsent
-  const { data: history } = useCall(
-    'records.explain',
-    mayScan && recordToExplain ? { connection, topic, record: recordToExplain } : null,
-  )
-  if (!hasNoMatches)
+  const record = chooseRecord()
+  // The call may scan the whole topic. On a remote cluster, that load is only acceptable if the user has searched all records anyway.
+  const mayScanWholeTopic = connection === 'local' || range === 'all'
+  const canLoad = topic !== undefined && record !== undefined && mayScanWholeTopic
+  return useCall('records.explain', canLoad ? { connection, topic, record } : null).data
+}
+
+/** Explains what the search could not find: records before its time range, and those that a broker rejected. */
+function MissingRecordNotes({ connection, run: { results }, request, onChange }: SearchOutcomeProps) {
+  const { range, topic } = request
+  const mayBeLimited = useMayBeLimited(connection)
+  const hasMatches = results.found.length > 0
+  const history = useNewestMatchHistory(connection, request, hasMatches)
+  if (hasMatches)
     return history?.outcome === 'rejected' && <Banner tone="bad">{`${texts.newerRejected} ${history.headline.rest}`}</Banner>
   const searchAllButton = range !== 'all' && <Button onClick={() => onChange({ range: 'all' })}>{texts.searchAll}</Button>
   const searchedRangeText = texts.searched(texts.ranges[range])
@@ -228,15 +235,15 @@ function MissingRecordNotes({ connection, run: { state }, request, onChange }: S
   )
 }
 
-function progressText({ state, phase }: SearchRun): string {
-  const records = countRecordsRead(state)
-  if (phase === 'done') return texts.done(state.topicsRead, records)
-  const reading = texts.reading(state.topicsRead, state.topics ?? 0, records)
+function progressText({ results, phase }: SearchRun): string {
+  const records = countRecordsRead(results)
+  if (phase === 'done') return texts.done(results.topicsRead, records)
+  const reading = texts.reading(results.topicsRead, results.topics ?? 0, records)
   return phase === 'stopped' ? `${texts.stopped} ${reading}` : reading
 }
 
 interface SearchRun {
-  readonly state: SearchResults
+  readonly results: SearchResults
   readonly phase: 'idle' | 'reading' | 'done' | 'stopped'
   readonly failure: Failure | undefined
   /** Stops the search, but keeps its results. */
@@ -245,14 +252,15 @@ interface SearchRun {
 
 /** Searches until all topics are read, even while the tab is hidden. Does nothing if `input` is null. */
 function useSearchRun(input: InputOf<'trace.follow'> | null): SearchRun {
-  const [state, setState] = useState(noSearchResults)
+  const [results, setResults] = useState(noSearchResults)
   const [stoppedInput, setStoppedInput] = useState<InputOf<'trace.follow'> | null>(null)
+  // Each submitted search has a new input object, so a later search is not stopped, even if its query is the same.
   const isStopped = input !== null && stoppedInput === input
   const { failure, isEnded } = useStream(
     'trace.follow',
     isStopped ? null : input,
-    item => setState(previous => applySearchItem(previous, item)),
-    () => setState(noSearchResults),
+    item => setResults(previous => applySearchItem(previous, item)),
+    () => setResults(noSearchResults),
     { whileHidden: true },
   )
   const findPhase = (): SearchRun['phase'] => {
@@ -260,5 +268,5 @@ function useSearchRun(input: InputOf<'trace.follow'> | null): SearchRun {
     if (isStopped) return 'stopped'
     return isEnded ? 'done' : 'reading'
   }
-  return { state, phase: findPhase(), failure, stop: () => setStoppedInput(input) }
+  return { results, phase: findPhase(), failure, stop: () => setStoppedInput(input) }
 }

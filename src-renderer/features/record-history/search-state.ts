@@ -1,3 +1,4 @@
+// The state of a search across all topics: its request, and the results that arrive topic by topic.
 import { mergeExplanations, noExplanation } from '../../../src-main/shared/query/explanation.ts'
 import type { QueryExplanation, TraceItem, TracedRecord } from '../../../src-main/contract/views/search.ts'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
@@ -8,8 +9,6 @@ import { parseQuery } from '../../../src-main/shared/query/parse-query.ts'
 import { filterToQuery, formatOperand, type QueryDraft } from '../../../src-main/shared/query/query-text.ts'
 import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts'
-
-/** The state of a search across all topics: its request, and the results that arrive topic by topic. */
 
 /** The results of a search so far. */
 export interface SearchResults {
@@ -57,6 +56,7 @@ export function applySearchItem(state: SearchResults, item: TraceItem): SearchRe
       return { ...state, found: [...state.found, ...item.records] }
     case 'reading':
       return { ...state, inProgress: { ...state.inProgress, [item.topic]: item.records } }
+    // The topic has been read to its end.
     case 'read': {
       const { [item.topic]: _, ...inProgress } = state.inProgress
       return {
@@ -122,10 +122,11 @@ export function parsePosition(text: string): HistoryTarget | undefined {
   return { topic, partition: Number(parts?.['partition']), offset }
 }
 
-/** Returns the key if the query is only a condition for one whole key, as in `key:A-1`. Rejected records are only known by their keys. */
+/** Returns `A-1` for the query `key:A-1` or `key=A-1`, and undefined for any query that is not a search for one exact key. */
 export function findQueryKey(text: string): string | undefined {
   const { root, script } = parseQuery(text)
   if (script !== null || root?.kind !== 'condition') return undefined
+  // `steps` is the path within the key, as in `key.id`.
   const testsWholeKey = root.field.root === 'key' && root.field.steps.length === 0
   if (!testsWholeKey) return undefined
   const { test } = root

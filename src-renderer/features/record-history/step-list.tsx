@@ -1,3 +1,5 @@
+// Lists the matches of a search across topics on a time axis, one step per record, with the history of the selected one below.
+// Example: an order appears in `orders`, and 40 ms later in `payments`. The second step then shows the 40 ms as a bar.
 import { useMemo, useState, type CSSProperties } from 'react'
 import type { TracedRecord } from '../../../src-main/contract/views/search.ts'
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
@@ -6,12 +8,6 @@ import { RecordHistoryLoader } from './history-view.tsx'
 import { buildMatchSteps, findSlowestStep, type MatchStep } from './match-steps.ts'
 import styles from './search.module.css'
 import { texts } from './texts.ts'
-
-/**
- * Shows the matches of a search across topics as "steps" on a time axis. A step is one matching record. Its `cause` is the index
- * of the step that led to it, which is either named by a header (`isNamed`) or inferred from the times.
- * Example: an order appears in `orders`, and 40 ms later in `payments`. The second step then shows the 40 ms as a bar.
- */
 
 /** The matching records on a time axis. The bar before each record shows the time since the record that caused it. */
 export function StepList(props: {
@@ -26,8 +22,9 @@ export function StepList(props: {
   const totalMs = (steps.at(-1)?.record.row.timestampMs ?? 0) - startMs
   const topics = [...new Set(steps.map(step => step.record.topic))]
   const slowestStep = findSlowestStep(steps)
-  // The newest match is selected by default, but only after the search: it keeps changing until then, and each history costs requests.
-  const selectedStep = steps.find(step => step.key === chosenKey) ?? (props.isSearching ? undefined : steps.at(-1))
+  // The newest match keeps changing during the search, and loading each history would cost requests. So it is only selected afterwards.
+  const defaultStep = props.isSearching ? undefined : steps.at(-1)
+  const selectedStep = steps.find(step => step.key === chosenKey) ?? defaultStep
   const historyTarget = selectedStep && {
     topic: selectedStep.record.topic,
     partition: selectedStep.record.row.partition,
@@ -38,14 +35,14 @@ export function StepList(props: {
       <div className={styles.matches}>
         <p className={styles.summary}>
           {texts.summary(steps.length, topics.length, formatDuration(totalMs))}
-          {slowestStep !== null && slowestText(steps, slowestStep)}
+          {slowestStep !== null && describeSlowestStep(steps, slowestStep)}
         </p>
         <ol className={styles.steps} aria-label={texts.steps}>
           {steps.map(step => (
             <Step
               key={step.key}
               step={step}
-              cause={step.cause === null ? undefined : steps[step.cause]}
+              cause={findCause(steps, step)}
               startMs={startMs}
               totalMs={totalMs}
               colour={partitionColour(topics.indexOf(step.record.topic))}
@@ -61,9 +58,13 @@ export function StepList(props: {
   )
 }
 
-function slowestText(steps: readonly MatchStep[], { cause, record, tookMs }: MatchStep): string {
-  const causeTopic = cause === null ? undefined : steps[cause]?.record.topic
-  return texts.slowest(formatDuration(tookMs), causeTopic ?? '', record.topic)
+/** Returns the step that led to this one. The first step has none. */
+const findCause = (steps: readonly MatchStep[], { causeIndex }: MatchStep): MatchStep | undefined =>
+  causeIndex === null ? undefined : steps[causeIndex]
+
+function describeSlowestStep(steps: readonly MatchStep[], step: MatchStep): string {
+  const causeTopic = findCause(steps, step)?.record.topic ?? ''
+  return texts.slowest(formatDuration(step.tookMs), causeTopic, step.record.topic)
 }
 
 interface StepProps {
@@ -101,13 +102,17 @@ function Step({ step, cause, startMs, totalMs, colour, isSlowest, isSelected, on
         <span className={styles.axis}>
           <span
             className={styles.wait}
-            data-named={step.isNamed}
+            data-named={step.isCauseFromHeader}
             data-slowest={isSlowest}
             style={{ left: `${startPercent}%`, width: `${endPercent - startPercent}%` }}
           />
           <span className={styles.dot} style={{ left: `${endPercent}%` }} />
         </span>
-        <span className={styles.took} data-slowest={isSlowest} title={cause && (step.isNamed ? texts.named : texts.byTime)}>
+        <span
+          className={styles.took}
+          data-slowest={isSlowest}
+          title={cause && (step.isCauseFromHeader ? texts.named : texts.byTime)}
+        >
           {cause === undefined ? '' : `+${durationText}`}
         </span>
         <span className={styles.value}>

@@ -15,8 +15,9 @@ function describeDeliveries({ atLeast, atMost }: DeliveryCount): string {
 
 export const texts = {
   title: 'Search all topics',
-  what: 'Find a record, and see what happened to it',
-  how: 'Enter a key, a trace ID, a query or a position such as orders-3 @ 1,204. You will see where it appears, and which groups received it.',
+  introTitle: 'Find a record, and see what happened to it',
+  intro:
+    'Enter a key, a trace ID, a query or a position such as orders-3 @ 1,204. You will see where it appears, and which groups received it.',
   placeholder: 'A trace ID, key:C-1004 or orders-3 @ 1,204',
   topic: (shown: string) => `Search in: ${shown}`,
   allTopics: 'All topics',
@@ -31,7 +32,7 @@ export const texts = {
     week: 'last 7 days',
     all: 'all records',
   },
-  follow: 'Search',
+  search: 'Search',
   stop: 'Stop',
 
   reading: (searchedTopics: number, topics: number, records: number) =>

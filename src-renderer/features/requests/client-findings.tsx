@@ -40,7 +40,9 @@ export function ClientFindings({ connection, keys, clients }: ClientFindingsProp
     return clients?.some(it => clientIds.includes(it.clientId)) ?? false
   }
   const currentFindings = clusterFindings?.filter(isAboutSelection)
-  const earlierFindings = findingHistory.filter(it => isAboutSelection(it) && currentFindings?.every(({ key }) => key !== it.key))
+  const isResolved = (finding: Finding) =>
+    currentFindings !== undefined && !currentFindings.some(({ key }) => key === finding.key)
+  const earlierFindings = findingHistory.filter(it => isAboutSelection(it) && isResolved(it))
   // While loading, there is no headline, and a non-breaking space keeps the height of its line.
   const headline = currentFindings && clients && buildHeadline(currentFindings, clients, keys === undefined, isLocal)
   return (
@@ -66,18 +68,23 @@ function buildHeadline(
   isAllSelected: boolean,
   isLocal: boolean,
 ) {
+  // The texts speak of all applications if they get no name.
   const nameSelection = (fallback: string) => (isAllSelected ? undefined : (findCommonName(clients) ?? fallback))
   const selectionName = nameSelection(clients.length === 0 ? 'this client' : 'these clients')
-  const [worst] = findings
-  if (worst !== undefined) {
-    const counts = Object.keys(tones).map(level => [level, findings.filter(it => it.level === level).length] as const)
-    const countsText = listFormat.format(counts.filter(([, count]) => count > 0).map(([level, count]) => plural(count, level)))
-    return { tone: tones[worst.level], main: words.found(countsText, selectionName) }
-  }
+  const [worstFinding] = findings
+  if (worstFinding !== undefined)
+    return { tone: tones[worstFinding.level], main: words.found(formatLevelCounts(findings), selectionName) }
+  // On a remote cluster, only the clients that connect through the proxy are seen, and the texts say so.
   const { nobody: noClientsText, notConnected: describeInactive, well: describeHealthy } = isLocal ? words : words.ofProxy
   if (isAllSelected && clients.length === 0) return { main: noClientsText, rest: words.nobodyRest }
   const isActive = clients.some(it => it.connections > 0 || (it.requestsPerSecond ?? 0) > 0)
   return { main: isActive ? describeHealthy(selectionName) : describeInactive(nameSelection('The client')) }
+}
+
+/** For example "1 problem and 2 hints". */
+function formatLevelCounts(findings: readonly Finding[]): string {
+  const counts = Object.keys(tones).map(level => ({ level, count: findings.filter(it => it.level === level).length }))
+  return listFormat.format(counts.filter(({ count }) => count > 0).map(({ level, count }) => plural(count, level)))
 }
 
 /** Only current findings get a `connection`, which enables their actions. */
@@ -91,9 +98,9 @@ const Cards = ({ findings, connection }: { readonly findings: readonly Finding[]
   )
 
 function FindingCard({ finding, connection }: { readonly finding: Finding; readonly connection: string | undefined }) {
-  const { cost, cure, evidence, level, lines, sentence } = finding
-  // `cure` is the suggested fix. It ends with the config `lines` for the benefit of text-only output. Here they are shown separately.
-  const advice = lines.reduce((text, line) => text.replace(`\nWith ${line.library}: ${line.text}`, ''), cure)
+  const { cost, cure: suggestedFix, evidence, level, lines: configLines, sentence } = finding
+  // The suggested fix repeats the config lines at its end, for text-only output. The card shows them separately.
+  const advice = configLines.reduce((text, line) => text.replace(`\nWith ${line.library}: ${line.text}`, ''), suggestedFix)
   return (
     <article className={styles.card} aria-label={sentence}>
       <h3>{sentence}</h3>
@@ -107,10 +114,10 @@ function FindingCard({ finding, connection }: { readonly finding: Finding; reado
         </div>
       )}
       {cost !== null && <CostBars cost={cost} />}
-      {lines.map(({ library, text }) => (
+      {configLines.map(({ library, text }) => (
         <div key={library} className={styles.line}>
           <code>{text}</code>
-          {lines.length > 1 && <span className="muted">{library}</span>}
+          {configLines.length > 1 && <span className="muted">{library}</span>}
           {!text.startsWith(removalPrefix) && (
             <IconButton label={words.copy(library)} onClick={() => void copyText(text)}>
               <Copy aria-hidden />
@@ -122,9 +129,9 @@ function FindingCard({ finding, connection }: { readonly finding: Finding; reado
   )
 }
 
-/** Compares the current cost of a finding with its cost after the fix (`cured`). */
-function CostBars({ cost: { now, cured, unit } }: { readonly cost: Cost }) {
-  const highestCost = Math.max(now, cured ?? 0) || 1
+/** Draws two bars, which compare a rate such as requests per second before and after the fix. */
+function CostBars({ cost: { now, cured: afterFix, unit } }: { readonly cost: Cost }) {
+  const highestCost = Math.max(now, afterFix ?? 0) || 1
   const renderBar = (name: string, amount: number, colour: string) => (
     <>
       <dt>{name}</dt>
@@ -137,7 +144,7 @@ function CostBars({ cost: { now, cured, unit } }: { readonly cost: Cost }) {
   return (
     <dl className={styles.cost}>
       {renderBar(words.now, now, 'others')}
-      {cured !== null && renderBar(words.cured, cured, 'good')}
+      {afterFix !== null && renderBar(words.cured, afterFix, 'good')}
     </dl>
   )
 }

@@ -1,3 +1,4 @@
+// Loads the lag line that the Timeline page draws with its events, and looks up the lag at the time of an event.
 import { useMemo, useState } from 'react'
 import { firstAtOrAfter, type ChartPoint, type TimeRange } from '../../charts/series.ts'
 import type { TimelineLag } from '../../../src-main/contract/views/timeline.ts'
@@ -38,7 +39,9 @@ export function useLag(connection: string, group: string | null, { fromMs, toMs 
  */
 export function periodToLoad({ fromMs, toMs }: TimeRange): TimeRange {
   const stepMs = 2 ** Math.ceil(Math.log2(Math.max(1, toMs - fromMs)))
-  return { fromMs: Math.max(0, (Math.floor(fromMs / stepMs) - 1) * stepMs), toMs: (Math.ceil(toMs / stepMs) + 1) * stepMs }
+  const alignedFromMs = Math.floor(fromMs / stepMs) * stepMs
+  const alignedToMs = Math.ceil(toMs / stepMs) * stepMs
+  return { fromMs: Math.max(0, alignedFromMs - stepMs), toMs: alignedToMs + stepMs }
 }
 
 /** The total lag over time, with a null at the start of each gap. */
@@ -50,11 +53,12 @@ const sampleValidityMs = 30_000
 /** Returns the sample that applies at a time, or undefined if the lag is unknown. */
 export function lagAt(points: LagPoints, atMs: number): ChartPoint | undefined {
   const nextIndex = firstAtOrAfter(points, atMs)
-  const latestSample = points[nextIndex]?.atMs === atMs ? points[nextIndex] : points[nextIndex - 1]
+  const nextSample = points[nextIndex]
+  const latestSample = nextSample?.atMs === atMs ? nextSample : points[nextIndex - 1]
   if (latestSample === undefined || latestSample.value === null) return undefined
   const isRecent = atMs - latestSample.atMs <= sampleValidityMs
   // An old sample still applies if both it and the next sample show no lag.
-  const isBetweenZeros = latestSample.value === 0 && points[nextIndex]?.value === 0
+  const isBetweenZeros = latestSample.value === 0 && nextSample?.value === 0
   return isRecent || isBetweenZeros ? latestSample : undefined
 }
 
@@ -77,7 +81,7 @@ export function findLagGrowth(
   { atMs, withinMs }: { readonly atMs: number; readonly withinMs: number },
 ): { readonly before: number; readonly highest: number } | null {
   const startSample = lagAt(points, atMs)
-  // Growth from a lower bound may only be partitions that have become readable again.
+  // A lag is only a lower bound while some partitions cannot be read. It rises once they can, even if no records were added.
   if (startSample === undefined || startSample.isLowerBound === true) return null
   const before = startSample.value ?? 0
   const laterPoints = points.filter(point => point.atMs > atMs && point.atMs <= atMs + withinMs)

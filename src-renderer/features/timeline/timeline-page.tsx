@@ -1,3 +1,5 @@
+// The Timeline page. It draws a cluster's events on a time axis that the user can pan and zoom, with a track for each kind of event.
+// Below the axis are a list of the visible events, and a card with the details of the selected ones.
 import { useCallback, useEffect, useMemo, useState, startTransition } from 'react'
 import { useStore } from 'zustand'
 import { dayMs } from '../../../src-main/shared/time/time-units.ts'
@@ -35,35 +37,6 @@ import { PageHead } from '../../common/monitoring/headline.tsx'
 import type { Sentence } from '../../common/monitoring/sentence.ts'
 import { FindingLink } from '../../navigation/finding-link.tsx'
 
-interface TimelineHeadProps {
-  readonly connection: string
-  readonly view: AxisView
-  /** The headline for the visible period. */
-  readonly periodHeadline: Sentence
-  readonly filter: TimelineFilter
-}
-
-/** While the axis is live, shows the Overview's headline, so that past events are not mistaken for the current state. */
-function TimelineHead({ connection, view, periodHeadline, filter }: TimelineHeadProps) {
-  const isLive = useStore(view.store, state => state.isLive)
-  const showsWholeCluster = useConnection(connection)?.kind !== 'directory' && Object.values(filter).every(it => it === undefined)
-  const verdict = useDiagnosis(connection)?.verdict ?? null
-  if (!isLive || !showsWholeCluster || verdict === null) return <PageHead {...periodHeadline} isOneLine />
-  const { tone, main, rest, finding } = verdict
-  const periodText = `${periodHeadline.tone === 'warn' ? 'Earlier: ' : ''}${periodHeadline.main} ${periodHeadline.rest}`.trim()
-  return (
-    <PageHead
-      tone={tone}
-      main={main}
-      rest={finding === null ? periodText : ''}
-      note={finding === null ? undefined : rest}
-      isOneLine
-    >
-      {finding !== null && <FindingLink connection={connection} about={finding.about} isButton />}
-    </PageHead>
-  )
-}
-
 const initialSpanMs = 3_600_000
 /** How much time to show on either side of a linked moment. */
 const linkMarginMs = 60_000
@@ -79,22 +52,25 @@ export interface TimelinePageProps extends TimelineChoice {
 export function TimelinePage({ connection, filter = noFilter, atMs }: TimelinePageProps) {
   const view = useAxisView(initialSpanMs)
   const range = useSettledRange(view)
-  // An opened log directory gets no new events.
   const kind = useConnection(connection)?.kind
-  const isPast = kind === 'directory'
-  const isForeign = kind === 'foreign'
-  const stored = useStoredEvents(connection, filter, { range, isPast })
+  // An opened log directory gets no new events, so its timeline ends in the past.
+  const endsInPast = kind === 'directory'
+  const stored = useStoredEvents(connection, filter, { range, isPast: endsInPast })
   const cluster = useCall('cluster.overview', { connection }, { refreshMs })
   const { period: loadedPeriod, failure, reload } = stored
-  const gaps = useCall('timeline.gaps', { connection }, { refreshMs }).data ?? []
+  const gapNotes = useCall('timeline.gaps', { connection }, { refreshMs }).data ?? []
   const uncertain = loadedPeriod?.response.uncertain
-  const notes = [...(isForeign ? [texts.foreign] : []), ...gaps, ...(uncertain === undefined ? [] : [texts.uncertain(uncertain)])]
+  // The notes below the timeline say which events may be missing or imprecise.
+  const notes: string[] = []
+  if (kind === 'foreign') notes.push(texts.foreign)
+  notes.push(...gapNotes)
+  if (uncertain !== undefined) notes.push(texts.uncertain(uncertain))
   const setFilter = (next: TimelineFilter) => openPage({ kind: 'timeline', connection, filter: next })
   return (
     <Page label={texts.title}>
       <Bar isOpen>
         <FilterBar connection={connection} brokers={cluster.data?.brokers ?? noBrokers} filter={filter} onFilter={setFilter} />
-        {stored.items.length > 0 && <RangeBar view={view} isPast={isPast} />}
+        {stored.items.length > 0 && <RangeBar view={view} isPast={endsInPast} />}
       </Bar>
       {cluster.failure !== undefined && <Banner tone="warn">{texts.unreachable(cluster.failure.message)}</Banner>}
       {loadedPeriod === undefined && failure === undefined && <Skeleton lines={10} />}
@@ -103,12 +79,12 @@ export function TimelinePage({ connection, filter = noFilter, atMs }: TimelinePa
         <StaleBanner asOfMs={stored.asOfMs} failure={failure} onRetry={() => void reload()} />
       )}
       {loadedPeriod !== undefined && (
-        <Axis
+        <TimelineBody
           connection={connection}
           view={view}
           range={range}
           stored={stored}
-          isPast={isPast}
+          endsInPast={endsInPast}
           filter={filter}
           setFilter={setFilter}
           atMs={atMs}
@@ -119,19 +95,19 @@ export function TimelinePage({ connection, filter = noFilter, atMs }: TimelinePa
   )
 }
 
-interface AxisProps {
+interface TimelineBodyProps {
   readonly connection: string
   readonly view: AxisView
   readonly range: TimeRange
   readonly stored: StoredEvents
-  readonly isPast: boolean
+  readonly endsInPast: boolean
   readonly filter: TimelineFilter
   readonly setFilter: (filter: TimelineFilter) => void
   readonly atMs: number | undefined
 }
 
-function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs }: AxisProps) {
-  // An item is a loaded event, or a count of events that are not loaded yet.
+function TimelineBody({ connection, view, range, stored, endsInPast, filter, setFilter, atMs }: TimelineBodyProps) {
+  // Only the newest events are loaded at first. The axis draws `items`: the loaded events, and counts of the others.
   const { events, items, whole: historyRange, oldestMs } = stored
   const tracks = useMemo(() => buildTracks(items), [items])
   const lag = useLag(connection, filter.group ?? null, range)
@@ -141,13 +117,14 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
   const [firstSelected, ...otherSelected] = selected
   const select = useCallback((chosen: readonly TimelineEvent[]) => setSelectedIds(new Set(chosen.map(({ id }) => id))), [])
   useLinkedMoment(view, events, atMs, select)
-  useStoredPeriod(view, historyRange, isPast)
-  useScreenKeys([{ key: 'Escape', label: texts.event.close, run: () => (selected.length === 0 ? view.mark(null) : select([])) }])
-  const selectTrackMark = (mark: TrackMark | null) => {
-    const loaded = mark?.items.flatMap(({ event }) => event ?? []) ?? []
-    // Events that are only counted so far get loaded once the axis zooms in on them.
-    if (mark !== null && loaded.length === 0) view.show(fitPeriod(mark.items))
-    select(loaded)
+  useStoredPeriod(view, historyRange, endsInPast)
+  const unmarkPeriod = () => view.mark(null)
+  useScreenKeys([{ key: 'Escape', label: texts.event.close, run: () => (selected.length > 0 ? select([]) : unmarkPeriod()) }])
+  // One symbol on a track can stand for several items. If none of them is loaded yet, zooming in on them loads them.
+  const selectTrackSymbol = (symbol: TrackMark | null) => {
+    const loadedEvents = symbol?.items.flatMap(({ event }) => event ?? []) ?? []
+    if (symbol !== null && loadedEvents.length === 0) view.show(fitPeriod(symbol.items))
+    select(loadedEvents)
   }
   const selectAndReveal = (chosen: readonly TimelineEvent[]) => {
     select(chosen)
@@ -159,10 +136,6 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
     const selectedIndex = firstSelected === undefined ? events.length : events.indexOf(firstSelected)
     const nextIndex = Math.max(0, Math.min(events.length - 1, selectedIndex + direction))
     selectAndReveal(events.slice(nextIndex, nextIndex + 1))
-  }
-  const toggleTrack = (track: Track) => {
-    const { kinds, ...others } = filter
-    setFilter(isOnlyTrack(track, kinds) ? others : { ...others, kinds: track.kinds })
   }
   if (items.length === 0) return <NoEvents isFiltered={Object.keys(filter).length > 0} onShowAll={() => setFilter(noFilter)} />
   return (
@@ -176,10 +149,10 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
         lag={lag}
         oldestMs={oldestMs}
         selected={selected}
-        onSelect={selectTrackMark}
+        onSelect={selectTrackSymbol}
         onStep={selectNeighbor}
         kinds={filter.kinds ?? null}
-        onTrack={toggleTrack}
+        onTrack={track => setFilter(toggleTrack(filter, track))}
       />
       <div className={styles.time}>
         <span className="faint">{texts.sentence.stored(stored.total)}</span>
@@ -204,18 +177,51 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
   )
 }
 
-/** Initially fits the axis to the whole history if that is short or lies in the past. */
-function useStoredPeriod(view: AxisView, historyRange: TimeRange, isPast: boolean): void {
+/** Limits the filter to the track's kinds of events, or removes that limit if it is already set. */
+function toggleTrack({ kinds, ...otherFilters }: TimelineFilter, track: Track): TimelineFilter {
+  return isOnlyTrack(track, kinds) ? otherFilters : { ...otherFilters, kinds: track.kinds }
+}
+
+interface TimelineHeadProps {
+  readonly connection: string
+  readonly view: AxisView
+  /** The headline for the visible period. */
+  readonly periodHeadline: Sentence
+  readonly filter: TimelineFilter
+}
+
+/** While the axis is live, shows the Overview's headline, so that past events are not mistaken for the current state. */
+function TimelineHead({ connection, view, periodHeadline, filter }: TimelineHeadProps) {
+  const isLive = useStore(view.store, state => state.isLive)
+  const showsWholeCluster = useConnection(connection)?.kind !== 'directory' && Object.values(filter).every(it => it === undefined)
+  const verdict = useDiagnosis(connection)?.verdict ?? null
+  if (!isLive || !showsWholeCluster || verdict === null) return <PageHead {...periodHeadline} isOneLine />
+  const { tone, main, rest, finding } = verdict
+  if (finding === null) {
+    const prefix = periodHeadline.tone === 'warn' ? 'Earlier: ' : ''
+    const periodText = `${prefix}${periodHeadline.main} ${periodHeadline.rest}`.trim()
+    return <PageHead tone={tone} main={main} rest={periodText} isOneLine />
+  }
+  return (
+    <PageHead tone={tone} main={main} rest="" note={rest} isOneLine>
+      <FindingLink connection={connection} about={finding.about} isButton />
+    </PageHead>
+  )
+}
+
+/** Tells the axis which period has events. At first, it shows that whole period if it is short or comes from a log directory. */
+function useStoredPeriod(view: AxisView, historyRange: TimeRange, endsInPast: boolean): void {
   const [isFirst, setFirst] = useState(true)
   useEffect(() => {
-    view.setStored(historyRange, isPast)
-    if (isFirst && (isPast || historyRange.toMs - historyRange.fromMs < initialSpanMs)) {
+    view.setStored(historyRange, endsInPast)
+    const isShort = historyRange.toMs - historyRange.fromMs < initialSpanMs
+    if (isFirst && (endsInPast || isShort)) {
       view.showAll()
       // Skips the animation.
       view.arrive()
     }
     setFirst(false)
-  }, [view, historyRange, isPast, isFirst])
+  }, [view, historyRange, endsInPast, isFirst])
 }
 
 /** Returns a period of the same length, centered on `atMs`. */
@@ -323,7 +329,8 @@ function useSettledRange(view: AxisView): TimeRange {
     }
     const unsubscribe = view.store.subscribe(() => {
       clearTimeout(timer)
-      timer = setTimeout(settle, Math.max(0, Math.min(debounceMs, lastUpdateMs + updateIntervalMaxMs - performance.now())))
+      const untilUpdateIsDueMs = Math.max(0, lastUpdateMs + updateIntervalMaxMs - performance.now())
+      timer = setTimeout(settle, Math.min(debounceMs, untilUpdateIsDueMs))
     })
     return () => {
       unsubscribe()

@@ -13,7 +13,7 @@ import styles from './held.module.css'
 import type { Sentence } from '../../common/monitoring/sentence.ts'
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
 
-const futureTexts = texts.held.future
+const endTexts = texts.blocking.expectedEnd
 
 /** An unknown transaction counts as hanging after this long without a record. */
 const hangingAfterMs = 900_000
@@ -21,18 +21,18 @@ const hangingAfterMs = 900_000
 /** Describes how a transaction will end, and what to know before aborting it. */
 export function describeExpectedEnd(blocker: BlockingTransaction, asOfMs: number): string {
   const { kind, row, idOfProducer, lastWrittenAtMs } = blocker
-  if (kind === 'ending') return futureTexts.ending
+  if (kind === 'ending') return endTexts.ending
   if (kind === 'hanging')
-    return `${futureTexts.hanging} ${idOfProducer === null ? futureTexts.nobody : futureTexts.origin(idOfProducer)}`
-  if (kind === 'unclear') return futureTexts.unclear(formatDuration(Math.max(0, lastWrittenAtMs + hangingAfterMs - asOfMs)))
-  if (row === undefined || row.startedAtMs === null || row.timeoutMs === null) return futureTexts.open
+    return `${endTexts.hanging} ${idOfProducer === null ? endTexts.unknownProducer : endTexts.knownProducer(idOfProducer)}`
+  if (kind === 'unclear') return endTexts.unclear(formatDuration(Math.max(0, lastWrittenAtMs + hangingAfterMs - asOfMs)))
+  if (row === undefined || row.startedAtMs === null || row.timeoutMs === null) return endTexts.open
   const leftMs = row.startedAtMs + row.timeoutMs - asOfMs
-  return leftMs > 0 ? futureTexts.openUntil(formatDuration(leftMs)) : futureTexts.overdue
+  return leftMs > 0 ? endTexts.openUntil(formatDuration(leftMs)) : endTexts.overdue
 }
 
 const formatBlockerName = ({ kind, transactionalId, idOfProducer, producerId }: BlockingTransaction): string =>
   transactionalId ??
-  texts.held.withoutId[kind === 'hanging' ? 'hanging' : 'unknown'](idOfProducer ?? texts.held.producer(producerId))
+  texts.blocking.withoutId[kind === 'hanging' ? 'hanging' : 'unknown'](idOfProducer ?? texts.blocking.producer(producerId))
 
 /** Builds the headline, naming the waiting groups or else the blocked partitions. */
 export function describeBlocker(blocker: BlockingTransaction): Sentence {
@@ -40,19 +40,22 @@ export function describeBlocker(blocker: BlockingTransaction): Sentence {
   const names = waitingGroups.length > 0 ? waitingGroups : held.map(partitionName)
   return {
     tone: kind === 'hanging' ? 'bad' : 'warn',
-    main: texts.held.holdsUp(formatBlockerName(blocker), names.length === 0 ? texts.held.groupOffsets : texts.held.whom(names)),
-    rest: held.length === 0 ? '' : texts.held.wait(waitingRecords),
+    main: texts.blocking.headline(
+      formatBlockerName(blocker),
+      names.length === 0 ? texts.blocking.groupOffsets : texts.blocking.blockedNames(names),
+    ),
+    rest: held.length === 0 ? '' : texts.blocking.waitingRecords(waitingRecords),
   }
 }
 
 function describeAge({ row, lastWrittenAtMs }: BlockingTransaction, asOfMs: number): string {
   const sinceMs = row?.startedAtMs ?? null
   return sinceMs === null
-    ? texts.held.lastWrote(formatDuration(asOfMs - lastWrittenAtMs))
-    : texts.held.isOpenFor(formatDuration(asOfMs - sinceMs))
+    ? texts.blocking.lastWrote(formatDuration(asOfMs - lastWrittenAtMs))
+    : texts.blocking.isOpenFor(formatDuration(asOfMs - sinceMs))
 }
 
-const words = texts.held
+const words = texts.blocking
 const shownMax = 4
 const partitionsShownMax = 5
 
@@ -129,7 +132,7 @@ export const firstHeldRecordRoute = (
 /** Lists everything that a transaction blocks, and explains why. */
 export const HeldPartitionList = ({ connection, blocker: { held, holdsOffsets } }: Pick<HeldProps, 'connection' | 'blocker'>) => (
   <p className="muted">
-    {words.what}{' '}
+    {words.explanation}{' '}
     {held.slice(0, partitionsShownMax).map(one => (
       <span key={partitionName(one)} className={styles.heldPartition}>
         <PageLink route={firstHeldRecordRoute(connection, one)}>{partitionName(one)}</PageLink> {words.from(

@@ -12,7 +12,7 @@ import { LaneRow } from './lanes.tsx'
 import { texts } from './texts.ts'
 import styles from './held.module.css'
 
-const words = texts.held
+const words = texts.blocking
 const groupsMax = 3
 /** Each bucket costs a request. */
 const buckets = 24
@@ -35,7 +35,7 @@ export function HeldLanes({ connection, blocker, range, asOfMs }: HeldLanesProps
     <>
       <LaneRow
         name={partitionName(held)}
-        note={words.unreadable}
+        note={words.notYetVisible}
         end={<b className="behind">{words.waiting(held.endOffset - held.lastStableOffset)}</b>}
       >
         <Pile
@@ -84,7 +84,7 @@ function Pile({ connection, held, range, sinceMs, asOfMs }: PileProps) {
   const points = estimateHeldOverTime(useLast(data), now, sinceMs)
   const heightPx = Math.max(56, Math.min(320, useWindowHeight() * 0.85 - 515))
   return (
-    <div className={styles.pile} title={words.byTime}>
+    <div className={styles.pile} title={words.estimated}>
       <Sparkline
         points={points}
         range={range}

@@ -52,7 +52,10 @@ export function TransactionLane({ lane, range, selectedKey, onSelect }: Transact
   const leftMs = startedAtMs + timeoutMs - range.toMs
   const isLong = endedAtMs === null && decidedAtMs === null && range.toMs - startedAtMs > longMs && leftMs > 0
   return (
-    <LaneRow name={lane.id} end={isLong && <span className={styles.future}>{texts.held.abortedIn(formatDuration(leftMs))}</span>}>
+    <LaneRow
+      name={lane.id}
+      end={isLong && <span className={styles.future}>{texts.blocking.abortedIn(formatDuration(leftMs))}</span>}
+    >
       <div ref={box} className={styles.bars}>
         {bars.map(bar => (
           <Bar
@@ -89,7 +92,10 @@ function Bar(props: {
   const { id, bar, toMs } = props
   const last = bar.spans.at(-1) as TransactionSpan
   const lastedMs = (last.endedAtMs ?? toMs) - last.startedAtMs
-  const label = bar.spans.length > 1 ? words.several(id, bar.spans.length) : words.one(id, words.outcomes[last.outcome], lastedMs)
+  const label =
+    bar.spans.length > 1
+      ? words.severalTransactions(id, bar.spans.length)
+      : words.oneTransaction(id, words.outcomes[last.outcome], lastedMs)
   const isWide = bar.spans.length === 1 && bar.widthPx >= partsMinPx
   return (
     <button

@@ -61,7 +61,7 @@ export function SpanPanel({ connection, span, blocker, nowMs, onClose }: SpanPro
       <SpanEventList lines={lines} startedAtMs={startedAtMs} />
       {span.steps.length === 0 && <p className="muted">{words.noHistory}</p>}
       {state.failure !== undefined && <FailureText failure={state.failure} />}
-      {state.data?.isCut === true && <p className="muted">{words.cut}</p>}
+      {state.data?.isCut === true && <p className="muted">{words.writesOmitted}</p>}
       <SpanChart span={span} lines={lines} nowMs={nowMs} />
       <SpanDetails span={span} nowMs={nowMs} />
       {blocker?.kind === 'open' && <IfAborted connection={connection} blocker={blocker} />}
@@ -90,7 +90,7 @@ function IfAborted({ connection, blocker }: { readonly connection: string; reado
   return (
     <div className={styles.ifAborted}>
       <h3>{words.ifAborted}</h3>
-      <p className="muted">{texts.abort.inShort}</p>
+      <p className="muted">{texts.abort.summary}</p>
       {held !== undefined && <Button onClick={() => openPage(firstHeldRecordRoute(connection, held))}>{words.openFirst}</Button>}
     </div>
   )

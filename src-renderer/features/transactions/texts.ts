@@ -7,28 +7,28 @@ export const texts = {
   page: 'Transactions',
 
   // For open transactions that hold back read_committed consumers.
-  held: {
+  blocking: {
     others: 'Other blocking transactions',
-    holdsUp: (name: string, whom: string) => `${name} is blocking ${whom}.`,
-    whom: ([first = '', ...others]: readonly string[]) =>
+    headline: (name: string, blocked: string) => `${name} is blocking ${blocked}.`,
+    blockedNames: ([first = '', ...others]: readonly string[]) =>
       others.length === 0 ? first : `${first} and ${others.length === 1 ? others[0] : `${formatCount(others.length)} more`}`,
     groupOffsets: 'offset commits',
-    wait: (records: number) => `${plural(records, 'record')} ${records === 1 ? 'is waiting' : 'are waiting'}.`,
+    waitingRecords: (records: number) => `${plural(records, 'record')} ${records === 1 ? 'is waiting' : 'are waiting'}.`,
     isOpenFor: (duration: string) => `It has been open for ${duration}.`,
     lastWrote: (duration: string) => `Its last record was produced ${duration} ago.`,
-    nothing: 'No consumers are blocked.',
+    noneBlocked: 'No consumers are blocked.',
     partlyKnown: 'Some data could not be loaded.',
-    ended: (committed: number, aborted: number) =>
+    endedCounts: (committed: number, aborted: number) =>
       committed + aborted === 0 ? '' : `${plural(committed, 'transaction')} committed, ${formatCount(aborted)} aborted.`,
-    unreadable: 'produced, but not yet visible',
+    notYetVisible: 'produced, but not yet visible',
     readableBefore: (offset: number) => `readable before offset ${formatCount(offset)}`,
-    byTime: 'Estimated from the timestamps of the records',
+    estimated: 'Estimated from the timestamps of the records',
     group: 'group',
     waitsAt: (offset: number) => `waiting at ${formatCount(offset)}`,
     waiting: (records: number) => plural(records, 'record'),
     abortedIn: (duration: string) => `times out in ${duration}`,
     // Basis: TXN-30, TXN-31
-    what: 'Consumers with read_committed stop at the first record of an open transaction:',
+    explanation: 'Consumers with read_committed stop at the first record of an open transaction:',
     show: 'Show this transaction on the timeline',
     withoutId: {
       hanging: (owner: string) => `Hanging transaction of ${owner}`,
@@ -47,7 +47,8 @@ export const texts = {
     morePartitions: (count: number) => `and ${plural(count, 'more partition')}.`,
     more: (count: number) => `${plural(count, 'more transaction')} with fewer waiting records`,
     abort: 'Abort…',
-    // Why a transaction in each state cannot be aborted; undefined if it can.
+    // Why a transaction cannot be aborted; undefined if it can. It is `ending` while its markers are being written. If no coordinator
+    // knows it, it is `unclear` while its producer has recently produced, and `hanging` after that.
     notAbortable: {
       open: undefined,
       hanging: undefined,
@@ -55,7 +56,7 @@ export const texts = {
       unclear: 'Its producer may still be active',
     },
     // Basis: TXN-10, TXN-13, TXN-20
-    future: {
+    expectedEnd: {
       open: 'It ends when its producer commits or aborts it, or after its timeout.',
       openUntil: (duration: string) =>
         `If its producer does not end it, the coordinator aborts it in ${duration} (transaction.timeout.ms).`,
@@ -63,8 +64,8 @@ export const texts = {
       ending:
         'It is committing or aborting, but some partitions have no marker yet. The coordinator retries until they all have a leader.',
       hanging: 'No coordinator knows about this transaction, so it will never end. Abort it to unblock consumers.',
-      origin: (id: string) => `Its producer used transactional.id=${id}.`,
-      nobody: 'The brokers no longer know its producer. Its records may identify it.',
+      knownProducer: (id: string) => `Its producer used transactional.id=${id}.`,
+      unknownProducer: 'The brokers no longer know its producer. Its records may identify it.',
       unclear: (duration: string) =>
         `No coordinator knows about this transaction. If its producer stays idle, you can abort it in ${duration}.`,
     },
@@ -84,8 +85,8 @@ export const texts = {
     onlyOpen: 'Only open transactions are shown, because the topic __transaction_state cannot be read:',
     legend: { open: 'open', committed: 'committed', aborted: 'aborted', ending: 'writing markers' },
     outcomes: { open: 'open', committed: 'committed', aborted: 'aborted' },
-    one: (id: string, outcome: string, ms: number) => `${id}: ${outcome}, ${formatDuration(ms)}`,
-    several: (id: string, count: number) => `${id}: ${plural(count, 'transaction')}`,
+    oneTransaction: (id: string, outcome: string, ms: number) => `${id}: ${outcome}, ${formatDuration(ms)}`,
+    severalTransactions: (id: string, count: number) => `${id}: ${plural(count, 'transaction')}`,
   },
 
   detail: {
@@ -119,7 +120,7 @@ export const texts = {
       abort: (partition: string) => `Abort marker in ${partition}`,
       complete: 'Complete: all markers are written',
     },
-    cut: 'Not all writes are shown.',
+    writesOmitted: 'Not all writes are shown.',
     moreSteps: (count: number) => `and ${plural(count, 'more step')}`,
     morePartitions: (count: number) => `and ${plural(count, 'more partition')}`,
     noHistory: 'It began before the displayed period, so its first steps are missing.',
@@ -161,20 +162,22 @@ export const texts = {
     hangingTitle: 'Abort the hanging transaction?',
     action: 'Abort transaction',
     consumers: 'Consumers',
-    released: (records: number) =>
+    consumersContinue: (records: number) =>
       `They can continue: ${plural(records, 'record')} ${records === 1 ? 'is waiting' : 'are waiting'} from its first offset onwards. The transaction’s own records are skipped.`,
-    nobodyWaits: 'No consumers are waiting for it.',
+    noConsumersWaiting: 'No consumers are waiting for it.',
     lost: 'Lost',
     lostNothing: 'Nothing: it has produced no records yet.',
     // Basis: TXN-05, TXN-08, TXN-33
     lostRecords: (partitions: string) =>
       `The records that it produced to ${partitions}. These records stay in the log, but consumers with isolation.level=read_committed never see them.`,
-    inShort: 'Consumers continue immediately and skip its records. Its producer gets an error if it resumes.',
+    summary: 'Consumers continue immediately and skip its records. Its producer gets an error if it resumes.',
     lostOffsets: 'Offsets committed in the transaction are discarded, so the application consumes those records again.',
     producer: 'Producer',
-    fenced: 'It is fenced: its next request fails with ProducerFencedException, and the application has to create a new one.',
-    noProducer: 'It is not affected. The coordinator no longer tracks this transaction, so an abort marker is written directly.',
-    final: 'This cannot be undone.',
+    producerFenced:
+      'It is fenced: its next request fails with ProducerFencedException, and the application has to create a new one.',
+    producerUnaffected:
+      'It is not affected. The coordinator no longer tracks this transaction, so an abort marker is written directly.',
+    irreversible: 'This cannot be undone.',
     done: (id: string) => `The transaction of ${id} was aborted`,
     hangingDone: (partitions: string) => `The hanging transaction in ${partitions} was aborted`,
   },

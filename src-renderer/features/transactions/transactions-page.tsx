@@ -1,3 +1,6 @@
+// The Transactions page. It lists the transactional ids, points out the open transactions that block read_committed consumers,
+// and lets the user abort them. A transaction is normally aborted through its coordinator. A hanging transaction, which no
+// coordinator knows, has no row in the table and is aborted in each partition.
 import { useMemo, useState } from 'react'
 import type { TransactionRow } from '../../../src-main/contract/views/transactions.ts'
 import { bridge } from '../../bridge/bridge.ts'
@@ -18,20 +21,13 @@ import { TransactionsView, type TransactionSelection } from './transactions-view
 import styles from './transactions.module.css'
 import { usePageAction } from '../../navigation/page-actions.ts'
 
-/**
- * The Transactions page. A "blocker" is an open transaction that holds back consumers with `read_committed` and is not making
- * progress. A transaction is "hanging" if a partition still has it open although no coordinator knows it. It then has no row in
- * the table, and is aborted per partition.
- */
-
 const words = texts.table
 const refreshMs = 2_000
 const longListRows = 2_000
 const longListRefreshMs = 15_000
 
-/** For a known transaction, `blocker` is set whenever the transaction is open, even if it is not blocking yet. */
 type AbortRequest =
-  | { readonly kind: 'known'; readonly row: TransactionRow; readonly blocker: BlockingTransaction | undefined }
+  | { readonly kind: 'known'; readonly row: TransactionRow; readonly waitingRecords: number }
   | { readonly kind: 'hanging'; readonly blocker: BlockingTransaction }
 
 interface TransactionsPageProps {
@@ -40,6 +36,7 @@ interface TransactionsPageProps {
   readonly chosen?: ChosenTransaction
 }
 
+/** Polls the transactions, less often once the list has been long. */
 function useTransactionList(connection: string) {
   const [isLongList, setIsLongList] = useState(false)
   const state = useCall('transactions.list', { connection }, { refreshMs: isLongList ? longListRefreshMs : refreshMs })
@@ -52,6 +49,7 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
   const mayBeLimited = useMayBeLimited(connection)
   const state = useTransactionList(connection)
   const [abortRequest, setAbortRequest] = useState<AbortRequest | null>(null)
+  // Undefined until the user selects a transaction, which shows a blocking one by default. Null if nothing is to be shown.
   const [selection, setSelection] = useState<TransactionSelection | null | undefined>(linkedTransaction)
   const readOnlyReason = useReadOnlyReason(connection)
   const dialogProps = { connection, onClose: () => setAbortRequest(null), onDone: () => void state.reload() }
@@ -59,19 +57,11 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
   const columns = useMemo(() => transactionColumns(asOfMs), [asOfMs])
   const openTransactions = useMemo(() => (state.data === undefined ? [] : listOpenTransactions(state.data)), [state.data])
   const blockers = openTransactions.filter(it => it.isBlocking)
-  const abortRow = (row: TransactionRow) =>
-    setAbortRequest({ kind: 'known', row, blocker: openTransactions.find(it => it.transactionalId === row.transactionalId) })
+  const abortRow = (row: TransactionRow) => {
+    const waitingRecords = openTransactions.find(it => it.transactionalId === row.transactionalId)?.waitingRecords ?? 0
+    setAbortRequest({ kind: 'known', row, waitingRecords })
+  }
   const selectTransaction = (transactionalId: string) => setSelection({ transactionalId, atMs: Date.now() })
-  const rowMenu = (row: TransactionRow): readonly MenuEntry[] => [
-    { label: words.copyId, run: () => void copyText(row.transactionalId, words.copied) },
-    { kind: 'separator' },
-    {
-      label: words.abort,
-      tone: 'danger',
-      disabledReason: readOnlyReason ?? explainNotAbortable(row),
-      run: () => abortRow(row),
-    },
-  ]
   const onAbort = (blocker: BlockingTransaction) =>
     blocker.row === undefined ? setAbortRequest({ kind: 'hanging', blocker }) : abortRow(blocker.row)
   usePageAction({ kind: 'transactions', connection }, 'abort-transaction', state.data && (() => abortFirst(blockers, onAbort)))
@@ -85,7 +75,7 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
       storageKey="transactions"
       highlightedKey={linkedTransaction?.transactionalId}
       initialSorting={{ column: 'age', descending: true }}
-      rowMenu={rowMenu}
+      rowMenu={row => buildRowMenu(row, readOnlyReason, abortRow)}
       onSelect={row => selectTransaction(row.transactionalId)}
       empty={<EmptyState title={words.none}>{mayBeLimited ? words.noneVisibleHint : words.noneHint}</EmptyState>}
     />
@@ -113,15 +103,27 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
           </>
         )}
       </Loaded>
-      {abortRequest?.kind === 'known' && <AbortDialog {...dialogProps} row={abortRequest.row} blocker={abortRequest.blocker} />}
+      {abortRequest?.kind === 'known' && (
+        <AbortDialog {...dialogProps} row={abortRequest.row} waitingRecords={abortRequest.waitingRecords} />
+      )}
       {abortRequest?.kind === 'hanging' && <AbortHangingDialog {...dialogProps} blocker={abortRequest.blocker} />}
     </Page>
   )
 }
 
+const buildRowMenu = (
+  row: TransactionRow,
+  readOnlyReason: string | undefined,
+  abort: (row: TransactionRow) => void,
+): readonly MenuEntry[] => [
+  { label: words.copyId, run: () => void copyText(row.transactionalId, words.copied) },
+  { kind: 'separator' },
+  { label: words.abort, tone: 'danger', disabledReason: readOnlyReason ?? explainNotAbortable(row), run: () => abort(row) },
+]
+
 function abortFirst(blockers: readonly BlockingTransaction[], onAbort: (blocker: BlockingTransaction) => void): void {
   // Only the kinds that cannot be aborted have a text that explains why.
-  const isAbortable = ({ kind }: BlockingTransaction) => texts.held.notAbortable[kind] === undefined
+  const isAbortable = ({ kind }: BlockingTransaction) => texts.blocking.notAbortable[kind] === undefined
   const firstAbortable = blockers.find(isAbortable)
   if (firstAbortable === undefined)
     toast({ level: 'info', title: texts.abort.noCandidate, detail: texts.abort.noCandidateDetail })
@@ -130,7 +132,7 @@ function abortFirst(blockers: readonly BlockingTransaction[], onAbort: (blocker:
 
 function explainNotAbortable({ state }: TransactionRow): string | undefined {
   if (state === 'Ongoing') return undefined
-  return state.startsWith('Prepare') ? texts.held.notAbortable.ending : words.notOpen
+  return state.startsWith('Prepare') ? texts.blocking.notAbortable.ending : words.notOpen
 }
 
 interface DialogProps {
@@ -143,10 +145,10 @@ interface DialogProps {
 function AbortDialog({
   connection,
   row,
-  blocker,
+  waitingRecords,
   onClose,
   onDone,
-}: DialogProps & { readonly row: TransactionRow; readonly blocker: BlockingTransaction | undefined }) {
+}: DialogProps & { readonly row: TransactionRow; readonly waitingRecords: number }) {
   const { transactionalId, partitions } = row
   const dataPartitions = partitions.filter(it => it.topic !== offsetsTopic)
   const hasOffsetCommits = dataPartitions.length < partitions.length
@@ -168,8 +170,8 @@ function AbortDialog({
     >
       <Effects
         lost={lossTexts.length === 0 ? texts.abort.lostNothing : lossTexts.join(' ')}
-        blocker={blocker}
-        producer={texts.abort.fenced}
+        waitingRecords={waitingRecords}
+        producer={texts.abort.producerFenced}
       />
     </ConfirmDialog>
   )
@@ -192,25 +194,29 @@ function AbortHangingDialog({ connection, blocker, onClose, onDone }: DialogProp
         onDone()
       }}
     >
-      <Effects lost={texts.abort.lostRecords(names)} blocker={blocker} producer={texts.abort.noProducer} />
+      <Effects
+        lost={texts.abort.lostRecords(names)}
+        waitingRecords={blocker.waitingRecords}
+        producer={texts.abort.producerUnaffected}
+      />
     </ConfirmDialog>
   )
 }
 
 /** `lost` and `producer` are the sentences about what the abort discards, and about what happens to the producer. */
-function Effects(props: { readonly lost: string; readonly blocker: BlockingTransaction | undefined; readonly producer: string }) {
-  const waitingRecords = props.blocker?.waitingRecords ?? 0
+function Effects(props: { readonly lost: string; readonly waitingRecords: number; readonly producer: string }) {
+  const { waitingRecords } = props
   return (
     <>
       <dl className={styles.effects}>
         <dt>{texts.abort.consumers}</dt>
-        <dd>{waitingRecords === 0 ? texts.abort.nobodyWaits : texts.abort.released(waitingRecords)}</dd>
+        <dd>{waitingRecords === 0 ? texts.abort.noConsumersWaiting : texts.abort.consumersContinue(waitingRecords)}</dd>
         <dt>{texts.abort.lost}</dt>
         <dd>{props.lost}</dd>
         <dt>{texts.abort.producer}</dt>
         <dd>{props.producer}</dd>
       </dl>
-      <p className="muted">{texts.abort.final}</p>
+      <p className="muted">{texts.abort.irreversible}</p>
     </>
   )
 }

@@ -131,13 +131,13 @@ function NothingBlockedHead({
 }: Pick<SpansState, 'spans'> & { readonly range: TimeRange; readonly isComplete: boolean }) {
   const ended = spans.filter(({ endedAtMs }) => endedAtMs !== null && endedAtMs >= range.fromMs && endedAtMs <= range.toMs)
   const committed = ended.filter(({ outcome }) => outcome === 'committed').length
-  const { nothing, partlyKnown, ended: endedText } = texts.held
+  const { noneBlocked, partlyKnown, endedCounts } = texts.blocking
   return (
     <PageHead
       tone="good"
       isTitle
-      main={isComplete ? nothing : partlyKnown}
-      rest={endedText(committed, ended.length - committed)}
+      main={isComplete ? noneBlocked : partlyKnown}
+      rest={endedCounts(committed, ended.length - committed)}
     />
   )
 }

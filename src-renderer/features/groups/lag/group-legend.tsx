@@ -27,9 +27,9 @@ interface GroupLegendProps {
   /** The colors of the groups in the chart. */
   readonly colours: ReadonlyMap<string, string>
   readonly onToggle: (group: string) => void
-  /** Undefined if a sum would be meaningless. */
+  /** The total lag of all groups over time. Undefined for time lags, which cannot be added up, and for a single group. */
   readonly total: ChartSeries | undefined
-  /** The sampler's total, which includes the groups that have no line. */
+  /** The current total lag, which includes the groups that have no line. */
   readonly totalNow: Lag
   readonly isTotalShown: boolean
   readonly onToggleTotal: () => void
@@ -48,7 +48,7 @@ export function GroupLegend(props: GroupLegendProps) {
     <div className={styles.ticks} role="group" aria-label={pageTexts.groups}>
       <div className={styles.ticksHead}>
         <span>{pageTexts.group}</span>
-        <span>{pageTexts.behindNow}</span>
+        <span>{pageTexts.currentLag}</span>
       </div>
       {total !== undefined && (
         <LegendEntry
@@ -97,9 +97,10 @@ export function GroupLegend(props: GroupLegendProps) {
   )
 }
 
-/** A group that has not been read yet may have committed offsets too. */
+/** Whether the group has committed offsets, or has not been read yet (`asOfMs` is null) and so may have some. */
 const mayHaveLag = ({ topics, asOfMs }: ListedGroup): boolean => topics.length > 0 || asOfMs === null
 
+/** Shows the shortened id. Screen readers get the full one. */
 const GroupId = ({ name, short }: { readonly name: string; readonly short: string }) =>
   short === name ? (
     name

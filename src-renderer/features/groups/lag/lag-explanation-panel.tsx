@@ -12,7 +12,7 @@ import { texts } from '../texts.ts'
 import { extendToRise, explainLagPeriod } from './lag-explanation.ts'
 import styles from './lag.module.css'
 
-const words = texts.story
+const words = texts.explanation
 
 interface LagExplanationPanelProps {
   readonly connection: string

@@ -47,8 +47,10 @@ export function LagPage({ connection }: { readonly connection: string }) {
   const [unit, setUnit] = useRemembered<LagUnit>('lag.unit', 'count', isUnit)
   const [layout, setLayout] = useRemembered<'together' | 'apart'>('lag.layout', 'together', isLayout)
   const shownRange = useShownRange(routeId({ kind: 'lag', connection }))
+  // `zoom` is the range that the user has dragged over, or null.
   const { zoom } = shownRange
   const { state, nowMs, series, legend } = useChart(connection, shownRange, unit)
+  // `colours` has an entry for each group that is drawn.
   const { lines, range, groups, colours } = legend
   const marks = useRebalanceMarks(connection, null, range, colours)
   const charts = useRef<HTMLDivElement>(null)
@@ -96,7 +98,9 @@ export function LagPage({ connection }: { readonly connection: string }) {
                   </div>
                   <GroupLegend connection={connection} {...legend} />
                 </div>
-                {zoom !== null && <PeakExplanation connection={connection} lines={lines} drawnGroups={colours} range={zoom} />}
+                {zoom !== null && (
+                  <PeakExplanation connection={connection} lines={lines} drawnGroups={new Set(colours.keys())} range={zoom} />
+                )}
               </div>
             </Scroll>
           )
@@ -138,11 +142,7 @@ const totalId = '\u0000total'
 function useChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUnit) {
   const { lines, nowMs, state } = useLagLines(connection, spanMs, zoom)
   const groupList = useGroups(connection)
-  const deletedGroups = useMemo(() => {
-    // A group that is missing from an incomplete list may still exist.
-    if (groupList === undefined || !groupList.isWhole || groupList.missing.length > 0) return new Set<string>()
-    return new Set(lines.map(it => it.group).filter(group => groupList.find(group) === undefined))
-  }, [groupList, lines])
+  const deletedGroups = useMemo(() => findDeletedGroups(lines, groupList), [groupList, lines])
   const firstMs = Math.min(nowMs, ...lines.map(({ records }) => records[0]?.atMs ?? nowMs))
   const range = useMemo(() => zoom ?? newestRange(nowMs, spanMs, firstMs), [zoom, nowMs, spanMs, firstMs])
   // Until the user toggles a group, those with the highest lag are drawn.
@@ -173,10 +173,18 @@ function useChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUni
     colours,
     onToggle,
     total,
+    totalNow: groupList?.lag ?? unknownLag,
     isTotalShown,
     onToggleTotal,
   }
-  return { state, nowMs, series, legend: { ...legend, totalNow: groupList?.lag ?? unknownLag } }
+  return { state, nowMs, series, legend }
+}
+
+/** Returns the groups that still have a line, but no longer exist. A group that is missing from an incomplete list may still exist. */
+function findDeletedGroups(lines: readonly LagLine[], groupList: ReturnType<typeof useGroups>): Set<string> {
+  const isListComplete = groupList !== undefined && groupList.isWhole && groupList.missing.length === 0
+  if (!isListComplete) return new Set()
+  return new Set(lines.map(it => it.group).filter(group => groupList.find(group) === undefined))
 }
 
 /**
@@ -196,8 +204,7 @@ function useTotalSeries(connection: string, range: TimeRange | null): ChartSerie
 interface PeakExplanationProps {
   readonly connection: string
   readonly lines: readonly LagLine[]
-  /** Only the groups in the chart have a colour, so the map of colours serves as this set. */
-  readonly drawnGroups: Pick<ReadonlySet<string>, 'has'>
+  readonly drawnGroups: ReadonlySet<string>
   readonly range: TimeRange
 }
 

@@ -13,13 +13,14 @@ export function orderGroups(lines: readonly LagLine[], range: TimeRange, previou
   const peaks = new Map(lines.map(line => [line.group, greatestValue(line.records, range)]))
   const findPeak = (group: string) => peaks.get(group) ?? 0
   const orderedGroups: string[] = []
-  // Inserts a group before the first one whose peak it exceeds by the factor.
-  const insert = (group: string, factor = 1) => {
+  // Inserts a group before the first one whose peak it exceeds by the factor, or else at the end.
+  const insert = (group: string, factor: number) => {
     const index = orderedGroups.findIndex(other => findPeak(other) * factor < findPeak(group))
     orderedGroups.splice(index < 0 ? orderedGroups.length : index, 0, group)
   }
+  // Groups that were already listed need a clear lead to move up. New groups are simply sorted in by their peak.
   for (const group of previousOrder) if (peaks.has(group)) insert(group, overtakeFactor)
-  for (const group of peaks.keys()) if (!previousOrder.includes(group)) insert(group)
+  for (const group of peaks.keys()) if (!previousOrder.includes(group)) insert(group, 1)
   return orderedGroups
 }
 

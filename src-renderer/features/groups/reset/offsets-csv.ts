@@ -1,3 +1,5 @@
+// Writes and reads a group's offsets as CSV. Reading has three steps: find the columns, keep the rows of the group that is being
+// reset, and validate each row.
 import { FailureError } from '../../../../src-main/contract/failure.ts'
 import { CsvParser, type CsvRow } from '../../../../src-main/shared/csv/csv-parser.ts'
 import { findLayout, isTotalName, headerNames } from '../../../../src-main/shared/csv/table.ts'
@@ -43,7 +45,7 @@ export function parseOffsetsCsv(text: string, group: string): ParsedOffsets {
   try {
     const table = parseTable(text)
     const { groupColumn } = table
-    if (groupColumn === noColumn) return readOffsets(table)
+    if (groupColumn === undefined) return readOffsets(table)
     const readGroup = (row: CsvRow) => row.cells[groupColumn]?.text.trim() ?? ''
     const rows = table.rows.filter(row => readGroup(row) === group)
     if (rows.length > 0) return readOffsets({ ...table, rows })
@@ -58,39 +60,54 @@ export function parseOffsetsCsv(text: string, group: string): ParsedOffsets {
 interface Table {
   readonly rows: readonly CsvRow[]
   readonly columns: Columns
-  /** The index of the group column, or `noColumn`. */
-  readonly groupColumn: number
+  readonly groupColumn: number | undefined
 }
 
-/** What `findIndex` returns for a column that the table lacks. */
-const noColumn = -1
 const groupsNamedMax = 5
 const partitionMax = 1_000_000
 
-type Columns = readonly [topic: number, partition: number, offset: number]
+/** The index of each required column. */
+interface Columns {
+  readonly topic: number
+  readonly partition: number
+  readonly offset: number
+}
 
-/** The accepted headers of the topic, partition and offset columns, after `normalizeHeader`. */
-const knownHeaders = [['topic', 'topicname'], ['partition'], ['offset', 'currentoffset', 'committed', 'committedoffset']] as const
+/** The accepted headers of each column, after `normalizeHeader`. */
+const knownHeaders = {
+  topic: ['topic', 'topicname'],
+  partition: ['partition'],
+  offset: ['offset', 'currentoffset', 'committed', 'committedoffset'],
+  group: ['group', 'groupid', 'groupname'],
+}
+const requiredColumns = ['topic', 'partition', 'offset'] as const
 const normalizeHeader = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '')
 
-/** Returns the indexes of the topic, partition and offset columns, with `noColumn` for a missing one. */
-const findColumns = (row: readonly string[]): number[] =>
-  knownHeaders.map(acceptedHeaders => row.findIndex(name => acceptedHeaders.some(it => it === normalizeHeader(name))))
+function findColumn(headers: readonly string[], column: keyof typeof knownHeaders): number | undefined {
+  const index = headers.findIndex(header => knownHeaders[column].includes(normalizeHeader(header)))
+  return index < 0 ? undefined : index
+}
+
+const countRequiredHeaders = (headers: readonly string[]): number =>
+  requiredColumns.filter(column => findColumn(headers, column) !== undefined).length
 
 /** Splits the text into rows, and finds the columns by the header row. Without a complete header, they are inferred. */
 function parseTable(text: string): Table {
   const textWithoutBom = text.replace(/^\uFEFF/, '')
-  const countKnownHeaders = (row: readonly string[]) => findColumns(row).filter(at => at !== noColumn).length
-  // The layout has the separator, and in `head` the header row, if there is one.
-  const layout = findLayout(textWithoutBom, countKnownHeaders)
-  const parser = new CsvParser(layout.separator)
+  const { separator, head: headerRow } = findLayout(textWithoutBom, countRequiredHeaders)
+  const parser = new CsvParser(separator)
   const rows = [...parser.take(textWithoutBom), ...parser.end()].filter(row => !isComment(row))
-  const columns = layout.head === null ? [] : findColumns(headerNames(layout.head))
-  const hasAllColumns = columns.length === knownHeaders.length && !columns.includes(noColumn)
-  if (layout.head === null || !hasAllColumns) return inferColumns(rows)
-  const { number: headerRowNumber } = layout.head
-  const groupColumn = headerNames(layout.head).findIndex(name => /^group(id|name)?$/.test(normalizeHeader(name)))
-  return { rows: rows.filter(row => row.number > headerRowNumber), columns: columns as unknown as Columns, groupColumn }
+  if (headerRow === null) return inferColumns(rows)
+  const headers = headerNames(headerRow)
+  const topic = findColumn(headers, 'topic')
+  const partition = findColumn(headers, 'partition')
+  const offset = findColumn(headers, 'offset')
+  if (topic === undefined || partition === undefined || offset === undefined) return inferColumns(rows)
+  return {
+    rows: rows.filter(row => row.number > headerRow.number),
+    columns: { topic, partition, offset },
+    groupColumn: findColumn(headers, 'group'),
+  }
 }
 
 /**
@@ -102,8 +119,8 @@ function inferColumns(rows: readonly CsvRow[]): Table {
   const endsInTwoNumbers = rows.length > 0 && rows.every(row => row.cells.length === 4 && isNumber(row, 2) && isNumber(row, 3))
   const hasTopicsSecond = !rows.every(row => isNumber(row, 1))
   return endsInTwoNumbers && hasTopicsSecond
-    ? { rows, columns: [1, 2, 3], groupColumn: 0 }
-    : { rows, columns: [0, 1, 2], groupColumn: noColumn }
+    ? { rows, columns: { topic: 1, partition: 2, offset: 3 }, groupColumn: 0 }
+    : { rows, columns: { topic: 0, partition: 1, offset: 2 }, groupColumn: undefined }
 }
 
 /** Also matches a line such as `sep=;`, which tells Excel the separator. */
@@ -114,7 +131,7 @@ function readOffsets({ rows, columns }: Table): ParsedOffsets {
   const lineByPartition = new Map<string, number>()
   const toError = (message: string): ParsedOffsets => ({ kind: 'error', message })
   for (const row of rows) {
-    const cells = columns.map(at => row.cells[at]?.text.trim())
+    const cells = readCells(row, columns)
     if (row === rows.at(-1) && isTotal(cells, offsets)) return { kind: 'offsets', offsets, totalLine: row.number }
     const offsetOrError = parseOffsetRow(cells)
     if (typeof offsetOrError === 'string') return toError(resetTexts.badLine(row.number, offsetOrError))
@@ -131,14 +148,23 @@ function readOffsets({ rows, columns }: Table): ParsedOffsets {
   return offsets.length === 0 ? toError(resetTexts.noLine) : { kind: 'offsets', offsets, totalLine: null }
 }
 
-/** A row counts as a total only if its sum is correct, because a topic could have the same name. */
-const isTotal = ([topic, , offset]: readonly (string | undefined)[], earlierRows: readonly OffsetRow[]): boolean =>
+/** The text of a row's cells. A cell is undefined if the row is too short. */
+type Cells = Readonly<Record<keyof Columns, string | undefined>>
+
+const readCells = ({ cells }: CsvRow, columns: Columns): Cells => ({
+  topic: cells[columns.topic]?.text.trim(),
+  partition: cells[columns.partition]?.text.trim(),
+  offset: cells[columns.offset]?.text.trim(),
+})
+
+/** A spreadsheet may end with a row such as `Total,,3600`. Its sum must be correct, because a topic could have the same name. */
+const isTotal = ({ topic, offset }: Cells, earlierRows: readonly OffsetRow[]): boolean =>
   earlierRows.length > 1 &&
   isTotalName(topic ?? '') &&
   parseNumberCell(offset ?? '').value === earlierRows.reduce((sum, it) => sum + it.offset, 0)
 
 /** Returns a row's offset, or an error message. */
-function parseOffsetRow([topic, partition, offset]: readonly (string | undefined)[]): OffsetRow | string {
+function parseOffsetRow({ topic, partition, offset }: Cells): OffsetRow | string {
   if (topic === undefined || partition === undefined || offset === undefined) return resetTexts.lineShape
   if (!/^[A-Za-z0-9._-]{1,249}$/.test(topic)) return resetTexts.notTopic(topic)
   const partitionNumber = parseNumberCell(partition).value

@@ -70,6 +70,7 @@ function RecordTime({ row }: { readonly row: ResetRow }) {
   if (row.to >= row.endOffset) return <span className="muted">{planTexts.atEnd}</span>
   if (row.targetTimestampMs === null) return '—'
   const { text, hint } = recordTime(row.targetTimestampMs, timeZone)
+  // Only an unusual timestamp has a hint. Its text is shown in full.
   return hint === undefined ? text.slice(0, dateTimeChars) : <span title={hint}>{text}</span>
 }
 
@@ -79,15 +80,12 @@ export const PlanGrid = memo(function PlanGrid({
   summary,
 }: {
   readonly plan: ResetPlan
+  /** Replaces the default summary. */
   readonly summary: string | undefined
 }) {
-  const moves = changedRows(plan)
-  const { back: replayedRecords, ahead: skippedRecords } = countMovedRecords(moves)
-  const changes = moves.length === 0 ? planTexts.nothingChanges : planTexts.changes(moves.length, plan.rows.length)
-  const effect = `${replayedRecords > 0 ? planTexts.readAgain(replayedRecords) : ''}${skippedRecords > 0 ? planTexts.skipped(skippedRecords) : ''}`
   return (
     <section aria-label={planTexts.plan} className={styles.plan}>
-      <p role="status">{summary ?? `${changes}${effect}`}</p>
+      <p role="status">{summary ?? summarizePlan(plan)}</p>
       <PartitionTable
         name={planTexts.planTable}
         rows={plan.rows}
@@ -99,3 +97,13 @@ export const PlanGrid = memo(function PlanGrid({
     </section>
   )
 })
+
+/** Says how many partitions change, and how many records the group will consume again or skip. */
+function summarizePlan(plan: ResetPlan): string {
+  const moves = changedRows(plan)
+  const { back: replayedRecords, ahead: skippedRecords } = countMovedRecords(moves)
+  const changesText = moves.length === 0 ? planTexts.nothingChanges : planTexts.changes(moves.length, plan.rows.length)
+  const replayedText = replayedRecords > 0 ? planTexts.readAgain(replayedRecords) : ''
+  const skippedText = skippedRecords > 0 ? planTexts.skipped(skippedRecords) : ''
+  return changesText + replayedText + skippedText
+}

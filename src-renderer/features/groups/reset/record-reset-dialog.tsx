@@ -25,22 +25,17 @@ export function RecordResetDialog() {
 
 function OpenDialog({ request }: { readonly request: RecordReset }) {
   const { kind, connection, topic, partition, offset } = request
+  // If the request names no group, the user chooses among the topic's consumer groups.
   const consumers = useCall('topics.consumers', request.group === undefined ? { connection, topic } : null)
   const { groups, incomplete: incompleteReason } = consumers.data ?? {}
   const [decoderChoices] = useDecoderChoices(connection, topic)
   const record = useCall('records.detail', { connection, topic, partition, offset, valueDecoder: decoderChoices.value })
-  // A consumer that is stuck at this record may have committed the offset of a transaction marker just before it.
-  const needsPreviousRecord = kind === 'skip' && offset > 0
-  const previousRecord = useCall(
-    'records.detail',
-    needsPreviousRecord ? { connection, topic, partition, offset: offset - 1 } : null,
-  )
-  const isPreviousRecordKnown = !needsPreviousRecord || previousRecord.data !== undefined || previousRecord.failure !== undefined
-  const resetContext = { ...request, transaction: record.data?.transaction, followsMarker: Boolean(previousRecord.data?.control) }
+  const markerCheck = useMarkerCheck(request)
+  const resetContext = { ...request, transaction: record.data?.transaction, followsMarker: markerCheck.followsMarker }
   const [group, setGroup] = useState(request.group)
-  // If the request names no group, one is inferred from the topic's consumers. It is stored, so that a later response cannot replace it.
-  const canInfer = group === undefined && groups !== undefined && incompleteReason === undefined && isPreviousRecordKnown
-  const inferredGroup = canInfer ? inferGroup(resetContext, groups) : undefined
+  // Once everything has loaded, the likeliest group is preselected. It is stored, so that a later response cannot replace it.
+  const isLoaded = groups !== undefined && incompleteReason === undefined && markerCheck.isDone
+  const inferredGroup = group === undefined && isLoaded ? inferGroup(resetContext, groups) : undefined
   if (inferredGroup !== undefined) setGroup(inferredGroup)
   const detail = useGroupDetail(connection, group)
   const target = { kind: 'offset', offset: targetOffset(request) } as const
@@ -74,6 +69,22 @@ function OpenDialog({ request }: { readonly request: RecordReset }) {
       </div>
     </ResetSteps>
   )
+}
+
+/**
+ * Checks whether the record to skip directly follows a transaction marker. A consumer that is stuck at such a record may have
+ * committed the marker's offset instead of the record's.
+ */
+function useMarkerCheck({ kind, connection, topic, partition, offset }: RecordReset) {
+  const isNeeded = kind === 'skip' && offset > 0
+  const { data: previousRecord, failure } = useCall(
+    'records.detail',
+    isNeeded ? { connection, topic, partition, offset: offset - 1 } : null,
+  )
+  return {
+    followsMarker: Boolean(previousRecord?.control),
+    isDone: !isNeeded || previousRecord !== undefined || failure !== undefined,
+  }
 }
 
 const formatValue = ({ value }: RecordDetail): string => (value === null ? 'null' : (value.text ?? value.failure ?? ''))

@@ -23,8 +23,8 @@ interface ResetChoicesProps {
   readonly form: ResetForm
   readonly onForm: (form: ResetForm) => void
   readonly detail: GroupDetail | undefined
-  /** The result of parsing what the user typed for `form.target`, which is only the kind of target. */
-  readonly target: ParsedTarget
+  /** `form.target` is the kind of target, such as `time`. This is the result of parsing the text that the user typed for it. */
+  readonly parsedTarget: ParsedTarget
 }
 
 const scopeOptions = (['all', 'topics', 'partitions'] as const satisfies readonly ScopeKind[]).map(value => ({
@@ -37,7 +37,7 @@ const targetOptions = (
 ).map(value => ({ value, label: resetTexts.targets[value] }))
 
 /** Lets the user select the partitions to reset and their new offsets. */
-export function ResetChoices({ connection, form, onForm, detail, target }: ResetChoicesProps) {
+export function ResetChoices({ connection, form, onForm, detail, parsedTarget }: ResetChoicesProps) {
   const pickerProps = { form, onForm, partitions: detail?.partitions ?? [] }
   return (
     <div className={styles.choices}>
@@ -67,10 +67,10 @@ export function ResetChoices({ connection, form, onForm, detail, target }: Reset
           options={targetOptions}
           onChange={next => onForm({ ...form, target: next })}
         />
-        <TargetField form={form} onForm={onForm} target={target} />
-        {target.kind === 'target' && <span className="muted">{target.words}</span>}
+        <TargetField form={form} onForm={onForm} parsedTarget={parsedTarget} />
+        {parsedTarget.kind === 'target' && <span className="muted">{parsedTarget.words}</span>}
       </div>
-      {form.target === 'offsets' && <FileField form={form} onForm={onForm} target={target} />}
+      {form.target === 'offsets' && <FileField form={form} onForm={onForm} parsedTarget={parsedTarget} />}
     </div>
   )
 }
@@ -80,9 +80,11 @@ function describeScope(form: ResetForm, detail: GroupDetail | undefined): string
   if (form.scope === 'partitions') return resetTexts.selected(form.partitions.size)
   if (detail === undefined) return ''
   const { abridged, asOfMs } = detail
-  // The abridged detail of a very large group has only counts. They are unknown until the group is first read, while `asOfMs` is 0.
-  if (abridged !== undefined)
-    return asOfMs === 0 ? '' : resetTexts.scopeSize(abridged.committedPartitions, abridged.committedTopics)
+  // The detail of a very large group is abridged: it has counts instead of all partitions.
+  if (abridged !== undefined) {
+    const hasBeenRead = asOfMs !== 0
+    return hasBeenRead ? resetTexts.scopeSize(abridged.committedPartitions, abridged.committedTopics) : ''
+  }
   const committed = detail.partitions.filter(it => it.committed !== null)
   return resetTexts.scopeSize(committed.length, new Set(committed.map(it => it.topic)).size)
 }
@@ -147,7 +149,7 @@ const targetFields: Readonly<Partial<Record<TargetKind, { readonly label: string
 
 type TargetFieldProps = Omit<ResetChoicesProps, 'connection' | 'detail'>
 
-function TargetField({ form, onForm, target }: TargetFieldProps) {
+function TargetField({ form, onForm, parsedTarget }: TargetFieldProps) {
   const kind = form.target
   const field = kind === null ? undefined : targetFields[kind]
   if (kind === null || field === undefined) return null
@@ -160,7 +162,7 @@ function TargetField({ form, onForm, target }: TargetFieldProps) {
         mono
         value={form.texts[kind] ?? ''}
         onChange={text => onForm({ ...form, texts: { ...form.texts, [kind]: text } })}
-        error={target.kind === 'error' ? target.message : undefined}
+        error={parsedTarget.kind === 'error' ? parsedTarget.message : undefined}
       />
     </div>
   )
@@ -177,7 +179,7 @@ async function readTextFile(file: File): Promise<{ readonly text: string } | { r
   }
 }
 
-function FileField({ form, onForm, target }: TargetFieldProps) {
+function FileField({ form, onForm, parsedTarget }: TargetFieldProps) {
   const [problem, setProblem] = useState<string | null>(null)
   const setText = (text: string) => {
     setProblem(null)
@@ -196,7 +198,7 @@ function FileField({ form, onForm, target }: TargetFieldProps) {
         placeholder={'topic,partition,offset\norders,0,1200'}
         value={form.texts.offsets ?? ''}
         onChange={setText}
-        error={problem ?? (target.kind === 'error' ? target.message : undefined)}
+        error={problem ?? (parsedTarget.kind === 'error' ? parsedTarget.message : undefined)}
         hint={resetTexts.linesHint}
       />
       <FileButton label={resetTexts.file} accept=".csv,text/csv,text/plain" onFile={file => void read(file)}>

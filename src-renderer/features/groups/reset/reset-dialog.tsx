@@ -54,12 +54,14 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
   const timeZone = useTimeZone()
   const nowMs = useNow(10_000)
   const isAbridged = detail.data?.abridged !== undefined
-  const wholeDetail = useWholeDetail(connection, enteredForm.scope === 'partitions' ? detail.data : undefined)
-  // Choosing single partitions needs all of them, which an abridged detail does not have.
-  const needsWholeDetail = isAbridged && enteredForm.scope === 'partitions'
+  const choosesPartitions = enteredForm.scope === 'partitions'
+  // To choose single partitions, the user must see all of them, so an abridged detail is then loaded in full.
+  const wholeDetail = useWholeDetail(connection, choosesPartitions ? detail.data : undefined)
+  const needsWholeDetail = isAbridged && choosesPartitions
   const detailWithPartitions = needsWholeDetail ? wholeDetail : detail
   // A group that doesn't exist yet can be given offsets too.
-  const partitions = detail.failure?.code === 'NOT_FOUND' ? noPartitions : detailWithPartitions.data?.partitions
+  const isNewGroup = detail.failure?.code === 'NOT_FOUND'
+  const partitions = isNewGroup ? noPartitions : detailWithPartitions.data?.partitions
   const form = isAbridged ? enteredForm : applyDefaultScope(enteredForm, partitions)
   const typedTarget = form.target === null ? '' : (form.texts[form.target] ?? '')
   const target = parseTarget(form.target, typedTarget, { timeZone, nowMs, group })
@@ -69,7 +71,13 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
   const title = isShareGroupDetail(detail) ? dialogTexts.shareTitle(groupName) : dialogTexts.title(groupName)
   return (
     <ResetSteps title={title} connection={connection} detail={detail} input={input} onClose={onClose}>
-      <ResetChoices connection={connection} form={form} onForm={setForm} detail={detailWithPartitions.data} target={target} />
+      <ResetChoices
+        connection={connection}
+        form={form}
+        onForm={setForm}
+        detail={detailWithPartitions.data}
+        parsedTarget={target}
+      />
       {/* This renders only the loading state, or the failure. */}
       {needsWholeDetail && wholeDetail.data === undefined && (
         <Loaded state={wholeDetail} lines={3}>
@@ -87,6 +95,7 @@ interface ResetStepsProps extends Omit<ResetProps, 'group'> {
   readonly detail: CallState<GroupDetail>
   /** Null while the choices are incomplete. */
   readonly input: InputOf<'groups.planReset'> | null
+  /** Replaces the labels of two buttons, and the hint that is shown while the choices are incomplete. */
   readonly labels?: { readonly apply: string; readonly again: string; readonly incomplete: string }
   /** Replaces the summary of the plan, and can reject the plan. */
   readonly review?: (plan: ResetPlan) => PlanReview
@@ -165,21 +174,24 @@ export function ResetSteps(props: ResetStepsProps) {
   )
 }
 
-/**
- * A plan is blocked while the group has members. This requests a new plan whenever the polled detail disagrees with the plan
- * about that, as often happens when a consumer is in a crash loop.
- */
-function useUpdatedPlan({ data, asOfMs }: CallState<GroupDetail>, plan: CallState<ResetPlan>): void {
-  // The members of an abridged detail can be older than the plan.
-  const hasMembers = data === undefined || data.abridged !== undefined ? undefined : data.members.length > 0
-  const isBlocked = plan.data === undefined ? undefined : plan.data.blocked !== null
+/** Requests a new plan after each poll that shows it to be outdated, as often happens when a consumer is in a crash loop. */
+function useUpdatedPlan(detail: CallState<GroupDetail>, plan: CallState<ResetPlan>): void {
   const { reload } = plan
-  const isOutdated = hasMembers !== undefined && isBlocked !== undefined && hasMembers !== isBlocked
-  // The time changes with each poll, so the effect runs again for as long as the two disagree.
-  const outdatedAtMs = isOutdated ? asOfMs : null
+  // The time changes with each poll, so the effect runs again for as long as the plan is outdated.
+  const outdatedAtMs = isPlanOutdated(plan.data, detail.data) ? detail.asOfMs : null
   useEffect(() => {
     if (outdatedAtMs !== null) void reload()
   }, [outdatedAtMs, reload])
+}
+
+/** A plan is blocked while the group has members. So it is outdated if the first member has since joined, or the last one has left. */
+function isPlanOutdated(plan: ResetPlan | undefined, detail: GroupDetail | undefined): boolean {
+  if (plan === undefined || detail === undefined) return false
+  // The members of an abridged detail can be older than the plan.
+  if (detail.abridged !== undefined) return false
+  const hasMembers = detail.members.length > 0
+  const isBlocked = plan.blocked !== null
+  return hasMembers !== isBlocked
 }
 
 type ResetAction = RunnableAction<readonly [group: string, moves: ResetResult['undo'], options: { readonly isUndo: boolean }]>
@@ -224,7 +236,8 @@ interface PlanStepProps extends Omit<ResetStepsProps, 'review'> {
 }
 
 function PlanStep({ connection, detail, input, labels, plan, review, children }: PlanStepProps) {
-  const isGroupActive = plan.data === undefined ? (detail.data?.members.length ?? 0) > 0 : plan.data.blocked !== null
+  const hasMembers = (detail.data?.members.length ?? 0) > 0
+  const isGroupActive = plan.data === undefined ? hasMembers : plan.data.blocked !== null
   // Don't tell the user to stop an application for a plan that could not be applied anyway.
   const isRejected = review?.isAllowed === false
   const note = input === null ? (labels?.incomplete ?? dialogTexts.planHint) : dialogTexts.planning
@@ -319,12 +332,13 @@ const outcomeColumns: readonly Column<OutcomeRow>[] = [
 function ResetOutcome(props: { readonly connection: string; readonly result: ResetResult; readonly isUndo: boolean }) {
   const { result, isUndo } = props
   const failedCount = useMemo(() => result.rows.filter(row => row.error !== null).length, [result.rows])
-  const notUndoableCount = result.rows.length - failedCount - result.undo.length
+  const succeededCount = result.rows.length - failedCount
+  const notUndoableCount = succeededCount - result.undo.length
   return (
     <section aria-label={dialogTexts.outcome} className={styles.plan}>
       <PausedShopBanner connection={props.connection} group={result.group} />
       <p role="status">
-        {(isUndo ? dialogTexts.undone : dialogTexts.applied)(result.rows.length - failedCount)}
+        {isUndo ? dialogTexts.undone(succeededCount) : dialogTexts.applied(succeededCount)}
         {failedCount > 0 && <b className="bad">{dialogTexts.failed(failedCount)}</b>}
         {!isUndo && notUndoableCount > 0 && dialogTexts.notUndone(notUndoableCount)}
       </p>

@@ -31,7 +31,7 @@ export function FlightView({ connection, detail, diagnosis }: FlightViewProps) {
     <Stack>
       <StableHeight>
         {diagnosis !== undefined && (
-          <GroupHead connection={connection} group={detail.summary.group} {...diagnosis} next={undefined} isShareGroup />
+          <GroupHead connection={connection} group={detail.summary.group} {...diagnosis} nextRecord={undefined} isShareGroup />
         )}
       </StableHeight>
       <Loaded state={state}>{flight => flight && <Flight connection={connection} detail={detail} flight={flight} />}</Loaded>
@@ -55,12 +55,12 @@ function Flight({ connection, detail, flight }: Omit<FlightViewProps, 'diagnosis
     <div className={styles.flight}>
       <div className={styles.counts}>
         {countedStatuses.map(status => (
-          <div key={status} role="group" aria-label={texts.looks[status]} title={texts.hints[status]}>
+          <div key={status} role="group" aria-label={texts.statuses[status]} title={texts.hints[status]}>
             <div>
               <i data-look={status} aria-hidden>
                 {signs[status]}
               </i>
-              {texts.looks[status]}
+              {texts.statuses[status]}
             </div>
             <b>{formatCount(counts?.[status])}</b> {texts.unit(counts?.[status] ?? null)}
           </div>

@@ -1,6 +1,5 @@
 // Draws the in-flight records of a share group. Each partition gets a strip: a row of cells, each for one or more consecutive offsets.
-// A partition's `flight` is the state of those records, as its leader reports it. A record is `held` (acquired by a member),
-// `waiting` (available), `done` (acknowledged) or `dropped` (archived). It "comes back" if it is delivered again and again.
+// A cell's colour and sign show the state of its records. A record that was delivered more than once shows its delivery count.
 import { useState } from 'react'
 import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
@@ -16,7 +15,7 @@ import styles from './share.module.css'
 export interface PartitionStrip {
   readonly topic: string
   readonly partition: number
-  /** Undefined if the leader has not reported it. */
+  /** The state of the partition's in-flight records. Undefined if the leader has not reported it. */
   readonly flight: PartitionFlight | undefined
 }
 
@@ -26,6 +25,7 @@ type OpenRecord = (record: PartitionPosition) => void
 const tallStripsMax = 3
 /** Until the user expands the list, only this many of the busiest partitions are shown. */
 const collapsedStripsMax = 6
+/** In Kafka's terms: acquired, acknowledged, available and archived. */
 export const countedStatuses = ['held', 'done', 'waiting', 'dropped'] as const
 /** Ensures that no state is conveyed by color alone. Available records are outlined, and acquired ones are filled. */
 export const signs: Readonly<Record<RecordStatus, string>> = { held: '', waiting: '', done: '✓', dropped: '×', empty: '·' }
@@ -36,7 +36,8 @@ const cellWidthPercent = 2
 /** Ranks how busy a partition is. The ranks are coarse, so that the set of visible partitions doesn't change with every poll. */
 function rankActivity({ flight }: PartitionStrip): number {
   if (flight === undefined) return activityRanks.unknown
-  if (flight.runs.some(comesBack)) return activityRanks.hasRedeliveries
+  const hasRepeatedDeliveries = flight.runs.some(comesBack)
+  if (hasRepeatedDeliveries) return activityRanks.hasRedeliveries
   return flight.readableEndOffset > flight.startOffset ? activityRanks.hasRecords : activityRanks.idle
 }
 
@@ -80,8 +81,9 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
   const lastCell = cells.at(-1)
   if (firstCell === undefined || lastCell === undefined)
     return <p className={styles.nothing}>{texts.allDone(flight.startOffset)}</p>
+  // `dropped` lists archived records from before the start offset too. The summary counts only what the strip covers.
   const counts = countByStatus([{ ...flight, dropped: [] }])
-  const summary = countedStatuses.map(status => `${texts.looks[status]}: ${plural(counts[status], 'record')}`).join(', ')
+  const summary = countedStatuses.map(status => `${texts.statuses[status]}: ${plural(counts[status], 'record')}`).join(', ')
   return (
     <>
       <div className={styles.cells} role="img" aria-label={`${partitionName(flight)}. ${summary}`}>
@@ -93,7 +95,7 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
             title={describeCell(cell)}
             onClick={() => onOpen({ topic: flight.topic, partition: flight.partition, offset: cell.offset })}
           >
-            {signs[cell.status] || (cell.deliveryCount > 1 && cell.deliveryCount)}
+            {chooseCellSign(cell)}
           </i>
         ))}
       </div>
@@ -106,7 +108,12 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
   )
 }
 
+function chooseCellSign({ status, deliveryCount }: StripCell): string | number | undefined {
+  if (signs[status] !== '') return signs[status]
+  return deliveryCount > 1 ? deliveryCount : undefined
+}
+
 function describeCell({ offset, status, deliveryCount }: StripCell): string {
-  const state = `${formatCount(offset)}: ${texts.looks[status]}`
+  const state = `${formatCount(offset)}: ${texts.statuses[status]}`
   return deliveryCount === 0 ? state : `${state}, ${texts.delivered(deliveryCount)}`
 }

@@ -12,7 +12,7 @@ export const texts = {
   onlyLocal:
     'This cluster reports a share group’s members, start offsets and lag. Only the local cluster shows which member holds each record and how often it was delivered.',
 
-  looks: { held: 'Acquired', done: 'Acknowledged', waiting: 'Available', dropped: 'Archived', empty: 'No record' },
+  statuses: { held: 'Acquired', done: 'Acknowledged', waiting: 'Available', dropped: 'Archived', empty: 'No record' },
   hints: {
     held: 'Delivered and locked',
     done: 'Accepted while an earlier record is still in flight. Records before the start offset are not counted',

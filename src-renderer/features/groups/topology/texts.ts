@@ -21,6 +21,7 @@ function describeRate(perSecond: number | null): string {
   return perSecond > 0 && perSecond < 0.1 ? formatSlowRate(perSecond) : formatRate(perSecond)
 }
 
+/** UI text for the Topology tab of a Kafka Streams application. `main` is a headline, and `note` the text below it. */
 export const texts = {
   title: 'Topology',
   subtopology: nameSubtopology,
@@ -61,7 +62,7 @@ export const texts = {
   rate: describeRate,
   lag: (lag: Lag) => `lag ${formatLag(lag, 'short')}`,
   activeTasks: (count: number) => plural(count, 'active task'),
-  troubles: { warn: 'lagging', bad: 'source is missing' },
+  problemLabels: { warn: 'lagging', bad: 'source is missing' },
   noSubtopologies: 'subtopologies unknown',
   arrow: (from: string, to: string, isGuess: boolean) => `${from} to ${to}${isGuess ? ' (inferred)' : ''}`,
   processors: (id: string) => `Processors of subtopology ${id}`,

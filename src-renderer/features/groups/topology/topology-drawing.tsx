@@ -1,7 +1,6 @@
 // Draws the topology of a Kafka Streams application from left to right: a box for each topic, subtopology and store, and arrows
-// for the flow of records. The layout divides the drawing into columns of slots. A slot is a box, or the gap through which a long
-// arrow crosses a column. A route is the list of slots that one arrow passes.
-// Loose boxes are the topics and stores without a known arrow. They are listed below the drawing.
+// for the flow of records. Topics and stores without a known arrow are listed below the drawing.
+// The layout divides each column into slots. A slot holds a box, or is a gap through which a long arrow crosses the column.
 import { useEffect, useMemo, useState, type CSSProperties } from 'react'
 import { Database, Shuffle } from 'lucide-react'
 import type { StateStore, StreamsTopology, Subtopology } from '../../../../src-main/contract/views/topology.ts'
@@ -12,8 +11,8 @@ import { useWidth } from '../../../widgets/layout/use-width.ts'
 import { shortenRepartitionTopic, shortenStoreName } from './short-names.ts'
 import { texts } from './texts.ts'
 import { buildGraph, type GraphNode } from './topology-graph.ts'
-import { layoutTopology, sizeColumns, type ColumnBounds, type Slot } from './topology-layout.ts'
-import { describeTopic, listLooseBoxes, type TopologyTopicState, type Trouble } from './topology-state.ts'
+import { layoutTopology, sizeColumns, type ColumnBounds, type Slot, type TopologyLayout } from './topology-layout.ts'
+import { describeTopic, listUnconnectedNodes, type TopologyTopicState, type TopologyProblem } from './topology-state.ts'
 import styles from './topology.module.css'
 
 interface DrawingProps {
@@ -24,15 +23,15 @@ interface DrawingProps {
   readonly drawn: readonly Subtopology[]
   readonly topics: ReadonlyMap<string, TopologyTopicState>
   /** The subtopologies and topics to highlight, because they are lagging or a source topic is missing. */
-  readonly trouble: Trouble | undefined
+  readonly problem: TopologyProblem | undefined
   /** The subtopology to scroll to. */
-  readonly center: string | undefined
+  readonly centerId: string | undefined
   readonly selected: string | undefined
   readonly onSelect: (id: string | undefined) => void
 }
 
 /** The width of the boxes below the drawing. */
-const looseBoxPx = 220
+const unconnectedBoxPx = 220
 /** An arrow that points left runs this far from the middle of its boxes, clear of those that point right. */
 const returnOffsetPx = 13
 /** An arrow ends in a straight piece of this length, so that its head is horizontal. */
@@ -40,20 +39,16 @@ const straightEndPx = 2
 
 /** Hovering over or focusing a box fades all arrows but its own. */
 export function TopologyDrawing(props: DrawingProps) {
-  const { topology, drawn, center: scrollTargetId } = props
+  const { topology, drawn, centerId } = props
   const [frame, framePx] = useWidth()
   const [activeId, setActiveId] = useState<string | undefined>()
   const layout = useMemo(() => layoutTopology(buildGraph(drawn, topology.otherStores)), [drawn, topology.otherStores])
   const { centers: yBySlot, routes, heightPx } = layout
   const columns = sizeColumns(layout, framePx)
   const findBounds = (column: number) => columns[column] ?? { leftPx: 0, widthPx: 0 }
-  const scrollTargetSlot = [...yBySlot.keys()].find(
-    ({ node }) => node?.kind === 'subtopology' && node.subtopology.id === scrollTargetId,
-  )
-  const scrollTargetBounds = findBounds(scrollTargetSlot?.column ?? 0)
-  const scrollPx = scrollTargetBounds.leftPx - (framePx - scrollTargetBounds.widthPx) / 2
+  const scrollPx = computeScrollPx(findBounds(findSubtopologyColumn(layout, centerId)), framePx)
   useEffect(() => void frame.current?.firstElementChild?.scrollTo({ left: scrollPx }), [frame, scrollPx])
-  const listRoutes = (id: string | undefined) => routes.filter(({ edge }) => edge.from.id === id || edge.to.id === id)
+  const listRoutes = (nodeId: string | undefined) => routes.filter(({ edge }) => edge.from.id === nodeId || edge.to.id === nodeId)
   const activeRoutes = listRoutes(activeId)
   const arrows = routes.map(route => ({
     key: `${route.edge.from.id} ${route.edge.to.id}`,
@@ -84,41 +79,54 @@ export function TopologyDrawing(props: DrawingProps) {
           {[...yBySlot].map(renderSlot)}
         </div>
       </div>
-      {listLooseBoxes(topology).map(({ title, nodes }) => (
+      {listUnconnectedNodes(topology).map(({ title, nodes }) => (
         <div key={title} className={styles.loose} role="group" aria-label={title}>
           <p className="muted">{title}</p>
-          {nodes.map(node => renderBox(node, { position: 'static', width: looseBoxPx }))}
+          {nodes.map(node => renderBox(node, { position: 'static', width: unconnectedBoxPx }))}
         </div>
       ))}
     </div>
   )
 }
 
-type SlotBounds = ColumnBounds & { readonly y: number }
-
-/** Builds the SVG path of an arrow, which leads from one box through the gaps in the columns between to the other box. */
-function buildPath(slots: readonly SlotBounds[]): string {
-  // 1 if the arrow points right, and -1 if it points left. It enters each slot at the x position `entry`, and leaves it at `exit`.
-  const direction = Math.sign((slots[1]?.leftPx ?? 0) - (slots[0]?.leftPx ?? 0))
-  const points = slots.map(({ leftPx, widthPx, y }, at) =>
-    direction > 0
-      ? { entry: leftPx, exit: leftPx + widthPx, y }
-      : { entry: leftPx + widthPx, exit: leftPx, y: y + findReturnOffsetPx(slots, at, y) },
-  )
-  const steps = points.map(({ entry, exit, y }, at) => {
-    const previous = points[at - 1]
-    if (previous === undefined) return `M${exit} ${y}`
-    if (at < points.length - 1) return `${curve(previous.exit, previous.y, entry, y)}H${exit}`
-    return `${curve(previous.exit, previous.y, entry - direction * (headPx + straightEndPx), y)}h${straightEndPx * direction}`
-  })
-  return steps.join('')
+/** Falls back to the first column. */
+function findSubtopologyColumn({ centers }: TopologyLayout, id: string | undefined): number {
+  const slot = [...centers.keys()].find(({ node }) => node?.kind === 'subtopology' && node.subtopology.id === id)
+  return slot?.column ?? 0
 }
 
-/** Shifts both ends of an arrow that points left up or down, towards the adjacent slot. The gaps between them are not shifted. */
+/** Returns the scroll position at which the column is in the middle of the frame. */
+const computeScrollPx = ({ leftPx, widthPx }: ColumnBounds, framePx: number): number => leftPx - (framePx - widthPx) / 2
+
+type SlotBounds = ColumnBounds & { readonly y: number }
+
+/** Builds the SVG path of an arrow. It curves from one slot to the next, and crosses each gap in a straight line. */
+function buildPath(slots: readonly SlotBounds[]): string {
+  const pointsRight = (slots[1]?.leftPx ?? 0) > (slots[0]?.leftPx ?? 0)
+  const direction = pointsRight ? 1 : -1
+  const crossings = slots.map(({ leftPx, widthPx, y }, index) =>
+    pointsRight
+      ? { entryX: leftPx, exitX: leftPx + widthPx, y }
+      : { entryX: leftPx + widthPx, exitX: leftPx, y: y + findReturnOffsetPx(slots, index, y) },
+  )
+  const segments = crossings.map(({ entryX, exitX, y }, index) => {
+    const previous = crossings[index - 1]
+    if (previous === undefined) return `M${exitX} ${y}`
+    const isGap = index < crossings.length - 1
+    if (isGap) return `${curve(previous.exitX, previous.y, entryX, y)}H${exitX}`
+    const curveEndX = entryX - direction * (headPx + straightEndPx)
+    return `${curve(previous.exitX, previous.y, curveEndX, y)}h${straightEndPx * direction}`
+  })
+  return segments.join('')
+}
+
+/** For an arrow that points left, returns how far to move it up or down in a slot. Only its two ends move, each towards the next slot. */
 function findReturnOffsetPx(slots: readonly SlotBounds[], index: number, y: number): number {
-  const isEnd = index === 0 || index === slots.length - 1
-  const neighbor = slots[index === 0 ? 1 : index - 1]
-  if (!isEnd || neighbor === undefined) return 0
+  const isFirst = index === 0
+  const isLast = index === slots.length - 1
+  if (!isFirst && !isLast) return 0
+  const neighbor = isFirst ? slots[index + 1] : slots[index - 1]
+  if (neighbor === undefined) return 0
   return neighbor.y < y ? -returnOffsetPx : returnOffsetPx
 }
 
@@ -143,12 +151,14 @@ function describeBox(node: GraphNode, props: DrawingProps) {
   }
 }
 
-function describeSubtopologyBox({ id }: Subtopology, { topology, trouble, selected, onSelect }: DrawingProps) {
-  const tone = trouble?.subtopologies.includes(id) === true ? trouble.tone : undefined
+function describeSubtopologyBox({ id }: Subtopology, { topology, problem, selected, onSelect }: DrawingProps) {
+  const tone = problem?.subtopologies.includes(id) === true ? problem.tone : undefined
   const taskCount = topology.tasks.filter(task => task.subtopology === id && task.role === 'active').length
-  const status = tone === undefined ? texts.activeTasks(taskCount) : texts.troubles[tone]
+  const status = tone === undefined ? texts.activeTasks(taskCount) : texts.problemLabels[tone]
+  // If the subtopologies are unknown, one with an empty id stands for the whole application.
+  const isWholeApplication = id === ''
   return {
-    note: id === '' ? texts.noSubtopologies : status,
+    note: isWholeApplication ? texts.noSubtopologies : status,
     isSelected: selected === id,
     tone,
     onOpen: () => onSelect(selected === id ? undefined : id),
@@ -165,14 +175,14 @@ function describeStoreBox(store: StateStore, { connection, topology, topics }: D
   }
 }
 
-function describeTopicBox(topic: string, { connection, group, topology, topics, trouble }: DrawingProps) {
+function describeTopicBox(topic: string, { connection, group, topology, topics, problem }: DrawingProps) {
   const state = topics.get(topic)
   const isRepartition = topology.repartitionTopics.includes(topic)
   return {
     name: isRepartition ? shortenRepartitionTopic(group, topic) : topic,
     note: describeTopic(topology, state),
     icon: isRepartition && <Shuffle size={12} aria-hidden />,
-    tone: trouble?.topics.includes(topic) === true ? trouble.tone : undefined,
+    tone: problem?.topics.includes(topic) === true ? problem.tone : undefined,
     onOpen: createTopicOpener(connection, state, 'messages'),
   }
 }

@@ -40,20 +40,23 @@ export function chooseDrawn(subtopologies: readonly Subtopology[], selectedId: s
   const start = Math.max(0, selectedIndex)
   const chosenSubtopologies = new Set<Subtopology>()
   const candidates = [...sortedById.slice(start), ...sortedById.slice(0, start).reverse()]
-  for (const origin of candidates) {
-    // A set's iterator also visits what is added meanwhile, which makes this a breadth-first search.
-    const connectedSubtopologies = new Set([origin])
-    for (const subtopology of connectedSubtopologies) {
-      if (chosenSubtopologies.size === drawnMax) break
-      chosenSubtopologies.add(subtopology)
-      const topics = new Set(listTopics(subtopology))
-      for (const other of sortedById) if (listTopics(other).some(topic => topics.has(topic))) connectedSubtopologies.add(other)
-    }
-  }
+  for (const origin of candidates) addConnected(chosenSubtopologies, origin, sortedById)
   return sortedById.filter(it => chosenSubtopologies.has(it))
 }
 
-/** Orders each step after those that feed it, as far as cycles allow. */
+/** Adds `origin` and the subtopologies that are connected to it by topics, nearest first, until the drawing is full. */
+function addConnected(chosen: Set<Subtopology>, origin: Subtopology, subtopologies: readonly Subtopology[]): void {
+  // A set's iterator also visits what is added meanwhile, which makes this a breadth-first search.
+  const queue = new Set([origin])
+  for (const subtopology of queue) {
+    if (chosen.size === drawnMax) return
+    chosen.add(subtopology)
+    const topics = new Set(listTopics(subtopology))
+    for (const other of subtopologies) if (listTopics(other).some(topic => topics.has(topic))) queue.add(other)
+  }
+}
+
+/** Sorts topologically: each step comes after those that feed records to it, as far as cycles allow. */
 export function sortByFlow<Step>(steps: readonly Step[], feeds: (from: Step, to: Step) => boolean): Step[] {
   const visited = new Set<Step>()
   const sorted: Step[] = []
@@ -105,21 +108,22 @@ function sortNodes(subtopologyNodes: readonly GraphNode[], edges: readonly Graph
     .map(it => it.node)
 }
 
-/**
- * Returns the position of a node in the order from left to right. A subtopology's rank is its index. A topic or store ranks half
- * a step after the last producer that precedes all its consumers. If it has no such producer, it ranks half a step before its
- * first consumer, or half a step after it if the topic closes a cycle.
- */
+/** Returns a number by which to sort nodes from left to right. A subtopology's rank is its index. Other nodes rank between them. */
 function rankNode(node: GraphNode, subtopologyNodes: readonly GraphNode[], edges: readonly GraphEdge[]): number {
   if (node.kind === 'subtopology') return subtopologyNodes.indexOf(node)
   const producerRanks = edges.filter(({ to }) => to === node).map(({ from }) => subtopologyNodes.indexOf(from))
   const consumerRanks = edges.filter(({ from }) => from === node).map(({ to }) => subtopologyNodes.indexOf(to))
+  // Infinity for a node without consumers, so that all its producers count as earlier.
   const firstConsumerRank = Math.min(...consumerRanks)
-  const earlierProducers = producerRanks.filter(rank => rank < firstConsumerRank)
-  if (earlierProducers.length > 0) return Math.max(...earlierProducers) + 0.5
+  const earlierProducerRanks = producerRanks.filter(rank => rank < firstConsumerRank)
+  if (earlierProducerRanks.length > 0) return justAfter(Math.max(...earlierProducerRanks))
+  // A topic that a later subtopology produces to closes a cycle. It goes between the two, and both of its arrows point left.
   const closesCycle = producerRanks.some(rank => rank > firstConsumerRank)
-  return closesCycle ? firstConsumerRank + 0.5 : firstConsumerRank - 0.5
+  return closesCycle ? justAfter(firstConsumerRank) : justBefore(firstConsumerRank)
 }
+
+const justAfter = (rank: number): number => rank + 0.5
+const justBefore = (rank: number): number => rank - 0.5
 
 function listNeighbors(node: GraphNode, edges: readonly GraphEdge[]): GraphNode[] {
   return edges.filter(({ from, to }) => from === node || to === node).map(({ from, to }) => (from === node ? to : from))
@@ -132,8 +136,8 @@ function listNeighbors(node: GraphNode, edges: readonly GraphEdge[]): GraphNode[
 function assignColumns(sorted: readonly GraphNode[], edges: readonly GraphEdge[]): Map<GraphNode, number> {
   const columns = new Map<GraphNode, number>()
   for (const node of sorted) {
-    const earlierColumns = listNeighbors(node, edges).map(neighbor => columns.get(neighbor) ?? -1)
-    columns.set(node, Math.max(-1, ...earlierColumns) + 1)
+    const earlierColumns = listNeighbors(node, edges).flatMap(neighbor => columns.get(neighbor) ?? [])
+    columns.set(node, earlierColumns.length === 0 ? 0 : Math.max(...earlierColumns) + 1)
   }
   for (const node of sorted) {
     const isInput = node.kind !== 'subtopology' && columns.get(node) === 0
@@ -146,6 +150,7 @@ function assignColumns(sorted: readonly GraphNode[], edges: readonly GraphEdge[]
 
 export const toTopicNode = (topic: string): GraphNode => ({ id: `topic ${topic}`, kind: 'topic', topic })
 
+/** `owner` is the id of the store's subtopology, or `other` for a store that belongs to none. */
 export const toStoreNode = (store: StateStore, owner: string): GraphNode => ({
   id: `store ${owner} ${store.name}`,
   kind: 'store',

@@ -1,6 +1,6 @@
 // Computes the positions in the drawing of a Streams topology, whose nodes already have their columns.
 // A column is a stack of slots. An arrow from a box in column 0 to a box in column 2 has a route of three slots: the two boxes,
-// and a gap in column 1 that keeps other boxes out of its way. A part is a set of slots that are connected by routes.
+// and a gap in column 1 that keeps other boxes out of its way.
 import { gapPx, meanOf, neededPx, nodeMinPx, stackColumn } from '../../../charts/flow/flow-layout.ts'
 import { groupedBy } from '../../../common/grouped-by.ts'
 import type { Graph, GraphEdge, GraphNode } from './topology-graph.ts'
@@ -20,7 +20,7 @@ export interface TopologyLayout {
   readonly heightPx: number
 }
 
-/** Lays out each connected part below the previous one. The layout does not depend on rates or lag, so nothing moves when they change. */
+/** Lays out each connected component of the graph below the previous one. The layout does not depend on rates or lag, so nothing moves when they change. */
 export function layoutTopology({ columns, edges }: Graph): TopologyLayout {
   const boxes = new Map([...columns].map(([node, column]): [GraphNode, Slot] => [node, { node, column }]))
   const routes = edges.map(edge => ({ edge, slots: listSlots(boxes.get(edge.from) as Slot, boxes.get(edge.to) as Slot) }))
@@ -29,7 +29,7 @@ export function layoutTopology({ columns, edges }: Graph): TopologyLayout {
   let topPx = 0
   for (const first of boxes.values()) {
     if (centers.has(first)) continue
-    const { positions, heightPx } = layoutPart(findConnected(first, neighbors), neighbors)
+    const { positions, heightPx } = layoutComponent(findConnected(first, neighbors), neighbors)
     for (const [slot, centerPx] of positions) centers.set(slot, topPx + centerPx)
     topPx += heightPx + gapPx
   }
@@ -81,10 +81,12 @@ export interface ColumnBounds {
 export function sizeColumns({ centers, columnCount }: TopologyLayout, framePx: number): ColumnBounds[] {
   const wideSlots = [...centers.keys()].filter(({ node }) => node !== undefined && node.kind !== 'subtopology')
   const wideColumns = new Set(wideSlots.map(slot => slot.column))
-  const freePx = framePx - (columnCount - wideColumns.size) * subtopologyPx
+  const arrowCount = columnCount - 1
+  const narrowColumnCount = columnCount - wideColumns.size
+  const freePx = framePx - narrowColumnCount * subtopologyPx
   const clamp = (px: number, minPx: number, maxPx: number) => Math.floor(Math.min(maxPx, Math.max(minPx, px)))
-  const boxPx = clamp((freePx - (columnCount - 1) * arrowMinPx) / Math.max(1, wideColumns.size), boxMinPx, boxMaxPx)
-  const arrowPx = clamp((freePx - wideColumns.size * boxPx) / Math.max(1, columnCount - 1), arrowMinPx, arrowMaxPx)
+  const boxPx = clamp((freePx - arrowCount * arrowMinPx) / Math.max(1, wideColumns.size), boxMinPx, boxMaxPx)
+  const arrowPx = clamp((freePx - wideColumns.size * boxPx) / Math.max(1, arrowCount), arrowMinPx, arrowMaxPx)
   let nextLeftPx = 0
   return Array.from({ length: columnCount }, (_, column) => {
     const bounds = { leftPx: nextLeftPx, widthPx: wideColumns.has(column) ? boxPx : subtopologyPx }
@@ -93,29 +95,37 @@ export function sizeColumns({ centers, columnCount }: TopologyLayout, framePx: n
   })
 }
 
-const heightOf = ({ node }: Slot): number => (node === undefined ? 0 : nodeMinPx)
+const getHeightPx = ({ node }: Slot): number => (node === undefined ? 0 : nodeMinPx)
 
-const rightwards = 1
-const leftwards = -1
+type Sweep = 'rightwards' | 'leftwards'
+const sweeps: readonly Sweep[] = ['rightwards', 'leftwards', 'rightwards']
 
 /**
- * Returns the vertical center of each slot, and the height of the part. To reduce crossings, it sweeps over the columns three times,
- * and moves each slot towards the mean height of its neighbors in the column that it has just left.
+ * Returns the vertical center of each slot, and the total height. To reduce crossings, it sweeps over the columns three times, and
+ * moves each slot towards its neighbors in the column that was arranged just before (the barycenter heuristic).
  */
-function layoutPart(part: readonly Slot[], neighbors: Neighbors) {
-  const sortedSlots = part.toSorted((one, other) => one.column - other.column)
+function layoutComponent(slots: readonly Slot[], neighbors: Neighbors) {
+  const sortedSlots = slots.toSorted((one, other) => one.column - other.column)
   const columns = [...groupedBy(sortedSlots, it => it.column).values()]
-  const heightPx = Math.max(...columns.map(column => neededPx(column.map(heightOf))))
+  const heightPx = Math.max(...columns.map(column => neededPx(column.map(getHeightPx))))
   const positions = new Map<Slot, number>()
-  for (const direction of [rightwards, leftwards, rightwards])
-    for (const column of direction === rightwards ? columns : columns.toReversed()) {
-      const idealCenterOf = (slot: Slot) => {
-        const previousNeighbors = neighbors.get(slot)?.filter(it => it.column === slot.column - direction) ?? []
-        return previousNeighbors.length > 0 ? meanOf(previousNeighbors, positions) : (positions.get(slot) ?? heightPx / 2)
-      }
-      column.sort((one, other) => idealCenterOf(one) - idealCenterOf(other))
-      const stackedBoxes = stackColumn(column, { heightOf, idealCenterOf, heightPx })
-      for (const box of stackedBoxes) positions.set(box.node, box.topPx + box.heightPx / 2)
-    }
+
+  const findIdealCenter = (slot: Slot, sweep: Sweep): number => {
+    const previousColumn = sweep === 'rightwards' ? slot.column - 1 : slot.column + 1
+    const previousNeighbors = neighbors.get(slot)?.filter(it => it.column === previousColumn) ?? []
+    if (previousNeighbors.length > 0) return meanOf(previousNeighbors, positions)
+    return positions.get(slot) ?? heightPx / 2
+  }
+  const arrangeColumn = (column: Slot[], sweep: Sweep): void => {
+    const idealCenterOf = (slot: Slot) => findIdealCenter(slot, sweep)
+    column.sort((one, other) => idealCenterOf(one) - idealCenterOf(other))
+    const stackedBoxes = stackColumn(column, { heightOf: getHeightPx, idealCenterOf, heightPx })
+    for (const box of stackedBoxes) positions.set(box.node, box.topPx + box.heightPx / 2)
+  }
+
+  for (const sweep of sweeps) {
+    const columnsInOrder = sweep === 'rightwards' ? columns : columns.toReversed()
+    for (const column of columnsInOrder) arrangeColumn(column, sweep)
+  }
   return { positions: columns.flat().map(slot => [slot, positions.get(slot) ?? 0] as const), heightPx }
 }

@@ -1,6 +1,5 @@
 // Derives what the drawing of a Streams topology says about its topics and subtopologies: rates, lags, and the one problem to highlight.
-// With the classic group protocol, the brokers report no topology, so it is inferred (`isInferred`). A topic is `unattributed` if
-// it is not known which subtopology produces to it; its `candidates` are those that might.
+// With the classic group protocol, the brokers report no topology. It is then inferred, and the producer of some topics is unknown.
 import { sumLags, toPartitionLag, type Lag } from '../../../../src-main/contract/lag.ts'
 import type { GroupPartition } from '../../../../src-main/contract/views/groups.ts'
 import type { StateStore, StreamsTopology, TopologyTopic } from '../../../../src-main/contract/views/topology.ts'
@@ -24,40 +23,43 @@ export function indexTopics(
   return new Map(topics.map(it => [it.name, { ...it, lag: consumedTopics.has(it.name) ? sumLag(it.name) : undefined }]))
 }
 
-/**
- * Returns the second line of the box for a topic, or for a store with this changelog topic, such as `12/s · lag 40`. While the
- * application has no tasks, an input shows its partition count instead of its rate, because unequal counts keep a join from starting.
- */
+/** Returns the second line of the box for a topic, or for a store with this changelog topic, such as `12/s · lag 40`. */
 export function describeTopic(topology: StreamsTopology, state: TopologyTopicState | undefined, store?: StateStore): string {
   if (state === undefined) return texts.rate(null)
-  const rate = state.isMissing ? texts.notFound : texts.rate(state.perSecond)
-  const candidates = topology.unattributed?.find(it => it.topic === state.name)?.candidates
-  if (candidates !== undefined && state.lag === undefined) return `${rate} · ${texts.candidates(candidates)}`
-  if (store !== undefined) {
-    const isGlobalStore = !topology.isInferred && topology.otherStores.includes(store)
-    return isGlobalStore ? `${state.name} · ${rate}` : rate
-  }
-  if (state.isMissing || state.lag === undefined) return rate
-  const shownPartitionCount = topology.tasks.length === 0 ? state.partitionCount : null
-  return `${shownPartitionCount === null ? rate : texts.partitions(shownPartitionCount)} · ${texts.lag(state.lag)}`
+  const { name, isMissing, lag, partitionCount } = state
+  const rate = isMissing ? texts.notFound : texts.rate(state.perSecond)
+  const possibleProducers = topology.unattributed?.find(it => it.topic === name)?.candidates
+  const isConsumed = lag !== undefined
+  if (possibleProducers !== undefined && !isConsumed) return `${rate} · ${texts.candidates(possibleProducers)}`
+  if (store !== undefined) return isGlobalStore(topology, store) ? `${name} · ${rate}` : rate
+  if (isMissing || !isConsumed) return rate
+  // While the application has no tasks, the partition count is more useful than the rate: unequal counts keep a join from starting.
+  const showsPartitionCount = topology.tasks.length === 0 && partitionCount !== null
+  return `${showsPartitionCount ? texts.partitions(partitionCount) : rate} · ${texts.lag(lag)}`
 }
 
-/** Lists what belongs to the application, but has no known arrow. */
-export function listLooseBoxes(topology: StreamsTopology): { readonly title: string; readonly nodes: readonly GraphNode[] }[] {
+/** In a reported topology, `otherStores` are the global stores. In an inferred one, they are the stores whose subtopology is unknown. */
+const isGlobalStore = ({ isInferred, otherStores }: StreamsTopology, store: StateStore): boolean =>
+  !isInferred && otherStores.includes(store)
+
+/** Lists the topics and stores that belong to the application, but have no known arrow. */
+export function listUnconnectedNodes(
+  topology: StreamsTopology,
+): { readonly title: string; readonly nodes: readonly GraphNode[] }[] {
   const { subtopologies, otherStores, isInferred, repartitionTopics, unattributed = [], globalTopics = [] } = topology
   const connectedStoreNames = new Set(subtopologies.flatMap(it => it.globalStores ?? []).map(it => it.name))
-  const looseStores = otherStores.filter(it => !connectedStoreNames.has(it.name)).map(it => toStoreNode(it, 'other'))
+  const unconnectedStores = otherStores.filter(it => !connectedStoreNames.has(it.name)).map(it => toStoreNode(it, 'other'))
   const isOutput = (topic: string) => !repartitionTopics.includes(topic) && !otherStores.some(it => it.changelog === topic)
   const outputs = unattributed.map(it => it.topic).filter(isOutput)
   return [
     { title: texts.otherOutputs, nodes: outputs.map(toTopicNode) },
-    { title: texts.otherStores, nodes: isInferred ? looseStores : [] },
-    { title: texts.globalStores, nodes: isInferred ? globalTopics.map(toTopicNode) : looseStores },
+    { title: texts.otherStores, nodes: isInferred ? unconnectedStores : [] },
+    { title: texts.globalStores, nodes: isInferred ? globalTopics.map(toTopicNode) : unconnectedStores },
   ].filter(it => it.nodes.length > 0)
 }
 
-/** What stands out: a headline, and the subtopologies and input topics that it is about. */
-export interface Trouble {
+/** A headline (`main`) with a note below it, and the subtopologies and input topics to highlight. */
+export interface TopologyProblem {
   readonly tone: 'bad' | 'warn'
   readonly main: string
   readonly note: string
@@ -71,8 +73,8 @@ const findConsumers = ({ subtopologies }: StreamsTopology, topics: readonly stri
     .map(it => it.id)
     .sort(compareIds)
 
-/** Repartition topics are created only once all source topics exist, so they are not the cause. */
-export function findMissingSources(topology: StreamsTopology): Trouble | undefined {
+/** Finds missing source topics. Repartition topics are ignored, because Streams creates them only once all source topics exist. */
+export function findMissingSources(topology: StreamsTopology): TopologyProblem | undefined {
   const consumedTopics = new Set(topology.subtopologies.flatMap(it => it.sources))
   const isSource = (topic: string) => consumedTopics.has(topic) && !topology.repartitionTopics.includes(topic)
   const topics = topology.topics.filter(it => it.isMissing && isSource(it.name)).map(it => it.name)
@@ -87,35 +89,42 @@ const usualLagMs = 35_000
 const standOutFactor = 2
 
 /**
- * Finds the subtopology that is lagging the most. It compares how long records have waited, because a busy topic can have the
- * highest lag in records while it keeps up. Only if a time lag is unknown does it compare records.
- *
- * With time lags of 5 min and 1 min, the first subtopology is marked. With 5 min and 4 min, neither is, because a slow task
- * delays all tasks of its thread. `keepingUp` names the partitions whose lag only comes from a commit that is not due yet.
+ * Finds the subtopology that is lagging the most. With time lags of 5 min and 1 min, the first subtopology is highlighted. With
+ * 5 min and 4 min, neither is, because a slow task delays all tasks of its thread.
+ * `keepingUp` names the partitions whose lag only comes from a commit that is not due yet.
  */
 export function findBottleneck(
   topology: StreamsTopology,
   partitions: readonly GroupPartition[],
   keepingUp: readonly string[],
-): Trouble | undefined {
+): TopologyProblem | undefined {
   const awaitingCommit = new Set(keepingUp)
   const isLagging = (partition: GroupPartition) =>
     partition.memberId !== null && (partition.lag ?? 0) > 0 && !awaitingCommit.has(partitionName(partition))
-  const laggingPartitions = partitions.filter(isLagging)
-  const overduePartitions = laggingPartitions.filter(({ lagMs }) => lagMs === null || lagMs > usualLagMs)
-  const areAgesKnown = overduePartitions.every(({ lagMs }) => lagMs !== null)
-  const measureLag = ({ lag, lagMs }: GroupPartition) => (areAgesKnown ? lagMs : lag) ?? 0
-  const [worstPartition] = overduePartitions.sort((one, other) => measureLag(other) - measureLag(one))
-  if (worstPartition === undefined) return undefined
-  const comparablePartitions = areAgesKnown ? laggingPartitions : overduePartitions
-  const similarlyLagging = comparablePartitions.filter(
-    partition => standOutFactor * measureLag(partition) > measureLag(worstPartition),
-  )
-  const topics = [...new Set(similarlyLagging.map(it => it.topic))]
+  const highestLag = findHighestLag(partitions.filter(isLagging))
+  if (highestLag === undefined) return undefined
+  const { worstPartition, similarPartitions } = highestLag
+  const topics = [...new Set(similarPartitions.map(it => it.topic))]
   const subtopologies = findConsumers(topology, topics)
   const [id] = subtopologies
   if (id === undefined) return undefined
   if (subtopologies.length === 1) return { tone: 'warn', ...texts.bottleneck(id, worstPartition), topics, subtopologies }
-  const isOneThread = similarlyLagging.every(it => it.memberId === worstPartition.memberId)
+  const isOneThread = similarPartitions.every(it => it.memberId === worstPartition.memberId)
   return { tone: 'warn', ...texts.evenLag(subtopologies, worstPartition, isOneThread), topics: [], subtopologies: [] }
+}
+
+/**
+ * Returns the worst partition, and all whose lag is similar, including itself. Undefined if no lag is unusual.
+ * It prefers to compare time lags, because a busy topic can have the highest lag in records while it keeps up.
+ */
+function findHighestLag(laggingPartitions: readonly GroupPartition[]) {
+  const overduePartitions = laggingPartitions.filter(({ lagMs }) => lagMs === null || lagMs > usualLagMs)
+  const areTimeLagsKnown = overduePartitions.every(({ lagMs }) => lagMs !== null)
+  const measureLag = ({ lag, lagMs }: GroupPartition) => (areTimeLagsKnown ? lagMs : lag) ?? 0
+  const [worstPartition] = overduePartitions.sort((one, other) => measureLag(other) - measureLag(one))
+  if (worstPartition === undefined) return undefined
+  // When records are compared, a busy partition with a usual time lag must not count as similar.
+  const candidates = areTimeLagsKnown ? laggingPartitions : overduePartitions
+  const similarPartitions = candidates.filter(partition => standOutFactor * measureLag(partition) > measureLag(worstPartition))
+  return { worstPartition, similarPartitions }
 }

@@ -14,7 +14,7 @@ import { shortenRepartitionTopic } from './short-names.ts'
 import { texts } from './texts.ts'
 import { TopologyDrawing } from './topology-drawing.tsx'
 import { chooseDrawn, compareIds } from './topology-graph.ts'
-import { findBottleneck, findMissingSources, indexTopics } from './topology-state.ts'
+import { findBottleneck, findMissingSources, indexTopics, type TopologyProblem } from './topology-state.ts'
 import { ProcessorTable, TaskTable } from './topology-tables.tsx'
 
 const refreshMs = 2_000
@@ -43,9 +43,9 @@ export function TopologyView(props: TopologyViewProps) {
 
 function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps & { readonly topology: StreamsTopology }) {
   const { subtopologies } = topology
-  const trouble = findMissingSources(topology) ?? (diagnosis && findBottleneck(topology, detail.partitions, diagnosis.keepingUp))
+  const problem = findMissingSources(topology) ?? (diagnosis && findBottleneck(topology, detail.partitions, diagnosis.keepingUp))
   // A large topology is drawn around the subtopology that has a problem when the view opens. After that, only the user moves it.
-  const [centerId, setCenterId] = useState(trouble?.subtopologies[0])
+  const [centerId, setCenterId] = useState(problem?.subtopologies[0])
   const [selectedId, setSelectedId] = useState<string | undefined>()
   const selectedSubtopology = subtopologies.find(it => it.id === selectedId)
   const drawnSubtopologies = useMemo(() => chooseDrawn(subtopologies, centerId), [subtopologies, centerId])
@@ -54,11 +54,7 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
     setSelectedId(id)
     if (id !== undefined && isPartial) setCenterId(id)
   }
-  const verdict = diagnosis && { ...diagnosis.verdict, note: diagnosis.verdict.rest }
-  // The verdict is the diagnosis of the whole group. If it reports a problem such as a lost member, that is the cause of the lag,
-  // so it takes precedence over the lagging subtopology.
-  const isVerdictWorse = trouble?.tone === 'warn' && verdict?.tone === 'bad'
-  const headline = isVerdictWorse ? verdict : (trouble ?? verdict)
+  const headline = chooseHeadline(problem, diagnosis)
   return (
     <Scroll>
       <StableHeight>
@@ -86,8 +82,8 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
           topology={topology}
           drawn={drawnSubtopologies}
           topics={indexTopics(topology, detail.partitions)}
-          trouble={trouble}
-          center={centerId}
+          problem={problem}
+          centerId={centerId}
           selected={selectedSubtopology?.id}
           onSelect={select}
         />
@@ -101,6 +97,18 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
   )
 }
 
+/**
+ * Prefers the topology's problem to the diagnosis of the whole group. But a severe diagnosis, such as a lost member, takes
+ * precedence over a lagging subtopology, because it is the cause of the lag.
+ */
+function chooseHeadline(problem: TopologyProblem | undefined, diagnosis: GroupDiagnosis | undefined) {
+  if (diagnosis === undefined) return problem
+  const { tone, main, rest: note } = diagnosis.verdict
+  const isDiagnosisWorse = problem?.tone === 'warn' && tone === 'bad'
+  return problem === undefined || isDiagnosisWorse ? { tone, main, note } : problem
+}
+
+/** Builds the caption, which says what the drawing has inferred and what it cannot know. */
 function explainDrawing(topology: StreamsTopology, group: string): string {
   const { subtopologies, repartitionTopics, unattributed = [], isInferred, isObserved = false, rateWindowMs } = topology
   const hasProcessors = subtopologies.some(it => it.processors.length > 0)

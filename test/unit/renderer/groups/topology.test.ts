@@ -11,7 +11,7 @@ import {
   findBottleneck,
   findMissingSources,
   indexTopics,
-  listLooseBoxes,
+  listUnconnectedNodes,
 } from '../../../../src-renderer/features/groups/topology/topology-state.ts'
 
 const subtopology = (id: number, sources: readonly string[], sinks: readonly string[] = []): Subtopology => ({
@@ -200,7 +200,9 @@ describe('what stands out', () => {
   it('lists an output without an arrow, and names the subtopologies that it may come from', () => {
     const unattributed = ['b-repartition', 'out'].map(topic => ({ topic, candidates: ['0', '1'] }))
     const topology = { ...build(), isInferred: true, unattributed }
-    expect(listLooseBoxes(topology)).toMatchObject([{ title: 'Outputs whose subtopology is unknown', nodes: [{ topic: 'out' }] }])
+    expect(listUnconnectedNodes(topology)).toMatchObject([
+      { title: 'Outputs whose subtopology is unknown', nodes: [{ topic: 'out' }] },
+    ])
     expect(describeTopic(topology, indexTopics(topology, []).get('out'))).toBe('rate unknown · subtopology 0 or 1')
   })
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { GroupHistory, HistoryEvent, RecordHistory } from '../../../../src-main/contract/views/record-history.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { findAbsentOffset } from '../../../../src-renderer/features/messages/reading/absent-offset.ts'
-import { isAhead, isUnsettled, layOutHistory } from '../../../../src-renderer/features/record-history/history-layout.ts'
+import { isRecordAhead, mayChangeSoon, layOutHistory } from '../../../../src-renderer/features/record-history/history-layout.ts'
 import { texts } from '../../../../src-renderer/features/record-history/texts.ts'
 import { findQueryKey, parsePosition } from '../../../../src-renderer/features/record-history/search-state.ts'
 
@@ -55,7 +55,7 @@ it.each([
   [group('delivered', 6), false, false],
 ])('keeps up with the group %j', (one, isChanging, endsNow) => {
   const shown = history({ row: row(1_000), groups: [one] })
-  expect([isUnsettled(shown), (layOutHistory(shown)?.range.toMs ?? 0) > 9_000]).toEqual([isChanging, endsNow])
+  expect([mayChangeSoon(shown), (layOutHistory(shown)?.range.toMs ?? 0) > 9_000]).toEqual([isChanging, endsNow])
 })
 
 it.each<['record' | 'offset', number, boolean]>([
@@ -81,5 +81,5 @@ it.each([
   ['started-after', null, false],
   ['skipped', 1, false],
 ])('offers a skip for a group that is %s at offset %s: %s', (outcome, committedOffset, expected) =>
-  expect(isAhead(5, group(outcome, committedOffset))).toBe(expected),
+  expect(isRecordAhead(5, group(outcome, committedOffset))).toBe(expected),
 )

@@ -38,7 +38,12 @@ const record = (topic: string, timestampMs: number, id?: string, parentId: strin
   span: id === undefined ? null : { id, parentId },
 })
 const causes = (records: readonly TracedRecord[]) =>
-  buildMatchSteps(records).map(({ record: { topic }, cause, isNamed, tookMs }) => [topic, cause, isNamed, tookMs])
+  buildMatchSteps(records).map(({ record: { topic }, causeIndex, isCauseFromHeader, tookMs }) => [
+    topic,
+    causeIndex,
+    isCauseFromHeader,
+    tookMs,
+  ])
 
 it('orders records by time, each caused by the previous one', () => {
   const orders = record('orders', 100)
